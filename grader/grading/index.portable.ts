@@ -9,6 +9,7 @@ export {
   CHALLENGE_DELAY,
   type Challenge,
   defaultPlayground,
+  type Layout,
   type Playground,
   type PlaygroundWorld,
   playTestId,

@@ -27,7 +27,7 @@ async function open(root: string, browser: Browser) {
 const shows = (page: Page, text: string) =>
   page.waitForFunction(`document.querySelector('main')?.textContent.includes(${JSON.stringify(text)})`);
 
-const lastEvent = `Number(/#(\\d+)/.exec(document.querySelector('.list:last-child li').textContent)[1])`;
+const lastEvent = `Number(/#(\\d+)/.exec(document.querySelector('.events li').textContent)[1])`;
 
 const framesPerSecond = (page: Page) =>
   page.evaluate<number>(`new Promise((resolve) => {
@@ -78,12 +78,13 @@ export const playground: Benchmark = {
     say(`at 16 times the speed: ${fixed(await framesPerSecond(page), 0)} frames a second`);
     const save = async (round: number) => {
       await page.getByRole('button', { name: 'Back' }).click(); // clears the last notice
-      await page.locator('.notice:empty').waitFor({ state: 'attached' });
+      await page.locator('.notice:not(:has(p))').waitFor({ state: 'attached' });
       appendFileSync(join(root, 'labs', LAB, 'server.ts'), `// ${round}\n`);
       return wall(() => shows(page, 'Replayed with your new code'));
     };
     say(`save, with ${await page.evaluate(lastEvent)} events: ${await medianOf(save)}`);
 
+    await page.getByLabel('Idle').check(); // the list then starts with the latest event
     await page.getByLabel('Speed').selectOption('256');
     await page.getByRole('button', { name: 'Play', exact: true }).click();
     await page.waitForFunction(`${lastEvent} > 10_010`);

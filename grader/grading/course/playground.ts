@@ -43,9 +43,19 @@ export interface PlaygroundWorld {
   readonly msPerSecond: number;
   /** Timers fire only when the student fires them. */
   readonly hasManualTimers?: boolean;
-  /** Actions that the lab's model rules out. They still work, but the page says that the program is not to blame. */
+  readonly layout?: Layout;
+  /** Actions that the lab's model rules out. The page disables them, and makes one only if the student insists. */
   readonly outsideModel?: readonly (Action['kind'] | `crash ${NodeId}`)[];
 }
+
+/**
+ * Where the nodes stand: in a ring, in rows from top to bottom, or in columns from left to right. Name each node once.
+ * Default: a row for each role, or a ring if they all have the same.
+ */
+export type Layout =
+  | 'ring'
+  | { readonly rows: readonly (readonly NodeId[])[] }
+  | { readonly columns: readonly (readonly NodeId[])[] };
 
 /** Whether an entry of `outsideModel` rules out this action. `crash gfs` rules out only the crashes of that node. */
 export const rulesOut = (entry: string, action: { readonly kind: string; readonly node?: NodeId }): boolean =>
@@ -82,6 +92,7 @@ export interface Challenge
   readonly protocol: Protocol;
   /** The student wins by violating this invariant. It may be one of the lab's rules, or one written for the puzzle. */
   readonly goal: AnyProperty;
+  readonly layout?: Layout;
 }
 
 export interface Example {

@@ -1,9 +1,9 @@
 /** Writes a run from the page as a figure for the notes. */
 import type { PlayedRun } from './frame.ts';
-import { importOf } from './scenario-source.ts';
+import { importOf, literalOf } from './scenario-source.ts';
 
 /** One line for each action, so that the run is easy to read and edit. */
-function literalOf({ actions, choices, ...rest }: PlayedRun, indent: string): string {
+function runLiteral({ actions, choices, ...rest }: PlayedRun, indent: string): string {
   const list = (name: string, items: readonly unknown[]) => [
     `${name}: [`,
     ...items.map((item) => `  ${JSON.stringify(item)},`),
@@ -36,7 +36,7 @@ export function figureSource({ lab, run, variant, breaks, last }: FigureParts): 
 ${importOf('figure', '#figure')}
 
 export const played = figure({
-${fields.map(([name, value]) => `  ${name}: '${value}',\n`).join('')}  played: ${literalOf(run, '  ')},
+${fields.map(([name, value]) => `  ${name}: ${literalOf(value)},\n`).join('')}  played: ${runLiteral(run, '  ')},
   from: '#${Math.max(0, last - SHOWN + 1)}',
   marks: ['#${last}'],
 });

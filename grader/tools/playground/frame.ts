@@ -1,7 +1,10 @@
-/** What the page shows of a run at one moment. It is JSON data, because it comes from a worker. Times are in µs. */
-import type { NodeId } from '#contract';
-import type { Action, Choice, Composite, MessageInFlight, Picture } from '#engine';
-import type { Counterexample } from '#grading/portable';
+/**
+ * What the page shows of a run at one moment. Times are in µs. Frames come from a worker in which a program runs, so
+ * the page checks each one against these schemas.
+ */
+import { type Static, type TObject, type TProperties, type TSchema, Type } from '@sinclair/typebox';
+import type { Action, Choice } from '#engine';
+import { checked } from '#grading/portable';
 
 /** Everything that determines a run, apart from the program. */
 export interface PlayedRun {
@@ -15,77 +18,120 @@ export interface PlayedRun {
 }
 
 /** A moment of a run that still means something after the program has changed. */
-export interface Moment {
-  readonly at: number;
-  /** How many actions have happened. */
-  readonly taken: number;
-}
+export type Moment = Pick<Frame, 'at' | 'taken'>;
 
-export interface Frame extends Moment {
-  /** Nothing happens between `at` and this time, so the page can animate that stretch by itself. */
-  readonly nextAt: number;
-  /** Nothing will happen unless the user acts. */
-  readonly isIdle: boolean;
-  /** The position on the timeline, and the furthest one that the run has reached. */
-  readonly step: number;
-  readonly steps: number;
-  readonly actions: readonly Action[];
-  /** How many actions did nothing, because the program has changed since they were made. */
-  readonly skipped: number;
-  /** A test's own schedule is still in charge. */
-  readonly isScripted: boolean;
-  readonly hasManualTimers: boolean;
-  readonly msPerSecond: number;
-  readonly rules: readonly string[];
-  readonly nodes: readonly FrameNode[];
-  readonly messages: readonly FrameMessage[];
-  /** Including those that `messages` leaves out. */
-  readonly messageCount: number;
-  readonly cuts: readonly (readonly [from: NodeId, to: NodeId])[];
-  readonly picture: Picture;
-  /** The latest events, newest first. */
-  readonly events: readonly { readonly n: number; readonly step: number; readonly text: string }[];
-  /** The kinds of actions so far that the lab's model rules out. */
-  readonly outsideModel: readonly string[];
-  readonly ending?: Ending | undefined;
-  /** Why the last command was not carried out. */
-  readonly refusal?: string | undefined;
-}
+/** More would be unreadable, and slow to draw. */
+export const NODES_MAX = 40;
+export const MESSAGES_MAX = 200;
+export const EVENTS_MAX = 40;
 
-export interface FrameNode {
-  readonly id: NodeId;
-  readonly isUp: boolean;
-  readonly hasStarted: boolean;
-  readonly isPaused: boolean;
+export const object = <T extends TProperties>(properties: T) =>
+  Type.Unsafe<Readonly<Static<TObject<T>>>>(Type.Object(properties, { additionalProperties: false }));
+export const list = <T extends TSchema>(item: T, maxItems = Number.MAX_SAFE_INTEGER) =>
+  Type.Unsafe<readonly Static<T>[]>(Type.Array(item, { maxItems }));
+export const optional = <T extends TSchema>(value: T) => Type.Optional(Type.Union([value, Type.Undefined()]));
+
+const NodeId = Type.String();
+const Time = Type.Number();
+const Count = Type.Integer({ minimum: 0 });
+
+const FrameNode = object({
+  id: NodeId,
+  isUp: Type.Boolean(),
+  hasStarted: Type.Boolean(),
+  isPaused: Type.Boolean(),
   /** Messages, requests and timers that are waiting for it to resume. */
-  readonly waiting: number;
-  readonly status: string;
+  waiting: Count,
+  status: Type.String(),
   /** Its own fields, now and before the latest event. Absent if it is down, or does not run the student's code. */
-  readonly fields?: { readonly now: Composite; readonly before: Composite } | undefined;
+  fields: optional(object({ now: checked.Composite, before: checked.Composite })),
   /** Earliest first. `due` is undefined if the timer fires only by hand. */
-  readonly timers: readonly { readonly name: string; readonly ms: number; readonly due: number | undefined }[];
+  timers: list(object({ name: Type.String(), ms: Type.Number(), due: optional(Time) })),
   /** The latest output of each of a few types, if it is recent. */
-  readonly outputs: readonly { readonly at: number; readonly text: string }[];
+  outputs: list(object({ at: Time, text: Type.String() })),
   /** The labels of the requests that it can be sent. */
-  readonly buttons: readonly string[];
+  buttons: list(Type.String()),
   /** A request as JSON, to edit. */
-  readonly sample: string;
-}
-
-export interface FrameMessage extends Omit<MessageInFlight, 'message'> {
-  /** Stays the same while the message is in flight. */
-  readonly key: string;
-  readonly text: string;
-  readonly left: number;
-  readonly mark: Mark;
-}
+  sample: Type.String(),
+});
+export type FrameNode = Static<typeof FrameNode>;
 
 /** How the messages of one type look. `colour`: as in a picture. */
-export interface Mark {
-  readonly label: string;
-  readonly colour: number;
-}
+const Mark = object({ label: Type.String(), colour: Count });
+export type Mark = Static<typeof Mark>;
 
-export type Ending =
+const FrameMessage = object({
+  /** Stays the same while the message is in flight. */
+  key: Type.String(),
+  from: NodeId,
+  to: NodeId,
+  type: Type.String(),
+  nth: Count,
+  text: Type.String(),
+  left: Time,
+  /** Undefined while a test's schedule holds it back. */
+  arrives: optional(Time),
+  mark: Mark,
+});
+export type FrameMessage = Static<typeof FrameMessage>;
+
+const FrameEvent = object({ n: Count, step: Count, text: Type.String() });
+export type FrameEvent = Static<typeof FrameEvent>;
+
+/** Moves that a world or a challenge rules out. */
+const Restriction = object({
+  /** A move's name, or the start of the names of several: see `nameOf` in `move-names.ts`. */
+  moves: list(Type.String()),
+  reason: Type.String(),
+  /** The simulator can make these moves, although even a correct program may then fail. */
+  canBeIgnored: Type.Boolean(),
+});
+export type Restriction = Static<typeof Restriction>;
+
+const Ending = Type.Union([
   /** `events` has only the last event. */
-  { readonly kind: 'failed'; readonly counterexample: Counterexample } | { readonly kind: 'finished' | 'too-long' };
+  object({ kind: Type.Literal('failed'), counterexample: checked.Counterexample }),
+  object({ kind: Type.Union([Type.Literal('finished'), Type.Literal('too-long')]) }),
+]);
+export type Ending = Static<typeof Ending>;
+
+const Groups = list(list(NodeId, NODES_MAX), NODES_MAX);
+
+export const Frame = object({
+  at: Time,
+  /** How many actions have happened. */
+  taken: Count,
+  /** Nothing happens between `at` and this time, so the page can animate that stretch by itself. */
+  nextAt: Time,
+  /** Nothing will happen unless the user acts. */
+  isIdle: Type.Boolean(),
+  /** The position on the timeline, and the furthest one that the run has reached. */
+  step: Count,
+  steps: Count,
+  actions: list(checked.Action),
+  /** How many actions did nothing, because the program has changed since they were made. */
+  skipped: Count,
+  /** A test's own schedule is still in charge. */
+  isScripted: Type.Boolean(),
+  hasManualTimers: Type.Boolean(),
+  msPerSecond: Type.Number(),
+  rules: list(Type.String()),
+  layout: Type.Union([Type.Literal('ring'), object({ rows: Groups }), object({ columns: Groups })]),
+  nodes: list(FrameNode, NODES_MAX),
+  messages: list(FrameMessage, MESSAGES_MAX),
+  /** Including those that `messages` leaves out. */
+  messageCount: Count,
+  cuts: list(Type.Unsafe<readonly [from: string, to: string]>(Type.Tuple([NodeId, NodeId])), NODES_MAX ** 2),
+  picture: checked.Picture,
+  /** The latest events that pass the filter, newest first. */
+  events: list(FrameEvent, EVENTS_MAX),
+  /** The very latest, whether or not it passes. */
+  latest: optional(FrameEvent),
+  restrictions: list(Restriction),
+  /** The kinds of actions so far that the lab's model rules out. */
+  outsideModel: list(Type.String()),
+  ending: optional(Ending),
+  /** Why the last command was not carried out. */
+  refusal: optional(Type.String()),
+});
+export type Frame = Static<typeof Frame>;

@@ -37,6 +37,7 @@ import {
   worldOf,
 } from '#grading/portable';
 import type { PlayedRun } from './frame.ts';
+import { borrowedLayout, defaultLayout } from './layout.ts';
 import { type LabManifest, Session, type SessionSetup } from './session.ts';
 
 export interface LabDefinitions {
@@ -61,6 +62,8 @@ interface OpenOptions extends Pick<SessionSetup, 'onProgress'> {
   readonly isTraced?: boolean;
 }
 
+type Loader = typeof loadUnsandboxed;
+
 /** A challenge that needs more states would keep the student waiting. */
 const STATES_MAX = 1_000_000;
 
@@ -68,9 +71,12 @@ export class PlaygroundLab {
   private readonly lab: LabDefinitions;
   private readonly playground: Playground;
   private readonly own: readonly WorldTest[];
+  private readonly load: Loader;
 
-  constructor(lab: LabDefinitions) {
+  /** The page's worker passes `loadSealed`. In Node.js, that would seal the whole process. */
+  constructor(lab: LabDefinitions, load: Loader = loadUnsandboxed) {
     this.lab = lab;
+    this.load = load;
     this.playground = lab.playground ?? defaultPlayground(lab.tests);
     this.own = testsIn(this.playground);
   }
@@ -115,7 +121,7 @@ export class PlaygroundLab {
     const isScripted = !this.own.includes(found);
     const test = isScripted ? withOnly(found, run.rule ?? null) : found;
     const common = { test, run, bounds, picture, manifest, isScripted, onProgress };
-    const { backend, tracer } = backendsFor(test, program, bounds);
+    const { backend, tracer } = backendsFor(test, program, bounds, this.load);
     return new Session({ ...common, ...this.controlsOf(test, run), backend, ...(isTraced && { tracer }) });
   }
 
@@ -126,7 +132,7 @@ export class PlaygroundLab {
     const { goal, nodes } = challenge;
     const protocol = compileProtocol(challenge.protocol);
     const setting = { nodes, protocol, bounds: this.lab.bounds, tellsApart: true };
-    const recorder = new GraphRecorder(new LocalStates(setting, liveOf(program, challenge.protocol)));
+    const recorder = new GraphRecorder(new LocalStates(setting, liveOf(program, challenge.protocol, this.load)));
     // The search would stop at the goal, but the student may wander anywhere first.
     const neverViolated: AnyProperty = { ...goal, id: `${goal.id}-never`, on: {}, initial: () => null };
     const properties = [goal, { ...neverViolated, kind: 'always' as const, goal: '', exercised: () => true }];
@@ -161,21 +167,25 @@ export class PlaygroundLab {
   private controlsOf(
     test: WorldTest,
     { seed, choices = [] }: PlayedRun,
-  ): Pick<SessionSetup, 'buttons' | 'outsideModel' | 'msPerSecond' | 'limits'> {
+  ): Pick<SessionSetup, 'buttons' | 'outsideModel' | 'msPerSecond' | 'layout' | 'challenge'> {
     const { worlds, challenges = [] } = this.playground;
     const challenge = challenges.find(({ id }) => playTestId(id) === test.id);
     if (challenge !== undefined) {
       const buttons = (challenge.requests ?? []).map(
         ({ node, request }): RequestButton => ({ label: message(request), nodes: [node], request: () => request }),
       );
-      return { buttons, outsideModel: [], msPerSecond: CHALLENGE_DELAY, limits: challenge.limits };
+      const layout = challenge.layout ?? defaultLayout(challenge.nodes);
+      return { buttons, layout, outsideModel: [], msPerSecond: CHALLENGE_DELAY, challenge };
     }
     const own = worlds.find(({ id }) => playTestId(id) === test.id);
-    if (own !== undefined) return { outsideModel: [], ...own };
-    // A counterexample borrows the buttons of a similar world. Its nodes have other names, but the same roles.
-    const like = worlds.find(({ protocol }) => protocol.id === test.protocol.id);
+    if (own !== undefined) return { outsideModel: [], layout: defaultLayout(own.plan.nodes), ...own };
+    // A counterexample borrows from a similar world. Its nodes have other names, but the same roles.
+    const similar = worlds.filter(({ protocol }) => protocol.id === test.protocol.id);
+    const like = similar.find(({ parts }) => parts.includes(test.part)) ?? similar[0];
     const nodes = test.kind === 'model-check' ? test.nodes : worldOf(test, seed, substitutesOf(choices)).plan.nodes;
-    return { buttons: like ? borrowedButtons(like, nodes) : [], outsideModel: like?.outsideModel ?? [] };
+    if (like === undefined) return { buttons: [], layout: defaultLayout(nodes), outsideModel: [] };
+    const { outsideModel = [] } = like;
+    return { buttons: borrowedButtons(like, nodes), layout: borrowedLayout(like, nodes), outsideModel };
   }
 }
 
@@ -194,9 +204,9 @@ function borrowedButtons({ buttons, plan }: PlaygroundWorld, nodes: readonly Nod
   });
 }
 
-export const liveOf = (program: BuiltProgram, protocol: Protocol): LiveProgram => ({
-  start: loadUnsandboxed(program.code, program.stateless),
-  ...(program.stateless && { fresh: loadUnsandboxed(program.code) }),
+export const liveOf = (program: BuiltProgram, protocol: Protocol, load: Loader = loadUnsandboxed): LiveProgram => ({
+  start: load(program.code, program.stateless),
+  ...(program.stateless && { fresh: load(program.code) }),
   where: whereIn(program),
   classes: protocol.roles,
 });
@@ -205,12 +215,13 @@ function backendsFor(
   test: WorldTest,
   program: BuiltProgram | StateGraph,
   bounds: Bounds,
+  load: Loader,
 ): Pick<SessionSetup, 'backend' | 'tracer'> {
   if ('edges' in program) {
     const player = new GraphPlayer(program);
     return { backend: () => new StateBackend(player) };
   }
-  const live = liveOf(program, test.protocol);
+  const live = liveOf(program, test.protocol, load);
   const backend = (it = live) => backendOf(test, it, bounds);
   return { backend, tracer: (tracing) => new Tracer(live, backend, { ...tracing, files: program.own }) };
 }

@@ -60,7 +60,7 @@ export async function workerCode(manifest: Manifest, tests: IncludedTests): Prom
 ${definitionsSource(manifest, tests)}
 serveLab(definitions);`;
   const { code } = await cachedBundle({ entry, resolveDir: courseRoot, outFile: 'playground.js', forBrowser: true });
-  return code;
+  return `'use strict';${code}`; // SES refuses to start in sloppy mode
 }
 
 const specifierOf = (file: string): string => JSON.stringify(fileURLToPath(new URL(file, import.meta.url)));

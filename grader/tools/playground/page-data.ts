@@ -1,10 +1,12 @@
 /** What passes from the command to the page, and between the page and its worker. */
-import type { NodeId } from '#contract';
+import { type Static, Type } from '@sinclair/typebox';
 import type { Move, Transcript } from '#engine';
-import type { BuiltProgram } from '#grading/portable';
-import type { Frame, Moment, PlayedRun } from './frame.ts';
+import { type BuiltProgram, checked } from '#grading/portable';
+import type { EventFilter } from './event-log.ts';
+import { Frame, list, type Moment, object, optional, type PlayedRun } from './frame.ts';
 import type { PageProgram } from './inputs.ts';
 import type { Menu } from './lab.ts';
+import type { Press } from './move-names.ts';
 
 export interface PageData {
   readonly lab: { readonly id: string; readonly suiteHash: string };
@@ -20,10 +22,11 @@ export interface PageData {
 }
 
 export type Command =
-  /** `program`: a state graph is gzipped. Without `moment`, the run is simulated to its end, and rewound to `event`. */
+  /** Without `moment`, the run is simulated to its end, and then rewound to `event`. */
   | {
       readonly kind: 'open';
       readonly run: PlayedRun;
+      /** A state graph is gzipped. */
       readonly program: BuiltProgram | Blob;
       readonly moment?: Moment | undefined;
       readonly event?: number | undefined;
@@ -31,19 +34,32 @@ export type Command =
   | { readonly kind: 'play'; readonly to: number }
   | { readonly kind: 'seek'; readonly step: number }
   | { readonly kind: 'forward' | 'back' }
-  | { readonly kind: 'act'; readonly moves: readonly Move[]; readonly at: number }
-  | { readonly kind: 'press'; readonly node: NodeId; readonly label: string; readonly at: number }
+  /** Only asks for a frame. */
+  | { readonly kind: 'look' }
+  | { readonly kind: 'act'; readonly moves: readonly (Move | Press)[]; readonly at: number }
   | { readonly kind: 'save'; readonly origin: Pick<Transcript, 'lab' | 'suiteHash' | 'sourceHash' | 'program'> };
 
-/** The run so far, in the forms that the page can save. */
-export interface Saved {
-  readonly run: PlayedRun;
-  /** The source of a test. */
-  readonly scenario: string;
-  readonly transcript: Uint8Array<ArrayBuffer>;
+/** What the page posts. The filter applies to the frame of the reply. */
+export interface Order {
+  readonly command: Command;
+  readonly filter: EventFilter;
 }
 
-export type Reply =
-  | { readonly kind: 'working' }
-  | { readonly kind: 'done'; readonly frame?: Frame | undefined; readonly saved?: Saved | undefined }
-  | { readonly kind: 'error'; readonly text: string };
+/** The run so far. It has no source code, because the user will run what the page saves. */
+const Saved = object({
+  actions: list(checked.Action),
+  /** `status` is null if the node is down or has none. */
+  nodes: list(object({ id: Type.String(), status: checked.Json, outputs: list(checked.Json) })),
+  transcript: Type.Unsafe<Uint8Array<ArrayBuffer>>(Type.Uint8Array()),
+});
+export type Saved = Static<typeof Saved>;
+
+/** During a long command, the worker says at most this often that it is still working. */
+export const WORKING_EVERY_MS = 500;
+
+export const Reply = Type.Union([
+  object({ kind: Type.Literal('working') }),
+  object({ kind: Type.Literal('done'), frame: Frame, saved: optional(Saved) }),
+  object({ kind: Type.Literal('error'), text: Type.String() }),
+]);
+export type Reply = Static<typeof Reply>;

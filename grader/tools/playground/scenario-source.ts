@@ -1,14 +1,13 @@
-/** Writes a run from the page as a test that uses `#testing`. */
-import type { Json, NodeId } from '#contract';
+/** Writes a run from the page as a test that uses `#testing`. Its values come from a program, so all are quoted. */
+import type { NodeId } from '#contract';
 import { type Action, FOREVER_MS } from '#engine';
-import type { PlayedRun } from './frame.ts';
+import type { Ending, PlayedRun } from './frame.ts';
+import type { Saved } from './page-data.ts';
 
 /** How a run stood when it was saved. */
 interface RunResult {
-  /** Why it failed, if it did. */
-  readonly failure: string | undefined;
-  /** `status` is null if the node is down or has none. */
-  readonly nodes: readonly { readonly id: NodeId; readonly status: Json; readonly outputs: readonly Json[] }[];
+  readonly ending: Ending | undefined;
+  readonly nodes: Saved['nodes'];
 }
 
 /** More would be too much to read. */
@@ -77,10 +76,11 @@ function callOf(action: Action): string[] {
   }
 }
 
-function assertionsOf({ failure, nodes }: RunResult): string[] {
+function assertionsOf({ ending, nodes }: RunResult): string[] {
   const noFailure = 'expect(cluster.failure).toBeUndefined();';
   // The state of a failed run is not worth keeping.
-  if (failure !== undefined) return [`// When you saved this run: ${failure.replace(/\s+/g, ' ')}`, noFailure];
+  if (ending?.kind === 'failed')
+    return [`// When you saved this run: ${ending.counterexample.because.replace(/\s+/g, ' ')}`, noFailure];
   const lines = [
     noFailure,
     '// This is how the run stood when you saved it. Keep what matters, and correct what was wrong.',
@@ -98,7 +98,7 @@ const nodeOf = (id: NodeId): string => `cluster.node(${literalOf(id)})`;
 const indented = (text: string): string => text.replace(/(?<=^|\n)(?=[^\n])/g, '  ');
 
 /** JSON data as a person would write it in TypeScript. Fields that are undefined are left out. */
-function literalOf(value: unknown): string {
+export function literalOf(value: unknown): string {
   if (typeof value !== 'object' || value === null) return JSON.stringify(value).replace(/^"([^'\\]*)"$/, "'$1'");
   const isList = Array.isArray(value);
   const items = isList

@@ -5,7 +5,7 @@
 import type { Json, NodeId } from '#contract';
 import type { Action, Bounds, DrawPicture, Move, NodeBackend, TraceEvent, Transcript } from '#engine';
 import { blind, FOREVER_MS, ManualWorld, OutsideGraph, REFUSED, Recorder, RunState, Writer } from '#engine';
-import type { Counterexample, RequestButton, WorldTest } from '#grading/portable';
+import type { Counterexample, Layout, RequestButton, WorldTest } from '#grading/portable';
 import {
   actionChoices,
   counterexampleOf,
@@ -15,9 +15,11 @@ import {
   watchRun,
   withOnly,
 } from '#grading/portable';
-import { EVENTS_MAX, LatestDetails, type TracerOf } from './details.ts';
+import { ALL_EVENTS, type EventFilter, EventLog, type TracerOf } from './event-log.ts';
 import type { Ending, Frame, Moment, PlayedRun } from './frame.ts';
-import { scenarioSource } from './scenario-source.ts';
+import type { Press } from './move-names.ts';
+import type { Saved } from './page-data.ts';
+import { beyond, type ChallengeRules, challengeRestrictions, worldRestrictions } from './restrictions.ts';
 import { marksOf, viewOf } from './view.ts';
 
 export type LabManifest = Parameters<typeof counterexampleOf>[3];
@@ -33,32 +35,29 @@ export interface SessionSetup {
   readonly picture: DrawPicture | undefined;
   readonly manifest: LabManifest;
   readonly buttons: readonly RequestButton[];
+  readonly layout: Layout;
   readonly outsideModel: readonly string[];
   /** Default: the time that a message usually takes. */
   readonly msPerSecond?: number | undefined;
   /** A test's schedule runs until the first action. */
   readonly isScripted: boolean;
-  /** For a challenge: what its state graph covers. */
-  readonly limits?: string;
+  readonly challenge?: ChallengeRules;
   /** Called now and then during a long simulation, as a sign of life. */
   readonly onProgress?: (() => void) | undefined;
 }
 
 /** One call of `play` takes at most this many steps, so that a flood of messages cannot freeze the page. */
 const STEPS_PER_FRAME = 500;
-const PROGRESS_EVERY = 1024;
+const PROGRESS_EVERY = 64;
 
 export class Session {
   private readonly setup: SessionSetup;
   private world!: ManualWorld; // these are set by `restart`
   private judged!: ReturnType<typeof watchRun>['judged'];
   private state!: RunState;
-  /** Event number → the event, and the step in which it happened. */
-  private events: TraceEvent[] = [];
-  private stepOf: number[] = [];
+  private readonly log = new EventLog();
   private step = 0;
-  private details: LatestDetails | undefined;
-  /** The step that the last `seek` was heading for. Only the events just before it need their details. */
+  /** The step that the last `seek` was heading for. */
   private sought = 0;
   private furthest = 0;
   /** Checking the rules takes half the time, so a rewind skips them until the run goes somewhere new. */
@@ -98,14 +97,14 @@ export class Session {
 
   /** To just after an event that has already happened. */
   rewindTo(event: number): void {
-    this.seek(this.stepOf[event] ?? this.step);
+    this.seek(this.log.stepOf(event) ?? this.step);
   }
 
   /** To the next event or action. */
   forward(): void {
-    const events = this.events.length;
+    const events = this.log.events.length;
     const taken = this.world.taken;
-    this.advanceWhile((world) => this.events.length === events && world.taken === taken && !world.isIdle);
+    this.advanceWhile((world) => this.log.events.length === events && world.taken === taken && !world.isIdle);
   }
 
   /** To the previous event or action. */
@@ -114,7 +113,8 @@ export class Session {
   }
 
   /** Makes these moves at time `at`, and discards the actions that came later. */
-  act(moves: readonly Move[], at: number): void {
+  act(wanted: readonly (Move | Press)[], at: number): void {
+    const moves = wanted.map((it) => (it.kind === 'press' ? this.requestOf(it.node, it.label) : it));
     this.refusal = this.ending === undefined ? this.invalid(moves) : 'The run has ended. Go back a step first.';
     if (this.refusal !== undefined) return;
     this.addRules();
@@ -122,6 +122,7 @@ export class Session {
     const before = [...world.actions];
     const time = Math.max(world.now, Math.min(Math.round(at), world.nextAt));
     world.actions.length = world.taken;
+    this.log.forgetLaterEvents();
     for (const move of this.isScripted ? [{ kind: 'take-over' } as const, ...moves] : moves) {
       if (world.outcome !== undefined || this.refusal !== undefined) break;
       world.actions.push(world.actionFor(move, Math.max(time, world.now)));
@@ -139,12 +140,17 @@ export class Session {
     return { kind: 'request', node, request: button?.request(nth, node) ?? null };
   }
 
-  frame(): Frame {
-    const { world, setup, refusal } = this;
+  frame(filter: EventFilter = ALL_EVENTS): Frame {
+    const { world, setup, log, refusal } = this;
     this.refusal = undefined;
     const buttonsOf = (node: NodeId) => this.buttonsOf(node);
+    const view = viewOf(world, log, buttonsOf, marksOf(setup.test.protocol));
     return {
-      ...viewOf(world, this.events, this.stepOf, buttonsOf, marksOf(setup.test.protocol), this.details),
+      ...view,
+      layout: setup.layout,
+      events: log.find(filter),
+      latest: log.find(ALL_EVENTS, 1)[0],
+      restrictions: this.restrictionsIn(view),
       step: this.step,
       steps: this.furthest,
       isScripted: this.isScripted,
@@ -161,7 +167,7 @@ export class Session {
   counterexample(): Counterexample | null {
     const { test, run, manifest, picture } = this.setup;
     if (this.world.outcome === undefined) return null;
-    return counterexampleOf(test, run.seed, { judged: this.judged(), events: this.events }, manifest, picture);
+    return counterexampleOf(test, run.seed, { judged: this.judged(), events: this.log.events }, manifest, picture);
   }
 
   /** The run up to now. */
@@ -172,16 +178,14 @@ export class Session {
     return { ...this.setup.run, actions: [...this.past, world.actionFor({ kind: 'stop' }, at)] };
   }
 
-  /** The run up to now, as the source of a test. */
-  scenario(): string {
+  /** What the nodes have reported so far. */
+  results(): Saved['nodes'] {
     const views = this.state.nodes;
-    const nodes = this.world.states.map(({ id, index, up, status }) => ({
+    return this.world.states.map(({ id, index, up, status }) => ({
       id,
       status: up ? status : null,
       outputs: views[index]?.outputs.map(({ value }) => value) ?? [],
     }));
-    const failure = this.ending?.kind === 'failed' ? this.ending.counterexample.because : undefined;
-    return scenarioSource(this.setup.manifest.id, this.played(), { failure, nodes });
   }
 
   /** The run up to now, for `lockstep replay`. */
@@ -207,29 +211,38 @@ export class Session {
     return this.setup.buttons.filter(({ nodes }) => nodes?.includes(node) ?? true);
   }
 
+  private restrictionsIn(view: Pick<Frame, 'nodes' | 'messages'>): Frame['restrictions'] {
+    const { challenge, outsideModel, run } = this.setup;
+    if (challenge === undefined) return worldRestrictions(outsideModel);
+    // A challenge's runs are short, so each move can simply be tried in a run of its own.
+    return challengeRestrictions(challenge, view, this.past, (move) => {
+      if (this.ending !== undefined) return false;
+      const trial = new Session({ ...this.setup, run: { ...run, actions: this.past } });
+      trial.seek(this.step);
+      trial.act([move], this.world.now);
+      return trial.refusal !== undefined;
+    });
+  }
+
   private runOf({ seed, choices = [], actions }: PlayedRun) {
     return { seed, choices: [...choices, ...actionChoices(actions)] };
   }
 
   private restart(actions: readonly Action[], hasRules = true): void {
     const { run, backend, tracer, bounds } = this.setup;
-    const isSkipped = () => this.step < this.sought - 4 * EVENTS_MAX; // not every step is an event
-    this.details = tracer && new LatestDetails(tracer, () => this.events.at(-1), isSkipped);
+    const traced = this.log.restart(tracer, () => this.step >= this.sought);
     const test = hasRules ? this.setup.test : withOnly(this.setup.test, null);
     this.hasRules = hasRules;
     const event = (event: TraceEvent) => {
-      this.events.push(event);
-      this.stepOf.push(this.step);
+      this.log.add(event, this.step);
       this.state.add(event);
     };
     const manual = { ...this.runOf({ ...run, actions }), isManual: true };
-    const { world, judged } = watchRun(test, manual, this.details?.backend ?? backend(), bounds, { event });
+    const { world, judged } = watchRun(test, manual, traced ?? backend(), bounds, { event });
     if (!(world instanceof ManualWorld)) throw new Error('a manual run needs a manual world');
     this.world = world;
     this.judged = judged;
     this.state = new RunState(world.setup.plan.nodes);
-    this.events = [];
-    this.stepOf = [];
     this.step = 0;
     this.ending = undefined;
     world.begin();
@@ -247,9 +260,10 @@ export class Session {
         this.world.advance();
       }
     } catch (error) {
-      if (!(error instanceof OutsideGraph)) throw error;
+      const { challenge } = this.setup;
+      if (!(error instanceof OutsideGraph) || challenge === undefined) throw error;
       this.redo(this.world.actions, this.step - 1);
-      this.refusal = `That goes beyond this challenge, which allows ${this.setup.limits}. Try something else.`;
+      this.refusal = beyond(challenge);
       return;
     }
     this.furthest = Math.max(this.furthest, this.step);

@@ -1,13 +1,10 @@
-/** Reads the part of a frame that describes the world itself: its nodes, messages, links and latest events. */
+/** Reads the part of a frame that describes the world itself: its nodes, messages and links. */
 import type { NodeId } from '#contract';
-import { describeEvent, eventOf, type ManualWorld, short, status, type TraceEvent } from '#engine';
+import { eventOf, type ManualWorld, short, status, type TraceEvent } from '#engine';
 import type { Protocol, RequestButton } from '#grading/portable';
-import { EVENTS_MAX, type LatestDetails } from './details.ts';
-import type { FrameMessage, FrameNode, Mark } from './frame.ts';
+import type { EventLog } from './event-log.ts';
+import { type FrameMessage, type FrameNode, type Mark, MESSAGES_MAX, NODES_MAX } from './frame.ts';
 
-/** More would be unreadable, and slow to draw. */
-const NODES_MAX = 40;
-const MESSAGES_MAX = 200;
 const TIMERS_MAX = 12;
 const OUTPUTS_MAX = 2;
 /** How many events are searched for outputs. */
@@ -31,27 +28,24 @@ export function marksOf({ message }: Protocol): ReadonlyMap<string, Mark> {
   return marks;
 }
 
-/** `stepOf`: event number → the step in which it happened. */
 export function viewOf(
   world: ManualWorld,
-  events: readonly TraceEvent[],
-  stepOf: readonly number[],
+  log: EventLog,
   buttonsOf: (node: NodeId) => readonly RequestButton[],
   marks: ReadonlyMap<string, Mark>,
-  details: LatestDetails | undefined,
 ) {
+  const { events } = log;
   const shown = world.states.slice(0, NODES_MAX);
   const isShown = (node: NodeId) => (world.placeOf.get(node) ?? NODES_MAX) < NODES_MAX;
   const inFlight = world.inFlight();
   const recent = events.slice(-RECENT).reverse();
-  const latest = events.slice(-EVENTS_MAX);
   const copies = new Map<number, number>();
-  const messageOf = ({ message, ...rest }: (typeof inFlight)[number]): FrameMessage => {
-    const copy = (copies.get(rest.sent) ?? 0) + 1;
-    copies.set(rest.sent, copy);
-    const left = events[eventOf(rest.sent)]?.at ?? 0;
+  const messageOf = ({ message, sent, ...rest }: (typeof inFlight)[number]): FrameMessage => {
+    const copy = (copies.get(sent) ?? 0) + 1;
+    copies.set(sent, copy);
+    const left = events[eventOf(sent)]?.at ?? 0;
     const mark = marks.get(rest.type) ?? { label: rest.type.slice(0, 2), colour: 0 };
-    return { ...rest, key: `${rest.sent} ${copy}`, text: short(message, TEXT_MAX), left, mark };
+    return { ...rest, key: `${sent} ${copy}`, text: short(message, TEXT_MAX), left, mark };
   };
   return {
     at: world.now,
@@ -64,7 +58,7 @@ export function viewOf(
     nodes: shown.map((node) => ({
       ...nodeOf(node, world.firesTimers, buttonsOf(node.id)),
       outputs: outputsOf(node.id, recent),
-      fields: node.up ? details?.fieldsOf(node.id, world.event) : undefined,
+      fields: node.up ? log.fieldsOf(node.id) : undefined,
     })),
     messages: inFlight
       .filter(({ from, to }) => isShown(from) && isShown(to))
@@ -74,9 +68,6 @@ export function viewOf(
     cuts: shown.flatMap((from) =>
       shown.filter((to) => world.network.isCut(from.index, to.index)).map((to) => [from.id, to.id] as const),
     ),
-    events: (details?.addTo(latest) ?? latest)
-      .map((event) => ({ n: event.n, step: stepOf[event.n] ?? 0, text: describeEvent(event) }))
-      .reverse(),
   };
 }
 

@@ -44,6 +44,7 @@ const worlds: PlaygroundWorld[] = [
         ask(5, 's2', toA1(accept(2, 'y'))),
       ],
     },
+    layout: { rows: [['s1', 's2'], ['a1'], ['l1']] },
     buttons: [
       button('accept 1 (x)', 's1', toA1(accept(1, 'x'))),
       button('prepare 3', 's1', toA1(prepare(3))),

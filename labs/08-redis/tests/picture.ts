@@ -57,8 +57,12 @@ function columnsOf(all: readonly Server[]): Column[] {
   ];
   const owner = (slot: number): Column => [
     `slot ${slot}`,
-    ({ slots }) =>
-      slots?.[slot] && { text: `${brief(slots[slot].owner)}@${slots[slot].epoch}`, colour: slots[slot].epoch },
+    ({ slots }) => {
+      const claim = slots?.[slot];
+      if (claim === undefined || claim === null) return undefined;
+      const replId = all.find(({ node }) => node === claim.owner)?.replId;
+      return { text: `${brief(claim.owner)}@${claim.epoch}`, ...(replId && { colour: colourOf(replId) }) };
+    },
   ];
   const lost: BoxOf = (server) => {
     const writes = lostBy(server, all).map((write) => write.map(brief).join('='));

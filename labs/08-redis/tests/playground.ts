@@ -11,6 +11,7 @@ const { PERIOD } = redis;
 
 const abc = ['a', 'b', 'c'];
 const operated = [...redis.servers(abc, { backlog: 3 }), redis.scripted('op')];
+const besideOperator = { columns: [['op'], ['a'], ['b', 'c']] };
 const shards = redis.shardsOf([2, 2, 1]);
 /** As slow as the model allows. */
 const network = { delay: [4, 4.9] } as const;
@@ -74,6 +75,7 @@ const worlds: PlaygroundWorld[] = [
     id: 'three-servers',
     title: 'Three servers and an operator',
     plan: { nodes: operated, network, requests },
+    layout: besideOperator,
     buttons: [...commands(abc, 'x', 'y'), ...waits, ...orders],
   },
   {
@@ -88,6 +90,7 @@ const worlds: PlaygroundWorld[] = [
     id: 'three-shards',
     title: 'Three shards',
     plan: { nodes: redis.cluster(shards), network },
+    layout: { columns: shards },
     // x is in slot 0, and k1 is in slot 1.
     workload: firstWrites('x'),
     buttons: [...commands(shards.flat(), 'x', 'k1'), button('takeover', shards.flat(), () => ({ type: 'takeover' }))],
@@ -97,6 +100,7 @@ const worlds: PlaygroundWorld[] = [
     id: 'moving-a-slot',
     title: 'Moving a slot',
     plan: { nodes: redis.cluster(shards, { slots: redis.slotTable(shards, 4) }), network },
+    layout: { columns: shards },
     // Both keys are in slot 0.
     workload: firstWrites('k3', 'k7'),
     buttons: [
@@ -170,6 +174,7 @@ const confirmedAndLost: Challenge = {
   protocol: redis.partA.protocol,
   goal: confirmedKept,
   nodes: operated,
+  layout: besideOperator,
   network: 'multiset',
   prunes: [repeatedPsync, earlyOrder],
   requests: [

@@ -22,6 +22,13 @@ const tabletButton = (label: string, operation: Operation): RequestButton => ({
   request: (nth) => requestOf(operation, 10 + nth),
 });
 
+const aboveServices = {
+  rows: [
+    ['t1', 't2'],
+    ['gfs', 'chubby'],
+  ],
+};
+
 const tablets = (operations: readonly Operation[]) => ({
   plan: {
     nodes: lab.tabletNodes(lab.tabletOptions(2)),
@@ -29,6 +36,7 @@ const tablets = (operations: readonly Operation[]) => ({
     network: { delay, fifo: true, filters: [lab.stall({ from: 't2' }, 0, PERIOD / 2)] },
     requests: operations.map((it, i) => ({ at: (2 + i) * PERIOD, node: 't1', request: requestOf(it, i + 1) })),
   },
+  layout: aboveServices,
   outsideModel: [...unreliable, 'crash chubby', 'fire'] as const,
   msPerSecond,
 });
@@ -61,6 +69,12 @@ const worlds: PlaygroundWorld[] = [
       nodes: lab.gfsNodes(lab.gfsOptions(3, 2, { period: 2 * PERIOD, timeout: 6 * PERIOD, lease: 12 * PERIOD })),
       network: { delay },
       requests: [{ at: 3 * PERIOD, node: 'c1', request: append('a') }],
+    },
+    layout: {
+      rows: [
+        ['c1', 'm'],
+        ['s1', 's2', 's3'],
+      ],
     },
     outsideModel: ['crash c1', 'fire'],
     buttons: [
@@ -106,6 +120,7 @@ const challenges: Challenge[] = [
     protocol: lab.partC.protocol,
     variant: 'fence-after-reading',
     ...lab.smallTablet({ t1: [put('a', 'x')], t2: [get('a')] }, { t1: 1, t2: 1 }),
+    layout: aboveServices,
     goal: lab.rowsLinearizable,
   },
 ];

@@ -1,9 +1,11 @@
 /** The state of a playground, and everything that its controls can do. */
 import type { NodeId } from '#contract';
 import type { Move } from '#engine';
-import type { Frame, Mark, Moment, PlayedRun } from '../frame.ts';
+import type { EventFilter } from '../event-log.ts';
+import type { Frame, Mark, Moment, PlayedRun, Restriction } from '../frame.ts';
 import type { PageProgram } from '../inputs.ts';
 import type { Menu } from '../lab.ts';
+import { type Press, restrictionOn } from '../move-names.ts';
 import type { Command, Saved } from '../page-data.ts';
 import { Simulator } from './simulator.browser.ts';
 
@@ -52,14 +54,21 @@ export class Player {
   /** The selected node. A selected message takes precedence while it is in flight. */
   node: NodeId | undefined;
   message: string | undefined;
-  /** One sentence about the last thing that the user did. */
-  notice = '';
+  /** The moves that `notice` refuses, if the user may insist on them. */
+  refused: readonly (Move | Press)[] | undefined;
+  filter: EventFilter = { text: '', node: '', showsIdle: false };
+  /** The chosen tabs. */
+  stateTab: 'picture' | 'fields' = 'picture';
+  listTab: 'events' | 'messages' = 'events';
+  /** The branches of the tree of fields that are open. */
+  readonly expanded = new Set<string>();
   /** Something outside the run has gone wrong. */
   error = '';
   /** The types of the messages that have been on screen in this run. */
   readonly legend = new Map<string, Mark>();
   private readonly simulator: Simulator;
   private readonly redraw: () => void;
+  private noticeText = '';
   private graph: Blob | undefined;
   /** Where the user has taken the run. A broken program may not get that far, but the next one should. */
   private wanted: Moment | undefined;
@@ -72,6 +81,16 @@ export class Player {
     this.options = options;
     this.simulator = new Simulator(options.code);
     this.redraw = redraw;
+  }
+
+  /** One sentence about the last thing that the user did. */
+  get notice(): string {
+    return this.noticeText;
+  }
+
+  set notice(text: string) {
+    this.noticeText = text;
+    this.refused = undefined;
   }
 
   get isOpening(): boolean {
@@ -101,6 +120,8 @@ export class Player {
       this.message = undefined;
       this.error = '';
       this.legend.clear();
+      // Few events are idle when the user makes every move.
+      this.filter = { text: '', node: '', showsIdle: isChallenge };
       this.wanted = opened ? undefined : START;
       if (!isChallenge && this.program === undefined) {
         this.frame = undefined;
@@ -173,6 +194,7 @@ export class Player {
   select(node: NodeId | undefined, message?: string): void {
     this.node = node ?? this.node;
     this.message = message;
+    this.notice = '';
     this.setPlaying(this.isPlaying && message === undefined); // the message would arrive before the next click
   }
 
@@ -182,12 +204,36 @@ export class Player {
     return this.command(command);
   }
 
-  act(...moves: Move[]): Promise<unknown> {
-    return this.command({ kind: 'act', moves, at: this.now });
+  /** Undefined if at least one of the moves is allowed. */
+  restrictionOn(moves: readonly (Move | Press)[]): Restriction | undefined {
+    const found = moves.map((move) => restrictionOn(move, this.frame?.restrictions ?? []));
+    return found.includes(undefined) ? undefined : found[0];
   }
 
-  press(node: NodeId, label: string): Promise<unknown> {
-    return this.command({ kind: 'press', node, label, at: this.now });
+  /** Makes those of the moves that are allowed. If none is, it says why. */
+  act(...moves: (Move | Press)[]): void {
+    const restriction = this.restrictionOn(moves);
+    if (restriction === undefined) {
+      this.insist(moves.filter((move) => this.restrictionOn([move]) === undefined));
+      return;
+    }
+    this.isPlaying = false;
+    this.say(restriction.reason);
+    if (restriction.canBeIgnored) this.refused = moves;
+  }
+
+  insist(moves: readonly (Move | Press)[]): void {
+    void this.command({ kind: 'act', moves, at: this.now });
+  }
+
+  setFilter(change: Partial<EventFilter>): void {
+    this.filter = { ...this.filter, ...change };
+    void this.command({ kind: 'look' });
+  }
+
+  showTab(tabs: Partial<Pick<Player, 'stateTab' | 'listTab'>>): void {
+    Object.assign(this, tabs);
+    this.redraw();
   }
 
   save(): Promise<Saved | undefined> {
@@ -211,14 +257,14 @@ export class Player {
     return this.enqueue(async () => {
       if (command.kind === 'seek' && this.latest?.kind === 'seek' && this.latest !== command) return undefined;
       const before = this.frame;
-      const result = await this.simulator.execute(command);
+      const result = await this.simulator.execute({ command, filter: this.filter });
       if (result.kind !== 'done') return this.recover(result, before);
-      if (result.frame === undefined || command.kind === 'save') return result.saved;
+      this.show(result.frame);
+      if (command.kind === 'save' || command.kind === 'look') return result.saved;
       const { at, taken, actions, refusal, ending } = result.frame;
       const isFlowing = command.kind === 'play' && refusal === undefined && ending === undefined;
-      this.show(result.frame);
       this.now = isFlowing ? Math.max(at, this.now) : at;
-      if (command.kind === 'act' || command.kind === 'press') this.run = { ...this.run, actions };
+      if (command.kind === 'act') this.run = { ...this.run, actions };
       this.wanted = { at, taken };
       if (refusal !== undefined || command.kind !== 'play') this.notice = refusal ?? '';
       if (refusal !== undefined) this.isPlaying = false;
@@ -226,9 +272,9 @@ export class Player {
     });
   }
 
-  private show(frame: Frame | undefined): void {
+  private show(frame: Frame): void {
     this.frame = frame;
-    for (const { type, mark } of frame?.messages ?? []) this.legend.set(type, mark);
+    for (const { type, mark } of frame.messages) this.legend.set(type, mark);
   }
 
   private async reopen(moment: Moment | undefined, event?: number): Promise<void> {
@@ -236,10 +282,11 @@ export class Player {
     if (program === undefined) return;
     // A file's `stop` only says where to open the run. Once the user has moved on, it must not end the run.
     const run = moment ? { ...this.run, actions: this.run.actions.filter(({ kind }) => kind !== 'stop') } : this.run;
-    const result = await this.simulator.execute({ kind: 'open', run, program, moment, event });
+    const command: Command = { kind: 'open', run, program, moment, event };
+    const result = await this.simulator.execute({ command, filter: this.filter });
     if (result.kind !== 'done') return moment === BEFORE_BOOTS ? undefined : this.recover(result, undefined);
     this.show(result.frame);
-    const { at = 0, nextAt = 0, ending } = result.frame ?? {};
+    const { at, nextAt, ending } = result.frame;
     this.now = ending === undefined ? Math.max(at, Math.min(moment?.at ?? at, nextAt)) : at;
   }
 

@@ -1,10 +1,11 @@
 /** The playground as a component: it fills an element of a lab's page, of a chapter, or of a page of its own. */
 import { render } from 'lit-html';
 import type { PlayedRun } from '../frame.ts';
+import type { Size } from '../geometry.ts';
 import type { PageProgram } from '../inputs.ts';
-import { layoutOf } from './layout.browser.ts';
 import { Player, type PlaygroundOptions } from './player.browser.ts';
 import { listenForShortcuts } from './shortcuts.browser.ts';
+import { contentOf } from './stage.browser.ts';
 
 export type { PlaygroundOptions };
 
@@ -15,6 +16,14 @@ export class PlaygroundView {
   private isFrameRequested = false;
   /** When the last animation frame was drawn. Undefined if the clock was not running then. */
   private drawnAt: number | undefined;
+  /** The element that holds the cluster, which is laid out to fit its size. */
+  private drawing: Element | null = null;
+  private size: Size | undefined;
+  private readonly resizes = new ResizeObserver(([entry]) => {
+    if (entry === undefined || entry.contentRect.width === 0) return;
+    this.size = entry.contentRect;
+    this.requestFrame();
+  });
 
   /** Runs nothing yet. The playground is as high as `element`, which therefore needs a height. */
   constructor(element: HTMLElement, options: PlaygroundOptions) {
@@ -69,6 +78,14 @@ export class PlaygroundView {
       this.drawnAt = now;
       this.requestFrame();
     }
-    render(layoutOf(player), this.root);
+    render(contentOf(player, this.size), this.root);
+    this.observe(this.root.querySelector('.drawing'));
+  }
+
+  private observe(drawing: Element | null): void {
+    if (drawing === this.drawing) return;
+    this.drawing = drawing;
+    this.resizes.disconnect();
+    if (drawing !== null) this.resizes.observe(drawing);
   }
 }

@@ -1,10 +1,18 @@
-/** The page's side of the worker: it sends one command at a time, and replaces a worker that stops answering. */
-import type { Command, Reply } from '../page-data.ts';
+/**
+ * The page's side of the worker: it sends one command at a time. A program runs in the worker, so nothing that comes
+ * from there is trusted, and a worker that misbehaves is replaced.
+ */
+import { matches } from '#grading/portable';
+import { type Order, Reply, WORKING_EVERY_MS } from '../page-data.ts';
 
 /** The step counter stops a program's own loops, but not a built-in function that takes forever. */
-const PATIENCE_MS = 4000;
+const SILENCE_MAX_MS = 4000;
+/** For one command, however often the worker says that it is working. */
+const COMMAND_MAX_MS = 60_000;
 
 export type Result = Exclude<Reply, { kind: 'working' }> | { readonly kind: 'hung' };
+
+const failure = (text: string): Result => ({ kind: 'error', text });
 
 export class Simulator {
   private readonly code: () => Promise<string>;
@@ -15,10 +23,11 @@ export class Simulator {
     this.code = code;
   }
 
-  /** Wait for each result before the next call. After `hung`, the next command must be `open`. */
-  async execute(command: Command): Promise<Result> {
+  /** Wait for each result before the next call. Unless it is `done`, the next command must be `open`. */
+  async execute(order: Order): Promise<Result> {
+    if (this.worker === undefined && order.command.kind !== 'open') return failure('Its worker was stopped.');
     this.worker ??= await this.start();
-    return this.send(this.worker, command);
+    return this.send(this.worker, order);
   }
 
   /** No program has run yet, so a slow machine may take as long as it needs. */
@@ -35,20 +44,36 @@ export class Simulator {
     return worker;
   }
 
-  private send(worker: Worker, command: Command): Promise<Result> {
+  private send(worker: Worker, order: Order): Promise<Result> {
     return new Promise((resolve) => {
-      const giveUp = () => {
+      const deadline = performance.now() + COMMAND_MAX_MS;
+      let signsLeft = COMMAND_MAX_MS / WORKING_EVERY_MS;
+      const stop = (result: Result) => {
+        clearTimeout(watchdog);
+        worker.onmessage = worker.onmessageerror = worker.onerror = null;
         worker.terminate();
         this.worker = undefined;
-        resolve({ kind: 'hung' });
+        resolve(result);
       };
-      let watchdog = setTimeout(giveUp, PATIENCE_MS);
-      worker.onmessage = ({ data }: MessageEvent<Reply>) => {
+      const onSilence = () => stop({ kind: 'hung' });
+      const onNonsense = () => stop(failure('Its worker sent something unexpected.'));
+      let watchdog = setTimeout(onSilence, SILENCE_MAX_MS);
+      worker.onerror = (event) => {
+        event.preventDefault(); // it is not an error of the page
+        stop(failure('Its worker crashed.'));
+      };
+      worker.onmessageerror = onNonsense;
+      worker.onmessage = ({ data }: MessageEvent<unknown>) => {
         clearTimeout(watchdog);
-        if (data.kind === 'working') watchdog = setTimeout(giveUp, PATIENCE_MS);
-        else resolve(data);
+        if (!matches(Reply, data)) return onNonsense();
+        if (data.kind !== 'working') {
+          worker.onmessage = onNonsense; // until the next command, it has nothing to say
+          return resolve(data);
+        }
+        if (--signsLeft < 0 || performance.now() > deadline) return onSilence();
+        watchdog = setTimeout(onSilence, SILENCE_MAX_MS);
       };
-      worker.postMessage(command);
+      worker.postMessage(order);
     });
   }
 }

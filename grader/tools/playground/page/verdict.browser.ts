@@ -2,8 +2,10 @@
 import { html, nothing } from 'lit-html';
 import { explanationOf } from '#views/browser';
 import type { Ending, Frame } from '../frame.ts';
+import { assumptionOf } from '../restrictions.ts';
 import type { Player } from './player.browser.ts';
 import { problemList, withLinks } from './sources.browser.ts';
+import { button } from './widgets.browser.ts';
 
 export function verdict(player: Player, frame: Frame | undefined) {
   const { challenge, error, program } = player;
@@ -12,9 +14,8 @@ export function verdict(player: Player, frame: Frame | undefined) {
   const isWon = challenge !== undefined && ending?.kind === 'failed';
   // A file with problems is left out of the program, so its class is missing. Saying so would only confuse.
   const isFollowOn = hasProblems && ending?.kind === 'failed' && frame?.at === 0;
-  return html`${challenge && !isWon ? task(challenge) : nothing}
-    ${frame?.isScripted ? scripted(player, frame) : nothing}
-    <div role="alert">
+  return html`<div class="verdict" role="alert">
+      ${frame?.isScripted && ending === undefined ? scripted(player) : nothing}
       ${frame?.outsideModel.length ? outsideModel(frame) : nothing}
       ${error === '' ? nothing : html`<p class="card failed">${error}</p>`}
       ${hasProblems ? problemList(player, program.problems) : nothing}
@@ -28,18 +29,22 @@ export function verdict(player: Player, frame: Frame | undefined) {
     </div>`;
 }
 
-const outsideModel = (frame: Frame) =>
-  html`<p class="card"><b>This lab assumes that these faults never happen: ${frame.outsideModel.join(', ')}.</b>
-    From here on, even a correct program may get stuck or fail. Rewind to take them back.</p>`;
+function outsideModel(frame: Frame) {
+  const assumptions = new Intl.ListFormat('en-GB').format(frame.outsideModel.map(assumptionOf));
+  return html`<p class="card warning"><b>This world assumes that ${assumptions}.</b>
+    From here on, even a correct program may get stuck or fail. Rewind to take that back.</p>`;
+}
 
-const task = ({ title, task, hint }: NonNullable<Player['challenge']>) =>
-  html`<div class="card"><h2>Challenge: ${title}</h2><p>${task}</p>
-    <details><summary>Hint</summary><p>${hint}</p></details></div>`;
+/** A challenge's task, until it is won. */
+export function task({ challenge }: Player, { ending }: Frame) {
+  if (challenge === undefined || ending?.kind === 'failed') return nothing;
+  return html`<div class="card task"><h2>Challenge: ${challenge.title}.</h2> <p>${challenge.task}</p>
+    <details><summary>Hint</summary><p>${challenge.hint}</p></details></div>`;
+}
 
-const scripted = (player: Player, { ending }: Frame) =>
+const scripted = (player: Player) =>
   html`<p class="card">This is the schedule of the test <code>${player.run.test}</code>, with the current program.
-    Rewind to any event and act: from then on, you replace the test.
-    ${ending ? nothing : html`<button type="button" @click=${() => player.act()}>Go on from here</button>`}</p>`;
+    Once you act, you replace the test. ${button('Go on from here', () => player.act())}</p>`;
 
 function ended(player: Player, ending: Ending) {
   if (ending.kind !== 'failed') {

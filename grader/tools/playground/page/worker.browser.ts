@@ -1,19 +1,29 @@
 /** Runs the simulation, so that a program which never returns cannot freeze the page. */
 import { encodeTranscript, type StateGraph } from '#engine';
+import { loadSealed, sealRealm } from '#grading/sealed';
 import { type LabDefinitions, PlaygroundLab } from '../lab.ts';
-import type { Command, Reply, Saved } from '../page-data.ts';
+import { type Command, type Order, type Reply, type Saved, WORKING_EVERY_MS } from '../page-data.ts';
 import type { Session } from '../session.ts';
 
 let session: Session; // the page sends `open` first
+let repliedAt = 0;
 
-const reply = (it: Reply) => postMessage(it);
+function reply(it: Reply): void {
+  repliedAt = performance.now();
+  postMessage(it);
+}
+
+function onProgress(): void {
+  if (performance.now() - repliedAt >= WORKING_EVERY_MS) reply({ kind: 'working' });
+}
 
 export function serveLab(definitions: LabDefinitions): void {
-  const lab = new PlaygroundLab(definitions);
-  addEventListener('message', async ({ data }: MessageEvent<Command>) => {
+  sealRealm(); // now, because the page's watchdog does not run yet
+  const lab = new PlaygroundLab(definitions, loadSealed);
+  addEventListener('message', async ({ data: { command, filter } }: MessageEvent<Order>) => {
     try {
-      const saved = await execute(lab, data);
-      reply({ kind: 'done', frame: session.frame(), saved });
+      const saved = await execute(lab, command);
+      reply({ kind: 'done', frame: session.frame(filter), saved });
     } catch (error) {
       reply({ kind: 'error', text: error instanceof Error ? error.message : String(error) });
     }
@@ -26,7 +36,7 @@ async function execute(lab: PlaygroundLab, command: Command): Promise<Saved | un
     case 'open': {
       const { run, program, moment, event } = command;
       const runnable = program instanceof Blob ? await graphIn(program) : program;
-      session = lab.open(run, runnable, { isTraced: true, onProgress: () => reply({ kind: 'working' }) });
+      session = lab.open(run, runnable, { isTraced: true, onProgress });
       if (moment === undefined) session.finish();
       else session.reach(moment);
       if (event !== undefined) session.rewindTo(event);
@@ -42,16 +52,15 @@ async function execute(lab: PlaygroundLab, command: Command): Promise<Saved | un
     case 'back':
       session[command.kind]();
       break;
+    case 'look':
+      break;
     case 'act':
       session.act(command.moves, command.at);
       break;
-    case 'press':
-      session.act([session.requestOf(command.node, command.label)], command.at);
-      break;
     case 'save':
       return {
-        run: session.played(),
-        scenario: session.scenario(),
+        actions: session.played().actions,
+        nodes: session.results(),
         transcript: encodeTranscript(session.transcript(command.origin)).slice(),
       };
     default:

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import { labFolders, loadSuite } from '#grading';
+import { matches } from '#grading/portable';
+import { Frame } from '../../playground/frame.ts';
 import { act, after, labWith } from './lab.fixture.ts';
 
 test.for(labFolders())('%s: no button makes the solution fail in a world that a test made', async (id) => {
@@ -13,6 +15,7 @@ test.for(labFolders())('%s: no button makes the solution fail in a world that a 
     for (const { id: node, buttons } of session.frame().nodes)
       for (const label of buttons) act(session, session.requestOf(node, label));
     after(session, 200);
+    if (!matches(Frame, structuredClone(session.frame()))) failures.push(`${test}: the page would reject its frame`);
     const { because } = session.counterexample() ?? {};
     if (because) failures.push(`${test}: ${because}`);
   }

@@ -10,7 +10,8 @@ import { barriers } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
 import { started } from '#dev/commands';
 import { copyCourse, solve } from '#dev/course-copy';
-import { courseRoot, labFolders, loadManifest, makeTempFolder, readProgram } from '#grading';
+import { gradingOf } from '#dev/edited-solution';
+import { courseRoot, labFolders, loadManifest, makeTempFolder } from '#grading';
 import { figure } from '../../figures/figure.ts';
 import { simulate } from '../../figures/simulate.ts';
 import { loadLab, pageProgram, standalonePage } from '../../playground/index.ts';
@@ -37,17 +38,27 @@ async function visit(address: string): Promise<Page> {
     expect(errors).toEqual([]);
   });
   await page.goto(address);
-  await page.waitForSelector('svg.cluster');
+  await page.waitForSelector('svg.cluster, .card.failed');
   return page;
 }
 
-/** A self-contained page with the solution. `code`: replaces the built program. */
-async function visitSolution(id: string, code?: string): Promise<Page> {
+interface Changes {
+  /** Replaces the built program. */
+  readonly code?: string;
+  /** Edits of the solution's files. */
+  readonly edits?: { readonly [file: string]: [string, string][] };
+  /** Runs first in the worker, and stands for a program that has escaped from the sandbox. */
+  readonly intruder?: string;
+}
+
+/** A self-contained page with the solution. */
+async function visitSolution(id: string, { code, edits = {}, intruder = '' }: Changes = {}): Promise<Page> {
   const lab = await loadLab(loadManifest(id));
-  const program = await pageProgram(lab, readProgram(id, { kind: 'solution' }));
+  const program = await pageProgram(lab, gradingOf(id).programOf({ kind: 'solution' }, edits));
   const built = { ...program.built, ...(code && { code }) };
   const file = join(folder, `${id}.html`);
-  writeFileSync(file, await standalonePage(lab, { program: { ...program, built } }));
+  const page = await standalonePage(lab, { program: { ...program, built } });
+  writeFileSync(file, page.replace(`"workerCode":"'use strict';`, `$&${intruder}`));
   return visit(pathToFileURL(file).href);
 }
 
@@ -66,7 +77,7 @@ async function served(...words: string[]): Promise<string> {
 /** Presses a key, and waits until the newest event matches. */
 async function press(page: Page, key: string, event: RegExp): Promise<void> {
   await page.keyboard.press(key);
-  await page.locator('.list.paused li:first-child', { hasText: event }).waitFor();
+  await page.locator('.events .current', { hasText: event }).waitFor();
 }
 
 async function selectMessage(page: Page, title: string): Promise<void> {
@@ -75,6 +86,7 @@ async function selectMessage(page: Page, title: string): Promise<void> {
 }
 
 async function download(page: Page, name: string): Promise<string> {
+  if (!(await page.getByRole('button', { name }).isVisible())) await page.getByText('Save', { exact: true }).click();
   const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name }).click()]);
   await file.saveAs(join(folder, file.suggestedFilename()));
   return join(folder, file.suggestedFilename());
@@ -84,6 +96,7 @@ test("the playground and the viewer show a node's fields as a tree, and what it 
   const page = await visitSolution('00-warm-up');
   await page.getByRole('button', { name: 'Step' }).click();
   await press(page, 'r', /changes waiting/);
+  await page.getByRole('button', { name: 'Fields of c1' }).click();
   const changed = page.locator('.fields summary .changed');
   await changed.click();
   expect(await page.locator('.fields ul ins').textContent()).toMatch(/^"\w+"$/);
@@ -105,7 +118,7 @@ test.for(labFolders())('%s: every world and challenge opens offline, and is acce
   await page.getByLabel('Speed').selectOption('16');
   await page.getByRole('button', { name: 'Play', exact: true }).click();
   await page
-    .locator('.list li', { hasText: /receives|is asked/ })
+    .locator('.events li', { hasText: /receives|is asked/ })
     .first()
     .waitFor();
   await page.getByRole('button', { name: 'Pause', exact: true }).click();
@@ -141,7 +154,7 @@ test('a student finds a bug by keyboard, saves the run, and fixes the bug', asyn
   await press(page, 'd', /s receives ask/);
   await selectMessage(page, 'Message from s to c1');
   await page.keyboard.press('u');
-  await page.getByRole('heading', { name: 'In flight 2' }).waitFor();
+  await page.getByRole('button', { name: 'In flight (2)' }).waitFor();
   await press(page, 'd', /c1 receives answer.*outputs/);
   await page.keyboard.press('Space');
   const card = page.locator('.card.failed');
@@ -177,7 +190,11 @@ test('a student finds a bug by keyboard, saves the run, and fixes the bug', asyn
   }
   write('if (!this.waiting.delete(id)) return;');
   await card.waitFor({ state: 'detached' });
-  expect(await page.locator('.list.paused li, .list li', { hasText: 'c1 receives answer' }).count()).toBeGreaterThan(1);
+  await page.getByLabel('Filter the events').fill('c1 receives'); // its letters are not shortcuts
+  await page.locator('.events li', { hasText: 'starts' }).first().waitFor({ state: 'detached' });
+  expect(await page.locator('.events li', { hasText: 'c1 receives answer' }).count()).toBeGreaterThan(1);
+  await page.getByLabel('Filter the events').clear();
+  await page.getByLabel('Filter the events').blur();
   await press(page, 'ArrowLeft', /./);
   expect(await lockstep('replay', await download(page, 'Replay'))).toMatchObject({ code: 0 });
 
@@ -203,13 +220,50 @@ test('a student finds a bug by keyboard, saves the run, and fixes the bug', asyn
 });
 
 test('a program that never returns is stopped, and the page stays usable', async () => {
-  const page = await visitSolution('00-warm-up', '() => () => { for (;;); }');
+  const page = await visitSolution('00-warm-up', { code: '() => () => { for (;;); }' });
   await page.getByText('did not return').waitFor();
   await page
     .getByLabel('World or challenge')
     .selectOption({ index: (await page.locator('.toolbar option').count()) - 1 });
-  await page.locator('.list li', { hasText: 'starts' }).first().waitFor();
+  await page.locator('.events li', { hasText: 'starts' }).first().waitFor();
   expect(await page.locator('.card.failed').count()).toBe(0);
+});
+
+test('a move that the world rules out is disabled, and a program has only the built-ins of the course', async () => {
+  const edits: Changes['edits'] = { 'client.ts': [['this.ask(id);', "Object(new Set())['union'](new Set());"]] };
+  const page = await visitSolution('00-warm-up', { edits });
+  expect(await page.getByRole('button', { name: 'Crash' }).isDisabled()).toBe(true);
+  await page.keyboard.press('c');
+  await page.getByText('This world assumes that no node crashes.').waitFor();
+  await page.getByRole('button', { name: 'Do it anyway' }).click();
+  await page.locator('.card.warning').waitFor();
+  await page.keyboard.press('2');
+  await page.getByRole('heading', { name: 'Node c2' }).waitFor();
+  await page.keyboard.press('r');
+  await page.locator('.card.failed', { hasText: /union is not a function/ }).waitFor();
+});
+
+test('a worker that forges a frame, floods the page or dies is replaced', async () => {
+  // It misbehaves in one way for each of three commands.
+  const intruder = `const post = postMessage; let kind;
+    addEventListener('message', ({ data }) => { kind = data.command.kind; });
+    self.postMessage = (reply) => {
+      if (kind === 'forward') post({ ...reply, frame: { ...reply.frame, step: { markup: true } } });
+      else if (kind === 'back') for (;;) post({ kind: 'working' });
+      else if (kind === 'act') setTimeout(() => { throw new Error('dead'); });
+      else post(reply);
+    };`.replaceAll('\n', ' ');
+  const page = await visitSolution('00-warm-up', { intruder });
+  for (const [key, text] of [
+    ['ArrowRight', 'sent something unexpected'],
+    ['ArrowLeft', 'did not return'],
+    ['r', 'crashed'],
+  ] as const) {
+    await page.keyboard.press(key);
+    await page.locator('.card.failed', { hasText: text }).waitFor();
+    await page.getByRole('button', { name: 'Start again' }).click();
+    await page.locator('.stage[aria-busy=false]:not(:has(.card.failed))').waitFor();
+  }
 });
 
 test('--out names no path of this machine, and mistakes in the command are explained', async () => {

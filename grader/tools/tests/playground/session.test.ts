@@ -11,9 +11,12 @@ import {
   replayTranscript,
   splitChoices,
 } from '#grading';
-import { defaultPlayground } from '#grading/portable';
+import { defaultPlayground, matches } from '#grading/portable';
+import { figureSource } from '../../playground/figure-source.ts';
+import { Frame } from '../../playground/frame.ts';
 import type { PlayedRun } from '../../playground/index.ts';
 import { PlaygroundLab } from '../../playground/lab.ts';
+import { restrictionOn } from '../../playground/move-names.ts';
 import { playAtRandom } from '../../playground/players.ts';
 import type { Session } from '../../playground/session.ts';
 import { act, after, labWith } from './lab.fixture.ts';
@@ -30,13 +33,21 @@ function campaigning(): Session {
 }
 
 const votesAsked = (events: string, node: string) => events.split(`${node} receives requestVote`).length - 1;
+const reasonsIn = (session: Session, ...moves: Move[]) =>
+  moves.map((move) => restrictionOn(move, session.frame().restrictions)?.reason);
 const toS2 = { from: 's1', to: 's2', type: 'requestVote' };
 
 test('a fault that the lab rules out is reported at once, until it is rewound', async () => {
   const { playground, built } = await labWith('09-mapreduce-gfs-bigtable');
   const session = playground.open({ test: playground.menu.worlds[0]?.test ?? '', seed: 1, actions: [] }, built);
+  const drop = { kind: 'drop', from: 'w1', to: 'co', type: 'heartbeat' } as const;
   session.play(0);
-  session.act([{ kind: 'drop', from: 'w1', to: 'co', type: 'heartbeat' }], 0);
+  expect(reasonsIn(session, drop, { kind: 'crash', node: 'co' }, { kind: 'crash', node: 'w1' })).toEqual([
+    'This world assumes that no message is lost.',
+    'This world assumes that co never crashes.',
+    undefined,
+  ]);
+  session.act([drop], 0);
   expect(session.frame()).toMatchObject({ outsideModel: ['drop'], ending: undefined });
   session.seek(0);
   expect(session.frame().outsideModel).toEqual([]);
@@ -130,6 +141,53 @@ describe('the timeline', () => {
   });
 });
 
+describe('the list of events', () => {
+  const settled = () => {
+    const run = { test: 'play-five-servers', seed: 1, actions: [] };
+    const session = raft.playground.open(run, raft.built, { isTraced: true });
+    session.reach({ at: 2_000_000, taken: 0 });
+    return session;
+  };
+  const textsOf = (session: Session, filter: object) =>
+    session.frame({ text: '', node: '', showsIdle: false, ...filter }).events.map(({ text }) => text);
+
+  test('looks past the heartbeats, and can be searched', () => {
+    const session = settled();
+    expect(textsOf(session, { showsIdle: true }).join()).not.toContain('stores');
+    expect(textsOf(session, {})).toHaveLength(40);
+    expect(textsOf(session, {}).join()).toContain('s1 is asked');
+    expect(textsOf(session, { text: 'receives REQUESTVOTE', node: 's3' })).toEqual([
+      expect.stringContaining('s3 receives requestVote'),
+    ]);
+  });
+
+  test('keeps the changed fields of old events after a rewind', () => {
+    const session = settled();
+    const before = textsOf(session, {});
+    const event = (session.frame().latest?.n ?? 0) - 5;
+    session.rewindTo(event);
+    expect(session.frame().latest?.n).toBe(event);
+    expect(textsOf(session, {})).toEqual(before);
+    expect(before.join()).toContain('changes');
+  });
+});
+
+test('a saved figure quotes what the worker says', () => {
+  const run = { test: 'play-lossy', seed: 1, actions: [] };
+  const source = figureSource({ lab: RAFT, run, variant: undefined, breaks: "a', b: '", last: 1 });
+  expect(source).toContain(`breaks: "a', b: '",`);
+});
+
+test('nodes stand in rows by role, and those of a test stand where a world has their role', async () => {
+  const lab = '09-mapreduce-gfs-bigtable';
+  const test = (await loadSuite(lab)).public.find(({ part, kind }) => part === 'C' && kind === 'scenario')?.id ?? '';
+  const { playground, built } = await labWith(lab, { kind: 'solution' }, test);
+  const layoutOf = (test: string) => playground.open({ test, seed: 1, actions: [] }, built).frame().layout;
+  expect(layoutOf('play-word-count')).toEqual({ rows: [['co'], ['w1', 'w2', 'w3'], ['gfs']] });
+  expect(layoutOf(test)).toEqual({ rows: [expect.arrayContaining(['t1']), ['gfs', 'chubby']] });
+  expect(campaigning().frame().layout).toBe('ring');
+});
+
 test('the rules catch a wrong program that is steered at random, and replay agrees', async () => {
   const { playground, built } = await labWith(RAFT, { kind: 'variant', id: 'only-length-checked' });
   const sessions = [1, 2].map((seed) => {
@@ -170,6 +228,7 @@ describe('a counterexample', async () => {
     const solution = await labWith(lab, { kind: 'solution' }, test);
     const session = solution.playground.open(run, built, { isTraced: true });
     session.finish();
+    expect(matches(Frame, structuredClone(session.frame()))).toBe(true);
     const { because, events = [] } = session.counterexample() ?? {};
     expect(original).toMatchObject({ because, events: withDetails(events, saved.transcript.details ?? []) });
     expect(session.frame().events.map(({ text }) => text)).toEqual(
@@ -260,10 +319,18 @@ test('a challenge refuses a move that leaves its state graph, and stays playable
   const { graph } = raft.playground.graphOf('lose-an-entry', built);
   const session = raft.playground.open({ test: 'play-lose-an-entry', seed: 1, actions: [] }, graph);
   session.play(0);
+  expect(reasonsIn(session, { kind: 'crash', node: 's2' }, { kind: 'heal', from: 's3', to: 's1' })).toEqual([
+    'In this challenge, no node crashes.',
+    'In this challenge, s1 and s3 stay apart.',
+  ]);
+  const stand = { kind: 'fire', node: 's1', timer: 'election' } as const;
+  const foreseen: unknown[] = [];
   const refusals = [1, 2, 3, 4, 5].map(() => {
-    act(session, { kind: 'fire', node: 's1', timer: 'election' });
+    foreseen.push(...reasonsIn(session, stand));
+    act(session, stand);
     return session.frame().refusal;
   });
+  expect(foreseen).toEqual(refusals);
   expect([refusals[0], refusals[4]]).toEqual([undefined, expect.stringContaining('allows terms up to 5')]);
   act(session, { kind: 'crash', node: 's2' });
   expect(session.frame()).toMatchObject({ refusal: undefined, taken: refusals.filter((it) => !it).length + 1 });

@@ -12,6 +12,7 @@ import {
   splitChoices,
 } from '#grading';
 import { playAtRandom } from '../../playground/players.ts';
+import { scenarioSource } from '../../playground/scenario-source.ts';
 import type { Session } from '../../playground/session.ts';
 import type { TestCluster } from '../../testing/cluster.ts';
 import { type SavedRun, TestedLab } from '../../testing/tested-lab.ts';
@@ -31,10 +32,14 @@ async function run(source: string, lab: TestedLab) {
   return { error, events: cluster?.trace.split('\n') ?? [] };
 }
 
+/** `run` gives a scenario its lab, so the name in the source does not matter. */
+const scenarioOf = (session: Session): string =>
+  scenarioSource('lab', session.played(), { ending: session.frame().ending, nodes: session.results() });
+
 /** The same events, and it fails exactly if the run did. */
 async function expectRepeated(session: Session, lab: TestedLab): Promise<void> {
   const { ending, events: latest } = session.frame();
-  const { error, events } = await run(session.scenario(), lab);
+  const { error, events } = await run(scenarioOf(session), lab);
   expect(events.slice(latest.at(-1)?.n)).toEqual(latest.map(({ text }) => text).reverse());
   expect(error).toEqual(ending?.kind === 'failed' ? expect.objectContaining({ name: 'AssertionError' }) : undefined);
 }
@@ -75,7 +80,7 @@ test('a scenario notices a change that violates no rule', async () => {
   const session = playground.open({ test: 'play-lossy', seed: 1, actions: [] }, built);
   session.play(200_000);
   const program = gradingOf(id).programOf({ kind: 'solution' }, { 'client.ts': [['this.ask(id);', '']] });
-  const { error } = await run(session.scenario(), new TestedLab(loadManifest(id), program, () => {}));
+  const { error } = await run(scenarioOf(session), new TestedLab(loadManifest(id), program, () => {}));
   expect(error).toMatchObject({ actual: { waiting: 1 }, expected: { waiting: 0 } });
 });
 
@@ -96,7 +101,7 @@ test.each(['promise-in-memory', 'written-lazily', 'promise-leaves-first'])(
     session.finish();
     expect(session.frame().ending?.kind).toBe('failed');
     await expectRepeated(session, wrong);
-    expect((await run(session.scenario(), tested(lab, { kind: 'solution' }))).error).toBeUndefined();
+    expect((await run(scenarioOf(session), tested(lab, { kind: 'solution' }))).error).toBeUndefined();
 
     session.seek(session.frame().step - 2);
     playAtRandom(session, 1, 12);

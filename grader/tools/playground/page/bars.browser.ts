@@ -1,0 +1,62 @@
+/** The bar above the playground, with its menu, and the timeline below it. */
+import { html, nothing } from 'lit-html';
+import { live } from 'lit-html/directives/live.js';
+import type { Frame } from '../frame.ts';
+import { OPENED_RUN, type Player, speeds } from './player.browser.ts';
+import { saveControl } from './saving.browser.ts';
+import { button, dropDown, inputOf, msOf } from './widgets.browser.ts';
+
+export function toolbar(player: Player) {
+  const isInChapter = player.options.challenge !== undefined;
+  const isWorld = player.options.menu.worlds.some(({ test }) => test === player.chosen);
+  return html`<div class="toolbar">
+    ${isInChapter ? nothing : menu(player)}
+    ${button('Start again', () => player.startAgain())}
+    ${isWorld ? button('New seed', () => player.startAgain(player.run.seed + 1)) : nothing}
+    <div class="end">${isInChapter ? nothing : saveControl(player)} ${dropDown('Help', help(player))}</div>
+  </div>`;
+}
+
+function menu(player: Player) {
+  const { opened, chosen, program } = player;
+  const { worlds, challenges } = player.options.menu;
+  const options = (items: readonly { readonly test: string; readonly title: string }[]) =>
+    items.map(({ test, title }) => html`<option value=${test} .selected=${live(test === chosen)}>${title}</option>`);
+  const whose = program === undefined || program.label === 'handed in' ? 'Your program' : `Program: ${program.label}`;
+  return html`<select aria-label="World or challenge" @change=${(event: Event) => player.start(inputOf(event).value)}>
+    ${options(opened ? [{ test: OPENED_RUN, title: `The run of ${opened.run.test}` }] : [])}
+    <optgroup label=${whose}>${options(worlds)}</optgroup>
+    ${challenges.length === 0 ? nothing : html`<optgroup label="Challenges">${options(challenges)}</optgroup>`}
+  </select>`;
+}
+
+function help({ challenge, frame }: Player) {
+  const rules = challenge ? [] : (frame?.rules ?? []);
+  return html`<p>The dots are messages, and the arc around a node is a timer running down. Select a node or a message
+      to do something to it. Choose an event to rewind to it.</p>
+    <dl>
+      <dt><kbd>1</kbd> to <kbd>9</kbd></dt><dd>select a node</dd>
+      <dt><kbd>M</kbd></dt><dd>select the next message</dd>
+      <dt><kbd>+</kbd> <kbd>-</kbd></dt><dd>change the speed</dd>
+    </dl>
+    ${rules.length === 0 ? nothing : html`<p class="key">This run is checked against ${rules.join(', ')}.</p>`}`;
+}
+
+export function timeline(player: Player, frame: Frame) {
+  const isOver = frame.ending !== undefined;
+  const isPlaying = player.isPlaying && !isOver;
+  const seek = (event: Event) => player.go({ kind: 'seek', step: Number(inputOf(event).value) });
+  const option = (it: number) => html`<option value=${it} .selected=${live(it === player.speed)}>${it}×</option>`;
+  return html`<div class="timeline">
+    <button type="button" class="primary" aria-keyshortcuts="Space" ?disabled=${isOver}
+      @click=${() => player.setPlaying(!isPlaying)}>${isPlaying ? 'Pause' : 'Play'}<kbd aria-hidden="true">Space</kbd></button>
+    ${button('Back', () => player.go({ kind: 'back' }), 'ArrowLeft', frame.step === 0)}
+    ${button('Step', () => player.go({ kind: 'forward' }), 'ArrowRight', isOver)}
+    <input type="range" aria-label="Timeline" aria-valuetext=${msOf(frame.at)} min="0" max=${frame.steps}
+      .value=${live(String(frame.step))} @input=${seek}>
+    <span class="clock">${msOf(player.now)}</span>
+    <select aria-label="Speed" title="Speed" @change=${(event: Event) => player.setSpeed(Number(inputOf(event).value))}>
+      ${speeds.map(option)}
+    </select>
+  </div>`;
+}
