@@ -33,7 +33,7 @@ export {
 } from './effects.ts';
 export type { HandlerPlace } from './handler-bytes.ts';
 export { type BootedProgram, LiveBackend, type LiveProgram, type LoadHooks, type StartBoot } from './live-backend.ts';
-export { FOREVER_MS, ManualWorld, type MessageInFlight } from './manual-world.ts';
+export { FOREVER_MS, ManualWorld } from './manual-world.ts';
 export { checkedNodeError, isProgramPath, ReplayMismatch } from './node-error-bytes.ts';
 export { blind, type ChoicePoint, type Observer } from './observer.ts';
 export { PartialReplay, RecordedSchedule } from './partial-replay.ts';

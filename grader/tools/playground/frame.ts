@@ -27,7 +27,7 @@ export const EVENTS_MAX = 40;
 
 export const object = <T extends TProperties>(properties: T) =>
   Type.Unsafe<Readonly<Static<TObject<T>>>>(Type.Object(properties, { additionalProperties: false }));
-export const list = <T extends TSchema>(item: T, maxItems = Number.MAX_SAFE_INTEGER) =>
+const list = <T extends TSchema>(item: T, maxItems = Number.MAX_SAFE_INTEGER) =>
   Type.Unsafe<readonly Static<T>[]>(Type.Array(item, { maxItems }));
 export const optional = <T extends TSchema>(value: T) => Type.Optional(Type.Union([value, Type.Undefined()]));
 
@@ -135,3 +135,12 @@ export const Frame = object({
   refusal: optional(Type.String()),
 });
 export type Frame = Static<typeof Frame>;
+
+/** The run so far. It has no source code, because the user will run what the page saves. */
+export const Saved = object({
+  actions: list(checked.Action),
+  /** `status` is null if the node is down or has none. */
+  nodes: list(object({ id: Type.String(), status: checked.Json, outputs: list(checked.Json) })),
+  transcript: Type.Unsafe<Uint8Array<ArrayBuffer>>(Type.Uint8Array()),
+});
+export type Saved = Static<typeof Saved>;

@@ -1,9 +1,9 @@
 /** What passes from the command to the page, and between the page and its worker. */
 import { type Static, Type } from '@sinclair/typebox';
 import type { Move, Transcript } from '#engine';
-import { type BuiltProgram, checked } from '#grading/portable';
+import type { BuiltProgram } from '#grading/portable';
 import type { EventFilter } from './event-log.ts';
-import { Frame, list, type Moment, object, optional, type PlayedRun } from './frame.ts';
+import { Frame, type Moment, object, optional, type PlayedRun, Saved } from './frame.ts';
 import type { PageProgram } from './inputs.ts';
 import type { Menu } from './lab.ts';
 import type { Press } from './move-names.ts';
@@ -44,15 +44,6 @@ export interface Order {
   readonly command: Command;
   readonly filter: EventFilter;
 }
-
-/** The run so far. It has no source code, because the user will run what the page saves. */
-const Saved = object({
-  actions: list(checked.Action),
-  /** `status` is null if the node is down or has none. */
-  nodes: list(object({ id: Type.String(), status: checked.Json, outputs: list(checked.Json) })),
-  transcript: Type.Unsafe<Uint8Array<ArrayBuffer>>(Type.Uint8Array()),
-});
-export type Saved = Static<typeof Saved>;
 
 /** During a long command, the worker says at most this often that it is still working. */
 export const WORKING_EVERY_MS = 500;

@@ -1,8 +1,7 @@
 /** Writes a run from the page as a test that uses `#testing`. Its values come from a program, so all are quoted. */
 import type { NodeId } from '#contract';
 import { type Action, FOREVER_MS } from '#engine';
-import type { Ending, PlayedRun } from './frame.ts';
-import type { Saved } from './page-data.ts';
+import type { Ending, PlayedRun, Saved } from './frame.ts';
 
 /** How a run stood when it was saved. */
 interface RunResult {

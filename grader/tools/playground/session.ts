@@ -16,9 +16,8 @@ import {
   withOnly,
 } from '#grading/portable';
 import { ALL_EVENTS, type EventFilter, EventLog, type TracerOf } from './event-log.ts';
-import type { Ending, Frame, Moment, PlayedRun } from './frame.ts';
+import type { Ending, Frame, Moment, PlayedRun, Saved } from './frame.ts';
 import type { Press } from './move-names.ts';
-import type { Saved } from './page-data.ts';
 import { beyond, type ChallengeRules, challengeRestrictions, worldRestrictions } from './restrictions.ts';
 import { marksOf, viewOf } from './view.ts';
 

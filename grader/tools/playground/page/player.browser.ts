@@ -2,11 +2,11 @@
 import type { NodeId } from '#contract';
 import type { Move } from '#engine';
 import type { EventFilter } from '../event-log.ts';
-import type { Frame, Mark, Moment, PlayedRun, Restriction } from '../frame.ts';
+import type { Frame, Mark, Moment, PlayedRun, Restriction, Saved } from '../frame.ts';
 import type { PageProgram } from '../inputs.ts';
 import type { Menu } from '../lab.ts';
 import { type Press, restrictionOn } from '../move-names.ts';
-import type { Command, Saved } from '../page-data.ts';
+import type { Command } from '../page-data.ts';
 import { Simulator } from './simulator.browser.ts';
 
 export interface PlaygroundOptions {

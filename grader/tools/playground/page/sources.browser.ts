@@ -22,7 +22,7 @@ function linkTo({ options, program }: Player, text: string) {
   if (openSource === undefined || program === undefined) return text;
   const file = path.startsWith(`${program.folder}/`) ? path.slice(program.folder.length + 1) : path;
   const open = () => openSource({ file, line: Number(line) });
-  return html`<button type="button" class="place" @click=${open}>${file}:${line}</button>`;
+  return html`<button type="button" class="place" @click=${open}>${file}${text.slice(path.length)}</button>`;
 }
 
 export function problemList(player: Player, problems: readonly Problem[]) {

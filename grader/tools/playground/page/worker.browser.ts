@@ -1,8 +1,9 @@
 /** Runs the simulation, so that a program which never returns cannot freeze the page. */
 import { encodeTranscript, type StateGraph } from '#engine';
 import { loadSealed, sealRealm } from '#grading/sealed';
+import type { Saved } from '../frame.ts';
 import { type LabDefinitions, PlaygroundLab } from '../lab.ts';
-import { type Command, type Order, type Reply, type Saved, WORKING_EVERY_MS } from '../page-data.ts';
+import { type Command, type Order, type Reply, WORKING_EVERY_MS } from '../page-data.ts';
 import type { Session } from '../session.ts';
 
 let session: Session; // the page sends `open` first

@@ -240,7 +240,7 @@ test('a move that the world rules out is disabled, and a program has only the bu
   await page.keyboard.press('2');
   await page.getByRole('heading', { name: 'Node c2' }).waitFor();
   await page.keyboard.press('r');
-  await page.locator('.card.failed', { hasText: /union is not a function/ }).waitFor();
+  expect(await page.locator('.card.failed').textContent()).toMatch(/union.* is not a function/);
 });
 
 test('a worker that forges a frame, floods the page or dies is replaced', async () => {
@@ -260,7 +260,7 @@ test('a worker that forges a frame, floods the page or dies is replaced', async 
     ['r', 'crashed'],
   ] as const) {
     await page.keyboard.press(key);
-    await page.locator('.card.failed', { hasText: text }).waitFor();
+    expect(await page.locator('.card.failed').textContent()).toContain(text);
     await page.getByRole('button', { name: 'Start again' }).click();
     await page.locator('.stage[aria-busy=false]:not(:has(.card.failed))').waitFor();
   }
