@@ -39,8 +39,9 @@ export async function animationOf(manifest: Manifest): Promise<Animation | undef
 }
 
 /** Names each property, so that nothing that is added to a frame gets published by accident. */
-function sceneOf({ nodes, messages, cuts, picture }: Frame): Scene {
+function sceneOf({ layout, nodes, messages, cuts, picture }: Frame): Scene {
   return {
+    layout,
     nodes: nodes.map(({ id, isUp, hasStarted, isPaused, waiting, timers }) => ({
       id,
       isUp,

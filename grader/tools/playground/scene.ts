@@ -5,7 +5,7 @@ export type SceneNode = Pick<FrameNode, 'id' | 'isUp' | 'hasStarted' | 'isPaused
 export type SceneMessage = Pick<FrameMessage, 'key' | 'from' | 'to' | 'left' | 'arrives' | 'mark' | 'text'>;
 type SceneRow = Pick<Frame['picture']['rows'][number], 'node' | 'summary' | 'badge' | 'colour' | 'isHighlighted'>;
 
-export interface Scene extends Pick<Frame, 'cuts'>, Partial<Pick<Frame, 'layout'>> {
+export interface Scene extends Pick<Frame, 'layout' | 'cuts'> {
   readonly nodes: readonly SceneNode[];
   readonly messages: readonly SceneMessage[];
   readonly picture: { readonly rows: readonly SceneRow[] };

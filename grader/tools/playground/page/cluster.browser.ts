@@ -30,7 +30,7 @@ export function clusterDrawing(
   size: Size = { width: 440, height: 400 },
 ) {
   const ids = scene.nodes.map(({ id }) => id);
-  const arrangement = arrange(ids, scene.layout ?? 'ring', size);
+  const arrangement = arrange(ids, scene.layout, size);
   const { width, height, backdrops } = arrangement;
   const backdrop = ({ x, y, width, height, rounding }: Arrangement['backdrops'][number]) =>
     svg`<rect class="backdrop" x=${x} y=${y} width=${width} height=${height} rx=${rounding.x} ry=${rounding.y}/>`;

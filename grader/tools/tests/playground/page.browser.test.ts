@@ -190,11 +190,11 @@ test('a student finds a bug by keyboard, saves the run, and fixes the bug', asyn
   }
   write('if (!this.waiting.delete(id)) return;');
   await card.waitFor({ state: 'detached' });
-  await page.getByLabel('Filter the events').fill('c1 receives'); // its letters are not shortcuts
+  await page.getByLabel('Filter the events', { exact: true }).fill('c1 receives'); // its letters are not shortcuts
   await page.locator('.events li', { hasText: 'starts' }).first().waitFor({ state: 'detached' });
   expect(await page.locator('.events li', { hasText: 'c1 receives answer' }).count()).toBeGreaterThan(1);
-  await page.getByLabel('Filter the events').clear();
-  await page.getByLabel('Filter the events').blur();
+  await page.getByLabel('Filter the events', { exact: true }).clear();
+  await page.getByLabel('Filter the events', { exact: true }).blur();
   await press(page, 'ArrowLeft', /./);
   expect(await lockstep('replay', await download(page, 'Replay'))).toMatchObject({ code: 0 });
 
@@ -239,7 +239,8 @@ test('a move that the world rules out is disabled, and a program has only the bu
   await page.locator('.card.warning').waitFor();
   await page.keyboard.press('2');
   await page.getByRole('heading', { name: 'Node c2' }).waitFor();
-  await page.keyboard.press('r');
+  await press(page, 'r', /c2 is asked/);
+  await page.keyboard.press('t');
   expect(await page.locator('.card.failed').textContent()).toMatch(/union.* is not a function/);
 });
 
