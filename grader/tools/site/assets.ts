@@ -14,6 +14,7 @@ const entries = {
   'slides.css': './slides.css',
   'slides.js': './slides.browser.ts',
   'speaker.js': './speaker.browser.ts',
+  'stepper.js': './stepper.browser.ts',
 };
 
 type File = readonly [path: string, content: string | Uint8Array];

@@ -1,5 +1,5 @@
 /** The buttons that open a chapter's challenges. The playground is large, so it is loaded only then. */
-import { load } from './figures.browser.ts';
+import { load } from './load.browser.ts';
 import type { OpenChallenge } from './playground.browser.ts';
 
 const assets = new URL('.', (document.currentScript as HTMLScriptElement).src); // a classic script

@@ -1,15 +1,8 @@
 /** Makes figures interactive, on pages and on slides. Without JavaScript they remain static images. */
 import type { Panel, SpaceTime } from '#views';
 import { DiagramView, panelsElement, type pictureElement, stepThrough } from '#views/browser';
-
-/** Loads a script that sets `document.currentScript.data`: unlike `fetch`, this works in a page opened from disk. */
-export const load = <Data>(src: string): Promise<Data> =>
-  new Promise((resolve, reject) => {
-    const script: HTMLScriptElement & { data?: Data } = Object.assign(document.createElement('script'), { src });
-    script.addEventListener('load', () => resolve(script.data as Data)); // the publisher has written it
-    script.addEventListener('error', reject);
-    document.head.append(script);
-  });
+import { load } from './load.browser.ts';
+import type { SteppedFigure } from './step-buttons.browser.ts';
 
 const diagrams = new WeakMap<HTMLElement, Promise<DiagramView>>();
 
@@ -48,30 +41,21 @@ export function fitFigures(): void {
   }
 }
 
-/**
- * May be called again for new figures. `onOpened` is called when a figure has grown to show its controls. A slide has
- * no room for the picture of state, so it passes no `drawState`.
- */
-export function offerSteps({
-  onOpened,
-  drawState,
-}: {
-  onOpened?: () => void;
-  drawState?: typeof pictureElement;
-}): void {
-  for (const figure of document.querySelectorAll<HTMLElement>('figure.run')) {
-    const button = figure.querySelector('button');
-    const svg = figure.querySelector('svg');
-    const stage = figure.querySelector<HTMLElement>('.stage');
-    if (button === null || svg === null || stage === null || button.onclick !== null) continue;
-    button.hidden = false;
-    button.onclick = async () => {
-      const diagram = await diagramOf(figure, svg);
-      if (button.hidden) return; // a double click
-      button.hidden = true;
-      const go = stepThrough(diagram, stage, drawState);
-      onOpened?.();
-      go(0);
-    };
-  }
+interface StepperOptions {
+  /** Called when the figure has grown to show its controls. */
+  readonly onOpened?: () => void;
+  /** A slide has no room for the picture of state, so it passes none. */
+  readonly drawState?: typeof pictureElement;
+}
+
+export async function openStepper(
+  { figure, button, svg, stage }: SteppedFigure,
+  { onOpened, drawState }: StepperOptions,
+): Promise<void> {
+  const diagram = await diagramOf(figure, svg);
+  if (button.hidden) return; // a double click
+  button.hidden = true;
+  const go = stepThrough(diagram, stage, drawState);
+  onOpened?.();
+  go(0);
 }

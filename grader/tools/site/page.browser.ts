@@ -1,13 +1,14 @@
 /** The script for every page except the slides: figures, challenges, search and the theme. */
 import { offerTheme, pictureElement } from '#views/browser';
 import { offerChallenges } from './challenges.browser.ts';
-import { fitFigures, offerSteps } from './figures.browser.ts';
+import { fitFigures, openStepper } from './figures.browser.ts';
 import { offerSearch } from './search.browser.ts';
+import { offerSteps } from './step-buttons.browser.ts';
 
 const one = <T extends HTMLElement>(selector: string) => document.querySelector(selector) as T; // the frame has it
 
 function prepareFigures(): void {
-  offerSteps({ drawState: pictureElement });
+  offerSteps((figure) => openStepper(figure, { drawState: pictureElement }));
   fitFigures();
 }
 

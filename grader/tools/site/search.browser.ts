@@ -1,7 +1,7 @@
 /** Searches all pages, without a server. The index is loaded the first time the reader opens the search. */
 import { html, render } from 'lit-html';
 import MiniSearch from 'minisearch';
-import { load } from './figures.browser.ts';
+import { load } from './load.browser.ts';
 
 /** Its strings are escaped. */
 interface Section {

@@ -1,8 +1,10 @@
 /** The script for the slides. */
 import Reveal, { type RevealPlugin } from 'reveal.js';
-import { load, offerSteps } from './figures.browser.ts';
+import type { openStepper } from './figures.browser.ts';
+import { load } from './load.browser.ts';
+import { offerSteps } from './step-buttons.browser.ts';
 
-const speakerView = new URL('speaker.js', (document.currentScript as HTMLScriptElement).src).href; // a classic script
+const assets = new URL('.', (document.currentScript as HTMLScriptElement).src); // a classic script
 const width = 1280;
 const height = 720;
 const deck = new Reveal({
@@ -33,13 +35,18 @@ function fit(): void {
 /** The speaker view is large, and only the speaker needs it. */
 let speaker: Promise<{ open(): void }> | undefined;
 async function loadSpeakerView() {
-  const plugin = (await load<() => RevealPlugin & { open(): void }>(speakerView))();
+  const plugin = (await load<() => RevealPlugin & { open(): void }>(`${assets}speaker.js`))();
   await plugin.init?.(deck);
   return plugin;
 }
 
+let stepper: Promise<typeof openStepper> | undefined;
+
 void deck.initialize().then(() => {
-  offerSteps({ onOpened: fit });
+  offerSteps(async (figure) => {
+    stepper ??= load(`${assets}stepper.js`);
+    await (await stepper)(figure, { onOpened: fit });
+  });
   fit();
   // Opening an answer makes the slide taller.
   addEventListener('toggle', fit, true);

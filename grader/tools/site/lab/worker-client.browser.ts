@@ -68,7 +68,10 @@ export class WorkerClient<Command> {
   ): Promise<Reply> {
     return new Promise((resolve, reject) => {
       let silentSeconds = 0;
-      const watchdog = setInterval(() => ++silentSeconds > SILENT_SECONDS_MAX && fail(new Hung('A worker stopped responding. Try again.')), 1000);
+      const watchdog = setInterval(
+        () => ++silentSeconds > SILENT_SECONDS_MAX && fail(new Hung('A worker stopped responding. Try again.')),
+        1000,
+      );
       const onAbort = () => fail(signal?.reason);
       const finish = () => {
         clearInterval(watchdog);
