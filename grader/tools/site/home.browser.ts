@@ -3,7 +3,8 @@ import './page.browser.ts';
 import { html, render } from 'lit-html';
 import { pageData } from '#views/browser';
 import type { Animation } from '../playground/animation.ts';
-import { chip, clusterDrawing } from '../playground/page/cluster.browser.ts';
+import { clusterDrawing } from '../playground/page/cluster.browser.ts';
+import { chip } from '../playground/page/widgets.browser.ts';
 
 /** A visitor only watches, so the run is faster than in the playground. */
 const SPEED = 1.5;

@@ -9,11 +9,13 @@ import { button, dropDown, inputOf, msOf } from './widgets.browser.ts';
 export function toolbar(player: Player) {
   const isInChapter = player.options.challenge !== undefined;
   const isWorld = player.options.menu.worlds.some(({ test }) => test === player.chosen);
+  const helpBox = dropDown('Help', help(player));
+  // A chapter puts a button of its own at the right end.
   return html`<div class="toolbar">
     ${isInChapter ? nothing : menu(player)}
     ${button('Start again', () => player.startAgain())}
     ${isWorld ? button('New seed', () => player.startAgain(player.run.seed + 1)) : nothing}
-    <div class="end">${isInChapter ? nothing : saveControl(player)} ${dropDown('Help', help(player))}</div>
+    ${isInChapter ? helpBox : html`<div class="end">${saveControl(player)} ${helpBox}</div>`}
   </div>`;
 }
 

@@ -112,7 +112,7 @@ function nodeShape(scene: Scene, node: SceneNode, now: number, arrangement: Arra
     <circle class="halo" r=${RADIUS + 12}/>${arcs}<circle class="body" r=${RADIUS}/>
     <text class="name" y=${row?.badge ? -4 : 5} font-size=${nameSize}>${node.id}</text>
     ${row?.badge ? svg` <text class="badge" y="13">${row.badge}</text>` : nothing}
-    <text class="caption" y=${hasCaptionAbove ? -RADIUS - 15 : RADIUS + 23}>${caption}</text></g>`;
+    <text class="summary" y=${hasCaptionAbove ? -RADIUS - 15 : RADIUS + 23}>${caption}</text></g>`;
 }
 
 /** Leaves out clauses from the end, and only then letters. */

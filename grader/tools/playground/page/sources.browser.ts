@@ -8,9 +8,11 @@ const PROBLEMS_MAX = 3;
 /** "labs/NN-name/spec.md#rule" or "server.ts:12". The group makes `split` keep what it matches. */
 const reference = /((?:labs|lectures)\/[\w./-]+\.md(?:#[\w-]+)?|[\w./-]+\.ts:\d+(?::\d+)?)/;
 
-/** Turns the paths in a text into links, as far as the page can follow them. */
-export const withLinks = (player: Player, text: string) =>
-  text.split(reference).map((piece, i) => (i % 2 === 0 ? piece : linkTo(player, piece)));
+/** Shows what is in backticks as code, and turns paths into links, as far as the page can follow them. */
+export function withLinks(player: Player, text: string) {
+  const linked = (prose: string) => prose.split(reference).map((it, i) => (i % 2 === 0 ? it : linkTo(player, it)));
+  return text.split(/`([^`]+)`/).map((it, i) => (i % 2 === 0 ? linked(it) : html`<code>${it}</code>`));
+}
 
 function linkTo({ options, program }: Player, text: string) {
   const [path = '', line] = text.split(':');
@@ -34,7 +36,7 @@ export function problemList(player: Player, problems: readonly Problem[]) {
 
 function problemOf(player: Player, { file, line, column, source, text, fix }: Problem) {
   const place = [file, line, column].filter(Boolean).join(':');
-  return html`<p><b>${withLinks(player, place)}</b> ${text}</p>
+  return html`<p><b>${withLinks(player, place)}</b> ${withLinks(player, text)}</p>
     ${source === '' ? nothing : html`<pre>${source.trim()}</pre>`}
     ${fix === '' ? nothing : html`<p>Fix: ${withLinks(player, fix)}</p>`}`;
 }

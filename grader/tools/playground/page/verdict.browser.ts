@@ -15,7 +15,7 @@ export function verdict(player: Player, frame: Frame | undefined) {
   // A file with problems is left out of the program, so its class is missing. Saying so would only confuse.
   const isFollowOn = hasProblems && ending?.kind === 'failed' && frame?.at === 0;
   return html`<div class="verdict" role="alert">
-      ${frame?.isScripted && ending === undefined ? scripted(player) : nothing}
+      ${frame?.isScripted ? scripted(player, frame) : nothing}
       ${frame?.outsideModel.length ? outsideModel(frame) : nothing}
       ${error === '' ? nothing : html`<p class="card failed">${error}</p>`}
       ${hasProblems ? problemList(player, program.problems) : nothing}
@@ -42,9 +42,9 @@ export function task({ challenge }: Player, { ending }: Frame) {
     <details><summary>Hint</summary><p>${challenge.hint}</p></details></div>`;
 }
 
-const scripted = (player: Player) =>
+const scripted = (player: Player, { ending }: Frame) =>
   html`<p class="card">This is the schedule of the test <code>${player.run.test}</code>, with the current program.
-    Once you act, you replace the test. ${button('Go on from here', () => player.act())}</p>`;
+    ${ending ? 'Rewind to any event and act, to take over from the test.' : button('Take over from here', () => player.act())}</p>`;
 
 function ended(player: Player, ending: Ending) {
   if (ending.kind !== 'failed') {
