@@ -16,7 +16,7 @@ import { pictureElement } from '../picture/markup.browser.ts';
 import { fieldTree } from '../viewer/fields.browser.ts';
 import { type SpaceTime, statesAt } from '../viewer/rows.ts';
 import { statusRows } from '../viewer/stepper.browser.ts';
-import { stateCaption } from './counterexample.ts';
+import { nodeErrorOf, stateCaption } from './counterexample.ts';
 import { factsOf, type Run } from './event-filter.ts';
 import { branchOf, filesOfNodes, handlerNames, type Method, methodsOf } from './handlers.ts';
 import { excerptListing } from './listing.browser.ts';
@@ -93,12 +93,18 @@ export interface HandlerSource {
   readonly line?: number | undefined;
 }
 
-/** The handler, the method to which it passes this kind of event, and any other in which it threw or printed. */
-export function handlerSource(run: Run, event: TraceEvent, around: Surroundings): HandlerSource {
+/**
+ * The handler, the method to which it passes this kind of event, and any other in which it threw or printed.
+ * Undefined if the page has no source, or if the run does not say which file belongs to which node.
+ */
+export function handlerSource(run: Run, event: TraceEvent, around: Surroundings): HandlerSource | undefined {
+  const files = filesOfNodes(run.events);
+  const threwIn = nodeErrorOf(run)?.at?.file;
+  if (around.files === undefined || (files.size === 0 && threwIn === undefined)) return undefined;
   const remark = (text: string) => ({ content: html`<p class="quiet">${prose(text)}</p>` });
   if (event.kind !== 'handler') return remark('No handler runs in this event.');
-  const file = filesOfNodes(run.events).get(event.node) ?? event.nodeError?.at?.file;
-  if (file === undefined && (run.played?.includes(event.node) || run.events[0]?.n === 0))
+  const file = files.get(event.node) ?? event.nodeError?.at?.file;
+  if (file === undefined && (run.played?.includes(event.node) || (files.size > 0 && run.events[0]?.n === 0)))
     return remark(`${event.node} is part of the test, so none of your code runs in this event.`);
   const source = file && sourceOf(file, around);
   if (file === undefined || source === undefined) return remark(`The source of ${event.node} is not available.`);

@@ -38,6 +38,19 @@ const withoutTranscripts = (data: PageData): PageData =>
     ),
   );
 
+/** In characters of JSON. */
+const RUN_MAX = 1_000_000;
+
+/** A huge run that was saved is left to the command that replays it, unless the page starts with it. */
+function withoutHugeRuns(report: GradeReport, first: string | undefined): GradeReport {
+  const failures = report.failures.map((failure) => {
+    const run = failure.counterexample;
+    if (failure.id === first || !run?.transcript || JSON.stringify(run.events).length <= RUN_MAX) return failure;
+    return { ...failure, counterexample: { ...run, events: [], pictures: [] } };
+  });
+  return { ...report, failures };
+}
+
 type Source = Pick<Program, 'files' | 'given'>;
 
 /** The files that the lab gives to a program may be the solution's, and a page may be passed on. */
@@ -60,8 +73,10 @@ export function renderHtml(report: GradeReport, options: HtmlOptions = {}): Prom
   const title = `Lab ${shortLab(report.lab.id)} · ${report.lab.title} · ${programName(report.program)}`;
   const saving = runsFolder === undefined ? { saved: false } : { runsFolder };
   const text = renderText(report, { ...plainPage, ...saving, show, engineNotes, typeErrors, verbose: true });
-  const chosen = topicsOf(report).find((it) => it.id === show && failureOf(it) !== undefined)?.id;
-  const data = { report, engineNotes, typeErrors, runsFolder, files: ownFiles(program) };
+  const topics = topicsOf(report);
+  const chosen = topics.find((it) => it.id === show && failureOf(it) !== undefined)?.id;
+  const smaller = runsFolder === undefined ? report : withoutHugeRuns(report, chosen ?? topics[0]?.id);
+  const data = { report: smaller, engineNotes, typeErrors, runsFolder, files: ownFiles(program) };
   return pageOf(shown(title, true), text, { kind: 'report', shown: data, chosen }, lead);
 }
 

@@ -1,7 +1,7 @@
 /** A report in a page. It fills the Results pane, and shows the run of the chosen item in the Run pane. */
 import { html, nothing } from 'lit-html';
 import { repeat } from 'lit-html/directives/repeat.js';
-import type { GradeReport } from '#grading';
+import type { Failure, GradeReport } from '#grading';
 import { sourceFolder } from './commands.ts';
 import { WARNINGS } from './diagnostics.ts';
 import { entry } from './entries.ts';
@@ -88,7 +88,7 @@ export class ReportView {
 
   /** Carries the reader's choice over to a new grading. `isAwaited`: it has the run that they asked for. */
   private follow(report: GradeReport, before: GradeReport | undefined, isAwaited: boolean): void {
-    const isUnanswered = report.failures.some((it) => it.id === this.request?.id && it.counterexample === null);
+    const isUnanswered = report.failures.some((it) => it.id === this.request?.id && lacksRun(report, it));
     if (this.request && isUnanswered && report.sourceHash === before?.sourceHash) this.request.isAnswered = true;
     else this.request = undefined;
 
@@ -128,7 +128,7 @@ export class ReportView {
     const demonstrations = items.filter((it) => it.topic === undefined && it.id !== OPENED);
     const topics = items.filter((it) => !demonstrations.includes(it));
     const chosen = items.find((it) => it.id === id) ?? topics[0];
-    const isLooking = this.lookFor(chosen?.topic);
+    const isLooking = this.lookFor(report, chosen?.topic);
     // Lines that were printed in another run could be confused with those of the chosen one.
     const other = chosen?.run === undefined && !isLooking ? report.run : undefined;
     const run = chosen?.run ?? other;
@@ -156,8 +156,8 @@ export class ReportView {
   }
 
   /** Asks the host for a failure's run, once. Returns whether it is being looked for. */
-  private lookFor(topic: Topic | undefined): boolean {
-    if (topic?.kind !== 'failure' || topic.failure.counterexample !== null || !this.host.showFailure) return false;
+  private lookFor(report: GradeReport, topic: Topic | undefined): boolean {
+    if (topic?.kind !== 'failure' || !lacksRun(report, topic.failure) || !this.host.showFailure) return false;
     if (this.request?.id !== topic.id) {
       this.request = { id: topic.id, isAnswered: false };
       // Later, because the host may answer at once, in the middle of this drawing.
@@ -215,6 +215,13 @@ export class ReportView {
 
 const LOOKING = 'Looking for a short run …';
 
+/** Whether asking for the failure by name would show more. A run that another failure shows already is left out too. */
+function lacksRun({ tests }: GradeReport, { test, counterexample }: Failure): boolean {
+  if (counterexample === null) return true;
+  const kind = tests.find(({ id }) => id === test)?.kind;
+  return counterexample.events.length === 0 && kind !== 'property-test' && kind !== 'statistical-test';
+}
+
 const openedTest = ({ run }: GradeReport): string | undefined => (run?.isNamed ? run.test : undefined);
 
 /**
@@ -270,7 +277,7 @@ function whyNoRun(report: GradeReport, chosen: Item | undefined, host: ReportHos
   if (isUntouched(report)) return 'There is no run yet. Write the first step, and you will see here what it does.';
   if (chosen === undefined || isDone(report)) return `No test failed, so there is no counterexample.${offer}`;
   if (topic?.kind !== 'failure') return `No run goes with “${chosen.title}”.${offer}`;
-  const hasCommand = host.showFailure === undefined && !topic.failure.counterexample?.property;
-  if (hasCommand) return `This page has no run for ${topic.id}. The results give the command that shows it.`;
+  if (host.showFailure === undefined && lacksRun(report, topic.failure))
+    return `This page has no run for ${topic.id}. The results give the command that shows it.`;
   return `No single run shows the failure ${topic.id}.${offer}`;
 }

@@ -15,6 +15,7 @@ import { entryList, prose, type Surroundings } from './words.browser.ts';
 export type GoTo = (event: number) => void;
 
 export function factList(run: Run, goTo: GoTo) {
+  if (run.events.length === 0) return nothing;
   const facts = factsOf(run).map(
     ({ event, text }) =>
       html`<li><button type="button" class="fact" title="Go to this event" @click=${() => goTo(event)}>
@@ -39,7 +40,7 @@ export function drawingOf(run: Counterexample) {
 
 /** What a stuck run keeps doing, and its final state. */
 export function waitSummary(run: Counterexample, goTo: GoTo, around: Surroundings) {
-  if (run.wait === undefined) return nothing;
+  if (run.wait === undefined || run.events.length === 0) return nothing;
   const round = [...waitEvents(run, run.wait).round].sort((a, b) => a - b);
   const buttons = round.map((n) => html` <button type="button" class="link" @click=${() => goTo(n)}>#${n}</button>`);
   const end = endRows(run, run.wait).flatMap(({ term, sentences }) =>

@@ -211,7 +211,7 @@ export class RunView {
     if (diagram === undefined || event === undefined) return nothing;
     const { around } = this;
     const go = (to: number) => this.attempt(() => this.go(reading, to));
-    const handler = around.files && handlerSource(run, event, around);
+    const handler = handlerSource(run, event, around);
     this.line = handler?.line;
     const { transcript } = run;
     const play = () =>

@@ -25,7 +25,9 @@ export function topicDetails(shown: ShownReport, topic: Topic, actions: unknown,
   const entries = topicEntries(report, topic, shown, styleOf(plainPage), 'JavaScript');
   const commands = topic.kind === 'failure' ? commandEntries(shown, topic.failure) : [];
   const all = { ...entries, about: [...entries.about, ...commands] };
-  const run = runOfTopic(report, topic);
+  // A failure without a run may still have a drawing.
+  const run =
+    runOfTopic(report, topic) ?? (topic.kind === 'failure' ? topic.failure.counterexample : null) ?? undefined;
   // A step's check that stops at a todo contradicts nothing.
   const hasFacts = topic.kind === 'failure';
   return explanation(all, run, actions, goTo, around, hasFacts);

@@ -76,7 +76,8 @@ export const arrowSteps: { readonly [key: string]: number } = {
 
 export const legendOf = ({ words }: SpaceTime) =>
   html`<p class="legend">
-    <span class="past">● ${words.past}</span> · <span class="future">● ${words.future}</span> · ○ ${words.concurrent}
+    <span class="past">● ${words.past}</span> · <span class="future">● ${words.future}</span> ·
+    ○&nbsp;${words.concurrent}
   </p>`;
 
 /** Scrolls until the row is in view, and not behind the controls. */

@@ -117,7 +117,8 @@ test('a report is one file, opens at the contradiction, and works by keyboard', 
 
   await page.setViewportSize({ width: 390, height: 800 });
   await page.getByRole('tab', { name: 'Run' }).click();
-  await page.waitForFunction(() => (document.querySelector('svg.rows') as SVGSVGElement).viewBox.baseVal.width < 390);
+  const drawnWidth = async () => Number(await page.locator('svg.rows').getAttribute('width'));
+  await expect.poll(drawnWidth, { timeout: 60_000 }).toBeLessThan(390);
   expect(await page.locator('#pane-run').evaluate((it) => it.scrollWidth - it.clientWidth)).toBe(0);
 });
 

@@ -259,7 +259,7 @@ test.each(paths.filter((path) => /^\d\d-[^/]+\/index\.html$/.test(path)))(
   'on a phone, every figure of %s is in sight and large enough to read',
   async (path) => {
     const { page } = await visit(base + path, { viewport: { width: 390, height: 800 } });
-    await page.waitForFunction(() => document.querySelector('figure.run:not(.fits)') === null);
+    await page.locator('figure.run:not(.fits)').first().waitFor({ state: 'detached' });
     const misfits = await page.evaluate(() =>
       [...document.querySelectorAll<SVGSVGElement>('figure.run .picture svg')].flatMap((svg) => {
         const { width, right } = svg.getBoundingClientRect();

@@ -8,6 +8,7 @@ import type { OpenedRun } from '#grading';
 import { EventFilter } from '../../reports/event-filter.ts';
 import { branchOf, methodsOf } from '../../reports/handlers.ts';
 import { headlineOf } from '../../reports/headline.ts';
+import { renderHtml } from '../../reports/html.ts';
 import { tokensOf } from '../../reports/tokens.ts';
 
 test('the tokens of any text add up to its lines', () => {
@@ -81,6 +82,19 @@ test('idle events are hidden once they are routine, and a filter finds what was 
   const numbers = (change: object) => filters.apply({ ...filters.initial, ...change }).map(({ n }) => n);
   expect(numbers({})).toEqual([0, 1, 4, 6, 8]);
   expect([numbers({ text: ' here' }), numbers({ node: 'b' }), numbers({ scope: 'all' }).length]).toEqual([[4], [6], 9]);
+});
+
+test('a page leaves a huge run to its saved transcript, unless it starts with that run', async () => {
+  const sample = sampleReport(halfWay);
+  const events = Array.from({ length: 10_000 }, (_, n) => delivery(n, 'beat'));
+  const huge = sample.failures.flatMap(({ counterexample, ...failure }) =>
+    counterexample ? { ...failure, id: `huge-${failure.id}`, counterexample: { ...counterexample, events } } : [],
+  );
+  const report = { ...sample, failures: [...sample.failures, ...huge.slice(0, 1)] };
+  const pages = await Promise.all(
+    [{ runsFolder: 'runs' }, { runsFolder: 'runs', show: huge[0]?.id }, {}].map((it) => renderHtml(report, it)),
+  );
+  expect(pages.map((page) => page.includes('"n":9999'))).toEqual([false, true, true]);
 });
 
 test('the headline is the first topic, and a bonus that was left out is no failure', () => {
