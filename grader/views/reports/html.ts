@@ -2,11 +2,11 @@
  * Self-contained pages: a report with its runs, and a single run. Each holds its data as JSON, which `page.browser.ts`
  * shows. Without JavaScript, it shows the same text as a terminal.
  */
-import type { Counterexample, Failure, GradeReport, OpenedRun, Program, Verdict } from '#grading';
+import type { Counterexample, GradeReport, OpenedRun, Program, Verdict } from '#grading';
 import { shellOf, singleFilePage } from '../page/index.ts';
 import { bundle, escaped } from '../viewer/index.ts';
 import { programName, shortLab } from './commands.ts';
-import { causeEntries, claimEntries, type FailedTest, readEntries, rerunCommand, runWords } from './counterexample.ts';
+import { causeEntries, claimEntries, readEntries } from './counterexample.ts';
 import { type Entry, entry } from './entries.ts';
 import type { PageData } from './page-data.ts';
 import { plainPage, shown } from './style.ts';
@@ -80,7 +80,7 @@ export function renderHtml(report: GradeReport, options: HtmlOptions = {}): Prom
   return pageOf(shown(title, true), text, { kind: 'report', shown: data, chosen }, lead);
 }
 
-/** The context of a run, taken from a report or from the header of a transcript. */
+/** The context of a run, such as the header of its transcript. */
 export interface RunContext {
   readonly title: string;
   readonly verdict?: Verdict;
@@ -92,14 +92,13 @@ export interface RunContext {
 
 const rerunEntries = ({ again }: RunContext): Entry[] => (again ? entry.command('Rerun', shown(again, true)) : []);
 
-/** `about`: entries about its test. */
-export function renderCounterexamplePage(given: Counterexample, context: RunContext, about: Entry[] = []) {
+export function renderCounterexamplePage(given: Counterexample, context: RunContext): Promise<string> {
   const run = shown(given, true);
   const entries = {
     ...noEntries,
     claim: claimEntries(run, context.verdict ?? verdictOf(run)),
     advice: causeEntries(run),
-    about: [...shown(about, true), ...readEntries(run), ...rerunEntries(context)],
+    about: [...readEntries(run), ...rerunEntries(context)],
   };
   const data = { kind: 'run', run, entries, files: ownFiles(context.program) } as const;
   return pageOf(shown(context.title, true), renderCounterexample(run), data);
@@ -111,13 +110,3 @@ export function renderOpenedRunPage(given: OpenedRun, context: RunContext): Prom
   const data = { kind: 'run', run, entries, files: ownFiles(context.program) } as const;
   return pageOf(shown(context.title, true), renderOpenedRun(run, plainPage), data);
 }
-
-export function renderRunPage(report: GradeReport, test: FailedTest): Promise<string> {
-  const title = `Lab ${shortLab(report.lab.id)} · part ${test.part} · ${test.id}`;
-  const about = [...entry.sentence('Test', test.title), ...entry.sentence('Run', runWords(test))];
-  const context = { title, verdict: test.verdict, again: rerunCommand(report, test) };
-  return renderCounterexamplePage(test.counterexample, context, about);
-}
-
-/** The file name of a failure's page. An id may contain a colon, which Windows does not allow. */
-export const pageName = ({ id }: Pick<Failure, 'id'>): string => `${id.replace(/[^\w.-]/g, '-')}.run.html`;

@@ -41,17 +41,15 @@ export {
   transcriptPath,
   whereCommand,
 } from './commands.ts';
-export { drawingLines, type FailedTest, failedTestOf } from './counterexample.ts';
+export { drawingLines } from './counterexample.ts';
 export { cappedPoints, capSentences, chargeSentence, isListed, scoreSentences } from './deductions.ts';
 export { warningSection, withWarnings } from './diagnostics.ts';
 export { distributions } from './distributions.ts';
 export { counterexampleFigures } from './figures.ts';
 export {
-  pageName,
   renderCounterexamplePage,
   renderHtml,
   renderOpenedRunPage,
-  renderRunPage,
 } from './html.ts';
 export { renderJson } from './json.ts';
 export { renderJunit } from './junit.ts';
