@@ -13,6 +13,9 @@ const REST_SECONDS = 2.5;
 /** After a longer gap between two frames, as in a hidden tab, the run does not try to catch up. */
 const GAP_MAX_SECONDS = 0.1;
 
+/** The drawing's proportions. The style sheet scales it. */
+const SIZE = { width: 420, height: 300 };
+
 class Projector {
   private readonly screen: HTMLElement;
   private readonly animation: Animation;
@@ -64,7 +67,7 @@ class Projector {
         @click=${() => this.pauseAt(it.until)}><span style="--share: ${share}"></span></button>`;
     });
     const toggle = () => (isPlaying ? this.pauseAt(this.now) : this.play());
-    const view = html`<div role="img" aria-label=${alt}>${scene && clusterDrawing(scene, now)}</div>
+    const view = html`<div role="img" aria-label=${alt}>${scene && clusterDrawing(scene, now, undefined, SIZE)}</div>
       <p class="legend">${[...this.legend].map(([type, mark]) => html`<span>${chip(mark)} ${type}</span>`)}</p>
       <p class="caption" aria-live=${isPlaying ? 'off' : 'polite'}>${caption?.text}</p>
       <p class="controls"><button type="button" @click=${toggle}>${isPlaying ? 'Pause' : 'Play'}</button>${steps}</p>`;

@@ -167,10 +167,14 @@ function number(tokens: readonly Token[], it: Rendering): void {
 const han = '[\\p{Script=Han}\\u3000-\\u303f\\uff00-\\uffef]';
 const breakInChinese = new RegExp(`<pre[\\s\\S]*?</pre>|(?<=${han})\\n(?=${han})`, 'gu');
 
-/** Anything that can scroll must be reachable by keyboard. A line break within Chinese text must not become a space. */
+/**
+ * Anything that can scroll must be reachable by keyboard. A cell as short as "100 + 20 ★" must not wrap. A line break
+ * within Chinese text must not become a space.
+ */
 function tidied(html: string, { source }: Rendering): string {
   const reachable = html
     .replaceAll('<pre>', '<pre tabindex="0">')
+    .replace(/<td>(?=\d[^<]{0,11}<\/td>)/g, '<td class="short">')
     .replace(/<table>[\s\S]*?<\/table>|^<span class="katex-display">.*/gs, '<div class="wide" tabindex="0">$&</div>');
   return source.language === 'zh' ? reachable.replace(breakInChinese, (found) => found.trim()) : reachable;
 }
