@@ -106,10 +106,9 @@ test("the playground and the viewer show a node's fields as a tree, and what it 
 
   await lockstep('grade', '00', '--solution', '--test', 'lost-ask', '--format', 'html', '--out', 'passes.html');
   await page.goto(pathToFileURL(join(folder, 'passes.html')).href);
-  await page.getByRole('link', { name: 'Step through' }).click();
-  expect(await page.locator('.fields .changed').textContent()).toBe('waiting: Set{"q1"} → Set{}');
-  await page.locator('svg').getByText('no answer yet').first().click({ force: true });
-  expect(await page.locator('.event').textContent()).toContain('prints: no answer yet');
+  expect(await page.locator('.event').textContent()).toContain('prints no answer yet');
+  await page.locator('svg').getByText('outputs answered').first().click({ force: true });
+  await expect.poll(() => page.locator('.fields .changed').textContent()).toBe('waiting: Set{"q1"} → Set{}');
   expect(await barriers(page)).toEqual([]);
 });
 
