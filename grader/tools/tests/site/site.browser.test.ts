@@ -188,7 +188,7 @@ describe('in a site where programs run', () => {
     expect(loaded.filter((url) => /playground|assets\/labs/.test(url))).toEqual([]);
     await page.getByRole('button', { name: 'Try it' }).press('Enter');
     await page.locator('svg.cluster .node').first().waitFor();
-    for (const key of ['1', 'c']) await page.keyboard.press(key);
+    for (const key of ['3', 'c']) await page.keyboard.press(key);
     await page.locator('svg.cluster .node.down').waitFor();
     expect(await barriers(page)).toEqual([]);
     await page.getByRole('button', { name: 'Close' }).press('Enter');
