@@ -31,6 +31,7 @@ const benchmarks: { readonly [name: string]: (every?: number) => Promise<Benchma
   'suspects-sample': async () => (await import('./suspects.ts')).suspects(17),
   printing: async () => (await import('./printing.ts')).printing,
   play: async () => (await import('./playground.ts')).playground,
+  page: async () => (await import('./lab-page.ts')).labPage,
   class: async () => (await import('./classes.ts')).wholeClass,
 };
 
@@ -38,7 +39,7 @@ export const benchNames: readonly string[] = Object.keys(benchmarks);
 
 /** These take minutes. */
 const onlyByName =
-  /^(sufficiency|suspects|rumours|loop|class|wrong|full|cluster|nemesis|play|printing|handout|check)\b/;
+  /^(sufficiency|suspects|rumours|loop|class|wrong|full|cluster|nemesis|play|page|printing|handout|check)\b/;
 
 /**
  * Runs the benchmarks with these names. Without names it runs all, except those of `onlyByName`. `commit` replaces each

@@ -1,7 +1,7 @@
 /**
  * Tests of the code base itself. Each rule about imports is also tried on a planted mistake, to show that it can fail.
  */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, execSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -270,4 +270,10 @@ test('the lock file holds what it names, for every platform: otherwise `npm ci` 
     ),
   );
   expect(missing).toEqual([]);
+});
+
+test("the browser's compiler is the grader's, and `tsc` is not the browser's older TypeScript", () => {
+  const { dependencies } = JSON.parse(text('package.json'));
+  expect(dependencies['esbuild-wasm']).toBe(dependencies.esbuild);
+  expect(execSync('npx tsc --version', { cwd: courseRoot, encoding: 'utf8' })).toContain(dependencies.typescript);
 });

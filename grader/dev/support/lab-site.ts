@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { courseRoot, loadManifest, logbookPath, makeTempFolder, type ProgramSource, readProgram } from '#grading';
-import { contentTypeOf, courseFiles, linkPackages, withRecord, writeFiles } from '#tools';
+import { buildLab, contentTypeOf, courseFiles, labPage, linkPackages, withRecord, writeFiles } from '#tools';
 import { started } from './commands.ts';
 
 export type Files = { readonly [name: string]: string };
@@ -28,6 +28,13 @@ export async function serveFiles(files: SiteFiles) {
       server.close();
     },
   };
+}
+
+/** The page of one lab without its lesson, and its assets. This takes much less time than the whole site. */
+export async function labFiles(lab: string): Promise<SiteFiles> {
+  const built = await buildLab(loadManifest(lab), true);
+  const page = labPage(built, { title: lab, course: 'Course', lesson: '', hasNotes: false, parts: undefined });
+  return new Map(built.assets).set(`labs/${lab}.html`, page);
 }
 
 export function handInFiles(lab: string, source: ProgramSource): Files {

@@ -4,7 +4,7 @@ import type { PlayArguments } from './commands/play.ts';
 import { type Commands, type ProgramFlags, partLetter, portNumber, sourceOf, withProgram } from './flags.ts';
 
 export function playCommand({ add, context, end }: Commands): void {
-  withProgram(add('play', 'watch your program run in a browser, and inject faults by hand'), 'run')
+  withProgram(add('play', "open the lab's page: watch your program run, and inject faults by hand"), 'run')
     .argument('[lab]', 'a number such as 06, part of a name, or a .lockstep file (default: your current lab)')
     .option('--part <letter>', 'start with a world for this part', partLetter)
     .addOption(new Option('--challenge <id>', 'start with this challenge').conflicts('part'))

@@ -1,9 +1,8 @@
 /** The test that a lab's page gives the student copy's report, for any browser. */
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { downloadFromMenu, type Files, handInFiles, openFiles, serveFiles, studentCopy } from '#dev/lab-site';
-import { labFolders, loadManifest, loadVariants } from '#grading';
-import { buildLab, labPage } from '../../site/lab/index.ts';
+import { downloadFromMenu, type Files, handInFiles, labFiles, openFiles, serveFiles, studentCopy } from '#dev/lab-site';
+import { labFolders, loadVariants } from '#grading';
 
 /** Lines that do something else in another engine, or without the sealed loader. */
 const slips = [
@@ -41,12 +40,7 @@ export function testSameReports(launch: () => Promise<Browser>): void {
   });
 
   async function compare(lab: string, programs: readonly Files[]): Promise<void> {
-    const built = await buildLab(loadManifest(lab), true);
-    for (const [path, content] of built.assets) files.set(path, content);
-    files.set(
-      `labs/${lab}.html`,
-      labPage(built, { title: '', course: '', lesson: '', hasNotes: false, parts: undefined }),
-    );
+    for (const [path, content] of await labFiles(lab)) files.set(path, content);
     const page = await browser.newPage();
     onTestFinished(() => page.close());
     page.setDefaultTimeout(0); // the test's own timeout is enough
