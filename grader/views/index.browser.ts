@@ -2,6 +2,7 @@
 export { offerTheme, Panes, pageData } from './page/panes.browser.ts';
 export { panelsElement, pictureElement } from './picture/markup.browser.ts';
 export { colourClass } from './picture/svg.ts';
+export { withWarnings } from './reports/diagnostics.ts';
 export { explanationOf } from './reports/explanation.ts';
 export { headlineOf } from './reports/headline.ts';
 export { renderJson } from './reports/json.ts';

@@ -1,15 +1,15 @@
 /** Connects the panes of a lab's page: a grading ticks off the lesson, a failure leads to its run, and so on. */
 import { html, nothing, render } from 'lit-html';
 import { decodeTranscript } from '#engine';
-import type { GradeReport } from '#grading';
+import type { Diagnostics, GradeReport } from '#grading';
 import { hintsOf } from '#grading/portable';
 import type { Topic } from '#views';
-import { headlineOf, Panes, ReportView, scoreWords } from '#views/browser';
+import { headlineOf, Panes, ReportView, scoreWords, withWarnings } from '#views/browser';
 import { runIn } from '../playground/inputs.ts';
 import { type PlaygroundOptions, PlaygroundView } from '../playground/page/playground.browser.ts';
 import type { LessonCommand } from './commands.ts';
 import { Lesson } from './lesson.browser.ts';
-import type { LabPageData, Outcome, Request, TestsDone } from './page-data.ts';
+import type { Files, LabPageData, Outcome, Request, TestsDone } from './page-data.ts';
 import { failedBeforeIn, type LessonProgress, progressAfter } from './progress.ts';
 
 export interface Place {
@@ -21,6 +21,8 @@ export interface Place {
 export interface Workspace extends Pick<PlaygroundOptions, 'code' | 'graphOf' | 'hasFiles'> {
   /** A request with `show` is about the program of the last report. Once `signal` is aborted, the result is ignored. */
   grade(request: Request, signal: AbortSignal, onProgress: (tests: TestsDone) => void): Promise<Outcome>;
+  /** The type errors and warnings of files that were graded, unless they come with the report. */
+  diagnose?(files: Files): Promise<Diagnostics>;
   /** Scrolls the Code pane to this line. */
   reveal(place: Place): void;
   /** The playground has come into view, so it needs the current program. */
@@ -156,6 +158,10 @@ export class LabPage {
     this.lesson?.show(this.progress);
     this.workspace.onProgress?.(this.progress);
     this.reportView.show(outcome);
+    void this.workspace.diagnose?.(outcome.files).then(({ typeErrors, warnings }) => {
+      if (this.report === report && typeErrors.length + warnings.length > 0)
+        this.reportView.show({ ...outcome, report: withWarnings(report, warnings), typeErrors });
+    });
   }
 
   private async obey(command: LessonCommand): Promise<void> {

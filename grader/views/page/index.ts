@@ -5,4 +5,4 @@
  * wraps it in a document with a content security policy.
  */
 export { dataScript, headOf, type Policy, singleFilePage } from './document.ts';
-export { type Pane, shellOf } from './shell.ts';
+export { shellOf } from './shell.ts';

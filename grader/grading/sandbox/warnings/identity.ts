@@ -28,7 +28,7 @@ function sourceOf(node: ts.Node, types: Types): ts.Node | undefined {
   const declaration = types.declarationOf(node);
   if (declaration === undefined) return undefined;
   const around = declaration.parent.parent;
-  if (ts.isParameterDeclaration(declaration)) return asCall(around, SELECTING)?.receiver;
+  if (declaration.kind === ts.SyntaxKind.Parameter) return asCall(around, SELECTING)?.receiver;
   if (!ts.isVariableDeclaration(declaration)) return undefined;
   return ts.isForOfStatement(around) ? around.expression : declaration.initializer;
 }

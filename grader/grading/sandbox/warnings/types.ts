@@ -1,6 +1,6 @@
 /** What the checks need to know about types. When in doubt, as with `any`, the answer is one that warns of nothing. */
 import * as ts from 'typescript/unstable/ast';
-import { type Checker, SignatureKind, type Type, TypeFlags } from 'typescript/unstable/sync';
+import { type Checker, SignatureKind, type Type, TypeFlags, type Symbol as TypeSymbol } from 'typescript/unstable/sync';
 
 /** `object`: any other object, including an instance of a class. `other`: also a union of different kinds. */
 export type Kind = 'array' | 'Set' | 'Map' | 'object' | 'function' | 'string' | 'number' | 'other';
@@ -10,6 +10,15 @@ export const isObject = (kind: Kind): boolean => kind === 'object' || isCollecti
 
 /** Returns the warning for this node, if there is one: what the code does, and what to write instead. */
 export type Check = (node: ts.Node, types: Types) => string | undefined;
+
+/** The questions that TypeScript 7 and TypeScript 6, which a browser runs, have different methods for. */
+export interface Dialect {
+  /** Of a union or an intersection. */
+  partsOf(type: Type): readonly Type[];
+  declarationOf(symbol: TypeSymbol): ts.Node | undefined;
+  isDeclaredIn(symbol: TypeSymbol, source: ts.SourceFile): boolean;
+  typeArgumentsOf(type: Type, checker: Checker): readonly Type[];
+}
 
 function cached<Key, Value>(cache: Map<Key, Value>, key: Key, compute: () => Value): Value {
   if (!cache.has(key)) cache.set(key, compute());
@@ -22,12 +31,14 @@ const isNullish = ({ flags }: Type): boolean => (flags & (TypeFlags.Null | TypeF
 export class Types {
   private readonly checker: Checker;
   private readonly sources: readonly ts.SourceFile[];
+  private readonly dialect: Dialect;
   private readonly types = new Map<ts.Node, Type | undefined>();
   private readonly members = new Map<Type, readonly Type[]>();
   private readonly kinds = new Map<Type, Kind>();
 
   /** `sources`: the student's files. */
-  constructor(checker: Checker, sources: readonly ts.SourceFile[]) {
+  constructor(checker: Checker, sources: readonly ts.SourceFile[], dialect: Dialect) {
+    this.dialect = dialect;
     this.sources = sources;
     this.checker = checker;
   }
@@ -40,7 +51,7 @@ export class Types {
   /** The kind of the elements of an array or a Set, or of the keys of a Map. */
   elementKindOf(node: ts.Node): Kind {
     const type = this.definedTypeOf(node);
-    return type?.isTypeReference() ? this.kindOfType(this.checker.getTypeArguments(type)[0]) : 'other';
+    return this.kindOfType(type && this.dialect.typeArgumentsOf(type, this.checker)[0]);
   }
 
   mayBeNullish(node: ts.Node): boolean {
@@ -53,8 +64,8 @@ export class Types {
 
   /** Whether the value's type is the student's own. The type of a message, which is always a copy, is not. */
   hasOwnType(node: ts.Node): boolean {
-    const declared = this.definedTypeOf(node)?.getSymbol()?.declarations[0]?.path;
-    return this.sources.some(({ path }) => path === declared);
+    const symbol = this.definedTypeOf(node)?.getSymbol();
+    return symbol !== undefined && this.sources.some((source) => this.dialect.isDeclaredIn(symbol, source));
   }
 
   /** The names of the value's fields and methods, without those that every object has. */
@@ -66,7 +77,8 @@ export class Types {
   /** Where a variable, field or method is declared. */
   declarationOf(node: ts.Node): ts.Node | undefined {
     if (!ts.isIdentifier(node) && !ts.isPropertyAccessExpression(node)) return undefined;
-    return this.checker.getSymbolAtLocation(node)?.valueDeclaration?.resolve();
+    const symbol = this.checker.getSymbolAtLocation(node);
+    return symbol && this.dialect.declarationOf(symbol);
   }
 
   /** The expression that a variable or field starts with. Any other expression stands for itself. */
@@ -83,7 +95,7 @@ export class Types {
 
   private membersOf(type: Type | undefined): readonly Type[] {
     if (type === undefined) return [];
-    return type.isUnionType() ? cached(this.members, type, () => type.getTypes()) : [type];
+    return type.flags & TypeFlags.Union ? cached(this.members, type, () => this.dialect.partsOf(type)) : [type];
   }
 
   private definedTypeOf(node: ts.Node): Type | undefined {
@@ -100,9 +112,9 @@ export class Types {
   private kindOfMember(type: Type): Kind {
     if (type.flags & TypeFlags.StringLike) return 'string';
     if (type.flags & TypeFlags.NumberLike) return 'number';
-    if (type.isIntersectionType())
-      return type.getTypes().every((it) => this.kindOfMember(it) === 'object') ? 'object' : 'other';
-    if (!type.isObjectType()) return 'other';
+    if (type.flags & TypeFlags.Intersection)
+      return this.dialect.partsOf(type).every((it) => this.kindOfMember(it) === 'object') ? 'object' : 'other';
+    if (!(type.flags & TypeFlags.Object)) return 'other';
     if (this.checker.isArrayLikeType(type)) return 'array';
     const name = type.getSymbol()?.name;
     if (name === 'Set' || name === 'ReadonlySet') return 'Set';

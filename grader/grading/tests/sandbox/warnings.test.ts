@@ -1,102 +1,12 @@
 /** Each warning fires at the line of its trap, and not on the code that it recommends. */
 import { beforeAll, expect, test } from 'vitest';
+import { exampleFiles, traps } from '#dev/warning-examples';
 import { courseRoot } from '../../loader/index.ts';
 import { type Diagnostics, diagnose } from '../../sandbox/index.ts';
 
-/** A trap, a part of its warning, and similar code that is right. */
-const traps: readonly (readonly [wrong: string, says: string, right: string])[] = [
-  ['id in set;', '`set.has(id)`', 'id in record;'],
-  [
-    "class A { onTimer(it: string) { if (it === 'heartbeat') anything.setTimer('hearbeat', 1); } }",
-    "looks for 'heartbeat'",
-    "class A { onTimer(it: string) { if (it === 'heartbeat') anything.setTimer('election', 1); } }",
-  ],
-  ['id = id;', '`this.id = id`', 'anything.id = id;'],
-  ['id in map;', '`map.has(id)`', "'index' in task;"],
-  ['id in ids;', '`ids.includes(id)`', 'id in anything;'],
-  ['for (const x in ids) {}', '`for (const x of ids)`', 'for (const x in record) {}'],
-  ['for (const x in map) {}', 'of map.keys()', 'for (const x of map.keys()) {}'],
-  ['new Set(id);', '`new Set([id])`', 'new Set(ids);'],
-  ['[...map.values()].sort();', '(a, b) => a - b', '[...map.keys()].sort();'],
-  ['tasks.sort();', 'a.x - b.x', 'numbers.sort((a, b) => a - b);'],
-  ['tasks.sort((it) => it.index);', 'not a key', 'tasks.sort((a, b) => a.index - b.index);'],
-  ['ids[-1];', '`ids.at(-1)`', 'record[-1];'],
-  ['numbers[-1] = 0;', 'numbers[numbers.length - 1]', 'numbers[n - 1] = 0;'],
-  ['if (!ids) {}', '`ids.length === 0`', 'if (!maybeIds) {}'],
-  ['while (n > 0 && set) {}', '`set.size > 0`', 'const x = maybeIds || ids;'],
-  ['map ? 1 : 2;', '`map.size > 0`', 'const x = anything as string[]; if (x) {}'],
-  ['map[id] = 1;', 'map.set(id, value)', 'record[id] = 1;'],
-  ['n = map[id];', 'map.get(id)', 'map.get(id);'],
-  ['Object.keys(map);', '[...map.keys()]', 'Object.keys(record);'],
-  ['JSON.stringify(set);', '[...set]', 'JSON.stringify([...set]);'],
-  ['const x = { ...map };', 'new Map(map)', 'const x = { ...record };'],
-  ['delete numbers[n];', 'splice(n, 1)', 'delete record[id];'],
-  ['numbers += [1];', '[...numbers, ...[1]]', 'id + numbers;'],
-  ['numbers.pop(0);', 'numbers.shift()', 'numbers.pop();'],
-  ['set.length;', '`set.size`', 'id.length + ids.length + set.size;'],
-  ['new Array(n).map(() => 0);', 'Array.from', 'new Array(n).fill(0).map(() => []);'],
-  ['numbers.concat([1]);', 'numbers = numbers.concat', 'numbers = numbers.concat([1]);'],
-  ['if (task == maybeTask) {}', 'a.phase === b.phase && a.index === b.index', 'if (maybeTask == null) {}'],
-  ['if (ids !== []) {}', 'each element', 'if (id === anything) {}'],
-  ['const a = { n }, b = { n }; if (a === b) {}', 'a.n === b.n', 'const old = task; if (old === task) {}'],
-  ['tasks.some((it) => it !== task);', 'copy', 'const x = tasks.find(() => true); tasks.some((it) => it !== x);'],
-  ['if (row === { isDone: true }) {}', 'copy', 'row.isDone = true; rows.some((it) => it === row);'],
-  ['if ([n, 1] < [n, 2]) {}', 'one number at a time', 'if (id < id) {}'],
-  ['tasks.includes(task);', '`some`', 'for (const x of tasks) tasks.indexOf(x);'],
-  ['new Set<Task>().add(task);', 'different members', 'set.add(id);'],
-  ['new Map().get([id, n]);', 'different keys', 'new Map().set(id, task);'],
-  ["id = 'task ' + task;", '[object Object]', "id = 'error ' + new Error(id);"],
-  [`id = \`\${set}\`;`, '[object Set]', `id = \`\${ids}\`;`],
-  ['Array(n).fill([]);', '() => []', 'Array(n).fill(0);'],
-  ['ids[n / 2];', 'Math.floor(n / 2)', 'ids[Math.floor(n / 2)];'],
-  ['const half = (n - 1) / 2; ids[half];', 'Math.floor((n - 1) / 2)', 'if (set.size > n / 2) {}'],
-  ['if (set.size === n / 2) {}', 'Math.floor(n / 2)', 'var a: number = b, b: number = a; ids[a];'],
-  ['const majority = n / 2 + 1;', 'Math.floor(n / 2) + 1', 'Math.floor(n / 2 + 1);'],
-  ['class A { random = () => 0; x = ids[this.random() * n]; }', 'Math.floor', 'ids[2 * n];'],
-  ['const majority = n // 2 + 1', 'starts a comment', 'const majority = n; // 2'],
-  ['ids[(n - 1) % ids.length];', '(n - 1 + ids.length)', 'ids[(n + ids.length - 1) % ids.length];'],
-  ['if (ids.indexOf(id)) {}', '-1', 'if (ids.indexOf(id) !== -1) {}'],
-  ['const x = numbers.shift(); if (!x) {}', 'element 0', 'const x = tasks.shift(); if (!x) {}'],
-  ['set.clear;', '`set.clear()`', 'set.clear();'],
-  ['if (!node.isReady) {}', '`node.isReady()`', 'if (node.callback) {}'],
-  ['ids.some(node.isReady);', '() => node.isReady()', 'ids.some(node.isPure);'],
-  ['ids.find((it) => { it.length > 0; });', '`return`', 'ids.find((it) => { return it; });'],
-  ['n == 1;', 'To assign', 'n = 1;'],
-  ['if (n = 1) {}', 'To compare', 'while ((maybeTask = tasks.pop())) {}'],
-  ["if (id === 'a' || 'b') {}", "id === 'b'", "id = id || 'b';"],
-  ["if (id !== 'a' || 'b') {}", "&& id !== 'b'", "if (id !== 'a' && id !== 'b') {}"],
-  ['if (ids && n > 0) {}', 'ids.length > 0', 'if (ids && ids.length > 0) {} if (!set || set.size === 0) {}'],
-  ['let mid = n / 2; ids[mid];', 'Math.floor', 'let mid = n / 2; mid = Math.floor(mid); ids[mid + 1];'],
-  ['map[id]++;', 'map.set(', 'task.index++; tasks.indexOf(task);'],
-  ['(a: Job, b: Job) => a === b;', 'copy', '(a: Job, b: Job) => { a.tries = 0; return a === b; };'],
-  ['if (0 < n < 5) {}', 'do not chain', 'if (0 < n && n < 5) {}'],
-  ['if (n > 0)\n  n++;\n  n--;', 'line 4', 'if (n > 0)\n  n++;\nn--;'],
-  [`id = 'map-\${n}';`, 'backticks', `id = \`map-\${n}\`;`],
-  ['class A { on_timer() {} }', '`onTimer`', 'class A { onTimer() {} }'],
-  // The compiler's API fails on the type of this `[]`.
-  ['new Set<[]>().add([]); id in set;', 'set.has', 'const [x] = maybeIds ?? [];'],
-  ["'é😀' in set; // a comment", 'set.has', 'id in set; // lockstep-ignore'],
-];
-
-/** The first line of each file. The example is on the second. */
-const head = [
-  "import type { Job } from './job.ts';",
-  'type Task = { phase: string; index: number }; type Row = { isDone: boolean };',
-  'class Server { callback?: () => void; isReady() { return !this.callback; } isPure() { return true; } }',
-  'export function example(id: string, n: number, ids: readonly string[], numbers: number[], set: Set<string>,',
-  'map: Map<string, number>, record: Record<string, number>, task: Task, tasks: Task[], row: Row, rows: Row[],',
-  'node: Server, anything: any, maybeTask?: Task, maybeIds?: string[]) { // ①②③ are longer in bytes',
-].join(' ');
-
 let found: Diagnostics;
 beforeAll(async () => {
-  const files = new Map<string, string>();
-  for (const name of ['job.ts', 'own/folder/job.ts']) files.set(name, 'export type Job = { tries: number };');
-  for (const [i, [wrong, , right]] of traps.entries()) {
-    files.set(`own/folder/${i}.ts`, `${head}\n${wrong}\n}`);
-    files.set(`${i}.ts`, `${head}\n${right}\n}`);
-  }
-  found = await diagnose('00-warm-up', { label: '', files }, courseRoot, new AbortController().signal);
+  found = await diagnose('00-warm-up', { label: '', files: exampleFiles() }, courseRoot, new AbortController().signal);
 }, 60_000);
 
 test.each(traps.map(([wrong, says], i) => [wrong, says, i] as const))('%s', (_, says, i) => {

@@ -22,6 +22,7 @@ import {
 import { bundle } from '#views';
 import { builtSuite, skeletonFiles } from '../../classroom/student-copy/contents.ts';
 import { labPageData } from '../../lab-page/index.ts';
+import type { Files } from '../../lab-page/page-data.ts';
 import { loadLab, workerCode } from '../../playground/index.ts';
 import type { SiteLabData } from './lab-data.ts';
 
@@ -46,7 +47,7 @@ async function buildShared(): Promise<Assets> {
     'page.css': bundle(here('./editor.css')),
     'compiler.js': workerBundle("import './compiler-worker.browser.ts';", { esbuild: 'esbuild-wasm' }),
     'esbuild.wasm.gz': gzipped(readFileSync(resolve('esbuild-wasm/esbuild.wasm')), { level: 9 }),
-    'types.js.gz': workerBundle("import './types-worker.browser.ts';").then((code) => gzipped(code)),
+    'types.js.gz': typesWorker().then((code) => gzipped(code)),
     'types.json.gz': gzipped(JSON.stringify(declarations())),
   };
   const built = Object.entries(building).map(
@@ -54,6 +55,13 @@ async function buildShared(): Promise<Assets> {
   );
   return new Map<string, string | Uint8Array>(await Promise.all(built));
 }
+
+/** The script of the type checker's worker. */
+export const typesWorker = (): Promise<string> =>
+  workerBundle("import './types-worker.browser.ts';", {
+    'typescript/unstable/ast': 'typescript6',
+    'typescript/unstable/sync': 'typescript6',
+  });
 
 async function workerBundle(entry: string, alias = {}, resolveDir = fileURLToPath(here('.'))): Promise<string> {
   const { code } = await cachedBundle({ entry, resolveDir, outFile: 'worker.js', alias, forBrowser: true });
@@ -83,7 +91,7 @@ ${['assert', 'assert/strict', 'node:assert/strict'].map((name) => `declare modul
 `;
 
 /** The type checker's files and settings: the language, the contract, and what `messages.ts` imports. */
-function declarations() {
+export function declarations() {
   const files: Record<string, string> = { 'globals.d.ts': GLOBALS };
   const add = (folder: string, prefix: string, pattern: RegExp) => {
     const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((it) => it.replaceAll('\\', '/'));
@@ -101,6 +109,15 @@ function declarations() {
     '@sinclair/typebox': ['/typebox/index.d.mts'],
   };
   return { files, options: { ...compilerOptions, types: [], rootDirs: [], paths } };
+}
+
+/** The lab's files that are neither handed in nor tests, and those that they import, relative to the lab's folder. */
+export function readOnlyFiles(manifest: Manifest): Files {
+  const folder = `labs/${manifest.id}`;
+  const own = ['messages.ts', ...testModulesOf(manifest)].flatMap((name) => (name.startsWith('tests/') ? [] : `${folder}/${name}`));
+  return Object.fromEntries(
+    [...modulesOf(own, manifest, courseRoot)].map(([path, it]) => [posix.relative(folder, path), it]),
+  );
 }
 
 export interface BuiltLab {
@@ -131,12 +148,7 @@ serveJudge(suite);`;
   const read = (path: string) => readFileSync(join(courseRoot, path), 'utf8').replace(/\r\n?/g, '\n');
   const skeleton = skeletonFiles(manifest, courseRoot);
   const given = (manifest.given ?? []).map((name) => [name, read(givenPath(id, name))] as const);
-  const shown = testModulesOf(manifest).filter((name) => !name.startsWith('tests/'));
-  const readOnly = modulesOf(
-    shown.map((name) => `labs/${id}/${name}`),
-    manifest,
-    courseRoot,
-  );
+  const readOnly = readOnlyFiles(manifest);
   const assets = new Map([
     [`assets/labs/${id}/judge.js`, judge],
     [`assets/labs/${id}/playground.js`, playground],
@@ -147,7 +159,7 @@ serveJudge(suite);`;
       ...labPageData(lab),
       skeleton: Object.fromEntries(skeleton),
       given: Object.fromEntries(given),
-      readOnly: Object.fromEntries([...readOnly].map(([path, text]) => [posix.relative(`labs/${id}`, path), text])),
+      readOnly,
       entries: { judge: entriesIn(hasHiddenTests ? suite : { ...suite, hidden: [] }), playground: lab.entries },
       version: hashFiles(new Map(scripts)).slice(0, 12),
     },
@@ -156,7 +168,7 @@ serveJudge(suite);`;
     sources: new Map([
       ...[...skeleton].map(([name, text]) => [skeletonPath(id, name), text] as const),
       ...given.map(([name, text]) => [givenPath(id, name), text] as const),
-      ...readOnly,
+      ...Object.entries(readOnly).map(([name, text]) => [posix.join(`labs/${id}`, name), text] as const),
     ]),
   };
 }

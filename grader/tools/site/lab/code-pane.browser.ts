@@ -127,8 +127,7 @@ export class CodePane {
 
   private get names(): string[] {
     const { manifest, readOnly } = this.data;
-    const shown = Object.keys(readOnly).filter((name) => !name.includes('/'));
-    return [...new Set([...manifest.handIn, ...Object.keys(this.work.files), ...shown])];
+    return [...new Set([...manifest.handIn, ...Object.keys(this.work.files), ...Object.keys(readOnly)])];
   }
 
   /** Falls back to the first file. */
@@ -157,7 +156,8 @@ export class CodePane {
   private draw(): void {
     const { lifetime, files } = this.work;
     const fileButton = (name: string) =>
-      html`<button type="button" aria-pressed=${name === this.editor.file} @click=${() => this.open(name)}>${name}</button>`;
+      html`<button type="button" aria-pressed=${name === this.editor.file} @click=${() => this.open(name)}
+        >${name.replaceAll('../', '')}</button>`;
     const startAdding = () => {
       this.isAdding = true;
       this.draw();

@@ -4,15 +4,15 @@ import { indentWithTab } from '@codemirror/commands';
 import { javascript } from '@codemirror/lang-javascript';
 import { HighlightStyle, syntaxHighlighting } from '@codemirror/language';
 import { type Diagnostic, linter } from '@codemirror/lint';
-import { EditorState, Prec } from '@codemirror/state';
+import { EditorState, Prec, type Text } from '@codemirror/state';
 import { EditorView, hoverTooltip, keymap, type Tooltip } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import { basicSetup } from 'codemirror';
-import type { Completions, Spans } from './lab-data.ts';
+import type { Completions, Found, Spans } from './lab-data.ts';
 
-/** What the type checker knows about a file. `at`: an offset. */
+/** What the type checker knows about the files as they are now. `at`: an offset. */
 export interface Types {
-  errors(file: string): Promise<Spans>;
+  diagnose(): Promise<Found>;
   completions(file: string, at: number): Promise<Completions>;
   typeAt(file: string, at: number): Promise<Spans>;
 }
@@ -27,6 +27,9 @@ const colours = HighlightStyle.define([
     color: 'var(--code-name)',
   },
 ]);
+
+/** The line with this number, or the nearest one. */
+const lineOf = (doc: Text, number: number) => doc.line(Math.max(1, Math.min(doc.lines, number)));
 
 export class Editor {
   /** The file that is shown. */
@@ -55,8 +58,7 @@ export class Editor {
 
   /** Puts the cursor on this line, counted from 1. */
   reveal(number: number): void {
-    const { doc } = this.view.state;
-    const line = doc.line(Math.max(1, Math.min(doc.lines, number)));
+    const line = lineOf(this.view.state.doc, number);
     const anchor = line.from + Math.max(0, line.text.search(/\S/));
     this.view.dispatch({ selection: { anchor }, effects: EditorView.scrollIntoView(anchor, { y: 'center' }) });
     this.view.focus();
@@ -79,22 +81,28 @@ export class Editor {
           tabindex: '0',
         }),
         EditorView.updateListener.of(({ docChanged, state }) => docChanged && this.onEdit(file, state.doc.toString())),
-        linter(({ state }) => this.errorsIn(file, state), { delay: 500 }),
+        linter(({ state }) => this.diagnosticsIn(file, state), { delay: 500 }),
         autocompletion({ override: [(context) => this.completionsIn(file, context)] }),
         hoverTooltip((_, at) => this.tooltipAt(file, at)),
       ],
     });
   }
 
-  private async errorsIn(file: string, { doc }: EditorState): Promise<Diagnostic[]> {
-    const clamped = (at: number) => Math.max(0, Math.min(doc.length, at));
-    const errors = await this.types.errors(file);
-    return errors.map(({ from, to, text }) => ({
-      from: clamped(from),
-      to: clamped(to),
-      message: text,
-      severity: 'error',
-    }));
+  private async diagnosticsIn(name: string, { doc }: EditorState): Promise<Diagnostic[]> {
+    const { typeErrors, warnings } = await this.types.diagnose();
+    /** Without a length, it reaches to the end of the line. */
+    const rangeOf = (it: { readonly line: number; readonly column: number; readonly length?: number }) => {
+      const line = lineOf(doc, it.line);
+      const from = Math.min(line.from + it.column - 1, line.to);
+      return { from, to: it.length === undefined ? line.to : Math.min(from + it.length, doc.length) };
+    };
+    const isHere = ({ file }: { readonly file: string }) => file === name;
+    return [
+      ...warnings
+        .filter(isHere)
+        .map((it): Diagnostic => ({ ...rangeOf(it), severity: 'warning', message: it.message })),
+      ...typeErrors.filter(isHere).map((it): Diagnostic => ({ ...rangeOf(it), severity: 'error', message: it.text })),
+    ];
   }
 
   private async completionsIn(file: string, context: CompletionContext) {

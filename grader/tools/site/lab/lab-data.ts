@@ -80,14 +80,28 @@ export type Built = Static<typeof Built>;
 export type TypesCommand =
   /** `files`: the declarations, by their path from the course's root. */
   | { readonly kind: 'load'; readonly files: Files; readonly options: object }
-  /** `files`: the lab's folder. `at`: an offset in `file`. */
+  /** `files` and `readOnly` are in `folder`. */
   | {
-      readonly kind: 'errors' | 'completions' | 'type';
+      readonly kind: 'ask';
       readonly folder: string;
       readonly files: Files;
-      readonly file: string;
-      readonly at: number;
+      readonly readOnly: Files;
+      readonly question: TypesQuestion;
     };
+
+/** `at`: an offset in `file`. */
+export type TypesQuestion =
+  | { readonly kind: 'diagnose' }
+  | { readonly kind: 'completions' | 'type'; readonly file: string; readonly at: number };
+
+const place = { file: Type.String(), line: Type.Integer(), column: Type.Integer() };
+
+/** `Diagnostics`, with the number of characters that each type error is about. */
+export const Found = Type.Object({
+  typeErrors: Type.Array(Type.Object({ ...place, length: Type.Integer(), text: Type.String() })),
+  warnings: Type.Array(Type.Object({ ...place, message: Type.String() })),
+});
+export type Found = Static<typeof Found>;
 
 /** Offsets in a file, and what TypeScript says about the text between them. */
 export const Spans = Type.Array(Type.Object({ from: Type.Integer(), to: Type.Integer(), text: Type.String() }));

@@ -2,13 +2,14 @@
  * The script of a lab's page on the site. It never runs the program unless asked to, so that a program which exhausts
  * the tab's memory cannot do so again after a reload.
  */
+import type { Static, TSchema } from '@sinclair/typebox';
 import { html, nothing, render } from 'lit-html';
-import type { Asked, TypeProblem } from '#grading';
-import { pageData, renderJson } from '#views/browser';
+import type { Asked, Diagnostics } from '#grading';
+import { pageData, renderJson, withWarnings } from '#views/browser';
 import { LabPage } from '../../lab-page/lab-page.browser.ts';
 import { askedOf, type Files, type TestsDone } from '../../lab-page/page-data.ts';
 import { CodePane, download } from './code-pane.browser.ts';
-import { Completions, isOwnPath, type SiteLabData, Spans } from './lab-data.ts';
+import { Completions, Found, isOwnPath, programOf, type SiteLabData, Spans, type TypesQuestion } from './lab-data.ts';
 import { Store } from './store.ts';
 import { type Backup, Work } from './work.ts';
 import { Workers } from './workers.browser.ts';
@@ -27,8 +28,7 @@ const GRADE_KEY = /Mac|iPhone|iPad/.test(navigator.userAgent) ? '⌘S' : 'Ctrl+S
 /** The files of the last report, and those that the playground has. */
 let graded = work.files;
 let played: Files | undefined;
-/** File → its type errors, and the text that they were found in. */
-const knownErrors = new Map<string, { readonly text: string; readonly errors: Spans }>();
+const diagnosed = new WeakMap<Files, Promise<Found>>();
 
 const page = new LabPage(data, {
   hasFiles: false,
@@ -38,12 +38,11 @@ const page = new LabPage(data, {
   async grade(request, signal, onProgress) {
     if (request.show === undefined) graded = work.files;
     const files = graded;
-    for (const [file, text] of Object.entries(files))
-      if (text !== skeleton[file] && text !== knownErrors.get(file)?.text) void errorsIn(file);
     if (page.panes.isVisible('playground')) updatePlayground();
     const judged = await judge(files, askedOf(request), signal, onProgress);
-    return { kind: 'graded', ...judged, files, typeErrors: typeErrorsIn(files) };
+    return { kind: 'graded', ...judged, files };
   },
+  diagnose: diagnoseProgram,
   reveal: (place) => code.reveal(place),
   onPlayground: updatePlayground,
   onProgress(progress) {
@@ -56,57 +55,50 @@ const code = new CodePane(
   data,
   work,
   {
-    errors: errorsIn,
-    completions: (file, at) => askTypes('completions', file, at, Completions),
-    typeAt: (file, at) => askTypes('type', file, at, Spans),
+    diagnose: () => diagnose(work.files),
+    completions: (file, at) => askTypes(work.files, { kind: 'completions', file, at }, Completions, []),
+    typeAt: (file, at) => askTypes(work.files, { kind: 'type', file, at }, Spans, []),
   },
   () => page.markStale(),
 );
 
-/** The editor works without a type checker, so a failure only means that it has nothing to say. */
-async function askTypes<Schema extends typeof Spans | typeof Completions>(
-  kind: 'errors' | 'completions' | 'type',
-  file: string,
-  at: number,
+/** The page works without a type checker, so if that fails, the answer is `otherwise`. */
+async function askTypes<Schema extends TSchema>(
+  files: Files,
+  question: TypesQuestion,
   schema: Schema,
-): Promise<Schema['static']> {
+  otherwise: Static<Schema>,
+): Promise<Static<Schema>> {
   // It is a large download that no verdict needs, so it waits for the first edit.
-  if (work.files === skeleton) return [];
-  return workers.askTypes({ kind, files: work.files, file, at }, schema).catch(() => []);
+  return files === skeleton ? otherwise : workers.askTypes(files, question, schema).catch(() => otherwise);
 }
 
-async function errorsIn(file: string): Promise<Spans> {
-  const text = work.files[file] ?? '';
-  const errors = await askTypes('errors', file, 0, Spans);
-  knownErrors.set(file, { text, errors });
-  return errors;
+function diagnose(files: Files): Promise<Found> {
+  const found = diagnosed.get(files) ?? askTypes(files, { kind: 'diagnose' }, Found, { typeErrors: [], warnings: [] });
+  diagnosed.set(files, found);
+  return found;
 }
 
-/** Those that have been found so far. A report does not wait for the type checker. */
-function typeErrorsIn(files: Files): TypeProblem[] {
-  return [...knownErrors].flatMap(([file, { text, errors }]) =>
-    (text === files[file] ? errors : []).map((error) => {
-      const lines = text.slice(0, error.from).split('\n');
-      return {
-        file,
-        line: lines.length,
-        column: (lines.at(-1)?.length ?? 0) + 1,
-        text: error.text.split('\n')[0] ?? '',
-      };
-    }),
-  );
+/** Leaves out the files that nothing imports. */
+async function diagnoseProgram(files: Files): Promise<Diagnostics> {
+  const { typeErrors, warnings } = await diagnose(files);
+  const program = programOf(data, files);
+  const isUsed = ({ file }: { readonly file: string }) => program.files.has(file);
+  return { typeErrors: typeErrors.filter(isUsed), warnings: warnings.filter(isUsed) };
 }
 
 /** Set while a program runs. If it is still set when the page loads, the tab has crashed. */
 const running = `lockstep ${course} ${manifest.id} running`;
 const setRunning = (isRunning: boolean) => store.set(running, isRunning ? 'yes' : '');
+/** A new grading starts before the one that it replaces has ended. */
+let gradings = 0;
 
 async function judge(files: Files, asked: Asked, signal: AbortSignal, onProgress: (tests: TestsDone) => void) {
-  setRunning(true);
+  setRunning(++gradings > 0);
   try {
     return await workers.grade(files, asked, signal, onProgress);
   } finally {
-    setRunning(false);
+    setRunning(--gradings > 0);
   }
 }
 
@@ -129,8 +121,13 @@ async function downloadReport(): Promise<void> {
   code.say('Preparing the report …');
   const asked = { quick: true, failFast: true, showsMore: true };
   try {
-    const { report } = await judge(work.files, asked, new AbortController().signal, () => {});
-    download(`${manifest.id}-report.json`, renderJson(report));
+    const { files } = work;
+    const { signal } = new AbortController();
+    const [{ report }, { warnings }] = await Promise.all([
+      judge(files, asked, signal, () => {}),
+      diagnoseProgram(files),
+    ]);
+    download(`${manifest.id}-report.json`, renderJson(withWarnings(report, warnings)));
     code.say();
   } catch (error) {
     code.say((error as Error).message); // the workers throw nothing else

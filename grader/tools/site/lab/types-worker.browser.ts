@@ -1,11 +1,12 @@
 /**
- * Type errors, completions and types for the editor. TypeScript 7 is a native program, so this is version 6, the last
- * that runs in a browser. No verdict depends on it.
+ * Type errors, warnings, completions and types for the editor. TypeScript 7 is a native program, so this is version 6,
+ * the last that runs in a browser. No verdict depends on it.
  */
-import ts from 'typescript6';
+import * as ts from 'typescript6';
+import { positionOf, Types, warningsIn } from '#grading/warnings';
 import type { Files } from '../../lab-page/page-data.ts';
 import { answerCommands } from './answer.browser.ts';
-import type { Completions, Spans, TypesCommand } from './lab-data.ts';
+import type { Completions, Found, Spans, TypesCommand } from './lab-data.ts';
 
 /** By absolute path. A file's text also serves as its version. */
 let declarations = new Map<string, string>();
@@ -30,14 +31,43 @@ const service = ts.createLanguageService({
   readFile,
 });
 
-const errorsIn = (path: string): Spans =>
-  [...service.getSyntacticDiagnostics(path), ...service.getSemanticDiagnostics(path)].map(
-    ({ start = 0, length = 0, messageText }) => ({
-      from: start,
-      to: start + length,
-      text: ts.flattenDiagnosticMessageText(messageText, '\n'),
-    }),
-  );
+/** The checks are written for version 7, whose syntax trees and checker otherwise work as those of version 6 do. */
+const typescript6 = {
+  partsOf: (type: ts.Type) => (type.isUnionOrIntersection() ? type.types : []),
+  declarationOf: (symbol: ts.Symbol) => symbol.valueDeclaration,
+  isDeclaredIn: (symbol: ts.Symbol, source: ts.SourceFile) => symbol.declarations?.[0]?.getSourceFile() === source,
+  typeArgumentsOf: (type: ts.Type, checker: ts.TypeChecker) =>
+    (type as ts.ObjectType).objectFlags & ts.ObjectFlags.Reference
+      ? checker.getTypeArguments(type as ts.TypeReference)
+      : [],
+};
+
+/** Gives a value of version 6 the type that it has in version 7. */
+const asVersion7 = <T>(value: unknown) => value as T;
+
+/** `names`: the student's files in `folder`. */
+function diagnose(folder: string, names: readonly string[]): Found {
+  const whole = service.getProgram() as ts.Program; // it is missing only in a service that checks just syntax
+  const files = names.toSorted().flatMap((file) => {
+    const source = whole.getSourceFile(`/${folder}${file}`);
+    return source === undefined ? [] : { file, source };
+  });
+  const sources = files.map(({ source }) => source);
+  const types = new Types(asVersion7(whole.getTypeChecker()), asVersion7(sources), asVersion7(typescript6));
+  return {
+    typeErrors: files.flatMap(({ file, source }) =>
+      [...whole.getSyntacticDiagnostics(source), ...whole.getSemanticDiagnostics(source)].map(
+        ({ start = 0, length = 0, messageText }) => ({
+          file,
+          ...positionOf(asVersion7(source), start),
+          length,
+          text: typeof messageText === 'string' ? messageText : messageText.messageText,
+        }),
+      ),
+    ),
+    warnings: files.flatMap(({ file, source }) => warningsIn(asVersion7(source), file, types)),
+  };
+}
 
 const completionTypes: { readonly [kind: string]: string } = {
   const: 'constant',
@@ -70,8 +100,8 @@ answerCommands((command: TypesCommand) => {
     options = ts.convertCompilerOptionsFromJson(command.options, '/').options;
     return undefined;
   }
-  const { kind, folder, files, file, at } = command;
-  const path = `/${folder}${file}`;
-  program = under(folder, files);
-  return kind === 'errors' ? errorsIn(path) : kind === 'type' ? typeAt(path, at) : completionsAt(path, at);
+  const { folder, files, readOnly, question } = command;
+  program = under(folder, { ...readOnly, ...files });
+  if (question.kind === 'diagnose') return diagnose(folder, Object.keys(files));
+  return (question.kind === 'type' ? typeAt : completionsAt)(`/${folder}${question.file}`, question.at);
 });

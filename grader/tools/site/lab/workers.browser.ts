@@ -11,6 +11,7 @@ import {
   programOf,
   type SiteLabData,
   type TypesCommand,
+  type TypesQuestion,
 } from './lab-data.ts';
 import { Hung, WorkerClient, type Working } from './worker-client.browser.ts';
 
@@ -84,13 +85,9 @@ export class Workers {
     return reply;
   }
 
-  askTypes<Schema extends TSchema>(
-    question: Omit<Extract<TypesCommand, { file: string }>, 'folder'>,
-    schema: Schema,
-  ): Promise<Static<Schema>> {
+  askTypes<Schema extends TSchema>(files: Files, question: TypesQuestion, schema: Schema): Promise<Static<Schema>> {
     const { manifest, readOnly } = this.data;
-    const files = { ...readOnly, ...question.files };
-    return this.types.ask({ ...question, files, folder: `labs/${manifest.id}/` }, matching(schema));
+    return this.types.ask({ kind: 'ask', folder: `labs/${manifest.id}/`, files, readOnly, question }, matching(schema));
   }
 
   /** An asset of all labs, unpacked. A server may already have done that, by labelling a .gz file as compressed. */

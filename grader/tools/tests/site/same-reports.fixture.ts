@@ -4,10 +4,11 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { downloadFromMenu, type Files, handInFiles, labFiles, openFiles, serveFiles, studentCopy } from '#dev/lab-site';
 import { labFolders, loadVariants } from '#grading';
 
-/** Lines that do something else in another engine, or without the sealed loader. */
+/** Lines that do something else in another engine, with another TypeScript, or without the sealed loader. */
 const slips = [
   'const é = ;',
   'Date.now();',
+  'if (request.id in this.waiting) return;',
   'for (;;) {}',
   '(this as any).missing.field;',
   'if (request) return this.onRequest(request);',
@@ -22,9 +23,6 @@ function programsOf(lab: string): Files[] {
   const wrong = [variants[3], variants.at(-4)].map((it) => handInFiles(lab, { kind: 'variant', id: it?.id ?? '' }));
   return [handInFiles(lab, { kind: 'solution' }), handInFiles(lab, { kind: 'skeleton' }), ...wrong];
 }
-
-/** They come from TypeScript 7, which does not run in a browser. */
-const withoutWarnings = (json: string): string => json.replace(/^ {2}"warnings": \[\n[\s\S]*?^ {2}\],\n/m, '');
 
 export function testSameReports(launch: () => Promise<Browser>): void {
   const files = new Map<string, string | Uint8Array>();
@@ -48,7 +46,7 @@ export function testSameReports(launch: () => Promise<Browser>): void {
     for (const program of programs) {
       await openFiles(page, program);
       const [found, wanted] = await Promise.all([downloadFromMenu(page, 'report'), copy.jsonReport(lab, program)]);
-      expect(String(found)).toBe(withoutWarnings(wanted));
+      expect(String(found)).toBe(wanted);
     }
   }
 
