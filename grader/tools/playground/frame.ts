@@ -89,8 +89,13 @@ const Restriction = object({
 export type Restriction = Static<typeof Restriction>;
 
 const Ending = Type.Union([
-  /** `events` has only the last event. */
-  object({ kind: Type.Literal('failed'), counterexample: checked.Counterexample }),
+  object({
+    kind: Type.Literal('failed'),
+    /** `events` has only the last event. */
+    counterexample: checked.Counterexample,
+    /** What the JavaScript engine says about an exception. */
+    engineNote: optional(Type.String()),
+  }),
   object({ kind: Type.Union([Type.Literal('finished'), Type.Literal('too-long')]) }),
 ]);
 export type Ending = Static<typeof Ending>;

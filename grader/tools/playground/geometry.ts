@@ -14,6 +14,8 @@ export interface Size {
 
 export interface Place extends Point {
   readonly hasCaptionAbove: boolean;
+  /** The width that its caption may take. */
+  readonly captionWidth: number;
 }
 
 /** Lengths are in the units of the view box, whose origin is its centre. */
@@ -21,8 +23,6 @@ export interface Arrangement extends Size {
   readonly places: ReadonlyMap<NodeId, Place>;
   /** The shapes behind the ring, or behind each row or column. `rounding`: the radii of the corners. */
   readonly backdrops: readonly (Point & Size & { readonly rounding: Point })[];
-  /** The width that a node's caption may take. */
-  readonly captionWidth: number;
 }
 
 export const RADIUS = 23;
@@ -70,19 +70,25 @@ function ring(ids: readonly NodeId[], { width, height }: Size) {
   const angles = ids.map((_, i) => (2 * Math.PI * i) / length - (length === 2 ? Math.PI / 2 : 0));
   // With an odd number of nodes none is at the very bottom, so the ring can be larger and lower.
   const depth = length < 3 ? 1 : Math.max(...angles.map((angle) => -Math.cos(angle)));
-  const ry = length < 3 ? 0 : (height - 2 * (RADIUS + 28)) / (1 + depth);
-  const rx = length < 2 ? 0 : Math.min(width / 2 - 62, length === 2 ? width : 1.6 * ry);
+  const tallest = Math.min((height - 2 * (RADIUS + 28)) / (1 + depth), height / (3 - depth));
+  const widest = width / 2 - 62;
+  const ry = length < 3 ? 0 : Math.min(tallest, 1.2 * widest);
+  const rx = length < 2 ? 0 : Math.min(widest, length === 2 ? width : 1.6 * tallest);
   const centre = (ry * (1 - depth)) / 2;
   const gap = 2 * rx * Math.sin(Math.PI / length); // between the two lowest nodes
+  const captionWidthAt = (angle: number) => {
+    const isLowest = length > 2 && Math.cos(angle) < -0.7;
+    return Math.min(CAPTION_WIDTH, isLowest ? gap : width - 2 * Math.abs(rx * Math.sin(angle)));
+  };
   const placeOf = (angle = 0): Place => ({
     x: rx * Math.sin(angle),
     y: centre - ry * Math.cos(angle),
     hasCaptionAbove: length > 2 && Math.cos(angle) > 0.1,
+    captionWidth: length > CAPTIONS_MAX ? 0 : captionWidthAt(angle),
   });
   return {
     places: new Map(ids.map((id, i) => [id, placeOf(angles[i])])),
     backdrops: [{ x: -rx, y: centre - ry, width: 2 * rx, height: 2 * ry, rounding: { x: rx, y: ry } }],
-    captionWidth: length > CAPTIONS_MAX ? 0 : Math.min(CAPTION_WIDTH, length < 3 ? width : gap),
   };
 }
 
@@ -102,7 +108,7 @@ function grid(groups: readonly (readonly NodeId[])[], inRows: boolean, { width, 
       const { x, y } = centreOf(i);
       // The top row's messages leave downwards, so its captions go above it.
       const hasCaptionAbove = y < -1 && (inRows ? g : i) === 0;
-      places.set(id, { x, y: y + (hasCaptionAbove ? 7 : -7), hasCaptionAbove });
+      places.set(id, { x, y: y + (hasCaptionAbove ? 7 : -7), hasCaptionAbove, captionWidth: cell.width });
     }
     const first = centreOf(0);
     const last = centreOf(group.length - 1);
@@ -114,7 +120,7 @@ function grid(groups: readonly (readonly NodeId[])[], inRows: boolean, { width, 
       rounding: { x: 14, y: 14 },
     };
   });
-  return { places, backdrops, captionWidth: cell.width };
+  return { places, backdrops };
 }
 
 export interface Route {

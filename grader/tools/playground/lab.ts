@@ -121,8 +121,8 @@ export class PlaygroundLab {
     const isScripted = !this.own.includes(found);
     const test = isScripted ? withOnly(found, run.rule ?? null) : found;
     const common = { test, run, bounds, picture, manifest, isScripted, onProgress };
-    const { backend, tracer } = backendsFor(test, program, bounds, this.load);
-    return new Session({ ...common, ...this.controlsOf(test, run), backend, ...(isTraced && { tracer }) });
+    const { tracer, ...backends } = backendsFor(test, program, bounds, this.load);
+    return new Session({ ...common, ...this.controlsOf(test, run), ...backends, ...(isTraced && { tracer }) });
   }
 
   /** Model-checks a challenge. `answer` is a shortest way to win it. Throws a CourseError. */
@@ -216,12 +216,20 @@ function backendsFor(
   program: BuiltProgram | StateGraph,
   bounds: Bounds,
   load: Loader,
-): Pick<SessionSetup, 'backend' | 'tracer'> {
+): Pick<SessionSetup, 'backend' | 'tracer' | 'engineNote'> {
   if ('edges' in program) {
     const player = new GraphPlayer(program);
     return { backend: () => new StateBackend(player) };
   }
-  const live = liveOf(program, test.protocol, load);
-  const backend = (it = live) => backendOf(test, it, bounds);
-  return { backend, tracer: (tracing) => new Tracer(live, backend, { ...tracing, files: program.own }) };
+  let said: string | undefined;
+  const live = { ...liveOf(program, test.protocol, load), engineNote: (text: string) => (said = text) };
+  const backend = (it: LiveProgram = live) => {
+    said = undefined; // a new simulation has not thrown yet
+    return backendOf(test, it, bounds);
+  };
+  return {
+    backend,
+    engineNote: () => said,
+    tracer: (tracing) => new Tracer(live, backend, { ...tracing, files: program.own }),
+  };
 }

@@ -30,6 +30,8 @@ export interface SessionSetup {
   readonly backend: () => NodeBackend;
   /** Takes the place of `backend`, if the session is to show printed lines and fields. */
   readonly tracer?: TracerOf | undefined;
+  /** What the JavaScript engine said about the program's latest exception. */
+  readonly engineNote?: () => string | undefined;
   readonly bounds: Bounds;
   readonly picture: DrawPicture | undefined;
   readonly manifest: LabManifest;
@@ -280,6 +282,7 @@ export class Session {
     return {
       kind: 'failed',
       counterexample: { ...found, events: found.events.slice(-1), pictures: [] },
+      engineNote: this.setup.engineNote?.(),
     };
   }
 

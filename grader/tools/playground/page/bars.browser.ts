@@ -49,7 +49,7 @@ export function timeline(player: Player, frame: Frame) {
   const isPlaying = player.isPlaying && !isOver;
   const seek = (event: Event) => player.go({ kind: 'seek', step: Number(inputOf(event).value) });
   const option = (it: number) => html`<option value=${it} .selected=${live(it === player.speed)}>${it}×</option>`;
-  return html`<div class="timeline">
+  return html`<div class="time-bar">
     <button type="button" class="primary" aria-keyshortcuts="Space" ?disabled=${isOver}
       @click=${() => player.setPlaying(!isPlaying)}>${isPlaying ? 'Pause' : 'Play'}<kbd aria-hidden="true">Space</kbd></button>
     ${button('Back', () => player.go({ kind: 'back' }), 'ArrowLeft', frame.step === 0)}

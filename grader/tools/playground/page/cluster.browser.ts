@@ -93,9 +93,9 @@ function crossedLine({ at }: Route, end: number, cross: number) {
 }
 
 function nodeShape(scene: Scene, node: SceneNode, now: number, arrangement: Arrangement, selection?: Selection) {
-  const { x = 0, y = 0, hasCaptionAbove } = arrangement.places.get(node.id) ?? {};
+  const { x = 0, y = 0, hasCaptionAbove, captionWidth = 0 } = arrangement.places.get(node.id) ?? {};
   const row = scene.picture.rows.find((it) => it.node === node.id);
-  const caption = shortened(conditionOf(node) || (row?.summary ?? ''), arrangement.captionWidth / CAPTION_LETTER);
+  const caption = shortened(conditionOf(node) || (row?.summary ?? ''), captionWidth / CAPTION_LETTER);
   const arcs = node.timers.slice(0, TIMER_ARCS).map(({ name, ms, due }, i) => {
     const left = due === undefined ? 1 : Math.max(0, Math.min(1, (due - now) / (1000 * ms || 1)));
     return svg`<circle class="timer ${due === undefined ? 'manual' : ''}" r=${RADIUS + 5 + 4 * i} pathLength="1"
@@ -112,7 +112,7 @@ function nodeShape(scene: Scene, node: SceneNode, now: number, arrangement: Arra
     <circle class="halo" r=${RADIUS + 12}/>${arcs}<circle class="body" r=${RADIUS}/>
     <text class="name" y=${row?.badge ? -4 : 5} font-size=${nameSize}>${node.id}</text>
     ${row?.badge ? svg` <text class="badge" y="13">${row.badge}</text>` : nothing}
-    <text class="summary" y=${hasCaptionAbove ? -RADIUS - 15 : RADIUS + 23}>${caption}</text></g>`;
+    <text class="node-caption" y=${hasCaptionAbove ? -RADIUS - 15 : RADIUS + 23}>${caption}</text></g>`;
 }
 
 /** Leaves out clauses from the end, and only then letters. */

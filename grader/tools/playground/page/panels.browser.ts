@@ -37,7 +37,7 @@ function picture({ picture }: Frame) {
     element.style.minHeight = `${PICTURE_SCALE_MIN * Number(element.getAttribute('height'))}px`;
     return element;
   };
-  return html`<div class="picture" tabindex="0" role="group" aria-label="State">${guard([JSON.stringify(picture)], draw)}</div>
+  return html`<div class="picture-box" tabindex="0" role="group" aria-label="State">${guard([JSON.stringify(picture)], draw)}</div>
     <p class="key">${picture.legend}</p>`;
 }
 

@@ -54,11 +54,12 @@ function ended(player: Player, ending: Ending) {
       ? html`<p class="card won">${finished}</p>`
       : html`<p class="card">The run has reached its event limit. Rewind it, or start again.</p>`;
   }
-  const { counterexample } = ending;
+  const { counterexample, engineNote } = ending;
   const { menu } = player.options;
   const [last] = counterexample.events;
   const isTodo = last?.kind === 'handler' && last.nodeError?.kind === 'todo';
   const rows = explanationOf(counterexample, { folder: player.program?.folder ?? '' });
+  if (engineNote !== undefined) rows.push({ term: 'JavaScript says', text: engineNote });
   const title = isTodo ? 'This step is still to do' : (counterexample.property ?? 'The program failed');
   const challenges =
     menu.challenges.length === 0 ? '' : ' Until then, try a challenge from the menu: it needs no code.';

@@ -240,7 +240,7 @@ test('a move that the world rules out is disabled, and a program has only the bu
   await page.getByRole('heading', { name: 'Node c2' }).waitFor();
   await press(page, 'r', /c2 is asked/);
   await page.keyboard.press('t');
-  expect(await page.locator('.card.failed').textContent()).toMatch(/onTimer of c2 threw a TypeError/);
+  expect(await page.locator('.card.failed').textContent()).toMatch(/threw a TypeError.*is not a function/s);
 });
 
 test('a worker that forges a frame, floods the page or dies is replaced', async () => {
