@@ -31,7 +31,7 @@ export class PlaygroundView {
     this.root.className = 'playground';
     this.root.tabIndex = -1; // a click anywhere in it gives it the shortcuts
     element.append(this.root);
-    listenForShortcuts(this.root, this.player, () => this.isVisible);
+    listenForShortcuts(this.root, this.player, { isVisible: () => this.isVisible, update: () => this.update() });
   }
 
   /** Later calls replay the same actions with the new program. */
@@ -78,7 +78,11 @@ export class PlaygroundView {
       this.drawnAt = now;
       this.requestFrame();
     }
-    render(contentOf(player, this.size), this.root);
+    this.update();
+  }
+
+  private update(): void {
+    render(contentOf(this.player, this.size), this.root);
     this.observe(this.root.querySelector('.drawing'));
   }
 

@@ -1,13 +1,21 @@
 /** The keyboard shortcuts. A page may have several playgrounds, and other uses for the same keys. */
 import { type Player, speeds } from './player.browser.ts';
 
-export function listenForShortcuts(root: HTMLElement, player: Player, isVisible: () => boolean): void {
+interface View {
+  readonly isVisible: () => boolean;
+  /** Draws now, without waiting for the next animation frame. */
+  readonly update: () => void;
+}
+
+export function listenForShortcuts(root: HTMLElement, player: Player, { isVisible, update }: View): void {
   const isInChapter = player.options.challenge !== undefined;
   addEventListener('keydown', (event) => {
     const { target } = event;
     if (!isVisible() || !(target instanceof HTMLElement || target instanceof SVGElement)) return;
     const isMine = root.contains(target) || (!isInChapter && surrounds(target, root));
-    if (isMine && !isForControl(event, target) && runShortcut(event, root, player)) event.preventDefault();
+    if (!isMine || isForControl(event, target)) return;
+    update(); // the previous key may have selected another node, which has other buttons
+    if (runShortcut(event, root, player)) event.preventDefault();
   });
 
   // After a click with the mouse, Space and the arrow keys should still steer the run, and not operate that control.
