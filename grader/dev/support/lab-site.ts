@@ -4,6 +4,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import type { Page } from 'playwright-core';
 import { courseRoot, loadManifest, logbookPath, makeTempFolder, type ProgramSource, readProgram } from '#grading';
 import { buildLab, contentTypeOf, courseFiles, labPage, linkPackages, withRecord, writeFiles } from '#tools';
@@ -14,7 +15,13 @@ export type SiteFiles = ReadonlyMap<string, string | Uint8Array>;
 
 /** It sets no special headers, and the site is not at the root, as on GitHub Pages. `files` may change. */
 export async function serveFiles(files: SiteFiles) {
-  const server = createServer(({ url = '' }, response) => {
+  let onPost = (_body: Promise<string>) => {};
+  const posted = new Promise<string>((resolve) => {
+    onPost = resolve;
+  });
+  const server = createServer((request, response) => {
+    const { url = '', method } = request;
+    if (method === 'POST') return onPost(text(request));
     const path = url.replace(/^\/course\/|\?.*/g, '');
     const content = files.get(path);
     response.writeHead(content === undefined ? 404 : 200, { 'content-type': contentTypeOf(path) }).end(content);
@@ -23,6 +30,8 @@ export async function serveFiles(files: SiteFiles) {
   const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}/course/`; // it listens on TCP
   return {
     address,
+    /** The body of the first POST, with which a script in a page can report to a test. */
+    posted,
     close() {
       server.closeAllConnections();
       server.close();
@@ -71,7 +80,7 @@ export async function studentCopy(labs: readonly string[]) {
   linkPackages(folder);
   /** Puts the files into the lab's folder, and forgets earlier gradings. */
   const write = (lab: string, files: Files) => {
-    for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, 'labs', lab, name), text);
+    for (const [name, code] of Object.entries(files)) writeFileSync(join(folder, 'labs', lab, name), code);
     for (const path of [logbookPath, '.lockstep']) rmSync(join(folder, path), { force: true, recursive: true });
   };
   const jsonReport = async (lab: string, files: Files): Promise<string> => {

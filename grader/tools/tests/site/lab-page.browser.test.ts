@@ -34,7 +34,7 @@ afterAll(async () => {
 async function visit(lab = LAB, context?: BrowserContext) {
   const own =
     context ?? (await browser.newContext({ viewport: { width: 1366, height: 700 }, reducedMotion: 'reduce' }));
-  own.setDefaultTimeout(Number(process.env.T ?? 0)); // the test's own timeout is enough
+  own.setDefaultTimeout(0); // the test's own timeout is enough
   const page = await own.newPage();
   const loaded: string[] = [];
   const errors: string[] = [];

@@ -1,8 +1,8 @@
 /** The test that a lab's page gives the student copy's report, for any browser. */
-import type { Browser } from 'playwright-core';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { downloadFromMenu, type Files, handInFiles, labFiles, openFiles, serveFiles, studentCopy } from '#dev/lab-site';
-import { labFolders, loadVariants } from '#grading';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { launchChromium } from '#dev/chromium';
+import { type Files, handInFiles, labFiles, serveFiles, studentCopy } from '#dev/lab-site';
+import { loadVariants } from '#grading';
 
 /** Lines that do something else in another engine, with another TypeScript, or without the sealed loader. */
 const slips = [
@@ -24,34 +24,62 @@ function programsOf(lab: string): Files[] {
   return [handInFiles(lab, { kind: 'solution' }), handInFiles(lab, { kind: 'skeleton' }), ...wrong];
 }
 
-export function testSameReports(launch: () => Promise<Browser>): void {
-  const files = new Map<string, string | Uint8Array>();
-  let browser: Browser;
-  let site: Awaited<ReturnType<typeof serveFiles>>;
+/** Runs in the page, so that no browser needs a driver. It opens each program, and posts the downloaded reports. */
+const scriptFor = (programs: readonly Files[]) => `addEventListener('load', async () => {
+  const reports = [];
+  const notice = () => document.querySelector('.code-pane .warning')?.textContent ?? '';
+  const until = async (isDone) => {
+    while (!isDone()) await new Promise((resolve) => setTimeout(resolve, 20));
+  };
+  const urlOf = URL.createObjectURL;
+  URL.createObjectURL = (blob) => (blob.type.includes('octet-stream') && reports.push(blob.text()), urlOf(blob));
+  HTMLAnchorElement.prototype.click = () => {};
+  for (const program of ${JSON.stringify(programs)}) {
+    const chosen = new DataTransfer();
+    for (const [name, text] of Object.entries(program)) chosen.items.add(new File([text], name));
+    Object.assign(document.querySelector('input[type=file]'), { files: chosen.files }).dispatchEvent(new Event('change'));
+    await until(() => notice().includes('Opened'));
+    [...document.querySelectorAll('#files-menu button')].find((it) => it.textContent.includes('report')).click();
+    await until(() => !notice().includes('Preparing'));
+    if (notice() !== '') reports.push(notice());
+  }
+  await fetch('reports', { method: 'POST', body: JSON.stringify(await Promise.all(reports)) });
+});`;
+
+export async function openInChromium(address: string) {
+  const browser = await launchChromium();
+  await (await browser.newPage()).goto(address, { timeout: 0 });
+  return browser;
+}
+
+/** `open` shows a page in a new browser. `labs` must include lab 00. */
+export function testSameReports(
+  open: (address: string) => Promise<{ close(): Promise<unknown> }>,
+  labs: readonly string[],
+): void {
   let copy: Awaited<ReturnType<typeof studentCopy>>;
   beforeAll(async () => {
-    [browser, site, copy] = await Promise.all([launch(), serveFiles(files), studentCopy(labFolders())]);
-  });
-  afterAll(async () => {
-    await browser?.close();
-    site?.close();
+    copy = await studentCopy(labs);
   });
 
   async function compare(lab: string, programs: readonly Files[]): Promise<void> {
-    for (const [path, content] of await labFiles(lab)) files.set(path, content);
-    const page = await browser.newPage();
-    onTestFinished(() => page.close());
-    page.setDefaultTimeout(0); // the test's own timeout is enough
-    await page.goto(`${site.address}labs/${lab}.html`);
-    for (const program of programs) {
-      await openFiles(page, program);
-      const [found, wanted] = await Promise.all([downloadFromMenu(page, 'report'), copy.jsonReport(lab, program)]);
-      expect(String(found)).toBe(wanted);
-    }
+    const files = new Map(await labFiles(lab)).set('labs/test.js', scriptFor(programs));
+    const page = `labs/${lab}.html`;
+    files.set(page, String(files.get(page)).replace('</head>', '<script src="test.js"></script>$&'));
+    const site = await serveFiles(files);
+    const browser = await open(site.address + page);
+    onTestFinished(async () => {
+      await browser.close();
+      site.close();
+    });
+    const wanted: string[] = [];
+    for (const program of programs) wanted.push(await copy.jsonReport(lab, program));
+    const found: string[] = JSON.parse(await site.posted);
+    for (const [place, report] of wanted.entries()) expect(found[place]).toBe(report);
   }
 
   const timeout = 600_000;
-  test.for(labFolders())("%s: the page's reports are the student copy's, byte for byte", { timeout }, (lab) =>
+  test.for(labs)("%s: the page's reports are the student copy's, byte for byte", { timeout }, (lab) =>
     compare(lab, programsOf(lab)),
   );
 
