@@ -27,6 +27,7 @@ jobs:
         with:
           go-version: stable
           cache: false
+      # The runner already has Firefox and Chromium.
       - if: matrix.stage == 'kit'
         run: sudo apt-get update && sudo apt-get install -y --no-install-recommends wine wine64 binutils
       - run: npm ci && npm run test:slow -- ${{ matrix.stage }}

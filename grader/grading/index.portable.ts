@@ -20,7 +20,7 @@ export {
 export { withOnly } from './course/rules-of.ts';
 export type { Protocol, Test } from './course/suite.ts';
 export * as checked from './judge/checked.ts';
-export { isGradeReport, matches } from './judge/checked.ts';
+export { matches } from './judge/checked.ts';
 export { judgeTests } from './judge/lab/judge-tests.ts';
 export { type LabJob, usablePart } from './judge/lab/lab-job.ts';
 export { reportOf } from './judge/lab/lab-report.ts';

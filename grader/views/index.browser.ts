@@ -1,4 +1,5 @@
 /** The entry for code that runs in a browser, `#views/browser`. It has the DOM's types and nothing from Node.js. */
+export { download } from './page/download.browser.ts';
 export { offerTheme, Panes, pageData } from './page/panes.browser.ts';
 export { panelsElement, pictureElement } from './picture/markup.browser.ts';
 export { colourClass } from './picture/svg.ts';

@@ -240,5 +240,3 @@ export function matches<S extends TSchema>(schema: S, value: unknown): value is 
     return false;
   }
 }
-
-export const isGradeReport = (value: unknown): value is published.GradeReport => matches(GradeReport, value);

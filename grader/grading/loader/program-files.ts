@@ -8,7 +8,7 @@ import { type Manifest, referenceName } from '../course/manifest.ts';
 import { missingFile, type Problem, type Program, wholeFile } from './program.ts';
 import { SIZE_MAX, type TextFile } from './text-file.ts';
 
-/** The most own files in a program. Together they may be as long as one file: `SIZE_MAX`. */
+/** How many files a student may add. Together they share the size limit of one file: `SIZE_MAX`. */
 const OWN_FILES_MAX = 100;
 
 const tooMuch: TextFile = {

@@ -1,4 +1,5 @@
 /** Serves a lab's page for `play` and `watch`. */
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { failedBefore, type Manifest, type ProgramSource } from '#grading';
@@ -22,6 +23,7 @@ export async function serveLabPage(
   const course = await context.course();
   const { manifest } = lab;
   const isOwn = source.kind === 'handed-in';
+  const notesFile = context.isStudentCopy ? 'index.html' : 'notes.md';
   return serve({
     ...rest,
     lab,
@@ -34,6 +36,7 @@ export async function serveLabPage(
       const logged = isOwn && request.quick ? failedBefore(readLogbook(course.root), manifest.id) : [];
       return grade({ ...request, failedBefore: request.failedBefore ?? logged });
     },
+    hasNotes: existsSync(join(course.root, 'lectures', manifest.lecture ?? '', notesFile)),
     siteFile: context.isStudentCopy ? (path) => builtFile(course.root, path) : renderedFiles(course.root, context),
   });
 }

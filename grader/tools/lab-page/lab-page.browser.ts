@@ -45,13 +45,17 @@ export class LabPage {
   private progress: LessonProgress = { done: [] };
   /** The parts that the last report has finished. */
   private finished: readonly string[] = [];
-  private grading: { readonly abort: AbortController; readonly isFull: boolean; tests?: TestsDone } | undefined;
+  private grading: { readonly abort: AbortController; readonly request: Request; tests?: TestsDone } | undefined;
+  /** The failure or test to show once the grading in progress has ended. */
+  private queued: string | undefined;
   private request: Request = {};
   private failedBefore: Request['failedBefore'];
   private report: GradeReport | undefined;
   /** Why the last grading gave no report. */
   private failure: string | undefined;
-  private isStale = false;
+  /** How often the program has changed: by now, and by the time that the last report was asked for. */
+  private edits = 0;
+  private editsGraded = 0;
   private hasPlayed = false;
 
   constructor(data: LabPageData, workspace: Workspace) {
@@ -73,8 +77,8 @@ export class LabPage {
     this.reportView = new ReportView(results, panes.element('run'), {
       ...links,
       revealRun: () => panes.show('run'),
-      showFailure: (show) => void this.grade({ ...this.request, show }),
-      openTest: (show) => void this.grade({ ...this.request, show }),
+      showFailure: (failure) => this.showRun(failure),
+      openTest: (test) => this.showRun(test),
       hintsFor: (topic) => this.hintsFor(topic),
       ...(hasPlayground && { continueFrom: ({ base64 }, event) => this.continueFrom(base64, event) }),
     });
@@ -92,11 +96,11 @@ export class LabPage {
   /** Replaces any grading in progress. Resolves to the report, if this grading gave one. */
   async grade(request: Request = {}): Promise<GradeReport | undefined> {
     this.grading?.abort.abort();
-    const grading: LabPage['grading'] = { abort: new AbortController(), isFull: request.isFull === true };
+    const grading: LabPage['grading'] = { abort: new AbortController(), request };
     const { signal } = grading.abort;
     const asked = { failedBefore: this.failedBefore, ...request };
     this.grading = grading;
-    if (request.show === undefined) this.isStale = false;
+    const edits = request.show === undefined ? this.edits : this.editsGraded;
     this.draw();
     const outcome = await this.workspace
       .grade(asked, signal, (tests) => {
@@ -105,17 +109,28 @@ export class LabPage {
       })
       .catch((error: Error): Outcome => ({ kind: 'failed', text: error.message }));
     if (signal.aborted) return undefined;
+    if (outcome.kind === 'failed') {
+      this.failure = outcome.text;
+      this.endWithoutReport();
+      return undefined;
+    }
+    const { queued } = this;
     this.grading = undefined;
-    this.failure = outcome.kind === 'failed' ? outcome.text : undefined;
-    if (outcome.kind === 'graded') this.accept(outcome, asked);
+    this.queued = undefined;
+    this.failure = undefined;
+    this.editsGraded = edits;
+    this.accept(outcome, asked);
     this.draw();
-    return outcome.kind === 'graded' ? outcome.report : undefined;
+    if (queued !== undefined) this.showRun(queued);
+    return outcome.report;
   }
 
   /** Grades, and turns to the results unless they only say to go on with the lesson. */
   async gradeAndShow(request: Request = {}): Promise<void> {
-    const report = await this.grade(request);
-    if (this.grading !== undefined) return;
+    const graded = this.grade(request);
+    const signal = this.grading?.abort.signal;
+    const report = await graded;
+    if (signal?.aborted) return;
     const isOnTrack = report !== undefined && headlineOf(report).standing === 'todo' && request.test === undefined;
     if (!isOnTrack) this.panes.prepare('results');
   }
@@ -134,8 +149,7 @@ export class LabPage {
 
   /** The program has changed since it was last graded. */
   markStale(): void {
-    if (this.isStale) return;
-    this.isStale = true;
+    this.edits++;
     this.draw();
   }
 
@@ -145,6 +159,19 @@ export class LabPage {
     this.hasPlayed ||= start !== undefined;
     this.panes.show('playground');
     start?.(this.playground);
+  }
+
+  /** Looking at a run must not cancel a grading that the student has asked for, so it waits for that. */
+  private showRun(show: string): void {
+    if (this.grading !== undefined && this.grading.request.show === undefined) this.queued = show;
+    else void this.grade({ ...this.request, show });
+  }
+
+  private endWithoutReport(): void {
+    this.grading = undefined;
+    this.queued = undefined;
+    this.reportView.cancel();
+    this.draw();
   }
 
   private accept(outcome: Extract<Outcome, { kind: 'graded' }>, request: Request): void {
@@ -233,22 +260,20 @@ export class LabPage {
     const { grading, report, failure } = this;
     const headline = report && headlineOf(report);
     const [standing, text] = grading
-      ? ['busy', grading.isFull ? 'Running all tests …' : 'Grading …']
+      ? ['busy', grading.request.isFull ? 'Running all tests …' : 'Grading …']
       : failure !== undefined
         ? ['failed', failure]
         : [headline?.standing ?? 'todo', headline?.text ?? this.workspace.welcome];
     const stop = () => {
       grading?.abort.abort();
-      this.grading = undefined;
-      this.isStale = true;
-      this.draw();
+      this.endWithoutReport();
     };
     const { done = 0, of = 1 } = grading?.tests ?? {};
     const actions = grading
       ? html`<progress aria-label="Tests" value=${done} max=${of}></progress>
           <button type="button" @click=${stop}>Stop</button>`
       : report &&
-        html`<b>${this.isStale ? 'Before your last edit: ' : ''}${scoreWords(report)}</b>
+        html`<b>${this.edits > this.editsGraded ? 'Before your last edit: ' : ''}${scoreWords(report)}</b>
           <button type="button" @click=${() => this.panes.show('results')}>Details</button>
           <button type="button" title="Use every seed and schedule, as your teacher's grading does"
             @click=${() => this.gradeAndShow({ isFull: true })}>Full run</button>`;

@@ -13,7 +13,7 @@ let onProgress = (_tests: TestsDone) => {};
 
 async function ask(path: string, options?: RequestInit): Promise<Response> {
   const response = await fetch(path, options).catch(() => {
-    throw new Error('The command that serves this page has ended. Run it again, and use the page that it opens.');
+    throw new Error('The command that serves this page has exited. Run it again, and use the page that it opens.');
   });
   if (!response.ok) throw new Error(await response.text());
   return response;
@@ -74,6 +74,7 @@ async function onEvent(event: ServerEvent): Promise<void> {
   if (event.kind === 'progress') return onProgress(event);
   if (event.kind === 'unreadable') return page.fail(event.text);
   files = event.files;
+  page.markStale();
   showCode(shown.file === undefined ? {} : { file: shown.file });
   page.playground?.setProgram(event.program);
   const show = topic;
@@ -82,12 +83,31 @@ async function onEvent(event: ServerEvent): Promise<void> {
   if (report !== undefined && show !== undefined) page.choose(show);
 }
 
-const server = new EventSource('events');
-server.addEventListener('message', (event) => onEvent(JSON.parse(event.data)));
-server.addEventListener('error', () => {
-  server.close(); // a new server has a new address
-  page.fail('The command has ended, so this page no longer updates when you save.');
-});
+let server: EventSource | undefined;
+/** The last event that was about the files. */
+let state = '';
+
+/** A browser allows only six connections to a server, so a hidden tab gives up its own. */
+function followWhileVisible(): void {
+  server?.close();
+  if (document.hidden) return;
+  server = new EventSource('events');
+  let isFirst = true;
+  server.addEventListener('message', ({ data }) => {
+    const event: ServerEvent = JSON.parse(data);
+    // A connection starts with the files as they are now, which this page may have graded already.
+    const isKnown = isFirst && data === state;
+    isFirst = false;
+    if (event.kind !== 'progress') state = data;
+    if (!isKnown) void onEvent(event);
+  });
+  server.addEventListener('error', () => {
+    server?.close(); // a new server has a new address
+    page.fail('The lockstep command has exited, so this page no longer updates when you save.');
+  });
+}
+document.addEventListener('visibilitychange', followWhileVisible);
+followWhileVisible();
 
 const { run } = data;
 if (run !== undefined) page.play((playground) => playground.openRun(run));

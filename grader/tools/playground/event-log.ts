@@ -7,7 +7,7 @@ import { EVENTS_MAX, type FrameEvent } from './frame.ts';
 export type TracerOf = (tracing: Omit<Tracing, 'files'>) => Tracer;
 
 export interface EventFilter {
-  /** Part of an event's text, in any case. */
+  /** A case-insensitive substring of an event's text. */
   readonly text: string;
   /** '' for all nodes. */
   readonly node: NodeId;

@@ -57,7 +57,7 @@ export function challengeRestrictions(
   const [oneSide = [], otherSide = []] = partition ?? [];
   for (const from of oneSide)
     for (const to of otherSide)
-      ruleOut(nameOf({ kind: 'heal', from, to }), `In this challenge, ${from} and ${to} stay apart.`);
+      ruleOut(nameOf({ kind: 'heal', from, to }), `In this challenge, ${from} and ${to} cannot be reconnected.`);
 
   // Only a move that runs a handler can leave the graph.
   const moves = [

@@ -1,4 +1,4 @@
-/** The figures' "Step through" buttons. They are apart from the stepper, which the slides load only on demand. */
+/** The figures' "Step through" buttons. They are separate from the stepper, which the slides load only on demand. */
 
 export interface SteppedFigure {
   readonly figure: HTMLElement;

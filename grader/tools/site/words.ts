@@ -34,7 +34,7 @@ const en = {
   chapters: 'Chapters',
   guides: 'Guides',
   contents: 'On this page',
-  appendices: 'Look it up',
+  appendices: 'Reference',
   glossary: 'Glossary',
   references: 'References',
   slides: 'Slides',

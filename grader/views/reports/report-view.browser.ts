@@ -86,6 +86,13 @@ export class ReportView {
     });
   }
 
+  /** The host will not deliver the run that it was asked for. */
+  cancel(): void {
+    this.opening = undefined;
+    if (this.request) this.request.isAnswered = true;
+    this.attempt(() => this.draw());
+  }
+
   /** Carries the reader's choice over to a new grading. `isAwaited`: it has the run that they asked for. */
   private follow(report: GradeReport, before: GradeReport | undefined, isAwaited: boolean): void {
     const isUnanswered = report.failures.some((it) => it.id === this.request?.id && lacksRun(report, it));
@@ -274,9 +281,9 @@ function whyNoRun(report: GradeReport, chosen: Item | undefined, host: ReportHos
   const offer = host.openTest ? ' To see a run of any test, choose it under Tests in the results.' : '';
   if (topic?.kind === 'problems') return 'There is no run, because the program cannot run yet.';
   if (chosen?.run?.call) return 'This test calls a function and starts no nodes, so there is no run to draw.';
-  if (isUntouched(report)) return 'There is no run yet. Write the first step, and you will see here what it does.';
+  if (isUntouched(report)) return 'There is no run yet. Write the first step, and its run will appear here.';
   if (chosen === undefined || isDone(report)) return `No test failed, so there is no counterexample.${offer}`;
-  if (topic?.kind !== 'failure') return `No run goes with “${chosen.title}”.${offer}`;
+  if (topic?.kind !== 'failure') return `There is no run for “${chosen.title}”.${offer}`;
   if (host.showFailure === undefined && lacksRun(report, topic.failure))
     return `This page has no run for ${topic.id}. The results give the command that shows it.`;
   return `No single run shows the failure ${topic.id}.${offer}`;

@@ -12,7 +12,7 @@ import { Surface, type Surroundings } from './words.browser.ts';
 
 const scopeWords: Record<Scope, readonly [name: string, meaning: string]> = {
   key: ['Key events', 'The events that explain the failure, and the faults'],
-  busy: ['Hide idle', 'Leaves out heartbeats and other routine that changes nothing'],
+  busy: ['Hide idle', 'Hides heartbeats and other routine events that change nothing'],
   all: ['All', 'Every event of the run'],
 };
 

@@ -27,7 +27,7 @@ export class DiagramView {
     resize(svg, this.layout.width, this.layout.height);
   }
 
-  /** `room`: the most that the diagram may be wide, in pixels. */
+  /** `room`: the diagram's maximum width, in pixels. */
   fit(room: number): void {
     if (room !== this.room) {
       this.room = room;

@@ -29,7 +29,7 @@ export interface Layout {
 
 type Columns = Omit<Layout, 'height' | 'tops'>;
 
-/** `room`: the most that the diagram may be wide. To fit, the lifelines move closer together, and the text wraps. */
+/** `room`: the diagram's maximum width. To fit, the lifelines move closer together, and the text wraps. */
 export function layoutOf(run: SpaceTime, room = Number.POSITIVE_INFINITY): Layout {
   const roomy = roomyColumns(run);
   const columns = roomy.width <= room ? roomy : tightColumns(run, roomy, room);

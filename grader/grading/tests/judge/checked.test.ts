@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { anyRun } from '#dev/arbitrary-run';
 import { halfWay, nodeErrors, skeleton } from '#dev/sample-endings';
 import { sampleReport, withDeductions } from '#dev/sample-reports';
-import { checked, isGradeReport, matches } from '#grading/portable';
+import { checked, matches } from '#grading/portable';
 
 const Events = Type.Array(checked.TraceEvent);
 const reports = [skeleton, halfWay, nodeErrors].map((endings) => withDeductions(sampleReport(endings)));
@@ -29,8 +29,8 @@ function* withOneNumberAs(replacement: unknown, value: unknown): Generator<unkno
 describe('the strict schemas', () => {
   test('accept reports, and refuse them if any number is replaced by markup', () => {
     for (const report of reports) {
-      expect(isGradeReport(structuredClone(report))).toBe(true);
-      expect([...withOneNumberAs('"><script>', report)].filter(isGradeReport)).toEqual([]);
+      expect(matches(checked.GradeReport, structuredClone(report))).toBe(true);
+      expect([...withOneNumberAs('"><script>', report)].filter((it) => matches(checked.GradeReport, it))).toEqual([]);
     }
   });
 

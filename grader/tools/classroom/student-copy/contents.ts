@@ -31,6 +31,7 @@ const entryPoints = [
   ...['contract', 'engine', 'grading', 'views'].map((group) => `${group}/index.ts`),
   'grading/course/index.ts',
   'grading/index.portable.ts',
+  'grading/index.sealed.ts',
   'views/index.browser.ts',
   'grading/judge/workers/worker-main.ts',
   'grading/sandbox/guest/serve.ts',

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Manifest } from '#grading';
 import { builtTests, dotFiles, kitOf, rootFor } from '#grading';
-import { guideFiles, releasedGuide } from '../../course-file/index.ts';
+import { guideFiles, releasedGuide } from '../../course-file/guides.ts';
 import type { Files } from '../files.ts';
 
 export function topFiles(labs: readonly Manifest[], root: string): Files {

@@ -78,7 +78,7 @@ export async function play(args: PlayArguments, context: Context): Promise<ExitC
   const grade = (request: GradeRequest) => judge.grade({ ...request, cached });
   const serving = await serveLabPage({ lab, grade, run: saved, port: args.port ?? 0 }, source, context);
   const address = `${serving.address}${start && `#${start}`}`;
-  terminal.out(`The page of lab ${shortLab(manifest.id)} is at ${address}\n`);
+  terminal.out(`The page for lab ${shortLab(manifest.id)} is at ${address}\n`);
   say('When you save a file, the page grades it, and replays the run with your new code. Press Ctrl-C to stop.');
   if (args.open) await context.openInBrowser(address);
   if (!signal.aborted) await once(signal, 'abort');

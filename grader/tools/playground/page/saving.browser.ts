@@ -1,5 +1,6 @@
 /** Saves the run so far as a download: a replay file, a scenario or a figure. */
 import { html, nothing } from 'lit-html';
+import { download } from '#views/browser';
 import { figureSource } from '../figure-source.ts';
 import { scenarioSource } from '../scenario-source.ts';
 import type { Player } from './player.browser.ts';
@@ -45,7 +46,6 @@ async function save(player: Player, form: Form): Promise<void> {
     ],
   };
   const [file, content, next] = forms[form];
-  const href = URL.createObjectURL(new Blob([content], { type: 'application/octet-stream' }));
-  Object.assign(document.createElement('a'), { href, download: file }).click();
+  download(file, content);
   player.say(`Downloaded ${file}. ${player.options.hasFiles ? next : ''}`);
 }

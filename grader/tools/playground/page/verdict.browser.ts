@@ -42,9 +42,13 @@ export function task({ challenge }: Player, { ending }: Frame) {
     <details><summary>Hint</summary><p>${challenge.hint}</p></details></div>`;
 }
 
-const scripted = (player: Player, { ending }: Frame) =>
-  html`<p class="card">This is the schedule of the test <code>${player.run.test}</code>, with the current program.
-    ${ending ? 'Rewind to any event and act, to take over from the test.' : button('Take over from here', () => player.act())}</p>`;
+function scripted(player: Player, { ending }: Frame) {
+  const takeOver = ending
+    ? 'To take over from the test, rewind to any event and make a move.'
+    : button('Take over from here', () => player.act());
+  return html`<p class="card">This is the schedule of the test <code>${player.run.test}</code>, with the current program.
+    ${takeOver}</p>`;
+}
 
 function ended(player: Player, ending: Ending) {
   if (ending.kind !== 'failed') {

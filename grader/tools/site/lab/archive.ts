@@ -18,16 +18,17 @@ export function filesInZip(zip: Uint8Array, { manifest, isOwnPath }: Pick<Lab, '
   const { id, handIn } = manifest;
   const sizes = new Map<string, number>();
   unpacked(zip, (path, size) => {
-    if (!NOT_WORK.test(path)) sizes.set(path, size);
+    sizes.set(path, size);
     return false;
   });
-  const folder = folderAmong([...sizes.keys()], id, handIn);
+  const candidates = [...sizes.keys()].filter((path) => !NOT_WORK.test(path));
+  const folder = folderAmong(candidates, id, handIn);
   const wanted = [...sizes].filter(([path]) => {
     const name = path.slice(folder.length);
     return path.startsWith(folder) && (handIn.includes(name) || isOwnPath(name));
   });
   if (wanted.reduce((sum, [, size]) => sum + size, 0) > SIZE_MAX)
-    throw new Error(`Its TypeScript files have more than ${SIZE_MAX / 1_000_000} MB. Zip only the lab's folder.`);
+    throw new Error(`Its TypeScript files add up to more than ${SIZE_MAX / 1_000_000} MB. Zip only the lab's folder.`);
   const entries = unpacked(zip, (path) => wanted.some(([it]) => it === path));
   return Object.fromEntries([...entries].map(([path, bytes]) => [path.slice(folder.length), textOf(path, bytes)]));
 }

@@ -114,7 +114,9 @@ export function declarations() {
 /** The lab's files that are neither handed in nor tests, and those that they import, relative to the lab's folder. */
 export function readOnlyFiles(manifest: Manifest): Files {
   const folder = `labs/${manifest.id}`;
-  const own = ['messages.ts', ...testModulesOf(manifest)].flatMap((name) => (name.startsWith('tests/') ? [] : `${folder}/${name}`));
+  const own = ['messages.ts', ...testModulesOf(manifest)].flatMap((name) =>
+    name.startsWith('tests/') ? [] : `${folder}/${name}`,
+  );
   return Object.fromEntries(
     [...modulesOf(own, manifest, courseRoot)].map(([path, it]) => [posix.relative(folder, path), it]),
   );

@@ -1,16 +1,12 @@
 /** The Code pane on the site: the files, the editor, and everything that saves, opens or replaces files. */
 import { html, nothing, render } from 'lit-html';
+import { download } from '#views/browser';
 import type { Place } from '../../lab-page/lab-page.browser.ts';
 import type { Files } from '../../lab-page/page-data.ts';
 import { filesInZip, textOf, zipOf } from './archive.ts';
 import { Editor, type Types } from './editor.browser.ts';
 import { isOwnPath, type SiteLabData } from './lab-data.ts';
 import type { Backup, Work } from './work.ts';
-
-export function download(name: string, content: BlobPart): void {
-  const href = URL.createObjectURL(new Blob([content], { type: 'application/octet-stream' }));
-  Object.assign(document.createElement('a'), { href, download: name }).click();
-}
 
 const storageWarnings = {
   tab: "This browser's storage is full or switched off, so your work will be lost when you close this tab.",
@@ -91,7 +87,7 @@ export class CodePane {
 
   restore({ files }: Backup): void {
     this.replace({ ...this.data.skeleton, ...files }, 'you restored a backup');
-    this.say('The backup was restored. The files that it replaced are now a backup themselves.');
+    this.say('The backup was restored. The files it replaced were saved as a new backup.');
   }
 
   private async openFiles(chosen: readonly File[]): Promise<void> {
@@ -112,7 +108,8 @@ export class CodePane {
     }
     if (chosen.length === 0) return;
     this.replace({ ...this.work.files, ...opened }, `you opened ${chosen[0]?.name}`);
-    this.say(`Opened ${Object.keys(opened).join(', ')}. Any work that this replaced is a backup in the Files menu.`);
+    const names = Object.keys(opened).join(', ');
+    this.say(`Opened ${names}. If this replaced any of your work, you can restore it from the Files menu.`);
   }
 
   private replace(files: Files, reason: string): void {

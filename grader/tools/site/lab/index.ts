@@ -24,7 +24,7 @@ const introduction = (hasHiddenTests: boolean): string =>
   `<p class="card">You can do this lab right here, with nothing to install. Where the lesson says to save or to run
 <code>watch</code>, press <b>Grade</b>. Underlined commands work with a click. Your code stays in this browser, so
 download it from the <b>Files</b> menu to hand it in.${
-    hasHiddenTests ? '' : ' This site has only the public tests. Your teacher grades with more.'
+    hasHiddenTests ? '' : ' This site has only the public tests. Your teacher also runs hidden tests.'
   }</p>`;
 
 /** The page at labs/ID.html. */

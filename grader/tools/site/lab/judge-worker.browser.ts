@@ -9,9 +9,10 @@ import type { JudgeCommand } from './lab-data.ts';
 const QUIET_MS = 100;
 
 export function serveJudge(suite: Suite): void {
-  let judged: ReturnType<typeof judgeTests> | undefined;
+  /** The last results. Showing another run of the same tests needs no second grading. */
+  let last: { key: string; judged: ReturnType<typeof judgeTests> } | undefined;
   sealRealm();
-  answerCommands(({ manifest, suiteHash, asked, program, edited, built, isRepeat }: JudgeCommand) => {
+  answerCommands(({ manifest, suiteHash, asked, program, edited, built }: JudgeCommand) => {
     const job: LabJob = {
       ...asked,
       manifest,
@@ -43,8 +44,9 @@ export function serveJudge(suite: Suite): void {
         return false;
       },
     };
-    if (!isRepeat || judged === undefined) judged = judgeTests(job, suite, session);
-    const { report, engineNotes } = reportOf(job, suite, judged, session);
+    const key = JSON.stringify([built.sourceHash, { ...asked, show: undefined }]);
+    if (last?.key !== key) last = { key, judged: judgeTests(job, suite, session) };
+    const { report, engineNotes } = reportOf(job, suite, last.judged, session);
     return { report, engineNotes };
   });
 }

@@ -53,8 +53,6 @@ export interface JudgeCommand {
   readonly program: Program;
   readonly edited: readonly string[];
   readonly built: Built;
-  /** Only `asked.show` differs from the last command, so the tests need not run again. */
-  readonly isRepeat: boolean;
 }
 
 const Names = Type.Array(Type.String());

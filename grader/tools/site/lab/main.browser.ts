@@ -5,10 +5,10 @@
 import type { Static, TSchema } from '@sinclair/typebox';
 import { html, nothing, render } from 'lit-html';
 import type { Asked, Diagnostics } from '#grading';
-import { pageData, renderJson, withWarnings } from '#views/browser';
+import { download, pageData, renderJson, withWarnings } from '#views/browser';
 import { LabPage } from '../../lab-page/lab-page.browser.ts';
 import { askedOf, type Files, type TestsDone } from '../../lab-page/page-data.ts';
-import { CodePane, download } from './code-pane.browser.ts';
+import { CodePane } from './code-pane.browser.ts';
 import { Completions, Found, isOwnPath, programOf, type SiteLabData, Spans, type TypesQuestion } from './lab-data.ts';
 import { Store } from './store.ts';
 import { type Backup, Work } from './work.ts';
@@ -32,14 +32,14 @@ const diagnosed = new WeakMap<Files, Promise<Found>>();
 
 const page = new LabPage(data, {
   hasFiles: false,
-  welcome: `Write the first step of the lesson. Then press Grade, or ${GRADE_KEY}.`,
+  welcome: `Write the code for the lesson's first step. Then press Grade, or ${GRADE_KEY}.`,
   code: async () => (await workers.own('playground.js')).text(),
   graphOf: (challenge) => workers.own(`graphs/${challenge}.json.gz`),
   async grade(request, signal, onProgress) {
-    if (request.show === undefined) graded = work.files;
-    const files = graded;
+    const files = request.show === undefined ? work.files : graded;
     if (page.panes.isVisible('playground')) updatePlayground();
     const judged = await judge(files, askedOf(request), signal, onProgress);
+    if (!signal.aborted) graded = files;
     return { kind: 'graded', ...judged, files };
   },
   diagnose: diagnoseProgram,
@@ -87,7 +87,7 @@ async function diagnoseProgram(files: Files): Promise<Diagnostics> {
   return { typeErrors: typeErrors.filter(isUsed), warnings: warnings.filter(isUsed) };
 }
 
-/** Set while a program runs. If it is still set when the page loads, the tab has crashed. */
+/** Set while a program runs. If it is set when the page loads, and no other tab has the lab open, a tab has crashed. */
 const running = `lockstep ${course} ${manifest.id} running`;
 const setRunning = (isRunning: boolean) => store.set(running, isRunning ? 'yes' : '');
 /** A new grading starts before the one that it replaces has ended. */
@@ -169,12 +169,21 @@ addEventListener('keydown', (event) => {
 });
 addEventListener('pagehide', () => setRunning(false));
 
-if (store.get(running))
+/** Every open tab holds a lock, which the browser releases when the tab crashes. Only secure origins have locks. */
+async function noticeCrash(): Promise<void> {
+  const wasRunning = store.get(running);
+  const { held = [] } = (await navigator.locks?.query()) ?? {};
+  void navigator.locks?.request(running, { mode: 'shared' }, () => new Promise(() => {}));
+  if (!wasRunning || held.some(({ name }) => name === running)) return;
+  setRunning(gradings > 0);
   code.say(
+    ...work.notices,
     'The last grading did not finish. If the tab crashed, your program probably used up its memory: ' +
       'look for a list or a string that grows without limit. Your code is safe.',
   );
-setRunning(false);
+}
+
+void noticeCrash();
 page.openLesson(work.progress);
 drawTools();
 workers.warmUp();

@@ -110,15 +110,20 @@ export class Work {
     this.save(files);
   }
 
-  /** Takes over what another tab has saved. Returns whether the files have changed. */
+  /** Loads what another tab has saved. Returns whether the files have changed. */
   refresh(): boolean {
     const shared = this.store.shared(this.key);
     const saved = parsed(Saved, shared);
     // Unless this tab's files were shared, the other tab has not seen them. `save` then keeps both.
-    if (shared === this.seen || saved === undefined || this.store.lifetimeOf(this.key) !== 'browser') return false;
-    this.seen = shared;
-    this.files = saved.files;
-    return true;
+    if (this.store.lifetimeOf(this.key) !== 'browser') return false;
+    const before = this.files;
+    // Until the first edit, the lab follows the one that it continues.
+    if (shared === undefined && this.seen === undefined) this.files = this.start;
+    if (shared !== this.seen && saved !== undefined) {
+      this.seen = shared;
+      this.files = saved.files;
+    }
+    return !areEqual(before, this.files);
   }
 
   private keyOf(lab: string): string {
@@ -153,8 +158,8 @@ export class Work {
       if (!conflict) files[name] = result.join('\n');
       this.notices.push(
         conflict
-          ? `Your teacher has changed the skeleton of ${name} where you have too, so your file was left as it is. ` +
-              'To see the new skeleton, reset the file: your version stays among the backups.'
+          ? `Your teacher has changed a part of ${name} that you also edited, so your file was left as it is. ` +
+              'To see the new skeleton, reset the file: your version will be kept as a backup.'
           : `Your teacher has changed the skeleton of ${name}. The changes were merged into your file.`,
       );
     }

@@ -11,7 +11,7 @@ const Message = Type.Union([
 export type Message = Static<typeof Message>;
 export type Working = Extract<Message, { kind: 'working' }>;
 
-/** A worker is stopped after this many seconds without a message. A laptop that sleeps counts as one second. */
+/** A worker is stopped after this many seconds without a message. System sleep counts as only one second. */
 const SILENT_SECONDS_MAX = 20;
 
 /** The worker stopped answering. */

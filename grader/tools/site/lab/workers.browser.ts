@@ -25,8 +25,9 @@ const Judged = Type.Object({
 });
 
 const hungText = (test: string) =>
-  `Your program stopped responding${test && ` in the test ${test}`}, so it was ended. The usual cause is a built-in ` +
-  'function with too much to do, such as a regular expression that backtracks. Your code is safe: fix it and grade again.';
+  `Your program stopped responding${test && ` in the test ${test}`}, so it was terminated. The usual cause is a ` +
+  'built-in function with too much to do, such as a regular expression that backtracks. Your code is safe: fix it ' +
+  'and grade again.';
 
 export class Workers {
   private readonly data: SiteLabData;
@@ -41,8 +42,6 @@ export class Workers {
     const [script, json] = await Promise.all([this.shared('types.js.gz'), this.shared('types.json.gz')]);
     return { script, first: { kind: 'load', ...JSON.parse(await json.text()) } };
   });
-  /** Identifies the tests that the judge's worker has last run to their end. */
-  private judged = '';
 
   constructor(data: SiteLabData) {
     this.data = data;
@@ -69,20 +68,15 @@ export class Workers {
     signal.throwIfAborted();
     const asked = { ...given, parts };
     const edited = manifest.handIn.filter((name) => isEdited(skeleton[name] ?? '', files[name]));
-    const tests = JSON.stringify([built.sourceHash, { ...asked, show: undefined }]);
-    const isRepeat = tests === this.judged;
-    const command = { manifest, suiteHash, asked, program: programOf(this.data, files), edited, built, isRepeat };
+    const command = { manifest, suiteHash, asked, program: programOf(this.data, files), edited, built };
     let running = '';
     const onWorking = ({ test, done, of }: Working) => {
       running = test;
       onProgress({ done, of });
     };
-    this.judged = '';
-    const reply = await this.judge.ask(command, { ...matching(Judged), onWorking, signal }).catch((error) => {
+    return this.judge.ask(command, { ...matching(Judged), onWorking, signal }).catch((error) => {
       throw error instanceof Hung ? new Error(hungText(running)) : error;
     });
-    this.judged = tests;
-    return reply;
   }
 
   askTypes<Schema extends TSchema>(files: Files, question: TypesQuestion, schema: Schema): Promise<Static<Schema>> {

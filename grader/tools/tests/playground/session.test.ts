@@ -321,7 +321,7 @@ test('a challenge refuses a move that leaves its state graph, and stays playable
   session.play(0);
   expect(reasonsIn(session, { kind: 'crash', node: 's2' }, { kind: 'heal', from: 's3', to: 's1' })).toEqual([
     'In this challenge, no node crashes.',
-    'In this challenge, s1 and s3 stay apart.',
+    'In this challenge, s1 and s3 cannot be reconnected.',
   ]);
   const stand = { kind: 'fire', node: 's1', timer: 'election' } as const;
   const foreseen: unknown[] = [];

@@ -13,7 +13,7 @@ const zipped = (files: Record<string, string | Uint8Array>) =>
 
 test('it opens what it has written', () => {
   const text = fc.string({ unit: 'grapheme' }).filter((it) => !it.startsWith('\ufeff'));
-  const files = fc.record({ 'server.ts': text, 'log.ts': text, 'my/server.ts': text, 'util.ts': text });
+  const files = fc.record({ 'server.ts': text, 'log.ts': text, 'my/server.ts': text, 'grader/util.ts': text });
   fc.assert(fc.property(files, (it) => void expect(filesInZip(zipOf('05-raft', it), lab)).toEqual({ ...it })));
 });
 

@@ -120,9 +120,7 @@ test('a student finishes lab 00, reloading midway, and `class` gives the zip the
 
   const { page: elsewhere } = await visit();
   await openFiles(elsewhere, { 'work.zip': zip });
-  expect(await downloadFromMenu(elsewhere, 'report').then((it) => JSON.parse(String(it)).sourceHash)).toBe(
-    report.sourceHash,
-  );
+  expect(await grade(elsewhere)).toContain('100 of 100 points');
 });
 
 test('the first verdict takes at most 4.5 MB, even in the lab with the most tests', async () => {
@@ -166,7 +164,7 @@ test('work survives a second tab, a reset and full storage, and goes on to the n
   await shows(page, 'no room');
 });
 
-test('a program that hangs is ended, and one that crashes the tab does not run again by itself', async () => {
+test('a program that hangs is terminated, and one that crashes the tab does not run again by itself', async () => {
   const { page, context } = await visit();
   await openFiles(page, { 'client.ts': withLine("/^(a+)+$/.test('a'.repeat(60) + '!');") });
   expect(await grade(page)).toContain('Your program stopped responding');

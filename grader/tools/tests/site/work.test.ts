@@ -67,7 +67,7 @@ test('whatever two tabs do, and whenever storage is full, every word that was ty
   );
 });
 
-test('a tab takes over what another has typed, without making backups', () => {
+test('a tab loads what another has typed, without making backups', () => {
   const shared = new FakeArea();
   const [one, other] = [tabOf(shared).load(), tabOf(shared).load()];
   one.edit('a.ts', 'mine');
@@ -136,9 +136,11 @@ test.each(['06-raft-replication', '07-raft-membership'])('%s starts as it does w
     Object.fromEntries([...readProgram(id, { kind }).files].filter(([name]) => handIn.includes(name)));
   const { load } = tabOf(new FakeArea());
   const open = () => load({ manifest, skeleton: filesOf(manifest, 'skeleton') });
-  expect(open()).toMatchObject({ files: filesOf(manifest, 'skeleton'), notices: [] });
+  const early = open();
+  expect(early).toMatchObject({ files: filesOf(manifest, 'skeleton'), notices: [] });
   const files = { ...filesOf(earlier, 'solution'), 'util.ts': 'mine' };
   load({ manifest: earlier, skeleton: filesOf(earlier, 'skeleton') }).replace(files, '');
   const carried = Object.fromEntries(carryOver(manifest, 'solution').map(({ name, text }) => [name, text]));
   expect(open().files).toEqual({ ...filesOf(manifest, 'skeleton'), ...carried, 'util.ts': 'mine' });
+  expect([early.refresh(), early.files]).toEqual([true, open().files]);
 });

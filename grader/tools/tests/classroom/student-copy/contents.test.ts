@@ -22,6 +22,17 @@ test('it contains no solution, no hidden test source, and nothing that gives awa
   expect([...leftOut(files, whole.labs, courseRoot).values()].flat()).toContain('grader/dev/support/models/paxos.ts');
 });
 
+test('every alias that its code imports leads to one of its files', () => {
+  const { imports } = JSON.parse(source('package.json'));
+  const aliases = [...files]
+    .filter(([path]) => /\.(ts|css)$/.test(path))
+    .flatMap(([, text]) => [...String(text).matchAll(/^(?!import type |export type ).*['"](#[\w/.-]+)['"];$/gm)])
+    .map(([, alias = '']) => alias)
+    .filter((alias) => alias in imports);
+  expect(aliases).toContain('#grading/sealed');
+  expect([...new Set(aliases)].filter((alias) => !files.has(imports[alias].slice('./'.length)))).toEqual([]);
+});
+
 test('only the chosen labs and solutions are in it', async () => {
   const paths = [
     ...(await courseFiles(only('02-two-phase-commit', { solutions: ['02-two-phase-commit'] }), courseRoot)).keys(),

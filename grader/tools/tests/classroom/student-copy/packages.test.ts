@@ -66,6 +66,12 @@ describe('a copy with every lab', () => {
     expect(packages.filter(([, it]) => it.deprecated)).toEqual([]);
   });
 
+  test('does not install what only the site and the course file need', () => {
+    const folders = packages.map(([folder]) => folder.replace('node_modules/', ''));
+    const names = ['esbuild', 'esbuild-wasm', 'codemirror', '@codemirror/view', 'typescript6', 'fflate', 'yaml'];
+    expect(names.filter((name) => folders.includes(name))).toEqual(['esbuild']);
+  });
+
   test("is tried out without the teacher's packages", () => {
     const copy = courseOf({ 'package.json': files.get('package.json') ?? '' });
     linkPackages(copy);
