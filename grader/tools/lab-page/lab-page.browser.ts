@@ -32,6 +32,9 @@ export interface Workspace extends Pick<PlaygroundOptions, 'code' | 'graphOf' | 
   readonly welcome: string;
 }
 
+/** The target of links to the lesson, which is a pane of this page. */
+const LESSON = '#pane-lesson';
+
 export class LabPage {
   readonly panes = new Panes(() => this.onPanes());
   /** Undefined if the lab runs no nodes. */
@@ -66,6 +69,9 @@ export class LabPage {
     this.lead.className = 'lead';
     this.footer.className = 'status';
     panes.element('results').append(this.lead, results);
+    results.addEventListener('click', ({ target }) => {
+      if (target instanceof Element && target.matches(`a[href="${LESSON}"]`)) panes.show('lesson');
+    });
     document.querySelector('.shell')?.append(this.footer);
     const links = { openSource: (place: Place) => this.openSource(place), hrefOf: (path: string) => this.hrefOf(path) };
     const hasPlayground = data.menu.worlds.length > 0;
@@ -121,6 +127,7 @@ export class LabPage {
     this.editsGraded = edits;
     this.accept(outcome, asked);
     this.draw();
+    if (request.show === undefined && this.finished.length > 0) this.panes.element('results').scrollTo(0, 0);
     if (queued !== undefined) this.showRun(queued);
     return outcome.report;
   }
@@ -220,7 +227,8 @@ export class LabPage {
 
   /** The page on the site for a Markdown file of the course. */
   private hrefOf(path: string): string | undefined {
-    const { site, hasNotes } = this.data;
+    const { manifest, site, hasNotes } = this.data;
+    if (path === `labs/${manifest.id}/README.md`) return LESSON;
     const [, lab, rule = ''] = /^labs\/([\w-]+)\/spec\.md(#[\w-]*)?$/.exec(path) ?? [];
     if (lab !== undefined) return `${site}labs/${lab}-spec.html${rule}`;
     const [, chapter, section = ''] = /^lectures\/([\w-]+)\/notes\.md(#[\w-]*)?$/.exec(path) ?? [];
@@ -242,7 +250,8 @@ export class LabPage {
   /** What the Results pane says above the report. */
   private leadOf() {
     const { report, failure, request } = this;
-    const achieved = this.data.manifest.parts.filter(({ id }) => this.finished.includes(id));
+    // Opening a zip can finish several parts at once. The scores list them all.
+    const achieved = this.data.manifest.parts.filter(({ id }) => this.finished.includes(id)).slice(-1);
     const isLimited = request.part !== undefined || request.test !== undefined;
     const only = request.test === undefined ? `part ${request.part}` : `the test ${request.test}`;
     return html`${failure === undefined ? nothing : html`<p class="card failed">${failure}</p>`}

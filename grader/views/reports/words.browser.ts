@@ -69,7 +69,8 @@ function documentLink(path: string, { host }: Surroundings) {
     : file.endsWith('/spec.md')
       ? 'Specification'
       : 'Open the lesson';
-  return html`<a href=${href} target="_blank" rel="noopener">${name}${section && `: ${section}`}</a>`;
+  const target = href.startsWith('#') ? nothing : '_blank';
+  return html`<a href=${href} target=${target} rel="noopener">${name}${section && `: ${section}`}</a>`;
 }
 
 /** `hasSource`: a place comes with its line of the program. */

@@ -79,6 +79,8 @@ test('a student finishes lab 00, reloading midway, and `class` gives the zip the
   await page.getByText('Fix this type error first').waitFor();
   await typeOver(page, 'tiket', "this.output({ type: 'answered', id: message.id, ticket: message.ticket });");
   expect(await grade(page)).toContain('Next: B1');
+  await page.getByRole('link', { name: 'Open the lesson' }).click();
+  expect(await page.locator('.lesson').isVisible()).toBe(true);
 
   await page.reload();
   await shows(page, 'message.ticket');
