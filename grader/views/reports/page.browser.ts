@@ -25,6 +25,10 @@ if (data.kind === 'report') {
   };
   const surface = new Surface(results, 'report-view');
   surface.attempt(() => surface.draw(explanation(data.entries, data.run, nothing, goTo, around)));
-  if (data.run.events.length > 0) runView.show(data.run, around);
-  else runView.clear('This run has no events to draw.');
+  if (data.run.events.length === 0) {
+    runView.clear('This run has no events to draw.');
+  } else {
+    runView.show(data.run, around);
+    host.revealRun(); // a narrow window has room for one pane, and the run is what the reader came for
+  }
 }

@@ -22,5 +22,5 @@ test('in a browser, the page is accessible, fits a phone, and opens the viewer',
     page.locator('section', { hasText: '· one-holder' }).getByText('Step through').click(),
   ]);
   await viewer.getByRole('button', { name: 'Previous' }).click();
-  expect(await viewer.locator('.event').textContent()).toMatch(/^#4 /);
+  expect(await viewer.locator('.event .when').textContent()).toMatch(/^#4 /);
 });
