@@ -13,7 +13,10 @@ export function commandIn(line: string, lab: string): LessonCommand | undefined 
     [...flags.matchAll(/--([\w-]+)(?: (?!-)(\S+))?/g)].map(([, flag = '', value]) => [flag, value]),
   );
   const hasOnly = (...known: string[]) => [...values.keys()].every((flag) => known.includes(flag));
-  const [part, test, seed, challenge] = ['part', 'test', 'seed', 'challenge'].map((flag) => values.get(flag));
+  const part = values.get('part');
+  const test = values.get('test');
+  const seed = values.get('seed');
+  const challenge = values.get('challenge');
   if (name === 'play' && hasOnly('part', 'challenge')) return { kind: 'play', part, challenge };
   if ((name !== 'grade' && name !== 'watch') || !hasOnly('part', 'test', 'seed', 'full', 'show')) return undefined;
   const request = { part, test, seed: seed ? Number(seed) : undefined, show: values.get('show') };

@@ -89,7 +89,8 @@ test('sort agrees with the engine for a consistent comparator, with holes, undef
   fc.assert(
     fc.property(lists, sortNames, comparators, fc.boolean(), (list, name, comparator, isArray) => {
       const copy = () => (isArray ? list.slice() : { ...list, length: list.length });
-      const [ours, theirs] = [copy(), copy()];
+      const ours = copy();
+      const theirs = copy();
       const expected = Reflect.apply(Array.prototype[name], theirs, [comparator]);
       expect([sortMethods[name].call(ours, comparator), ours]).toStrictEqual([expected, theirs]);
     }),

@@ -151,9 +151,13 @@ export class Work {
     if (areEqual(old, skeleton)) return;
     const files = { ...this.files };
     for (const [name, theirs] of Object.entries(skeleton)) {
-      const [mine, base = ''] = [files[name], old[name]];
-      if (mine === undefined || mine === base) files[name] = theirs;
-      if (mine === undefined || mine === base || theirs === base) continue;
+      const mine = files[name];
+      const base = old[name] ?? '';
+      if (mine === undefined || mine === base) {
+        files[name] = theirs;
+        continue;
+      }
+      if (theirs === base) continue;
       const { conflict, result } = merge(mine.split('\n'), base.split('\n'), theirs.split('\n'));
       if (!conflict) files[name] = result.join('\n');
       this.notices.push(

@@ -199,7 +199,8 @@ test('the site has no solution and no unreleased lab, and hidden tests only if t
   const [hidden] = (await loadSuite(LAB)).hidden;
   const siteWith = async (editor: Edition['editor']) =>
     (await publisher.build({ ...edition, labs: [LAB], editor })).files;
-  const [onlyPublic, withoutEditor] = [await siteWith('public-tests'), await siteWith('none')];
+  const onlyPublic = await siteWith('public-tests');
+  const withoutEditor = await siteWith('none');
   const hasHidden = (all: typeof built.files) => textOf(all).includes(hidden?.title ?? '');
   expect([built.files, onlyPublic, withoutEditor].map(hasHidden)).toEqual([true, false, false]);
   expect(textOf(built.files)).not.toContain('no answer yet'); // what the solution's client prints

@@ -69,7 +69,8 @@ test('whatever two tabs do, and whenever storage is full, every word that was ty
 
 test('a tab loads what another has typed, without making backups', () => {
   const shared = new FakeArea();
-  const [one, other] = [tabOf(shared).load(), tabOf(shared).load()];
+  const one = tabOf(shared).load();
+  const other = tabOf(shared).load();
   one.edit('a.ts', 'mine');
   expect([other.refresh(), other.refresh()]).toEqual([true, false]);
   other.edit('b.ts', 'also mine');
