@@ -73,8 +73,9 @@ let topic = wanted.topic;
 async function onEvent(event: ServerEvent): Promise<void> {
   if (event.kind === 'progress') return onProgress(event);
   if (event.kind === 'unreadable') return page.fail(event.text);
+  const isEdit = Object.keys(files).length > 0; // the first event only delivers the files
+  if (isEdit) page.markStale();
   files = event.files;
-  page.markStale();
   showCode(shown.file === undefined ? {} : { file: shown.file });
   page.playground?.setProgram(event.program);
   const show = topic;
