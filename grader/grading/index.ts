@@ -8,7 +8,7 @@
 
 export { anyJson, compileCodec } from './codec/index.ts';
 export { codecsOf, compileProtocol } from './course/compile-protocol.ts';
-export type { BatchJob, Deployment, KeyValueStore, Leader, Operator } from './course/deployment.ts';
+export type { BatchJob, Deployment, KeyValueStore, Leader, Operator, Replacement } from './course/deployment.ts';
 export { coverageOf, domainTable } from './course/domain.ts';
 export { CourseError, UsageError } from './course/errors.ts';
 export { featureProblems } from './course/features.ts';
@@ -28,6 +28,16 @@ export {
 } from './course/make-world.ts';
 export { type Duty, givenFiles, givenPath, Manifest, referenceName } from './course/manifest.ts';
 export { isPlayed, isPlayTest } from './course/playground.ts';
+export type {
+  RedisClient,
+  RedisCommand,
+  RedisCommands,
+  RedisExperiment,
+  RedisNode,
+  RedisNodes,
+  RedisReply,
+  RedisService,
+} from './course/redis-service.ts';
 export { basesOf, isRemark, partOf, rulesOf, withOnly, withoutRemarks } from './course/rules-of.ts';
 export { record } from './course/schemas.ts';
 export * as steps from './course/steps.ts';

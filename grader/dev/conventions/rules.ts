@@ -84,6 +84,7 @@ export const startedByName = [
   'grader/tools/cli/command/index.mjs',
   'grader/grading/judge/workers/worker-main.ts',
   'grader/grading/sandbox/guest/serve.ts',
+  'grader/tools/cluster/gateway/main.ts',
   'grader/tools/cluster/node/main.ts',
 ];
 

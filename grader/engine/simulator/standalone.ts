@@ -43,9 +43,14 @@ export class Standalone {
     this.backend.begin(world);
   }
 
-  /** As of the last handler. It is the same object for as long as it does not change. */
-  get status(): Json {
-    return this.node.status;
+  /**
+   * Runs the program's `status` getter, which is possible once the node has booted. The status is the same object for
+   * as long as it does not change.
+   */
+  readStatus(): { readonly status: Json } | NodeError {
+    const { node } = this;
+    node.status = this.backend.status(node) ?? node.status;
+    return node.run.nodeError ?? { status: node.status };
   }
 
   /** The line that the program is running. */
@@ -93,9 +98,7 @@ export class Standalone {
     if (kind === START) node.beginBoot();
     node.beginHandler();
     backend.handle(node, kind, subject, from);
-    const status = node.run.nodeError === undefined ? backend.status(node) : undefined;
     if (node.run.nodeError !== undefined) return node.run.nodeError;
-    if (status !== undefined) node.status = status;
     for (const effect of node.run.effects) {
       if (effect.kind === 'write') node.store.settle(false);
       if (effect.kind === 'put') node.disk?.settle();

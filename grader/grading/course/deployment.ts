@@ -4,6 +4,8 @@
  */
 import type { Json, NodeId } from '#contract';
 import type { NodePlan, RegisterInput, Rule } from '#engine';
+import type { OptionRanges } from './option-ranges.ts';
+import type { RedisNodes } from './redis-service.ts';
 import type { Protocol } from './suite.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: statuses and outputs fit the protocol's schemas; only the lab reads them
@@ -13,12 +15,22 @@ export interface Deployment<Status = any, Output = any> {
   readonly protocol: Protocol;
   /** The nodes for `--servers count`. Only their `id`, `role`, `options` and `disk` are used. */
   readonly nodes: (count: number) => readonly NodePlan[];
+  /** The values of `--servers` that make sense. Default: any. */
+  readonly servers?: { readonly from: number; readonly to: number };
+  /** How many of the last nodes a cluster can do without, so that they need no address. Default: 0. */
+  readonly spares?: number;
+  /** The options that `--option` may change. All others are fixed. */
+  readonly options?: OptionRanges;
   /** A command to try first, such as "p1 send to=p2". */
   readonly example?: string;
   /** Heading → cell, for the table of nodes. Default: the fields of the status. */
   readonly columns?: (status: Status) => { readonly [heading: string]: Json };
   /** The term in which this node claims to lead, if it does. */
   readonly leads?: (status: Status) => number | undefined;
+  /** With this, a server that has lost its log can be replaced. */
+  readonly replacement?: Replacement<Status>;
+  /** With this, each node serves Redis clients on a port of its own. */
+  readonly redis?: RedisNodes<Status, Output>;
   /** With a store, the cluster has a Redis gateway and a nemesis. */
   readonly store?: KeyValueStore<Output>;
   readonly operator?: Operator<Status, Output>;
@@ -35,8 +47,6 @@ export interface BatchJob<Output = any> {
   readonly what: string;
   /** The default for `--input`: files in the lab's folder. */
   readonly input: readonly string[];
-  /** The options that the job depends on, and that `--option` therefore cannot change. */
-  readonly fixed: readonly string[];
   /** The task that a node starts with this output, if any. */
   readonly taskOf: (output: Output) => { readonly phase: string; readonly index: number } | undefined;
   /** Does that task, in the node's own process, and returns the request with its result. `execution` is unique. */
@@ -64,6 +74,14 @@ export interface KeyValueStore<Output = any> {
   readonly rule: Rule;
   /** Options that replace the usual ones while the nemesis runs. */
   readonly stress: { readonly [option: string]: Json };
+}
+
+/** For protocols like Raft, in which a copy of the leader's storage is a valid state of a follower. */
+// biome-ignore lint/suspicious/noExplicitAny: as above
+export interface Replacement<Status = any> {
+  readonly termOf: (status: Status) => number;
+  /** From the leader's status. `nodes`: all nodes of the cluster. */
+  readonly votersOf: (status: Status, nodes: readonly NodeId[]) => readonly NodeId[];
 }
 
 /** The node that claims to lead in the highest term. */

@@ -12,8 +12,7 @@ import { paragraph } from './say.ts';
 export async function runBatchJob(running: Running, job: BatchJob, context: Context): Promise<ExitCode> {
   const { terminal, signal, cwd } = context;
   const { cluster, program, data } = running;
-  const { lab, servers, deployment, batch } = cluster.plan;
-  const texts = batch?.texts ?? [];
+  const { lab, servers, deployment, texts = [] } = cluster.plan;
   const say = (text: string) => terminal.out(paragraph(terminal, text));
   const plural = (many: number, noun: string) => `${count(many)} ${noun}${many === 1 ? '' : 's'}`;
   const fail = (text: string) => {

@@ -5,8 +5,8 @@ import { type Commands, type ProgramFlags, partLetter, portNumber, positive, sou
 
 const withShared = (command: Command): Command =>
   withProgram(command, 'run')
-    .option('--port <n>', 'the port for Redis clients; 0 picks a free one (default: 7379)', portNumber)
-    .option('--data <folder>', 'where the servers store their data (default: a folder in .lockstep/cluster)')
+    .option('--port <n>', 'the (first) port for Redis clients; 0 picks a free one (default: 7379)', portNumber)
+    .option('--data <folder>', "where the servers store their data (default: in the course's .lockstep/cluster)")
     .option('--plain', 'print lines instead of drawing a screen (for screen readers)');
 
 function assignment(text: string, earlier: readonly string[] = []): string[] {
@@ -27,6 +27,12 @@ export function clusterCommands({ add, context, end }: Commands): void {
         .argParser(positive)
         .conflicts('data'),
     )
+    .addOption(
+      new Option(
+        '--experiment',
+        "compare lab 08's Redis with a real one and with Raft, under the same faults",
+      ).conflicts(['data', 'port', 'option', 'nemesis']),
+    )
     .action(async (lab: string, flags: ProgramFlags & Omit<ClusterArguments, 'lab' | 'source'>) =>
       end(await (await commands()).runCluster({ ...flags, lab, source: sourceOf(flags) }, context)),
     );
@@ -34,6 +40,7 @@ export function clusterCommands({ add, context, end }: Commands): void {
     .argument('<file>', 'the cluster file (see labs/cluster.md)')
     .argument('<id>', 'the server to run here, such as s1')
     .option('--listen <host>', 'listen on this address instead of the one in the file')
+    .option('--replace', "this server has lost its data: start it from a copy of the leader's")
     .action(async (file: string, id: string, flags: ProgramFlags & Omit<NodeArguments, 'file' | 'id' | 'source'>) =>
       end(await (await commands()).runNode({ ...flags, file, id, source: sourceOf(flags) }, context)),
     );

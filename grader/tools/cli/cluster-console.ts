@@ -1,25 +1,32 @@
 /** The console of a running cluster: a live screen in a terminal, and lines of text elsewhere. */
 import { once } from 'node:events';
+import type { NodeId } from '#contract';
 import { message } from '#engine';
-import { hang, programFlags, shortLab, shown, sourceFolder, styleOf } from '#views';
-import { Shell } from '../cluster/index.ts';
-import { openClusterScreen, type Running, tableOf } from './cluster-screen.ts';
+import { hang, programFlags, renderProblems, shortLab, shown, sourceFolder, styleOf } from '#views';
+import { type Cluster, callRedis, type Failure, replaceLogs, Shell } from '../cluster/index.ts';
+import { connectCommand, openClusterScreen, type Running, tableOf } from './cluster-screen.ts';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';
-import { listing } from './say.ts';
+import { listing, paragraph } from './say.ts';
+import { lookOf } from './terminal.ts';
 
 const plainCommands = [
   ['status', 'print the table of nodes'],
   ['quit', 'stop all nodes'],
 ] as const;
 
-/** How long "Ready" waits for the first election. */
+/** How long "Ready" waits for the first election, or for Redis nodes to serve. */
 const ELECTION_MS = 3000;
 
 /** Starts the cluster, and returns when the user quits. */
-export async function runConsole(running: Running, plain: boolean, { terminal, signal }: Context): Promise<ExitCode> {
-  const { cluster, sessions, port, program, data } = running;
+export async function runConsole(
+  running: Running,
+  { plain, replace }: { readonly plain?: boolean; readonly replace?: boolean },
+  { terminal, signal }: Context,
+): Promise<ExitCode> {
+  const { cluster, sessions, program, data } = running;
   const { links, plan, local } = cluster;
+  const { redis, replacement, example } = plan.deployment;
   const quit = new AbortController();
   const ended = Promise.race([once(signal, 'abort'), once(quit.signal, 'abort')]);
   /** What happens during the start is repeated on the screen, which would hide it. */
@@ -32,11 +39,17 @@ export async function runConsole(running: Running, plain: boolean, { terminal, s
   const say = (text: string) => print(text === '' ? [] : hang('', shown(text, terminal.unicode), terminal.width));
 
   narrate(running, say);
-  if (sessions === undefined) links.on('output', (node, output) => say(`${node} outputs ${message(output, 200)}`));
-  await cluster.start();
+  if (sessions === undefined && redis === undefined)
+    links.on('output', (node, output) => say(`${node} outputs ${message(output, 200)}`));
+  const isNew = await cluster.start(replace ? [] : local);
+  if (replace && replacement !== undefined) {
+    say(`Copied the data of ${await replaceLogs(cluster, replacement, local)}.`);
+    await cluster.restart(local);
+  }
   const allFailed = () => local.every((node) => cluster.stateOf(node) === 'down');
   const awaitsLeader = plan.deployment.leads !== undefined && local.length === links.ids.length;
   if (awaitsLeader) await cluster.until(() => allFailed() || signal.aborted || !!links.leader(), ELECTION_MS);
+  if (redis !== undefined) await untilServing(cluster);
   if (signal.aborted) return exit.interrupted;
   if (allFailed()) {
     if (typeof cluster.firstFailure?.problem === 'string') return exit.usage;
@@ -44,7 +57,13 @@ export async function runConsole(running: Running, plain: boolean, { terminal, s
     return exit.missing;
   }
 
-  const shell = new Shell(cluster, sessions);
+  const reload = async () => {
+    const built = await running.rebuild();
+    if ('code' in built) cluster.program = built;
+    else print(renderProblems(built, sourceFolder(plan.lab, program), lookOf(terminal)).trimEnd().split('\n'));
+    return 'code' in built;
+  };
+  const shell = new Shell(cluster, sessions, reload);
   const screen = terminal.interactive && !plain ? openClusterScreen(running, terminal, () => quit.abort()) : undefined;
   print = screen?.print ?? write;
   screen?.print(printed);
@@ -57,10 +76,17 @@ export async function runConsole(running: Running, plain: boolean, { terminal, s
     print(listing(terminal, rows).trimEnd().split('\n'));
   };
   // Never wrapped, so that a script can wait for it.
-  print([port === undefined ? 'Ready.' : `Ready. Connect with: redis-cli -p ${port}`]);
+  const command = connectCommand(running);
+  print([command === undefined ? 'Ready.' : `Ready. Connect with: ${command}`]);
   if (awaitsLeader && links.leader() === undefined) say('No server has won an election yet.');
-  say(`The data is in ${data}. The program runs with your permissions, outside the sandbox.`);
-  const { example } = plan.deployment;
+  if (redis !== undefined) {
+    const ports = Object.entries(cluster.redisPorts).map((pair) => pair.join(' '));
+    say(`Ports: ${ports.join(', ')}. ${redis.advice}`);
+  }
+  // A Redis server without persistence stores its role, but no keys.
+  const stored = redis === undefined ? 'data' : 'configuration';
+  const origin = isNew ? `Created ${data} for the ${stored}` : `Continuing with the ${stored} in ${data}`;
+  say(`${origin}. The program runs with your permissions, outside the sandbox.`);
   print(example === undefined ? ['Type help.'] : ['Type help, or try this:', `  ${example}`]);
 
   // The end of piped input does not stop the cluster, so that it can run in the background.
@@ -70,26 +96,49 @@ export async function runConsole(running: Running, plain: boolean, { terminal, s
   })();
   await Promise.race([ended, reading.then(() => ended)]).finally(() => screen?.close());
   print = () => {};
-  terminal.out(`Stopped. Your data is still in ${shown(data, terminal.unicode)}.\n`);
-  return exit.ok;
+  const lost = cluster.withoutLog();
+  if (lost.length === 0) {
+    terminal.out(`Stopped. Your ${stored} is still in ${shown(data, terminal.unicode)}.\n`);
+    return exit.ok;
+  }
+  terminal.out(paragraph(terminal, `Stopped. The ${stored} of ${lost.join(', ')} is gone from ${data}.`));
+  return exit.usage;
+}
+
+/** A Cluster node refuses all keys for a moment after its boot. */
+async function untilServing(cluster: Cluster): Promise<void> {
+  const deadline = performance.now() + ELECTION_MS;
+  for (const port of cluster.masters().map((node) => cluster.redisPorts[node] ?? 0))
+    while (performance.now() < deadline && String(await callRedis(port, ['GET', ''])).includes('CLUSTERDOWN'))
+      await cluster.until(() => false, 50);
+}
+
+/** `program`: its label. */
+export function describeFailure(lab: string, program: string, node: NodeId, { problem, engineNote }: Failure): string {
+  if (typeof problem === 'string') return `${node} ${problem}`;
+  const { text, at } = problem;
+  const where = at === undefined ? '' : ` at ${sourceFolder(lab, program)}/${at.file}:${at.line}`;
+  const what = problem.kind === 'todo' ? `still to do: ${text}` : text;
+  return `${node} stopped${where}: ${what}${engineNote === undefined ? '' : ` (${engineNote})`}`;
 }
 
 /** Says what happens in the cluster without the user asking. */
 export function narrate({ cluster, program }: Running, say: (text: string) => void): void {
   const { links, plan } = cluster;
   cluster.on('notice', say);
-  cluster.on('failed', (node, { problem, engineNote }) => {
-    if (typeof problem === 'string') return say(`${node} ${problem}`);
-    const { text, at } = problem;
-    const where = at === undefined ? '' : ` at ${sourceFolder(plan.lab, program)}/${at.file}:${at.line}`;
-    const what = problem.kind === 'todo' ? `still to do: ${text}` : text;
-    say(`${node} stopped${where}: ${what}${engineNote === undefined ? '' : ` (${engineNote})`}`);
-  });
+  cluster.on('failed', (node, failure) => say(describeFailure(plan.lab, program, node, failure)));
   let term = -1;
   links.on('status', () => {
     const leader = links.leader();
     if (leader === undefined || leader.term <= term) return;
     term = leader.term;
     say(`${leader.id} is the leader in term ${term}.`);
+  });
+  const masters = new Map<NodeId, NodeId | null | undefined>();
+  links.on('status', (node) => {
+    const master = plan.deployment.redis?.masterOf(links.statuses.get(node));
+    if (masters.has(node) && master !== masters.get(node))
+      say(master === null ? `${node} is now a master.` : `${node} is now a replica of ${master}.`);
+    masters.set(node, master);
   });
 }

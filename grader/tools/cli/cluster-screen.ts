@@ -2,8 +2,9 @@
 import { PassThrough } from 'node:stream';
 import type { Json } from '#contract';
 import { short, status as statusWords, widthOf } from '#engine';
+import type { BuiltProgram, Problem } from '#grading';
 import { clip, count, ends, padEnd, programName, type Style, shortLab, shown, styleOf } from '#views';
-import type { Cluster, Sessions } from '../cluster/index.ts';
+import type { Cluster, Gateway, Sessions } from '../cluster/index.ts';
 import type { Terminal } from './terminal.ts';
 
 const FRAME_MS = 100;
@@ -11,14 +12,16 @@ const LOG_MAX = 200;
 
 const cellOf = (value: Json): string => (typeof value === 'string' ? value : value === null ? '' : short(value, 40));
 
-/** A heading, and a line for each node. Nodes with different roles have different fields, which are then named. */
+/** A heading, and a line for each node. Without `columns`, nodes of different roles show their fields by name. */
 export function tableOf(cluster: Cluster, style: Style): string[] {
-  const { links, plan, isolated } = cluster;
+  const { links, plan, isolated, redisPorts } = cluster;
   const { columns = (status: Json) => Object(status) as { readonly [field: string]: Json } } = plan.deployment;
-  const isMixed = new Set(plan.nodes.map(({ role }) => role)).size > 1;
+  const isMixed = plan.deployment.columns === undefined && new Set(plan.nodes.map(({ role }) => role)).size > 1;
   const fields = links.ids.map((node) => {
     const status = links.statuses.get(node);
-    return status === undefined ? {} : isMixed ? { status: statusWords(status, style.width) } : columns(status);
+    const port = node in redisPorts ? { port: redisPorts[node] } : {};
+    if (status === undefined) return port;
+    return { ...port, ...(isMixed ? { status: statusWords(status, style.width) } : columns(status)) };
   });
   const headings = [...new Set(fields.flatMap((it) => Object.keys(it)))];
   const rows = shown(
@@ -36,12 +39,12 @@ export function tableOf(cluster: Cluster, style: Style): string[] {
   // Wide enough for the usual values, so that the columns stay in place.
   const widthAt = (column: number) =>
     Math.max([4, 7, 8, 9][column] ?? 5, ...rows.map((row) => widthOf(row[column] ?? '')));
-  const leader = links.leader()?.id;
+  const leaders = [links.leader()?.id, ...cluster.masters()];
   return rows.map((row, place) => {
     const cells = row.map((cell, column) => padEnd(cell, widthAt(column)));
     const line = clip(cells.join('  ').trimEnd(), style.width, style.ellipsis);
     if (place === 0) return style.ink.dim(line);
-    return row[2] !== 'up' ? style.ink.red(line) : row[0] === leader ? style.ink.green(line) : line;
+    return row[2] !== 'up' ? style.ink.red(line) : leaders.includes(row[0]) ? style.ink.green(line) : line;
   });
 }
 
@@ -49,14 +52,25 @@ export interface Running {
   readonly cluster: Cluster;
   /** Both are undefined if the lab has no store. */
   readonly sessions: Sessions | undefined;
-  readonly port: number | undefined;
+  readonly gateway: Gateway | undefined;
   /** The program's label, and the data folder as shown to the user. */
   readonly program: string;
   readonly data: string;
+  /** Builds the program as it is now. */
+  readonly rebuild: () => Promise<BuiltProgram | readonly Problem[]>;
+}
+
+/** The command that connects `redis-cli`, if the cluster has a gateway or a Redis master. */
+export function connectCommand({ cluster, gateway }: Running): string | undefined {
+  const port = gateway?.port ?? cluster.redisPorts[cluster.masters()[0] ?? cluster.local[0] ?? ''];
+  return port === undefined
+    ? undefined
+    : `redis-cli -p ${port} ${cluster.plan.deployment.redis?.cliFlags ?? ''}`.trim();
 }
 
 /** `lines` yields the typed commands. Ctrl-C and Ctrl-D call `quit`. */
-export function openClusterScreen({ cluster, sessions, port, program }: Running, terminal: Terminal, quit: () => void) {
+export function openClusterScreen(running: Running, terminal: Terminal, quit: () => void) {
+  const { cluster, sessions, gateway, program } = running;
   const screen = terminal.openScreen(true);
   const lines = new PassThrough({ objectMode: true });
   const log: string[] = [];
@@ -72,10 +86,10 @@ export function openClusterScreen({ cluster, sessions, port, program }: Running,
     const { width } = terminal;
     const rate = (totals.at(-1) ?? 0) - (totals[0] ?? 0);
     const title = shown(`Lab ${shortLab(cluster.plan.lab)} ${dot} ${programName(program)}`, unicode);
-    const gateway = port === undefined ? '' : `${count(rate)} ops/s ${dot} redis-cli -p ${port}`;
+    const clients = `${gateway === undefined ? '' : `${count(rate)} ops/s ${dot} `}${connectCommand(running) ?? ''}`;
     const rule = ink.dim(divider.repeat(width));
-    const top = [ink.bold(ends(title, gateway, width, ellipsis)), '', ...tableOf(cluster, { ...style, width }), rule];
-    let visible = shown(input, unicode);
+    const top = [ink.bold(ends(title, clients, width, ellipsis)), '', ...tableOf(cluster, { ...style, width }), rule];
+    let visible = shown(input.slice(-2 * width), unicode); // a pasted line may be long
     while (widthOf(visible) > width - 4 && visible !== '') visible = visible.slice(1);
     const keys = `help lists the commands ${dot} Ctrl-C stops the cluster`;
     const bottom = [`> ${visible}${terminal.color ? ink.inverse(' ') : '_'}`, ink.dim(clip(keys, width, ellipsis))];
@@ -91,7 +105,7 @@ export function openClusterScreen({ cluster, sessions, port, program }: Running,
 
   function press(key: string): void {
     if (key === '\u0003' || key === '\u0004') quit();
-    else if (key === '\u007f' || key === '\b') input = [...input].slice(0, -1).join('');
+    else if (key === '\u007f' || key === '\b') input = input.slice(0, -([...input.slice(-2)].at(-1)?.length ?? 1));
     else if (key === '\u0015') input = '';
     else if (key.length === 3 && 'AB'.includes(key[2] ?? '')) {
       recalled = Math.max(0, Math.min(typed.length, recalled + (key[2] === 'A' ? -1 : 1)));
@@ -111,7 +125,7 @@ export function openClusterScreen({ cluster, sessions, port, program }: Running,
     draw();
   });
   const frames = setInterval(() => {
-    if (totals.push(sessions?.answered ?? 0) > 1 + 1000 / FRAME_MS) totals.shift();
+    if (totals.push((sessions?.answered ?? 0) + (gateway?.answered() ?? 0)) > 1 + 1000 / FRAME_MS) totals.shift();
     draw();
   }, FRAME_MS);
   return {

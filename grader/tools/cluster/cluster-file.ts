@@ -52,6 +52,13 @@ export function readClusterFile(path: string, shown: string, listen: string | un
     if (!(Number(port) >= 1 && Number(port) <= 65535)) refuse(`gives ${node} the address "${text}", not HOST:PORT`);
     return [node, { host: bracketed ?? plain ?? '', port: Number(port) }] as const;
   });
+  const owners = new Map<string, NodeId>();
+  for (const [node, { host, port }] of addresses) {
+    if (/^(0\.0\.0\.0|::)$/.test(host)) refuse(`gives ${node} the host ${host}, at which no peer can reach it`);
+    const address = `${host.toLowerCase().replace(/^localhost$/, '127.0.0.1')}:${port}`;
+    if (owners.has(address)) refuse(`gives ${owners.get(address)} and ${node} the same address`);
+    owners.set(address, node);
+  }
   const outside = [...addresses.map(([, { host }]) => host), listen ?? '::1'].find((host) => !isLoopback(host));
   if (fields.secret === undefined ? outside !== undefined : fields.secret.length < SECRET_MIN)
     throw new UsageError(

@@ -1,20 +1,27 @@
 /** A running cluster: the processes of its local nodes, and the faults that can be injected into them. */
 import { randomUUID } from 'node:crypto';
 import { EventEmitter } from 'node:events';
+import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '#contract';
-import { UsageError } from '#grading';
+import { type BuiltProgram, UsageError } from '#grading';
 import type { ClusterFile } from './cluster-file.ts';
-import { claimFolder, walOf } from './data-folder.ts';
+import type { NodeSetup } from './control.ts';
+import { type Claim, claimFolder, walOf } from './data-folder.ts';
 import { Links } from './links.ts';
 import { dropUnsynced } from './node/wal.ts';
 import { bundleNode, type Failure, NodeProcess } from './node-process.ts';
 import type { ClusterPlan } from './plan.ts';
+import { freePorts } from './redis/ports.ts';
 import type { Address, Credentials } from './wire.ts';
 
 export interface Placement {
   /** The data folder, as an absolute path. */
   readonly data: string;
+  /** The program, such as "the solution". Data that another program has written is refused. */
+  readonly program: string;
+  /** If each node serves Redis clients: the first of their ports. Default: any. */
+  readonly redisPort?: number;
   /** Start without data, and leave none behind. */
   readonly isScratch?: boolean;
   /** Only `self` runs here, listening on `listen` or else on its own address. Default: all nodes, on loopback. */
@@ -32,6 +39,8 @@ interface Events {
 
 /** The same notice is not repeated within this time, since a peer that retries would fill the screen. */
 const REPEAT_MS = 30_000;
+/** A node may first have to wait for a peer on a machine that is switched off. */
+const BOOT_MS = 10_000;
 
 export class Cluster extends EventEmitter<Events> {
   readonly plan: ClusterPlan;
@@ -41,68 +50,94 @@ export class Cluster extends EventEmitter<Events> {
   /** One side of the current partition; empty if there is none. */
   isolated: readonly NodeId[] = [];
   firstFailure: (Failure & { readonly node: NodeId }) | undefined;
+  readonly credentials: Credentials;
+  /** Describes the cluster and the program in words. The data folder and every log record it. */
+  readonly owner: string;
+  /** What nodes run when they next start. */
+  program: BuiltProgram;
+  /** Empty unless each node serves Redis clients. */
+  redisPorts: { readonly [node: NodeId]: number } = {};
   private readonly placement: Placement;
-  private readonly credentials: Credentials;
-  private readonly owner: string;
   private readonly addresses: { [node: NodeId]: Address };
   private readonly processes = new Map<NodeId, NodeProcess>();
   private readonly recent = new Set<string>();
+  /** The nodes that wait for others that were started with them. */
+  private readonly launching = new Set<NodeId>();
   private bundle = '';
   /** Defined while the cluster is running. */
-  private unlock: (() => void) | undefined;
+  private claim: Claim | undefined;
 
-  /** Starts nothing. Throws a UsageError if the cluster file names nodes that the plan does not have. */
+  /** Starts nothing. Throws a UsageError if the cluster file does not list the plan's nodes. */
   constructor(plan: ClusterPlan, placement: Placement) {
     super();
     const { member } = placement;
     const name = member === undefined ? '' : `"${member.file.name}", `;
     this.plan = plan;
     this.placement = placement;
-    this.owner = `${name}lab ${plan.lab} (part ${plan.deployment.parts[0]}) with --servers ${plan.servers}`;
-    // Local nodes listen on any free port, which may have belonged to a similar cluster a moment ago.
-    this.credentials = { cluster: member === undefined ? randomUUID() : this.owner, secret: member?.file.secret };
+    this.program = plan.program;
+    const description = `${name}lab ${plan.lab} (part ${plan.deployment.parts[0]}) with --servers ${plan.servers}`;
+    this.owner = `${description}, running ${placement.program}`;
+    // Local nodes listen on any free port, which may have belonged to a similar cluster a moment ago. Across machines,
+    // each member may run a different program.
+    this.credentials = { cluster: member === undefined ? randomUUID() : description, secret: member?.file.secret };
     this.links = new Links(plan, this.credentials).on('problem', (node, text) => this.notice(`${node} ${text}`));
     this.addresses = { ...member?.file.addresses };
     this.local = member === undefined ? this.links.ids : [member.self];
-    const known = this.links.ids;
-    const listed = Object.keys(this.addresses);
-    const stranger = listed.find((id) => !known.includes(id));
-    if (stranger !== undefined)
-      throw new UsageError(
-        `The cluster file has an address for ${stranger}, but with "servers": ${plan.servers} the nodes are ` +
-          `${known.join(', ')}. Rename it, or raise "servers".`,
-      );
-    if (member !== undefined && !listed.includes(member.self))
-      throw new UsageError(`The cluster file has no address for ${member.self}. Choose one of ${listed.join(', ')}.`);
+    if (member !== undefined) checkAddresses(plan, Object.keys(this.addresses), member.self);
   }
 
-  /** Resolves when every local node has booted or failed. Throws a UsageError if the data folder is unusable. */
-  async start(): Promise<void> {
+  /**
+   * Starts the local nodes, or only some of them, and resolves when each has booted or failed. Resolves to whether the
+   * data folder is new. Throws a UsageError if it is unusable, or if a port is taken.
+   */
+  async start(nodes = this.local): Promise<boolean> {
+    const { data, isScratch, redisPort = 0 } = this.placement;
+    const { ids } = this.links;
     this.bundle = await bundleNode();
-    this.unlock = claimFolder(this.placement.data, this.owner, this.local, this.placement.isScratch);
+    const ports = this.plan.deployment.redis === undefined ? [] : await freePorts(redisPort, ids.length);
+    this.redisPorts = Object.fromEntries(ports.map((port, place) => [ids[place], port]));
+    const claim = claimFolder(data, this.owner, this.local, isScratch);
+    this.claim = claim;
     for (const [node, address] of Object.entries(this.addresses))
       if (!this.local.includes(node)) this.links.point(node, address);
-    await this.restart(this.local);
+    await this.restart(nodes);
+    return claim.isNew;
   }
 
   async stop(): Promise<void> {
-    const { unlock } = this;
-    this.unlock = undefined;
+    const { claim } = this;
+    this.claim = undefined;
     for (const node of this.links.ids) this.links.point(node, undefined);
     await this.kill(this.local);
-    unlock?.();
+    claim?.unlock();
   }
 
   get isRunning(): boolean {
-    return this.unlock !== undefined;
+    return this.claim !== undefined;
+  }
+
+  logOf(node: NodeId): string {
+    return walOf(this.placement.data, node);
+  }
+
+  /** The local nodes whose log is not there. */
+  withoutLog(): NodeId[] {
+    return this.local.filter((node) => !existsSync(this.logOf(node)));
+  }
+
+  /** Whether the other nodes can know where this one is. */
+  hasAddress(node: NodeId): boolean {
+    return this.local.includes(node) || node in this.addresses;
   }
 
   /** Starts those of the nodes that are down. They boot together, once all of them can receive messages. */
   async restart(nodes: readonly NodeId[]): Promise<void> {
     const down = nodes.filter((node) => this.isRunning && !this.processes.has(node));
+    for (const node of down) this.launching.add(node);
     await Promise.all(down.map((node) => this.spawn(node)));
+    for (const node of down) this.launching.delete(node);
     this.announce();
-    await this.until(() => down.every((node) => this.stateOf(node) !== 'starting'), 5000);
+    await this.until(() => down.every((node) => this.stateOf(node) !== 'starting'), BOOT_MS);
   }
 
   /** Sends SIGKILL. With `cutsPower`, the writes that were not synced are lost too. */
@@ -110,7 +145,7 @@ export class Cluster extends EventEmitter<Events> {
     const running = nodes.flatMap((node) => this.processes.get(node) ?? []);
     for (const process of running) process.kill();
     await Promise.all(running.map(({ ended }) => ended));
-    if (cutsPower) for (const node of nodes) dropUnsynced(walOf(this.placement.data, node));
+    if (cutsPower) for (const node of nodes) dropUnsynced(this.logOf(node));
   }
 
   pause(nodes: readonly NodeId[]): void {
@@ -140,6 +175,12 @@ export class Cluster extends EventEmitter<Events> {
     return process !== undefined ? 'starting' : this.local.includes(node) ? 'down' : 'unreachable';
   }
 
+  /** The nodes that claim to be Redis masters. */
+  masters(): NodeId[] {
+    const { statuses, ids } = this.links;
+    return ids.filter((id) => statuses.has(id) && this.plan.deployment.redis?.masterOf(statuses.get(id)) === null);
+  }
+
   pidOf(node: NodeId): number | undefined {
     return this.processes.get(node)?.pid;
   }
@@ -159,19 +200,24 @@ export class Cluster extends EventEmitter<Events> {
   }
 
   private async spawn(self: NodeId): Promise<void> {
-    const { member, data } = this.placement;
-    const { nodes, program, deployment, batch } = this.plan;
+    const { member } = this.placement;
+    const { nodes, deployment, file, texts } = this.plan;
     const own = member?.file.addresses[self] ?? { host: '127.0.0.1', port: 0 };
-    const setup = {
+    const setup: NodeSetup = {
       ...this.credentials,
       self,
       nodes,
-      program,
-      batch,
+      program: this.program,
+      deployment: file,
+      texts,
+      redisPorts: deployment.redis && this.redisPorts,
+      repliesOnly: deployment.store !== undefined || deployment.redis !== undefined,
       protocol: deployment.protocol,
       unsent: deployment.store?.unsent ?? [],
       listen: { host: member?.listen ?? own.host, port: own.port },
-      wal: walOf(data, self),
+      wal: this.logOf(self),
+      owner: this.owner,
+      remedy: this.remedyFor(self),
     };
     const process = new NodeProcess(this.bundle, setup, (text) => this.notice(`${self} ${text}`));
     this.processes.set(self, process);
@@ -191,11 +237,39 @@ export class Cluster extends EventEmitter<Events> {
     this.links.point(self, this.addresses[self]);
   }
 
+  private remedyFor(node: NodeId): string {
+    const isMember = this.placement.member !== undefined;
+    const startOver = `To start over, quit and delete the data folder${isMember ? ' on every machine' : ''}.`;
+    if (this.plan.deployment.replacement === undefined) return `Put the right log back, if you have it. ${startOver}`;
+    const how = isMember ? 'run this command with --replace' : `type "replace ${node}"`;
+    return `Put the right log back, or ${how} to copy the leader's data. ${startOver}`;
+  }
+
   private announce(): void {
     const { addresses, isolated } = this;
+    const paused = this.local.filter((node) => this.stateOf(node) === 'paused');
     for (const [self, process] of this.processes) {
       const blocked = this.links.ids.filter((node) => isolated.includes(node) !== isolated.includes(self));
-      if (self in addresses) process.send({ kind: 'network', addresses, blocked });
+      if (self in addresses && !this.launching.has(self)) process.send({ kind: 'network', addresses, blocked, paused });
     }
   }
+}
+
+/** `listed`: the nodes that the cluster file has an address for. Throws a UsageError. */
+function checkAddresses({ nodes, servers, deployment }: ClusterPlan, listed: readonly NodeId[], self: NodeId): void {
+  const known = nodes.map(({ id }) => id);
+  const stranger = listed.find((id) => !known.includes(id));
+  if (stranger !== undefined)
+    throw new UsageError(
+      `The cluster file has an address for ${stranger}, but with "servers": ${servers} the nodes are ` +
+        `${known.join(', ')}. Rename it, or raise "servers".`,
+    );
+  const missing = known.slice(0, known.length - (deployment.spares ?? 0)).filter((id) => !listed.includes(id));
+  if (missing.length > 0)
+    throw new UsageError(
+      `The cluster file has no address for ${missing.join(', ')}, which a cluster with "servers": ${servers} needs. ` +
+        'Add the missing addresses, or lower "servers".',
+    );
+  if (!listed.includes(self))
+    throw new UsageError(`The cluster file has no address for ${self}. Choose one of ${listed.join(', ')}.`);
 }

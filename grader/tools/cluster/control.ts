@@ -2,6 +2,7 @@
 import type { NodeId } from '#contract';
 import type { NodeError, NodePlan } from '#engine';
 import type { BuiltProgram, Protocol } from '#grading';
+import type { DeploymentFile } from './deployment-file.ts';
 import type { Address, Credentials } from './wire.ts';
 
 /** The first message. */
@@ -13,24 +14,29 @@ export interface NodeSetup extends Credentials {
   readonly listen: Address;
   /** The path of its write-ahead log. */
   readonly wal: string;
-  /** The types of the outputs that gateways do not receive. */
+  /** See `Identity`. */
+  readonly owner: string;
+  /** What the user can do about a log that is unusable, as a sentence. */
+  readonly remedy: string;
+  /** The types of the outputs that never leave the node. */
   readonly unsent: readonly string[];
-  readonly batch: BatchInput | undefined;
+  /** Whether the other outputs are all replies, which only those who send requests need. */
+  readonly repliesOnly: boolean;
+  readonly deployment: DeploymentFile;
+  /** The input of a batch job. */
+  readonly texts: readonly string[] | undefined;
+  /** If each node serves Redis clients: the ports on which they do, on loopback. */
+  readonly redisPorts: { readonly [node: NodeId]: number } | undefined;
 }
 
-/** What a node needs to do the tasks of a batch job: the bundle that exports the job's deployment, and the input. */
-export interface BatchInput {
-  readonly bundle: string;
-  readonly parts: string;
-  readonly texts: readonly string[];
-}
-
-/** The node boots when it first receives this. */
+/** When a node first receives this, it greets its peers and then boots. */
 export interface Network {
   readonly kind: 'network';
   readonly addresses: { readonly [node: NodeId]: Address };
   /** The peers on the other side of a partition. */
   readonly blocked: readonly NodeId[];
+  /** The peers whose greeting is not worth waiting for. */
+  readonly paused: readonly NodeId[];
 }
 
 /** `pause` freezes the process until a byte arrives on its standard input. Windows has no SIGSTOP. */

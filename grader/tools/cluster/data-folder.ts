@@ -3,22 +3,30 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, w
 import { dirname, join } from 'node:path';
 import type { NodeId } from '#contract';
 import { describeFileError, isAlive, listFolder, UsageError } from '#grading';
-import { syncFolder, Wal } from './node/wal.ts';
+import { noMetadata, positionFileOf, syncFolder, Wal } from './node/wal.ts';
 
 const OWNER = 'owner.txt';
 const LOCK = /^lock-(\d+)$/;
 
+export interface Claim {
+  /** Whether the logs have just been created. */
+  readonly isNew: boolean;
+  readonly unlock: () => void;
+}
+
 export const walOf = (folder: string, node: NodeId): string => join(folder, `${node}.wal`);
 
 /**
- * Creates and locks the folder, and returns the function that unlocks it. `owner` describes the cluster in words. A new
- * folder gets an empty log for each of `nodes`, so a log that is missing later has been lost. If `isScratch`, the
- * folder always counts as new, and the logs are deleted when it is unlocked. Throws a UsageError.
+ * Creates and locks the folder. `owner` describes the cluster and the program in words. A new folder gets an empty log
+ * for each of `nodes`, so a log that is missing later has been lost. If `isScratch`, the folder always counts as new,
+ * and the logs are deleted when it is unlocked. Throws a UsageError.
  */
-export function claimFolder(folder: string, owner: string, nodes: readonly NodeId[], isScratch = false): () => void {
+export function claimFolder(folder: string, owner: string, nodes: readonly NodeId[], isScratch = false): Claim {
   const lock = join(folder, `lock-${process.pid}`);
+  let isNew = false;
   const createLogs = () => {
-    for (const node of nodes) new Wal(walOf(folder, node), () => []).close();
+    isNew = true;
+    for (const node of nodes) new Wal(walOf(folder, node), { node, owner }, noMetadata, () => []).close();
   };
   try {
     mkdirSync(folder, { recursive: true });
@@ -33,10 +41,14 @@ export function claimFolder(folder: string, owner: string, nodes: readonly NodeI
     const why = (error as NodeJS.ErrnoException).code === 'EEXIST' ? 'it is a file' : describeFileError(error);
     throw new UsageError(`The data folder ${folder} cannot be used: ${why}. Choose another one with --data.`);
   }
-  return () => {
-    for (const node of isScratch ? nodes : []) rmSync(walOf(folder, node), { force: true });
+  const unlock = () => {
+    for (const log of isScratch ? nodes.map((node) => walOf(folder, node)) : []) {
+      rmSync(log, { force: true });
+      rmSync(dirname(positionFileOf(log)), { force: true, recursive: true });
+    }
     rmSync(lock, { force: true });
   };
+  return { isNew, unlock };
 }
 
 function checkAlone(folder: string): void {

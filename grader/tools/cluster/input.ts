@@ -1,4 +1,5 @@
 /** Reads the input files of a batch job. */
+import { isUtf8 } from 'node:buffer';
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describeFileError, UsageError } from '#grading';
@@ -11,17 +12,18 @@ export function readInput(cwd: string, paths: readonly string[]): string[] {
   let bytes = 0;
   return paths.map((path) => {
     const refuse = (why: string) => new UsageError(`The input ${path} ${why}`);
-    let text: string;
+    let content: Buffer;
     try {
       const stats = statSync(resolve(cwd, path));
       bytes += stats.size;
       if (!stats.isFile()) throw refuse('is not a file. Name the text files themselves.');
       if (bytes > INPUT_MAX) throw refuse(`takes the total above ${INPUT_MAX >> 20} MiB. Name fewer or smaller files.`);
-      text = readFileSync(resolve(cwd, path), 'utf8');
+      content = readFileSync(resolve(cwd, path));
     } catch (error) {
       throw error instanceof UsageError ? error : refuse(`cannot be read: ${describeFileError(error)}.`);
     }
-    if (text.includes('\0')) throw refuse('is not a UTF-8 text file. Save it as one, or leave it out.');
-    return text.replace(/^\uFEFF/, '');
+    if (content.includes(0) || !isUtf8(content))
+      throw refuse('is not a UTF-8 text file. Save it as one, or leave it out.');
+    return content.toString().replace(/^\uFEFF/, '');
   });
 }

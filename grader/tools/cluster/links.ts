@@ -1,17 +1,21 @@
-/** The launcher's connections to all nodes, local or remote. Faults never cut them. */
+/** The connections of a launcher or a gateway to all nodes, local or remote. Faults never cut them. */
 import { EventEmitter } from 'node:events';
 import type { Json, NodeId } from '#contract';
 import { REFUSED, type RoleCodecs } from '#engine';
 import { codecsOf, type Leader } from '#grading';
 import { SIZE_MAX } from './control.ts';
 import type { ClusterPlan } from './plan.ts';
-import { type Address, type Connection, type Credentials, dial } from './wire.ts';
+import { type Address, type ClientFrame, type Connection, type Credentials, type Donation, dial } from './wire.ts';
 
 const REDIAL_MS = 250;
 
 interface Events {
   output: [node: NodeId, output: Json];
   status: [node: NodeId];
+  /** It has not been validated, except for its status. */
+  donation: [node: NodeId, donation: Donation];
+  /** `point` was called. */
+  pointed: [node: NodeId, address: Address | undefined];
   /** The connection has closed, so earlier requests will get no answer. */
   closed: [node: NodeId];
   /** The rest of a sentence that starts with the node. */
@@ -29,7 +33,7 @@ export class Links extends EventEmitter<Events> {
   private readonly connections = new Map<NodeId, Connection>();
   private isFlushDue = false;
 
-  constructor({ nodes, deployment }: ClusterPlan, credentials: Credentials) {
+  constructor({ nodes, deployment }: Pick<ClusterPlan, 'nodes' | 'deployment'>, credentials: Credentials) {
     super();
     const { roles } = codecsOf(deployment.protocol, SIZE_MAX);
     this.ids = nodes.map(({ id }) => id);
@@ -45,12 +49,18 @@ export class Links extends EventEmitter<Events> {
     this.connections.get(node)?.close();
     this.forget(node);
     this.connect(node);
+    this.emit('pointed', node, address);
   }
 
   /** Returns false if the node is not connected. The request must fit the node's schema. */
   request(node: NodeId, request: Json): boolean {
+    return this.send(node, { request });
+  }
+
+  /** Returns false if the node is not connected. */
+  send(node: NodeId, frame: ClientFrame): boolean {
     if (!this.statuses.has(node)) return false;
-    this.connections.get(node)?.send(request);
+    this.connections.get(node)?.send(frame);
     if (!this.isFlushDue) setImmediate(() => this.flush());
     this.isFlushDue = true;
     return true;
@@ -81,18 +91,21 @@ export class Links extends EventEmitter<Events> {
       setTimeout(() => this.connect(node), REDIAL_MS).unref();
     };
     const onFrame = (frame: unknown) => this.receive(node, connection, frame);
-    const connection = dial(address, this.credentials, { from: null, to: node }, onFrame, onClose);
+    const connection = dial(address, this.credentials, { from: null, to: node }, { onFrame, onClose });
     this.connections.set(node, connection);
   }
 
   /** The node may be on another student's machine, so nothing that it sends is trusted. */
   private receive(node: NodeId, connection: Connection, frame: unknown): void {
-    const report: { readonly status?: unknown; readonly output?: unknown } = Object(frame);
-    const kind = 'status' in report ? 'status' : 'output';
+    const report = Object(frame);
+    const donation: Donation | undefined = report.donation && Object(report.donation);
+    const kind = 'output' in report ? 'output' : 'status';
     const codec = (this.codecs.get(node) as RoleCodecs)[kind]; // one of `ids`
-    const value = codec.copy(report[kind]);
-    if (value === REFUSED) return connection.close(`sent an invalid value: ${codec.refusal(report[kind])}`);
+    const sent = donation === undefined ? report[kind] : donation.status;
+    const value = codec.copy(sent);
+    if (value === REFUSED) return connection.close(`sent an invalid value: ${codec.refusal(sent)}`);
     if (kind === 'output') return void this.emit('output', node, value);
+    if (donation !== undefined) return void this.emit('donation', node, donation);
     this.statuses.set(node, value);
     this.emit('status', node);
   }

@@ -1,6 +1,5 @@
 /** Decides what to start: loads a lab's deployment, applies the user's options, and builds the program. */
 import { existsSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import type { Json } from '#contract';
 import { didYouMean, type NodePlan } from '#engine';
@@ -15,7 +14,7 @@ import {
   type Program,
   UsageError,
 } from '#grading';
-import type { BatchInput } from './control.ts';
+import { type DeploymentFile, deploymentsIn } from './deployment-file.ts';
 import { readInput } from './input.ts';
 
 /** More would take too long to start on a laptop. */
@@ -31,6 +30,8 @@ export interface Wanted {
   /** They replace the options of every node that has them. */
   readonly options?: Options | undefined;
   readonly underNemesis?: boolean;
+  /** Without a `part`, this selects the first deployment that has an experiment. */
+  readonly isExperiment?: boolean;
   /** The texts for a batch job. Default: the lab's. */
   readonly input?: readonly string[] | undefined;
 }
@@ -39,35 +40,43 @@ export interface ClusterPlan {
   readonly lab: string;
   readonly servers: number;
   readonly deployment: Deployment;
+  readonly file: DeploymentFile;
   readonly nodes: readonly NodePlan[];
   readonly program: BuiltProgram;
-  readonly batch: BatchInput | undefined;
+  /** The input of a batch job. */
+  readonly texts: readonly string[] | undefined;
 }
 
 /** Resolves to the program's problems if it cannot run. Throws a UsageError or a CourseError. */
 export async function planCluster(wanted: Wanted, program: Program): Promise<ClusterPlan | readonly Problem[]> {
   const { lab, servers, underNemesis } = wanted;
-  const deployment = await deploymentOf(wanted);
-  const { store, protocol, parts, batch: job } = deployment;
+  const bundle = await bundleOf(lab);
+  const deployment = deploymentOf(deploymentsIn(bundle), wanted);
+  const { store, parts, batch: job, servers: range } = deployment;
   if (underNemesis && store === undefined)
     throw new UsageError(`The nemesis checks a key-value store, and lab ${lab} has none. Leave out --nemesis.`);
   if (wanted.input !== undefined && job === undefined)
     throw new UsageError(`Only a batch job reads files, as in part A of lab 09. Leave out --input.`);
-  const fixed = job?.fixed.find((name) => name in (wanted.options ?? {}));
-  if (fixed !== undefined) throw new UsageError(`This job needs its own value of ${fixed}. Leave out that --option.`);
-  const batch = job && {
-    bundle: await bundleOf(lab),
-    parts,
-    texts: wanted.input ?? readInput(join(courseRoot, 'labs', lab), job.input),
-  };
-  const nodes = withOptions(deployment.nodes(servers), { ...(underNemesis && store?.stress), ...wanted.options });
-  const entries = Object.entries(protocol.roles).flatMap(([name, role]) =>
+  if (range !== undefined && (servers < range.from || servers > range.to))
+    throw new UsageError(`This part needs a --servers from ${range.from} to ${range.to}, not ${servers}.`);
+  const texts = job && (wanted.input ?? readInput(join(courseRoot, 'labs', lab), job.input));
+  const nodes = withOptions(deployment, servers, { ...(underNemesis && store?.stress), ...wanted.options });
+  const built = await buildFor({ deployment, nodes }, program);
+  return 'code' in built ? { lab, servers, deployment, file: { bundle, parts }, nodes, texts, program: built } : built;
+}
+
+/** Resolves to the program's problems if these nodes cannot run it. */
+export async function buildFor(
+  { deployment, nodes }: Pick<ClusterPlan, 'deployment' | 'nodes'>,
+  program: Program,
+): Promise<BuiltProgram | readonly Problem[]> {
+  const entries = Object.entries(deployment.protocol.roles).flatMap(([name, role]) =>
     nodes.some((node) => node.role === name) ? role : [],
   );
   const built = await buildProgram({ ...program, entries });
+  if (built.kind === 'built') return built.program;
   // A mistake in the file of another part does not matter.
-  if (built.kind === 'rejected' && entries.some(({ file }) => built.unusable.has(file))) return built.problems;
-  return { lab, servers, deployment, nodes, batch, program: built.kind === 'built' ? built.program : built.rest };
+  return entries.some(({ file }) => built.unusable.has(file)) ? built.problems : built.rest;
 }
 
 async function bundleOf(lab: string): Promise<string> {
@@ -86,32 +95,40 @@ async function bundleOf(lab: string): Promise<string> {
 }
 
 export const loadDeployments = async (lab: string): Promise<readonly Deployment[]> =>
-  createRequire(import.meta.url)(await bundleOf(lab)).deployments;
+  deploymentsIn(await bundleOf(lab));
 
-async function deploymentOf({ lab, part }: Wanted): Promise<Deployment> {
-  const deployments = await loadDeployments(lab);
+function deploymentOf(all: readonly Deployment[], { lab, part, isExperiment }: Wanted): Deployment {
+  const deployments = isExperiment ? all.filter(({ redis }) => redis?.experiment) : all;
   const found = deployments.find(({ parts }) => parts.includes(part ?? ''));
   if (found !== undefined) return found;
+  if (deployments.length === 0) throw new UsageError(`Lab ${lab} has no experiment. Leave out --experiment.`);
   const letters = deployments.flatMap(({ parts }) => [...parts]).sort();
-  throw new UsageError(`Part ${part} of lab ${lab} does not run as a cluster. These parts do: ${letters.join(', ')}.`);
+  const what = isExperiment ? 'an experiment' : 'a cluster';
+  throw new UsageError(`Part ${part} of lab ${lab} does not run as ${what}. These parts do: ${letters.join(', ')}.`);
 }
 
-function withOptions(nodes: readonly NodePlan[], changes: Options): NodePlan[] {
+/** Throws a UsageError unless every node ends up with options in the deployment's ranges. */
+function withOptions({ nodes: nodesFor, options: ranges = {} }: Deployment, servers: number, changes: Options) {
   const optionsOf = (node: NodePlan) => (node.options ?? {}) as Options; // in every lab, options are a record
-  const usual: Options = Object.assign({}, ...nodes.map(optionsOf));
-  for (const [name, value] of Object.entries(changes)) {
-    const names = Object.keys(usual);
-    if (!names.includes(name))
-      throw new UsageError(
-        `There is no option "${name}".${didYouMean(name, names)} These nodes have: ${names.join(', ') || 'none'}.`,
-      );
-    if (value !== null && usual[name] !== null && typeof value !== typeof usual[name])
-      throw new UsageError(
-        `The option ${name} takes a value such as ${JSON.stringify(usual[name])}, not ${JSON.stringify(value)}.`,
-      );
+  const usual = nodesFor(servers);
+  const isUsed = (name: string) => usual.some((node) => Object.hasOwn(optionsOf(node), name));
+  const names = Object.keys(ranges).filter(isUsed);
+  const unknown = Object.keys(changes).find((name) => !names.includes(name));
+  if (unknown !== undefined) {
+    const why = isUsed(unknown)
+      ? `This cluster needs its own value of ${unknown}.`
+      : `There is no option "${unknown}".${didYouMean(unknown, names)}`;
+    throw new UsageError(`${why} You can change: ${names.join(', ') || 'none'}.`);
   }
-  return nodes.map((node) => {
+  return usual.map((node): NodePlan => {
     const own = Object.entries(changes).filter(([name]) => name in optionsOf(node));
-    return { ...node, options: { ...optionsOf(node), ...Object.fromEntries(own) } };
+    const options: Options = { ...optionsOf(node), ...Object.fromEntries(own) };
+    for (const [name, { allowed, accepts }] of Object.entries(ranges)) {
+      const value = options[name];
+      if (value === undefined || accepts(value, options)) continue;
+      const remedy = name in changes ? '' : ' Change it too.';
+      throw new UsageError(`The option ${name} must be ${allowed}, but is ${JSON.stringify(value)}.${remedy}`);
+    }
+    return { ...node, options };
   });
 }

@@ -1,12 +1,15 @@
 /** The commands that a user types into a running cluster. */
+import { isUtf8 } from 'node:buffer';
 import type { Json, NodeId } from '#contract';
 import { didYouMean, REFUSED } from '#engine';
 import { UsageError } from '#grading';
 import type { Cluster } from './cluster.ts';
 import { UNKNOWN } from './gateway/gateway.ts';
-import { COMMAND_MAX } from './gateway/resp.ts';
 import type { Input, Sessions } from './gateway/sessions.ts';
 import { operate } from './operator.ts';
+import { callRedis } from './redis/call.ts';
+import { COMMAND_MAX } from './redis/resp.ts';
+import { replaceLogs } from './replace.ts';
 import { requestForms, requestOf, wordsOf } from './requests.ts';
 
 interface Command {
@@ -16,22 +19,37 @@ interface Command {
   readonly run: (args: string[]) => Promise<string> | string;
 }
 
+type Usage = readonly [usage: string, about: string];
+
+/** How many characters of a value are shown. */
+const SHOWN_MAX = 1000;
+
 export class Shell {
   private readonly cluster: Cluster;
+  private readonly reload: () => Promise<boolean>;
   private readonly commands: ReadonlyMap<string, Command>;
 
-  constructor(cluster: Cluster, sessions: Sessions | undefined) {
+  /** `reload` gives the cluster the program as it is on the disk now, and resolves to false if that cannot run. */
+  constructor(cluster: Cluster, sessions: Sessions | undefined, reload: () => Promise<boolean>) {
     this.cluster = cluster;
-    const all = { ...(sessions && storeCommands(sessions)), ...this.faultCommands(), ...this.operatorCommands() };
+    this.reload = reload;
+    const all = {
+      ...(sessions && storeCommands(sessions)),
+      ...this.faultCommands(),
+      ...this.replaceCommand(),
+      ...this.operatorCommands(),
+    };
     this.commands = new Map(Object.entries(all));
   }
 
   /** The form of each command, and what it does. */
-  help(): (readonly [usage: string, about: string])[] {
+  help(): Usage[] {
     const { nodes, deployment } = this.cluster.plan;
     const firsts = nodes.filter((node) => nodes.find(({ role }) => role === node.role) === node);
-    const requests = (deployment.store === undefined ? firsts : []).flatMap(({ id, role }) =>
-      requestForms(deployment.protocol.roles[role]?.request).map((form) => [`${id} ${form}`, 'a request'] as const),
+    const requests = (deployment.store === undefined ? firsts : []).flatMap(({ id, role }): Usage[] =>
+      deployment.redis === undefined
+        ? requestForms(deployment.protocol.roles[role]?.request).map((form) => [`${id} ${form}`, 'a request'] as const)
+        : [[`${id} COMMAND…`, 'send a Redis command to a node, such as ROLE'] as const],
     );
     const commands = [...this.commands].map(([name, it]) => [`${name} ${it.takes}`.trim(), it.about] as const);
     return [...requests, ...commands];
@@ -39,8 +57,12 @@ export class Shell {
 
   /** Resolves to what happened, or to what is wrong with the command. */
   async run(line: string): Promise<string> {
+    // The terminal's decoder leaves this character in place of bytes that it does not understand.
+    if (line.includes('\uFFFD')) return 'Not run: the line is not valid UTF-8. Check the encoding of your input.';
+    if (Buffer.byteLength(line) > COMMAND_MAX) return `Not run: commands are limited to ${COMMAND_MAX >> 10} KiB.`;
     const [name = '', ...args] = wordsOf(line);
     try {
+      if (Object.hasOwn(this.cluster.redisPorts, name)) return await this.redisCommand(name, args);
       if (this.cluster.links.ids.includes(name)) return this.request(name, args);
       const command = this.commands.get(name.toLowerCase());
       if (command === undefined)
@@ -67,10 +89,30 @@ export class Shell {
     return links.request(node, checked) ? '' : `${node} is ${this.cluster.stateOf(node)}.`;
   }
 
-  /** `all` stands for every local node, and `leader` for the current leader. */
+  private async redisCommand(node: NodeId, words: readonly string[]): Promise<string> {
+    const state = this.cluster.stateOf(node);
+    if (state !== 'up') return `${node} is ${state}.`;
+    if (words.length === 0) return `Usage: ${node} COMMAND…, such as: ${node} ROLE`;
+    const reply = await callRedis(this.cluster.redisPorts[node] ?? 0, words);
+    return reply instanceof Error ? `Error: ${reply.message}` : shortened(JSON.stringify(reply));
+  }
+
+  /** The only node that claims to be a Redis master. */
+  private master(): NodeId {
+    const masters = this.cluster.masters();
+    if (masters[0] !== undefined && masters.length === 1) return masters[0];
+    throw new UsageError(
+      masters.length === 0 ? 'There is no master at the moment.' : `The masters are ${masters.join(', ')}. Name one.`,
+    );
+  }
+
+  /** `all` stands for every local node, and `leader` or `master` for the current one. */
   private nodesIn(words: readonly string[], mustBeLocal = true): NodeId[] {
-    const { links, local } = this.cluster;
-    const nodes = words.flatMap((word) => (word === 'all' ? local : word === 'leader' ? links.leader()?.id : word));
+    const { links, local, plan } = this.cluster;
+    const nodes = words.flatMap((word) => {
+      if (word === 'master' && plan.deployment.redis !== undefined) return this.master();
+      return word === 'all' ? local : word === 'leader' ? links.leader()?.id : word;
+    });
     for (const node of nodes) {
       if (node === undefined) throw new UsageError('There is no leader at the moment.');
       if (!links.ids.includes(node))
@@ -94,6 +136,7 @@ export class Shell {
       },
     });
     const restart = async (nodes: NodeId[]) => {
+      if (!(await this.reload())) throw new UsageError('Nothing was restarted. Fix the program, and try again.');
       await cluster.kill(nodes);
       await cluster.restart(nodes);
     };
@@ -101,15 +144,31 @@ export class Shell {
       cluster.heal();
       return 'No node is paused or cut off.';
     };
-    const names = cluster.plan.deployment.leads === undefined ? 'all' : 'leader or all';
+    const { leads, redis } = cluster.plan.deployment;
+    const names = leads ? 'leader or all' : redis ? 'master or all' : 'all';
     return {
       kill: fault(`kill -9 (NODE can also be ${names})`, 'Killed', (nodes) => cluster.kill(nodes), true),
       poweroff: fault('kill, and drop unsynced writes', 'Powered off', (nodes) => cluster.kill(nodes, true), true),
-      restart: fault('start again from the data on disk', 'Restarted', restart),
+      restart: fault('start again, with your latest code and the data on disk', 'Restarted', restart),
       pause: fault('freeze until heal', 'Paused', (nodes) => cluster.pause(nodes)),
       partition: fault('cut these off from the other nodes', 'Cut off', (nodes) => cluster.partition(nodes)),
       heal: { takes: '', about: 'end the partition and all pauses', run: heal },
     };
+  }
+
+  private replaceCommand(): { readonly [name: string]: Command } {
+    const { cluster } = this;
+    const { replacement } = cluster.plan.deployment;
+    if (replacement === undefined) return {};
+    const run = async (words: string[]) => {
+      const nodes = this.nodesIn(words);
+      const running = nodes.find((node) => cluster.stateOf(node) !== 'down');
+      if (running !== undefined) return `${running} is still running. If you really want to replace it, kill it first.`;
+      const leader = await replaceLogs(cluster, replacement, nodes);
+      await cluster.restart(nodes);
+      return `Replaced ${nodes.join(', ')} with a copy of the data of ${leader}.`;
+    };
+    return { replace: { takes: 'NODE…', about: "give a server that has lost its log a copy of the leader's", run } };
   }
 
   private operatorCommands(): { readonly [name: string]: Command } {
@@ -121,12 +180,23 @@ export class Shell {
       run: async (words) => {
         const [node = '', other] = this.nodesIn(words, false);
         if (other !== undefined) return `Usage: ${name} NODE`;
+        if (!this.cluster.hasAddress(node)) return `${node} has no address. Add one to everybody's cluster file first.`;
         const why = await operate(this.cluster, operator, name, node);
         return why === undefined ? 'OK' : `Error: ${why}.`;
       },
     });
     return Object.fromEntries(Object.entries(operator.commands).map(([name, it]) => [name, commandOf(name, it.about)]));
   }
+}
+
+const shortened = (text: string): string => (text.length > SHOWN_MAX ? `${text.slice(0, SHOWN_MAX)}…` : text);
+
+/** In quotes. Bytes that are not UTF-8 are escaped, as `redis-cli` does. */
+function describeValue(bytes: Buffer): string {
+  const isText = isUtf8(bytes);
+  const quoted = JSON.stringify(bytes.toString(isText ? 'utf8' : 'latin1', 0, 4 * SHOWN_MAX));
+  const text = isText ? quoted : quoted.replace(/[^ -~]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16)}`);
+  return text.length > SHOWN_MAX ? `${shortened(text)} (${bytes.length} bytes in all)` : text;
 }
 
 function storeCommands(sessions: Sessions): { readonly [name: string]: Command } {
@@ -136,11 +206,10 @@ function storeCommands(sessions: Sessions): { readonly [name: string]: Command }
     async run(words) {
       // As bytes, so that Redis clients see the same strings.
       const [key = '', a = '', b = ''] = words.map((word) => Buffer.from(word).toString('latin1'));
-      if ((key + a + b).length > COMMAND_MAX) return `Commands are limited to ${COMMAND_MAX >> 10} KiB.`;
       const session = sessions.take();
       const outcome = await session.execute(inputOf(key, a, b));
       sessions.giveBack(session);
-      if (typeof outcome === 'string') return JSON.stringify(Buffer.from(outcome, 'latin1').toString());
+      if (typeof outcome === 'string') return describeValue(Buffer.from(outcome, 'latin1'));
       return outcome === undefined
         ? `Error: ${UNKNOWN}.`
         : outcome

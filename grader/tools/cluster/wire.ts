@@ -1,10 +1,12 @@
 /**
  * TCP connections to a node, from its peers and from gateways. A frame is a 32-bit length and that many bytes of JSON.
- * The first frame is a `Hello`, and the node answers it with `null` or with its reason for refusing. With a secret, the
- * connection uses TLS with a pre-shared key, which authenticates both ends.
+ * The first frame is a `Hello`, and the node answers it with a `Welcome` or with its reason for refusing. With a secret,
+ * the connection uses TLS with a pre-shared key, which authenticates both ends.
  */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { Json, NodeId } from '#contract';
+import type { StoredWrite } from '#engine';
+import type { Position } from './node/wal.ts';
 
 export interface Address {
   readonly host: string;
@@ -18,15 +20,38 @@ export interface Credentials {
   readonly secret: string | undefined;
 }
 
-export interface Hello {
+/** Each end of a connection between peers says where it last saw the other's log, if it has met the other before. */
+export interface Welcome {
+  readonly remembers?: Position | undefined;
+}
+
+export interface Hello extends Welcome {
   readonly cluster: string;
-  /** null: a gateway. */
+  /** null: a gateway or a launcher. */
   readonly from: NodeId | null;
   readonly to: NodeId;
 }
 
-/** What a node sends to a gateway. */
-export type Report = { readonly output: Json } | { readonly status: Json };
+/** What a node sends to a peer. `amnesia`: its log lacks what the peer remembers, so it is about to stop. */
+export type PeerFrame = { readonly message: Json } | { readonly position: Position } | { readonly amnesia: true };
+
+/** What a launcher or a gateway sends to a node. `replacing` asks for a `Donation`. */
+export type ClientFrame = { readonly request: Json } | { readonly replacing: NodeId; readonly wantsStorage: boolean };
+
+/** What a node sends to a launcher or a gateway. */
+export type Report = { readonly output: Json } | { readonly status: Json } | { readonly donation: Donation };
+
+/** What a node contributes to the new log of a peer that is being replaced. */
+export interface Donation extends Welcome {
+  readonly status: Json;
+  /** Its whole storage, or nothing if that was not wanted. */
+  readonly writes: readonly StoredWrite[];
+}
+
+export function isPosition(value: unknown): value is Position {
+  const { boot, records } = Object(value);
+  return typeof boot === 'string' && /^[\da-f]{12}$/.test(boot) && Number.isSafeInteger(records);
+}
 
 /** In bytes. A snapshot travels as one message. */
 export const FRAME_MAX = 64 << 20;
@@ -44,9 +69,9 @@ export class Connection {
   private buffered = 0;
   /** How many bytes must be buffered before another frame can be complete. */
   private needed = 4;
-  private limit = HELLO_MAX;
   private unsent: string[] = [];
   private unsentSize = 0;
+  private isAccepted = false;
   private readonly watchdog = setTimeout(() => this.close(`did not respond within ${SILENCE_MS / 1000} s`), SILENCE_MS);
   private pings: NodeJS.Timeout | undefined;
   private problem: string | undefined;
@@ -64,9 +89,15 @@ export class Connection {
     });
   }
 
-  /** The greeting is over: frames may be large from now on. */
+  /** Sends this side's part of the greeting, ahead of all queued frames. */
+  greet(value: Hello | Welcome | PeerFrame | string): void {
+    this.write([JSON.stringify(value)]);
+  }
+
+  /** The greeting is over: queued frames leave, and frames may be large from now on. */
   accept(): void {
-    this.limit = FRAME_MAX;
+    this.isAccepted = true;
+    this.flush();
     // After a laptop has lost its network for a while, TCP may wait for minutes before it tries again.
     if ('encrypted' in this.socket) this.pings = setInterval(() => this.socket.write(PING), SILENCE_MS / 5);
     else clearTimeout(this.watchdog);
@@ -83,21 +114,25 @@ export class Connection {
   }
 
   flush(): void {
-    if (this.unsent.length === 0) return;
-    const bytes = Buffer.allocUnsafe(this.unsent.reduce((sum, json) => sum + 4 + Buffer.byteLength(json), 0));
-    let at = 0;
-    for (const json of this.unsent) {
-      const length = bytes.write(json, at + 4);
-      at = bytes.writeUInt32BE(length, at) + length;
-    }
+    if (this.unsent.length === 0 || !this.isAccepted) return;
+    this.write(this.unsent);
     this.unsent = [];
     this.unsentSize = 0;
-    this.socket.write(bytes);
   }
 
   close(problem?: string): void {
     this.problem ??= problem;
     this.socket.destroy();
+  }
+
+  private write(frames: readonly string[]): void {
+    const bytes = Buffer.allocUnsafe(frames.reduce((sum, json) => sum + 4 + Buffer.byteLength(json), 0));
+    let at = 0;
+    for (const json of frames) {
+      const length = bytes.write(json, at + 4);
+      at = bytes.writeUInt32BE(length, at) + length;
+    }
+    this.socket.write(bytes);
   }
 
   private receive(chunk: Buffer): void {
@@ -108,9 +143,9 @@ export class Connection {
     let bytes = this.chunks.length === 1 ? chunk : Buffer.concat(this.chunks);
     while (!this.socket.destroyed) {
       this.needed = 4 + (bytes.length < 4 ? 0 : bytes.readUInt32BE(0));
-      if (this.needed - 4 > this.limit)
+      if (this.needed - 4 > (this.isAccepted ? FRAME_MAX : HELLO_MAX))
         return this.close(
-          this.limit === HELLO_MAX ? 'does not speak this protocol' : `sent more than ${FRAME_MAX >> 20} MiB at once`,
+          this.isAccepted ? `sent more than ${FRAME_MAX >> 20} MiB at once` : 'does not speak this protocol',
         );
       if (bytes.length < this.needed) break;
       const json = bytes.toString('utf8', 4, this.needed);
@@ -136,13 +171,20 @@ const tls = () => process.getBuiltinModule('node:tls');
 const pskOnly = { ciphers: 'ECDHE-PSK-CHACHA20-POLY1305', maxVersion: 'TLSv1.2' } as const;
 const keyOf = (secret: string) => process.getBuiltinModule('node:crypto').createHash('sha256').update(secret).digest();
 
-/** Frames may be sent immediately. `onFrame` receives those that follow the greeting. */
+interface Listeners {
+  /** Returns whether to go on. Default: true. */
+  readonly onWelcome?: (welcome: Welcome) => boolean;
+  /** Receives the frames that follow the greeting. */
+  readonly onFrame?: (frame: unknown) => void;
+  readonly onClose: (problem: string | undefined) => void;
+}
+
+/** Frames may be queued immediately. They leave after the greeting. */
 export function dial(
   { host, port }: Address,
   { cluster, secret }: Credentials,
-  route: Omit<Hello, 'cluster'>,
-  onFrame: (frame: unknown) => void,
-  onClose: (problem: string | undefined) => void,
+  hello: Omit<Hello, 'cluster'>,
+  { onWelcome = () => true, onFrame = () => {}, onClose }: Listeners,
 ): Connection {
   const socket =
     secret === undefined
@@ -162,13 +204,14 @@ export function dial(
   const connection = new Connection(socket, (problem) =>
     onClose(problem ?? (isInHandshake ? 'aborted the handshake: check that it has the same secret' : undefined)),
   );
-  connection.onFrame = (refusal) => {
-    if (refusal !== null) return connection.close(`refused the connection: ${String(JSON.stringify(refusal))}`);
+  connection.onFrame = (answer) => {
+    if (typeof answer !== 'object' || answer === null)
+      return connection.close(`refused the connection: ${String(JSON.stringify(answer))}`);
+    if (!onWelcome(answer)) return;
     connection.accept();
     connection.onFrame = onFrame;
   };
-  connection.send({ cluster, ...route } satisfies Hello);
-  connection.flush();
+  connection.greet({ cluster, ...hello });
   return connection;
 }
 

@@ -45,6 +45,13 @@ export { drawingLines } from './counterexample.ts';
 export { cappedPoints, capSentences, chargeSentence, isListed, scoreSentences } from './deductions.ts';
 export { warningSection, withWarnings } from './diagnostics.ts';
 export { distributions } from './distributions.ts';
+export {
+  type ExperimentReport,
+  renderExperiment,
+  renderExperimentPage,
+  type Trial,
+  type TrialWrite,
+} from './experiment.ts';
 export { counterexampleFigures } from './figures.ts';
 export {
   renderCounterexamplePage,

@@ -31,12 +31,13 @@ export function wrap(text: string, width: number): string[] {
         continue;
       }
       if (line !== '') lines.push(line);
-      while (widthOf(word) > room) {
-        const head = takeColumns(word, room); // never empty: no character is wider than `room` ≥ 8
-        lines.push(head);
-        word = word.slice(head.length);
+      // Measuring the rest of a long word again for each line would take quadratic time.
+      line = takeColumns(word, room); // never empty: no character is wider than `room` ≥ 8
+      while (line.length < word.length) {
+        lines.push(line);
+        word = word.slice(line.length);
+        line = takeColumns(word, room);
       }
-      line = word;
     }
     lines.push(line);
   }

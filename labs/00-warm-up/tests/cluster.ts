@@ -1,6 +1,7 @@
 /** How `lockstep cluster` runs this lab as real processes. */
-import { type Deployment, numbered, type Protocol, roleOf } from '#course';
+import { allow, type Deployment, numbered, type Protocol, roleOf } from '#course';
 import { Nothing, ServerStatus } from '../messages.ts';
+import { promises } from './rules/domain.ts';
 import { clientProtocol } from './rules/protocols.ts';
 
 const deployment = (parts: string, protocol: Protocol): Deployment => ({
@@ -10,6 +11,7 @@ const deployment = (parts: string, protocol: Protocol): Deployment => ({
     { id: 's', role: 'server' },
     ...numbered('c', count).map((id) => ({ id, role: 'client', options: { server: 's', resendMs: 200 } })),
   ],
+  options: { resendMs: allow.between({ ...promises.resendMs, to: 60_000 }) },
   example: 'c1 ask',
 });
 

@@ -1,11 +1,17 @@
 /** How `lockstep cluster` runs this lab as real processes. */
-import { type Deployment, type Json, numbered, type Protocol } from '#course';
+import { allow, type Deployment, type Json, numbered, type Protocol } from '#course';
+import { promises } from './rules/domain.ts';
 import { clockProtocol, mutexProtocol, physicalProtocol, vectorProtocol } from './rules/protocols.ts';
 
 const deployment = (parts: string, protocol: Protocol, example: string, options?: typeof physical): Deployment => ({
   parts,
   protocol,
   example,
+  options: {
+    tau: allow.between(promises.tau),
+    xi: allow.between({ ...promises.xi, to: 1000 }), // a real network is slower than the simulated one
+    kappa: allow.between(promises.kappa),
+  },
   nodes(count) {
     const ids = numbered('p', count);
     return ids.map((id) => ({ id, role: 'process', options: options?.(ids.filter((it) => it !== id)) ?? {} }));

@@ -1,5 +1,6 @@
 /** How `lockstep cluster` runs this lab as real processes. */
-import { type Deployment, numbered } from '#course';
+import { allow, type Deployment, numbered } from '#course';
+import { promises } from './rules/domain.ts';
 import { commitProtocol, stableProtocol } from './rules/protocols.ts';
 
 export const deployments: Deployment[] = [
@@ -14,6 +15,7 @@ export const deployments: Deployment[] = [
         ...participants.map((id) => ({ id, role: 'participant', options: { ...options, accounts: { a: 100 } } })),
       ];
     },
+    options: { delay: allow.between({ ...promises.delay, to: 10_000 }) },
     example: 'c begin tx=t1 work={"p1":[{"type":"add","account":"a","amount":-5}]}',
   },
   {
@@ -22,6 +24,11 @@ export const deployments: Deployment[] = [
     nodes: () => [
       { id: 'd', role: 'storage', disk: { pairs: 8 }, options: { softReads: 1, badWrites: 1, cleanupEvery: 1000 } },
     ],
+    options: {
+      softReads: allow.between(promises.softReads),
+      badWrites: allow.between(promises.badWrites),
+      cleanupEvery: allow.between({ ...promises.cleanupEvery, to: 60_000 }),
+    },
     example: 'd put page=0 data=hello',
   },
 ];

@@ -1,5 +1,6 @@
 /** How `lockstep cluster` runs this lab as real processes. */
-import { type Deployment, numbered } from '#course';
+import { allow, type Deployment, numbered } from '#course';
+import { promises } from './rules/domain.ts';
 import { protocol } from './rules/protocol.ts';
 
 export const deployments: Deployment[] = [
@@ -12,6 +13,7 @@ export const deployments: Deployment[] = [
       const { proposers, acceptors, learners } = options;
       return [...all(proposers, 'proposer'), ...all(acceptors, 'acceptor'), ...all(learners, 'learner')];
     },
+    options: { delay: allow.between({ ...promises.delta, to: 10_000 }) },
     example: 'p1 propose value=red',
   },
 ];

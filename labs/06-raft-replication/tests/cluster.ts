@@ -1,11 +1,18 @@
 /** How `lockstep cluster` runs this lab as real processes. */
-import type { Deployment, KeyValueStore } from '#course';
-import { leads, servers } from '../../05-raft-election/tests/cluster.ts';
+import { allow, type Deployment, type KeyValueStore, type OptionRanges } from '#course';
+import { leads, replacement, servers, timingRanges } from '../../05-raft-election/tests/cluster.ts';
 import type { Output, Status } from '../messages.ts';
+import { promises } from './rules/domain.ts';
 import { linearizableStore } from './rules/linearizable.ts';
 import { protocol } from './rules/parts.ts';
 
 export const replication = { maxEntries: 64, compactAfter: 10_000 };
+
+export const ranges: OptionRanges = {
+  ...timingRanges,
+  maxEntries: allow.between(promises.maxEntries),
+  compactAfter: allow.orNull(allow.between({ ...promises.compactAfter, to: 10_000_000 })), // real logs are longer
+};
 
 export const store: KeyValueStore<Output> = {
   request(client, seq, input) {
@@ -32,7 +39,9 @@ export const deployments: Deployment[] = [
     parts: 'CD',
     protocol,
     nodes: (count) => servers(count, replication),
+    options: ranges,
     leads,
+    replacement,
     columns,
     store,
     example: 'put greeting hello',

@@ -1,7 +1,7 @@
 /** How `lockstep cluster` runs this lab as real processes. */
 import { type Deployment, numbered, type Operator } from '#course';
-import { leads, servers } from '../../05-raft-election/tests/cluster.ts';
-import { columns, replication, store } from '../../06-raft-replication/tests/cluster.ts';
+import { leads, replacement, servers } from '../../05-raft-election/tests/cluster.ts';
+import { columns, ranges, replication, store } from '../../06-raft-replication/tests/cluster.ts';
 import type { Output, Status } from '../messages.ts';
 import { protocol } from './rules/parts.ts';
 
@@ -54,7 +54,13 @@ export const deployments: Deployment<Status>[] = [
       const configuration = { voters: numbered('s', count), next: null, learners: [] };
       return servers(count + SPARE, { ...replication, checkQuorum: true, configuration });
     },
+    spares: SPARE,
+    options: ranges,
     leads,
+    replacement: {
+      ...replacement,
+      votersOf: ({ configuration: { voters, next } }) => [...new Set([...voters, ...(next ?? [])])],
+    },
     columns(status) {
       const { voters, next, learners } = status.configuration;
       const learning = learners.length === 0 ? '' : ` (${learners.join(' ')})`;

@@ -1,6 +1,7 @@
 /** How `lockstep cluster` runs this lab as real processes. */
-import { type BatchJob, type Deployment, times } from '#course';
+import { allow, type BatchJob, type Deployment, type OptionRanges, times } from '#course';
 import type { CoordinatorOutput, FileChange, WorkerOutput } from '../messages.ts';
+import { promises } from './rules/domain.ts';
 import { applyChange, type Files, isChange, pairsIn } from './rules/files.ts';
 import { gfsNodes, gfsOptions } from './rules/gfs-worlds.ts';
 import { jobNodes, jobOptions } from './rules/job-worlds.ts';
@@ -20,7 +21,6 @@ function splitsOf(texts: readonly string[]): string[] {
 const wordCount: BatchJob<WorkerOutput | CoordinatorOutput | FileChange> = {
   what: 'words',
   input: ['README.md', 'spec.md'],
-  fixed: ['maps', 'reduces', 'output', 'coordinator', 'workers', 'fileSystem'],
   taskOf: (output) => ('index' in output ? { phase: output.type, index: output.index } : undefined),
   work: (texts, output, execution) =>
     execute({ kind: 'word-count', splits: splitsOf(texts) }, REDUCES, output as WorkerOutput, execution),
@@ -40,17 +40,28 @@ const wordCount: BatchJob<WorkerOutput | CoordinatorOutput | FileChange> = {
 /** The nodes learn only how many splits there are. */
 const job: Job = { kind: 'word-count', splits: times(MAPS, () => '') };
 
+const ranges: OptionRanges = {
+  period: allow.between(promises.period),
+  timeout: allow.times('period', promises.timeout),
+  lease: allow.times('period', promises.lease),
+  drift: allow.between(promises.drift),
+  blockSize: allow.between({ ...promises.blockSize, to: 10_000 }), // real inputs are larger
+  backups: allow.oneOf(true, false),
+};
+
 export const deployments: Deployment[] = [
   {
     parts: 'A',
     protocol: partA.protocol,
     nodes: (count) => jobNodes(job, jobOptions(job, count, { reduces: REDUCES, blockSize: 1000, backups: true })),
+    options: ranges,
     batch: wordCount,
   },
   {
     parts: 'B',
     protocol: partB.protocol,
     nodes: (count) => gfsNodes(gfsOptions(Math.max(count, 2), 2)),
+    options: ranges,
     example: 'c1 append data=hello',
   },
 ];

@@ -38,6 +38,7 @@ const entryPoints = [
   'grading/sandbox/process/bundle-cache.mjs',
   'tools/cli/command/index.mjs',
   'tools/cli/command/package.json',
+  'tools/cluster/gateway/main.ts',
   'tools/cluster/node/main.ts',
   'tools/editor/index.ts',
   'tools/testing/index.ts',

@@ -1,9 +1,12 @@
 /** `lockstep cluster` and `lockstep node`: run a program as real processes. They award no points. */
-import { join, relative, resolve } from 'node:path';
-import { type Deployment, type ProgramSource, save, UsageError } from '#grading';
-import { count, renderNemesis, renderNemesisPage, renderProblems, sourceFolder } from '#views';
+import { basename, join, relative, resolve } from 'node:path';
+import { type BuiltProgram, type Problem, type ProgramSource, save, UsageError } from '#grading';
+import { count, programName, renderNemesis, renderNemesisPage, renderProblems, sourceFolder } from '#views';
 import {
+  buildFor,
   Cluster,
+  type ClusterPlan,
+  type Gateway,
   jsonOrString,
   openGateway,
   type Placement,
@@ -17,6 +20,7 @@ import {
 } from '../../cluster/index.ts';
 import { runBatchJob } from '../cluster-batch.ts';
 import { runConsole } from '../cluster-console.ts';
+import { runExperiment } from '../cluster-experiment.ts';
 import type { Running } from '../cluster-screen.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
@@ -38,6 +42,7 @@ export interface ClusterArguments extends SharedArguments {
   readonly option?: readonly string[];
   /** In seconds. */
   readonly nemesis?: number;
+  readonly experiment?: boolean;
   /** Paths. */
   readonly input?: readonly string[];
 }
@@ -46,6 +51,7 @@ export interface NodeArguments extends SharedArguments {
   readonly file: string;
   readonly id: string;
   readonly listen?: string;
+  readonly replace?: boolean;
 }
 
 const PORT = 7379;
@@ -62,60 +68,99 @@ export async function runCluster(args: ClusterArguments, context: Context): Prom
     (args.option ?? []).map((text) => [text.replace(/=.*/s, ''), jsonOrString(text.replace(/.*?=/s, ''))]),
   );
   const input = args.input && readInput(context.cwd, args.input);
-  const wanted = { lab, part, servers, options, input, underNemesis: nemesis !== undefined };
+  const isExperiment = args.experiment === true;
+  const wanted = { lab, part, servers, options, input, isExperiment, underNemesis: nemesis !== undefined };
+  const planned = await prepare(wanted, source, context);
+  if (planned === undefined) return exit.missing;
+
   // Each program and each shape of cluster has its own data.
-  const whose = source.kind === 'handed-in' ? [] : 'id' in source ? source.id : source.kind;
-  const place = ({ protocol, batch }: Deployment) => {
-    const name = [protocol.id, whose, servers, nemesis === undefined ? [] : 'nemesis'].flat().join('-');
-    const isScratch = nemesis !== undefined || batch !== undefined;
-    if (isScratch && args.data !== undefined)
-      throw new UsageError('A batch job always starts without data, and leaves none. Leave out --data.');
-    return { data: resolve(context.cwd, args.data ?? join(FOLDER, name)), isScratch };
-  };
-  if (nemesis === undefined) return withCluster(wanted, place, args, context);
-  return withCluster(wanted, place, { port: 0, ...args }, context, (it) => underNemesis(it, nemesis, context));
+  const { protocol, batch } = planned.plan.deployment;
+  const purpose = isExperiment ? 'experiment' : nemesis === undefined ? [] : 'nemesis';
+  const folder = join(FOLDER, [protocol.id, nameOf(source, context), servers, purpose].flat().join('-'));
+  if (isExperiment) return runExperiment({ ...planned, source, folder }, context);
+  const isScratch = nemesis !== undefined || batch !== undefined;
+  if (isScratch && args.data !== undefined)
+    throw new UsageError('A batch job always starts without data, and leaves none. Leave out --data.');
+  // A scratch folder keeps only results, which belong in the working directory, like those of other commands.
+  const data = isScratch ? resolve(context.cwd, folder) : await dataFolder(args, folder, context);
+  if (nemesis !== undefined)
+    return withCluster(planned, { data, isScratch }, { port: 0, ...args }, context, (running) =>
+      underNemesis(running, nemesis, context),
+    );
+  return withCluster(planned, { data, isScratch }, args, context, (running) =>
+    batch ? runBatchJob(running, batch, context) : runConsole(running, args, context),
+  );
 }
 
 export async function runNode(args: NodeArguments, context: Context): Promise<ExitCode> {
   const { id: self, listen } = args;
   const file = readClusterFile(resolve(context.cwd, args.file), args.file, listen);
   const { id: lab } = await (await context.course()).lab(file.lab);
-  const data = resolve(context.cwd, args.data ?? join(FOLDER, `${file.name}-${self}`));
-  const place = ({ batch }: Deployment) => {
-    if (batch === undefined) return { data, member: { file, self, listen } };
-    throw new UsageError(`This part is a batch job, which runs on one machine: npx lockstep cluster ${file.lab}`);
-  };
-  return withCluster({ ...file, lab }, place, args, context);
+  const planned = await prepare({ ...file, lab }, args.source, context);
+  if (planned === undefined) return exit.missing;
+  const { batch, redis, replacement } = planned.plan.deployment;
+  if (batch !== undefined || redis !== undefined) {
+    const why = batch === undefined ? 'its nodes serve clients on loopback only' : 'it is a batch job';
+    throw new UsageError(`This part runs on one machine, because ${why}: npx lockstep cluster ${file.lab}`);
+  }
+  if (args.replace && replacement === undefined)
+    throw new UsageError(`A node of lab ${file.lab} cannot be replaced, because there is no leader to copy from.`);
+  const data = await dataFolder(args, join(FOLDER, `${file.name}-${self}`), context);
+  const placement = { data, member: { file, self, listen } };
+  return withCluster(planned, placement, args, context, (running) => runConsole(running, args, context));
+}
+
+/** By default it is in the course, so that a server finds its data from any working directory. */
+const dataFolder = async ({ data }: SharedArguments, usual: string, context: Context): Promise<string> =>
+  data === undefined ? join((await context.course()).root, usual) : resolve(context.cwd, data);
+
+/** The words for a program in the name of a data folder. */
+function nameOf(source: ProgramSource, { cwd }: Context): string[] {
+  if (source.kind === 'folder') return [basename(resolve(cwd, source.path))];
+  return source.kind === 'handed-in' ? [] : ['id' in source ? source.id : source.kind];
+}
+
+interface Planned {
+  readonly plan: ClusterPlan;
+  /** The program's label. */
+  readonly program: string;
+  /** Names the program in a way that does not depend on the working directory, or on edits. */
+  readonly identity: string;
+  /** Builds the program as it is now. */
+  readonly rebuild: () => Promise<BuiltProgram | readonly Problem[]>;
+}
+
+/** Prints the program's problems, and resolves to undefined, if it cannot run. */
+async function prepare(wanted: Wanted, source: ProgramSource, context: Context): Promise<Planned | undefined> {
+  const { terminal, cwd } = context;
+  const course = await context.course();
+  const read = async () => course.program(await course.lab(wanted.lab), source);
+  const program = await read();
+  const plan = await planCluster(wanted, program);
+  if (!('nodes' in plan)) {
+    terminal.err(renderProblems(plan, sourceFolder(wanted.lab, program.label), lookOf(terminal)));
+    return undefined;
+  }
+  const identity = source.kind === 'folder' ? `--path ${resolve(cwd, source.path)}` : programName(program.label);
+  return { plan, program: program.label, identity, rebuild: async () => buildFor(plan, await read()) };
 }
 
 /** `use` starts the cluster. Whatever happens, no process is left running. */
 async function withCluster(
-  wanted: Wanted,
-  place: (deployment: Deployment) => Placement,
-  { source, port = PORT, plain = false }: SharedArguments,
-  context: Context,
-  use = (running: Running) => {
-    const { batch } = running.cluster.plan.deployment;
-    return batch ? runBatchJob(running, batch, context) : runConsole(running, plain, context);
-  },
+  { plan, program, identity, rebuild }: Planned,
+  placement: Pick<Placement, 'data' | 'isScratch' | 'member'>,
+  { port = PORT }: SharedArguments,
+  { cwd }: Context,
+  use: (running: Running) => Promise<ExitCode>,
 ): Promise<ExitCode> {
-  const { terminal } = context;
-  const course = await context.course();
-  const program = await course.program(await course.lab(wanted.lab), source);
-  const plan = await planCluster(wanted, program);
-  if (!('nodes' in plan)) {
-    terminal.err(renderProblems(plan, sourceFolder(wanted.lab, program.label), lookOf(terminal)));
-    return exit.missing;
-  }
-  const placement = place(plan.deployment);
-  const cluster = new Cluster(plan, placement);
+  const cluster = new Cluster(plan, { ...placement, program: identity, redisPort: port });
   const { store } = plan.deployment;
   const sessions = store && new Sessions(cluster.links, store);
-  const gateway = sessions && (await openGateway(sessions, port, (text) => cluster.notice(text)));
+  const gateway = store && (await openGateway(cluster, port, placement.isScratch));
   try {
-    const inside = relative(context.cwd, placement.data);
-    const data = inside.startsWith('..') ? placement.data : inside;
-    return await use({ cluster, sessions, port: gateway?.port, program: program.label, data });
+    const inside = relative(cwd, placement.data);
+    const data = inside.startsWith('..') ? placement.data : inside || '.';
+    return await use({ cluster, sessions, gateway, program, data, rebuild });
   } finally {
     await gateway?.close();
     await cluster.stop();
@@ -124,18 +169,18 @@ async function withCluster(
 
 async function underNemesis(running: Running, seconds: number, context: Context): Promise<ExitCode> {
   const { terminal, signal, cwd } = context;
-  const { cluster, port, program, data } = running;
+  const { cluster, program, data } = running;
   const sessions = running.sessions as Sessions; // `planCluster` has checked that the lab has a store
-  sessions.history = [];
+  const gateway = running.gateway as Gateway; // as above
   await cluster.start();
   const goal = `Clients work for ${seconds} s while servers are killed, paused and partitioned.`;
-  terminal.out(paragraph(terminal, `Ready. ${goal} Redis clients on port ${port} are checked too.`));
+  terminal.out(paragraph(terminal, `Ready. ${goal} Redis clients on port ${gateway.port} are checked too.`));
   const start = context.now();
   const progress = setInterval(() => {
     const elapsed = Math.min(seconds, Math.floor((context.now() - start) / 1000));
-    terminal.status(`${elapsed} of ${seconds} s, ${count(sessions.answered)} operations`);
+    terminal.status(`${elapsed} of ${seconds} s, ${count(sessions.answered + gateway.answered())} operations`);
   }, 250);
-  const run = await runNemesis(cluster, sessions, seconds, signal).finally(() => clearInterval(progress));
+  const run = await runNemesis(cluster, sessions, gateway, seconds, signal).finally(() => clearInterval(progress));
   if (signal.aborted) return exit.interrupted;
   const report = { ...run, lab: cluster.plan.lab, servers: cluster.plan.servers, program };
   terminal.out(`\n${renderNemesis(report, lookOf(terminal))}\n`);

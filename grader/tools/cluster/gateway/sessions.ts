@@ -20,10 +20,13 @@ const ATTEMPT_MS = 300;
 /** The wait before the next attempt, while no leader is known. */
 const BACKOFF_MS = 10;
 
+/** In ms. Unlike `performance.now()`, it is the same in all processes of a machine, so their histories can be merged. */
+export const machineTime = (): number => Number(process.hrtime.bigint() / 1000n) / 1000;
+
 type Network = Pick<Links, 'ids' | 'request' | 'on'>;
 
 export class Sessions {
-  /** If set, every operation is added to it, with times from `performance.now()`. */
+  /** If set, every operation is added to it, with times from `machineTime()`. */
   history: Operation<Input>[] | undefined;
   /** How many operations have been answered. */
   answered = 0;
@@ -87,15 +90,16 @@ export class Session {
   /** One at a time. `deadline` is a time from `performance.now()`. Never rejects. */
   async execute(input: Input, deadline = performance.now() + DEADLINE_MS): Promise<Outcome> {
     const { pool, name } = this;
-    const operation = { client: name, input, asked: performance.now() };
-    const place = (pool.history?.push(operation) ?? 0) - 1;
+    const { history } = pool;
+    const operation = { client: name, input, asked: history === undefined ? 0 : machineTime() };
+    const place = (history?.push(operation) ?? 0) - 1;
     const result = await new Promise<string | undefined>((finish) => {
       this.pending = { request: pool.store.request(name, ++this.seq, input), deadline, asked: [], finish };
       this.attempt(this.pending);
     });
     if (result === undefined) return undefined; // it may still take effect, so it never ends in the history
     const output = input.kind === 'get' ? result : input.kind !== 'cas' || result === pool.store.swapped;
-    if (pool.history !== undefined) pool.history[place] = { ...operation, answer: { at: performance.now(), output } };
+    if (history !== undefined) history[place] = { ...operation, answer: { at: machineTime(), output } };
     pool.answered++;
     return output;
   }

@@ -2,6 +2,7 @@
 import type { NodeId } from '#contract';
 import type { FaultSpan } from '#views';
 import type { Cluster } from '../cluster.ts';
+import { machineTime } from '../gateway/sessions.ts';
 import { operate } from '../operator.ts';
 
 /** In ms. Faults last for up to a few election timeouts, and the gaps between them are often too short to recover. */
@@ -20,7 +21,7 @@ const shuffled = <T>(items: readonly T[]): T[] =>
 /** Kinds are dealt from shuffled decks, so that even a short run has all of them. */
 const deck = ['kill', 'kill', 'poweroff', 'pause', 'partition', 'partition'] as const;
 
-/** Runs until `isOver`, and leaves every node running. Adds each fault to `faults`, with `performance.now()` times. */
+/** Runs until `isOver`, and leaves every node running. Adds each fault to `faults`, with `machineTime()` times. */
 export async function injectFaults(cluster: Cluster, faults: FaultSpan[], isOver: () => boolean): Promise<void> {
   const wait = (most: number) => cluster.until(isOver, most * (0.1 + 0.9 * Math.random()));
   let kinds: (typeof deck)[number][] = [];
@@ -28,14 +29,14 @@ export async function injectFaults(cluster: Cluster, faults: FaultSpan[], isOver
     if (kinds.length === 0) kinds = shuffled(deck);
     const kind = kinds.pop() ?? 'kill';
     const nodes = victimsOf(cluster, kind === 'kill' || kind === 'poweroff');
-    const from = performance.now();
+    const from = machineTime();
     if (kind === 'pause') cluster.pause(nodes);
     else if (kind === 'partition') cluster.partition(nodes);
     else await cluster.kill(nodes, kind === 'poweroff');
     await wait(FAULT_MS);
     cluster.heal();
     await cluster.restart(nodes);
-    faults.push({ kind, nodes, from, to: performance.now() });
+    faults.push({ kind, nodes, from, to: machineTime() });
   }
 }
 
@@ -54,8 +55,8 @@ export async function changeMembers(cluster: Cluster, faults: FaultSpan[], isOve
     const leader = cluster.links.leader();
     if (leader === undefined) continue;
     const [kind, node] = operator.choose(leader, cluster.local, pick);
-    const from = performance.now();
+    const from = machineTime();
     const why = await operate(cluster, operator, kind, node);
-    if (why === undefined) faults.push({ kind, nodes: [node], from, to: performance.now() });
+    if (why === undefined) faults.push({ kind, nodes: [node], from, to: machineTime() });
   }
 }

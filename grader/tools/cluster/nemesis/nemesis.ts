@@ -13,7 +13,8 @@ import {
 import type { Counterexample, KeyValueStore } from '#grading';
 import type { FaultSpan, NemesisReport } from '#views';
 import type { Cluster } from '../cluster.ts';
-import type { Input, Sessions } from '../gateway/sessions.ts';
+import type { Gateway } from '../gateway/gateway-process.ts';
+import { type Input, machineTime, type Sessions } from '../gateway/sessions.ts';
 import type { Failure } from '../node-process.ts';
 import { changeMembers, injectFaults, pick } from './faults.ts';
 
@@ -31,36 +32,40 @@ export interface NemesisRun extends Pick<NemesisReport, 'verdict' | 'counterexam
 }
 
 /**
- * The cluster must have just started, with no data, and `sessions` must have been recording from the start. The run
- * ends early if a node fails or `signal` is aborted.
+ * The cluster must have just started, with no data, and the gateway must be recording its history. It is closed at the
+ * end. The run ends early if a node fails or `signal` is aborted.
  */
 export async function runNemesis(
   cluster: Cluster,
   sessions: Sessions,
+  gateway: Gateway,
   seconds: number,
   signal: AbortSignal,
 ): Promise<NemesisRun> {
-  const recorded = sessions.history ?? [];
+  const own: Operation<Input>[] = [];
+  sessions.history = own;
   const faults: FaultSpan[] = [];
-  const start = performance.now();
+  const start = machineTime();
   const isCut = () => signal.aborted || cluster.firstFailure !== undefined;
-  const isOver = () => isCut() || performance.now() > start + 1000 * seconds;
+  const isOver = () => isCut() || machineTime() > start + 1000 * seconds;
   const workload = new Workload();
   const clients = Array.from({ length: CLIENTS }, () => runClient(sessions, workload, isOver));
   await Promise.all([...clients, injectFaults(cluster, faults, isOver), changeMembers(cluster, faults, isOver)]);
   const hasRecovered = await readAll(sessions, workload.keys(), isCut);
   sessions.history = undefined;
 
-  const names = [...new Set(recorded.map(({ client }) => client))];
+  const recorded = [...own, ...(await gateway.close())].sort((a, b) => a.asked - b.asked);
+  const clientNames = new Set(recorded.map(({ client }) => client));
+  const names = new Map([...clientNames].map((client, place) => [client, `c${place + 1}`]));
   const history = recorded.map(({ client, input, asked, answer }) => ({
-    client: `c${names.indexOf(client) + 1}`,
+    client: names.get(client) ?? client,
     input,
     asked: asked - start,
     ...(answer && { answer: { ...answer, at: answer.at - start } }),
   }));
   return {
     ...judge(history, faults, sessions.store, cluster.firstFailure, hasRecovered),
-    seconds: Math.min(seconds, Math.ceil((performance.now() - start) / 1000)),
+    seconds: Math.min(seconds, Math.ceil((machineTime() - start) / 1000)),
     faults: faults.map((fault) => ({ ...fault, from: fault.from - start, to: fault.to - start })),
     history,
   };
@@ -110,8 +115,8 @@ async function readAll(sessions: Sessions, keys: readonly string[], isCut: () =>
   const session = sessions.take();
   const reads = ['end', ...keys].map((key): Input => ({ kind: 'get', key }));
   for (const input of [{ kind: 'put', key: 'end', value: 'end' } as const, ...reads]) {
-    const deadline = performance.now() + RECOVERY_MS;
-    while (!isCut() && (await session.execute(input)) === undefined) if (performance.now() > deadline) return false;
+    const deadline = machineTime() + RECOVERY_MS;
+    while (!isCut() && (await session.execute(input)) === undefined) if (machineTime() > deadline) return false;
   }
   return true;
 }

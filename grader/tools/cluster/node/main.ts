@@ -5,13 +5,18 @@
 import { readSync } from 'node:fs';
 import { type NodeError, REQUEST, type RoleCodecs, START, Standalone } from '#engine';
 import { codecsOf, describeFileError, loadUnsandboxed, whereIn } from '#grading';
-import { type Network, type News, type NodeSetup, type Order, SIZE_MAX } from '../control.ts';
+import { type News, type NodeSetup, type Order, SIZE_MAX } from '../control.ts';
+import { loadDeployment } from '../deployment-file.ts';
 import { listen } from '../wire.ts';
 import { printing } from './printing.ts';
+import { RedisPort } from './redis-port.ts';
 import { Runtime } from './runtime.ts';
 import { Sockets } from './sockets.ts';
-import { DamagedLog, replay, Wal } from './wal.ts';
+import { replay, UnusableLog, Wal } from './wal.ts';
 import { workerFor } from './work.ts';
+
+/** How often an idle node checks that its log is still there, in ms. */
+const VERIFY_MS = 500;
 
 /** Far above a simulation's, because real stores are larger. An infinite loop still stops within seconds. */
 const bounds = { stepsMax: 200_000_000, effectsMax: 5_000_000 };
@@ -23,16 +28,14 @@ const notice = (text: string) => tell({ kind: 'notice', text });
 let engineNote: string | undefined;
 const stop = (problem: string | NodeError) => tell({ kind: 'failed', problem, engineNote }, die);
 
-function describeLogError(error: unknown, { wal }: NodeSetup): string {
-  if (!(error instanceof DamagedLog))
+function describeLogError(error: unknown, { wal, remedy }: NodeSetup, hasBooted: boolean): string {
+  if (!(error instanceof UnusableLog))
     return (
-      `cannot write ${wal}: ${describeFileError(error)}. It stopped before acknowledging the write, so nothing is ` +
+      `cannot use ${wal}: ${describeFileError(error)}. It stopped before acknowledging another write, so nothing is ` +
       'lost. Fix that, then restart it.'
     );
-  return (
-    `refuses to start: ${error.message}. It could forget a vote or an acknowledged write. Continue without this ` +
-    'node, or delete the data of the whole cluster (on every machine) to start over.'
-  );
+  const what = hasBooted ? 'has stopped' : 'refuses to start';
+  return `${what}: ${error.message}. It could forget a promise or an acknowledged write. ${remedy}`;
 }
 
 async function run(setup: NodeSetup): Promise<void> {
@@ -53,40 +56,83 @@ async function run(setup: NodeSetup): Promise<void> {
       },
     },
   });
+  /** What arrives before the boot, from peers that have booted a moment earlier. Undefined after the boot. */
+  let early: Parameters<Runtime['handle']>[] | undefined = [[START, null]];
+  const stopForLog = (error: unknown) => void stop(describeLogError(error, setup, early === undefined));
   let wal: Wal;
   try {
-    if (replay(setup.wal, (write) => node.restore(write))) notice('dropped a torn write from the end of its log.');
-    wal = new Wal(setup.wal, () => node.checkpoint());
+    const identity = { node: self, owner: setup.owner };
+    const metadata = replay(setup.wal, identity, (write) => node.restore(write));
+    if (metadata.isTorn) notice('dropped a torn write from the end of its log.');
+    wal = new Wal(setup.wal, identity, metadata, () => node.checkpoint());
   } catch (error) {
-    return void stop(describeLogError(error, setup));
+    return stopForLog(error);
   }
-  const work = setup.batch && workerFor(setup.batch, (result) => runtime.handle(REQUEST, result));
-  const runtime: Runtime = new Runtime(printing(node, notice), {
+  const runtime = new Runtime(printing(node, notice), {
     wal,
     release(effects) {
       sockets.release(effects);
-      for (const effect of effects) if (effect.kind === 'output') work?.(effect.value);
+      redisPort?.release(effects);
+      if (work !== undefined) for (const effect of effects) if (effect.kind === 'output') work(effect.value);
     },
-    fail: (problem) => stop(problem instanceof Error ? describeLogError(problem, setup) : problem),
+    fail: (problem) => (problem instanceof Error ? stopForLog(problem) : stop(problem)),
   });
-  /** What arrives before the boot, from peers that have booted a moment earlier. */
-  let early: Parameters<Runtime['handle']>[] | undefined = [[START, null]];
+  const deliver: Runtime['handle'] = (...event) => (early === undefined ? runtime.handle(...event) : early.push(event));
   const { request } = protocol.roles[nodes.find(({ id }) => id === self)?.role ?? ''] as RoleCodecs; // `node` has it
-  const sockets = new Sockets(setup, {
+  const sockets: Sockets = new Sockets(setup, {
     message: protocol.message,
     request,
-    deliver: (...event) => (early === undefined ? runtime.handle(...event) : early.push(event)),
+    wal,
+    deliver,
+    remember: (peer, position) => runtime.remember(peer, position),
+    onAmnesia(witness) {
+      const cause = 'Usually the folder is new or an older copy, or the cluster was started over without that server';
+      stopForLog(new UnusableLog(`${witness} has seen it with data that ${setup.wal} does not contain. ${cause}`));
+    },
+    async donate(wantsStorage) {
+      const status = await runtime.currentStatus();
+      return { status, writes: wantsStorage ? node.checkpoint() : [] };
+    },
     notice,
   });
-  const reconfigure = (network: Network) => {
-    sockets.reconfigure(network);
+  const { texts, redisPorts } = setup;
+  // Only these two need the lab's own code, which takes a while to load.
+  const { batch, redis } = (texts ?? redisPorts) ? loadDeployment(setup.deployment) : {};
+  const work = batch && workerFor(batch, texts ?? [], (result) => runtime.handle(REQUEST, result));
+  const redisPort: RedisPort | undefined =
+    redis &&
+    new RedisPort(redis, setup, {
+      deliver,
+      status: () => runtime.currentStatus(),
+      reaches: (peer) => sockets.reaches(peer),
+      notice,
+    });
+
+  const boot = async () => {
+    if (!(await sockets.join())) return;
     for (const event of early ?? []) runtime.handle(...event);
     early = undefined;
   };
+  let isJoining = false;
   process.on('message', (order: Order) => {
-    if (order.kind === 'network') reconfigure(order);
-    else if (readSync(0, Buffer.alloc(1)) === 0) die();
+    if (order.kind === 'network') {
+      sockets.reconfigure(order);
+      if (!isJoining) void boot();
+      isJoining = true;
+    } else if (readSync(0, Buffer.alloc(1)) === 0) die();
   });
+  setInterval(() => {
+    try {
+      wal.verify();
+    } catch (error) {
+      stopForLog(error);
+    }
+  }, VERIFY_MS);
+  try {
+    await redisPort?.listen();
+  } catch (error) {
+    return void stop(`${(error as Error).message} Is another cluster running? Choose other ports with --port.`);
+  }
   await listen(sockets.server, setup.listen).then(
     (port) => tell({ kind: 'listening', port }),
     (error) => stop(`${error.message} Check its address in the cluster file, and that it is not running already.`),

@@ -6,13 +6,11 @@ import { now } from './timers.ts';
 const LINES_MAX = 200;
 
 /** The same node, but the first lines that it prints go to `say`. */
-export function printing(node: Standalone, say: (text: string) => void): Pick<Standalone, 'handle' | 'status'> {
+export function printing(node: Standalone, say: (text: string) => void): Pick<Standalone, 'handle' | 'readStatus'> {
   const printer = new Printer(() => ({ at: node.where }), now);
   let lines = 0;
   return {
-    get status() {
-      return node.status;
-    },
+    readStatus: () => node.readStatus(),
     handle(...event) {
       if (lines >= LINES_MAX) return node.handle(...event);
       const effects = listening(printer, () => node.handle(...event));

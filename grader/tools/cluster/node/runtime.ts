@@ -2,15 +2,20 @@
  * Carries out a node's effects for real. All handlers of one turn of the event loop share one fsync (group commit), and
  * nothing leaves the node before the durable writes that precede it are on the disk.
  */
-import type { Json } from '#contract';
+import type { Json, NodeId } from '#contract';
 import { type CallKind, type Effect, type NodeError, type Standalone, type StoredWrite, TIMER } from '#engine';
 import { now, Timers } from './timers.ts';
-import type { Wal } from './wal.ts';
+import type { Position, Wal } from './wal.ts';
 
 export type Outgoing = Extract<Effect, { kind: 'send' | 'output' }> | { readonly kind: 'status'; readonly value: Json };
 
+/** The shortest time between two readings of the status, in ms. */
+const STATUS_MS = 20;
+/** A status may list a whole store. Reading it takes at most this share of the time, or writes would be quadratic. */
+const STATUS_SHARE = 0.02;
+
 export interface Environment {
-  readonly wal: Pick<Wal, 'append'>;
+  readonly wal: Pick<Wal, 'append' | 'remember'>;
   /** Sends these, in order. */
   readonly release: (effects: readonly Outgoing[]) => void;
   /** Receives the program's error, or what the log threw. The runtime does nothing more afterwards. */
@@ -18,7 +23,7 @@ export interface Environment {
 }
 
 export class Runtime {
-  private readonly node: Pick<Standalone, 'handle' | 'status'>;
+  private readonly node: Pick<Standalone, 'handle' | 'readStatus'>;
   private readonly environment: Environment;
   private readonly timers = new Timers((name) => this.handle(TIMER, name));
   private writes: StoredWrite[] = [];
@@ -26,6 +31,11 @@ export class Runtime {
   private free: Outgoing[] = [];
   private held: Outgoing[] | undefined;
   private status: Json | undefined;
+  /** Whether a handler has run since the status was read. */
+  private isStatusStale = false;
+  /** Runs during the pause after each reading of the status. */
+  private statusTimer: NodeJS.Timeout | undefined;
+  private readonly statusReaders: ((status: Json) => void)[] = [];
   private isFlushDue = false;
   private hasFailed = false;
 
@@ -40,6 +50,23 @@ export class Runtime {
     const effects = this.node.handle(kind, subject, from, now());
     if (!Array.isArray(effects)) return this.fail(effects);
     for (const effect of effects) this.apply(effect);
+    this.isStatusStale = true;
+    this.flushSoon();
+  }
+
+  /** Adds a peer's position to the log, before any reply to the messages that follow it leaves. */
+  remember(peer: NodeId, position: Position): void {
+    this.environment.wal.remember(peer, position);
+    this.flushSoon();
+  }
+
+  /** The status as of the end of this turn, once the writes behind it are durable. Before the boot, it waits. */
+  currentStatus(): Promise<Json> {
+    this.flushSoon();
+    return new Promise((resolve) => this.statusReaders.push(resolve));
+  }
+
+  private flushSoon(): void {
     if (!this.isFlushDue) setImmediate(() => this.flush());
     this.isFlushDue = true;
   }
@@ -70,21 +97,37 @@ export class Runtime {
   }
 
   private flush(): void {
+    this.isFlushDue = false;
+    if (this.isStatusStale && (this.statusTimer === undefined || this.statusReaders.length > 0)) this.readStatus();
     if (this.hasFailed) return;
-    const { writes, free, held, node, environment } = this;
+    const { writes, free, held, status, environment } = this;
     this.writes = [];
     this.free = [];
     this.held = undefined;
-    this.isFlushDue = false;
-    if (node.status !== this.status) (held ?? free).push({ kind: 'status', value: node.status });
-    this.status = node.status;
     if (held !== undefined) environment.release(free); // these need not wait for the fsync
     try {
-      if (writes.length > 0) environment.wal.append(writes, held !== undefined);
+      environment.wal.append(writes, held !== undefined);
     } catch (error) {
       return this.fail(error as Error); // from the file system
     }
     environment.release(held ?? free);
+    if (status !== undefined) for (const resolve of this.statusReaders.splice(0)) resolve(status);
+  }
+
+  private readStatus(): void {
+    if (this.hasFailed) return;
+    const from = performance.now();
+    const reading = this.node.readStatus();
+    if (!('status' in reading)) return this.fail(reading);
+    if (reading.status !== this.status) (this.held ?? this.free).push({ kind: 'status', value: reading.status });
+    this.status = reading.status;
+    this.isStatusStale = false;
+    const endPause = () => {
+      this.statusTimer = undefined;
+      if (this.isStatusStale) this.flushSoon();
+    };
+    clearTimeout(this.statusTimer);
+    this.statusTimer = setTimeout(endPause, Math.max(STATUS_MS, (performance.now() - from) / STATUS_SHARE));
   }
 
   private fail(problem: NodeError | Error): void {

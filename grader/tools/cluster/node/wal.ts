@@ -1,26 +1,34 @@
 /**
  * A node's write-ahead log: one file of checksummed records.
  *
- * A record has a 12-byte header (the payload's length, its CRC-32, and the CRC-32 of those eight bytes) and a payload,
- * which is a JSON array of writes. Every fsync is followed by a **sync marker**, a record without a payload. A bad
- * record with no marker after it is a torn tail, and is dropped. A bad record before a marker was once durable: that is
- * damage, and the log is refused. A record's own checksum cannot tell the two apart (Alagappan et al., "Protocol-Aware
- * Recovery for Consensus-Based Storage", 2018). Damage that also destroys every later marker looks like a torn tail.
+ * A record has a 12-byte header (the payload's length, its CRC-32, and the CRC-32 of those eight bytes) and a JSON
+ * payload. Every fsync is followed by a **sync marker**, a record without a payload. A bad record with no marker after
+ * it is a torn tail, and is dropped. A bad record before a marker was once durable: that is damage, and the log is
+ * refused. A record's own checksum cannot tell the two apart (Alagappan et al., "Protocol-Aware Recovery for
+ * Consensus-Based Storage", 2018).
+ *
+ * A log that has lost its end, or is an older copy, looks intact. So the `Position` of its last fsync is also kept
+ * elsewhere: in a small **position file**, and in the logs of its peers. A log must contain every such position.
  */
+import { randomBytes } from 'node:crypto';
 import {
   closeSync,
   existsSync,
   fdatasyncSync,
+  fstatSync,
   fsyncSync,
+  mkdirSync,
   openSync,
   readFileSync,
   renameSync,
   rmSync,
+  statSync,
   truncateSync,
   writeSync,
 } from 'node:fs';
-import { dirname } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { crc32 } from 'node:zlib';
+import type { NodeId } from '#contract';
 import type { StoredWrite } from '#engine';
 
 const HEADER = 12;
@@ -28,16 +36,48 @@ const HEADER = 12;
 const COMPACT_AT = 4 << 20;
 const WRITES_PER_RECORD = 256;
 
-function recordOf(payload: Buffer): Buffer {
-  const header = Buffer.alloc(HEADER);
-  header.writeUInt32LE(payload.length, 0);
-  header.writeUInt32LE(crc32(payload), 4);
-  header.writeUInt32LE(crc32(header.subarray(0, 8)), 8);
-  return Buffer.concat([header, payload]);
+/** Whose a log is. `owner` describes the cluster and the program in words. */
+export interface Identity {
+  readonly node: NodeId;
+  readonly owner: string;
+}
+
+/** How many records a node has written in one boot. Boots have random ids, so two copies of a log never share one. */
+export interface Position {
+  readonly boot: string;
+  readonly records: number;
+}
+
+/** What a log contains besides the program's writes. */
+export interface Metadata {
+  /** Boot → how many of its records the log contains. */
+  readonly boots: { readonly [boot: string]: number };
+  /** The latest position that each peer has reported. */
+  readonly peers: { readonly [node: NodeId]: Position };
+}
+
+export const noMetadata: Metadata = { boots: {}, peers: {} };
+
+/** The payload of a file's first record. */
+type Head = Identity & Metadata & { readonly boot: string };
+
+/** The payload of every other record. `records` counts this one too, unless it is part of a checkpoint. */
+interface Body {
+  readonly records: number;
+  readonly writes: readonly StoredWrite[];
+  readonly peers: Metadata['peers'] | undefined;
+}
+
+function recordOf(json: string): Buffer {
+  const record = Buffer.allocUnsafe(HEADER + Buffer.byteLength(json));
+  record.writeUInt32LE(record.write(json, HEADER), 0);
+  record.writeUInt32LE(crc32(json), 4);
+  record.writeUInt32LE(crc32(record.subarray(0, 8)), 8);
+  return record;
 }
 
 /** JSON contains no zero bytes, so no stored value can imitate it. */
-const MARKER = recordOf(Buffer.alloc(0));
+const MARKER = recordOf('');
 
 /** The valid records from the start of the file, and the offset at which they end. */
 function scan(bytes: Buffer): { readonly payloads: Buffer[]; readonly end: number } {
@@ -53,82 +93,193 @@ function scan(bytes: Buffer): { readonly payloads: Buffer[]; readonly end: numbe
   return { payloads, end };
 }
 
-export class DamagedLog extends Error {}
+/** The node cannot go on with this log, because it might forget what it has promised. */
+export class UnusableLog extends Error {}
 
-/** Calls `restore` for each write in a log, and returns whether it has a torn tail. Throws a `DamagedLog`. */
-export function replay(path: string, restore: (write: StoredWrite) => void): boolean {
-  if (!existsSync(path)) throw new DamagedLog(`${path} is missing`);
+/** In a folder of its own, so that copying `s2.*` from a backup does not replace it too. */
+export const positionFileOf = (log: string): string => join(dirname(log), 'synced', basename(log, '.wal'));
+
+/** The file is never synced, so after a power failure it may be behind, torn or missing. That is harmless. */
+function syncedPosition(log: string): Position | undefined {
+  const path = positionFileOf(log);
+  const [payload] = existsSync(path) ? scan(readFileSync(path)).payloads : [];
+  return payload && JSON.parse(payload.toString());
+}
+
+const contains = (boots: Metadata['boots'], { boot, records }: Position): boolean => (boots[boot] ?? -1) >= records;
+
+/** Calls `restore` for each write in a log. `isTorn`: a torn tail was dropped. Throws an `UnusableLog`. */
+export function replay(
+  path: string,
+  identity: Identity,
+  restore: (write: StoredWrite) => void,
+): Metadata & { readonly isTorn: boolean } {
+  if (!existsSync(path)) throw new UnusableLog(`${path} is missing`);
   const bytes = readFileSync(path);
   const { payloads, end } = scan(bytes);
   // A log is created atomically, with a marker at its end.
   if (bytes.includes(MARKER, end) || !payloads.some(({ length }) => length === 0))
-    throw new DamagedLog(`${path} is damaged at byte ${end} of ${bytes.length}`);
-  for (const payload of payloads) if (payload.length > 0) JSON.parse(payload.toString()).forEach(restore);
-  return end < bytes.length;
+    throw new UnusableLog(`${path} is damaged at byte ${end} of ${bytes.length}`);
+  const [first, ...bodies] = payloads.filter(({ length }) => length > 0);
+  const head: Partial<Head> = JSON.parse(first?.toString() ?? '{}');
+  if (head.boot === undefined) throw new UnusableLog(`${path} was written by an older version of Lockstep`);
+  if (head.owner !== identity.owner) throw new UnusableLog(`${path} belongs to another cluster: ${head.owner}`);
+  if (head.node !== identity.node) throw new UnusableLog(`${path} is the log of ${head.node}`);
+
+  const boots = { ...head.boots };
+  const peers = { ...head.peers };
+  for (const payload of bodies) {
+    const body: Body = JSON.parse(payload.toString());
+    for (const write of body.writes) restore(write);
+    boots[head.boot] = body.records;
+    Object.assign(peers, body.peers);
+  }
+  const synced = syncedPosition(path);
+  if (synced !== undefined && !contains(boots, synced))
+    throw new UnusableLog(
+      `${path} lacks writes that ${identity.node} had synced. It has been cut short, or replaced by an older copy or ` +
+        'by a log from another folder',
+    );
+  return { boots, peers, isTorn: end < bytes.length };
 }
 
-/** All methods throw what the file system throws. After that, the log must be replayed again. */
+/** One boot's log. All methods throw what the file system throws. After that, the log must be replayed again. */
 export class Wal {
+  /** As of the last fsync. It is the same object for as long as it does not change. */
+  synced: Position = { boot: randomBytes(6).toString('hex'), records: 0 };
   private readonly path: string;
+  private readonly identity: Identity;
+  private readonly earlierBoots: Metadata['boots'];
+  private readonly peers: { [node: NodeId]: Position };
   private readonly checkpoint: () => readonly StoredWrite[];
+  /** The peers' positions that are not in the file yet. */
+  private unwritten: Metadata['peers'] | undefined;
+  private isSyncDue = false;
+  private records = 0;
   private fd = -1;
+  private positionFd = -1;
+  private inode = -1;
   private size = 0;
   private compactAt = COMPACT_AT;
 
   /** `checkpoint` returns writes that are equivalent to all writes so far. Replaces the file with those. */
-  constructor(path: string, checkpoint: () => readonly StoredWrite[]) {
+  constructor(path: string, identity: Identity, { boots, peers }: Metadata, checkpoint: () => readonly StoredWrite[]) {
     this.path = path;
+    this.identity = identity;
+    this.earlierBoots = boots;
+    this.peers = { ...peers };
     this.checkpoint = checkpoint;
     // An old file is never appended to. After a crash or a failed fsync, parts of it may exist only in the page cache.
     this.compact();
+    mkdirSync(dirname(positionFileOf(path)), { recursive: true });
+    this.positionFd = openSync(positionFileOf(path), 'w');
+    this.notePosition();
   }
 
-  /** If `isDurable`, these writes and all earlier ones are on the disk when it returns. */
+  /** Whether the log has everything up to a position that somebody remembers. */
+  contains(position: Position): boolean {
+    return contains(this.boots(), position);
+  }
+
+  positionOf(peer: NodeId): Position | undefined {
+    return this.peers[peer];
+  }
+
+  /** The next `append` writes it. Only a new boot is worth an fsync of its own. */
+  remember(peer: NodeId, position: Position): void {
+    this.isSyncDue ||= position.boot !== this.peers[peer]?.boot;
+    this.peers[peer] = position;
+    this.unwritten = { ...this.unwritten, [peer]: position };
+  }
+
+  /** If `isDurable`, these writes and all earlier ones are on the disk when it returns. Throws an `UnusableLog` too. */
   append(writes: readonly StoredWrite[], isDurable: boolean): void {
-    if (this.size >= this.compactAt) return this.compact();
-    this.writeRecords(writes);
-    if (!isDurable) return;
-    fdatasyncSync(this.fd);
-    this.write(MARKER);
+    if (writes.length === 0 && this.unwritten === undefined) return;
+    if (this.size >= this.compactAt) {
+      this.verify();
+      this.records++;
+      this.compact();
+    } else {
+      for (const batch of batchesOf(writes)) this.writeBody(++this.records, batch);
+      if (!isDurable && !this.isSyncDue) return;
+      fdatasyncSync(this.fd);
+      this.verify();
+      this.write(MARKER);
+    }
+    this.isSyncDue = false;
+    this.notePosition();
+  }
+
+  /** Writes to a file that has lost its name succeed, but nobody would ever read them. Throws an `UnusableLog`. */
+  verify(): void {
+    const stats = statSync(this.path, { throwIfNoEntry: false });
+    if (stats === undefined) throw new UnusableLog(`${this.path} was deleted or moved while it was in use`);
+    if (stats.ino !== this.inode || stats.size !== this.size)
+      throw new UnusableLog(`${this.path} was changed by another program while it was in use`);
   }
 
   close(): void {
-    if (this.fd >= 0) closeSync(this.fd);
-    this.fd = -1;
+    this.closeLog();
+    closeSync(this.positionFd);
   }
 
-  private writeRecords(writes: readonly StoredWrite[]): void {
-    for (let from = 0; from < writes.length; from += WRITES_PER_RECORD)
-      this.write(recordOf(Buffer.from(JSON.stringify(writes.slice(from, from + WRITES_PER_RECORD)))));
+  private boots(): Metadata['boots'] {
+    return { ...this.earlierBoots, [this.synced.boot]: this.records };
+  }
+
+  private notePosition(): void {
+    this.synced = { boot: this.synced.boot, records: this.records };
+    const record = recordOf(JSON.stringify(this.synced));
+    writeSync(this.positionFd, record, 0, record.length, 0);
+  }
+
+  private writeBody(records: number, writes: readonly StoredWrite[]): void {
+    this.write(recordOf(JSON.stringify({ records, writes, peers: this.unwritten } satisfies Body)));
+    this.unwritten = undefined;
   }
 
   private write(bytes: Buffer): void {
-    for (let at = 0; at < bytes.length; ) at += writeSync(this.fd, bytes, at, bytes.length - at, this.size + at);
+    for (let at = 0; at < bytes.length; ) at += writeSync(this.fd, bytes, at);
     this.size += bytes.length;
+  }
+
+  private closeLog(): void {
+    if (this.fd >= 0) closeSync(this.fd);
+    this.fd = -1;
   }
 
   /** A crash at any point leaves either the old file or the new one. */
   private compact(): void {
     const draft = `${this.path}.new`;
-    this.close(); // Windows cannot replace an open file
+    this.closeLog(); // Windows cannot replace an open file
     this.fd = openSync(draft, 'w');
     this.size = 0;
     try {
-      this.writeRecords(this.checkpoint());
+      const head: Head = { ...this.identity, boot: this.synced.boot, boots: this.boots(), peers: this.peers };
+      this.write(recordOf(JSON.stringify(head)));
+      for (const batch of batchesOf(this.checkpoint())) this.writeBody(this.records, batch);
       this.write(MARKER);
       fsyncSync(this.fd);
     } catch (error) {
       rmSync(draft); // it may be what filled the disk
       throw error;
     } finally {
-      this.close();
+      this.closeLog();
     }
     renameSync(draft, this.path);
     syncFolder(dirname(this.path));
-    this.fd = openSync(this.path, 'r+');
+    // In append mode, a file that has been cut stays too short, which `verify` notices.
+    this.fd = openSync(this.path, 'a');
+    this.inode = fstatSync(this.fd).ino;
     this.compactAt = Math.max(COMPACT_AT, 2 * this.size);
   }
 }
+
+/** At least one, which may be empty. */
+const batchesOf = (writes: readonly StoredWrite[]): StoredWrite[][] =>
+  Array.from({ length: Math.ceil(writes.length / WRITES_PER_RECORD) || 1 }, (_, n) =>
+    writes.slice(n * WRITES_PER_RECORD, (n + 1) * WRITES_PER_RECORD),
+  );
 
 /** Makes the names in a folder durable. Windows cannot do that. */
 export function syncFolder(folder: string): void {

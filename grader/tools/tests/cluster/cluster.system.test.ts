@@ -94,8 +94,8 @@ test('no APPEND is lost or doubled when leaders are killed under load, and data 
   expect(await refusal(cwd, `${command} --port 0 --servers 5`)).toMatch(/^2 .*belongs to another cluster.*servers 3/);
 });
 
-test('lab 07 changes its members, and a minority cannot write', async () => {
-  const cluster = await start(makeTempFolder(), 'cluster 07 --solution --servers 1');
+test('lab 07 changes its members, and a minority cannot use', async () => {
+  const cluster = await start(makeTempFolder(), 'cluster 07 --solution --servers 1 --data d');
   for (const line of ['put "a key" "é b"', 'add s2', 'transfer s2'])
     await eventually(async () => (await cluster.ask(line, /OK|Error/))[0] === 'OK');
   await eventually(async () => (await cluster.table())[1]?.at(-1) === 's1 s2');
@@ -117,9 +117,9 @@ test.skipIf(process.platform === 'win32')(
     const cluster = await start(cwd, command, ['sh', '-c', 'ulimit -f 4000; exec "$@"', 'sh']);
     const value = 'v'.repeat(100_000);
     let last = -1;
-    for (let n = 0; !cluster.printed().includes('cannot write'); n++)
+    for (let n = 0; !cluster.printed().includes('cannot use'); n++)
       if ((await redisCli(cluster.port, 'SET', `${n}`, value)) === 'OK') last = n;
-    await cluster.see(/s1 cannot write \S+s1.wal: .*nothing is lost/);
+    await cluster.see(/s1 cannot use \S+s1.wal: .*nothing is lost/);
     await cluster.kill('SIGINT');
     const again = await start(cwd, command);
     expect(await insist(again, 'GET', `${last}`)).toBe(value);
@@ -142,7 +142,7 @@ test('a handler that throws or never returns stops its node, at its line', async
   const line = store.slice(0, store.indexOf(head)).split('\n').length;
   const bugs = "if (key === 'throw') [][0].x; while (key === 'loop');";
   writeFileSync(join(cwd, 'store.ts'), store.replace(head, `${head} ${bugs}`));
-  const cluster = await start(cwd, 'cluster 06 --path . --servers 1');
+  const cluster = await start(cwd, 'cluster 06 --path . --servers 1 --data d');
   await insist(cluster, 'SET', 'k', 'v');
   await cluster.ask(
     'get throw',
@@ -160,8 +160,8 @@ test('servers with different programs form one cluster, and keep strangers out',
   const addresses = Object.fromEntries(ports.map((port, n) => [`s${n + 1}`, `127.0.0.1:${port}`]));
   const secret = 'a secret for this test';
   writeFileSync(join(cwd, 'c.json'), JSON.stringify({ name: 'class', lab: '07', servers: 3, addresses, secret }));
-  const first = await start(cwd, 'node c.json s1 --solution');
-  const second = await start(cwd, 'node c.json s2 --alternative rounds');
+  const first = await start(cwd, 'node c.json s1 --solution --data d1');
+  const second = await start(cwd, 'node c.json s2 --alternative rounds --data d2');
   await insist(first, 'SET', 'k', 'v');
   expect(await insist(second, 'GET', 'k')).toBe('v');
   await first.ask('kill s2', /s2 runs elsewhere/);
@@ -173,9 +173,13 @@ test('servers with different programs form one cluster, and keep strangers out',
   const cluster = '"class", lab 07-raft-membership (part A) with --servers 3';
   const intrude = (credentials: object, frame: unknown) =>
     new Promise((closed) => {
-      const connection = dial(address, { cluster, secret, ...credentials }, { from: 's3', to: 's1' }, () => {}, closed);
-      connection.send(frame);
-      connection.flush();
+      const connection = dial(
+        address,
+        { cluster, secret, ...credentials },
+        { from: 's3', to: 's1' },
+        { onClose: closed },
+      );
+      connection.send({ message: frame });
     });
   expect(await intrude({ secret: 'another secret' }, null)).toMatch(/has the same secret/);
   await first.see(/s1 refused a connection that does not have the same secret/);
@@ -192,17 +196,17 @@ test('a taken port is refused', async () => {
   const port = await freePort();
   const taken = createServer().listen(port, '127.0.0.1');
   onTestFinished(() => void taken.close());
-  expect(await refusal(cwd, `cluster 06 --solution --port ${port}`)).toMatch(/^2 .*using that port.*--port/);
+  expect(await refusal(cwd, `cluster 06 --solution --data d --port ${port}`)).toMatch(/^2 .*using that port.*--port/);
 });
 
 test.for(listLabs().slice(0, 5))('every part of $id answers its example, also after a restart', async ({ id: lab }) => {
   for (const { parts, example = '' } of await loadDeployments(lab)) {
     const plan = await planCluster({ lab, part: parts[0], servers: 2 }, readProgram(lab, { kind: 'solution' }));
     if (!('nodes' in plan)) throw new Error('The solution does not build.');
-    const cluster = new Cluster(plan, { data: makeTempFolder() });
+    const cluster = new Cluster(plan, { data: makeTempFolder(), program: 'solution' });
     onTestFinished(() => cluster.stop());
     await cluster.start();
-    const shell = new Shell(cluster, undefined);
+    const shell = new Shell(cluster, undefined, async () => true);
     const answer = (line: string) => Promise.all([once(cluster.links, 'output'), shell.run(line)]);
     expect((await answer(example))[1]).toBe('');
     if (plan.nodes[0]?.disk !== undefined) {

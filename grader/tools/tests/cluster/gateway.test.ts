@@ -8,7 +8,7 @@ import { describe, test } from 'vitest';
 import type { NodeId } from '#contract';
 import { eventually } from '#dev/real-cluster';
 import { UNKNOWN } from '../../cluster/gateway/gateway.ts';
-import { COMMAND_MAX, RequestParser } from '../../cluster/gateway/resp.ts';
+import { COMMAND_MAX, RequestParser } from '../../cluster/redis/resp.ts';
 import { type Answer, describeClient, gatewayTo } from './gateway.fixture.ts';
 
 /** Each runs one command with default options, and resolves to the reply or the error. */

@@ -11,6 +11,7 @@ import { replay } from '../../cluster/node/wal.ts';
 import { NodeProcess } from '../../cluster/node-process.ts';
 import { Connection, FRAME_MAX, listen } from '../../cluster/wire.ts';
 
+const identity = { node: 's1', owner: 'a cluster' };
 const file = { name: 'a', lab: '07', servers: 1, addresses: { s1: '[::1]:7401' } };
 
 test.for([
@@ -29,7 +30,7 @@ test.for([
 
 test.for<[Partial<Wanted>, RegExp]>([
   [{ options: { preVot: true } }, /no option "preVot". Did you mean "preVote"/],
-  [{ options: { heartbeatInterval: 'fast' } }, /takes a value such as 40, not "fast"/],
+  [{ options: { heartbeatInterval: 'fast' } }, /must be a whole number from 20 to 15000 \(ms\).*, but is "fast"/],
   [{ part: 'E' }, /These parts do: A, B, C, D/],
   [{ underNemesis: true }, /has none/],
 ])('a cluster with %j is refused', async ([wanted, why]) => {
@@ -50,18 +51,18 @@ test('a folder with other files is not used, and stays as it was', () => {
 test('a scratch folder starts with empty logs, and keeps the report of the last run', () => {
   const folder = makeTempFolder();
   for (const name of ['s1.wal', 'report.html']) writeFileSync(join(folder, name), '');
-  const unlock = claimFolder(folder, 'a cluster', ['s1'], true);
-  expect(replay(join(folder, 's1.wal'), () => {})).toBe(false);
+  const { unlock } = claimFolder(folder, 'a cluster', ['s1'], true);
+  expect(replay(join(folder, 's1.wal'), identity, () => {}).isTorn).toBe(false);
   unlock();
   expect(readdirSync(folder)).toEqual(['report.html']);
 });
 
 test('a log that has been deleted is not created again', () => {
   const folder = makeTempFolder();
-  claimFolder(folder, 'a cluster', ['s1'])();
+  claimFolder(folder, 'a cluster', ['s1']).unlock();
   rmSync(join(folder, 's1.wal'));
-  claimFolder(folder, 'a cluster', ['s1'])();
-  expect(() => replay(join(folder, 's1.wal'), () => {})).toThrow(/s1.wal is missing/);
+  claimFolder(folder, 'a cluster', ['s1']).unlock();
+  expect(() => replay(join(folder, 's1.wal'), identity, () => {})).toThrow(/s1.wal is missing/);
 });
 
 test('a node that hangs where no steps are counted is killed, unless it is only paused', async () => {

@@ -14,12 +14,13 @@ async function outside(handlers: (Effect[] | NodeError)[], isDiskFull = false): 
   const seen: string[] = [];
   const left = [...handlers];
   const runtime = new Runtime(
-    { handle: () => left.shift() ?? [], status: 'status' },
+    { handle: () => left.shift() ?? [], readStatus: () => ({ status: 'status' }) },
     {
       wal: {
+        remember() {},
         append(writes, isDurable) {
           if (isDiskFull) throw new Error('full');
-          seen.push(`${isDurable ? 'sync' : 'write'} ${writes.length}`);
+          if (writes.length > 0) seen.push(`${isDurable ? 'sync' : 'write'} ${writes.length}`);
         },
       },
       release: (effects) => seen.push(...effects.map((it) => String(it.kind === 'send' ? it.message : it.value))),

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { beforeEach, expect, test, vi } from 'vitest';
 import type { StoredWrite } from '#engine';
 import { makeTempFolder } from '#grading';
-import { DamagedLog, dropUnsynced, replay, Wal } from '../../cluster/node/wal.ts';
+import { dropUnsynced, noMetadata, positionFileOf, replay, UnusableLog, Wal } from '../../cluster/node/wal.ts';
 
 /** The calls that write, in order. */
 const calls = vi.hoisted((): string[] => []);
@@ -22,17 +22,19 @@ vi.mock('node:fs', async (original) => {
 });
 
 const path = join(makeTempFolder(), 's1.wal');
+const identity = { node: 's1', owner: 'a cluster' };
+const open = (checkpoint: () => StoredWrite[]) => new Wal(path, identity, noMetadata, checkpoint);
 const set = (key: string, value = 'v'): StoredWrite => ({ kind: 'set', key, value });
 
 function contents(): StoredWrite[] {
   const restored: StoredWrite[] = [];
-  replay(path, (write) => restored.push(write));
+  replay(path, identity, (write) => restored.push(write));
   return restored;
 }
 
 /** a and b are durable, and c and d are not. Returns the file, and the length of its synced part. */
 function written(): { bytes: Buffer; synced: number } {
-  const wal = new Wal(path, () => []);
+  const wal = open(() => []);
   for (const key of 'ab') wal.append([set(key)], true);
   const synced = fs.statSync(path).size;
   for (const key of 'cd') wal.append([set(key)], false);
@@ -42,23 +44,26 @@ function written(): { bytes: Buffer; synced: number } {
 
 const flipped = (bytes: Buffer, at: number) => bytes.map((byte, place) => (place === at ? byte ^ 4 : byte));
 
-beforeEach(() => fs.rmSync(path, { force: true }));
+beforeEach(() => {
+  for (const file of [path, positionFileOf(path)]) fs.rmSync(file, { force: true });
+});
 
-test('a new log is synced before and after it gets its name, and a durable write before its marker', () => {
+test('a new log is synced before and after it gets its name, and a durable write before its marker and position', () => {
+  const ofFolder = process.platform === 'win32' ? [] : ['sync'];
   calls.length = 0;
-  const wal = new Wal(path, () => []);
-  expect(calls.splice(0)).toEqual(['write', 'sync', 'rename', ...(process.platform === 'win32' ? [] : ['sync'])]);
+  const wal = open(() => []);
+  expect(calls.splice(0)).toEqual(['write', 'write', 'write', 'sync', 'rename', ...ofFolder, 'write']);
   wal.append([set('a')], false);
   expect(calls.splice(0)).toEqual(['write']);
   wal.append([set('b')], true);
-  expect(calls.splice(0)).toEqual(['write', 'sync', 'write']);
+  expect(calls.splice(0)).toEqual(['write', 'sync', 'write', 'write']);
   wal.close();
 });
 
 test('unsynced writes survive kill -9, and a restart syncs them before it uses them', () => {
   written();
   expect(contents()).toEqual([...'abcd'].map((key) => set(key)));
-  new Wal(path, contents).close();
+  open(contents).close();
   dropUnsynced(path);
   expect(contents()).toHaveLength(4);
 });
@@ -66,8 +71,8 @@ test('unsynced writes survive kill -9, and a restart syncs them before it uses t
 test('a power failure loses them and leaves a torn tail, and the log goes on from there', () => {
   written();
   dropUnsynced(path);
-  expect(replay(path, () => {})).toBe(true);
-  const wal = new Wal(path, contents);
+  expect(replay(path, identity, () => {}).isTorn).toBe(true);
+  const wal = open(contents);
   wal.append([set('e')], true);
   wal.close();
   expect(contents()).toEqual([set('a'), set('b'), set('e')]);
@@ -90,7 +95,7 @@ test('a flipped bit in any synced record, even the last, is refused', () => {
   for (let at = 0; at < lastMarker; at++) {
     const damaged = flipped(bytes.subarray(0, synced), at);
     fs.writeFileSync(path, damaged);
-    expect(contents).toThrow(DamagedLog);
+    expect(contents).toThrow(UnusableLog);
   }
 });
 
@@ -101,7 +106,7 @@ test.each([0, 100])('a file of %d zeros is not mistaken for a new log', (length)
 
 test('compaction bounds the file, and keeps the latest value', () => {
   let latest = set('k');
-  const wal = new Wal(path, () => [latest]);
+  const wal = open(() => [latest]);
   for (let n = 0; n < 100; n++) {
     latest = set('k', `${n}`.padEnd(200_000));
     wal.append([latest], true);
@@ -111,3 +116,66 @@ test('compaction bounds the file, and keeps the latest value', () => {
   wal.close();
   expect(contents().at(-1)).toEqual(latest);
 });
+
+test('a log that is cut anywhere before the end of its last synced record is refused', () => {
+  const { bytes, synced } = written();
+  for (let length = 0; length < synced - 12; length++) {
+    fs.writeFileSync(path, bytes.subarray(0, length));
+    expect(contents).toThrow(UnusableLog);
+  }
+  // A power failure can lose the last marker, which is not synced.
+  fs.writeFileSync(path, bytes.subarray(0, synced - 12));
+  expect(contents()).toEqual([set('a'), set('b')]);
+});
+
+test('a log says whose it is', () => {
+  written();
+  expect(() => replay(path, { ...identity, node: 's2' }, () => {})).toThrow(/is the log of s1/);
+  expect(() => replay(path, { ...identity, owner: 'another' }, () => {})).toThrow(/another cluster: a cluster/);
+});
+
+test('a log contains its earlier positions and those of its peers after restarts, but an older copy does not', () => {
+  const reopen = () =>
+    new Wal(
+      path,
+      identity,
+      replay(path, identity, () => {}),
+      contents,
+    );
+  const first = open(() => []);
+  first.remember('s2', { boot: 'b', records: 7 });
+  first.append([], false);
+  const copy = fs.readFileSync(path);
+  first.append([set('a')], true);
+  first.close();
+  reopen().close();
+  const third = reopen();
+  expect([third.contains(first.synced), third.positionOf('s2')]).toEqual([true, { boot: 'b', records: 7 }]);
+  third.close();
+
+  fs.writeFileSync(path, copy);
+  expect(reopen).toThrow(/lacks writes that s1 had synced/);
+  fs.rmSync(positionFileOf(path));
+  const stale = reopen();
+  // Writing more does not make up for what is missing.
+  for (const key of 'xyz') stale.append([set(key)], true);
+  expect([stale.contains(first.synced), stale.contains(third.synced)]).toEqual([false, false]);
+  stale.close();
+});
+
+test.skipIf(process.platform === 'win32').for([
+  ['deleted', () => fs.rmSync(path)],
+  ['moved', () => fs.renameSync(path, `${path}.bak`)],
+  ['cut', () => fs.truncateSync(path, 20)],
+  ['replaced', () => fs.renameSync(copied(), path)],
+] as const)('no write is acknowledged once the log has been %s', ([, slip]) => {
+  const wal = open(() => []);
+  slip();
+  expect(() => wal.append([set('a')], true)).toThrow(/while it was in use/);
+  wal.close();
+});
+
+function copied(): string {
+  fs.copyFileSync(path, `${path}.copy`);
+  return `${path}.copy`;
+}

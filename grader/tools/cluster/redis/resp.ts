@@ -1,7 +1,8 @@
 /**
- * Parses requests in RESP, the Redis protocol: an array of bulk strings, or one line of words. Strings are latin1, so
- * every byte survives. No maintained package parses the server's side of it.
+ * The server's side of RESP, the Redis protocol, which no maintained package implements. A request is an array of bulk
+ * strings, or one line of words. Strings are latin1, so every byte survives.
  */
+import type { RedisReply } from '#grading';
 
 /** In bytes. A full batch of such commands, with every byte escaped for JSON, still fits into one frame. */
 export const COMMAND_MAX = 128 << 10;
@@ -89,7 +90,23 @@ function countIn(line: string, sign: string, max: number): number {
   return count;
 }
 
-export const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`;
+export const OK: RedisReply = { simple: 'OK' };
 
-/** The prefix is always ERR. Clients take MOVED, TRYAGAIN and the like to mean "not executed", and resend. */
-export const error = (text: string): string => `-ERR ${text.replace(/[^ -~]/g, '?')}\r\n`;
+/** An error that no client acts on. Clients take MOVED, TRYAGAIN and the like to mean "not executed", and resend. */
+export const error = (text: string): RedisReply => ({ error: `ERR ${text}` });
+
+/** `version`: 2 or 3. */
+export function encode(reply: RedisReply, version: number): string {
+  if (reply === null) return version === 3 ? '_\r\n' : '$-1\r\n';
+  if (typeof reply === 'number') return `:${reply}\r\n`;
+  if (typeof reply === 'string') return `$${reply.length}\r\n${reply}\r\n`;
+  if ('simple' in reply) return `+${reply.simple}\r\n`;
+  if ('error' in reply) return `-${reply.error.replace(/[^ -~]/g, '?')}\r\n`;
+  const items = 'fields' in reply ? Object.entries(reply.fields).flat() : reply;
+  const head = 'fields' in reply && version === 3 ? `%${items.length / 2}` : `*${items.length}`;
+  return `${head}\r\n${items.map((item) => encode(item, version)).join('')}`;
+}
+
+/** A message that is not the reply to a command. RESP3 gives it a type of its own. */
+export const encodePush = (items: readonly RedisReply[], version: number): string =>
+  (version === 3 ? '>' : '*') + encode(items, version).slice(1);

@@ -1,0 +1,28 @@
+/** The messages between the launcher and the process of the gateway. */
+import type { NodeId } from '#contract';
+import type { NodePlan, Operation } from '#engine';
+import type { DeploymentFile } from '../deployment-file.ts';
+import type { Address, Credentials } from '../wire.ts';
+import type { Input } from './sessions.ts';
+
+/** The first message. */
+export interface GatewaySetup {
+  readonly credentials: Credentials;
+  readonly deployment: DeploymentFile;
+  readonly nodes: readonly NodePlan[];
+  readonly port: number;
+  readonly recordsHistory: boolean;
+}
+
+export type GatewayOrder =
+  | { readonly kind: 'point'; readonly node: NodeId; readonly address: Address | undefined }
+  | { readonly kind: 'close' };
+
+export type GatewayNews =
+  | { readonly kind: 'listening'; readonly port: number }
+  | { readonly kind: 'failed'; readonly problem: string }
+  | { readonly kind: 'notice'; readonly text: string }
+  /** How many operations have been answered so far. */
+  | { readonly kind: 'answered'; readonly count: number }
+  /** Its last message. */
+  | { readonly kind: 'closed'; readonly history: readonly Operation<Input>[] };

@@ -1,0 +1,75 @@
+/**
+ * Gives a server that has lost its log a new one: a copy of the leader's storage.
+ *
+ * An empty log would not do. The server may have voted, and may be one of the majority that holds a committed entry.
+ * But if all other voters are in the leader's term, no vote of the lost server can still decide an election, and the
+ * leader has every entry that it acknowledged and that matters (Raft §5.4). So the copy is a state in which a correct
+ * follower could be. This needs no membership change, which only lab 07 has.
+ */
+import { existsSync, renameSync } from 'node:fs';
+import type { NodeId } from '#contract';
+import { describeFileError, type Replacement, UsageError } from '#grading';
+import type { Cluster } from './cluster.ts';
+import { Wal } from './node/wal.ts';
+import { type Donation, isPosition } from './wire.ts';
+
+/** How long to wait for an election, and then for the answers. */
+const WAIT_MS = 5000;
+
+/**
+ * The nodes must be local and down. Resolves to the leader. An old log is kept, with `.old` added to its name. Throws a
+ * UsageError, and changes nothing, if replacing the nodes might be unsafe.
+ */
+export async function replaceLogs(cluster: Cluster, replacement: Replacement, nodes: readonly NodeId[]) {
+  const { links } = cluster;
+  const refuse = (why: string) => new UsageError(`${nodes.join(', ')} cannot be replaced now: ${why}`);
+  await cluster.until(() => links.leader() !== undefined, WAIT_MS);
+  const leader = links.leader();
+  if (leader === undefined) throw refuse('there is no leader to copy from. Start the other servers first.');
+  const voters = replacement.votersOf(leader.status, links.ids);
+  const others = voters.filter((id) => !nodes.includes(id));
+  if (others.length <= voters.length / 2)
+    throw refuse('the other voters are not a majority, so they may lack an acknowledged write.');
+  const reachable = () => links.ids.filter((id) => cluster.stateOf(id) === 'up');
+  await cluster.until(() => others.every((id) => reachable().includes(id)), WAIT_MS);
+
+  const logs: { node: NodeId; donations: ReadonlyMap<NodeId, Donation> }[] = [];
+  for (const node of nodes) {
+    const donations = await collect(cluster, reachable(), node, leader.id);
+    for (const id of [...others, leader.id]) {
+      const status = donations.get(id)?.status;
+      if (status === undefined) throw refuse(`${id} does not answer. All other voters must be running.`);
+      if (replacement.termOf(status) !== leader.term)
+        throw refuse(`${id} is not in the leader's term. End any partition, and try again.`);
+    }
+    logs.push({ node, donations });
+  }
+  for (const { node, donations } of logs) writeLog(cluster, node, donations);
+  return leader.id;
+}
+
+async function collect(cluster: Cluster, donors: readonly NodeId[], replacing: NodeId, leader: NodeId) {
+  const { links } = cluster;
+  const donations = new Map<NodeId, Donation>();
+  const onDonation = (node: NodeId, donation: Donation) => donations.set(node, donation);
+  links.on('donation', onDonation);
+  for (const id of donors) links.send(id, { replacing, wantsStorage: id === leader });
+  await cluster.until(() => donations.size === donors.length, WAIT_MS);
+  links.off('donation', onDonation);
+  return donations;
+}
+
+/** The new log claims every position that the peers remember, so they accept it. */
+function writeLog(cluster: Cluster, node: NodeId, donations: ReadonlyMap<NodeId, Donation>): void {
+  const boots: { [boot: string]: number } = {};
+  for (const { remembers } of donations.values())
+    if (isPosition(remembers)) boots[remembers.boot] = Number.MAX_SAFE_INTEGER;
+  const writes = [...donations.values()].flatMap((donation) => donation.writes);
+  const path = cluster.logOf(node);
+  try {
+    if (existsSync(path)) renameSync(path, `${path}.old`);
+    new Wal(path, { node, owner: cluster.owner }, { boots, peers: {} }, () => writes).close();
+  } catch (error) {
+    throw new UsageError(`${path} cannot be written: ${describeFileError(error)}.`);
+  }
+}
