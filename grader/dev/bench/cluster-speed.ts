@@ -1,6 +1,6 @@
 /**
  * Lab 06's solution as a real cluster, beside a real etcd. `etcd/` pins etcd's version and contains the load generator,
- * which uses the usual Go client of each store. Needs Go, and `ps`.
+ * which uses the usual Go client of each store. Needs Go, `ps` and `pgrep`.
  */
 import { execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -16,7 +16,13 @@ import { type Benchmark, fixed, median, wall } from './timing.ts';
 
 const ROUNDS = 3;
 const WRITES = 50_000;
-const FAILOVERS = 9;
+const FAILOVERS = 21;
+
+/**
+ * etcd counts an election timeout of 200 ms as 5 to 9 ticks of 40 ms, and the first tick comes at any moment after the
+ * last heartbeat. So it really waits from 160 to 360 ms, where our default is 200 to 400 ms.
+ */
+const AS_ETCD = '--option electionTimeoutMin=160 --option electionTimeoutMax=360';
 
 type Figures = { readonly [name in 'rate' | 'p50' | 'p99' | 'failed' | 'failover']: number };
 
@@ -42,18 +48,23 @@ async function inFolder(work: (folder: string, load: (...args: string[]) => Prom
   }
 }
 
-async function startOurs(folder: string): Promise<Store> {
-  const cluster = await startCluster(folder, `cluster 06 --solution --data ${mkdtempSync(join(folder, 'ours'))}`);
+async function startOurs(folder: string, ...flags: string[]): Promise<Store> {
+  const words = ['cluster 06 --solution --data', mkdtempSync(join(folder, 'ours')), ...flags];
+  const cluster = await startCluster(folder, words.join(' '));
   const gateway = [`127.0.0.1:${cluster.port}`];
   const rowWith = (cell: string) => eventually(async () => (await cluster.table()).find((it) => it.includes(cell)));
   return {
-    find: async () => ({ pid: Number((await rowWith('leader'))[1]), leader: gateway, others: gateway }),
+    async find() {
+      // As for etcd: until every server knows the leader.
+      await eventually(async () => new Set((await cluster.table()).map((row) => row.at(-1))).size === 1);
+      return { pid: Number((await rowWith('leader'))[1]), leader: gateway, others: gateway };
+    },
     repair: async () => cluster.ask(`restart ${(await rowWith('down'))[0]}`, /Restarted/),
     stop: () => cluster.kill('SIGINT'),
   };
 }
 
-/** With our timeouts: etcd draws its election timeout from 200 to 400 ms too. Everything else is etcd's default. */
+/** Configured with our election timeout and heartbeat interval. Everything else is etcd's default. */
 async function startEtcd(folder: string): Promise<Store> {
   const data = mkdtempSync(join(folder, 'etcd'));
   const url = async () => `http://127.0.0.1:${await freePort()}`;
@@ -91,11 +102,21 @@ async function startEtcd(folder: string): Promise<Store> {
 }
 
 export const besideEtcd: Benchmark = {
-  what: 'durable writes by 50 clients, against a three-node etcd (aim: 1×, at least 0.5×); first write within 3 s',
+  what: 'against a three-node etcd: durable writes by 50 clients (aim: 1.2×), and failover (aim: 1.1×)',
   run: (say) =>
     inFolder(async (folder, load) => {
       say(execFileSync(join(folder, 'etcd'), ['--version'], { encoding: 'utf8' }).split('\n')[0] ?? '');
-      const sides = [startOurs, startEtcd].map((start) => ({ start, runs: [] as Figures[], gaps: [] as number[] }));
+      const starters = {
+        ours: startOurs,
+        etcd: startEtcd,
+        "ours with etcd's real timeouts": (where: string) => startOurs(where, AS_ETCD),
+      };
+      const sides = Object.entries(starters).map(([name, start]) => ({
+        name,
+        start,
+        runs: [] as Figures[],
+        gaps: [] as number[],
+      }));
       for (let round = 0; round < ROUNDS; round++) {
         for (const { start, runs, gaps } of sides) {
           const store = await start(folder);
@@ -113,18 +134,22 @@ export const besideEtcd: Benchmark = {
           }
         }
       }
-      const rates = sides.map(({ runs, gaps }, side) => {
+      const [ours, etcd, equal] = sides.map(({ name: side, runs, gaps }) => {
         const [rate = 0, p50 = 0, p99 = 0] = (['rate', 'p50', 'p99'] as const).map((name) =>
           median(runs.map((it) => it[name])),
         );
         say(
-          `${side === 0 ? 'ours' : 'etcd'}: ${fixed(rate, 0)} writes/s (${runs.map((it) => fixed(it.rate, 0))}), ` +
+          `${side}: ${fixed(rate, 0)} writes/s (${runs.map((it) => fixed(it.rate, 0))}), ` +
             `p50 ${fixed(p50, 1)} ms, p99 ${fixed(p99, 1)} ms, ${runs.reduce((sum, it) => sum + it.failed, 0)} failed; ` +
-            `failover ${fixed(median(gaps), 0)} ms (worst of ${gaps.length}: ${fixed(Math.max(...gaps), 0)} ms)`,
+            `failover ${fixed(median(gaps), 0)} ms ` +
+            `(${gaps.length} from ${fixed(Math.min(...gaps), 0)} to ${fixed(Math.max(...gaps), 0)} ms)`,
         );
-        return rate;
+        return { rate, failover: median(gaps) };
       });
-      say(`ratio: ${fixed((rates[0] ?? 0) / (rates[1] ?? 0))}×`);
+      const ratio = (side: typeof ours, name: 'rate' | 'failover') =>
+        `${fixed((side?.[name] ?? 0) / (etcd?.[name] ?? 0))}×`;
+      say(`writes: ${ratio(ours, 'rate')}`);
+      say(`failover: ${ratio(equal, 'failover')} at equal timeouts, ${ratio(ours, 'failover')} at equal settings`);
       const starts: number[] = [];
       for (let round = 0; round < 5; round++) {
         let store: Store | undefined;
@@ -144,6 +169,7 @@ export const millionWrites: Benchmark = {
     inFolder(async (folder, load) => {
       const cluster = await startCluster(folder, 'cluster 06 --solution --data data');
       const data = join(folder, 'data');
+      const gateway = Number(execFileSync('pgrep', ['-P', `${cluster.pid}`, '-f', 'gateway.cjs']));
       const megabytesOf = (pid: unknown) => fixed(Number(execFileSync('ps', ['-o', 'rss=', `${pid}`])) / 1024, 0);
       try {
         for (let tenth = 1; tenth <= 10; tenth++) {
@@ -152,7 +178,7 @@ export const millionWrites: Benchmark = {
           const disk = readdirSync(data).reduce((sum, name) => sum + statSync(join(data, name)).size, 0);
           say(
             `${count(tenth * 100_000)} writes (${failed} failed): servers ${servers.join(', ')} MB, ` +
-              `gateway ${megabytesOf(cluster.pid)} MB, disk ${fixed(disk / 2 ** 20, 1)} MB`,
+              `gateway ${megabytesOf(gateway)} MB, disk ${fixed(disk / 2 ** 20, 1)} MB`,
           );
         }
       } finally {

@@ -113,9 +113,10 @@ export class Session {
     }
     if (node !== this.server) return;
     // Each hint is followed only once, or a minority that still believes in its old leader would trap the session.
-    const hint = this.pool.links.ids.find((id) => id === reply.retryAt && !pending.asked.includes(id));
-    if (hint === undefined) this.retry(pending, BACKOFF_MS);
-    else this.attempt(pending, hint);
+    // Nor is it followed to a dead leader: the session would ask the others without a pause, and slow their election.
+    const { retryAt } = reply;
+    if (retryAt === null || pending.asked.includes(retryAt) || !this.ask(pending, retryAt))
+      this.retry(pending, BACKOFF_MS);
   }
 
   /** The connection to this node has closed. */
@@ -123,16 +124,22 @@ export class Session {
     if (this.pending !== undefined && node === this.server) this.retry(this.pending, 0);
   }
 
+  /** Asks this server, or else the next one that is connected. */
   private attempt(pending: Pending, server = this.server): void {
-    const { links } = this.pool;
-    const first = links.ids.indexOf(server);
-    for (let step = 0; step < links.ids.length; step++) {
-      this.server = links.ids[(first + step) % links.ids.length] ?? server;
-      if (!links.request(this.server, pending.request)) continue;
-      pending.asked.push(this.server);
-      return this.retry(pending, ATTEMPT_MS);
-    }
+    const { ids } = this.pool.links;
+    const first = ids.indexOf(server);
+    for (let step = 0; step < ids.length; step++)
+      if (this.ask(pending, ids[(first + step) % ids.length] ?? server)) return;
     this.retry(pending, BACKOFF_MS);
+  }
+
+  /** Returns false if the server is not connected. */
+  private ask(pending: Pending, server: NodeId): boolean {
+    if (!this.pool.links.request(server, pending.request)) return false;
+    this.server = server;
+    pending.asked.push(server);
+    this.retry(pending, ATTEMPT_MS);
+    return true;
   }
 
   /** Asks the next server after `ms`, unless the deadline comes first. */

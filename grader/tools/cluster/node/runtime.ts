@@ -10,7 +10,7 @@ import type { Position, Wal } from './wal.ts';
 export type Outgoing = Extract<Effect, { kind: 'send' | 'output' }> | { readonly kind: 'status'; readonly value: Json };
 
 /** The shortest time between two readings of the status, in ms. */
-const STATUS_MS = 20;
+const STATUS_MS = 50;
 /** A status may list a whole store. Reading it takes at most this share of the time, or writes would be quadratic. */
 const STATUS_SHARE = 0.02;
 

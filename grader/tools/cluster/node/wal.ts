@@ -20,6 +20,7 @@ import {
   mkdirSync,
   openSync,
   readFileSync,
+  readSync,
   renameSync,
   rmSync,
   statSync,
@@ -35,6 +36,8 @@ const HEADER = 12;
 /** In bytes. The log is compacted once it is this long, and twice as long as after its last compaction. */
 const COMPACT_AT = 4 << 20;
 const WRITES_PER_RECORD = 256;
+/** The file grows by this many zeros at a time. An fsync that does not change its length takes half as long. */
+const PADDING = Buffer.alloc(256 << 10);
 
 /** Whose a log is. `owner` describes the cluster and the program in words. */
 export interface Identity {
@@ -140,7 +143,7 @@ export function replay(
       `${path} lacks writes that ${identity.node} had synced. It has been cut short, or replaced by an older copy or ` +
         'by a log from another folder',
     );
-  return { boots, peers, isTorn: end < bytes.length };
+  return { boots, peers, isTorn: bytes.subarray(end).some((byte) => byte !== 0) };
 }
 
 /** One boot's log. All methods throw what the file system throws. After that, the log must be replayed again. */
@@ -159,7 +162,11 @@ export class Wal {
   private fd = -1;
   private positionFd = -1;
   private inode = -1;
+  /** In bytes: of the records, and of the file with its padding. */
   private size = 0;
+  private fileSize = 0;
+  /** The header of the last record that is not a marker, and its offset. */
+  private last: { readonly header: Buffer; readonly at: number } = { header: MARKER, at: 0 };
   private compactAt = COMPACT_AT;
 
   /** `checkpoint` returns writes that are equivalent to all writes so far. Replaces the file with those. */
@@ -195,15 +202,15 @@ export class Wal {
   /** If `isDurable`, these writes and all earlier ones are on the disk when it returns. Throws an `UnusableLog` too. */
   append(writes: readonly StoredWrite[], isDurable: boolean): void {
     if (writes.length === 0 && this.unwritten === undefined) return;
+    this.verify();
     if (this.size >= this.compactAt) {
-      this.verify();
       this.records++;
       this.compact();
     } else {
       for (const batch of batchesOf(writes)) this.writeBody(++this.records, batch);
       if (!isDurable && !this.isSyncDue) return;
+      this.pad();
       fdatasyncSync(this.fd);
-      this.verify();
       this.write(MARKER);
     }
     this.isSyncDue = false;
@@ -214,7 +221,9 @@ export class Wal {
   verify(): void {
     const stats = statSync(this.path, { throwIfNoEntry: false });
     if (stats === undefined) throw new UnusableLog(`${this.path} was deleted or moved while it was in use`);
-    if (stats.ino !== this.inode || stats.size !== this.size)
+    const header = Buffer.alloc(HEADER);
+    readSync(this.fd, header, 0, HEADER, this.last.at);
+    if (stats.ino !== this.inode || !header.equals(this.last.header))
       throw new UnusableLog(`${this.path} was changed by another program while it was in use`);
   }
 
@@ -229,18 +238,25 @@ export class Wal {
 
   private notePosition(): void {
     this.synced = { boot: this.synced.boot, records: this.records };
-    const record = recordOf(JSON.stringify(this.synced));
-    writeSync(this.positionFd, record, 0, record.length, 0);
+    writeAll(this.positionFd, recordOf(JSON.stringify(this.synced)), 0);
   }
 
   private writeBody(records: number, writes: readonly StoredWrite[]): void {
-    this.write(recordOf(JSON.stringify({ records, writes, peers: this.unwritten } satisfies Body)));
+    const record = recordOf(JSON.stringify({ records, writes, peers: this.unwritten } satisfies Body));
+    this.last = { header: record.subarray(0, HEADER), at: this.size };
+    this.write(record);
     this.unwritten = undefined;
   }
 
   private write(bytes: Buffer): void {
-    for (let at = 0; at < bytes.length; ) at += writeSync(this.fd, bytes, at);
+    writeAll(this.fd, bytes, this.size);
     this.size += bytes.length;
+  }
+
+  private pad(): void {
+    if (this.size + HEADER <= this.fileSize) return;
+    writeAll(this.fd, PADDING, this.size);
+    this.fileSize = this.size + PADDING.length;
   }
 
   private closeLog(): void {
@@ -254,6 +270,7 @@ export class Wal {
     this.closeLog(); // Windows cannot replace an open file
     this.fd = openSync(draft, 'w');
     this.size = 0;
+    this.fileSize = 0;
     try {
       const head: Head = { ...this.identity, boot: this.synced.boot, boots: this.boots(), peers: this.peers };
       this.write(recordOf(JSON.stringify(head)));
@@ -268,18 +285,23 @@ export class Wal {
     }
     renameSync(draft, this.path);
     syncFolder(dirname(this.path));
-    // In append mode, a file that has been cut stays too short, which `verify` notices.
-    this.fd = openSync(this.path, 'a');
+    this.fd = openSync(this.path, 'r+');
     this.inode = fstatSync(this.fd).ino;
     this.compactAt = Math.max(COMPACT_AT, 2 * this.size);
   }
 }
 
+function writeAll(fd: number, bytes: Buffer, offset: number): void {
+  for (let at = 0; at < bytes.length; ) at += writeSync(fd, bytes, at, bytes.length - at, offset + at);
+}
+
 /** At least one, which may be empty. */
-const batchesOf = (writes: readonly StoredWrite[]): StoredWrite[][] =>
-  Array.from({ length: Math.ceil(writes.length / WRITES_PER_RECORD) || 1 }, (_, n) =>
-    writes.slice(n * WRITES_PER_RECORD, (n + 1) * WRITES_PER_RECORD),
-  );
+function batchesOf(writes: readonly StoredWrite[]): StoredWrite[][] {
+  const batches = [];
+  for (let from = 0; from === 0 || from < writes.length; from += WRITES_PER_RECORD)
+    batches.push(writes.slice(from, from + WRITES_PER_RECORD));
+  return batches;
+}
 
 /** Makes the names in a folder durable. Windows cannot do that. */
 export function syncFolder(folder: string): void {

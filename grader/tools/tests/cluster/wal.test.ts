@@ -32,14 +32,19 @@ function contents(): StoredWrite[] {
   return restored;
 }
 
+function unpadded(): Buffer {
+  const bytes = fs.readFileSync(path);
+  return bytes.subarray(0, bytes.findLastIndex((byte) => byte !== 0) + 1);
+}
+
 /** a and b are durable, and c and d are not. Returns the file, and the length of its synced part. */
 function written(): { bytes: Buffer; synced: number } {
   const wal = open(() => []);
   for (const key of 'ab') wal.append([set(key)], true);
-  const synced = fs.statSync(path).size;
+  const synced = unpadded().length;
   for (const key of 'cd') wal.append([set(key)], false);
   wal.close();
-  return { bytes: fs.readFileSync(path), synced };
+  return { bytes: unpadded(), synced };
 }
 
 const flipped = (bytes: Buffer, at: number) => bytes.map((byte, place) => (place === at ? byte ^ 4 : byte));
@@ -55,7 +60,9 @@ test('a new log is synced before and after it gets its name, and a durable write
   expect(calls.splice(0)).toEqual(['write', 'write', 'write', 'sync', 'rename', ...ofFolder, 'write']);
   wal.append([set('a')], false);
   expect(calls.splice(0)).toEqual(['write']);
-  wal.append([set('b')], true);
+  wal.append([set('b')], true); // it pads the file
+  calls.length = 0;
+  wal.append([set('c')], true);
   expect(calls.splice(0)).toEqual(['write', 'sync', 'write', 'write']);
   wal.close();
 });
@@ -110,7 +117,7 @@ test('compaction bounds the file, and keeps the latest value', () => {
   for (let n = 0; n < 100; n++) {
     latest = set('k', `${n}`.padEnd(200_000));
     wal.append([latest], true);
-    expect(fs.statSync(path).size).toBeLessThan(4.5e6);
+    expect(fs.statSync(path).size).toBeLessThan(4.5e6 + (256 << 10)); // with its padding
     if (n % 11 === 0) expect(fs.readFileSync(path).includes(`"${n} `)).toBe(true);
   }
   wal.close();
@@ -167,9 +174,13 @@ test.skipIf(process.platform === 'win32').for([
   ['deleted', () => fs.rmSync(path)],
   ['moved', () => fs.renameSync(path, `${path}.bak`)],
   ['cut', () => fs.truncateSync(path, 20)],
+  ['overwritten by an older copy', () => fs.copyFileSync(`${path}.older`, path)],
   ['replaced', () => fs.renameSync(copied(), path)],
 ] as const)('no write is acknowledged once the log has been %s', ([, slip]) => {
   const wal = open(() => []);
+  wal.append([set('a')], true);
+  fs.copyFileSync(path, `${path}.older`);
+  wal.append([set('b')], true);
   slip();
   expect(() => wal.append([set('a')], true)).toThrow(/while it was in use/);
   wal.close();
