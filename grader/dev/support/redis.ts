@@ -28,9 +28,20 @@ function needRedis(): string {
   return program;
 }
 
-/** Runs one command, and resolves to the reply or the error. The client is installed next to the server. */
+/** The client is installed next to the server. */
+const runCli = (port: number, words: readonly string[]) =>
+  promisify(execFile)(needRedis().replace(/server$/, 'cli'), ['-p', `${port}`, ...words]);
+
+/** Runs one command, and resolves to the reply or the error. */
 export const redisCli = async (port: number, ...words: string[]): Promise<string> =>
-  (await promisify(execFile)(needRedis().replace(/server$/, 'cli'), ['-p', `${port}`, ...words])).stdout.trim();
+  (await runCli(port, words)).stdout.trim();
+
+/** Sends these commands with `redis-cli --pipe`, and resolves to what it prints. */
+export async function redisPipe(port: number, commands: string): Promise<string> {
+  const running = runCli(port, ['--pipe']);
+  running.child.stdin?.end(commands);
+  return (await running).stdout;
+}
 
 export async function startRedis(wanted?: number): Promise<RedisServer> {
   const program = needRedis();

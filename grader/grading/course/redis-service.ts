@@ -5,7 +5,7 @@
  */
 import type { Json, NodeId } from '#contract';
 
-/** A string is a bulk string, null is nil, and `fields` is a map. An `error` starts with its code, such as ERR or MOVED. */
+/** A string is a bulk string, null is nil, and `fields` is a map. An `error` starts with its code, such as ERR. */
 export type RedisReply =
   | null
   | number

@@ -51,13 +51,13 @@ export class Cluster extends EventEmitter<Events> {
   isolated: readonly NodeId[] = [];
   firstFailure: (Failure & { readonly node: NodeId }) | undefined;
   readonly credentials: Credentials;
-  /** Describes the cluster and the program in words. The data folder and every log record it. */
-  readonly owner: string;
   /** What nodes run when they next start. */
   program: BuiltProgram;
   /** Empty unless each node serves Redis clients. */
   redisPorts: { readonly [node: NodeId]: number } = {};
   private readonly placement: Placement;
+  /** Names the cluster and the program. */
+  private readonly description: string;
   private readonly addresses: { [node: NodeId]: Address };
   private readonly processes = new Map<NodeId, NodeProcess>();
   private readonly recent = new Set<string>();
@@ -75,11 +75,11 @@ export class Cluster extends EventEmitter<Events> {
     this.plan = plan;
     this.placement = placement;
     this.program = plan.program;
-    const description = `${name}lab ${plan.lab} (part ${plan.deployment.parts[0]}) with --servers ${plan.servers}`;
-    this.owner = `${description}, running ${placement.program}`;
+    const shape = `${name}lab ${plan.lab} (part ${plan.deployment.parts[0]}) with --servers ${plan.servers}`;
+    this.description = `${shape}, running ${placement.program}`;
     // Local nodes listen on any free port, which may have belonged to a similar cluster a moment ago. Across machines,
     // each member may run a different program.
-    this.credentials = { cluster: member === undefined ? randomUUID() : description, secret: member?.file.secret };
+    this.credentials = { cluster: member === undefined ? randomUUID() : shape, secret: member?.file.secret };
     this.links = new Links(plan, this.credentials).on('problem', (node, text) => this.notice(`${node} ${text}`));
     this.addresses = { ...member?.file.addresses };
     this.local = member === undefined ? this.links.ids : [member.self];
@@ -96,7 +96,7 @@ export class Cluster extends EventEmitter<Events> {
     this.bundle = await bundleNode();
     const ports = this.plan.deployment.redis === undefined ? [] : await freePorts(redisPort, ids.length);
     this.redisPorts = Object.fromEntries(ports.map((port, place) => [ids[place], port]));
-    const claim = claimFolder(data, this.owner, this.local, isScratch);
+    const claim = claimFolder(data, this.description, this.local, isScratch);
     this.claim = claim;
     for (const [node, address] of Object.entries(this.addresses))
       if (!this.local.includes(node)) this.links.point(node, address);
@@ -114,6 +114,11 @@ export class Cluster extends EventEmitter<Events> {
 
   get isRunning(): boolean {
     return this.claim !== undefined;
+  }
+
+  /** See `Identity`. Only while the cluster is running. */
+  get owner(): string {
+    return this.claim?.owner ?? '';
   }
 
   logOf(node: NodeId): string {
@@ -240,9 +245,9 @@ export class Cluster extends EventEmitter<Events> {
   private remedyFor(node: NodeId): string {
     const isMember = this.placement.member !== undefined;
     const startOver = `To start over, quit and delete the data folder${isMember ? ' on every machine' : ''}.`;
-    if (this.plan.deployment.replacement === undefined) return `Put the right log back, if you have it. ${startOver}`;
+    if (this.plan.deployment.replacement === undefined) return `Put the right data back, if you have it. ${startOver}`;
     const how = isMember ? 'run this command with --replace' : `type "replace ${node}"`;
-    return `Put the right log back, or ${how} to copy the leader's data. ${startOver}`;
+    return `Put the right data back, or ${how} to copy the leader's. ${startOver}`;
   }
 
   private announce(): void {

@@ -1,4 +1,5 @@
 /** The folder that holds a cluster's write-ahead logs. One cluster owns it, and one launcher uses it at a time. */
+import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { NodeId } from '#contract';
@@ -11,30 +12,33 @@ const LOCK = /^lock-(\d+)$/;
 export interface Claim {
   /** Whether the logs have just been created. */
   readonly isNew: boolean;
+  /** What the logs record: the description, and a tag that no other folder has. */
+  readonly owner: string;
   readonly unlock: () => void;
 }
 
 export const walOf = (folder: string, node: NodeId): string => join(folder, `${node}.wal`);
 
 /**
- * Creates and locks the folder. `owner` describes the cluster and the program in words. A new folder gets an empty log
+ * Creates and locks the folder. `description` names the cluster and the program. A new folder gets an empty log
  * for each of `nodes`, so a log that is missing later has been lost. If `isScratch`, the folder always counts as new,
  * and the logs are deleted when it is unlocked. Throws a UsageError.
  */
-export function claimFolder(folder: string, owner: string, nodes: readonly NodeId[], isScratch = false): Claim {
+export function claimFolder(folder: string, description: string, nodes: readonly NodeId[], isScratch = false): Claim {
   const lock = join(folder, `lock-${process.pid}`);
-  let isNew = false;
+  const newOwner = `${description} (id ${randomBytes(4).toString('hex')})`;
   const createLogs = () => {
-    isNew = true;
-    for (const node of nodes) new Wal(walOf(folder, node), { node, owner }, noMetadata, () => []).close();
+    for (const node of nodes) new Wal(walOf(folder, node), { node, owner: newOwner }, noMetadata, () => []).close();
   };
+  let oldOwner: string | undefined;
   try {
     mkdirSync(folder, { recursive: true });
     // Each launcher first announces itself and then looks for others, so two can never both succeed.
     writeFileSync(lock, '');
     checkAlone(folder);
+    oldOwner = isScratch ? undefined : ownerOf(folder, description);
     if (isScratch) createLogs();
-    else checkOwner(folder, owner, createLogs);
+    else if (oldOwner === undefined) initialise(folder, newOwner, createLogs);
   } catch (error) {
     if (existsSync(lock)) rmSync(lock);
     if (error instanceof UsageError) throw error;
@@ -48,7 +52,7 @@ export function claimFolder(folder: string, owner: string, nodes: readonly NodeI
     }
     rmSync(lock, { force: true });
   };
-  return { isNew, unlock };
+  return { isNew: oldOwner === undefined, owner: oldOwner ?? newOwner, unlock };
 }
 
 function checkAlone(folder: string): void {
@@ -64,19 +68,29 @@ function checkAlone(folder: string): void {
   }
 }
 
-function checkOwner(folder: string, owner: string, createLogs: () => void): void {
+/** Undefined if the folder has none yet. Throws a UsageError if it does not fit the description. */
+function ownerOf(folder: string, description: string): string | undefined {
+  const file = join(folder, OWNER);
+  if (!existsSync(file)) return undefined;
+  const owner = readFileSync(file, 'utf8').trim();
+  if (owner.replace(/ \(id \w+\)$/, '') === description) return owner;
+  throw new UsageError(
+    `The data folder ${folder} belongs to another cluster: ${owner}. This one is ${description}. ` +
+      'Choose another folder with --data, or delete this one to start over.',
+  );
+}
+
+function initialise(folder: string, owner: string, createLogs: () => void): void {
   const file = join(folder, OWNER);
   const draft = join(folder, `${OWNER}.new`);
-  if (existsSync(file)) {
-    const found = readFileSync(file, 'utf8').trim();
-    if (found === owner) return;
-    throw new UsageError(
-      `The data folder ${folder} belongs to another cluster: ${found}. This one is ${owner}. ` +
-        'Choose another folder with --data, or delete this one to start over.',
-    );
-  }
   // A draft means that an earlier attempt was interrupted.
-  if (!existsSync(draft) && listFolder(folder).some((name) => !LOCK.test(name)))
+  const others = existsSync(draft) ? [] : listFolder(folder).filter((name) => !LOCK.test(name));
+  if (others.some((name) => name.endsWith('.wal')))
+    throw new UsageError(
+      `The data folder ${folder} has logs, but no ${OWNER} that says whose they are. Put that file back, or choose ` +
+        'another folder with --data.',
+    );
+  if (others.length > 0)
     throw new UsageError(`The data folder ${folder} contains other files. Choose a new or empty folder with --data.`);
   writeFileSync(draft, `${owner}\n`, { flush: true });
   createLogs();

@@ -44,6 +44,7 @@ export async function replaceLogs(cluster: Cluster, replacement: Replacement, no
     }
     logs.push({ node, donations });
   }
+  if (!cluster.isRunning) throw refuse('the cluster has stopped.');
   for (const { node, donations } of logs) writeLog(cluster, node, donations);
   return leader.id;
 }

@@ -1,7 +1,7 @@
 /**
  * TCP connections to a node, from its peers and from gateways. A frame is a 32-bit length and that many bytes of JSON.
- * The first frame is a `Hello`, and the node answers it with a `Welcome` or with its reason for refusing. With a secret,
- * the connection uses TLS with a pre-shared key, which authenticates both ends.
+ * The first frame is a `Hello`, and the node answers it with a `Welcome` or with its reason for refusing. With a
+ * secret, the connection uses TLS with a pre-shared key, which authenticates both ends.
  */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { Json, NodeId } from '#contract';

@@ -139,7 +139,7 @@ export function renderExperimentPage(report: ExperimentReport): Promise<string> 
   const body = `<main class="experiment"><h1>${escaped(titleOf(report))}</h1>
 <p>A client (ioredis, with its default options) sets one new key after another. A second client follows each write with
 <code>WAIT ${wait.join(' ')}</code>, and counts it as acknowledged only if a replica has confirmed it. Every store has the
-same number of servers, and suspects its master after ${count(downAfter)} ms. At the end, all keys are read back.</p>
+same number of servers, and suspects its master after about ${count(downAfter)} ms. At the end, all keys are read back.</p>
 ${notesOf(report)
   .map((note) => `<p class="missing">${escaped(note)}</p>`)
   .join('')}

@@ -1,10 +1,9 @@
 /** Runs the installed `redis-server` under Sentinel, on loopback, with its files in a temporary folder. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { guardOrphan, type RedisExperiment } from '#grading';
+import { guardOrphan, makeTempFolder, type RedisExperiment } from '#grading';
 import { freePorts } from '../redis/ports.ts';
 import { listen } from '../wire.ts';
 import { agreesOnMaster, clientOf, isMonitored, replicates, waitUntil } from './sentinel-subject.ts';
@@ -40,7 +39,7 @@ export async function startRealRedis(
   const ports = { name, servers: others.slice(0, counts.servers), sentinels: others.slice(counts.servers) };
   const [master = 0, ...replicas] = ports.servers;
   const proxy = await openProxy(proxied, master);
-  const folder = mkdtempSync(join(tmpdir(), 'lockstep-redis-'));
+  const folder = makeTempFolder();
   const running = new Map<number, { readonly child: ChildProcess; readonly ended: Promise<void> }>();
   let failure: NotWorking | undefined;
 
@@ -76,7 +75,6 @@ export async function startRealRedis(
     async stop() {
       await Promise.all([...running.keys()].map(kill));
       proxy.close();
-      rmSync(folder, { recursive: true, force: true });
     },
   };
 

@@ -1,4 +1,4 @@
-/** One trial of the experiment: clients write to a fresh store while its master fails, and then read everything back. */
+/** One trial of the experiment: clients write to a fresh store while its master fails, then read everything back. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import type { Trial, TrialWrite } from '#views';
@@ -40,7 +40,7 @@ export const WAIT = [1, WAIT_MS] as const;
 
 type Write = Omit<TrialWrite, 'outcome'> & { readonly key: string; readonly isAcknowledged: boolean };
 
-/** Throws a `NotWorking`. The result is meaningless if `signal` is aborted. */
+/** Throws a `NotWorking`. If `signal` is aborted, it ends early, and the outcome is meaningless. */
 export async function runTrial(subject: Subject, fault: Trial['fault'], signal: AbortSignal): Promise<Trial> {
   const modes = subject.hasWait ? [false, true] : [false];
   const writers = await Promise.all(modes.map(async (waits) => new Writer(await redisClient(subject.client), waits)));
@@ -70,8 +70,10 @@ export async function runTrial(subject: Subject, fault: Trial['fault'], signal: 
     const written = writers.map((writer) => writer.stop());
 
     const reading = Promise.all(written.map((writes) => Promise.all(writes.map((it) => judge(reader, it)))));
-    const judged = signal.aborted ? [] : await within(READ_MS, reading, 'It did not answer the final reads.');
-    void reading.catch(() => {});
+    const failure = hasSettled
+      ? 'It did not answer the final reads.'
+      : `No master was serving clients ${END_MAX / 1000} s after the start of the trial with the ${fault}.`;
+    const judged = await within(signal.aborted ? 0 : READ_MS, reading, failure);
     const clients = judged.map((writes, place) => ({ waits: modes[place] === true, writes }));
     return { fault, faultAt, healedAt: fault === 'partition' ? healedAt : undefined, ms, hasSettled, clients };
   } finally {

@@ -20,7 +20,7 @@ const ATTEMPT_MS = 300;
 /** The wait before the next attempt, while no leader is known. */
 const BACKOFF_MS = 10;
 
-/** In ms. Unlike `performance.now()`, it is the same in all processes of a machine, so their histories can be merged. */
+/** In ms. Unlike `performance.now()`, it is the same in all processes of a machine, so histories can be merged. */
 export const machineTime = (): number => Number(process.hrtime.bigint() / 1000n) / 1000;
 
 type Network = Pick<Links, 'ids' | 'request' | 'on'>;

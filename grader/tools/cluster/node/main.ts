@@ -2,7 +2,7 @@
  * The process of one node. It has no orderly shutdown: it always ends with SIGKILL, so every start is a recovery. The
  * program runs without the sandbox, so this must never be used for grading.
  */
-import { readSync } from 'node:fs';
+import { readSync, rmSync } from 'node:fs';
 import { type NodeError, REQUEST, type RoleCodecs, START, Standalone } from '#engine';
 import { codecsOf, describeFileError, loadUnsandboxed, whereIn } from '#grading';
 import { type News, type NodeSetup, type Order, SIZE_MAX } from '../control.ts';
@@ -12,7 +12,7 @@ import { printing } from './printing.ts';
 import { RedisPort } from './redis-port.ts';
 import { Runtime } from './runtime.ts';
 import { Sockets } from './sockets.ts';
-import { replay, UnusableLog, Wal } from './wal.ts';
+import { positionFileOf, replay, UnusableLog, Wal } from './wal.ts';
 import { workerFor } from './work.ts';
 
 /** How often an idle node checks that its log is still there, in ms. */
@@ -86,6 +86,8 @@ async function run(setup: NodeSetup): Promise<void> {
     deliver,
     remember: (peer, position) => runtime.remember(peer, position),
     onAmnesia(witness) {
+      // It describes the wrong log, and would keep the right one from being put back.
+      rmSync(positionFileOf(setup.wal), { force: true });
       const cause = 'Usually the folder is new or an older copy, or the cluster was started over without that server';
       stopForLog(new UnusableLog(`${witness} has seen it with data that ${setup.wal} does not contain. ${cause}`));
     },

@@ -39,7 +39,7 @@ const WRITES_PER_RECORD = 256;
 /** The file grows by this many zeros at a time. An fsync that does not change its length takes half as long. */
 const PADDING = Buffer.alloc(256 << 10);
 
-/** Whose a log is. `owner` describes the cluster and the program in words. */
+/** Whose a log is. `owner` describes the cluster, the program and the data folder in words. */
 export interface Identity {
   readonly node: NodeId;
   readonly owner: string;
@@ -62,11 +62,10 @@ export interface Metadata {
 export const noMetadata: Metadata = { boots: {}, peers: {} };
 
 /** The payload of a file's first record. */
-type Head = Identity & Metadata & { readonly boot: string };
+type Head = Identity & Metadata;
 
 /** The payload of every other record. `records` counts this one too, unless it is part of a checkpoint. */
-interface Body {
-  readonly records: number;
+interface Body extends Position {
   readonly writes: readonly StoredWrite[];
   readonly peers: Metadata['peers'] | undefined;
 }
@@ -125,7 +124,7 @@ export function replay(
     throw new UnusableLog(`${path} is damaged at byte ${end} of ${bytes.length}`);
   const [first, ...bodies] = payloads.filter(({ length }) => length > 0);
   const head: Partial<Head> = JSON.parse(first?.toString() ?? '{}');
-  if (head.boot === undefined) throw new UnusableLog(`${path} was written by an older version of Lockstep`);
+  if (head.owner === undefined) throw new UnusableLog(`${path} was written by an older version of Lockstep`);
   if (head.owner !== identity.owner) throw new UnusableLog(`${path} belongs to another cluster: ${head.owner}`);
   if (head.node !== identity.node) throw new UnusableLog(`${path} is the log of ${head.node}`);
 
@@ -134,14 +133,13 @@ export function replay(
   for (const payload of bodies) {
     const body: Body = JSON.parse(payload.toString());
     for (const write of body.writes) restore(write);
-    boots[head.boot] = body.records;
+    boots[body.boot] = body.records;
     Object.assign(peers, body.peers);
   }
   const synced = syncedPosition(path);
   if (synced !== undefined && !contains(boots, synced))
     throw new UnusableLog(
-      `${path} lacks writes that ${identity.node} had synced. It has been cut short, or replaced by an older copy or ` +
-        'by a log from another folder',
+      `${path} lacks writes that ${identity.node} had synced. It has been cut short, or replaced by an older copy`,
     );
   return { boots, peers, isTorn: bytes.subarray(end).some((byte) => byte !== 0) };
 }
@@ -223,7 +221,7 @@ export class Wal {
     if (stats === undefined) throw new UnusableLog(`${this.path} was deleted or moved while it was in use`);
     const header = Buffer.alloc(HEADER);
     readSync(this.fd, header, 0, HEADER, this.last.at);
-    if (stats.ino !== this.inode || !header.equals(this.last.header))
+    if (stats.ino !== this.inode || stats.size < this.size || !header.equals(this.last.header))
       throw new UnusableLog(`${this.path} was changed by another program while it was in use`);
   }
 
@@ -242,7 +240,8 @@ export class Wal {
   }
 
   private writeBody(records: number, writes: readonly StoredWrite[]): void {
-    const record = recordOf(JSON.stringify({ records, writes, peers: this.unwritten } satisfies Body));
+    const body: Body = { boot: this.synced.boot, records, writes, peers: this.unwritten };
+    const record = recordOf(JSON.stringify(body));
     this.last = { header: record.subarray(0, HEADER), at: this.size };
     this.write(record);
     this.unwritten = undefined;
@@ -272,7 +271,7 @@ export class Wal {
     this.size = 0;
     this.fileSize = 0;
     try {
-      const head: Head = { ...this.identity, boot: this.synced.boot, boots: this.boots(), peers: this.peers };
+      const head: Head = { ...this.identity, boots: this.boots(), peers: this.peers };
       this.write(recordOf(JSON.stringify(head)));
       for (const batch of batchesOf(this.checkpoint())) this.writeBody(this.records, batch);
       this.write(MARKER);

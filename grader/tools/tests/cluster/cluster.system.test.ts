@@ -6,28 +6,13 @@ import { join } from 'node:path';
 import { createClient } from '@redis/client';
 import { Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
-import { started } from '#dev/commands';
-import { eventually, type RealCluster, startCluster } from '#dev/real-cluster';
-import { freePort, redisCli } from '#dev/redis';
+import { eventually, type RealCluster } from '#dev/real-cluster';
+import { freePort, redisCli, redisPipe } from '#dev/redis';
 import { courseRoot, isAlive, listLabs, makeTempFolder, readProgram } from '#grading';
 import { Cluster, planCluster, Shell } from '../../cluster/index.ts';
 import { loadDeployments } from '../../cluster/plan.ts';
 import { dial } from '../../cluster/wire.ts';
-
-async function start(...args: Parameters<typeof startCluster>): Promise<RealCluster> {
-  const cluster = await startCluster(...args);
-  onTestFinished(async () => void (await cluster.kill('SIGKILL')));
-  return cluster;
-}
-
-async function refusal(cwd: string, words: string): Promise<string> {
-  const running = started(courseRoot, words.split(' '), [], cwd);
-  return `${await running.ended} ${running.printed().replace(/\s+/g, ' ')}`;
-}
-
-/** Only for commands that may be repeated. */
-const insist = async ({ port }: RealCluster, ...words: string[]) =>
-  eventually(async () => /^(?!ERR).*/s.exec(await redisCli(port, ...words))).then(([reply]) => reply);
+import { insist, refusal, start } from './commands.fixture.ts';
 
 const pidsOf = async (cluster: RealCluster) => (await cluster.table()).map(([, pid]) => Number(pid)).filter(Boolean);
 
@@ -94,7 +79,7 @@ test('no APPEND is lost or doubled when leaders are killed under load, and data 
   expect(await refusal(cwd, `${command} --port 0 --servers 5`)).toMatch(/^2 .*belongs to another cluster.*servers 3/);
 });
 
-test('lab 07 changes its members, and a minority cannot use', async () => {
+test('lab 07 changes its members, and a minority cannot write', async () => {
   const cluster = await start(makeTempFolder(), 'cluster 07 --solution --servers 1 --data d');
   for (const line of ['put "a key" "é b"', 'add s2', 'transfer s2'])
     await eventually(async () => (await cluster.ask(line, /OK|Error/))[0] === 'OK');
@@ -131,7 +116,7 @@ test.skipIf(process.platform === 'win32')(
   },
 );
 
-test('a handler that throws or never returns stops its node, at its line', async () => {
+test('a handler that throws or never returns stops its node, at its line, and restart runs the fixed code', async () => {
   const cwd = makeTempFolder();
   cpSync(join(courseRoot, 'solutions/06-raft-replication'), cwd, {
     recursive: true,
@@ -150,8 +135,11 @@ test('a handler that throws or never returns stops its node, at its line', async
   );
   await cluster.ask('restart s1', /is the leader/);
   await cluster.ask('get loop', RegExp(`store.ts:${line}: .*Look for a loop that never ends`));
+  writeFileSync(join(cwd, 'store.ts'), store.replace(head, `${head} (`));
+  await cluster.ask('restart s1', /store.ts:\d+.*Nothing was restarted/);
+  writeFileSync(join(cwd, 'store.ts'), store.replace(head, `${head} if (key === 'loop') return 'fixed';`));
   await cluster.ask('restart s1', /Restarted/);
-  expect(await insist(cluster, 'GET', 'k')).toBe('v');
+  expect([await insist(cluster, 'GET', 'k'), await insist(cluster, 'GET', 'loop')]).toEqual(['v', 'fixed']);
 });
 
 test('servers with different programs form one cluster, and keep strangers out', async () => {
@@ -165,6 +153,7 @@ test('servers with different programs form one cluster, and keep strangers out',
   await insist(first, 'SET', 'k', 'v');
   expect(await insist(second, 'GET', 'k')).toBe('v');
   await first.ask('kill s2', /s2 runs elsewhere/);
+  await first.ask('add s4', /s4 has no address/);
   expect(await refusal(cwd, 'node c.json s1 --solution --port 0 --data other')).toMatch(
     /^2 .*another program is using/,
   );
@@ -191,12 +180,30 @@ test('servers with different programs form one cluster, and keep strangers out',
   expect(await insist(first, 'GET', 'k')).toBe('v');
 });
 
+test.skipIf(process.platform === 'win32')('nothing in the console holds up the gateway', async () => {
+  const cluster = await start(makeTempFolder(), 'cluster 06 --solution --servers 1 --data d');
+  await insist(cluster, 'SET', 'long', 'x'.repeat(100_000));
+  await cluster.ask('get long', /^"[x ]{999,1100}… \(100000 bytes in all\)/);
+  await cluster.ask('put k M\uFFFDller', /Not run: the line is not valid UTF-8/);
+  // As Ctrl-S does, or anything else that keeps the launcher busy.
+  process.kill(cluster.pid, 'SIGSTOP');
+  expect([await insist(cluster, 'SET', 'k', 'v'), await insist(cluster, 'GET', 'k')]).toEqual(['OK', 'v']);
+});
+
+test('redis-cli --pipe gets 10,000 commands through, each once', async () => {
+  const cluster = await start(makeTempFolder(), 'cluster 06 --solution --servers 1 --data d');
+  await insist(cluster, 'SET', 'ready', 'yes');
+  expect(await redisPipe(cluster.port, 'APPEND k x\r\n'.repeat(10_000))).toMatch('errors: 0, replies: 10000');
+  expect(await insist(cluster, 'GET', 'k')).toHaveLength(10_000);
+});
+
 test('a taken port is refused', async () => {
   const cwd = makeTempFolder();
   const port = await freePort();
   const taken = createServer().listen(port, '127.0.0.1');
   onTestFinished(() => void taken.close());
-  expect(await refusal(cwd, `cluster 06 --solution --data d --port ${port}`)).toMatch(/^2 .*using that port.*--port/);
+  for (const lab of ['06', '08'])
+    expect(await refusal(cwd, `cluster ${lab} --solution --data d --port ${port}`)).toMatch(/^2 .*using that.*--port/);
 });
 
 test.for(listLabs().slice(0, 5))('every part of $id answers its example, also after a restart', async ({ id: lab }) => {

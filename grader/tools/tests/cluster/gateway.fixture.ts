@@ -30,18 +30,22 @@ export function correct(): (asked: Asked) => Answer {
 export async function gatewayTo(
   { onTestFinished }: TestContext,
   script: (asked: Asked, nth: number) => Answer = correct(),
+  { delayMs = 0, dead = '' } = {},
 ) {
   const asked: Asked[] = [];
   const notices: string[] = [];
   const links = Object.assign(new EventEmitter(), {
     ids: ['s1', 's2', 's3'],
     request(node: NodeId, request: Omit<Asked, 'node'>) {
+      if (node === dead) return false;
       const one = { node, ...request };
       const answer = script(one, asked.push(one));
-      setImmediate(() => {
+      const reply = () => {
         if (answer === 'dies') links.emit('closed', node);
         else if (answer) links.emit('output', node, { ...one, ...answer });
-      });
+      };
+      if (delayMs === 0) setImmediate(reply);
+      else setTimeout(reply, delayMs);
       return true;
     },
   });

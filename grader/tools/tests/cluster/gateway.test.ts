@@ -9,7 +9,7 @@ import type { NodeId } from '#contract';
 import { eventually } from '#dev/real-cluster';
 import { UNKNOWN } from '../../cluster/gateway/gateway.ts';
 import { COMMAND_MAX, RequestParser } from '../../cluster/redis/resp.ts';
-import { type Answer, describeClient, gatewayTo } from './gateway.fixture.ts';
+import { type Answer, correct, describeClient, gatewayTo } from './gateway.fixture.ts';
 
 /** Each runs one command with default options, and resolves to the reply or the error. */
 const clients = {
@@ -41,6 +41,26 @@ describe.concurrent('the gateway', () => {
       .expect(replies.map((it) => it.split(':')[0]))
       .toEqual(['-ERR outcome unknown', '-ERR not executed', '+PONG', '']);
     context.expect(new Set(asked.map(({ input }) => input.key))).toEqual(new Set('a'));
+  });
+
+  test.for([
+    ['redis-cli', '', true],
+    ['redis-py', 'HELLO 3\r\nCLIENT SETINFO LIB-NAME redis-py\r\n', true],
+    ['go-redis', 'HELLO 3\r\nCLIENT SETINFO LIB-NAME go-redis(,go1.26)\r\n', false],
+    ['an unknown library', 'HELLO 3\r\n', false],
+  ] as const)(
+    'lets a slow pipeline run to its end only if it will not be resent: %s',
+    async ([, hello, isWhole], context) => {
+      const { raw } = await gatewayTo(context, correct(), { delayMs: 50 });
+      const replies = await raw(hello + 'APPEND k x\r\n'.repeat(40));
+      context.expect(replies.match(/^:0/gm)?.length === 40).toBe(isWhole);
+    },
+  );
+
+  test('pauses between attempts while all hints name a dead leader', async (context) => {
+    const { raw, asked } = await gatewayTo(context, () => ({ retryAt: 's1' }), { dead: 's1' });
+    await raw('SET a 1\r\n');
+    context.expect(asked.length).toBeLessThan(200);
   });
 
   test('escapes from a minority whose hints name a silent leader', async (context) => {

@@ -76,3 +76,26 @@ test('a handler can replace or cancel a timer that has expired together with its
   await eventually(() => fired.length >= 3);
   expect(fired).toEqual(['first', 'last', 'replaced']);
 });
+
+test('the status is read once for many handlers, and at once when somebody asks for it', async () => {
+  let handled = 0;
+  let readings = 0;
+  const handle = () => {
+    handled++;
+    return [];
+  };
+  const readStatus = () => {
+    readings++;
+    return { status: handled };
+  };
+  const released: unknown[] = [];
+  const wal = { append() {}, remember() {} };
+  const runtime = new Runtime({ handle, readStatus }, { wal, release: (all) => released.push(...all), fail() {} });
+  for (let n = 0; n < 1000; n++) runtime.handle(REQUEST, null);
+  await turn();
+  runtime.handle(REQUEST, null);
+  expect([await runtime.currentStatus(), readings]).toEqual([1001, 2]);
+  runtime.handle(REQUEST, null);
+  await eventually(() => released.length === 3);
+  expect(released.at(-1)).toEqual({ kind: 'status', value: 1002 });
+});

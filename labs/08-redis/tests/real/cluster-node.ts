@@ -1,7 +1,7 @@
 /**
  * The Redis commands of a Cluster node. Real clients know 16,384 slots, and the program has one for each shard. So each
  * of the program's slots stands for a range of real ones, and a key reaches the program with a hash tag in front that
- * puts it into the right slot: `foo` becomes `{k3}foo`.
+ * puts it into the right slot: `foo` becomes `{k2}foo`.
  */
 import type { NodeId, RedisCommands, RedisNode, RedisReply, RedisService } from '#course';
 import type { ClusterOptions, ClusterStatus, Reply } from '../../messages.ts';

@@ -1,0 +1,3 @@
+import { testSlips } from './slips.fixture.ts';
+
+testSlips(200);
