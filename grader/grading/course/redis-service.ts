@@ -31,8 +31,8 @@ export type RedisCommands = { readonly [name: string]: RedisCommand };
 export interface RedisClient {
   /** Unique within a boot of the server. */
   readonly id: number;
-  /** No more commands will be answered, because one side is closing the connection. */
-  readonly isClosing: boolean;
+  /** One side has ended the connection, so a command should not block any longer. */
+  readonly isEnding: boolean;
 }
 
 export interface RedisService<Client extends RedisClient = RedisClient> {
@@ -49,7 +49,9 @@ export interface RedisNode<Status, Output, Options> {
   readonly options: Options;
   /** The Redis port of every node. All are on 127.0.0.1. */
   readonly ports: { readonly [node: NodeId]: number };
-  /** It takes as long as the status is large, so no frequent command should need it. */
+  /** The other nodes that have the same role. */
+  readonly peers: readonly NodeId[];
+  /** The current status, as summarised. */
   status(): Promise<Status>;
   /** Calls `react` when the status has changed. It may skip a status that lasted only a moment. */
   watch(react: (status: Status, before: Status) => void): void;
@@ -75,6 +77,11 @@ export interface RedisNodes<Status, Output> {
   readonly advice: string;
   /** The flags that `redis-cli` needs besides the port, such as "-c". */
   readonly cliFlags?: string;
+  /**
+   * Shortens what the program's `status` returns, which may be anything, before it is checked against the protocol's
+   * schema. Checking and copying a list of all keys would make every new connection take as long as the store is large.
+   */
+  readonly summarise: (status: unknown) => unknown;
   /** Runs in the node's process. */
   // biome-ignore lint/suspicious/noExplicitAny: only the lab reads the options that it has chosen
   readonly serve: (node: RedisNode<Status, Output, any>) => RedisService;

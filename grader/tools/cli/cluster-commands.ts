@@ -40,7 +40,7 @@ export function clusterCommands({ add, context, end }: Commands): void {
     .argument('<file>', 'the cluster file (see labs/cluster.md)')
     .argument('<id>', 'the server to run here, such as s1')
     .option('--listen <host>', 'listen on this address instead of the one in the file')
-    .option('--replace', "this server has lost its data: start it from a copy of the leader's")
+    .option('--replace', "this server has lost its log: start it from a copy of the leader's data")
     .action(async (file: string, id: string, flags: ProgramFlags & Omit<NodeArguments, 'file' | 'id' | 'source'>) =>
       end(await (await commands()).runNode({ ...flags, file, id, source: sourceOf(flags) }, context)),
     );

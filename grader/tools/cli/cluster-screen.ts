@@ -37,8 +37,9 @@ export function tableOf(cluster: Cluster, style: Style): string[] {
     style.unicode,
   );
   // Wide enough for the usual values, so that the columns stay in place.
+  const usualWidths = [4, 7, 8, headings[0] === 'port' ? 5 : 9];
   const widthAt = (column: number) =>
-    Math.max([4, 7, 8, 9][column] ?? 5, ...rows.map((row) => widthOf(row[column] ?? '')));
+    Math.max(usualWidths[column] ?? 5, ...rows.map((row) => widthOf(row[column] ?? '')));
   const leaders = [links.leader()?.id, ...cluster.masters()];
   return rows.map((row, place) => {
     const cells = row.map((cell, column) => padEnd(cell, widthAt(column)));

@@ -247,7 +247,7 @@ export class Cluster extends EventEmitter<Events> {
     const startOver = `To start over, quit and delete the data folder${isMember ? ' on every machine' : ''}.`;
     if (this.plan.deployment.replacement === undefined) return `Put the right data back, if you have it. ${startOver}`;
     const how = isMember ? 'run this command with --replace' : `type "replace ${node}"`;
-    return `Put the right data back, or ${how} to copy the leader's. ${startOver}`;
+    return `Put the right data back, or ${how} to copy it from the leader. ${startOver}`;
   }
 
   private announce(): void {

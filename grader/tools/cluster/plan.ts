@@ -58,7 +58,7 @@ export async function planCluster(wanted: Wanted, program: Program): Promise<Clu
   if (wanted.input !== undefined && job === undefined)
     throw new UsageError(`Only a batch job reads files, as in part A of lab 09. Leave out --input.`);
   if (range !== undefined && (servers < range.from || servers > range.to))
-    throw new UsageError(`This part needs a --servers from ${range.from} to ${range.to}, not ${servers}.`);
+    throw new UsageError(`For this part, --servers must be from ${range.from} to ${range.to}.`);
   const texts = job && (wanted.input ?? readInput(join(courseRoot, 'labs', lab), job.input));
   const nodes = withOptions(deployment, servers, { ...(underNemesis && store?.stress), ...wanted.options });
   const built = await buildFor({ deployment, nodes }, program);
@@ -116,7 +116,7 @@ function withOptions({ nodes: nodesFor, options: ranges = {} }: Deployment, serv
   const unknown = Object.keys(changes).find((name) => !names.includes(name));
   if (unknown !== undefined) {
     const why = isUsed(unknown)
-      ? `This cluster needs its own value of ${unknown}.`
+      ? `The option ${unknown} cannot be changed.`
       : `There is no option "${unknown}".${didYouMean(unknown, names)}`;
     throw new UsageError(`${why} You can change: ${names.join(', ') || 'none'}.`);
   }

@@ -10,14 +10,14 @@ import { existsSync, renameSync } from 'node:fs';
 import type { NodeId } from '#contract';
 import { describeFileError, type Replacement, UsageError } from '#grading';
 import type { Cluster } from './cluster.ts';
-import { Wal } from './node/wal.ts';
-import { type Donation, isPosition } from './wire.ts';
+import { noMetadata, Wal } from './node/wal.ts';
+import { type Donation, FRAME_MAX, positionIn } from './wire.ts';
 
 /** How long to wait for an election, and then for the answers. */
 const WAIT_MS = 5000;
 
 /**
- * The nodes must be local and down. Resolves to the leader. An old log is kept, with `.old` added to its name. Throws a
+ * The nodes must be local and down. Resolves to the leader. An old log is kept under another name. Throws a
  * UsageError, and changes nothing, if replacing the nodes might be unsafe.
  */
 export async function replaceLogs(cluster: Cluster, replacement: Replacement, nodes: readonly NodeId[]) {
@@ -36,9 +36,14 @@ export async function replaceLogs(cluster: Cluster, replacement: Replacement, no
   const logs: { node: NodeId; donations: ReadonlyMap<NodeId, Donation> }[] = [];
   for (const node of nodes) {
     const donations = await collect(cluster, reachable(), node, leader.id);
+    if ([...donations.values()].some(({ isConnected }) => isConnected))
+      throw refuse(`${node} is still running somewhere. Stop it first.`);
     for (const id of [...others, leader.id]) {
       const status = donations.get(id)?.status;
-      if (status === undefined) throw refuse(`${id} does not answer. All other voters must be running.`);
+      if (status === undefined)
+        throw refuse(
+          `${id} does not answer. All other voters must be running, with at most ${FRAME_MAX >> 20} MiB of data.`,
+        );
       if (replacement.termOf(status) !== leader.term)
         throw refuse(`${id} is not in the leader's term. End any partition, and try again.`);
     }
@@ -60,16 +65,16 @@ async function collect(cluster: Cluster, donors: readonly NodeId[], replacing: N
   return donations;
 }
 
-/** The new log claims every position that the peers remember, so they accept it. */
+/** The new log stands for every boot up to the last one that a peer remembers, so all peers accept it. */
 function writeLog(cluster: Cluster, node: NodeId, donations: ReadonlyMap<NodeId, Donation>): void {
-  const boots: { [boot: string]: number } = {};
-  for (const { remembers } of donations.values())
-    if (isPosition(remembers)) boots[remembers.boot] = Number.MAX_SAFE_INTEGER;
+  const replaced = Math.max(...[...donations.values()].map(({ remembers }) => positionIn(remembers)?.nth ?? 0));
   const writes = [...donations.values()].flatMap((donation) => donation.writes);
   const path = cluster.logOf(node);
   try {
-    if (existsSync(path)) renameSync(path, `${path}.old`);
-    new Wal(path, { node, owner: cluster.owner }, { boots, peers: {} }, () => writes).close();
+    let number = 1;
+    while (existsSync(`${path}.old${number}`)) number++;
+    if (existsSync(path)) renameSync(path, `${path}.old${number}`);
+    new Wal(path, { node, owner: cluster.owner }, { ...noMetadata, replaced }, () => writes).close();
   } catch (error) {
     throw new UsageError(`${path} cannot be written: ${describeFileError(error)}.`);
   }

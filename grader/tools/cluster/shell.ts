@@ -166,9 +166,13 @@ export class Shell {
       if (running !== undefined) return `${running} is still running. If you really want to replace it, kill it first.`;
       const leader = await replaceLogs(cluster, replacement, nodes);
       await cluster.restart(nodes);
+      const down = nodes.filter((node) => cluster.stateOf(node) === 'down');
+      if (down.length > 0) return `Copied the data of ${leader}, but ${down.join(', ')} did not start.`;
       return `Replaced ${nodes.join(', ')} with a copy of the data of ${leader}.`;
     };
-    return { replace: { takes: 'NODE…', about: "give a server that has lost its log a copy of the leader's", run } };
+    return {
+      replace: { takes: 'NODE…', about: "give a server that has lost its log a copy of the leader's data", run },
+    };
   }
 
   private operatorCommands(): { readonly [name: string]: Command } {

@@ -44,13 +44,17 @@ export type Report = { readonly output: Json } | { readonly status: Json } | { r
 /** What a node contributes to the new log of a peer that is being replaced. */
 export interface Donation extends Welcome {
   readonly status: Json;
+  /** Whether the peer is still connected to it. */
+  readonly isConnected: boolean;
   /** Its whole storage, or nothing if that was not wanted. */
   readonly writes: readonly StoredWrite[];
 }
 
-export function isPosition(value: unknown): value is Position {
-  const { boot, records } = Object(value);
-  return typeof boot === 'string' && /^[\da-f]{12}$/.test(boot) && Number.isSafeInteger(records);
+/** Undefined if the value is not a valid position. */
+export function positionIn(value: unknown): Position | undefined {
+  const { boot, nth, records } = Object(value);
+  const isValid = typeof boot === 'string' && /^[\da-f]{12}$/.test(boot) && [nth, records].every(Number.isSafeInteger);
+  return isValid ? { boot, nth, records } : undefined;
 }
 
 /** In bytes. A snapshot travels as one message. */

@@ -125,7 +125,8 @@ function sectionOf(report: ExperimentReport, fault: keyof typeof faults): string
   const seconds = Math.ceil(Math.max(...rows.map(({ trial }) => trial.ms)) / 1000);
   const body = rows.map((row) => {
     const cells = row.cells.map((cell, n) => `<td${row.hasLost && n === 1 ? ' class="missing"' : ''}>${cell}</td>`);
-    return `<tr><th scope="row">${escaped(row.label)}</th>${cells.join('')}<td>${stripOf(row, 1000 * seconds)}</td></tr>`;
+    const strip = stripOf(row, 1000 * seconds);
+    return `<tr><th scope="row">${escaped(row.label)}</th>${cells.join('')}<td>${strip}</td></tr>`;
   });
   const head = ['store', ...headings, `writes from 0 to ${seconds} s`].map((it) => `<th scope="col">${it}</th>`);
   return `<h2>${title}</h2><p>${how}</p>
@@ -138,8 +139,9 @@ export function renderExperimentPage(report: ExperimentReport): Promise<string> 
   const key = ['kept', 'lost', 'unacknowledged', 'fault'].map((kind) => `<span class="${kind}">${kind}</span>`);
   const body = `<main class="experiment"><h1>${escaped(titleOf(report))}</h1>
 <p>A client (ioredis, with its default options) sets one new key after another. A second client follows each write with
-<code>WAIT ${wait.join(' ')}</code>, and counts it as acknowledged only if a replica has confirmed it. Every store has the
-same number of servers, and suspects its master after about ${count(downAfter)} ms. At the end, all keys are read back.</p>
+<code>WAIT ${wait.join(' ')}</code>, and counts it as acknowledged only if a replica has confirmed it. Every store has
+the same number of servers, and suspects its master after about ${count(downAfter)} ms. At the end, all keys are read
+back.</p>
 ${notesOf(report)
   .map((note) => `<p class="missing">${escaped(note)}</p>`)
   .join('')}
@@ -148,16 +150,17 @@ ${sectionOf(report, 'partition')}
 <p class="key">${key.join(' ')}</p>
 <h2>How to read this</h2>
 <dl><dt>lost</dt><dd>Writes that were acknowledged, but were not there at the end.</dd>
-<dt>no service</dt><dd>The longest time without an acknowledged write. A write that is lost later counts as service.</dd>
+<dt>no service</dt>
+<dd>The longest time without an acknowledged write. A write that is lost later counts as service.</dd>
 <dt>p50, p99</dt><dd>The median and the 99th percentile of the latency of acknowledged writes.</dd></dl>
-<p>Raft has no row with <code>WAIT</code>, because it always waits until a majority has the write on disk. Its clients go
-through the gateway, which leaves a silent leader and asks the other servers. A trial lasts until there is one master
+<p>Raft has no row with <code>WAIT</code>, because it always waits until a majority has the write on disk. Its clients
+go through the gateway, which leaves a silent leader and asks the other servers. A trial lasts until there is one master
 again, so the number of writes differs between stores.</p>
 <h2>Questions</h2>
 <ol><li>Which client never noticed the partition, and what did that cost it?</li>
 <li>The partition lasts 4 s. Why do the losses go on after it has ended?</li>
-<li><code>WAIT</code> cannot confirm a write while the master is alone. Which partition would make it confirm one that is
-lost later?</li></ol>
+<li><code>WAIT</code> cannot confirm a write while the master is alone. Which partition would make it confirm one that
+is lost later?</li></ol>
 <p>This is one run on one machine, and the next will differ. It earns no points.</p></main>`;
   return pageOf(titleOf(report), body);
 }

@@ -4,6 +4,7 @@ import type { ClusterStatus, SentinelStatus, ServerStatus } from '../messages.ts
 import { serveClusterNode } from './real/cluster-node.ts';
 import { MASTER_NAME, serveSentinel } from './real/sentinel.ts';
 import { serveServer } from './real/server.ts';
+import { type Summary, summarise, withSummaries } from './real/summary.ts';
 import { promises } from './rules/domain.ts';
 import { cluster, sentinels, servers, shardsOf } from './rules/nodes.ts';
 import { partA, partB, partC } from './rules/protocol.ts';
@@ -28,16 +29,16 @@ const ranges: OptionRanges = {
 
 const letters = (count: number): NodeId[] => [...'abcde'].slice(0, count);
 
-const serverColumns = ({ master, offset, data }: ServerStatus) => ({
+const serverColumns = ({ master, offset, keys }: Summary<ServerStatus>) => ({
   role: master === null ? 'master' : 'replica',
   master,
   offset,
-  keys: data.length,
+  keys,
 });
 
-const replicated: Deployment<ServerStatus> = {
+const replicated: Deployment<Summary<ServerStatus>> = {
   parts: 'A',
-  protocol: partA.protocol,
+  protocol: withSummaries(partA.protocol),
   nodes: (count) => servers(letters(count), replication),
   servers: { from: 1, to: 5 },
   options: ranges,
@@ -45,14 +46,15 @@ const replicated: Deployment<ServerStatus> = {
   redis: {
     advice: 'You are the operator: fail over with REPLICAOF. --part B adds sentinels, and --part C runs a Cluster.',
     serve: serveServer,
+    summarise,
     masterOf: ({ master }) => master,
   },
   example: 'a SET greeting hello',
 };
 
-const monitored: Deployment<ServerStatus | SentinelStatus> = {
+const monitored: Deployment<Summary<ServerStatus> | SentinelStatus> = {
   parts: 'B',
-  protocol: partB.protocol,
+  protocol: withSummaries(partB.protocol),
   nodes: (count) => [...servers(letters(count), replication), ...sentinels(SENTINELS, letters(count), monitoring)],
   servers: { from: 2, to: 5 },
   options: ranges,
@@ -64,6 +66,7 @@ const monitored: Deployment<ServerStatus | SentinelStatus> = {
     advice: `Give a client library the ports of the sentinels, and the name "${MASTER_NAME}".`,
     // Only the roles of these nodes tell their statuses and options apart.
     serve: (node) => ('sentinels' in node.options ? serveSentinel(node as never) : serveServer(node as never, true)),
+    summarise,
     masterOf: (status) => ('sees' in status ? undefined : status.master),
     experiment: {
       masterName: MASTER_NAME,
@@ -84,9 +87,9 @@ const monitored: Deployment<ServerStatus | SentinelStatus> = {
   example: 'kill master',
 };
 
-const sharded: Deployment<ClusterStatus> = {
+const sharded: Deployment<Summary<ClusterStatus>> = {
   parts: 'C',
-  protocol: partC.protocol,
+  protocol: withSummaries(partC.protocol),
   // Each of the `count` shards has a master and a replica.
   nodes: (count) => cluster(shardsOf(Array(count).fill(2)), { ...replication, nodeTimeout: 4 * period }),
   servers: promises.shards,
@@ -96,6 +99,7 @@ const sharded: Deployment<ClusterStatus> = {
     advice: 'Give a client library any of these ports, in its Cluster mode.',
     cliFlags: '-c',
     serve: serveClusterNode,
+    summarise,
     masterOf: ({ master }) => master,
   },
   example: 'kill a1',

@@ -72,7 +72,7 @@ export async function runTrial(subject: Subject, fault: Trial['fault'], signal: 
     const reading = Promise.all(written.map((writes) => Promise.all(writes.map((it) => judge(reader, it)))));
     const failure = hasSettled
       ? 'It did not answer the final reads.'
-      : `No master was serving clients ${END_MAX / 1000} s after the start of the trial with the ${fault}.`;
+      : `No master was serving clients ${END_MAX / 1000} s into the ${fault} trial.`;
     const judged = await within(signal.aborted ? 0 : READ_MS, reading, failure);
     const clients = judged.map((writes, place) => ({ waits: modes[place] === true, writes }));
     return { fault, faultAt, healedAt: fault === 'partition' ? healedAt : undefined, ms, hasSettled, clients };

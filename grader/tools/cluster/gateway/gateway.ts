@@ -14,7 +14,7 @@ export const UNKNOWN = `outcome unknown: no server answered within ${DEADLINE_MS
  * The libraries that do not resend a pipeline as long as its replies keep coming. go-redis does: its timeout covers the
  * whole pipeline.
  */
-const PATIENT = /^(ioredis|node-redis|redis-py|valkey-py|jedis|lettuce|redis-rs)\b/i;
+const PATIENT = /^(ioredis|node-redis|redis-py|valkey-py|jedis|lettuce)\b/i;
 
 /** `notice` receives sentences for the user. */
 export function gatewayFor(sessions: Sessions, notice: (text: string) => void): RedisServer {
@@ -62,7 +62,7 @@ class StoreClient {
 
   private async execute(input: Input, arrivedAt: number, replyTo: (outcome: NonNullable<Outcome>) => RedisReply) {
     if (this.client.isClosing) return error('not executed: the gateway is shutting down');
-    const deadline = Math.max(arrivedAt, this.isPatient() ? this.answeredAt : 0) + DEADLINE_MS;
+    const deadline = Math.max(arrivedAt, this.waitingSince()) + DEADLINE_MS;
     if (performance.now() >= deadline) return error(`not executed: it waited ${DEADLINE_MS} ms behind other commands`);
     this.session ??= this.sessions.take();
     const outcome = await this.session.execute(input, deadline);
@@ -72,11 +72,13 @@ class StoreClient {
   }
 
   /**
-   * Whether a pipeline may take any time, as long as it makes progress. `redis-cli` never resends, and never introduces
-   * itself. A library that is blocked from sending may time out, although replies are waiting for it.
+   * When the client's timeout for a pipeline last began. A patient client begins again with each reply. Any other may
+   * begin as soon as it has sent everything, and a library that is blocked from sending may have begun already.
    */
-  private isPatient(): boolean {
-    const { library } = this.client.commands;
-    return library === undefined || (PATIENT.test(library) && !this.client.isBacklogged);
+  private waitingSince(): number {
+    const { commands, isBacklogged, hasEndedPipe, sendingAt } = this.client;
+    if (isBacklogged && commands.library !== '') return 0;
+    const isPatient = hasEndedPipe || PATIENT.test(commands.library);
+    return isPatient ? this.answeredAt : Math.min(this.answeredAt, sendingAt);
   }
 }

@@ -2,8 +2,8 @@
  * The process of one node. It has no orderly shutdown: it always ends with SIGKILL, so every start is a recovery. The
  * program runs without the sandbox, so this must never be used for grading.
  */
-import { readSync, rmSync } from 'node:fs';
-import { type NodeError, REQUEST, type RoleCodecs, START, Standalone } from '#engine';
+import { readSync } from 'node:fs';
+import { type Codec, type NodeError, type ProtocolCodecs, REQUEST, type RoleCodecs, START, Standalone } from '#engine';
 import { codecsOf, describeFileError, loadUnsandboxed, whereIn } from '#grading';
 import { type News, type NodeSetup, type Order, SIZE_MAX } from '../control.ts';
 import { loadDeployment } from '../deployment-file.ts';
@@ -12,7 +12,7 @@ import { printing } from './printing.ts';
 import { RedisPort } from './redis-port.ts';
 import { Runtime } from './runtime.ts';
 import { Sockets } from './sockets.ts';
-import { positionFileOf, replay, UnusableLog, Wal } from './wal.ts';
+import { replay, UnusableLog, Wal } from './wal.ts';
 import { workerFor } from './work.ts';
 
 /** How often an idle node checks that its log is still there, in ms. */
@@ -35,12 +35,29 @@ function describeLogError(error: unknown, { wal, remedy }: NodeSetup, hasBooted:
       'lost. Fix that, then restart it.'
     );
   const what = hasBooted ? 'has stopped' : 'refuses to start';
-  return `${what}: ${error.message}. It could forget a promise or an acknowledged write. ${remedy}`;
+  return `${what}: ${error.message}. Continuing could lose a vote or an acknowledged write. ${remedy}`;
+}
+
+/** The same codecs, but each status passes through `summarise` before it is checked and copied. */
+function summarising(protocol: ProtocolCodecs, summarise: ((status: unknown) => unknown) | undefined): ProtocolCodecs {
+  if (summarise === undefined) return protocol;
+  const roles = Object.entries(protocol.roles).map(([name, role]) => {
+    const status: Codec = {
+      ...role.status,
+      same: (raw, last) => role.status.same(summarise(raw), last),
+      copy: (raw) => role.status.copy(summarise(raw)),
+      refusal: (raw) => role.status.refusal(summarise(raw)),
+    };
+    return [name, { ...role, status }];
+  });
+  return { ...protocol, roles: Object.fromEntries(roles) };
 }
 
 async function run(setup: NodeSetup): Promise<void> {
-  const { self, nodes, program } = setup;
-  const protocol = codecsOf(setup.protocol, SIZE_MAX);
+  const { self, nodes, program, texts, redisPorts } = setup;
+  // Only these two need the lab's own code, which takes a while to load.
+  const { batch, redis } = (texts ?? redisPorts) ? loadDeployment(setup.deployment) : {};
+  const protocol = summarising(codecsOf(setup.protocol, SIZE_MAX), redis?.summarise);
   const node = new Standalone({
     nodes,
     self,
@@ -85,11 +102,11 @@ async function run(setup: NodeSetup): Promise<void> {
     wal,
     deliver,
     remember: (peer, position) => runtime.remember(peer, position),
-    onAmnesia(witness) {
-      // It describes the wrong log, and would keep the right one from being put back.
-      rmSync(positionFileOf(setup.wal), { force: true });
-      const cause = 'Usually the folder is new or an older copy, or the cluster was started over without that server';
-      stopForLog(new UnusableLog(`${witness} has seen it with data that ${setup.wal} does not contain. ${cause}`));
+    onAmnesia(witness, position) {
+      wal.require(position);
+      const what = `${witness} remembers writes by ${self} that are missing from ${setup.wal}`;
+      const cause = `Either this folder is new or an old backup, or you reset the cluster but kept the data of ${witness}`;
+      runtime.fail(new UnusableLog(`${what}. ${cause}`));
     },
     async donate(wantsStorage) {
       const status = await runtime.currentStatus();
@@ -97,9 +114,6 @@ async function run(setup: NodeSetup): Promise<void> {
     },
     notice,
   });
-  const { texts, redisPorts } = setup;
-  // Only these two need the lab's own code, which takes a while to load.
-  const { batch, redis } = (texts ?? redisPorts) ? loadDeployment(setup.deployment) : {};
   const work = batch && workerFor(batch, texts ?? [], (result) => runtime.handle(REQUEST, result));
   const redisPort: RedisPort | undefined =
     redis &&
@@ -127,7 +141,7 @@ async function run(setup: NodeSetup): Promise<void> {
     try {
       wal.verify();
     } catch (error) {
-      stopForLog(error);
+      runtime.fail(error as Error); // from the log
     }
   }, VERIFY_MS);
   try {

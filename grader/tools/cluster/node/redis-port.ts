@@ -36,6 +36,7 @@ export class RedisPort {
       self,
       options: nodes[place]?.options,
       ports,
+      peers: nodes.filter(({ id, role }) => id !== self && role === nodes[place]?.role).map(({ id }) => id),
       status,
       watch: (react) => void this.watchers.push(react),
       ask: (request, waitMs) => this.ask(request, waitMs),

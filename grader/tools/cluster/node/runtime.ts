@@ -130,7 +130,9 @@ export class Runtime {
     this.statusTimer = setTimeout(endPause, Math.max(STATUS_MS, (performance.now() - from) / STATUS_SHARE));
   }
 
-  private fail(problem: NodeError | Error): void {
+  /** Stops the node. Only the first problem counts. */
+  fail(problem: NodeError | Error): void {
+    if (this.hasFailed) return;
     this.hasFailed = true;
     this.environment.fail(problem);
   }

@@ -15,8 +15,8 @@ import {
   dial,
   FRAME_MAX,
   type Hello,
-  isPosition,
   type PeerFrame,
+  positionIn,
   type Report,
   serverFor,
   type Welcome,
@@ -30,7 +30,7 @@ const CONNECTIONS_MAX = 256;
 /** How long after its last request a client gets the replies of a store. */
 const LISTENING_MS = 10_000;
 
-const AMNESIA = 'it has lost data that it had before';
+const AMNESIA = 'it has lost some of its data';
 
 interface Handlers {
   readonly message: Codec;
@@ -39,8 +39,8 @@ interface Handlers {
   readonly deliver: (kind: CallKind, subject: Json, from?: number) => void;
   readonly remember: (peer: NodeId, position: Position) => void;
   /** This peer has seen more of the node's log than it contains now. The node must stop. */
-  readonly onAmnesia: (witness: NodeId) => void;
-  readonly donate: (wantsStorage: boolean) => Promise<Omit<Donation, 'remembers'>>;
+  readonly onAmnesia: (witness: NodeId, position: Position) => void;
+  readonly donate: (wantsStorage: boolean) => Promise<Pick<Donation, 'status' | 'writes'>>;
   readonly notice: (text: string) => void;
 }
 
@@ -175,10 +175,11 @@ export class Sockets {
 
   /** Whether the log contains what this peer remembers. If not, it calls `confess`, and the node stops. */
   private isIntact(peer: NodeId, { remembers }: Welcome, confess: () => void): boolean {
-    if (isPosition(remembers) && !this.handlers.wal.contains(remembers)) {
+    const position = positionIn(remembers);
+    if (position !== undefined && !this.handlers.wal.contains(position)) {
       confess();
       this.state = 'refused';
-      this.handlers.onAmnesia(peer);
+      this.handlers.onAmnesia(peer, position);
     }
     return this.state !== 'refused';
   }
@@ -222,7 +223,8 @@ export class Sockets {
     connection.onFrame = (frame) => {
       const { message, position, amnesia } = Object(frame);
       if (amnesia === true) return this.noticeAmnesia(from);
-      if (isPosition(position)) return remember(from, { boot: position.boot, records: position.records });
+      const reported = position && positionIn(position);
+      if (reported) return remember(from, reported);
       const checked = codec.copy(message);
       if (checked === REFUSED) connection.close(`sent an invalid value: ${codec.refusal(message)}`);
       else if (!this.network.blocked.includes(from)) deliver(MESSAGE, checked, place);
@@ -239,7 +241,9 @@ export class Sockets {
     connection.accept();
     this.clients.set(connection, Number.NEGATIVE_INFINITY);
     const sendDonation = async (replacing: NodeId, wantsStorage: boolean) => {
-      const donation = { ...(await donate(wantsStorage)), remembers: wal.positionOf(replacing) };
+      const own = await donate(wantsStorage);
+      const isConnected = this.peers.get(replacing)?.isWelcome === true;
+      const donation = { ...own, isConnected, remembers: wal.positionOf(replacing) };
       this.transmit(connection, { donation });
       connection.flush();
     };

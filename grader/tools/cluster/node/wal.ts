@@ -48,24 +48,28 @@ export interface Identity {
 /** How many records a node has written in one boot. Boots have random ids, so two copies of a log never share one. */
 export interface Position {
   readonly boot: string;
+  /** Which boot of the node it is, counting from 1. */
+  readonly nth: number;
   readonly records: number;
 }
 
 /** What a log contains besides the program's writes. */
 export interface Metadata {
+  /** How many of the node's boots came before its log was replaced. The log stands for all of those. */
+  readonly replaced: number;
   /** Boot → how many of its records the log contains. */
   readonly boots: { readonly [boot: string]: number };
   /** The latest position that each peer has reported. */
   readonly peers: { readonly [node: NodeId]: Position };
 }
 
-export const noMetadata: Metadata = { boots: {}, peers: {} };
+export const noMetadata: Metadata = { replaced: 0, boots: {}, peers: {} };
 
 /** The payload of a file's first record. */
 type Head = Identity & Metadata;
 
 /** The payload of every other record. `records` counts this one too, unless it is part of a checkpoint. */
-interface Body extends Position {
+interface Body extends Omit<Position, 'nth'> {
   readonly writes: readonly StoredWrite[];
   readonly peers: Metadata['peers'] | undefined;
 }
@@ -101,14 +105,15 @@ export class UnusableLog extends Error {}
 /** In a folder of its own, so that copying `s2.*` from a backup does not replace it too. */
 export const positionFileOf = (log: string): string => join(dirname(log), 'synced', basename(log, '.wal'));
 
-/** The file is never synced, so after a power failure it may be behind, torn or missing. That is harmless. */
+/** Writes do not sync the file, so after a power failure it may be behind, torn or missing. That is harmless. */
 function syncedPosition(log: string): Position | undefined {
   const path = positionFileOf(log);
   const [payload] = existsSync(path) ? scan(readFileSync(path)).payloads : [];
   return payload && JSON.parse(payload.toString());
 }
 
-const contains = (boots: Metadata['boots'], { boot, records }: Position): boolean => (boots[boot] ?? -1) >= records;
+const contains = ({ replaced, boots }: Metadata, { boot, nth, records }: Position): boolean =>
+  nth <= replaced || (boots[boot] ?? -1) >= records;
 
 /** Calls `restore` for each write in a log. `isTorn`: a torn tail was dropped. Throws an `UnusableLog`. */
 export function replay(
@@ -136,21 +141,22 @@ export function replay(
     boots[body.boot] = body.records;
     Object.assign(peers, body.peers);
   }
+  const metadata = { replaced: head.replaced ?? 0, boots, peers };
   const synced = syncedPosition(path);
-  if (synced !== undefined && !contains(boots, synced))
+  if (synced !== undefined && !contains(metadata, synced))
     throw new UnusableLog(
-      `${path} lacks writes that ${identity.node} had synced. It has been cut short, or replaced by an older copy`,
+      `${path} lacks writes that ${identity.node} had synced. It is new, an older copy, or has been cut short`,
     );
-  return { boots, peers, isTorn: bytes.subarray(end).some((byte) => byte !== 0) };
+  return { ...metadata, isTorn: bytes.subarray(end).some((byte) => byte !== 0) };
 }
 
 /** One boot's log. All methods throw what the file system throws. After that, the log must be replayed again. */
 export class Wal {
   /** As of the last fsync. It is the same object for as long as it does not change. */
-  synced: Position = { boot: randomBytes(6).toString('hex'), records: 0 };
+  synced: Position;
   private readonly path: string;
   private readonly identity: Identity;
-  private readonly earlierBoots: Metadata['boots'];
+  private readonly earlier: Metadata;
   private readonly peers: { [node: NodeId]: Position };
   private readonly checkpoint: () => readonly StoredWrite[];
   /** The peers' positions that are not in the file yet. */
@@ -168,11 +174,13 @@ export class Wal {
   private compactAt = COMPACT_AT;
 
   /** `checkpoint` returns writes that are equivalent to all writes so far. Replaces the file with those. */
-  constructor(path: string, identity: Identity, { boots, peers }: Metadata, checkpoint: () => readonly StoredWrite[]) {
+  constructor(path: string, identity: Identity, earlier: Metadata, checkpoint: () => readonly StoredWrite[]) {
     this.path = path;
     this.identity = identity;
-    this.earlierBoots = boots;
-    this.peers = { ...peers };
+    this.earlier = earlier;
+    this.peers = { ...earlier.peers };
+    const nth = earlier.replaced + Object.keys(earlier.boots).length + 1;
+    this.synced = { boot: randomBytes(6).toString('hex'), nth, records: 0 };
     this.checkpoint = checkpoint;
     // An old file is never appended to. After a crash or a failed fsync, parts of it may exist only in the page cache.
     this.compact();
@@ -183,7 +191,13 @@ export class Wal {
 
   /** Whether the log has everything up to a position that somebody remembers. */
   contains(position: Position): boolean {
-    return contains(this.boots(), position);
+    return contains(this.metadata(), position);
+  }
+
+  /** From now on, `replay` refuses any log without this position, even while the peer that remembers it is down. */
+  require(position: Position): void {
+    this.writePosition(position);
+    fsyncSync(this.positionFd);
   }
 
   positionOf(peer: NodeId): Position | undefined {
@@ -215,7 +229,7 @@ export class Wal {
     this.notePosition();
   }
 
-  /** Writes to a file that has lost its name succeed, but nobody would ever read them. Throws an `UnusableLog`. */
+  /** Writes to a deleted file succeed, but nobody would ever read them. Throws an `UnusableLog`. */
   verify(): void {
     const stats = statSync(this.path, { throwIfNoEntry: false });
     if (stats === undefined) throw new UnusableLog(`${this.path} was deleted or moved while it was in use`);
@@ -230,13 +244,18 @@ export class Wal {
     closeSync(this.positionFd);
   }
 
-  private boots(): Metadata['boots'] {
-    return { ...this.earlierBoots, [this.synced.boot]: this.records };
+  private metadata(): Metadata {
+    const { replaced, boots } = this.earlier;
+    return { replaced, boots: { ...boots, [this.synced.boot]: this.records }, peers: this.peers };
   }
 
   private notePosition(): void {
-    this.synced = { boot: this.synced.boot, records: this.records };
-    writeAll(this.positionFd, recordOf(JSON.stringify(this.synced)), 0);
+    this.synced = { ...this.synced, records: this.records };
+    this.writePosition(this.synced);
+  }
+
+  private writePosition(position: Position): void {
+    writeAll(this.positionFd, recordOf(JSON.stringify(position)), 0);
   }
 
   private writeBody(records: number, writes: readonly StoredWrite[]): void {
@@ -271,7 +290,7 @@ export class Wal {
     this.size = 0;
     this.fileSize = 0;
     try {
-      const head: Head = { ...this.identity, boots: this.boots(), peers: this.peers };
+      const head: Head = { ...this.identity, ...this.metadata() };
       this.write(recordOf(JSON.stringify(head)));
       for (const batch of batchesOf(this.checkpoint())) this.writeBody(this.records, batch);
       this.write(MARKER);

@@ -10,8 +10,8 @@ type Service = Pick<RedisService, 'mode' | 'replication'>;
 export class ConnectionCommands {
   /** The version of RESP: 2 or 3. */
   version = 2;
-  /** The name that the client library has given: '' if it has only sent HELLO, and undefined if not even that. */
-  library: string | undefined;
+  /** The name that the client library has given, if any. */
+  library = '';
   hasQuit = false;
   private readonly service: Service;
   private readonly id: number;
@@ -67,7 +67,7 @@ export class ConnectionCommands {
   }
 
   private basicCommands(): RedisCommands {
-    const setInfo = ([field = '', value]: readonly string[]) => {
+    const setInfo = ([field = '', value = '']: readonly string[]) => {
       if (field.toUpperCase() === 'LIB-NAME') this.library = value;
       return OK;
     };
@@ -97,7 +97,6 @@ export class ConnectionCommands {
     const { mode } = this.service;
     const role = (await this.service.replication()).role.replace('slave', 'replica');
     this.version = Number(version);
-    this.library ??= '';
     return {
       fields: { server: 'lockstep', version: VERSION, proto: this.version, id: this.id, mode, role, modules: [] },
     };

@@ -12,7 +12,7 @@ const PORT_MAX = 65_535;
 /** Consecutive free ports on loopback, starting at `first`, or anywhere if that is 0. Throws a UsageError. */
 export async function freePorts(first: number, count: number): Promise<number[]> {
   if (first + count - 1 > PORT_MAX)
-    throw new UsageError(`The nodes need ${count} ports from ${first}, but the last is ${PORT_MAX}. Lower --port.`);
+    throw new UsageError(`The nodes need ${count} ports starting at ${first}, but ports only go up to ${PORT_MAX}.`);
   for (let attempt = 1; ; attempt++) {
     const from = first || RANDOM.from + Math.floor(Math.random() * (RANDOM.to - RANDOM.from));
     const ports = Array.from({ length: count }, (_, place) => from + place);

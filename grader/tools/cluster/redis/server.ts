@@ -64,14 +64,17 @@ export class Client implements RedisClient {
   readonly commands: ConnectionCommands;
   /** Replies no longer wait for the client to read. */
   isClosing = false;
+  /** No more commands are accepted. */
+  isEnding = false;
+  /** Whether it has sent what `redis-cli --pipe` sends after its last command: an ECHO of 20 random bytes. */
+  hasEndedPipe = false;
   private readonly notice: (text: string) => void;
   private readonly parser = new RequestParser();
   private waiting: { readonly request: Request; readonly arrivedAt: number }[] = [];
   private backlog = 0;
   private answered = 0;
   private serving: Promise<void> | undefined;
-  /** No more commands are accepted. */
-  private isEnding = false;
+  private receivedAt = 0;
   /** Ends the wait for the client to read its replies. */
   private wake = () => {};
 
@@ -98,6 +101,11 @@ export class Client implements RedisClient {
     return this.backlog > BACKLOG_MAX;
   }
 
+  /** When it was last sending, or trying to: a time from `performance.now()`. */
+  get sendingAt(): number {
+    return this.isBacklogged ? performance.now() : this.receivedAt;
+  }
+
   async close(): Promise<void> {
     this.isClosing = true;
     this.wake();
@@ -118,9 +126,11 @@ export class Client implements RedisClient {
   private receive(chunk: string): void {
     if (this.isEnding) return;
     const arrivedAt = performance.now();
+    this.receivedAt = arrivedAt;
     for (const request of this.parser.push(chunk)) {
       this.waiting.push({ request, arrivedAt });
       this.backlog += sizeOf(request);
+      this.hasEndedPipe ||= !('error' in request) && request[0] === 'ECHO' && request[1]?.length === 20;
     }
     if (this.isBacklogged) this.socket.pause();
     if (this.waiting.length > 0) this.serving ??= this.serve();
@@ -138,7 +148,10 @@ export class Client implements RedisClient {
         }
         if (socket.writableLength > UNREAD_MAX && socket.writable && !this.isClosing) await this.waitForReader();
         this.backlog -= sizeOf(request);
-        if (!this.isBacklogged && socket.isPaused()) socket.resume();
+        if (!this.isBacklogged && socket.isPaused()) {
+          this.receivedAt = performance.now();
+          socket.resume();
+        }
         // Thousands of commands that need no waiting, such as those that are refused, must not hold up other clients.
         if (++this.answered % TURN_MAX === 0) await nextTurn();
       }

@@ -35,7 +35,7 @@ test('the skeleton says what is still to do', async () => {
 });
 
 test('options that would change the job are refused', async () => {
-  expect(await run('cluster 09 --option reduces=8')).toMatch(/^2 .*its own value of reduces/);
+  expect(await run('cluster 09 --option reduces=8')).toMatch(/^2 .*reduces cannot be changed/);
 });
 
 test('unusable input is refused', () => {

@@ -12,7 +12,7 @@ import { courseRoot, isAlive, listLabs, makeTempFolder, readProgram } from '#gra
 import { Cluster, planCluster, Shell } from '../../cluster/index.ts';
 import { loadDeployments } from '../../cluster/plan.ts';
 import { dial } from '../../cluster/wire.ts';
-import { insist, refusal, start } from './commands.fixture.ts';
+import { insist, outputOf, start } from './commands.fixture.ts';
 
 const pidsOf = async (cluster: RealCluster) => (await cluster.table()).map(([, pid]) => Number(pid)).filter(Boolean);
 
@@ -64,7 +64,7 @@ test('no APPEND is lost or doubled when leaders are killed under load, and data 
   io.disconnect();
   node.destroy();
 
-  expect(await refusal(cwd, `${command} --port 0`)).toMatch(`is in use by process ${cluster.pid}`);
+  expect(await outputOf(cwd, `${command} --port 0`)).toMatch(`is in use by process ${cluster.pid}`);
   const pids = await pidsOf(cluster);
   await cluster.ask('pause s1', /Paused/);
   process.kill(cluster.pid, 'SIGKILL');
@@ -76,7 +76,7 @@ test('no APPEND is lost or doubled when leaders are killed under load, and data 
   expect(acknowledged.filter((it) => !values.includes(it))).toEqual([]);
   const later = await pidsOf(again);
   expect([await again.kill('SIGINT'), later.length, later.filter(isRunning)]).toEqual([130, 3, []]);
-  expect(await refusal(cwd, `${command} --port 0 --servers 5`)).toMatch(/^2 .*belongs to another cluster.*servers 3/);
+  expect(await outputOf(cwd, `${command} --port 0 --servers 5`)).toMatch(/^2 .*belongs to another cluster.*servers 3/);
 });
 
 test('lab 07 changes its members, and a minority cannot write', async () => {
@@ -112,11 +112,11 @@ test.skipIf(process.platform === 'win32')(
 
     const wal = join(cwd, 'd/s1.wal');
     writeFileSync(wal, readFileSync(wal).fill('x', 150_000, 150_001));
-    expect(await refusal(cwd, `${command} --port 0`)).toMatch(/^2 s1 refuses to start: \S+ is damaged at byte \d+/);
+    expect(await outputOf(cwd, `${command} --port 0`)).toMatch(/^2 s1 refuses to start: \S+ is damaged at byte \d+/);
   },
 );
 
-test('a handler that throws or never returns stops its node, at its line, and restart runs the fixed code', async () => {
+test('a handler that throws or never returns stops its node at its line, and restart runs the fix', async () => {
   const cwd = makeTempFolder();
   cpSync(join(courseRoot, 'solutions/06-raft-replication'), cwd, {
     recursive: true,
@@ -154,7 +154,7 @@ test('servers with different programs form one cluster, and keep strangers out',
   expect(await insist(second, 'GET', 'k')).toBe('v');
   await first.ask('kill s2', /s2 runs elsewhere/);
   await first.ask('add s4', /s4 has no address/);
-  expect(await refusal(cwd, 'node c.json s1 --solution --port 0 --data other')).toMatch(
+  expect(await outputOf(cwd, 'node c.json s1 --solution --port 0 --data other')).toMatch(
     /^2 .*another program is using/,
   );
 
@@ -203,7 +203,7 @@ test('a taken port is refused', async () => {
   const taken = createServer().listen(port, '127.0.0.1');
   onTestFinished(() => void taken.close());
   for (const lab of ['06', '08'])
-    expect(await refusal(cwd, `cluster ${lab} --solution --data d --port ${port}`)).toMatch(/^2 .*using that.*--port/);
+    expect(await outputOf(cwd, `cluster ${lab} --solution --data d --port ${port}`)).toMatch(/^2 .*using that.*--port/);
 });
 
 test.for(listLabs().slice(0, 5))('every part of $id answers its example, also after a restart', async ({ id: lab }) => {
@@ -228,10 +228,10 @@ test.for(listLabs().slice(0, 5))('every part of $id answers its example, also af
 
 test('the nemesis passes the solution, and catches a store that forgets', async () => {
   const cwd = makeTempFolder();
-  expect(await refusal(cwd, 'cluster 07 --solution --nemesis 3')).toMatch(/^0 .*The history is linearizable/);
+  expect(await outputOf(cwd, 'cluster 07 --solution --nemesis 3')).toMatch(/^0 .*The history is linearizable/);
   const page = readFileSync(join(cwd, '.lockstep/cluster/raft-membership-solution-3-nemesis/report.html'), 'utf8');
   expect(page).toMatch(/Operations per second.*<rect class="\w+ band"/s);
   for (const [name, text] of readProgram('06-raft-replication', { kind: 'solution' }).files)
     writeFileSync(join(cwd, name), text.replace("this.values.get(key) ?? ''", "''"));
-  expect(await refusal(cwd, 'cluster 06 --path . --nemesis 1')).toMatch(/^1 .*not linearizable.*Rule .*Violation .*②/);
+  expect(await outputOf(cwd, 'cluster 06 --path . --nemesis 1')).toMatch(/^1 .*not linearizable.*Rule .*Violation .*②/);
 });

@@ -12,7 +12,7 @@ export async function start(...args: Parameters<typeof startCluster>): Promise<R
 }
 
 /** Resolves to the exit code and the output, on one line. */
-export async function refusal(cwd: string, words: string): Promise<string> {
+export async function outputOf(cwd: string, words: string): Promise<string> {
   const running = started(courseRoot, words.split(' '), [], cwd);
   return `${await running.ended} ${running.printed().replace(/\s+/g, ' ')}`;
 }

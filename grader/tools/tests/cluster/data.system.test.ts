@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { eventually } from '#dev/real-cluster';
 import { freePort, redisCli } from '#dev/redis';
 import { courseRoot, makeTempFolder } from '#grading';
-import { insist, refusal, start } from './commands.fixture.ts';
+import { insist, outputOf, start } from './commands.fixture.ts';
 import { testSlips } from './slips.fixture.ts';
 
 testSlips(4);
@@ -36,28 +36,33 @@ test('a server finds its data from any folder, is refused without them, and can 
   // Only s2 has the write now, and s3 could make a majority with an empty s2.
   const behind = await start(cwd, command('s3'));
   const empty = `${command('s2')} --data empty`;
-  expect(await refusal(cwd, `${empty} --port 0`)).toMatch(/^2 s2 refuses to start: s3 has seen it.*--replace/);
-  await behind.see(/s3 refused s2, because it has lost data/);
+  expect(await outputOf(cwd, `${empty} --port 0`)).toMatch(/^2 s2 refuses to start: s3 remembers writes.*--replace/);
+  await behind.see(/s3 refused s2, because it has lost some/);
   const moved = await start(elsewhere, command('s2'));
   expect(await insist(behind, 'GET', 'k')).toBe('new');
-  await moved.kill('SIGINT');
 
   const first = await start(cwd, command('s1'));
+  await insist(first, 'GET', 'k');
+  expect(await outputOf(cwd, `${empty} --replace --port 0`)).toMatch(/^2 .*s2 cannot be replaced now/);
+  await moved.kill('SIGINT');
   await insist(first, 'GET', 'k');
   const replaced = await start(cwd, `${empty} --replace`);
   await first.kill('SIGINT');
   expect(await insist(replaced, 'GET', 'k')).toBe('new');
   await replaced.kill('SIGINT');
-  expect(await refusal(cwd, `${command('s2')} --port 0`)).toMatch(/^2 s2 refuses to start: s3 has seen it/);
+  expect(await outputOf(cwd, `${command('s2')} --port 0`)).toMatch(/^2 s2 refuses to start: s3 remembers writes/);
 });
 
 test.skipIf(process.platform === 'win32')(
   'a server stops when its log goes, and replace is safe or refused',
   async () => {
     const cwd = makeTempFolder();
-    const cluster = await start(cwd, 'cluster 06 --solution --data d');
+    const cluster = await start(cwd, 'cluster 07 --solution --data d');
     await insist(cluster, 'SET', 'a', '1');
     await cluster.ask('replace s2', /s2 is still running/);
+    // The spare server will remember an earlier boot of s2 than the others do.
+    await cluster.ask('kill s4', /Killed/);
+    await cluster.ask('restart s2', /Restarted/);
     cpSync(join(cwd, 'd/s3.wal'), join(cwd, 'd/s2.wal'));
     await cluster.see(/s2 has stopped: \S+ was changed by another program while it was in use.*"replace s2"/);
     await insist(cluster, 'SET', 'a', '2');
@@ -68,12 +73,13 @@ test.skipIf(process.platform === 'win32')(
     );
     await cluster.ask('restart s3', /Restarted/);
     await eventually(async () => (await cluster.ask('replace s2', /Replaced|cannot be/))[0] === 'Replaced');
+    await cluster.ask('restart s4', /Restarted/);
     await cluster.ask('kill s1', /Killed/);
     expect(await insist(cluster, 'GET', 'a')).toBe('2');
 
     rmSync(join(cwd, 'd'), { recursive: true });
     expect(await redisCli(cluster.port, 'SET', 'b', '2')).toMatch(/^ERR outcome unknown/);
     await cluster.see(/was deleted or moved while it was in use/);
-    await cluster.ask('quit', /The data of s1, s2, s3 is gone from d/);
+    await cluster.ask('quit', /The data of s1, s2, s3, s4, s5 is gone from d/);
   },
 );

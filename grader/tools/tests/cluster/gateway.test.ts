@@ -44,15 +44,17 @@ describe.concurrent('the gateway', () => {
   });
 
   test.for([
-    ['redis-cli', '', true],
+    ['redis-cli --pipe', '', true],
+    ['redis-cli -3 --pipe', 'HELLO 3\r\n', true],
     ['redis-py', 'HELLO 3\r\nCLIENT SETINFO LIB-NAME redis-py\r\n', true],
     ['go-redis', 'HELLO 3\r\nCLIENT SETINFO LIB-NAME go-redis(,go1.26)\r\n', false],
-    ['an unknown library', 'HELLO 3\r\n', false],
+    ['go-redis 8, which does not introduce itself', '', false],
   ] as const)(
     'lets a slow pipeline run to its end only if it will not be resent: %s',
-    async ([, hello, isWhole], context) => {
+    async ([name, hello, isWhole], context) => {
       const { raw } = await gatewayTo(context, correct(), { delayMs: 50 });
-      const replies = await raw(hello + 'APPEND k x\r\n'.repeat(40));
+      const end = name.endsWith('--pipe') ? resp('ECHO', 'r'.repeat(20)) : '';
+      const replies = await raw(hello + 'APPEND k x\r\n'.repeat(40) + end);
       context.expect(replies.match(/^:0/gm)?.length === 40).toBe(isWhole);
     },
   );

@@ -52,9 +52,9 @@ test.for<[string, Partial<Wanted>, RegExp]>([
   ['05', { isExperiment: true }, /has no experiment/],
   ['06', { options: { maxEntries: 0 } }, /maxEntries must be a whole number from 1 to 64, but is 0/],
   ['06', { options: { compactAfter: 0.5 } }, /or null, but is 0.5/],
-  ['07', { options: { configuration: {} } }, /needs its own value of configuration/],
+  ['07', { options: { configuration: {} } }, /configuration cannot be changed/],
   ['08', { part: 'B', options: { quorum: 4 } }, /from 1 to 3/],
-  ['08', { part: 'C', servers: 2 }, /--servers from 3 to 5/],
+  ['08', { part: 'C', servers: 2 }, /--servers must be from 3 to 5/],
 ])('a cluster of lab %s with %j is refused', async ([lab, wanted, why]) => {
   await expect(plan(lab, wanted)).rejects.toThrow(why);
 });

@@ -2,9 +2,10 @@
 import { createCluster, createSentinel } from '@redis/client';
 import { Cluster, Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
-import { eventually, type RealCluster } from '#dev/real-cluster';
+import { eventually } from '#dev/real-cluster';
 import { redisCli, redisPipe } from '#dev/redis';
 import { makeTempFolder } from '#grading';
+import { callRedis } from '../../cluster/index.ts';
 import { start } from './commands.fixture.ts';
 
 const host = '127.0.0.1';
@@ -21,14 +22,9 @@ const write = (client: Client, key: string, value: string) =>
 const read = (client: Client, key: string, value: string) =>
   eventually(async () => (await client.get(key).catch(ignore)) === value);
 
-/** Resolves once the master and its replica have the same offset. */
-const replicated = (cluster: RealCluster, master: string, replica: string) =>
-  eventually(async () => {
-    const rows = await cluster.table();
-    const [one, other] = [master, replica].map((id) => rows.find(([node]) => node === id)?.filter(isCount)[2]);
-    return one === other;
-  });
-const isCount = (cell: string) => /^\d+$/.test(cell);
+/** Resolves once that many replicas have everything that the master on this port has. It must own the key "bar". */
+const replicated = (port: number, replicas: number) =>
+  eventually(async () => (await callRedis(port, ['SET', '{bar}', ''], ['WAIT', `${replicas}`, '100'])) === replicas);
 
 /** `program`: the flags that name it. */
 export function testRedis(program: string): void {
@@ -70,6 +66,7 @@ export function testRedis(program: string): void {
           return (await redisCli(await masterPort(), 'GET', key)) === value;
         });
     };
+    expect(await redisCli(cluster.port + 1, 'REPLICAOF', host, `${cluster.port + 3}`)).toMatch(/^ERR/);
     await io.set('kept', 'yes');
     expect(await io.wait(2, 0)).toBe(2);
     await writeEverywhere('first');
@@ -78,7 +75,7 @@ export function testRedis(program: string): void {
     await eventually(async () => (await masterPort()) !== cluster.port);
     await cluster.ask('heal', /a is now a replica/);
     await writeEverywhere('second');
-    await replicated(cluster, second ?? '', 'a');
+    await replicated(await masterPort(), 2);
     await cluster.ask(`kill ${second}`, /is now a master/);
     await writeEverywhere('third');
     for (const client of [io, node]) await read(client, 'kept', 'yes');
@@ -119,12 +116,12 @@ export function testRedis(program: string): void {
       /myself,master .* 0-5460\n.* 5461-10922\n.* 10923-16383\n/s,
     );
 
-    await replicated(cluster, 'a1', 'a2');
+    await replicated(port, 1);
     await cluster.ask('kill a1', /a2 is now a master/);
     await writeAll('second');
     await read(io, '{bar}kept', 'yes');
     await cluster.ask('restart a1', /a1 is now a replica of a2/);
-    await replicated(cluster, 'a2', 'a1');
+    await replicated(port + 1, 1);
     await cluster.ask('a1 CLUSTER FAILOVER TAKEOVER', /a2 is now a replica of a1/);
     await writeAll('third');
   });

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { makeTempFolder, readProgram } from '#grading';
-import { refusal } from './commands.fixture.ts';
+import { outputOf } from './commands.fixture.ts';
 import { testRedis } from './redis.fixture.ts';
 
 testRedis('--solution');
@@ -10,7 +10,7 @@ testRedis('--solution');
 test('the experiment says what an unfinished program lacks', async () => {
   const cwd = makeTempFolder();
   for (const [name, text] of readProgram('08-redis', { kind: 'skeleton' }).files) writeFileSync(join(cwd, name), text);
-  expect(await refusal(cwd, 'cluster 08 --experiment --path .')).toMatch(
+  expect(await outputOf(cwd, 'cluster 08 --experiment --path .')).toMatch(
     /^1 .*not ready for the experiment.*stopped at \S+:\d+: still to do.*npx lockstep grade 08/,
   );
 });

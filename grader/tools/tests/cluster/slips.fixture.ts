@@ -9,7 +9,7 @@ import { expect, test } from 'vitest';
 import { eventually } from '#dev/real-cluster';
 import { type KeyValueStore, makeTempFolder, type ProgramSource, readProgram, UsageError } from '#grading';
 import type { Input, Outcome } from '../../cluster/gateway/sessions.ts';
-import { Cluster, type ClusterPlan, planCluster, Sessions } from '../../cluster/index.ts';
+import { Cluster, type ClusterPlan, planCluster, Sessions, Shell } from '../../cluster/index.ts';
 
 const nodes = ['s1', 's2', 's3'] as const;
 /** The same folder at two earlier times, and the folders of other clusters. */
@@ -131,8 +131,11 @@ async function check(cluster: Cluster, insist: Insist, list: readonly Slip[]): P
   expect([...up, ...refusals.keys()].sort()).toEqual(nodes);
   expect(touched, 'an intact server was refused').toEqual(expect.arrayContaining([...refusals.keys()]));
   if (up.length < 2) return;
-  // If a server with a wrong log has got in, this leaves it with s3, which cannot correct it.
-  if (up.length === 3) await cluster.kill([touched.includes('s1') ? 's2' : 's1']);
+  const shell = new Shell(cluster, undefined, async () => true);
+  for (const id of [...refusals.keys()])
+    await eventually(async () => /^Replaced/.test(await shell.run(`replace ${id}`)));
+  // This leaves the server whose log was wrong, or has been replaced, with one that may be behind.
+  await cluster.kill([touched.includes('s1') ? 's2' : 's1']);
   for (const key of 'abc') expect(await insist({ kind: 'get', key })).toBe(key);
 }
 

@@ -53,7 +53,7 @@ beforeEach(() => {
   for (const file of [path, positionFileOf(path)]) fs.rmSync(file, { force: true });
 });
 
-test('a new log is synced before and after it gets its name, and a durable write before its marker and position', () => {
+test('a new log is synced before and after it gets its name, and a durable write before it is marked', () => {
   const ofFolder = process.platform === 'win32' ? [] : ['sync'];
   calls.length = 0;
   const wal = open(() => []);
@@ -150,14 +150,14 @@ test('a log contains its earlier positions and those of its peers after restarts
       contents,
     );
   const first = open(() => []);
-  first.remember('s2', { boot: 'b', records: 7 });
+  first.remember('s2', { boot: 'b', nth: 1, records: 7 });
   first.append([], false);
   const copy = fs.readFileSync(path);
   first.append([set('a')], true);
   first.close();
   reopen().close();
   const third = reopen();
-  expect([third.contains(first.synced), third.positionOf('s2')]).toEqual([true, { boot: 'b', records: 7 }]);
+  expect([third.contains(first.synced), third.positionOf('s2')]).toEqual([true, { boot: 'b', nth: 1, records: 7 }]);
   third.close();
 
   fs.writeFileSync(path, copy);
@@ -167,7 +167,15 @@ test('a log contains its earlier positions and those of its peers after restarts
   // Writing more does not make up for what is missing.
   for (const key of 'xyz') stale.append([set(key)], true);
   expect([stale.contains(first.synced), stale.contains(third.synced)]).toEqual([false, false]);
+  stale.require(first.synced);
   stale.close();
+  expect(reopen).toThrow(/lacks writes/);
+});
+
+test('a replacement stands for the boots up to the last one that was known, and for no later one', () => {
+  const wal = new Wal(path, identity, { ...noMetadata, replaced: 2 }, () => []);
+  expect([1, 2, 3].map((nth) => wal.contains({ boot: 'b', nth, records: 9 }))).toEqual([true, true, false]);
+  wal.close();
 });
 
 test.skipIf(process.platform === 'win32').for([

@@ -8,10 +8,13 @@ import type { ClusterOptions, ClusterStatus, Reply } from '../../messages.ts';
 import { keyIn } from '../rules/nodes.ts';
 import { runIdOf } from './sentinel.ts';
 import { dataCommands, error, HOST, OK, type Routing, replicationOf } from './server.ts';
+import type { Summary } from './summary.ts';
 
 const SLOTS = 16_384;
 
-export function serveClusterNode(node: RedisNode<ClusterStatus, Reply, ClusterOptions>): RedisService {
+type Status = Summary<ClusterStatus>;
+
+export function serveClusterNode(node: RedisNode<Status, Reply, ClusterOptions>): RedisService {
   const { shards, slots: table } = node.options;
   const portOf = (id: NodeId) => node.ports[id] ?? 0;
   const shardOf = (id: NodeId) => shards.find((it) => it.includes(id)) ?? [];
@@ -28,13 +31,13 @@ export function serveClusterNode(node: RedisNode<ClusterStatus, Reply, ClusterOp
     redirect: (kind, key, to) => ({ error: `${kind.toUpperCase()} ${node.slotOf(key)} ${HOST}:${portOf(to)}` }),
   };
 
-  const slots = ({ slots: rows, failed }: ClusterStatus): RedisReply =>
+  const slots = ({ slots: rows, failed }: Status): RedisReply =>
     rows.map(({ owner }, slot) => {
       const replicas = shardOf(owner).filter((id) => id !== owner && !failed.includes(id));
       return [...rangeOf(slot), ...[owner, ...replicas].map((id) => [HOST, portOf(id), runIdOf(id)])];
     });
 
-  const nodeLine = ({ slots: rows, failed }: ClusterStatus, id: NodeId): string => {
+  const nodeLine = ({ slots: rows, failed }: Status, id: NodeId): string => {
     const { owner = id, epoch = 0 } = rows.find((row) => shardOf(id).includes(row.owner)) ?? {};
     const flags = [id === node.self && 'myself', owner === id ? 'master' : 'slave', failed.includes(id) && 'fail'];
     const fields = [
@@ -49,7 +52,7 @@ export function serveClusterNode(node: RedisNode<ClusterStatus, Reply, ClusterOp
     return `${fields.join(' ')}\n`;
   };
 
-  const info = ({ slots: rows, failed, currentEpoch }: ClusterStatus): string => {
+  const info = ({ slots: rows, failed, currentEpoch }: Status): string => {
     const lost = rows.filter(({ owner }) => failed.includes(owner)).length;
     const fields = {
       // As with `cluster-require-full-coverage no`, the other shards go on while one has no master.
@@ -72,11 +75,11 @@ export function serveClusterNode(node: RedisNode<ClusterStatus, Reply, ClusterOp
     return OK;
   };
 
-  const fromStatus = (answer: (status: ClusterStatus) => RedisReply) => ({
+  const fromStatus = (answer: (status: Status) => RedisReply) => ({
     arity: [0, 0] as const,
     run: async () => answer(await node.status()),
   });
-  const nodes = (status: ClusterStatus) => shards.flatMap((ids) => ids.map((id) => nodeLine(status, id))).join('');
+  const nodes = (status: Status) => shards.flatMap((ids) => ids.map((id) => nodeLine(status, id))).join('');
   const commands: RedisCommands = {
     'CLUSTER SLOTS': fromStatus(slots),
     'CLUSTER NODES': fromStatus(nodes),

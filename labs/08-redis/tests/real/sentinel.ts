@@ -19,7 +19,7 @@ export function serveSentinel(node: RedisNode<SentinelStatus, unknown, SentinelO
   const describe = (id: NodeId, flags: string, more: { readonly [field: string]: string } = {}): RedisReply => ({
     fields: { name: `${HOST}:${portOf(id)}`, ip: HOST, port: portOf(id), runid: runIdOf(id), flags, ...more },
   });
-  // The status has an opinion only about the master. For the others, the connection must do.
+  // The status has an opinion only about the master. For the others, we go by whether they are connected.
   const flagsOf = (id: NodeId, role: string) => (node.reaches(id) ? role : `s_down,${role},disconnected`);
 
   const master = ({ master: id, configEpoch, sees }: SentinelStatus) =>
@@ -52,7 +52,7 @@ export function serveSentinel(node: RedisNode<SentinelStatus, unknown, SentinelO
     ROLE: { arity: [0, 0], run: () => ['sentinel', [MASTER_NAME]] },
   };
 
-  // Most clients leave an old master that is still reachable only because of this message.
+  // Without this message, most clients would stay with an old master that is still reachable.
   node.watch(({ master: next }, { master: old }) => {
     if (next !== old) node.publish('+switch-master', `${MASTER_NAME} ${HOST} ${portOf(old)} ${HOST} ${portOf(next)}`);
   });

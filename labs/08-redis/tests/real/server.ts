@@ -1,6 +1,7 @@
 /** The Redis commands of a server. Those with a key become requests to the student's program. */
 import type { NodeId, RedisClient, RedisCommands, RedisNode, RedisReply, RedisService } from '#course';
 import type { Reply, ServerOptions, ServerStatus } from '../../messages.ts';
+import type { Summary } from './summary.ts';
 
 export const HOST = '127.0.0.1';
 export const OK: RedisReply = { simple: 'OK' };
@@ -11,7 +12,7 @@ const WAIT_STEP = 1000;
 /** A day, in ms. */
 const WAIT_MAX = 86_400_000;
 
-type Server = RedisNode<ServerStatus, Reply, ServerOptions>;
+type Server = RedisNode<Summary<ServerStatus>, Reply, ServerOptions>;
 
 /** How keys reach the program, and how its redirections reach the client. */
 export interface Routing {
@@ -55,10 +56,13 @@ export function dataCommands(node: Server, connection: RedisClient, routing = di
   };
   const get = async ([key = '']: readonly string[]) =>
     translate(await node.ask({ type: 'get', client, key: routing.keyFor(key) }), key);
-  const set = async ([key = '', value = '', option]: readonly string[]) =>
-    option === undefined
-      ? translate(await node.ask({ type: 'set', client, key: routing.keyFor(key), value }), key)
-      : error('not executed: SET has no options here');
+  const set = async ([key = '', value = '', option]: readonly string[]) => {
+    if (option !== undefined) return error('not executed: SET has no options here');
+    const reply = await node.ask({ type: 'set', client, key: routing.keyFor(key), value });
+    // Watchers lag behind. If a sentinel has just demoted this server, they must disconnect the client first.
+    if (reply?.type === 'error' && reply.code === 'READONLY') await node.status();
+    return translate(reply, key);
+  };
   const wait = async (args: readonly string[]) => {
     const [replicas = 0, limit = 0] = args.map(Number);
     if (!args.every((it) => /^\d{1,9}$/.test(it)) || limit > WAIT_MAX)
@@ -66,7 +70,7 @@ export function dataCommands(node: Server, connection: RedisClient, routing = di
     const timeout = limit || WAIT_STEP;
     for (;;) {
       const reply = await node.ask({ type: 'wait', client, replicas, timeout }, timeout);
-      const goesOn = limit === 0 && reply?.type === 'waited' && reply.replicas < replicas && !connection.isClosing;
+      const goesOn = limit === 0 && reply?.type === 'waited' && reply.replicas < replicas && !connection.isEnding;
       if (!goesOn) return translate(reply);
     }
   };
@@ -80,7 +84,7 @@ export function dataCommands(node: Server, connection: RedisClient, routing = di
     GET: { arity: [1, 1], key: 'readonly', run: get },
     SET: { arity: [2, Number.POSITIVE_INFINITY], key: 'write', run: set },
     WAIT: { arity: [2, 2], run: wait },
-    DBSIZE: { arity: [0, 0], run: async () => (await node.status()).data.length },
+    DBSIZE: { arity: [0, 0], run: async () => (await node.status()).keys },
     ROLE: { arity: [0, 0], run: role },
   };
 }
@@ -104,7 +108,7 @@ export function serveServer(node: Server, isMonitored = false): RedisService {
     });
   const replicaOf = async ([host = '', port = '']: readonly string[]) => {
     const isHere = host === HOST || host === 'localhost';
-    const found = Object.keys(node.ports).find((id) => isHere && `${node.ports[id]}` === port && id !== node.self);
+    const found = node.peers.find((id) => isHere && `${node.ports[id]}` === port);
     const master = `${host} ${port}`.toUpperCase() === 'NO ONE' ? null : found;
     if (master === undefined) return error(`give NO ONE, or ${HOST} and the port of another server of this cluster`);
     node.receive({ type: 'replicaOf', master });
