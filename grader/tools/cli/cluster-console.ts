@@ -24,7 +24,7 @@ export async function runConsole(
   { plain, replace }: { readonly plain?: boolean; readonly replace?: boolean },
   { terminal, signal }: Context,
 ): Promise<ExitCode> {
-  const { cluster, sessions, program, data } = running;
+  const { cluster, sessions, gateway, program, data } = running;
   const { links, plan, local } = cluster;
   const { redis, replacement, example } = plan.deployment;
   const quit = new AbortController();
@@ -42,6 +42,7 @@ export async function runConsole(
   if (sessions === undefined && redis === undefined)
     links.on('output', (node, output) => say(`${node} outputs ${message(output, 200)}`));
   const isNew = await cluster.start(replace ? [] : local);
+  const port = await gateway?.listening;
   if (replace && replacement !== undefined) {
     say(`Copied the data of ${await replaceLogs(cluster, replacement, local)}.`);
     await cluster.restart(local);
@@ -64,7 +65,8 @@ export async function runConsole(
     return 'code' in built;
   };
   const shell = new Shell(cluster, sessions, reload);
-  const screen = terminal.interactive && !plain ? openClusterScreen(running, terminal, () => quit.abort()) : undefined;
+  const screen =
+    terminal.interactive && !plain ? openClusterScreen(running, port, terminal, () => quit.abort()) : undefined;
   print = screen?.print ?? write;
   screen?.print(printed);
   const run = async (line: string) => {
@@ -76,7 +78,7 @@ export async function runConsole(
     print(listing(terminal, rows).trimEnd().split('\n'));
   };
   // Never wrapped, so that a script can wait for it.
-  const command = connectCommand(running);
+  const command = connectCommand(cluster, port);
   print([command === undefined ? 'Ready.' : `Ready. Connect with: ${command}`]);
   if (awaitsLeader && links.leader() === undefined) say('No server has won an election yet.');
   if (redis !== undefined) {

@@ -62,15 +62,15 @@ export interface Running {
 }
 
 /** The command that connects `redis-cli`, if the cluster has a gateway or a Redis master. */
-export function connectCommand({ cluster, gateway }: Running): string | undefined {
-  const port = gateway?.port ?? cluster.redisPorts[cluster.masters()[0] ?? cluster.local[0] ?? ''];
+export function connectCommand(cluster: Cluster, gatewayPort: number | undefined): string | undefined {
+  const port = gatewayPort ?? cluster.redisPorts[cluster.masters()[0] ?? cluster.local[0] ?? ''];
   return port === undefined
     ? undefined
     : `redis-cli -p ${port} ${cluster.plan.deployment.redis?.cliFlags ?? ''}`.trim();
 }
 
-/** `lines` yields the typed commands. Ctrl-C and Ctrl-D call `quit`. */
-export function openClusterScreen(running: Running, terminal: Terminal, quit: () => void) {
+/** `port`: the gateway's. `lines` yields the typed commands. Ctrl-C and Ctrl-D call `quit`. */
+export function openClusterScreen(running: Running, port: number | undefined, terminal: Terminal, quit: () => void) {
   const { cluster, sessions, gateway, program } = running;
   const screen = terminal.openScreen(true);
   const lines = new PassThrough({ objectMode: true });
@@ -87,7 +87,7 @@ export function openClusterScreen(running: Running, terminal: Terminal, quit: ()
     const { width } = terminal;
     const rate = (totals.at(-1) ?? 0) - (totals[0] ?? 0);
     const title = shown(`Lab ${shortLab(cluster.plan.lab)} ${dot} ${programName(program)}`, unicode);
-    const clients = `${gateway === undefined ? '' : `${count(rate)} ops/s ${dot} `}${connectCommand(running) ?? ''}`;
+    const clients = `${gateway === undefined ? '' : `${count(rate)} ops/s ${dot} `}${connectCommand(cluster, port) ?? ''}`;
     const rule = ink.dim(divider.repeat(width));
     const top = [ink.bold(ends(title, clients, width, ellipsis)), '', ...tableOf(cluster, { ...style, width }), rule];
     let visible = shown(input.slice(-2 * width), unicode); // a pasted line may be long

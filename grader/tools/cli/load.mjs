@@ -14,7 +14,8 @@ export async function importBundle(path) {
     entry: `export * from '${path}';`,
     resolveDir: import.meta.dirname,
     outFile: 'cli.cjs',
-    external: ['esbuild', 'open'], // they look for executables next to their own files
+    // The first two look for executables next to their own files. ioredis is large, and few commands need it.
+    external: ['esbuild', 'open', 'ioredis'],
   }).catch(() => undefined); // one missing package stops the build, but `doctor` can still run and name it
   return bundle?.file === undefined ? importSource(path) : require(bundle.file);
 }

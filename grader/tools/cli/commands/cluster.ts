@@ -173,8 +173,9 @@ async function underNemesis(running: Running, seconds: number, context: Context)
   const sessions = running.sessions as Sessions; // `planCluster` has checked that the lab has a store
   const gateway = running.gateway as Gateway; // as above
   await cluster.start();
+  const port = await gateway.listening;
   const goal = `Clients work for ${seconds} s while servers are killed, paused and partitioned.`;
-  terminal.out(paragraph(terminal, `Ready. ${goal} Redis clients on port ${gateway.port} are checked too.`));
+  terminal.out(paragraph(terminal, `Ready. ${goal} Redis clients on port ${port} are checked too.`));
   const start = context.now();
   const progress = setInterval(() => {
     const elapsed = Math.min(seconds, Math.floor((context.now() - start) / 1000));

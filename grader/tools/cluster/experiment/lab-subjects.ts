@@ -63,10 +63,11 @@ export async function startLabStore(lab: LabCluster): Promise<Subject> {
   };
   try {
     await cluster.start();
-    const isWritable = unlessFailed(lab, async () => (await callRedis(gateway.port, ['SET', 'ready', 'yes'])) === 'OK');
+    const port = await gateway.listening;
+    const isWritable = unlessFailed(lab, async () => (await callRedis(port, ['SET', 'ready', 'yes'])) === 'OK');
     await waitUntil(async () => (await isWritable()) && !!cluster.links.leader(), 'It never acknowledged a write.');
     return {
-      client: { host: '127.0.0.1', port: gateway.port },
+      client: { host: '127.0.0.1', port },
       hasWait: false,
       ...faultsOf(cluster, cluster.links.leader()?.id ?? ''),
       isSettled: isWritable,

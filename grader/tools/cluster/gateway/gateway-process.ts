@@ -8,14 +8,15 @@ import type { GatewayNews, GatewayOrder, GatewaySetup } from './control.ts';
 import type { Input } from './sessions.ts';
 
 export interface Gateway {
-  readonly port: number;
+  /** Resolves to its port, on loopback. Rejects with a UsageError if that is taken. */
+  readonly listening: Promise<number>;
   /** How many operations it has answered, as of a moment ago. */
   answered(): number;
   /** Answers the commands that have arrived, and ends. Resolves to the history, if it was recorded. */
   close(): Promise<readonly Operation<Input>[]>;
 }
 
-/** Call it before the cluster starts. Listens on loopback only. Throws a UsageError if the port is taken. */
+/** Call it before the cluster starts. It does not wait for the process, which starts while the nodes do. */
 export async function openGateway(cluster: Cluster, port: number, recordsHistory = false): Promise<Gateway> {
   const resolveDir = fileURLToPath(new URL('.', import.meta.url));
   const { file } = await bundleEntry({ entry: "import './main.ts';", resolveDir, outFile: 'gateway.cjs' });
@@ -45,14 +46,15 @@ export async function openGateway(cluster: Cluster, port: number, recordsHistory
   });
   const { credentials, plan, links } = cluster;
   send({ credentials, deployment: plan.file, nodes: plan.nodes, port, recordsHistory });
-  const opened = await listening;
   links.on('pointed', (node, address) => send({ kind: 'point', node, address }));
-  void ended.then(() => {
+  const reportExit = async () => {
+    await ended;
     if (history === undefined)
       cluster.notice('The gateway has exited unexpectedly. Quit, and start the cluster again.');
-  });
+  };
+  listening.then(reportExit, () => {}); // the caller reports that error
   return {
-    port: opened,
+    listening,
     answered: () => answered,
     async close() {
       send({ kind: 'close' });

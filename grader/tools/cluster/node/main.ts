@@ -105,7 +105,7 @@ async function run(setup: NodeSetup): Promise<void> {
     onAmnesia(witness, position) {
       wal.require(position);
       const what = `${witness} remembers writes by ${self} that are missing from ${setup.wal}`;
-      const cause = `Either this folder is new or an old backup, or you reset the cluster but kept the data of ${witness}`;
+      const cause = `Either this folder is new or an old backup, or you reset the cluster but kept ${witness}'s data`;
       runtime.fail(new UnusableLog(`${what}. ${cause}`));
     },
     async donate(wantsStorage) {

@@ -44,7 +44,7 @@ export function testRedis(program: string): void {
     await cluster.ask('b SET k v', /"OK"/);
     await eventually(async () => (await redisCli(c, 'GET', 'k')) === 'v');
     await cluster.ask('restart a', /Restarted/);
-    expect(await redisCli(a, 'DBSIZE')).toBe('0');
+    expect(await redisCli(a, 'ROLE')).toMatch(/^master/); // nobody has told it about b
   });
 
   test(`${program}: Sentinel clients find the master, and follow it through a partition and a kill`, async () => {
