@@ -32,7 +32,9 @@ export function testRedis(program: string): void {
 
   test(`${program}: redis-cli replicates, waits and fails over by hand`, async () => {
     const cluster = await startPart('A');
-    const [a = 0, b = 0, c = 0] = [0, 1, 2].map((place) => cluster.port + place);
+    const a = cluster.port;
+    const b = cluster.port + 1;
+    const c = cluster.port + 2;
     const commands = Array.from({ length: 10_000 }, (_, n) => `SET key${n} é${n}\r\n`);
     expect(await redisPipe(a, `${commands.join('')}WAIT 2 0\r\n`)).toMatch('errors: 0, replies: 10001');
     expect([await redisCli(b, 'GET', 'key9999'), await redisCli(c, 'DBSIZE')]).toEqual(['é9999', '10000']);
