@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { checkLinearizable, checkSequential, keyValue, type Operation } from '#course';
-import { models, satisfies, strongest } from '../tests/consistency.ts';
-import { drawings, parse } from '../tests/histories.ts';
+import { digestOf, digests, models } from '../tests/classification.ts';
+import { satisfies, strongest } from './consistency.fixture.ts';
+import { drawings, parse } from './histories.fixture.ts';
 
 test.each([
   ['h0', 'sequential'],
@@ -18,6 +19,11 @@ test.each([
 ])('%s is %s', (id, model) => {
   const operations = parse(drawings[id] ?? '');
   expect(strongest(operations)).toBe(model);
+});
+
+test('the hidden tests accept exactly the strongest model of each graded history', () => {
+  for (const [id, drawing] of Object.entries(drawings).slice(1))
+    expect(models.filter((model) => digests.includes(digestOf(id, model)))).toEqual([strongest(parse(drawing))]);
 });
 
 test.each(Object.keys(drawings))('%s satisfies every model weaker than its strongest', (id) => {

@@ -1,7 +1,17 @@
 /** Lab 00, part C: checks the model given for each history in the handout, and explains why a wrong answer is wrong. */
-import { type Json, propertyTest } from '#course';
-import { type Model, models, satisfies, strongest } from './consistency.ts';
-import { drawings, parse } from './histories.ts';
+import { drawFrom, type Json, propertyTest } from '#course';
+
+/** From the strongest to the weakest. Every history in the handout that satisfies one satisfies the later ones too. */
+export const models = ['linearizable', 'sequential', 'causal', 'eventual'] as const;
+export type Model = (typeof models)[number];
+
+export const digestOf = (history: string, model: Model): number => drawFrom(0).integer(0, 999_999, history, model);
+
+/**
+ * The digests of the correct answers, sorted. Students get this file in minified form, and could paste a table of
+ * answers or a checker. `../evidence/consistency.test.ts` verifies the digests with such a checker.
+ */
+export const digests = [128803, 240409, 317544, 421056, 720245, 738739, 904108, 910369, 952866];
 
 const meaning: { readonly [M in Model]: string } = {
   linearizable: 'no single sequence explains every read and preserves both each client’s order and real-time order',
@@ -11,12 +21,11 @@ const meaning: { readonly [M in Model]: string } = {
 };
 
 function judge(id: string, answer: Json): string | undefined {
-  const operations = parse(drawings[id] ?? '');
-  const expected = strongest(operations);
+  const isCorrect = (model: Model) => digests.includes(digestOf(id, model));
   const given = models.find((model) => model === answer);
-  if (given === expected) return undefined;
   if (given === undefined) return `the four models are ${models.join(', ')}.`;
-  return satisfies(operations, given)
+  if (isCorrect(given)) return undefined;
+  return models.slice(0, models.indexOf(given)).some(isCorrect)
     ? 'the history satisfies that model, but also a stronger one.'
     : `${meaning[given]}.`;
 }
