@@ -1,5 +1,4 @@
 /** Serves a lab's page on this machine. It sends the program whenever a file is saved, and grades it on request. */
-import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers/promises';
@@ -52,8 +51,6 @@ export async function serve(served: Served): Promise<Serving> {
   const first = await read();
   const events = new EventStream<ServerEvent>();
   const grader = new Grader(served, events);
-  // The page contains the student's code, and other users of this machine can reach the port.
-  const base = `/${randomUUID().slice(-12)}/`;
 
   const contentAt = async (path: string): Promise<string | Uint8Array | undefined> => {
     const challenge = lab.playground.menu.challenges.find(({ id }) => path === `graphs/${id}.json.gz`);
@@ -62,17 +59,15 @@ export async function serve(served: Served): Promise<Serving> {
     if (path === 'playground.js') return workerCode(lab.manifest, 'all');
     return path.startsWith(SITE) ? siteFile(path.slice(SITE.length)) : undefined;
   };
-  const server = await listenOnLoopback(port, 'npx lockstep play', async (request, response) => {
+  const server = await listenOnLoopback(port, 'npx lockstep play', async (path, response, request) => {
     const send = (status: number, name: string, body: string | Uint8Array) =>
       response.writeHead(status, { 'content-type': contentTypeOf(name), 'cache-control': 'no-store' }).end(body);
-    const { url = '' } = request;
-    const path = url.startsWith(base) ? url.slice(base.length) || 'index.html' : '';
     try {
       if (path === 'events') return events.add(response, await latest);
       if (path === 'grade') return send(200, 'outcome.json', JSON.stringify(await grader.answer(request, response)));
-      const content = await contentAt(decodeURIComponent(path));
+      const content = await contentAt(path);
       if (content !== undefined) return send(200, path, content);
-      return send(404, 'error.txt', 'There is no such page. Use the whole address that the command printed.');
+      return send(404, 'error.txt', 'There is no such page.');
     } catch (error) {
       return send(500, 'error.txt', messageOf(error));
     }
@@ -95,7 +90,7 @@ export async function serve(served: Served): Promise<Serving> {
     });
   });
   return {
-    address: `${server.origin}${base}`,
+    address: server.address,
     async close() {
       await Promise.all([watcher.close(), latest, server.close()]);
       await grader.idle;

@@ -1,26 +1,41 @@
-/** What the lecture site's server and that of a lab's page have in common: only this machine can reach them. */
+/**
+ * What the lecture site's server and that of a lab's page have in common. They serve answers and students' code, which
+ * must not reach another machine, another user of this machine, or another web site in the same browser.
+ */
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer, type RequestListener, type ServerResponse } from 'node:http';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname } from 'node:path';
 import { UsageError } from '#grading';
 
 export interface LoopbackServer {
-  /** "http://localhost:4300" */
-  readonly origin: string;
+  /** The secret path below which everything is served: "/1f0c9a7e52d4/". */
+  readonly base: string;
+  /** "http://localhost:4300/1f0c9a7e52d4/" */
+  readonly address: string;
   close(): Promise<void>;
 }
 
-/** A `port` of 0 picks a free one. Throws a UsageError, which suggests running `command` with another port. */
+/**
+ * A `port` of 0 picks a free one. `answer` gets the decoded path below `base`, in which a folder stands for its
+ * index.html. Throws a UsageError, which suggests running `command` with another port.
+ */
 export async function listenOnLoopback(
   port: number,
   command: string,
-  answer: RequestListener,
+  answer: (path: string, response: ServerResponse, request: IncomingMessage) => unknown,
 ): Promise<LoopbackServer> {
+  const base = `/${randomUUID().slice(-12)}/`;
   const server = createServer((request, response) => {
-    // Prevents DNS rebinding: another site could point its own name at this machine and read the answers.
-    if (/^(localhost|127\.0\.0\.1)(:\d+)?$/.test(request.headers.host ?? '')) answer(request, response);
-    else response.writeHead(403).end();
+    const { url = '' } = request;
+    const refuse = (status: number, text: string) =>
+      response.writeHead(status, { 'content-type': contentTypeOf('error.txt') }).end(text);
+    response.setHeader('cross-origin-resource-policy', 'same-origin');
+    response.setHeader('referrer-policy', 'same-origin');
+    if (isForeign(request)) refuse(403, 'Other sites may not load anything from this server.');
+    else if (url.startsWith(base)) answer(pathOf(url.slice(base.length - 1)), response, request);
+    else refuse(404, `There is no such page. Use the whole address that \`${command}\` printed.`);
   }).listen(port, '127.0.0.1');
   await once(server, 'listening').catch(({ code }: NodeJS.ErrnoException) => {
     const why =
@@ -29,12 +44,34 @@ export async function listenOnLoopback(
     throw new UsageError(`Port ${port} ${why}. Choose another one: ${command} --port ${other}`);
   });
   return {
-    origin: `http://localhost:${(server.address() as AddressInfo).port}`, // it listens on TCP
+    base,
+    address: `http://localhost:${(server.address() as AddressInfo).port}${base}`, // it listens on TCP
     async close() {
       server.closeAllConnections();
       await once(server.close(), 'close');
     },
   };
+}
+
+function isForeign({ headers, method }: IncomingMessage): boolean {
+  // Prevents DNS rebinding: another site could point its own name at this machine.
+  if (!/^(localhost|127\.0\.0\.1)(:\d+)?$/.test(headers.host ?? '')) return true;
+  if (headers.origin !== undefined && headers.origin !== `http://${headers.host}`) return true;
+  // A page that links to us cannot read what the link opens. Another port of localhost counts as "same-site".
+  const isLink = method === 'GET' && headers['sec-fetch-mode'] === 'navigate';
+  return !isLink && ['cross-site', 'same-site'].includes(String(headers['sec-fetch-site']));
+}
+
+function pathOf(url: string): string {
+  const path = url
+    .replace(/[?#].*/, '')
+    .replace(/\/$/, '/index.html')
+    .slice(1);
+  try {
+    return decodeURIComponent(path);
+  } catch {
+    return path;
+  }
 }
 
 const contentTypes: { readonly [ending: string]: string } = {

@@ -2,6 +2,7 @@
  * Used only while the site is being served. Updates a changed page in place, and shows the problems of a failed build.
  */
 let shown = Number(document.querySelector<HTMLMetaElement>('meta[name=version]')?.content);
+const events = new URL('live', (document.currentScript as HTMLScriptElement).src); // it is a classic script
 let source: EventSource | undefined;
 
 /** The first formula adds a style sheet to a page, and the first challenge changes its content security policy. */
@@ -64,7 +65,7 @@ async function update({ data }: MessageEvent<string>): Promise<void> {
 /** A browser allows six connections to one server, so background tabs release theirs. */
 function listen(): void {
   source?.close();
-  source = document.hidden ? undefined : new EventSource('/live');
+  source = document.hidden ? undefined : new EventSource(events);
   source?.addEventListener('message', update);
 }
 addEventListener('DOMContentLoaded', listen);

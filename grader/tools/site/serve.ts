@@ -1,5 +1,5 @@
 /** Serves the site locally, rebuilds it on every change, and notifies open pages. */
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { ServerResponse } from 'node:http';
 import { join, relative, sep } from 'node:path';
 import { watch } from 'chokidar';
 import { isClutter } from '#grading';
@@ -9,7 +9,7 @@ import type { Built, Edition, Publisher } from './publisher.ts';
 import { describeProblem } from './sources.ts';
 
 export interface Serving {
-  /** "http://localhost:4300/" */
+  /** See `LoopbackServer`. */
   readonly address: string;
   close(): Promise<void>;
 }
@@ -33,12 +33,13 @@ export async function serve(
   let problems: readonly string[] = [];
   let version = 0;
 
-  const answer = async (request: IncomingMessage, response: ServerResponse) => {
+  const answer = async (path: string, response: ServerResponse): Promise<unknown> => {
     await building;
-    const path = pathOf(request.url ?? '');
+    const { base } = server;
     if (path === 'live') return pages.add(response, { version, problems });
     if (path === 'live.js') return response.writeHead(200, { 'content-type': contentTypeOf(path) }).end(live);
-    if (files?.has(`${path}/index.html`)) return response.writeHead(302, { location: encodeURI(`/${path}/`) }).end();
+    if (files?.has(`${path}/index.html`))
+      return response.writeHead(302, { location: encodeURI(`${base}${path}/`) }).end();
     const found = files?.get(path);
     const name = found === undefined ? 'missing.html' : path;
     response.writeHead(found === undefined ? 404 : 200, {
@@ -48,8 +49,8 @@ export async function serve(
     const content =
       found ??
       '<!doctype html><html lang="en"><head><title>No such page</title></head><body><p>There is no such page. ' +
-        '<a href="/">All chapters</a></p>';
-    const head = `<meta name="version" content="${version}"><script src="/live.js"></script></head>`;
+        `<a href="${base}">All chapters</a></p>`;
+    const head = `<meta name="version" content="${version}"><script src="${base}live.js"></script></head>`;
     return response.end(name.endsWith('.html') ? String(content).replace('</head>', () => head) : content);
   };
 
@@ -97,7 +98,7 @@ export async function serve(
   building = building.then(build);
   await building;
   return {
-    address: `${server.origin}/`,
+    address: server.address,
     async close() {
       clearTimeout(timer);
       await building;
@@ -105,16 +106,4 @@ export async function serve(
       await server.close();
     },
   };
-}
-
-function pathOf(url: string): string {
-  const path = url
-    .replace(/[?#].*/, '')
-    .replace(/\/$/, '/index.html')
-    .slice(1);
-  try {
-    return decodeURIComponent(path);
-  } catch {
-    return path;
-  }
 }

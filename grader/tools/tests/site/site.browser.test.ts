@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { barriers } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
 import { courseRoot } from '#grading';
+import { listenOnLoopback } from '../../loopback/index.ts';
 import { type Edition, Publisher, serve } from '../../site/index.ts';
 import { figures, given, notes, smallCourse, withChallenge } from './course.fixture.ts';
 
@@ -225,6 +226,25 @@ describe('in a site where programs run', () => {
     await page.getByRole('button', { name: 'Step 4' }).click();
     expect(await page.locator('.caption').textContent()).toContain('the choice stands');
   });
+});
+
+test("another site cannot load the instructors' scripts, even if it knows their address", async () => {
+  const publisher = new Publisher(smallCourse().root);
+  const serving = await serve(
+    publisher,
+    () => edition,
+    0,
+    () => {},
+  );
+  const other = await listenOnLoopback(0, '', (_, response) => response.end('<!doctype html>'));
+  onTestFinished(async () => void (await Promise.all([serving.close(), other.close()])));
+  const scripts = [...(await publisher.build(edition)).files.keys()].filter((path) => path.endsWith('.js'));
+  expect(scripts.join()).toContain('search');
+  const { page } = await visit(other.address);
+  for (const url of scripts.map((path) => serving.address + path)) {
+    expect((await fetch(url)).status).toBe(200);
+    await expect(page.addScriptTag({ url })).rejects.toThrow();
+  }
 });
 
 test('a save shows at the same scroll position, and a broken one leaves the last good page', async () => {
