@@ -61,6 +61,38 @@ export function readTable(path: string, shown: string): Table {
   return { shown, head, rows: rest.map(padded) };
 }
 
+/**
+ * Calls `read` for each row, with its place ("marks.csv:7"). If `read` throws a UsageError for some rows, this throws
+ * one that lists them all, each with its place.
+ */
+export function readRows<T>({ shown, head, rows }: Table, read: (cells: Row['cells'], place: string) => T): T[] {
+  const mistakes: string[] = [];
+  const values: T[] = [];
+  for (const { line, cells } of rows) {
+    const place = `${shown}:${line}`;
+    try {
+      if (cells.slice(head.length).some((it) => it !== ''))
+        throw new UsageError('There are more cells than columns. Put a value with a comma in quotes.');
+      values.push(read(cells, place));
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      mistakes.push(`${place}: ${error.message}`);
+    }
+  }
+  const more = mistakes.length > MISTAKES_MAX ? [`… and ${mistakes.length - MISTAKES_MAX} more.`] : [];
+  if (mistakes.length > 0) throw new UsageError([...mistakes.slice(0, MISTAKES_MAX), ...more].join('\n'));
+  return values;
+}
+
+const MISTAKES_MAX = 20;
+
+/** With single spaces, and without the ' that `csvOf` puts in front of a formula. For comparing what a person typed. */
+export const spaced = (text: string): string =>
+  text
+    .replace(/^'(?=[=+\-@])/, '')
+    .replace(/\s+/g, ' ')
+    .trim();
+
 /** The index of the first column that has one of these lower-case names, or -1. */
 export const columnOf = ({ head }: Table, ...names: readonly string[]): number =>
   names.map((name) => head.findIndex((it) => it.toLowerCase() === name)).find((it) => it >= 0) ?? -1;

@@ -1,8 +1,17 @@
 /** Sets of files, as a folder or a zip archive. Every function that writes throws an `Unwritten` on failure. */
 import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
-import { createWriteStream, existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import {
+  createWriteStream,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
+import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
@@ -53,6 +62,21 @@ export const contentAt = (folder: string, path: string): Buffer | undefined =>
   existsSync(join(folder, path)) && statSync(join(folder, path)).isFile()
     ? readFileSync(join(folder, path))
     : undefined;
+
+/** A path for a message: relative, unless that is longer. */
+export const shownFrom = (cwd: string, path: string): string =>
+  [relative(cwd, path) || '.', path].sort((a, b) => a.length - b.length)[0] ?? path;
+
+/** Whether `inner` is `outer` or is inside it, even through links. Both are absolute, and need not exist. */
+export function isWithin(outer: string, inner: string): boolean {
+  const way = relative(realPathOf(outer), realPathOf(inner));
+  return way.split(sep)[0] !== '..' && !isAbsolute(way);
+}
+
+function realPathOf(path: string): string {
+  if (existsSync(path)) return realpathSync.native(path);
+  return dirname(path) === path ? path : join(realPathOf(dirname(path)), basename(path));
+}
 
 const isScript = (content: Content): boolean => String(content.slice(0, 2)) === '#!';
 

@@ -13,18 +13,28 @@
  * - `autograder.ts` grades on hosted platforms, and `new-lab.ts` copies `example/`.
  */
 
-export { type CourseFile, loadCourseFile, partsIn, scheduleOf, today } from '../course-file/index.ts';
+export {
+  assignmentOf,
+  type CourseFile,
+  loadCourseFile,
+  partsIn,
+  scheduleOf,
+  testedParts,
+  today,
+} from '../course-file/index.ts';
 export { autograderFiles, type Platform } from './autograder.ts';
 export { type GradedClass, runClass } from './class.ts';
-export { remove, writeFiles, writeZip } from './files.ts';
+export { remove, shownFrom, writeFiles, writeZip } from './files.ts';
+export { cellOf } from './gradebook/grade.ts';
 export { type Released, releasedBy } from './gradebook/released.ts';
-export { cellOf, termOf, writeGradebook } from './gradebook/term.ts';
+export { termOf, writeGradebook } from './gradebook/term.ts';
 export type { ClassProgress } from './grading/grade-class.ts';
 export { localGraders } from './grading/graders.ts';
 export { newLab } from './new-lab.ts';
-export { type ClassOptions, type OpenClass, openClass, shownFrom } from './open-class.ts';
+export { type ClassOptions, type OpenClass, openClass } from './open-class.ts';
 export { claimFolder } from './results/folder.ts';
 export { diffLines, namesOf, overviewLines, pointsOf, reviewLines, tableLines } from './results/tables.ts';
+export { accountWords } from './results/uploads.ts';
 export { noteReleases } from './similarity/released.ts';
 export { attemptsAt } from './student-copy/destination.ts';
 export { earlierCopy, makeStudentCopy } from './student-copy/make.ts';

@@ -18,6 +18,8 @@ export function contentsOf(graded: GradedClass, opened: OpenClass): Line[] {
     ],
     ['similarity.txt', alike],
     ['grades.csv', 'the grades, for a spreadsheet; junit.xml has each rule'],
+    ['uploads.csv', 'what became of each entry of the submissions'],
+    ['history.csv', 'every change to a grade'],
     ['class.html', 'how the class did, and its commonest mistakes, to show in a lecture'],
     ['feedback/', 'a folder for each student, ready to return'],
     ...exportLines(graded, opened),

@@ -2,14 +2,27 @@
 import { Argument, Option } from 'commander';
 import type { Platform } from '../classroom/index.ts';
 import type { ClassArguments } from './commands/class.ts';
+import type { GradebookArguments } from './commands/gradebook.ts';
 import type { HandoutArguments } from './commands/handout.ts';
-import { type Commands, day, moment, positive } from './flags.ts';
+import { type Commands, day, moment, partLetter, positive } from './flags.ts';
 
 const aLab = 'a number such as 01, or part of a name';
 const platform = () =>
   new Argument('<platform>').choices(['gradescope', 'prairielearn', 'classroom50'] satisfies Platform[]);
 const jobs = () =>
   new Option('--jobs <n>', 'how many submissions to grade in parallel (default: one per core)').argParser(positive);
+const part = () =>
+  new Option('--part <letter>', 'if course.yaml splits the lab: the assignment that has this part').argParser(
+    partLetter,
+  );
+const roster = () =>
+  new Option('--roster <file>', "Moodle's grading worksheet, Canvas's gradebook, or a CSV with id and name");
+const layout = () =>
+  new Option('--layout <layout>', 'how to read the names of the uploads, if they are ambiguous').choices([
+    'canvas',
+    'folders',
+  ]);
+const allowLower = () => new Option('--allow-lower', 'go ahead even if that lowers or removes recorded grades');
 
 export function classroomCommands({ add, context, end }: Commands): void {
   add('handout', 'create or update the student copy of the course')
@@ -27,7 +40,11 @@ export function classroomCommands({ add, context, end }: Commands): void {
       '<submissions>',
       'a folder with one subfolder or archive per student, or a Moodle, Canvas or Gradescope export',
     )
-    .option('--roster <file>', "Moodle's grading worksheet, Canvas's gradebook, or a CSV with id and name")
+    .addOption(part())
+    .addOption(roster())
+    .option('--add', 'add these uploads to those that were graded before, as for a batch of late work')
+    .addOption(allowLower())
+    .addOption(layout())
     .option('--adjustments <file>', 'overrides, extensions and comments (default: adjustments.csv in the results)')
     .option('--out <folder>', 'where to write the results (default: as course.yaml says, or in NAME-results/NN)')
     .option('--diff', 'instead of the table, show who gained or lost points when the results last changed')
@@ -48,11 +65,12 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .action(async (lab: string, submissions: string, flags: Omit<ClassArguments, 'lab' | 'submissions'>) =>
       end(await (await import('./commands/class.ts')).gradeClass({ ...flags, lab, submissions }, context)),
     );
-  add('gradebook', 'combine the lab results into one table for the term')
+  add('gradebook', 'combine the lab results and other marks into one table for the term')
     .argument('[folders...]', 'folders with results from `class` (default: the one in course.yaml)')
     .option('--out <file>', 'where to write the table (default: gradebook.csv, with the results)')
-    .action(async (folders: string[], { out }: { out?: string }) =>
-      end(await (await import('./commands/gradebook.ts')).gradebook({ folders, out }, context)),
+    .addOption(allowLower())
+    .action(async (folders: string[], flags: Omit<GradebookArguments, 'folders'>) =>
+      end(await (await import('./commands/gradebook.ts')).gradebook({ ...flags, folders }, context)),
     );
   add('worker', 'grade submissions queued by `class --queue`, until Ctrl-C')
     .requiredOption('--queue <url>', 'redis://host:6379')
@@ -64,8 +82,9 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .argument('<lab>', aLab)
     .addArgument(platform())
     .option('--out <path>', 'where to write it (default: in .lockstep/)')
-    .action(async (lab: string, platform: Platform, { out }: { out?: string }) =>
-      end(await (await import('./commands/autograder.ts')).autograder({ lab, platform, out }, context)),
+    .addOption(part())
+    .action(async (lab: string, platform: Platform, flags: { out?: string; part?: string }) =>
+      end(await (await import('./commands/autograder.ts')).autograder({ ...flags, lab, platform }, context)),
     );
   add('new', 'create your own lab from a small working example')
     .argument('<name>', 'the folder name, such as 20-ring-election')

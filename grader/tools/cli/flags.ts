@@ -108,3 +108,12 @@ export function moment(text: string): Time {
   if (time === undefined) throw new InvalidArgumentError('Use the format 2027-03-01T23:59, or 2027-03-01T23:59-08:00.');
   return time;
 }
+
+/** A report or a page never has one of these names, so the shell has probably completed the name of an input. */
+export function outputFile(text: string): string {
+  if (/\.(ts|csv|ya?ml|zip|lockstep|course-key)$|(^|[/\\])(lab|package)\.json$/i.test(text))
+    throw new InvalidArgumentError(
+      "That could overwrite a program, a saved run or the course's data. Choose another name.",
+    );
+  return text;
+}

@@ -57,7 +57,7 @@ function renderedFiles(root: string, { lectures }: Context): Served['siteFile'] 
     publisher ??= load();
     const files =
       built.get(chapter) ??
-      publisher.then(async (it) => (await it.build({ readers: 'instructors', day: it.today() }, chapter)).files);
+      publisher.then(async (it) => (await it.build({ readers: 'instructors', day: it.dayOf() }, chapter)).files);
     built.set(chapter, files);
     return (await files).get(path);
   };

@@ -3,7 +3,7 @@ import { type Command, Option } from 'commander';
 import { didYouMean } from '#engine';
 import type { EditionFlags } from './commands/lectures.ts';
 import type { ShowArguments } from './commands/show.ts';
-import { type Commands, day, portNumber } from './flags.ts';
+import { type Commands, day, outputFile, portNumber } from './flags.ts';
 
 const withEdition = (command: Command, readers: EditionFlags['edition']): Command =>
   command
@@ -63,7 +63,7 @@ export function lectureCommands({ add, context, end }: Commands): void {
     )
     .option('--test <id>', 'search only the world of this test')
     .addOption(new Option('--format <format>', 'default: text, or svg if --out ends in .svg').choices(['text', 'svg']))
-    .option('--out <file>', 'write the run to this file')
+    .option('--out <file>', 'write the run to this file', outputFile)
     .action(async (lab: string, flags: Omit<ShowArguments, 'lab'>) =>
       end(await (await import('./commands/show.ts')).show({ ...flags, lab }, context)),
     );

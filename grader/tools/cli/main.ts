@@ -23,6 +23,7 @@ import {
   eventNumber,
   type GradeFlags,
   officialOf,
+  outputFile,
   partLetter,
   portNumber,
   positive,
@@ -176,7 +177,7 @@ class CommandLine {
           .choices(['text', 'json', 'html', 'junit', 'problems'])
           .default('text'),
       )
-      .option('--out <file>', 'also write the report to this file')
+      .option('--out <file>', 'also write the report to this file', outputFile)
       .option('--official', 'derive the seeds from the course key; requires --student')
       .option('--key <key>', 'the course key (default: the LOCKSTEP_KEY environment variable, or the file .course-key)')
       .option('--student <id>', 'the student to derive the seeds for')
@@ -307,7 +308,7 @@ class CommandLine {
       .option('--seeds <n>', 'seeds per storm for the programs that must pass', positive, 1000)
       .option('--jobs <n>', 'how many programs to grade in parallel (default: one per core)', positive)
       .option('--fresh', 'grade every program again, ignoring cached results')
-      .option('--out <file>', 'write the page to this file and leave the course unchanged')
+      .option('--out <file>', 'write the page to this file and leave the course unchanged', outputFile)
       .action(async (lab: string, flags: Omit<StrengthArguments, 'lab'>) => {
         const { strength } = await import('./commands/strength.ts');
         this.code = await strength({ ...flags, lab }, this.context);

@@ -1,7 +1,15 @@
 /** Defines the `play` command. */
 import { Option } from 'commander';
 import type { PlayArguments } from './commands/play.ts';
-import { type Commands, type ProgramFlags, partLetter, portNumber, sourceOf, withProgram } from './flags.ts';
+import {
+  type Commands,
+  outputFile,
+  type ProgramFlags,
+  partLetter,
+  portNumber,
+  sourceOf,
+  withProgram,
+} from './flags.ts';
 
 export function playCommand({ add, context, end }: Commands): void {
   withProgram(add('play', "open the lab's page: watch your program run, and inject faults by hand"), 'run')
@@ -10,7 +18,11 @@ export function playCommand({ add, context, end }: Commands): void {
     .addOption(new Option('--challenge <id>', 'start with this challenge').conflicts('part'))
     .option('--port <n>', 'the port to serve the page on (default: a free one)', portNumber)
     .option('--no-open', 'print the address, but do not open a browser')
-    .addOption(new Option('--out <file>', 'write one self-contained page instead of serving it').conflicts('port'))
+    .addOption(
+      new Option('--out <file>', 'write one self-contained page instead of serving it')
+        .argParser(outputFile)
+        .conflicts('port'),
+    )
     .action(async (what: string | undefined, flags: ProgramFlags & Omit<PlayArguments, 'what' | 'source'>) => {
       const { play } = await import('./commands/play.ts');
       const source = sourceOf(flags);

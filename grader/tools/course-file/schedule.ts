@@ -5,19 +5,21 @@ import type { CourseFile } from './course-file.ts';
 import { formatTime } from './time.ts';
 
 /** A section of Markdown. */
-export function scheduleOf({ labs, late, timeZone }: CourseFile): string {
-  const total = labs.reduce((sum, { weight }) => sum + weight, 0) || 1;
-  const rows = labs.map(({ lab, parts, weight, release = '', due }) => {
+export function scheduleOf({ assignments, marks, late, timeZone }: CourseFile): string {
+  const total = [...assignments, ...marks].reduce((sum, { weight }) => sum + weight, 0) || 1;
+  const percentOf = (weight: number) => `${Math.round((1000 * weight) / total) / 10} %`;
+  const rows = assignments.map(({ lab, parts, weight, release = '', due }) => {
     const counted = withParts(lab, parts).parts;
     const cells = [
       `${shortLab(lab.id)} ${lab.title}`,
       counted.map(({ id, bonus }) => (bonus ? `${id} (bonus)` : id)).join(', '),
-      `${Math.round((1000 * weight) / total) / 10} %`,
+      percentOf(weight),
       release,
       due === undefined ? '' : formatTime(due),
     ];
     return `| ${cells.join(' | ')} |\n`;
   });
+  rows.push(...marks.map(({ name, weight }) => `| ${name} | | ${percentOf(weight)} | | |\n`));
   const policy =
     late &&
     (late.days === 0
@@ -25,10 +27,14 @@ export function scheduleOf({ labs, late, timeZone }: CourseFile): string {
       : `Late work loses ${late.percentPerDay} % of its points for each day or part of a day, and earns none after ` +
         `${plural(late.days, 'day')}.`);
   const sentences = [
-    ...(labs.some(({ parts }) => parts)
+    ...(assignments.some(({ parts }) => parts)
       ? ['Only the parts listed here count, and their points are scaled to 100.']
       : []),
     policy ?? [],
+    late?.freeDays
+      ? `You have ${plural(late.freeDays, 'free late day')} for the term. They are used automatically, in the order ` +
+        'of the deadlines, and do not extend that limit.'
+      : [],
     timeZone === undefined ? [] : `Times are in ${timeZone} time.`,
   ];
   const head = '## Schedule\n\n| lab | parts | weight | released | due |\n| --- | --- | --- | --- | --- |\n';

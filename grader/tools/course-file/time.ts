@@ -7,6 +7,8 @@ import { isDay } from '#grading';
 /** In ms. */
 export const MINUTE = 60_000;
 export const DAY = 24 * 60 * MINUTE;
+/** Longer than any break in a course, and shorter than the distance to a date that has the wrong year. */
+export const GAP_MAX = 200 * DAY;
 
 export interface Time {
   /** What the clock showed, in ms since it showed 1970-01-01 00:00. */
@@ -17,7 +19,8 @@ export interface Time {
 
 /** "2027-03-01 23:59", optionally with T, seconds and an offset. A date alone means 23:59. Undefined if invalid. */
 export function parseTime(text: string): Time | undefined {
-  const form = /^(\S{10})(?:[T ]([01]?\d|2[0-3]):([0-5]\d)(?::[0-5]\d(?:\.\d+)?)? ?(?:(Z)|([+-])(\d\d):?([0-5]\d))?)?$/;
+  const form =
+    /^(\S{10})(?:[T ]([01]?\d|2[0-3]):([0-5]\d)(?::[0-5]\d(?:\.\d+)?)? ?(?:(Z)|([+-])(0\d|1[0-4]):?([0-5]\d))?)?$/;
   const [, day = '', hour = 23, minute = 59, utc, sign, hours, minutes] = form.exec(text.trim()) ?? [];
   if (!isDay(day)) return undefined;
   const clock = Date.parse(day) + (60 * Number(hour) + Number(minute)) * MINUTE;

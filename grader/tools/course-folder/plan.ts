@@ -68,6 +68,7 @@ export function planFolders({ given, at }: Entries, root: string, kit: string): 
   add('labs/shared', at('labs'));
   for (const [index, id] of listed.entries()) {
     if (id === undefined || !labFolders(kit).includes(id)) continue;
+    if (listed.indexOf(id) < index) continue; // a split lab has its points in its first entry
     const refuse = at('labs', index);
     const lab = loadManifest(id, kit);
     if (lab.lecture !== undefined && chapters.includes(lab.lecture)) add(`lectures/${lab.lecture}`, refuse);

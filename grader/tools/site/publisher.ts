@@ -9,8 +9,10 @@ import { kitOf, listLabs, loadManifest, rootFor, UsageError } from '#grading';
 import { shortLab } from '#views';
 import {
   COURSE_FILE,
+  checkDate,
   guideFiles,
   MAIN_GUIDE,
+  partsIn,
   readCourseFile,
   releasedGuide,
   releasedOn,
@@ -87,9 +89,14 @@ export class Publisher {
     this.playgrounds = new Playgrounds(root);
   }
 
-  /** In the course's time zone. `build` reports any mistakes in the course file. */
-  today(): string {
-    return today(readCourseFile(this.root, () => {})?.timeZone);
+  /**
+   * The value of `--date`, or else today in the course's time zone. Throws a UsageError if `typed` is far from the
+   * course's dates. `build` reports any mistakes in the course file.
+   */
+  dayOf(typed?: string): string {
+    const course = readCourseFile(this.root, () => {});
+    checkDate(typed, course?.period);
+    return typed ?? today(course?.timeZone);
   }
 
   /** Call this when any file other than a note has changed: figures, references, a snippet's source, an image. */
@@ -252,7 +259,7 @@ export class Publisher {
     const home = { file: homeFile, page: pages.HOME_PAGE, language: 'en' as const, text, isReleased: true };
     const handouts = labs.flatMap(({ id, lecture, title }) => {
       const isReleased = released?.includes(id) ?? notes.find((it) => it.chapter === lecture)?.isReleased ?? true;
-      const { parts } = course?.labs.find(({ lab }) => lab.id === id) ?? {};
+      const parts = partsIn(course).parts?.[id];
       const common = { lab: id, chapter: lecture, parts, isReleased };
       return [
         { ...sourceOf(`labs/${id}/README.md`, `labs/${id}.html`, `# ${title}`), ...common, kind: 'lesson' },

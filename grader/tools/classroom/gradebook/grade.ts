@@ -1,8 +1,8 @@
 /** Turns the points from the tests into a grade, by applying the late policy and the adjustments. */
-import { shortLab } from '#views';
 import { formatTime } from '../../course-file/index.ts';
+import { csvOf } from '../csv.ts';
 import type { Member } from '../roster/roster.ts';
-import { type Adjustment, lastOf, sentence } from './adjustments.ts';
+import { type Adjustment, lastOf, sentence, type When } from './adjustments.ts';
 import { latenessOf, type Terms } from './lateness.ts';
 
 /** Everything about a student's work that the grade depends on. JSON data, saved for `gradebook`. */
@@ -10,6 +10,12 @@ export interface Work extends Omit<Member, 'entry' | 'platformId'> {
   readonly isEnrolled: boolean;
   /** `missing`: there is no upload. Undefined: there is one, but it has no points. */
   readonly score: { readonly points: number; readonly of: number; readonly bonus: number } | 'missing' | undefined;
+  /** The path of the upload that counts. */
+  readonly upload?: string | undefined;
+  /** Present if several programs could be the one that counts, and their points differ: "30", "100 + 20" or "?". */
+  readonly versions?: readonly { readonly path: string; readonly points: string }[] | undefined;
+  /** If there is no upload: the paths of uploads that belong to nobody, and could be this student's. */
+  readonly unclaimed?: readonly string[] | undefined;
   readonly byHand?: ByHand | undefined;
 }
 
@@ -22,7 +28,18 @@ export interface ByHand {
   readonly decision: string;
 }
 
-export type Doubt = 'absent' | 'missing' | 'draft' | 'byHand' | 'untimed' | 'deadline' | 'overridden' | 'replaced';
+export type Doubt =
+  | 'versions'
+  | 'unclaimed'
+  | 'freeDays'
+  | 'absent'
+  | 'missing'
+  | 'draft'
+  | 'byHand'
+  | 'untimed'
+  | 'deadline'
+  | 'overridden'
+  | 'replaced';
 
 export interface Grade {
   /** `pending`: a person must decide. Only `graded` has points; the term's total counts `missing` as 0. */
@@ -33,6 +50,10 @@ export interface Grade {
   readonly isOverridden: boolean;
   /** See `Lateness`. */
   readonly late: string;
+  /** How many free late days it uses. Undefined if that is not known yet. */
+  readonly freeDays: number | undefined;
+  /** The time of submission, if an adjustment sets it. */
+  readonly corrected?: When | undefined;
   /** Sentences for the student: everything that makes the grade differ from the tests' points, and the comments. */
   readonly notes: readonly string[];
   /** For the teacher only. */
@@ -56,11 +77,11 @@ export const decisionOf = (own: readonly Adjustment[]): string =>
 export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): Grade {
   const { score, byHand } = work;
   const doubts: Grade['doubts'][number][] = [];
-  const advise = (kind: Doubt, text: string, rest: string) =>
+  const advise = (kind: Doubt, text: string, ...cells: [kind: Adjustment['kind'], value: string]) =>
     doubts.push({
       kind,
       text: `${text} add this to the adjustments:`,
-      line: `${shortLab(terms.lab)},${work.id},${rest},REASON`,
+      line: csvOf([[terms.name, work.id, ...cells, 'REASON']]).trim(),
     });
   const comments = own.flatMap((it) => (it.kind === 'comment' ? `Comment: ${sentence(it.text)}` : []));
   const timing = latenessOf(score === 'missing' ? { extension: work.extension } : work, terms, own);
@@ -86,11 +107,11 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
         text: `${decision?.place ?? 'The export'} replaces the platform's ${byHand.grade}.`,
       });
     if (differs && isDisputed) {
-      const keep = /\d/.test(byHand.grade)
-        ? `override,${byHand.grade.replace(',', '.')} of ${byHand.maximum}`
-        : 'excuse,';
       const ours = points === undefined ? 'no grade' : `${points} of 100`;
-      advise('byHand', `The platform has ${byHand.grade}, and Lockstep has ${ours}. To keep the platform's,`, keep);
+      const text = `The platform has ${byHand.grade}, and Lockstep has ${ours}. To keep the platform's,`;
+      if (/\d/.test(byHand.grade))
+        advise('byHand', text, 'override', `${byHand.grade.replace(',', '.')} of ${byHand.maximum}`);
+      else advise('byHand', text, 'excuse', '');
     }
     const isFinal = status === 'graded' && !isDisputed;
     return {
@@ -99,6 +120,8 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
       bonus: isFinal ? bonus : 0,
       isOverridden: decision?.kind === 'override',
       late: timing.late,
+      freeDays: decision !== undefined ? 0 : timing.lacks ? undefined : timing.freeDays,
+      corrected: lastOf(own, 'submitted')?.when,
       notes: [...notes, ...comments],
       doubts,
     };
@@ -115,28 +138,54 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
       doubts.push({ kind: 'overridden', text: `${decision.place} gives ${points}, but the tests give ${earned}.` });
     return graded('graded', points);
   }
+  const claim = lastOf(own, 'upload');
+  if (claim !== undefined) notes.push(`Your teacher chose the upload that counts: ${sentence(claim.reason)}`);
+  if (work.versions !== undefined) {
+    for (const { path, points } of work.versions)
+      advise(
+        'versions',
+        `${path} ${points === '?' ? 'has no result' : `gets ${points}`}. To count it,`,
+        'upload',
+        path,
+      );
+    return graded('pending');
+  }
+  if (work.unclaimed?.[0] !== undefined) {
+    const paths = work.unclaimed.slice(0, 3).join(' or ');
+    advise('unclaimed', `If ${paths} is theirs,`, 'upload', work.unclaimed.length === 1 ? paths : 'PATH');
+    advise('unclaimed', 'If they handed in nothing, move that upload away, or', 'override', '0');
+    return graded('pending');
+  }
   if (score === 'missing' && (work.submitted === undefined || work.isDraft)) {
     doubts.push({ kind: 'missing', text: 'Nothing was handed in.' });
     return graded('missing');
   }
   if (score === 'missing') {
     const text = 'The roster has a time of submission, but there are no files. Was the attempt reopened?';
-    advise('absent', `${text} Add the files, or`, 'override,POINTS');
+    advise('absent', `${text} Add the files, or`, 'override', 'POINTS');
   }
   if (earned === undefined) return graded('pending');
   if (work.isDraft && !terms.acceptsDrafts && lastOf(own, 'submitted') === undefined) {
     notes.push('Your work is a draft that was never submitted.');
-    const accept = `submitted,${work.submitted ? formatTime(work.submitted.clock) : 'on time'}`;
-    advise('draft', `The tests give it ${rounded(scaled ?? 0)}. To accept it,`, accept);
+    const accept = work.submitted ? formatTime(work.submitted.clock) : 'on time';
+    advise('draft', `The tests give it ${rounded(scaled ?? 0)}. To accept it,`, 'submitted', accept);
     return graded('pending');
   }
-  if (timing.isUnknown) {
+  if (timing.lacks === 'time') {
     const why = work.isUnsubmitted
       ? 'The roster is older than this upload. Download it again, or'
-      : 'It is late. Look up the time, and';
-    advise('untimed', why, 'submitted,TIME');
+      : `It ${work.added ? 'came in a later batch' : 'is late'}. Look up the time, and`;
+    advise('untimed', why, 'submitted', 'TIME');
+    return graded('pending');
+  }
+  if (timing.lacks === 'freeDays') {
+    const text = `It is ${timing.late}. Finish grading lab ${terms.freeDays?.waitsFor.join(' and lab ')} first.`;
+    doubts.push({ kind: 'freeDays', text });
     return graded('pending');
   }
   doubts.push(...timing.doubts.map((text) => ({ kind: 'deadline' as const, text })));
   return graded('graded', earned);
 }
+
+/** The points, or a word that says why there are none. */
+export const cellOf = (grade: Grade | undefined): string | number => grade?.points ?? grade?.status ?? 'unlisted';

@@ -2,10 +2,14 @@
 import { UsageError } from '#grading';
 import { plural } from '#views';
 import {
+  type Assignment,
   COURSE_FILE,
   type CourseFile,
   DAY,
+  farFrom,
   formatTime,
+  GAP_MAX,
+  type LatePolicy,
   localTime,
   MINUTE,
   type Time,
@@ -13,31 +17,61 @@ import {
 import type { Timing } from '../roster/roster.ts';
 import { type Adjustment, lastOf, sentence, type When } from './adjustments.ts';
 
-/** The rules that apply to one lab. */
-export interface Terms extends Partial<Pick<CourseFile, 'late' | 'acceptsDrafts'>> {
-  readonly lab: string;
-  /** On the course's clock. */
-  readonly due?: number | undefined;
+/** The rules that apply to one assignment. */
+export interface Terms
+  extends Pick<Assignment, 'name' | 'due' | 'release' | 'solution'>,
+    Partial<Pick<CourseFile, 'late' | 'acceptsDrafts' | 'period'>> {
   /** See `localTime`. */
   readonly zone?: string | number | undefined;
-  /** The days on which the lab and its solution are handed out. */
-  readonly release?: string | undefined;
-  readonly solution?: string | undefined;
+  /** What one student has left. Undefined if this assignment uses none. */
+  readonly freeDays?: FreeDays | undefined;
 }
 
-/** `due` replaces the deadline in the course file. */
-export function termsOf(lab: string, course: CourseFile | undefined, due?: Time): Terms {
-  const assignment = course?.labs.find((it) => it.lab.id === lab);
-  const zone = course?.timeZone ?? due?.offset;
+/** A range, because it may not be known yet how many free late days an earlier assignment has used. */
+export interface FreeDays {
+  readonly least: number;
+  readonly most: number;
+  /** The names of such assignments. */
+  readonly waitsFor: readonly string[];
+}
+
+/** `typed`: the deadline that `--due` gave. One in the course file takes precedence. */
+export function termsOf(
+  { name, due, release, solution }: Assignment,
+  course: CourseFile | undefined,
+  typed?: Time,
+): Terms {
+  const given = due === undefined ? typed : { clock: due };
+  const zone = course?.timeZone ?? given?.offset;
   return {
-    lab,
-    due: due === undefined ? assignment?.due : localTime(due, zone),
+    name,
+    due: given && localTime(given, zone),
     zone,
-    release: assignment?.release,
-    solution: assignment?.solution,
+    release,
+    solution,
+    period: course?.period,
     late: course?.late,
     acceptsDrafts: course?.acceptsDrafts ?? false,
   };
+}
+
+/** A sentence if nobody can mean this time of submission or this extension, and otherwise undefined. */
+export function mistakeIn(kind: 'submitted' | 'extension', when: When, terms: Terms): string | undefined {
+  const { name, due, release = '' } = terms;
+  if ('after' in when) {
+    if (when.after > GAP_MAX) return `That is more than ${GAP_MAX / DAY} days after the deadline.`;
+    if (kind === 'extension') return when.after === 0 ? 'An extension must be at least 1 hour.' : undefined;
+    const isIgnored = when.after > 0 && due === undefined && terms.late !== undefined;
+    return isIgnored ? `Lab ${name} has no deadline, so nothing is late. Set "due" in ${COURSE_FILE}.` : undefined;
+  }
+  const clock = localTime(when, terms.zone) ?? when.clock;
+  const time = formatTime(clock);
+  if (due !== undefined && Math.abs(clock - due) > GAP_MAX)
+    return `${time} is far from the deadline of lab ${name}, ${formatTime(due)}. Is the year right?`;
+  if (kind === 'extension' && due !== undefined && clock <= due)
+    return `An extension until ${time} has no effect, because lab ${name} is due at ${formatTime(due)}.`;
+  if (time < release) return `${time} is before lab ${name} was released, on ${release}.`;
+  return farFrom(terms.period, clock);
 }
 
 export interface Lateness {
@@ -45,8 +79,10 @@ export interface Lateness {
   readonly share: number;
   /** "2 days late", "late" if it is not known by how much, or '' if the work was on time. */
   readonly late: string;
-  /** Whether the late policy needs a time that nobody has given. */
-  readonly isUnknown: boolean;
+  /** What the late policy needs but does not have: the time of submission, or the number of free late days left. */
+  readonly lacks?: 'time' | 'freeDays' | undefined;
+  /** How many free late days the work uses. */
+  readonly freeDays: number;
   /** Sentences for the student: about extensions, and about how late the work is. */
   readonly notes: readonly string[];
   readonly penalty: readonly string[];
@@ -58,7 +94,7 @@ export interface Lateness {
 export function latenessOf(work: Timing, terms: Terms, own: readonly Adjustment[]): Lateness {
   const { due, late: policy, release = '', solution } = terms;
   const extensions = [
-    ...(work.extension ? [{ when: work.extension, reason: '' }] : []),
+    ...(work.extension && clockOf(work.extension, terms) > (due ?? 0) ? [{ when: work.extension, reason: '' }] : []),
     ...own.flatMap((it) => (it.kind === 'extension' ? it : [])),
   ];
   // The longest counts, so that an extension for one student does not cut short a later one for everyone.
@@ -70,14 +106,18 @@ export function latenessOf(work: Timing, terms: Terms, own: readonly Adjustment[
     ...(corrected ? [`Counted as handed in at ${wordsOf(corrected.when, terms)}${because(corrected.reason)}`] : []),
   ];
   const isDecided = own.some(({ kind }) => kind === 'extension' || kind === 'submitted');
-  const when = corrected?.when ?? work.submitted;
+  // Unless it is after the deadline, the roster's time may be that of the upload that this one replaces.
+  const isStale = work.added === 'replacing' && work.submitted && clockOf(work.submitted, terms) <= (due ?? 0);
+  const when = corrected?.when ?? (isStale ? undefined : work.submitted);
   if (due === undefined || when === undefined) {
     const isLate = work.isLate === true && corrected === undefined;
-    const isUnknown = due !== undefined && policy !== undefined && (isLate || work.isUnsubmitted === true);
+    const mayBeLate = isLate || work.isUnsubmitted === true || work.added !== undefined;
+    const isUnknown = due !== undefined && policy !== undefined && mayBeLate;
     return {
       share: 1,
       late: isLate && (isUnknown || !isDecided) ? 'late' : '',
-      isUnknown,
+      lacks: isUnknown ? 'time' : undefined,
+      freeDays: 0,
       notes,
       penalty: [],
       doubts: [],
@@ -86,11 +126,18 @@ export function latenessOf(work: Timing, terms: Terms, own: readonly Adjustment[
   const at = clockOf(when, terms);
   const deadline = Math.max(due, extension ? clockOf(extension.when, terms) : due);
   const days = at - deadline <= (policy?.graceMinutes ?? 0) * MINUTE ? 0 : Math.ceil((at - deadline) / DAY);
-  const percent = policy === undefined ? 0 : days > policy.days ? 100 : Math.min(100, days * policy.percentPerDay);
   const handedIn = `Handed in at ${formatTime(at)}`;
   const late = days === 0 ? '' : `${plural(days, 'day')} late`;
+  const { least = 0, most = 0 } = terms.freeDays ?? {};
+  const { percent, freeDays } = costOf(days, least, policy);
+  if (costOf(days, most, policy).freeDays !== freeDays)
+    return { share: 1, late, lacks: 'freeDays', freeDays, notes, penalty: [`${handedIn}, ${late}.`], doubts: [] };
+  const costs: string[] = [];
+  if (freeDays > 0)
+    costs.push(`uses ${plural(freeDays, 'free late day')}${least === most ? ` (${least - freeDays} left)` : ''}`);
+  if (percent > 0) costs.push(`costs ${+percent.toFixed(2)} %`);
   const penalty =
-    days === 0 ? [] : [`${handedIn}, ${late}${percent === 0 ? '' : `, which costs ${+percent.toFixed(2)} %`}.`];
+    days === 0 ? [] : [`${handedIn}, ${late}${costs.length === 0 ? '' : ', which '}${costs.join(' and ')}.`];
   const doubts: string[] = [];
   // The platform counts seconds, and may be right about the deadline's own minute.
   if (!isDecided && !work.isDraft && at !== deadline && work.isLate === at < deadline)
@@ -101,7 +148,15 @@ export function latenessOf(work: Timing, terms: Terms, own: readonly Adjustment[
   if (formatTime(at) < release) doubts.push(`${handedIn}, before the lab was released. Is this the right roster?`);
   if (solution !== undefined && formatTime(at) > solution && percent < 100)
     doubts.push(`${handedIn}, when the solution was already out.`);
-  return { share: (100 - percent) / 100, late, isUnknown: false, notes, penalty, doubts };
+  return { share: (100 - percent) / 100, late, freeDays, notes, penalty, doubts };
+}
+
+/** What it costs to be this many days late, with `left` free late days. None is spent if the penalty is 100 %. */
+function costOf(days: number, left: number, policy: LatePolicy | undefined): { percent: number; freeDays: number } {
+  if (policy === undefined) return { percent: 0, freeDays: 0 };
+  const freeDays = Math.min(days, left);
+  const percent = (days - freeDays) * policy.percentPerDay;
+  return days > policy.days || percent >= 100 ? { percent: 100, freeDays: 0 } : { percent, freeDays };
 }
 
 /** On the course's clock. Without a deadline, the result is only good for sorting. */

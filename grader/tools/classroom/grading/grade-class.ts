@@ -1,10 +1,10 @@
 /** Grades all submissions that have no valid report yet. Only the reports in progress are held in memory. */
 import { setMaxListeners } from 'node:events';
-import type { GradeReport, Manifest } from '#grading';
+import type { GradeReport } from '#grading';
 import { GAVE_UP, officialKeyOf, testKeysOf } from '#grading';
+import { type Assignment, testedParts } from '../../course-file/index.ts';
 import { tryWriting, type Unwritten } from '../files.ts';
-import { writeFeedback } from '../results/feedback.ts';
-import { type NoGrade, type Policy, type Result, resultOf } from '../results/result.ts';
+import { type NoGrade, type Policy, type Result, resultOf, type Tested, testedOf } from '../results/result.ts';
 import type { Submission } from '../submissions/submission.ts';
 import { defaultCpuLimit, type Slow } from './cpu-limit.ts';
 import type { Graders, Task, TestResults } from './graders.ts';
@@ -12,19 +12,18 @@ import { readCache, writeCache } from './store.ts';
 import { hashOf, versionOf } from './version.ts';
 
 export interface ClassProgress {
-  /** The number of submissions with a result, and the total. */
+  /** The number of programs with a result, and the total. */
   readonly done: number;
   readonly all: number;
-  /** How many of `done` were not cached and had to be graded. */
+  /** How many of `done` had to be graded, and how many were cached. */
   readonly graded: number;
+  readonly reused: number;
   /** The names of the students whose programs are being graded, starting with the one that has taken longest. */
   readonly waitingFor: readonly string[];
 }
 
 export interface ClassRequest {
-  readonly lab: Manifest;
-  /** Only these parts. */
-  readonly parts?: readonly string[] | undefined;
+  readonly assignment: Assignment;
   readonly submissions: readonly Submission[];
   readonly policy: Policy;
   readonly key: string;
@@ -68,44 +67,63 @@ export function cachedReport(out: string, student: Pick<Submission, 'id'>): Grad
   return cached !== undefined && 'report' in cached ? cached.report : undefined;
 }
 
-/** The results in the order of the submissions; undefined if it was interrupted. Writes each student's feedback. */
+/** How many versions of one submission are tested. */
+const VERSIONS_MAX = 5;
+
+/** A program to grade. Its report is cached under `id`. */
+type Job = Pick<Submission, 'id' | 'name' | 'team' | 'found'>;
+
+/** The first version is usually the submission itself. */
+const jobsForVersions = (submission: Submission): Job[] =>
+  (submission.versions ?? [])
+    .slice(0, VERSIONS_MAX)
+    .map(({ found }, nth) =>
+      nth === 0 && submission.found.kind === 'found'
+        ? submission
+        : { ...submission, id: `${submission.id}\0${nth}`, found },
+    );
+
+/** The results in the order of the submissions; undefined if it was interrupted. Writes only to the cache. */
 export async function gradeClass(request: ClassRequest): Promise<readonly Result[] | undefined> {
-  const { lab, parts, submissions, key, out, graders, onProgress } = request;
+  const { assignment, submissions, key, out, graders, onProgress } = request;
+  const { lab } = assignment;
+  const parts = testedParts(assignment);
   const failed = new AbortController();
   const signal = AbortSignal.any([request.signal, failed.signal]);
   setMaxListeners(0, signal);
   const version = versionOf(lab);
-  const results = new Map<Submission, Result>();
+  const versions = submissions.map(jobsForVersions);
+  const jobs = new Set<Job>([...submissions, ...versions.flat()]);
+  const results = new Map<Job, Tested>();
   const cpuLimit = request.cpuLimit ?? defaultCpuLimit(lab);
-  const running = new Set<Submission>();
+  const running = new Set<Job>();
   let graded = 0;
+  let reused = 0;
   const showProgress = () =>
-    onProgress({ done: results.size, all: submissions.length, graded, waitingFor: [...running].map((it) => it.name) });
+    onProgress({ done: results.size, all: jobs.size, graded, reused, waitingFor: [...running].map((it) => it.name) });
   const writing = (write: () => unknown) => tryWriting(write, request.onUnwritten);
-  const conclude = async (submission: Submission, found: GradeReport | NoGrade) => {
-    const result = resultOf(submission, found, request.policy);
-    const program = submission.found.kind === 'found' ? { files: new Map(submission.found.handIn.files) } : undefined;
-    await writing(() => writeFeedback(out, lab, result, 'why' in found ? undefined : found, program));
-    results.set(submission, result);
-    running.delete(submission);
+  const conclude = (job: Job, found: GradeReport | NoGrade) => {
+    results.set(job, 'why' in found ? found : testedOf(found, assignment.parts));
+    running.delete(job);
     showProgress();
   };
   // The same program with the same seeds is one task.
-  const waiting = new Map<string, { task: Omit<Task, 'testKeys' | 'results' | 'cpuLimit'>; owners: Submission[] }>();
-  for (const submission of submissions) {
-    if (signal.aborted) return undefined;
-    const { found, team } = submission;
+  const waiting = new Map<string, { task: Omit<Task, 'testKeys' | 'results' | 'cpuLimit'>; owners: Job[] }>();
+  for (const job of jobs) {
+    const { found, team } = job;
     if (found.kind !== 'found') {
-      await conclude(submission, found);
+      conclude(job, found);
       continue;
     }
     const { handIn } = found;
     const official = officialKeyOf(key, request.sameSeeds ? 'everybody' : team);
     const id = hashOf([version, parts, handIn, official]);
-    const cached = reusable(readCache<Cached>(out, nameOf(submission)), id, cpuLimit);
-    if (cached !== undefined) await conclude(submission, cached);
-    else {
-      const owners = [...(waiting.get(id)?.owners ?? []), submission];
+    const cached = reusable(readCache<Cached>(out, nameOf(job)), id, cpuLimit);
+    if (cached !== undefined) {
+      reused++;
+      conclude(job, cached);
+    } else {
+      const owners = [...(waiting.get(id)?.owners ?? []), job];
       waiting.set(id, { task: { id, lab: lab.id, parts, version, handIn, official }, owners });
     }
   }
@@ -115,7 +133,7 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
   const lane = async () => {
     for (const { task, owners } of next) {
       if (signal.aborted) return;
-      const before = readCache<Cached>(out, nameOf(owners[0] as Submission))?.results ?? []; // every task has an owner
+      const before = readCache<Cached>(out, nameOf(owners[0] as Job))?.results ?? []; // every task has an owner
       for (const owner of owners) running.add(owner);
       showProgress();
       const outcome = await graders.grade({ ...task, cpuLimit, testKeys, results: before }, signal);
@@ -124,7 +142,7 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
         graded++;
         if (outcome.kind !== 'failed')
           await writing(() => writeCache(out, nameOf(owner), { results: before, ...outcome, id: task.id }));
-        await conclude(owner, outcome.kind === 'graded' ? outcome.report : outcome);
+        conclude(owner, outcome.kind === 'graded' ? outcome.report : outcome);
       }
     }
   };
@@ -132,5 +150,7 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
   await Promise.all(Array.from({ length: graders.capacity }, () => lane().catch((error) => failed.abort(error))));
   clearInterval(timer);
   if (failed.signal.aborted && !request.signal.aborted) throw failed.signal.reason;
-  return signal.aborted ? undefined : submissions.flatMap((it) => results.get(it) ?? []);
+  if (signal.aborted) return undefined;
+  const testedFor = (job: Job) => results.get(job) as Tested; // every job has concluded
+  return submissions.map((it, nth) => resultOf(it, testedFor(it), request.policy, versions[nth]?.map(testedFor)));
 }

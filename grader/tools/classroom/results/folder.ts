@@ -5,6 +5,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { harmless } from '#engine';
 import type { Manifest } from '#grading';
 import { KEY_FILE, listFolder, UsageError } from '#grading';
 import { plainPage, renderJunit, styleOf } from '#views';
@@ -13,14 +14,18 @@ import { type Files, writeZip } from '../files.ts';
 import { ADJUSTMENTS } from '../gradebook/adjustments.ts';
 import { readCache, STATE, writeCache } from '../grading/store.ts';
 import { hashOf } from '../grading/version.ts';
+import type { Source, Stray } from '../submissions/batch.ts';
 import type { Platform } from '../submissions/layouts.ts';
 import { FEEDBACK, uploadEntries } from './feedback.ts';
 import { removeDrafts, replaceFiles } from './own-files.ts';
 import type { Result } from './result.ts';
 import { gradesCsv, type Points, pointsOf, reviewLines } from './tables.ts';
+import { type Account, uploadsCsv } from './uploads.ts';
 
 /** The options of `class` that a later run must not lose by omitting them. Paths are relative to the results. */
 export interface Remembered {
+  /** Oldest first. */
+  readonly batches?: readonly Omit<Source, 'shown'>[] | undefined;
   readonly roster?: string | undefined;
   /** The hashes of the worksheets that were next to the export. Only a new one can compete with `roster`. */
   readonly seen?: readonly string[] | undefined;
@@ -50,7 +55,7 @@ export const rememberedIn = (out: string): Remembered => historyOf(out) ?? {};
 export function claimFolder(
   out: string,
   shown: string,
-  { lab, sameSeeds, ...options }: Pick<History, 'lab' | 'sameSeeds'> & Remembered,
+  { lab, sameSeeds }: Pick<History, 'lab' | 'sameSeeds'>,
   known: string | undefined,
   makeKey: () => string,
 ): string {
@@ -72,8 +77,7 @@ export function claimFolder(
         'Use the same setting, or choose a new folder with --out.',
     );
   const key = known ?? makeKey();
-  const now = { ...history, ...options, lab, sameSeeds, key: hashOf(key.trim()) };
-  if (hashOf(now) !== hashOf(history ?? null)) writeCache(out, 'history', now);
+  if (history === undefined) writeCache(out, 'history', { lab, sameSeeds, key: hashOf(key.trim()) });
   return key;
 }
 
@@ -83,27 +87,43 @@ export interface Changed {
   readonly isNew: boolean;
 }
 
-export function notePoints(out: string, results: readonly Result[]): Changed {
+/** Also remembers the options, which a run that was refused or interrupted must not change. */
+export function notePoints(out: string, results: readonly Result[], options: Remembered): Changed {
   const history = historyOf(out);
   const last = pointsOf(results);
   const isNew = !isDeepStrictEqual(history?.last, last);
   const before = isNew ? history?.last : history?.before;
-  if (history !== undefined) writeCache(out, 'history', { ...history, last, before });
+  if (history !== undefined) writeCache(out, 'history', { ...history, ...options, last, before });
   return { before, isNew };
 }
+
+/** Everything that `class` may replace in the folder. */
+export const outputs = [
+  FEEDBACK,
+  'class.html',
+  'grades.csv',
+  'history.csv',
+  'junit.xml',
+  'review.txt',
+  'similarity.txt',
+  'uploads.csv',
+  ...['moodle', 'canvas'].flatMap((it) => [`${it}.csv`, `${it}-all.csv`, `${it}-feedback.zip`]),
+];
 
 export interface ClassResults {
   readonly lab: Manifest;
   readonly platform: Platform;
   readonly results: readonly Result[];
-  readonly strays: readonly string[];
+  readonly strays: readonly Stray[];
+  readonly accounts: readonly Account[];
   /** The files that the platform imports. */
   readonly exports: Files;
 }
 
 /** Also removes what an earlier run left behind: feedback for students who are gone, and partly written files. */
 export async function writeResults(out: string, all: ClassResults): Promise<void> {
-  const { lab, platform, results, strays, exports } = all;
+  const { lab, platform, results, accounts, exports } = all;
+  const strays = all.strays.flatMap(({ label, kind }) => (kind === 'routine' ? [] : harmless(label)));
   removeDrafts(out);
   for (const name of existsSync(join(out, FEEDBACK)) ? readdirSync(join(out, FEEDBACK)) : [])
     if (!results.some(({ folder, returned }) => [folder, returned?.folder].includes(name.normalize('NFC'))))
@@ -121,6 +141,7 @@ export async function writeResults(out: string, all: ClassResults): Promise<void
   }));
   const files = new Map([
     ['grades.csv', gradesCsv(lab, results)],
+    ['uploads.csv', uploadsCsv(accounts)],
     ['review.txt', review.length === 0 ? 'Nothing to review.\n' : review.join('\n')],
     ['junit.xml', renderJunit(lab.id, suites)],
   ]);

@@ -17,12 +17,17 @@ export const EDITED = 'edited';
  */
 type Written = Record<string, readonly (string | undefined)[]>;
 
+const recordFor = (name: string): string => `written-${hashOf(name).slice(0, 32)}`;
+
+/** Whether `replaceFiles` has written anything under this `name`. */
+export const wasWritten = (out: string, name: string): boolean => readCache(out, recordFor(name)) !== undefined;
+
 /**
  * Replaces the files that were written under this `name` before. An edited file stays as long as its results are
  * unchanged. When they change, it moves to edited/. `out`: the folder of results. Throws an `Unwritten`.
  */
 export function replaceFiles(out: string, name: string, files: Files): void {
-  const record = `written-${hashOf(name).slice(0, 32)}`;
+  const record = recordFor(name);
   const before = readCache<Written>(out, record) ?? {};
   const after: Written = Object.fromEntries([...files].map(([path, content]) => [path, [hashOfFile(content)]]));
   const paths = Object.keys({ ...before, ...after });

@@ -20,11 +20,14 @@ export interface NoGrade {
 export const concerns = {
   stranger: ['not on the roster', 'Not on the roster, so left out of the gradebooks'],
   refused: ['no grade', 'No grade: the upload cannot be graded'],
+  versions: ['pending', 'No grade: more than one program could be the one that counts'],
+  unclaimed: ['whose upload?', 'No grade: there is no upload in their name, but there is one that belongs to nobody'],
   failed: ['grader failed', 'No grade: the grader failed. The next run will retry'],
   slow: ['too slow', 'No grade: the program takes too long, although it may be correct'],
   absent: ['no files', 'No grade: the files are not in the export'],
   draft: ['draft', 'No grade: a draft that was never submitted'],
   untimed: ['time unknown', 'No grade: the late policy needs the time of submission'],
+  freeDays: ['late days unknown', 'No grade: it depends on the free late days that earlier labs have used'],
   byHand: ['graded by hand', 'No grade: someone entered a different grade on the platform, which is left unchanged'],
   missing: ['no upload', 'No upload. The exports leave these students out, and the lab counts as 0 in their total'],
   lookalike: ['same student?', 'Graded separately, but perhaps one student. With a roster, the last attempt counts'],
@@ -49,9 +52,11 @@ export interface Concern {
   readonly line?: string;
 }
 
-export interface Result extends Omit<Submission, 'found'> {
+export interface Result extends Omit<Submission, 'found' | 'versions'> {
   /** The points from the tests. Undefined is not zero: a person must decide. */
   readonly score: Score | undefined;
+  /** Why there are none. */
+  readonly ungraded?: string | undefined;
   readonly work: Work;
   readonly grade: Grade;
   readonly concerns: readonly Concern[];
@@ -60,14 +65,47 @@ export interface Result extends Omit<Submission, 'found'> {
 /** Applies the late policy and the student's adjustments. */
 export type Policy = (work: Work) => Grade;
 
-export function resultOf(submission: Submission, found: GradeReport | NoGrade, policy: Policy): Result {
-  const { found: upload, ...student } = submission;
-  const { entry, platformId, lookalikes, isDefaultGroup, folder, team, returned, ...facts } = student;
+/** What the tests say about one program. */
+export type Tested = (Score & Pick<GradeReport, 'problems'>) | NoGrade;
+
+/** `counted`: the ids of the parts that count, if not all do. The others were tested because they can cap these. */
+export function testedOf(report: GradeReport, counted: readonly string[] | undefined): Tested {
+  const { points, of, bonus, bonusOf, problems } = report;
+  const others = report.parts.filter(({ id }) => counted?.includes(id) === false);
+  const sumOf = (field: 'points' | 'of', isBonus: boolean) =>
+    others.reduce((sum, part) => sum + (part.bonus === isBonus ? part[field] : 0), 0);
+  return {
+    points: points - sumOf('points', false),
+    of: of - sumOf('of', false),
+    bonus: bonus - sumOf('points', true),
+    bonusOf: bonusOf - sumOf('of', true),
+    parts: report.parts.filter((it) => !others.includes(it)),
+    problems,
+  };
+}
+
+const wordsOf = (it: Tested | undefined): string =>
+  it === undefined || 'why' in it ? '?' : `${it.points}${it.bonus === 0 ? '' : ` + ${it.bonus}`}`;
+
+/** `ofVersions`: the results for the submission's `versions`, as far as they were tested. */
+export function resultOf(
+  submission: Submission,
+  found: Tested,
+  policy: Policy,
+  ofVersions: readonly Tested[] = [],
+): Result {
+  const { found: upload, versions: programs, ...student } = submission;
+  const { entry, entries, platformId, lookalikes, isDefaultGroup, folder, team, returned, ...facts } = student;
   const report = 'why' in found ? undefined : found;
   const tested = report && { points: report.points, of: report.of, bonus: report.bonus };
-  const work: Work = { ...facts, score: upload.kind === 'missing' ? 'missing' : tested };
+  const versions = programs?.map(({ path }, nth) => ({ path, points: wordsOf(ofVersions[nth]) }));
+  const work: Work = {
+    ...facts,
+    score: upload.kind === 'missing' ? 'missing' : tested,
+    versions: versions?.some(({ points }) => points !== wordsOf(found)) ? versions : undefined,
+  };
   const grade = policy(work);
-  const stranger = 'Download the roster again, or rename the upload after a student or a group on it.';
+  const stranger = 'Download the roster again, or say whose upload it is with an adjustment of the kind "upload".';
   const ungrouped = `Did the members of "${student.group}" really work together? Moodle cannot give them feedback files.`;
   const all: Concern[] = [
     ...grade.doubts,
@@ -98,6 +136,7 @@ export function resultOf(submission: Submission, found: GradeReport | NoGrade, p
       bonusOf: report.bonusOf,
       parts: report.parts,
     },
+    ungraded: 'why' in found ? found.why : undefined,
     work,
     grade,
     concerns: inOrder.map((it) => ({ ...it, text: harmless(it.text) })),
@@ -114,7 +153,10 @@ export const withGroupsChecked = (results: readonly Result[]): Result[] =>
     return { ...result, concerns: [...result.concerns, { kind: 'group', text }] };
   });
 
-function concernsIn({ points, bonus, parts, problems }: GradeReport, upload: Submission['found']): Concern[] {
+function concernsIn(
+  { points, bonus, parts, problems }: Exclude<Tested, NoGrade>,
+  upload: Submission['found'],
+): Concern[] {
   // The others have concerns of their own.
   const first = parts.flatMap(({ properties }) => properties).find((it) => it.verdict !== 'rejected' && !isOpen(it));
   return [

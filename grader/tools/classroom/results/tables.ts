@@ -11,7 +11,10 @@ const NAME_MAX = 28;
 
 type Parts = Pick<Manifest, 'parts'>;
 
-const concernWords = (result: Result): string[] => [...new Set(result.concerns.map(({ kind }) => concerns[kind][0]))];
+function concernWords({ concerns: own, work }: Result): string[] {
+  const versions = `${concerns.versions[0]}: ${work.versions?.map(({ points }) => points).join(' or ')}`;
+  return [...new Set(own.map(({ kind }) => (kind === 'versions' ? versions : concerns[kind][0])))];
+}
 
 const pointsIn = ({ score }: Result, part: string) => score?.parts.find(({ id }) => id === part)?.points;
 
@@ -75,8 +78,12 @@ export function overviewLines(results: readonly Result[], style: Style): string[
     for (const { id, verdict } of [...part.properties, ...part.charges])
       if (verdict === 'violated') violated.set(`${part.id} ${id}`, (violated.get(`${part.id} ${id}`) ?? 0) + 1);
   const most = [...violated].sort((a, b) => b[1] - a[1]).slice(0, 4);
+  const others = (['pending', 'missing', 'excused'] as const).flatMap((status) => {
+    const { length } = results.filter(({ grade }) => grade.status === status);
+    return length === 0 ? [] : `${length} ${status}`;
+  });
   const sentences = [
-    `Graded: ${points.length} of ${results.length}.`,
+    `Graded: ${points.length} of ${results.length}${others.length === 0 ? '' : ` (${others.join(', ')})`}.`,
     ...(points.length === 0 ? [] : [`Median: ${median} points. Full marks: ${plural(whole, 'student')}.`]),
     ...(most.length === 0
       ? []

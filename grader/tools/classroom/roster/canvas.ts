@@ -1,26 +1,22 @@
 /** Canvas's gradebook: what Grades → Export writes, and what Grades → Import reads. */
-import type { Manifest } from '#grading';
-import { UsageError } from '#grading';
-import { shortLab } from '#views';
+import { UsageError, withParts } from '#grading';
+import type { Assignment } from '../../course-file/index.ts';
 import { type Cell, csvOf, numberIn, type Table } from '../csv.ts';
 import { labColumnOf, type Roster, type Sheet } from './roster.ts';
 
 const KEYS = ['Student', 'ID', 'SIS User ID', 'SIS Login ID', 'Section'];
 
 /** Undefined if the table is something else. A column "Group" may be added by hand. Throws a UsageError. */
-export function canvasRoster(table: Table, lab: Manifest): Roster | undefined {
+export function canvasRoster(table: Table, assignment: Assignment): Roster | undefined {
   const { shown, head, rows } = table;
   const [name = -1, id = -1, sis = -1, login = -1, section = -1] = KEYS.map((it) => head.indexOf(it));
   const last = head.indexOf('LastName');
   const first = head.indexOf('FirstName');
   if (id < 0 || section < 0 || Math.max(name, last) < 0) return undefined;
   // An assignment's column ends with its id.
-  const columnsOf = (isBonus: boolean) =>
-    head.filter(
-      (it) =>
-        new RegExp(`^lab\\W*0*${Number(shortLab(lab.id))}\\b.*\\(\\d+\\)$`, 'i').test(it) &&
-        /bonus/i.test(it) === isBonus,
-    );
+  const number = Number(assignment.name.slice(0, 2));
+  const form = new RegExp(`^lab\\W*0*${number} ?${assignment.name.slice(2)}\\b.*\\(\\d+\\)$`, 'i');
+  const columnsOf = (isBonus: boolean) => head.filter((it) => form.test(it) && /bonus/i.test(it) === isBonus);
   const [title, other] = columnsOf(false);
   const [bonusTitle] = columnsOf(true);
   if (other !== undefined)
@@ -29,11 +25,11 @@ export function canvasRoster(table: Table, lab: Manifest): Roster | undefined {
   const isStudent = ({ cells }: (typeof rows)[number]) => /^\d+$/.test(cells[id] ?? '');
   // The rows without an id hold the posting policy and the points possible.
   const maximum = rows.filter((it) => !isStudent(it)).flatMap(({ cells }) => numberIn(cells[column]) || []);
-  const group = labColumnOf(table, 'group', lab);
+  const group = labColumnOf(table, 'group', assignment.name);
   const members = rows.filter(isStudent).flatMap(({ cells }) => {
     const own = cells[id] ?? '';
     const full = cells[name] ?? `${cells[last]}, ${cells[first]}`;
-    if (full === 'Student, Test') return []; // the teacher's "Student View"
+    if (full === 'Student, Test' && !cells[sis]) return []; // the teacher's "Student View"
     const keys = [full, own, ...[sis, login, section].map((it) => cells[it] ?? '')];
     return {
       id: own,
@@ -48,7 +44,7 @@ export function canvasRoster(table: Table, lab: Manifest): Roster | undefined {
     shown,
     members,
     hasTermIds: true,
-    sheet: { ...canvasSheet(lab, title, bonusTitle, maximum[0]), isDownloaded: true },
+    sheet: { ...canvasSheet(assignment, title, bonusTitle, maximum[0]), isDownloaded: true },
   };
 }
 
@@ -56,12 +52,13 @@ export const canvasKeys = (name: string, id: string): string[] => [name, id, '',
 
 /** The bonus is an assignment with 0 possible points, which is Canvas's form of extra credit. */
 export function canvasSheet(
-  lab: Manifest,
-  title = `Lab ${shortLab(lab.id)}`,
-  bonusTitle = `Lab ${shortLab(lab.id)} bonus`,
+  { name, lab, parts }: Assignment,
+  title = `Lab ${name}`,
+  bonusTitle = `Lab ${name} bonus`,
   maximum = 100,
 ): Sheet {
-  const withBonus = (cells: Cell[], bonus: Cell) => (lab.parts.some((part) => part.bonus) ? [...cells, bonus] : cells);
+  const hasBonus = withParts(lab, parts).parts.some((part) => part.bonus);
+  const withBonus = (cells: Cell[], bonus: Cell) => (hasBonus ? [...cells, bonus] : cells);
   return {
     platform: 'canvas',
     maximum,

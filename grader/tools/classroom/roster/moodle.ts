@@ -66,7 +66,7 @@ export function moodleRoster({ shown, head, rows }: Table): Roster | undefined {
   });
   const id = identity.find((it) => all(it, (cell) => cell.includes('@'))) ?? identity.find((it) => all(it, Boolean));
   // It could also be the marker. Only the export tells, by the names of its folders.
-  const group = columns.slice(status + 1, grade).find((it) => all(it, (cell) => cell !== '' && !isTime(cell)));
+  const group = columns.slice(status + 1, grade).find((it) => all(it, Boolean) && !all(it, isTime));
   // These three appear if anybody's dates are overridden: when submissions open, are due, and close.
   const hasDates = [1, 2, 3].every((n) => status + n < grade && all(status + n, (it) => it === '' || isTime(it)));
   const dues = hasDates ? cellsOf(status + 2) : [];
@@ -112,6 +112,6 @@ function timingOf(status: string, time: string, ownDue = ''): Timing {
     isDraft,
     isUnsubmitted: !isHandedIn,
     isLate: isHandedIn && !isDraft && remarks.some((it) => /\d/.test(it) && !/\d{4}/.test(it)),
-    extension: [...remarks, ownDue].map((it) => moodleTime(it)).find(Boolean),
+    extension: [...remarks, ownDue].flatMap((it) => moodleTime(it) ?? []).sort((a, b) => b.clock - a.clock)[0],
   };
 }

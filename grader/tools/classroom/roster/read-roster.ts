@@ -1,18 +1,18 @@
 /** Reads a roster: Moodle's grading worksheet, Canvas's gradebook, or a plain CSV. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Manifest } from '#grading';
 import { UsageError } from '#grading';
-import { parseTime } from '../../course-file/index.ts';
-import { columnOf, readTable, type Table } from '../csv.ts';
+import { type Assignment, parseTime } from '../../course-file/index.ts';
+import { columnOf, readRows, readTable, type Table } from '../csv.ts';
+import { mistakeIn, type Terms } from '../gradebook/lateness.ts';
 import { canvasRoster } from './canvas.ts';
 import { moodleRoster } from './moodle.ts';
 import { idsOf, labColumnOf, type Member, type Roster } from './roster.ts';
 
 /** `shown`: the path as the user knows it. Throws a UsageError. */
-export function readRoster(path: string, shown: string, lab: Manifest): Roster {
+export function readRoster(path: string, shown: string, assignment: Assignment, terms: Terms = assignment): Roster {
   const table = readTable(path, shown);
-  const roster = canvasRoster(table, lab) ?? moodleRoster(table) ?? plainRoster(table, lab);
+  const roster = canvasRoster(table, assignment) ?? moodleRoster(table) ?? plainRoster(table, terms);
   if (roster.members.length === 0) throw new UsageError(`${shown} lists no students.`);
   const owners = new Map<string, Member>();
   for (const member of roster.members) {
@@ -46,8 +46,8 @@ export function worksheetsIn(folder: string, shownOf: (path: string) => string):
   });
 }
 
-function plainRoster(table: Table, lab: Manifest): Roster {
-  const { shown, head, rows } = table;
+function plainRoster(table: Table, terms: Terms): Roster {
+  const { shown, head } = table;
   const email = columnOf(table, 'email', 'e-mail', 'email address');
   const id = columnOf(table, 'id', 'student id', 'sid', head[email]?.toLowerCase() ?? 'email');
   if (id < 0)
@@ -56,16 +56,15 @@ function plainRoster(table: Table, lab: Manifest): Roster {
         'gradebook, or a CSV with the columns id and name, and optionally email, group and submitted.',
     );
   const name = columnOf(table, 'name', 'full name');
-  const [group, time] = ['group', 'submitted'].map((it) => labColumnOf(table, it, lab));
-  const members = rows.map(({ line, cells }): Member => {
+  const [group, time] = ['group', 'submitted'].map((it) => labColumnOf(table, it, terms.name));
+  const members = readRows(table, (cells): Member => {
     const own = cells[id];
     const given = cells[time ?? -1];
     const submitted = given ? parseTime(given) : undefined;
-    if (!own) throw new UsageError(`${shown}:${line}: This student has no ${head[id]}.`);
-    if (cells.slice(head.length).some((it) => it !== ''))
-      throw new UsageError(`${shown}:${line}: There are more cells than columns. Put a name with a comma in quotes.`);
-    if (given && submitted === undefined)
-      throw new UsageError(`${shown}:${line}: "${given}" is not a time such as 2027-03-01 23:59.`);
+    if (!own) throw new UsageError(`This student has no ${head[id]}.`);
+    if (given && submitted === undefined) throw new UsageError(`"${given}" is not a time such as 2027-03-01 23:59.`);
+    const mistake = submitted && mistakeIn('submitted', submitted, terms);
+    if (mistake !== undefined) throw new UsageError(mistake);
     const aliases = email === id ? [] : [cells[email] || []].flat();
     return { id: own, name: cells[name] || own, aliases, group: cells[group ?? -1] || undefined, submitted };
   });

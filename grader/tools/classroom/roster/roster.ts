@@ -1,8 +1,6 @@
 /** Who is in the class, and what their learning platform knows about each student's work on one lab. */
-import type { Manifest } from '#grading';
-import { shortLab } from '#views';
 import type { Time } from '../../course-file/index.ts';
-import { columnOf, type Table } from '../csv.ts';
+import { columnOf, spaced, type Table } from '../csv.ts';
 
 export interface Student {
   readonly name: string;
@@ -21,6 +19,8 @@ export interface Timing {
   readonly isDraft?: boolean | undefined;
   /** Whether the platform said that nothing had been handed in, when the roster was downloaded. */
   readonly isUnsubmitted?: boolean | undefined;
+  /** Set if the upload is from a later batch and has no time of its own. `replacing`: it supersedes another. */
+  readonly added?: 'new' | 'replacing' | undefined;
   /** A deadline of the student's own, set on the platform. */
   readonly extension?: Time | undefined;
 }
@@ -77,6 +77,23 @@ export const lettersOf = (name: string): string => name.toLowerCase().replace(/[
 export const idsOf = ({ id, aliases }: Pick<Member, 'id' | 'aliases'>): string[] =>
   [id, ...aliases].map((it) => it.toLowerCase());
 
-/** One roster can serve a whole term: a column "group 05" applies to that lab, and a column "group" to the others. */
-export const labColumnOf = (table: Table, name: string, lab: Manifest): number =>
-  columnOf(table, `${name} ${shortLab(lab.id)}`, name);
+/** The students whom a person could mean by this id, or else by this name. */
+export function studentsNamed<T extends Pick<Member, 'name' | 'id' | 'aliases'>>(word: string, all: readonly T[]): T[] {
+  const typed = spaced(word);
+  const ways = [
+    (it: T) => spaced(it.id) === typed,
+    (it: T) => idsOf(it).includes(typed.toLowerCase()),
+    (it: T) => spaced(it.name).toLowerCase() === typed.toLowerCase(),
+  ];
+  for (const matches of ways) if (all.some(matches)) return all.filter(matches);
+  return [];
+}
+
+/**
+ * One roster can serve a whole term: a column "group 09A" applies to that assignment, "group 09" to the rest of that
+ * lab, and "group" to the other labs.
+ */
+export function labColumnOf(table: Table, name: string, assignment: string): number {
+  const suffixes = [assignment.toLowerCase(), assignment.slice(0, 2)].flatMap((it) => [it, it.replace(/^0/, '')]);
+  return columnOf(table, ...suffixes.map((it) => `${name} ${it}`), name);
+}

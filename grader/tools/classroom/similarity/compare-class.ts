@@ -1,8 +1,9 @@
 /** Decides what the programs of a class are compared with, and turns near-copies into concerns. */
-import { isAbsolute, relative, resolve, sep } from 'node:path';
+import { relative, resolve } from 'node:path';
 import { harmless } from '#engine';
 import { type Manifest, resolveLab, UsageError } from '#grading';
 import { type CourseFile, formatTime, releasedOn } from '../../course-file/index.ts';
+import { isWithin } from '../files.ts';
 import type { Result } from '../results/result.ts';
 import { namesOf } from '../results/tables.ts';
 import type { Submission } from '../submissions/submission.ts';
@@ -40,8 +41,7 @@ export async function openComparison(lab: Manifest, options: ComparisonOptions, 
   const terms: EarlierTerms[] = [];
   for (const path of new Set([...typed.keys(), ...(course?.earlier ?? [])])) {
     const shown = typed.get(path) ?? relative(cwd, path);
-    const way = relative(path, resolve(cwd, options.submissions));
-    if (way.split(sep)[0] !== '..' && !isAbsolute(way))
+    if (isWithin(path, resolve(cwd, options.submissions)))
       throw new UsageError(
         `${shown} contains this term's submissions, so everyone would match their own program. ` +
           'Keep earlier terms in a folder of their own.',

@@ -1,79 +1,75 @@
-/** Reads the submissions of a class from a folder or an export. */
-
-import { harmless } from '#engine';
-import type { Manifest } from '#grading';
-import { UsageError } from '#grading';
+/** Reads the submissions of a class from one or more folders or exports. */
+import { type Manifest, UsageError } from '#grading';
 import { quoted } from '#views';
+import type { Assignment } from '../../course-file/index.ts';
 import { canvasSheet } from '../roster/canvas.ts';
 import { moodleSheet } from '../roster/moodle.ts';
 import type { Roster, Sheet } from '../roster/roster.ts';
-import { isHandInName, wantsOf } from './hand-in.ts';
-import { layoutOf, METADATA, type Platform, type Uploader } from './layouts.ts';
+import { type ReadAttempt, readAttempt } from './attempts.ts';
+import { type Batch, readBatch, type Source, type Stray } from './batch.ts';
+import type { Attempt, Platform } from './layouts.ts';
 import { ownersOn } from './owners.ts';
-import { type Attempt, type Submission, submissionsOf } from './submission.ts';
-import { type Entry, inNaturalOrder, limits, readTree } from './tree.ts';
+import { type Claims, type Submission, submissionsOf } from './submission.ts';
 
 export interface Collected {
+  /** That of the first batch that is an export. */
   readonly platform: Platform;
+  readonly batches: readonly Omit<Batch, 'attempts' | 'strays'>[];
   /** Sorted by name. With a roster, everyone on it has one, even without an upload. */
   readonly submissions: readonly Submission[];
-  /** The names of entries that are not uploads. */
-  readonly strays: readonly string[];
+  /** The labels of the top-level entries that belong to uploads, and the other entries. */
+  readonly labels: readonly string[];
+  readonly strays: readonly Stray[];
   readonly roster: Roster | undefined;
   /** Undefined if no platform could import these grades. */
   readonly sheet: Sheet | undefined;
 }
 
 export interface CollectOptions {
-  readonly lab: Manifest;
-  /** Called when the uploads are known, so that it can look for a roster that fits them. */
-  readonly rosterFor?: (platform: Platform, uploaders: readonly Uploader[]) => Roster | undefined;
+  readonly assignment: Assignment;
+  /** Gets the attempts that are known so far, so that it can look for a roster that fits them. */
+  readonly rosterFor?: (attempts: readonly Attempt[]) => Roster | undefined;
+  readonly claimsOf?: (students: readonly Submission[]) => Claims;
 }
 
-/** `shown`: the path as the user typed it. Throws a UsageError if it contains no submission. */
-export async function collect(path: string, shown: string, { lab, rosterFor }: CollectOptions): Promise<Collected> {
-  const wants = wantsOf(lab);
-  const all = await readTree(
-    path,
-    shown,
-    (name, size, path) => (name === METADATA && size <= limits.packed) || wants(name, size, path),
-  );
-  const entries = unwrapped(all, lab);
-  const { platform, uploadOf } = layoutOf(entries);
-  const strays: string[] = [];
-  const byAuthor = new Map<string, Attempt>();
-  for (const [top, own] of byTop(entries)) {
-    const isFolder = own.some(({ path, problem }) => path.length > 1 || problem !== undefined);
-    const upload = uploadOf(top, isFolder);
-    if (upload === undefined && top !== METADATA && !/^\.[^.]/.test(top)) strays.push(harmless(top));
-    if (upload === undefined) continue;
-    // Moodle and Canvas export an attempt's files separately.
-    const key = upload.feedbackName === undefined && upload.file === undefined ? top : `/${upload.students[0]?.id}`;
-    byAuthor.set(key, [...(byAuthor.get(key) ?? []), { top, upload, entries: own }]);
+/** `sources`: the batches, oldest first. Throws a UsageError if one contains no submission. */
+export async function collect(sources: readonly Source[], options: CollectOptions): Promise<Collected> {
+  const { assignment, rosterFor, claimsOf } = options;
+  const { lab } = assignment;
+  const batches: Batch[] = [];
+  const attempts: ReadAttempt[] = [];
+  for (const source of sources) {
+    let known: Roster | undefined;
+    const batch = await readBatch(source, batches.length, { lab, roster: () => (known ??= rosterFor?.(attempts)) });
+    const read = batch.attempts.map((it) => readAttempt(it, lab));
+    assertIsClass(batch, read, lab);
+    batches.push(batch);
+    attempts.push(...read);
   }
-  const attempts = [...byAuthor.values()];
-  const unmatched = submissionsOf(attempts, { lab, platform });
-  if (!unmatched.some(({ found }) => found.kind === 'found')) assertIsClass(unmatched, strays, shown, lab);
-
-  const uploaders = attempts.flatMap(([first]) => first?.upload.students ?? []);
-  const roster = rosterFor?.(platform, uploaders);
-  const submissions = roster
-    ? submissionsOf(attempts, { lab, platform, members: roster.members, owners: ownersOn(roster, platform, uploaders) })
-    : unmatched;
-  const usual = platform === 'moodle' ? moodleSheet() : canvasSheet(lab);
-  const sheet = roster?.sheet ?? (submissions.some(({ entry }) => entry) ? usual : undefined);
-  return { platform, submissions, strays, roster, sheet };
+  const strays = batches.flatMap((it) => it.strays);
+  const roster = rosterFor?.(attempts);
+  const matching = { strays, members: roster?.members, owners: roster && ownersOn(roster, attempts) };
+  const matched = submissionsOf(attempts, matching);
+  const claims = claimsOf?.(matched);
+  const submissions = claims?.size ? submissionsOf(attempts, { ...matching, claims }) : matched;
+  const platform = batches.find((it) => it.platform !== 'folders')?.platform ?? 'folders';
+  const usual = platform === 'moodle' ? moodleSheet() : canvasSheet(assignment);
+  return {
+    platform,
+    batches: batches.map(({ attempts, strays, ...rest }) => rest),
+    submissions,
+    labels: attempts.flatMap(({ parts }) => parts.toReversed().map(({ label }) => label)),
+    strays,
+    roster,
+    sheet: roster?.sheet ?? (submissions.some(({ entry }) => entry) ? usual : undefined),
+  };
 }
 
 /** If no student has a program, the path or the lab is probably wrong. */
-function assertIsClass(
-  submissions: readonly Submission[],
-  strays: readonly string[],
-  shown: string,
-  { id, handIn }: Manifest,
-): void {
-  const [first, second] = submissions;
-  if (strays.some((name) => handIn.includes(name)))
+function assertIsClass({ shown, strays }: Batch, attempts: readonly ReadAttempt[], { id, handIn }: Manifest): void {
+  if (attempts.some(({ versions }) => versions[0].found.kind === 'found')) return;
+  const [first, second] = attempts;
+  if (strays.some(({ label }) => handIn.includes(label.replace(/.*\//, ''))))
     throw new UsageError(
       `${shown} is a single submission. Pass the folder that contains all of them, or grade this one: ` +
         `npx lockstep grade ${id.slice(0, 2)} --path ${quoted(shown)}`,
@@ -83,36 +79,10 @@ function assertIsClass(
       `${shown} contains no submissions. Expected a folder, zip or tar archive for each student, or an export from ` +
         'Moodle, Canvas or Gradescope.',
     );
-  if (second !== undefined && first.found.kind === 'refused')
+  const [{ found }] = first.versions;
+  if (second !== undefined && found.kind === 'refused')
     throw new UsageError(
-      `None of the ${submissions.length} submissions in ${shown} can be graded. Is ${id} the right lab?\n` +
-        `${first.name}: ${first.found.why}`,
+      `None of the ${attempts.length} submissions in ${shown} can be graded. Is ${id} the right lab?\n` +
+        `${first.label}: ${found.why}`,
     );
-}
-
-function byTop(entries: readonly Entry[]): Map<string, Entry[]> {
-  const groups = new Map<string, Entry[]>();
-  for (const entry of inNaturalOrder(entries)) {
-    const [top = ''] = entry.path;
-    if (!groups.has(top)) groups.set(top, []);
-    groups.get(top)?.push(entry);
-  }
-  return groups;
-}
-
-/**
- * Strips a folder that wraps the whole class. It is not a student's folder if it contains an export or several
- * students' programs.
- */
-function unwrapped(entries: readonly Entry[], lab: Manifest): readonly Entry[] {
-  if (new Set(entries.map(({ path }) => path[0])).size !== 1) return entries;
-  const inner = entries.flatMap((it) => (it.path[1] ? [{ ...it, path: it.path.slice(1) }] : []));
-  if (inner.length === 0 || layoutOf(entries).platform !== 'folders') return entries;
-  const isTelling = (name = '') => name === METADATA || isHandInName(name, lab);
-  const telling = inner.filter(({ path, bytes }) => bytes && isTelling(path.at(-1)));
-  const owners = new Set(telling.map(({ path }) => (path.length > 1 ? path[0] : '')));
-  if (layoutOf(inner).platform !== 'folders') return inner;
-  if (owners.has('') || owners.has('labs')) return entries;
-  const deeper = owners.size > 1 ? inner : unwrapped(inner, lab);
-  return owners.size > 1 || deeper !== inner ? deeper : entries;
 }

@@ -1,5 +1,6 @@
 /** Finds the hand-in files among everything that a student has uploaded. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { nearest } from '#engine';
 import type { Manifest, Problem, TextFile } from '#grading';
 import { handInOf, LAB_FOLDER, labFolders, SIZE_MAX } from '#grading';
@@ -56,13 +57,53 @@ interface Candidate {
 
 const REMARKS_MAX = 5;
 
-/** The paths of `entries` are relative to the upload. */
-export function findHandIn(entries: readonly Entry[], lab: Manifest): Found {
+/** Archives that `readTree` does not open. */
+export const UNOPENED = /\.(rar|7z|xz|bz2|zst)$/i;
+
+/** How many files are tried as the start of a version. */
+const CANDIDATES_MAX = 200;
+
+/** The likeliest version. The paths of `entries` are relative to the upload. */
+export const findHandIn = (entries: readonly Entry[], lab: Manifest): Found => foundIn(searched(entries, lab), lab);
+
+export interface Version {
+  readonly found: Found;
+  /** The files that lead to this version, and to no other. Empty if the upload has no work in it. */
+  readonly entries: readonly Entry[];
+}
+
+/** Every different program that the student may have meant, as in final/ and old/. The likeliest comes first. */
+export function versionsIn(entries: readonly Entry[], lab: Manifest): Version[] {
+  const search = searched(entries, lab);
+  const likeliest = foundIn(search, lab);
+  const own = search.folders.flat().filter(({ rank, entry }) => rank === ranks.own && entry.problem === undefined);
+  const versions = [{ found: likeliest, entries: [] as Entry[] }];
+  const hasRivals = new Set(own.map(({ name }) => name)).size < own.length;
+  for (const candidate of own.slice(0, CANDIDATES_MAX)) {
+    const found = hasRivals ? foundIn(search, lab, candidate) : likeliest;
+    const same = versions.find((it) => isSameProgram(it.found, found));
+    if (same === undefined) versions.push({ found, entries: [candidate.entry] });
+    else same.entries.push(candidate.entry);
+  }
+  return versions.filter((it) => it.entries.length > 0 || it.found.kind === 'refused' || own.length === 0);
+}
+
+export const isSameProgram = (a: Found, b: Found): boolean =>
+  a.kind === 'found' && b.kind === 'found' ? isDeepStrictEqual(a.handIn, b.handIn) : a.kind === b.kind;
+
+function searched(entries: readonly Entry[], lab: Manifest) {
   const files = inNaturalOrder(entries).filter(({ path }) => path.at(-1) !== '');
   const uploaded = new UploadedFiles(files, lab);
-  const folders = foldersOf(uploaded.withoutOwnFiles(), lab);
-  const candidates = folders.flat();
-  const [best = []] = folders;
+  return { entries, files, uploaded, folders: foldersOf(uploaded.withoutOwnFiles(), lab) };
+}
+
+/** `preferred`: a file to use, together with those that seem to belong to it. */
+function foundIn(search: ReturnType<typeof searched>, lab: Manifest, preferred?: Candidate): Found {
+  const { entries, files, uploaded, folders } = search;
+  const best = folders.find((it) => preferred === undefined || it.includes(preferred)) ?? [];
+  const numberOf = ({ name, entry }: Candidate) => nameOf(entry).slice(name.length - '.ts'.length);
+  const alike = preferred ? [preferred, ...best.filter((it) => numberOf(it) === numberOf(preferred))] : [];
+  const candidates = [...new Set([...alike, ...best, ...folders.flat()])];
   // The sort is stable, so the better folder wins among files of the same rank.
   const usable = candidates.filter((it) => it.entry.problem === undefined || best.includes(it));
   const chosen = lab.handIn.flatMap(
@@ -164,7 +205,11 @@ function choicesOf(chosen: readonly Candidate[], all: readonly Candidate[], best
   });
   const isSpread = chosen.some((it) => !best.includes(it));
   const spread = `The files that were graded are in different folders: ${chosen.map(pathOf).join(', ')}.`;
-  return [...(instead === undefined ? [] : [instead]), ...(isSpread ? [spread] : [])];
+  // These could be several students' folders, so even identical copies are mentioned.
+  const work = chosen.find(({ rank }) => rank === ranks.own);
+  const copies = all.filter(({ name, rank }) => name === work?.name && rank === ranks.own).map(pathOf);
+  const repeated = `The upload has ${copies.length} copies of this program, such as ${copies.slice(0, 2).join(' and ')}.`;
+  return [instead ?? (copies.length > 1 ? repeated : []), isSpread ? spread : []].flat();
 }
 
 const problemOf = ({ path, problem }: Entry): string => `${shown(path) || 'The upload'} ${problem}.`;
@@ -188,7 +233,7 @@ function noFiles(files: readonly Entry[], { id, handIn }: Manifest): string {
   const likely = files.filter((it) => nameOf(it).endsWith('.ts') && !it.path.includes('grader'));
   const listed = (likely.length > 0 ? likely : files).slice(0, 3).map(({ path }) => shown(path));
   const more = files.length > listed.length ? ` and ${files.length - listed.length} more` : '';
-  const unopened = files.some((it) => /\.(rar|7z|xz|bz2|zst)$/i.test(nameOf(it)));
+  const unopened = files.some((it) => UNOPENED.test(nameOf(it)));
   return (
     `The upload has none of the files for lab ${id.slice(0, 2)} (${handIn.join(', ')}), only ` +
     `${listed.join(', ')}${more}.${unopened ? ' Only zip, tar and tar.gz archives are opened.' : ''}`

@@ -16,8 +16,6 @@ export type Platform = 'moodle' | 'canvas' | 'gradescope' | 'folders';
 
 /** What the export or the folder name says about an upload's author. */
 export interface Uploader extends Student {
-  /** The name of a folder without an ending such as "-try2" or "_late". */
-  readonly stem?: string | undefined;
   /** The cells by which the platform's gradebook recognises this student. */
   readonly keys?: readonly string[] | undefined;
 }
@@ -34,26 +32,83 @@ export interface Upload extends Timing {
   readonly feedbackName?: string;
 }
 
+/** A top-level entry that belongs to an upload. */
+export interface Part {
+  readonly top: string;
+  /** Its name in uploads.csv and in the adjustments: `top`, or "batch 2/" and `top`. */
+  readonly label: string;
+  readonly upload: Upload;
+  readonly entries: readonly Entry[];
+}
+
+/** Entries that were handed in together. */
+export interface Attempt {
+  /** From 0. */
+  readonly batch: number;
+  readonly platform: Platform;
+  /** The last one handed in comes first. */
+  readonly parts: readonly [Part, ...Part[]];
+}
+
 export interface Layout {
   readonly platform: Platform;
-  /** Returns undefined if the entry belongs to no student. */
-  readonly uploadOf: (name: string, isFolder: boolean) => Upload | undefined;
+  /** Returns undefined if the name is not of this platform's form. May throw a UsageError if it is ambiguous. */
+  readonly uploadOf: (name: string) => Upload | undefined;
+  /** The names of the entries that the export should have. */
+  readonly listed?: readonly string[];
 }
 
 export const METADATA = 'submission_metadata.yml';
 
-export function layoutOf(entries: readonly Entry[]): Layout {
-  const metadata = entries.find(({ path }) => path.length === 1 && path[0] === METADATA)?.bytes;
-  if (metadata !== undefined) return gradescope(metadata.toString());
+const metadataOf = (entries: readonly Entry[]) =>
+  entries.find(({ path }) => path.length === 1 && path[0] === METADATA)?.bytes;
+
+/** Whether the roster has this Canvas user id. */
+export type IsUser = (id: string) => boolean;
+
+/** Undefined if the names could be Canvas's or just look like them, and the choice would decide who gets a grade. */
+export function platformOf(entries: readonly Entry[], isUser: IsUser): Platform | undefined {
+  if (metadataOf(entries) !== undefined) return 'gradescope';
   const names = [...new Set(entries.map(({ path }) => path[0] ?? ''))];
-  if (names.some((name) => moodle.uploadOf(name, false))) return moodle;
-  const students = names.flatMap((name) => canvas.uploadOf(name, false)?.students ?? []);
-  // ada_2027_03_01.zip and bob_2027_03_01.zip only look like Canvas's, and so do lab_1_7_ada.zip and lab_1_8_bob.zip.
-  const nameOf = new Map(students.map(({ id, name }) => [id, name]));
-  const agree = students.every(({ id, name }) => nameOf.get(id) === name);
-  const areSeveral = nameOf.size > 1 || names.filter((it) => ARCHIVE.test(it)).length < 2;
-  // Students are counted, not files: one student may upload any number.
-  return nameOf.size >= Math.max(1, names.length - students.length) && agree && areSeveral ? canvas : folders;
+  if (names.some((name) => moodle.uploadOf(name))) return 'moodle';
+  if (names.flatMap(canvasReadings).some(({ id }) => isUser(id))) return 'canvas';
+  const folders = new Set(
+    entries.flatMap(({ path: [top = '', next] }) => (next === undefined || top.startsWith('.') ? [] : top)),
+  );
+  const readings = names.flatMap((name) => canvasReadings(name).at(-1) ?? []);
+  // Outside Canvas, a single file is never an upload.
+  if (readings.some(({ top }) => !folders.has(top) && /\.ts$|_(text|link)\.html$/.test(top))) return 'canvas';
+  // Canvas has no folders, unless somebody has unpacked its archives.
+  const packed = readings.filter(({ top }) => ARCHIVE.test(top));
+  const otherwise = readings.some(({ isLate }) => isLate) ? undefined : 'folders';
+  if (2 * packed.length <= folders.size) return otherwise;
+  // ada_2027_10_01.zip and bob_2027_10_01.zip only look like Canvas's, and so do lab_1_7_ada.zip and lab_1_8_bob.zip.
+  const nameOf = new Map(packed.map(({ id, name }) => [id, name]));
+  if (packed.some(({ id, name }) => nameOf.get(id) !== name)) return otherwise;
+  if (nameOf.size === packed.length) return 'canvas';
+  return nameOf.size === 1 ? otherwise : undefined;
+}
+
+/** Throws a UsageError. */
+export function layoutOf(platform: Platform, entries: readonly Entry[], isUser: IsUser): Layout {
+  switch (platform) {
+    case 'gradescope':
+      return gradescope(String(metadataOf(entries) ?? ''));
+    case 'moodle':
+      return moodle;
+    case 'canvas':
+      return canvas(isUser);
+    case 'folders':
+      return { platform, uploadOf: () => undefined };
+    default:
+      return platform satisfies never;
+  }
+}
+
+/** "ada/" or "ada.zip", which a teacher may also have added to an export. */
+export function folderUpload(top: string): Upload {
+  const name = top.replace(ARCHIVE, '') || top;
+  return { students: [{ name, id: name }], number: 0 };
 }
 
 /**
@@ -64,7 +119,7 @@ const moodle: Layout = {
   platform: 'moodle',
   uploadOf(top) {
     // The first number must be Moodle's, or a student on Canvas could give a file such a name.
-    const form = /^(?!(?:LATE_)?anon_)((?:[^_]|_(?!\d+_))*)_(\d+)_assignsubmission_[a-z0-9]+(?:_(.+)?)?$/s;
+    const form = /^(?!(?:LATE_)?anon_\w{5}_\d)((?:[^_]|_(?!\d+_))*)_(\d+)_assignsubmission_[a-z0-9]+(?:_(.+)?)?$/s;
     const [, name, id, file] = form.exec(top) ?? /^([^_]+)()_assignsubmission_[a-z0-9]+(?:_(.+)?)?$/s.exec(top) ?? [];
     if (name === undefined) return undefined;
     if (!id) return { students: [{ name, id: name }], file, number: 0, feedbackName: '' };
@@ -77,26 +132,41 @@ const moodle: Layout = {
 
 /**
  * "lovelaceada_LATE_1234_98765_server-1.ts": the numbers are the user's and the file's. Anonymous:
- * "LATE_anon_aB3xZ_98765_…".
+ * "LATE_anon_aB3xZ_98765_…". There are two readings if the name could end in a number, or the file's start with one.
  */
-const canvas: Layout = {
+function canvasReadings(top: string) {
+  const rest = '_(?:(?<number>0|[1-9]\\d*)_(?<file>.+)|(?:text|link)\\.html)$';
+  const anonymous = new RegExp(`^(?<late>LATE_)?(?<name>anon)_(?<id>[a-zA-Z\\d]{5})${rest}`, 's').exec(top);
+  const named = (name: string) => new RegExp(`^(?<name>${name})_(?<late>LATE_)?(?<id>[1-9]\\d*)${rest}`, 's').exec(top);
+  const first = anonymous ?? named('.*?');
+  const { name = '', late } = first?.groups ?? {};
+  const second = first === null || anonymous || late ? null : named(`.{${name.length}}_\\d+`);
+  return [first, second].flatMap((found) => {
+    if (found === null) return [];
+    const { name = '', id = '', late, number, file = 'text.html' } = found.groups ?? {};
+    return { top, name: name || id, id, isLate: late !== undefined, number, file, isAnonymous: found === anonymous };
+  });
+}
+
+const canvas = (isUser: IsUser): Layout => ({
   platform: 'canvas',
   uploadOf(top) {
-    const found =
-      /^(?<late>LATE_)?(?<name>anon)_(?<id>\w{5})_(?:(?<number>\d+)_(?<file>.+)|(?:text|link)\.html)$/s.exec(top) ??
-      /^(?<name>.*?)_(?<late>LATE_|late_)?(?<id>\d+)_(?:(?<number>\d+)_(?<file>.+)|(?:text|link)\.html)$/s.exec(top);
-    if (found === null) return undefined;
-    const { name = '', id = '', late, number, file = 'text.html' } = found.groups ?? {};
-    const upload = {
-      // Canvas would read an anonymous id such as 12kQm as user 12.
-      students: [{ name: name || id, id, keys: name === 'anon' ? undefined : canvasKeys(name || id, id) }],
-      file,
-      number: Number(number ?? 0),
-      isLate: late !== undefined,
-    };
+    const all = canvasReadings(top);
+    const known = all.filter(({ id }) => isUser(id));
+    const [reading, other] = known.length === 1 ? known : all;
+    if (reading === undefined) return undefined;
+    if (other !== undefined)
+      throw new UsageError(
+        `${top} could belong to Canvas's user ${reading.id} or ${other.id}. Pass Canvas's gradebook with --roster, ` +
+          'or rename the file. If it is not from Canvas, add --layout folders.',
+      );
+    const { name, id, isLate, number, file, isAnonymous } = reading;
+    // Canvas would read an anonymous id such as 12kQm as user 12.
+    const students = [{ name, id, keys: isAnonymous ? undefined : canvasKeys(name, id) }];
+    const upload = { students, file, number: Number(number ?? 0), isLate };
     return number === undefined ? upload : { ...upload, feedbackName: top };
   },
-};
+});
 
 const Text = Type.Optional(Type.String());
 const Known = Type.Object({
@@ -122,6 +192,7 @@ function gradescope(metadata: string): Layout {
   const known = metadataIn(metadata);
   return {
     platform: 'gradescope',
+    listed: Object.keys(known).filter((it) => /^submission_\d+$/.test(it)),
     uploadOf(top) {
       const number = /^submission_(\d+)$/.exec(top)?.[1];
       if (number === undefined) return undefined;
@@ -129,24 +200,11 @@ function gradescope(metadata: string): Layout {
       const { ':submitters': submitters, ':created_at': at = '' }: Static<typeof Known> = Value.Check(Known, entry)
         ? entry
         : { ':submitters': [{}] };
-      const students = submitters.map((it) => ({ name: it[':name'] || top, id: it[':email'] || top }));
+      const students = submitters.map((it, nth) => ({
+        name: it[':name'] || top,
+        id: it[':email'] || (nth === 0 ? top : `${top} #${nth + 1}`),
+      }));
       return { students, number: Number(number), submitted: parseTime(at) };
     },
   };
 }
-
-/**
- * "ada/" or "ada.zip". "ada (2).zip", "ada-try2/" and "ada_late.zip" look like later attempts, but only a roster can
- * confirm that. A longer number is a student number.
- */
-const folders: Layout = {
-  platform: 'folders',
-  uploadOf(top, isFolder) {
-    if (!isFolder || top.startsWith('.')) return undefined;
-    const name = top.replace(ARCHIVE, '');
-    const ending = /^(.+?)([-_ ]late)?(?: ?\((\d\d?)\)|[-_ ](?:try|attempt|v)[-_ ]?(\d\d?))?([-_ ]late)?$/is;
-    const [, stem, lateFirst, copy, attempt, late = lateFirst] = ending.exec(name) ?? [];
-    const number = Number(copy ?? attempt ?? 0) + (late === undefined ? 0 : 100);
-    return { students: [{ name, id: name, stem }], number, ...(late !== undefined && { isLate: true }) };
-  },
-};

@@ -1,76 +1,149 @@
 /** Decides whose work an upload is. If in doubt, it is nobody's: that gets noticed, and a wrong guess does not. */
 import { UsageError } from '#grading';
 import { idsOf, lettersOf, type Member, type Roster } from '../roster/roster.ts';
-import type { Platform, Uploader } from './layouts.ts';
+import type { Attempt, Platform, Upload, Uploader } from './layouts.ts';
 
-/** The students on the roster whom the uploader stands for, including the rest of their group. */
-export type Owners = (uploader: Uploader) => readonly Member[];
+export interface Match {
+  /** The students on the roster whom the uploader stands for, including the rest of their group. */
+  readonly members: readonly Member[];
+  /** If there are none: whether the name fits several students or groups. */
+  readonly isAmbiguous?: boolean;
+  /** If there are none: whether the platform's ids prove that, so that it is not just a misspelled name. */
+  readonly isCertain?: boolean;
+  readonly reading?: Reading;
+}
+
+export type Owners = (uploader: Uploader, platform: Platform) => Match;
 
 /** Throws a UsageError if the roster seems to belong to another class or assignment. */
-export function ownersOn(roster: Roster, platform: Platform, uploaders: readonly Uploader[]): Owners {
-  const owners = ownersBy(roster, platform, uploaders);
-  const unknown = uploaders.filter((it) => owners(it).length === 0);
-  if (unknown.length <= uploaders.length / 2) return owners;
+export function ownersOn(roster: Roster, attempts: readonly Attempt[]): Owners {
+  const all = attempts.flatMap(({ platform, parts }) => parts[0].upload.students.map((it) => ({ ...it, platform })));
+  const platforms = [...new Set(all.map(({ platform }) => platform))];
+  const uploadersOn = (platform: Platform) => all.filter((it) => it.platform === platform);
+  const matchers = new Map(platforms.map((it) => [it, matcherFor(roster, it, uploadersOn(it))]));
+  const owners: Owners = (uploader, platform) => matchers.get(platform)?.(uploader) ?? { members: [] };
+  const unknown = all.filter((it) => !isKnown(owners(it, it.platform)));
+  if (unknown.length <= all.length / 2) return owners;
   const advice =
-    platform === 'moodle'
+    unknown[0]?.platform === 'moodle'
       ? "Each assignment has its own grading worksheet. Download this one's, and pass it with --roster."
       : unknown.every(({ name }) => name === 'anon')
         ? 'The export is anonymous. Post the grades in Canvas to reveal the names, and download it again.'
         : "An upload's name must contain a student's id, or be their name or their group's.";
+  const layout = unknown[0]?.platform === 'canvas' ? ' If they are not from Canvas, add --layout folders.' : '';
   throw new UsageError(
-    `${unknown.length} of the ${uploaders.length} uploads belong to nobody in ${roster.shown}, such as ` +
-      `"${unknown[0]?.name}". ${advice}`,
+    `${unknown.length} of the ${all.length} uploads belong to nobody in ${roster.shown}, such as ` +
+      `"${unknown[0]?.name}". ${advice}${layout}`,
   );
 }
 
-function ownersBy({ members, sheet }: Roster, platform: Platform, uploaders: readonly Uploader[]): Owners {
-  const one = (found: readonly Member[]) => (found.length === 1 ? found : []);
-  const withGroup = (found: readonly Member[]) =>
-    members.filter((it) => found.some((own) => it === own || (it.group !== undefined && it.group === own.group)));
-  const groupNamed = (name: string) => {
-    // Moodle escapes a group's name for HTML and then drops the &, so "R&D" becomes "Ramp;D".
-    const letters = lettersOf(name.replace(/(amp|lt|gt|quot);/g, ''));
-    const found = members.filter(({ group }) => group !== undefined && lettersOf(group) === letters);
-    return new Set(found.map(({ group }) => group)).size === 1 ? found : [];
+const isKnown = ({ members, isAmbiguous = false }: Match): boolean => members.length > 0 || isAmbiguous;
+
+/** Whether the roster knows the name of this folder. */
+export const isOnRoster = (roster: Roster, { students }: Upload): boolean =>
+  students.map(matcherFor(roster, 'folders', students)).some(isKnown);
+
+/** A folder's name, split into a stem and an ending such as "-try2", " (2)" or "_late". */
+export interface Reading {
+  readonly stem: string;
+  /** Later attempts have higher numbers. */
+  readonly number: number;
+  readonly isLate: boolean;
+}
+
+/** From the longest stem to the shortest. Only a roster can say which is right: someone may be called Tom Late. */
+export function readingsOf(name: string): Reading[] {
+  // A longer number is a student number.
+  const ending = /^(.+?)(?:([-_ ]late)| ?\((\d\d?)\)|[-_ ](?:try|attempt|v)[-_ ]?(\d\d?))$/is;
+  const readings = [{ stem: name, number: 0, isLate: false }];
+  // The loop also visits what it adds.
+  for (const { stem, number, isLate } of readings) {
+    const [, shorter, late, copy, attempt] = ending.exec(stem) ?? [];
+    if (shorter === undefined) break;
+    const step = late === undefined ? Number(copy ?? attempt) : 100;
+    readings.push({ stem: shorter, number: number + step, isLate: isLate || late !== undefined });
+  }
+  return readings;
+}
+
+/** What may be left of a name in a file name, from the most to the least. */
+const spellings: readonly ((name: string) => string)[] = [
+  (name) => name,
+  (name) => name.toLowerCase(),
+  // Moodle escapes a group's name for HTML and then drops the &, so "R&D" becomes "Ramp;D".
+  (name) => name.replace(/(amp|lt|gt|quot);|[&<>"`|':\\/]/g, '').replaceAll('_', ' '),
+  (name) => lettersOf(name.replace(/(amp|lt|gt|quot);/g, '')),
+];
+
+/** Returns a function that finds the members who have a word among these names, in the closest spelling. */
+function indexOf(members: readonly Member[], namesOf: (member: Member) => string[], forms = spellings) {
+  const indexes = forms.map((form) => {
+    const index = new Map<string, Member[]>();
+    for (const member of members)
+      for (const key of new Set(namesOf(member).map(form))) index.set(key, [...(index.get(key) ?? []), member]);
+    index.delete('');
+    return (word: string) => index.get(form(word));
+  });
+  return (word: string): Member[] => indexes.map((find) => find(word)).find(Boolean) ?? [];
+}
+
+function matcherFor(roster: Roster, platform: Platform, uploaders: readonly Uploader[]): (it: Uploader) => Match {
+  const { members, sheet } = roster;
+  const teamOf = (it: Member) => it.group ?? it;
+  const matchOf = (found: readonly Member[]): Match => {
+    const teams = new Set(found.map(teamOf));
+    return teams.size > 1
+      ? { members: [], isAmbiguous: true }
+      : { members: members.filter((it) => teams.has(teamOf(it))) };
   };
-  const isNamed = (name: string) => (it: Member) => lettersOf(it.name) === lettersOf(name) && lettersOf(name) !== '';
+  const byGroup = indexOf(members, ({ group }) => (group === undefined ? [] : [group]));
 
   if (sheet?.platform === 'moodle' && platform === 'moodle') {
     // Moodle itself decides who hands in together, and then its export has the groups' ids.
     // Those could also be participant numbers on another worksheet, so the name must fit, unless marking is blind.
     const numbered = ({ id, name }: Uploader) =>
-      members.flatMap((it) =>
-        it.platformId === id && (it.name === it.entry?.keys[0] || resembles(it.name, name))
-          ? { ...it, group: undefined }
-          : [],
-      );
-    const isByGroup = uploaders.some((it) => groupNamed(it.name).length > 0 && numbered(it).length === 0);
-    return isByGroup ? ({ name }) => groupNamed(name) : numbered;
+      members.filter((it) => it.platformId === id && (it.name === it.entry?.keys[0] || resembles(it.name, name)));
+    const isGroup = ({ name }: Uploader) => byGroup(name).length > 0;
+    if (uploaders.every(isGroup) || uploaders.some((it) => isGroup(it) && numbered(it).length === 0))
+      return (it) => (hasNamesake(it, uploaders) ? { members: [], isAmbiguous: true } : matchOf(byGroup(it.name)));
+    return (it) => ({ members: numbered(it).map((member) => ({ ...member, group: undefined })), isCertain: true });
   }
   if (sheet?.platform === 'canvas' && platform === 'canvas')
-    return ({ id }) => withGroup(members.filter((it) => it.platformId === id));
+    return ({ id }) => ({ ...matchOf(members.filter((it) => it.platformId === id)), isCertain: true });
 
-  const hasId = (word: string) => (it: Member) => idsOf(it).includes(word.toLowerCase());
-  const exactly = (word: string) => {
-    const hasLogin = (it: Member) => idsOf(it).some((id) => id.startsWith(`${word.toLowerCase()}@`));
-    const found = [hasId(word), hasLogin, isNamed(word)].map((it) => members.filter(it)).find((it) => it.length > 0);
-    return found === undefined ? groupNamed(word) : one(found);
-  };
-  const containingId = (name: string) => {
-    const words = ` ${wordsOf(name)} `;
-    // A short id could be part of anything: "lab 1", "try 2".
-    return members.filter((it) => idsOf(it).some((id) => id.length > 3 && words.includes(` ${wordsOf(id)} `)));
-  };
-  return ({ id, name, stem = name }) => {
+  const anyCase = spellings.slice(1, 2);
+  const byId = indexOf(members, idsOf, anyCase);
+  const byLogin = indexOf(members, (it) => idsOf(it).flatMap((id) => /^.+(?=@)/.exec(id) ?? []), anyCase);
+  const ways = [byId, byLogin, indexOf(members, ({ name }) => [name]), byGroup];
+  const readingsFor = (name: string) => readingsOf(name).slice(0, platform === 'folders' ? undefined : 1);
+  const fits = (way: typeof byId, { name }: Uploader) => readingsFor(name).some(({ stem }) => way(stem).length > 0);
+  // One word can be an id, a name and a group. If all uploads are named in one way, that settles it.
+  const named = uploaders.filter((it) => ways.some((way) => fits(way, it)));
+  const common = ways.filter((way) => named.every((it) => fits(way, it)));
+
+  return (uploader) => {
+    const { id, name } = uploader;
     // Moodle's and Canvas's own numbers mean nothing on another roster.
-    const byId = platform === 'gradescope' ? one(members.filter(hasId(id))) : [];
-    const ways = [byId, exactly(name), exactly(stem), one(containingId(name))];
-    const found = ways.find((it) => it.length > 0) ?? [];
+    if (platform === 'gradescope' && byId(id).length > 0) return matchOf(byId(id));
     // The roster may list only one of two students with this name.
-    const isNamesake = platform !== 'folders' && uploaders.some((it) => it.name === name && it.id !== id);
-    return byId.length === 0 && isNamesake ? [] : withGroup(found);
+    if (hasNamesake(uploader, uploaders)) return { members: [] };
+    const readings = readingsFor(name);
+    for (const reading of readings) {
+      const preferred = common.flatMap((way) => way(reading.stem));
+      const found = preferred.length > 0 ? preferred : ways.flatMap((way) => way(reading.stem));
+      if (found.length > 0) return { ...matchOf(found), reading };
+    }
+    // A short id could be part of anything: "lab 1", "try 2".
+    const contains = (text: string, part: string) => ` ${wordsOf(text)} `.includes(` ${wordsOf(part)} `);
+    const found = members.filter((it) => idsOf(it).some((id) => wordsOf(id).length > 3 && contains(name, id)));
+    const own = found.flatMap((it) => [it.name, it.group ?? [], idsOf(it)].flat()).filter((it) => contains(name, it));
+    const reading = readings.findLast(({ stem }) => own.every((it) => contains(stem, it)));
+    return { ...matchOf(found), ...(reading && { reading }) };
   };
 }
+
+const hasNamesake = ({ name, id }: Uploader, all: readonly Uploader[]): boolean =>
+  all.some((it) => it.name === name && it.id !== id);
 
 const wordsOf = (text: string): string =>
   text

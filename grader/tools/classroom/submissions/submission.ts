@@ -1,12 +1,11 @@
 /** Turns uploads into one submission per student: chooses the attempt that counts, and adds what the roster knows. */
-import { isDeepStrictEqual } from 'node:util';
-import { harmless } from '#engine';
-import type { Manifest } from '#grading';
-import type { Member, Student } from '../roster/roster.ts';
-import { type Found, findHandIn } from './hand-in.ts';
-import type { Platform, Upload, Uploader } from './layouts.ts';
-import type { Owners } from './owners.ts';
-import { ARCHIVE, type Entry } from './tree.ts';
+import { didYouMean, harmless } from '#engine';
+import { UsageError } from '#grading';
+import type { Member, Student, Timing } from '../roster/roster.ts';
+import { type Choice, choose, isBelow, type NamedVersion, type OwnedAttempt, type ReadAttempt } from './attempts.ts';
+import type { Stray } from './batch.ts';
+import type { Found } from './hand-in.ts';
+import { type Owners, readingsOf } from './owners.ts';
 
 export interface Submission extends Member {
   /** False if there is a roster, and this student is not on it. */
@@ -25,131 +24,170 @@ export interface Submission extends Member {
    */
   readonly returned: { readonly name: string; readonly folder: string } | undefined;
   readonly found: Found | { readonly kind: 'missing'; readonly why: string };
+  /** The label of the upload that counts. */
+  readonly upload?: string | undefined;
+  /** The labels of all of this student's entries, by what became of them. */
+  readonly entries?: { readonly used: readonly string[]; readonly superseded: readonly string[] };
+  /** Present if more than one program could count. Unless `found` is refused, it is the first of them. */
+  readonly versions?: readonly NamedVersion[] | undefined;
+  /** See `Work`. */
+  readonly unclaimed?: readonly string[] | undefined;
 }
 
-interface Part {
-  readonly top: string;
-  readonly upload: Upload;
-  readonly entries: readonly Entry[];
-}
-
-/** Top-level entries that were handed in together. Never empty. */
-export type Attempt = readonly Part[];
+/** Student id → the path that an adjustment names as that student's upload, and the place of its line. */
+export type Claims = ReadonlyMap<string, { readonly path: string; readonly place: string }>;
 
 interface Options {
-  readonly lab: Manifest;
-  readonly platform: Platform;
-  readonly members?: readonly Member[];
-  readonly owners?: Owners;
+  readonly members?: readonly Member[] | undefined;
+  readonly owners?: Owners | undefined;
+  readonly strays: readonly Stray[];
+  readonly claims?: Claims;
 }
 
-type Read = ReturnType<typeof read> & { readonly students: readonly Member[] };
+interface Owner {
+  readonly member: Member;
+  /** `roster`: on it, or there is none. `maybe`: perhaps on it under another name. */
+  readonly enrolment: 'roster' | 'maybe' | 'no';
+  readonly own: readonly OwnedAttempt[];
+  readonly claimed?: OwnedAttempt;
+}
 
-/** Sorted by name. */
-export function submissionsOf(attempts: readonly Attempt[], options: Options): Submission[] {
-  const { lab, platform, members = [], owners } = options;
-  const byId = new Map(members.map((member) => [member.id, { member, isEnrolled: true, own: [] as Read[] }]));
-  for (const attempt of attempts.map((it) => read(it, lab))) {
-    const students = attempt.upload.students.flatMap((uploader) => {
-      const known = owners?.(uploader) ?? [];
-      if (known.length > 0) return known.map((member) => ({ member, isEnrolled: true }));
-      // "ada/" and "ada.zip" may be two people, and an id from an export may be somebody else's on the roster.
-      let { id } = uploader;
-      const isTaken = () => byId.has(id) && (platform === 'folders' || members.some((it) => it.id === id));
-      for (let nth = 2; isTaken(); nth++) id = `${uploader.id} #${nth}`;
-      return [{ member: { name: uploader.name, id, aliases: [] }, isEnrolled: owners === undefined }];
-    });
-    const all = [...new Map(students.map((it) => [it.member.id, it])).values()];
-    const shared = { ...attempt, students: all.map(({ member }) => member) };
-    for (const it of all) byId.set(it.member.id, { ...it, own: [...(byId.get(it.member.id)?.own ?? []), shared] });
-  }
-
-  const keyOf = ({ member }: { member: Student }) => `${member.name.toLowerCase()}\0${member.id}`;
-  const sorted = [...byId.values()].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
-  const stemOf = (own: readonly Read[]) => (owners ? undefined : own[0]?.upload.students[0]?.stem?.toLowerCase());
+/** Sorted by name. Throws a UsageError if a claim names no upload. */
+export function submissionsOf(attempts: readonly ReadAttempt[], options: Options): Submission[] {
+  const keyOf = ({ member }: Owner) => `${member.name.toLowerCase()}\0${member.id}`;
+  const all = withClaims(ownersOf(attempts, options), options).sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
+  const unclaimed = [
+    ...all.flatMap(({ enrolment, own }) => (enrolment === 'maybe' ? own : [])),
+    ...options.strays.filter(({ kind }) => kind === 'work'),
+  ].map(({ label }) => harmless(label));
+  const stems = all.map(({ member }) => readingsOf(member.name).at(-1)?.stem.toLowerCase());
+  const isFolder = ({ own }: Owner) => own[0]?.platform === 'folders';
   const taken = new Set<string>();
-  const answered = new Set<Read>();
-  return sorted.map(({ member, isEnrolled, own }): Submission => {
-    const alike = sorted.filter((it) => it.own !== own && stemOf(own) && stemOf(it.own) === stemOf(own));
+  const answered = new Set<string>();
+  return all.map((owner, place): Submission => {
+    const { member, own, claimed } = owner;
+    const isEnrolled = owner.enrolment === 'roster';
+    const alike = all.filter((it, nth) => it !== owner && stems[nth] === stems[place] && [it, owner].some(isFolder));
     const student = {
       ...member,
       name: harmless(member.name).trim(),
       id: harmless(member.id),
+      group: member.group && harmless(member.group),
       isEnrolled,
-      lookalikes: alike.map((it) => harmless(it.own[0]?.top ?? '')),
+      lookalikes: options.owners ? [] : alike.map((it) => harmless(it.own[0]?.label ?? '')),
       folder: folderOf(member, taken),
     };
-    const chosen = choose(own, member.group);
+    const chosen = choose(claimed ? [claimed] : own, member.group);
     if (chosen === undefined) {
       const found = { kind: 'missing', why: 'Nothing was handed in.' } as const;
-      return { ...student, group: undefined, team: teamOf([member.id]), returned: undefined, found };
+      const doubts = unclaimed.length === 0 ? {} : { unclaimed };
+      return { ...student, ...doubts, team: teamOf([member.id]), returned: undefined, found };
     }
-    const { attempt, found } = chosen;
-    const { upload, students } = attempt;
+    const { attempt, found, versions, contenders } = chosen;
+    const { students } = attempt;
+    // Work that came by email is still answered through the platform, if there is an earlier upload there.
+    const { upload } = [attempt, ...own].find((it) => it.platform !== 'folders') ?? attempt;
     const name = upload.feedbackName;
     const group = students.length > 1 ? member.group : undefined;
     const returned =
-      name && isEnrolled && !answered.has(attempt)
+      name && isEnrolled && !answered.has(name)
         ? { name, folder: group === undefined ? student.folder : folderOf({ name: 'group', id: group }, taken) }
         : undefined;
-    answered.add(attempt);
-    const keys = students.length === 1 && isEnrolled ? (upload.students[0] as Uploader).keys : undefined;
+    answered.add(name ?? '');
+    const keys = students.length === 1 && isEnrolled ? upload.students[0]?.keys : undefined;
+    const used = labelsOf(contenders);
     return {
       ...student,
-      group: group && harmless(group),
+      ...timingOf(chosen, owner),
       entry: member.entry ?? (keys && { keys }),
-      submitted: upload.submitted ?? member.submitted ?? students.find((it) => it.submitted)?.submitted,
-      isLate: attempt.isLate ?? member.isLate,
       team: teamOf(students.map(({ id }) => id)),
-      isDefaultGroup: name === '',
+      isDefaultGroup: name === '' && group !== undefined,
       returned,
       found,
+      upload: harmless(attempt.label),
+      entries: { used, superseded: labelsOf(own).filter((it) => !used.includes(it)) },
+      versions: versions.length > 1 ? versions : undefined,
     };
   });
 }
 
-function read(attempt: Attempt, lab: Manifest) {
-  const parts = attempt.toSorted((a, b) => a.upload.number - b.upload.number);
-  const { upload, top } = parts.at(-1) as Part; // an attempt is never empty
-  const entries = parts.flatMap(({ top, upload, entries }) => {
-    // Platforms put the student's name into the upload's name, and feedback for a group must not show it.
-    const head = upload.file ?? (upload.feedbackName === undefined && ARCHIVE.test(top) ? top : []);
-    return entries.map((entry) => ({ ...entry, path: [head, entry.path.slice(1)].flat() }));
-  });
-  const isLate = parts.some((it) => it.upload.isLate) || upload.isLate;
-  return { top, upload, isLate, found: findHandIn(entries, lab) };
+const labelsOf = (attempts: readonly ReadAttempt[]): string[] =>
+  attempts.flatMap(({ parts }) => parts.map(({ label }) => label));
+
+function timingOf({ attempt: { upload, students, batch, platform } }: Choice, { member, own }: Owner): Timing {
+  const isUntimed = batch > 0 && (platform === 'folders' || platform === 'moodle');
+  return {
+    submitted: upload.submitted ?? member.submitted ?? students.find((it) => it.submitted)?.submitted,
+    isLate: upload.isLate ?? member.isLate,
+    ...(isUntimed && { added: own.some((it) => it.batch < batch) ? 'replacing' : 'new' }),
+  };
 }
 
-/** The last attempt, unless it is the untouched skeleton and an earlier one is not. */
-function choose(
-  own: readonly Read[],
-  group: string | undefined,
-): { readonly attempt: Read; readonly found: Found } | undefined {
-  const all = own.toSorted((a, b) => a.upload.number - b.upload.number);
-  const attempt = all.findLast(({ found }) => found.kind !== 'found' || !found.isSkeleton) ?? all.at(-1);
-  if (attempt === undefined) return undefined;
-  const { top, upload, found } = attempt;
-  const others = all.filter((it) => it !== attempt);
-  // The roster's groups may be tutorial groups, whose members work alone.
-  const authorOf = ({ upload: { students } }: Read) => (students[0]?.stem ?? students[0]?.id)?.toLowerCase();
-  const isRival = (it: Read) =>
-    authorOf(it) !== authorOf(attempt) &&
-    it.found.kind === 'found' &&
-    !it.found.isSkeleton &&
-    !(found.kind === 'found' && isDeepStrictEqual(it.found.handIn, found.handIn));
-  if (group !== undefined && others.some(isRival)) {
-    const why = `Members of the group ${group} handed in different programs, and only one can count.`;
-    return { attempt, found: { kind: 'refused', why: harmless(why) } };
+/** Everyone on the roster, and a student for each upload that is nobody's. */
+function ownersOf(attempts: readonly ReadAttempt[], { members = [], owners }: Options): Owner[] {
+  const byId = new Map<string, Owner>(members.map((member) => [member.id, { member, enrolment: 'roster', own: [] }]));
+  for (const attempt of attempts) {
+    const { platform, batch } = attempt;
+    let { upload } = attempt;
+    let author = upload.students[0]?.id ?? '';
+    const students = new Map<string, Omit<Owner, 'own'>>();
+    for (const uploader of upload.students) {
+      const { members: known = [], isCertain, reading } = owners?.(uploader, platform) ?? {};
+      for (const member of known) students.set(member.id, { member, enrolment: 'roster' });
+      if (known.length > 0 && reading !== undefined && platform === 'folders') {
+        upload = { ...upload, number: reading.number, isLate: reading.isLate || undefined };
+        author = reading.stem;
+      }
+      if (known.length > 0) continue;
+      // "ada/" and "ada.zip" may be two people, and an id from an export may be somebody else's on the roster.
+      let { id } = uploader;
+      const isAnother = (it: OwnedAttempt) => it.batch === batch && platform !== 'gradescope';
+      const isTaken = () => members.some((it) => it.id === id) || byId.get(id)?.own.some(isAnother);
+      for (let nth = 2; isTaken(); nth++) id = `${uploader.id} #${nth}`;
+      const enrolment = owners === undefined ? 'roster' : isCertain ? 'no' : 'maybe';
+      students.set(id, { member: byId.get(id)?.member ?? { name: uploader.name, id, aliases: [] }, enrolment });
+    }
+    const owned = {
+      ...attempt,
+      upload,
+      author: author.toLowerCase(),
+      students: [...students.values()].map((it) => it.member),
+    };
+    for (const [id, it] of students) byId.set(id, { ...it, own: [...(byId.get(id)?.own ?? []), owned] });
   }
-  const why = others.every((it) => it.upload.number < upload.number) ? 'is the latest attempt and was' : 'was';
-  const tries = others.length === 0 ? [] : [`${top} ${why} used instead of ${others.map((it) => it.top).join(', ')}.`];
-  return {
-    attempt,
-    found:
-      found.kind === 'found'
-        ? { ...found, choices: [...tries, ...found.choices].map(harmless) }
-        : { ...found, why: harmless([found.why, ...tries].join(' ')) },
-  };
+  return [...byId.values()];
+}
+
+function withClaims(all: readonly Owner[], { claims, owners }: Options): Owner[] {
+  const attempts = all.flatMap(({ own }) => own);
+  const claimOf = ({ member }: Owner) => claims?.get(harmless(member.id));
+  const adopted = new Set<OwnedAttempt>();
+  const updated = all.map((owner): Owner => {
+    const claim = claimOf(owner);
+    if (claim === undefined) return owner;
+    const { path, place } = claim;
+    const attempt = attempts.find(({ parts }) => parts.some(({ label }) => isBelow(label, path)));
+    const named = attempt?.versions.filter(({ files }) => files.some((file) => isBelow(path, file))) ?? [];
+    const isWhole = attempt?.parts.some(({ label }) => isBelow(path, label));
+    const [first, ...rest] = named.length === 0 && isWhole ? (attempt?.versions ?? []) : named;
+    if (attempt === undefined || first === undefined) {
+      const known = attempts.flatMap(({ versions }) => versions.map((it) => it.path));
+      throw new UsageError(
+        `${place}: No upload has a program at "${path}".${didYouMean(path, known)} uploads.csv lists the uploads. ` +
+          'A single file must be put in a folder first.',
+      );
+    }
+    const isOwn = owner.own.includes(attempt);
+    if (!isOwn) adopted.add(attempt);
+    const students = isOwn ? attempt.students : all.filter((it) => claimOf(it)?.path === path).map((it) => it.member);
+    return { ...owner, claimed: { ...attempt, students, versions: [first, ...rest] } };
+  });
+  // Such a student was only the name of an upload, which has turned out to be someone else's.
+  const isOnlyAName = ({ enrolment, own, claimed }: Owner) =>
+    (owners === undefined ? own[0]?.platform === 'folders' : enrolment !== 'roster') &&
+    claimed === undefined &&
+    own.every((it) => adopted.has(it));
+  return updated.filter((it) => !isOnlyAName(it));
 }
 
 /** An id that `officialKeyOf` accepts, whatever the names contain. */

@@ -2,7 +2,7 @@
  * `lockstep autograder <lab> <platform>` builds the package that a teacher uploads; `lockstep autograde` then runs on
  * the platform.
  */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { CourseError, defaultJobs, listFolder, UsageError, withParts } from '#grading';
 import { scoreWords, shortLab } from '#views';
@@ -44,21 +44,34 @@ const steps: Record<Platform, { readonly mark?: string; readonly words: string }
 const UNFINISHED = '.unfinished';
 
 export async function autograder(
-  args: Arguments & { readonly out: string | undefined },
+  args: Arguments & { readonly out?: string; readonly part?: string },
   context: Context,
 ): Promise<ExitCode> {
   const { terminal, cwd } = context;
   const course = await context.course();
   const classroom = await context.classroom();
   const whole = await course.lab(args.lab);
-  const lab = withParts(whole, classroom.partsIn(classroom.loadCourseFile(course.root)).parts?.[whole.id]);
+  const plan = classroom.loadCourseFile(course.root);
+  const assignment = args.part === undefined ? undefined : classroom.assignmentOf(whole, plan, args.part);
+  const lab = withParts(
+    whole,
+    assignment ? classroom.testedParts(assignment) : classroom.partsIn(plan).parts?.[whole.id],
+  );
+  const name = assignment?.name ?? shortLab(lab.id);
   const { mark, words } = steps[args.platform];
-  const { out = `.lockstep/${args.platform}-${shortLab(lab.id)}${mark === undefined ? '.zip' : ''}` } = args;
+  const { out = `.lockstep/${args.platform}-${name}${mark === undefined ? '.zip' : ''}` } = args;
   const path = resolve(cwd, out);
   if ((mark === undefined) !== /\.zip$/i.test(out))
     throw new UsageError(
       `For ${args.platform}, --out must be ${mark === undefined ? 'a file that ends in .zip' : 'a folder'}.`,
     );
+  // A zip archive has the names of its files in plain text.
+  if (
+    mark === undefined &&
+    statSync(path, { throwIfNoEntry: false })?.isFile() &&
+    !readFileSync(path).includes('run_autograder')
+  )
+    throw new UsageError(`${out} already exists and is not an autograder. Use --out to choose another file.`);
   const isOurs = mark === undefined || [mark, UNFINISHED].some((name) => existsSync(join(path, name)));
   if (!isOurs && existsSync(path) && listFolder(path).length > 0)
     throw new UsageError(`${out} contains other files. Use --out to choose a new or empty folder.`);

@@ -1,4 +1,5 @@
 /** `lockstep class <lab> <submissions>`: grades a class, prints its table, and says where the results are. */
+import { join } from 'node:path';
 import { shorten } from '#engine';
 import { defaultJobs, readCourseKey } from '#grading';
 import { plural, shortLab, shown, styleOf } from '#views';
@@ -12,6 +13,7 @@ import { listing, paragraph } from '../say.ts';
 
 export interface ClassArguments extends ClassOptions {
   readonly lab: string;
+  readonly allowLower?: boolean;
   readonly diff?: boolean;
   readonly sameSeeds?: boolean;
   readonly jobs?: number;
@@ -30,20 +32,26 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
   terminal.status('Reading the submissions …');
   const classroom = await context.classroom();
   const opened = await classroom.openClass(lab, args, { root: course.root, cwd });
-  const { platform, submissions, strays, roster, out, remembered } = opened;
+  const { platform, submissions, batches, roster, out, assignment } = opened;
   const { sameSeeds = false } = args;
   const shownOut = args.out ?? classroom.shownFrom(cwd, out);
   const key = classroom.claimFolder(
     out,
     shownOut,
-    { lab: lab.id, sameSeeds, ...remembered },
+    { lab: lab.id, sameSeeds },
     readCourseKey(course.root, context.env),
     () => courseKey(course.root, context),
   );
-  const from = platform === 'folders' ? args.submissions : platformNames[platform];
+  const from = batches
+    .map((it) =>
+      it.platform === 'folders' ? join(it.shown, ...it.wrappers) : `${platformNames[it.platform]} ${it.shown}`,
+    )
+    .join(' and ');
   const enrolled = roster ? `, and ${roster.members.length} in ${roster.shown}` : '';
   const uploaded = submissions.filter(({ found }) => found.kind !== 'missing').length;
-  const parts = opened.parts ? ` (${opened.parts.length === 1 ? 'part' : 'parts'} ${opened.parts.join(', ')})` : '';
+  const parts = assignment.parts
+    ? ` (${assignment.parts.length === 1 ? 'part' : 'parts'} ${assignment.parts.join(', ')})`
+    : '';
   warn(`Lab ${shortLab(lab.id)}${parts}: ${plural(uploaded, 'student')} in ${from}${enrolled}.`);
   if (
     (opened.terms.due ?? opened.terms.late) !== undefined &&
@@ -70,10 +78,12 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
     cpuLimit: args.cpuLimit,
     signal,
     onUnwritten,
+    allowLower: args.allowLower,
     onProgress: progress.show,
+    onFeedback: (done) => terminal.status(`Writing feedback: ${done} of ${submissions.length} …`),
   });
   terminal.status(null);
-  const { done, all, graded: fresh } = progress.last();
+  const { done, all, reused } = progress.last();
   if (graded === undefined) {
     warn(`Interrupted after ${done} of ${all}. Nothing is lost: run the same command again to resume.`);
     return exit.interrupted;
@@ -93,10 +103,12 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
     '',
     ...(args.diff ? changes() : classroom.tableLines(opened.counted, results, style)),
     '',
-    ...classroom.reviewLines(results, style, ['stranger', 'refused', 'failed', 'slow', 'byHand']),
+    ...classroom.reviewLines(results, style, ['stranger', 'refused', 'versions', 'failed', 'slow', 'byHand']),
     ...classroom.overviewLines(results, style),
   ];
   terminal.out(`${lines.join('\n')}\n`);
+  const strays = opened.strays.flatMap(({ label, kind }) => (kind === 'routine' ? [] : label));
+  terminal.out(paragraph(terminal, `The submissions have ${classroom.accountWords(graded.accounts)}.`));
   if (strays.length > 0)
     terminal.out(
       paragraph(
@@ -105,8 +117,7 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
           `${strays.slice(0, 5).join(', ')}${strays.length > 5 ? ` and ${strays.length - 5} more` : ''}.`,
       ),
     );
-  const cached = submissions.filter(({ found }) => found.kind === 'found').length - fresh;
-  if (cached > 0) terminal.out(paragraph(terminal, `Reused from an earlier run: ${plural(cached, 'result')}.`));
+  if (reused > 0) terminal.out(paragraph(terminal, `Reused from an earlier run: ${plural(reused, 'result')}.`));
   if (before !== undefined && isNew && !args.diff)
     terminal.out(paragraph(terminal, 'Add --diff to see who gained or lost points.'));
   if (unwritten !== undefined) {
@@ -137,7 +148,7 @@ export function reportOnce(tell: (text: string) => void): (why: string | undefin
 const LOG_MS = 60_000;
 
 function progressOf({ terminal, now }: Context) {
-  let last: ClassProgress = { done: 0, all: 0, graded: 0, waitingFor: [] };
+  let last: ClassProgress = { done: 0, all: 0, graded: 0, reused: 0, waitingFor: [] };
   let began = now();
   let logged = now();
   const show = (progress: ClassProgress) => {

@@ -2,14 +2,15 @@
 import { dirname, join, resolve } from 'node:path';
 import { widthOf } from '#engine';
 import { UsageError } from '#grading';
-import { clip, padEnd, padStart, plural, shortLab, shown, styleOf } from '#views';
+import { clip, padEnd, padStart, plural, shown, styleOf } from '#views';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { paragraph } from '../say.ts';
 
 export interface GradebookArguments {
   readonly folders: readonly string[];
-  readonly out: string | undefined;
+  readonly out?: string;
+  readonly allowLower?: boolean;
 }
 
 const NAME_MAX = 28;
@@ -25,28 +26,37 @@ export async function gradebook(args: GradebookArguments, context: Context): Pro
       'There is no course.yaml to say where the results are. Name their folders: npx lockstep gradebook ../lab1-results',
     );
   const term = classroom.termOf(folders, course, cwd);
-  const { labs, rows, ungraded, stale } = term;
+  const { columns, rows, hasFreeDays, ungraded, stale } = term;
+  const home = args.folders.length === 0 || (folders.length === 1 && term.classes.size > 1) ? first : dirname(first);
+  const out = args.out === undefined ? join(home, 'gradebook.csv') : resolve(cwd, args.out);
+  classroom.writeGradebook(out, classroom.shownFrom(cwd, out), term, args.allowLower);
 
   const style = styleOf(terminal);
   const nameOf = classroom.namesOf(rows);
   const table = [
-    ['student', ...labs.map(({ id }) => shortLab(id)), 'total', 'bonus'],
-    ['weight', ...labs.map(({ percent }) => `${percent} %`)],
+    [
+      'student',
+      ...columns.map(({ title }) => shown(title.replace(/^lab (?=\d)/, ''), style.unicode)),
+      'total',
+      'bonus',
+      ...(hasFreeDays ? ['days left'] : []),
+    ],
+    ['weight', ...columns.map(({ percent }) => `${percent} %`)],
     ...rows.map((row) => [
       clip(shown(nameOf(row), style.unicode), NAME_MAX, style.ellipsis),
       ...[...row.grades.map(classroom.cellOf), row.total ?? '-', row.bonus ?? '-'].map(String),
+      ...(hasFreeDays ? [String(row.freeDays ?? '-')] : []),
     ]),
   ];
   const widthAt = (column: number) => Math.max(...table.map((cells) => widthOf(cells[column] ?? '')));
   const lines = table.map((cells) => cells.map((it, n) => (n === 0 ? padEnd : padStart)(it, widthAt(n))).join('  '));
   terminal.out(`${lines.map((line, n) => (n < 2 ? style.ink.bold(line) : line)).join('\n')}\n\n`);
 
-  const numbers = (ids: readonly string[]) => `${ids.length === 1 ? 'lab' : 'labs'} ${ids.map(shortLab).join(', ')}`;
   const having = (cell: string) => rows.filter(({ grades }) => grades.map(classroom.cellOf).includes(cell)).length;
   const meanings = {
     missing: 'nothing was handed in, which counts as 0',
-    excused: 'the lab is left out of the total',
-    pending: "there is no total until you decide. The lab's review.txt says what is needed",
+    excused: 'the column is left out of the total',
+    pending: "there is no total until you decide, or enter the mark. A lab's review.txt says what is needed",
     unlisted:
       "not in that lab's class, so there is no total. For a late joiner, run `class` again with a current roster",
   };
@@ -55,15 +65,16 @@ export async function gradebook(args: GradebookArguments, context: Context): Pro
       having(cell) === 0 ? [] : `${cell} (${plural(having(cell), 'student')}): ${words}.`,
     ),
     ...(course === undefined ? ['There is no course.yaml, so all labs have the same weight.'] : []),
-    ...(ungraded.length === 0 ? [] : [`The totals are not final: there are no results for ${numbers(ungraded)} yet.`]),
+    ...(ungraded.length === 0
+      ? []
+      : [`The totals are not final: there are no results for ${ungraded.join(', ')} yet.`]),
     ...(stale.length === 0
       ? []
-      : [`Grades in ${numbers(stale)} have changed. Run \`class\` again to update the feedback and the exports.`]),
+      : [
+          `Grades or their explanations in ${stale.join(', ')} have changed. Run \`class\` again to update the feedback and the exports.`,
+        ]),
   ];
   for (const text of sentences) terminal.out(paragraph(terminal, text));
-  const home = args.folders.length === 0 || (folders.length === 1 && labs.length > 1) ? first : dirname(first);
-  const out = args.out === undefined ? join(home, 'gradebook.csv') : resolve(cwd, args.out);
-  classroom.writeGradebook(out, term);
   terminal.out(
     paragraph(terminal, `The table is in ${classroom.shownFrom(cwd, out)}, with the reason for every adjustment.`),
   );

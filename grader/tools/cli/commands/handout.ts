@@ -28,7 +28,7 @@ export async function handout(args: HandoutArguments, context: Context): Promise
   const day = args.date ?? classroom.today(plan?.timeZone);
   const planned = plan && { ...plan, ...classroom.partsIn(plan), day, released: classroom.releasedBy(day, plan) };
   const selection = await selectionOf(args, course, earlier?.record ?? classroom.attemptsAt(path)?.selection, planned);
-  const site = await builtSite({ edition: 'students', date: day, labs: selection.labs }, context);
+  const site = await builtSite({ edition: 'students', date: args.date, labs: selection.labs }, context);
   if (site === undefined) return exit.course;
   const onStep = (words: string) => terminal.status(`Testing the copy: ${words} …`);
   const key = readCourseKey(course.root, env);
@@ -103,7 +103,7 @@ async function selectionOf(
   earlier: Selection | undefined,
   planned: Planned | undefined,
 ): Promise<Selection> {
-  const all = (planned?.labs.map(({ lab }) => lab) ?? (await course.labs())).map(({ id }) => id);
+  const all = planned?.parts ? Object.keys(planned.parts) : (await course.labs()).map(({ id }) => id);
   const last = args.upTo === undefined ? undefined : (await course.lab(args.upTo)).id;
   const isOut = (id: string) =>
     planned ? planned.released.labs.includes(id) || earlier?.labs.includes(id) : id <= (earlier?.labs.at(-1) ?? id);
@@ -111,7 +111,7 @@ async function selectionOf(
   if (labs.length === 0)
     throw new UsageError(
       `As of ${planned?.day}, course.yaml releases no lab. To make the copy ahead of time, add --date ` +
-        `${planned?.labs[0]?.release}.`,
+        `${planned?.assignments[0]?.release}.`,
     );
   const named =
     args.solutions && (await Promise.all(args.solutions.filter((it) => it !== 'none').map((it) => course.lab(it))));

@@ -28,9 +28,9 @@ async function open(context: Context) {
     return problems.length === 0;
   };
   const publisher = new site.Publisher((await context.course()).root);
-  const editionOf = ({ edition, date = publisher.today(), labs, editor }: EditionFlags): Edition => ({
+  const editionOf = ({ edition, date, labs, editor }: EditionFlags): Edition => ({
     readers: edition,
-    day: date,
+    day: publisher.dayOf(date),
     labs,
     editor,
   });
@@ -43,6 +43,7 @@ export async function serveLectures(
 ): Promise<ExitCode> {
   const { terminal, signal } = context;
   const { site, tell, publisher, editionOf } = await open(context);
+  editionOf(flags); // a wrong date must fail before the server starts
   let last: Pick<Built, 'problems' | 'remarks'> = { problems: [], remarks: [] };
   const serving = await site.serve(
     publisher,

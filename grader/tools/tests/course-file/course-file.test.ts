@@ -11,7 +11,7 @@ const planOf = (hours: number) => readFileSync(join(courseRoot, `grader/docs/pla
 
 test.each([40, 70])('the plan for %i hours is valid, and has about that many', (hours) => {
   const stated = [...planOf(hours).matchAll(/- lab: \d+ +# (\d+) hour/g)].map(([, it]) => Number(it));
-  const { labs } = load(planOf(hours));
+  const { assignments: labs } = load(planOf(hours));
   expect(stated).toEqual(labs.map(({ lab, parts }, nth) => (parts ? stated[nth] : lab.hours)));
   expect(Math.abs(stated.reduce((a, b) => a + b) - hours)).toBeLessThanOrEqual(2);
   expect(labs.reduce((sum, { weight }) => sum + weight, 0)).toBe(100);
@@ -35,8 +35,12 @@ test.each([
   ['weight: 30', 'wieght: 30', 'course.yaml:26: There is no field "wieght". Did you mean "weight"?'],
   ['weight: 30', 'weight: 30%', '"weight" must be a number'],
   ['2027-02-28 23:59', '2027-02-30 23:59', 'course.yaml:28: "due" must be a date and time'],
-  ['2027-02-28 23:59', '2027-02-14 23:59', 'course.yaml:25: Lab 05 is due before its release.'],
+  ['2027-02-28 23:59', '2027-02-14 23:59', 'course.yaml:28: Lab 05 is due before its release.'],
   ['solution: 2027-03-04', 'solution: 2027-03-03', 'accepts work until 2027-03-03, so its solution must be'],
+  ['percentPerDay: 10', 'percentPerDay: 0.1', 'course.yaml:8: "percentPerDay" must be 0, or from 1 to 100.'],
+  ['percentPerDay: 10', 'percentPerDay: 110', 'course.yaml:8: "percentPerDay" must be'],
+  ['days: 3', 'days: 0\n  freeDays: 2', 'Nobody can use a free late day'],
+  ['answers: 2027-03-04', 'answers: 2027-02-04', `"answers" is before the lab's release`],
   ['Europe/Berlin', 'Berlin', 'course.yaml:5: There is no time zone "Berlin".'],
   ['lab: 05', 'lab: 05\n    parts: [B]', 'Part B builds on A.'],
   ['[A]', '[A, Z]', 'Lab 01 has no part "Z".'],

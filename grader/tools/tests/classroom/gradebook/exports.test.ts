@@ -61,7 +61,7 @@ describe('Moodle', () => {
       ]),
     });
     await expect(graded(root, lab)).rejects.toThrow('several rosters for this export: Grades (1).csv, Grades.csv.');
-    const chosen = await graded(root, { ...lab, roster: 'Grades (1).csv' });
+    const chosen = await graded(root, { ...lab, roster: 'Grades (1).csv', allowLower: true });
     expect((await graded(root, lab)).lines).toEqual(chosen.lines);
   });
 
@@ -193,7 +193,7 @@ describe('Moodle', () => {
     write(root, { 'Grades.csv': fresh });
     expect(await changed()).toEqual([]);
     write(root, moodle({ Ada_1: 90, Cy_3: 35 }));
-    const regraded = await graded(root, lab);
+    const regraded = await graded(root, { ...lab, allowLower: true });
     expect(regraded.lines).toEqual(['Ada: 90', 'Bob: 80', 'Cy: pending, byHand']);
     expect([regraded.read('moodle-all.csv'), (await returnedBy(root)).map(({ path }) => path)].join()).not.toContain(
       'Cy',
@@ -256,7 +256,9 @@ describe('Canvas', () => {
       .replace('ada;S;', 'ada;S;10,00')
       .replace('cy;S;', 'cy;S;6,40');
     write(root, { 'book.csv': book.replace('no;S;', 'no;S;EX'), ...uploads('lab', { quillada_7_1_: '100+10' }) });
-    expect((await graded(root, lab)).rows('canvas.csv').slice(1)).toEqual(['Quill, Ada|7|A7|ada|S|10|1']);
+    expect((await graded(root, { ...lab, allowLower: true })).rows('canvas.csv').slice(1)).toEqual([
+      'Quill, Ada|7|A7|ada|S|10|1',
+    ]);
   });
 });
 

@@ -6,7 +6,8 @@ import { vi } from 'vitest';
 import { sampleReport } from '#dev/sample-reports';
 import { courseRoot, loadManifest, makeTempFolder, resolveLab } from '#grading';
 import { type Content, writeFiles } from '../../../classroom/files.ts';
-import { cellOf, termOf } from '../../../classroom/gradebook/term.ts';
+import { cellOf } from '../../../classroom/gradebook/grade.ts';
+import { termOf, writeGradebook } from '../../../classroom/gradebook/term.ts';
 import type { Graders } from '../../../classroom/grading/graders.ts';
 import { claimFolder, openClass, runClass } from '../../../classroom/index.ts';
 import type { ClassOptions } from '../../../classroom/open-class.ts';
@@ -32,7 +33,11 @@ const graders: Graders = {
   capacity: 1,
   async grade({ handIn, parts }) {
     const [points = 0, bonus = 0] = String(handIn.files[0]?.[1]).split('+').map(Number);
-    return { kind: 'graded', report: { ...report, points, bonus, of: parts ? 70 : 100, bonusOf: 20 }, results: [] };
+    return {
+      kind: 'graded',
+      report: { ...report, parts: parts ? [] : report.parts, points, bonus, of: parts ? 70 : 100, bonusOf: 20 },
+      results: [],
+    };
   },
   close: async () => {},
 };
@@ -55,14 +60,15 @@ export function uploads(folder: string, points: Record<string, string | number>,
   return Object.fromEntries(Object.entries(points).map(([name, it]) => [pathOf(name), String(it)]));
 }
 
-export async function graded(root: string, options: ClassOptions, lab = '00') {
+export async function graded(root: string, options: ClassOptions & { allowLower?: boolean }, lab = '00') {
   const opened = await openClass(loadManifest(resolveLab(lab)), options, { root, cwd: root });
-  const settings = { lab: opened.lab.id, sameSeeds: false, ...opened.remembered };
+  const settings = { lab: opened.lab.id, sameSeeds: false };
   const key = claimFolder(opened.out, 'out', settings, 'the-key-of-a-test-class', () => '');
   const done = await runClass({
     ...opened,
     key,
     sameSeeds: false,
+    allowLower: options.allowLower,
     graders,
     signal: new AbortController().signal,
     onProgress: () => {},
@@ -73,6 +79,8 @@ export async function graded(root: string, options: ClassOptions, lab = '00') {
   const read = (path: string) => readFileSync(join(opened.out, path), 'utf8').replace(/^\ufeff/, '');
   return {
     read,
+    results: done?.results ?? [],
+    accounts: done?.accounts ?? [],
     /** The rows of a CSV file without its header, with | between the cells. */
     rows: (path: string): string[] => parse(read(path), { from: 2 }).map((cells) => cells.join('|')),
     /** "Ada: 90, 1 day late, deadline" */
@@ -91,7 +99,9 @@ export function termIn(root: string, ...folders: string[]) {
     root,
   );
   const lines = term.rows.map((it) => `${it.name}: ${it.grades.map(cellOf).join(' ')} = ${it.total} + ${it.bonus}`);
-  return { ...term, lines };
+  const save = (allowLower = false, name = 'results/gradebook.csv') =>
+    writeGradebook(join(root, name), name, term, allowLower);
+  return { ...term, lines, save };
 }
 
 export interface Participant {

@@ -6,7 +6,7 @@ import { adjustments, courseWith, graded, termIn, uploads, worksheet, write } fr
 
 describe('late work', () => {
   const terms: Terms = {
-    lab: '00-warm-up',
+    name: '00',
     due: parseTime('2027-03-27 23:59')?.clock,
     zone: 'Europe/Berlin', // the clocks go forward on the 28th
     late: { percentPerDay: 12.5, days: 2, graceMinutes: 5 },
@@ -154,7 +154,7 @@ labs:
       'Ed: 50 pending = undefined + undefined',
       'Flo: unlisted 100 = undefined + undefined',
     ],
-    ungraded: ['02-two-phase-commit'],
+    ungraded: ['lab 02'],
     stale: [],
   });
 
@@ -167,7 +167,7 @@ labs:
     'Bob: 64 40 = 52 + 0',
     'Ed: 50 10 = 30 + 0',
     'Flo: excused 100 = 100 + 0',
-    ['01-lamport-clock'],
+    ['lab 01'],
   ]);
   write(root, { 'results/adjustments.csv': adjustments() });
   await graded(root, { submissions: '00', out: 'again' });

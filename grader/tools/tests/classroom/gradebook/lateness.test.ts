@@ -4,11 +4,11 @@ import { latenessOf } from '../../../classroom/gradebook/lateness.ts';
 import { DAY } from '../../../course-file/index.ts';
 
 const due = Date.UTC(2027, 2, 1);
-const terms = { lab: '00', due, late: { percentPerDay: 10, days: 3, graceMinutes: 15 } };
+const terms = { name: '00', due, late: { percentPerDay: 10, days: 3, graceMinutes: 15 } };
 const time = fc.integer({ min: -120, max: 120 }).map((hours) => due + (hours * DAY) / 24);
 
 function shareOf(submitted: number, extensions: readonly number[]): number {
-  const row = { kind: 'extension', place: '', lab: '00', student: 'ada', reason: '' } as const;
+  const row = { kind: 'extension', place: '', assignment: '00', student: 'ada', reason: '' } as const;
   const own = extensions.map((clock) => ({ ...row, when: { clock, offset: undefined } }));
   return latenessOf({ submitted: { clock: submitted, offset: undefined } }, terms, own).share;
 }

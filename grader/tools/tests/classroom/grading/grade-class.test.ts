@@ -10,6 +10,7 @@ import type { Graders } from '../../../classroom/grading/graders.ts';
 import { collect } from '../../../classroom/submissions/collect.ts';
 
 const lab = loadManifest('00-warm-up');
+const assignment = { name: '00', lab, weight: 1 };
 const program = readProgram(lab.id, { kind: 'solution' });
 const outcome = await gradeLocally({ lab: lab.id, program, tests: ['hello'] });
 if (outcome.kind !== 'graded') throw new Error(outcome.kind);
@@ -19,11 +20,11 @@ async function requestFor(grade: Graders['grade']) {
   const folder = makeTempFolder();
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFiles(folder, inside('class/ada', program.files));
-  const { submissions } = await collect(`${folder}/class`, 'class', { lab });
+  const { submissions } = await collect([{ path: `${folder}/class`, shown: 'class' }], { assignment });
   return {
-    lab,
+    assignment,
     submissions,
-    policy: (work: Work) => gradeOf(work, { lab: lab.id }, []),
+    policy: (work: Work) => gradeOf(work, assignment, []),
     key: 'key',
     sameSeeds: false,
     out: `${folder}/results`,

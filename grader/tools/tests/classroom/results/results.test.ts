@@ -47,7 +47,7 @@ const of = (name: string, id: string, found: GradeReport | NoGrade, isLate = fal
       found: { kind: 'found', remarks: [], isSkeleton: false, handIn: { files: [], problems: [] }, choices },
     },
     found,
-    (work) => gradeOf(work, { lab: lab.id }, []),
+    (work) => gradeOf(work, { name: '01' }, []),
   );
 
 const results = [
@@ -86,7 +86,7 @@ test.each(['=1+1', '+1', '-1', '@SUM(A1)', '＝1', '=a,"b"', 'a\\"b'])(
   (name) => {
     const one = [of(name, name, perfect)];
     const mark = { grade: 1, bonus: 0, comment: name };
-    const canvas = canvasSheet(lab).csvOf([{ ...mark, keys: canvasKeys(name, '1') }]);
+    const canvas = canvasSheet({ name: '01', lab, weight: 1 }).csvOf([{ ...mark, keys: canvasKeys(name, '1') }]);
     for (const csv of [gradesCsv(lab, one), canvas, moodleSheet().csvOf([{ ...mark, keys: moodleKeys(name, '1') }])]) {
       const cells = parse(csv, { bom: true }).flat(); // throws if the rows differ in length
       expect(cells.filter((cell) => /^[=+\-@＝]/.test(cell))).toEqual([]);

@@ -8,13 +8,13 @@ import { readRoster } from '../../../classroom/roster/read-roster.ts';
 import type { Member } from '../../../classroom/roster/roster.ts';
 import { formatTime, type Time } from '../../../course-file/index.ts';
 
-const lab = loadManifest('00-warm-up');
+const assignment = { name: '00', lab: loadManifest('00-warm-up'), weight: 1 };
 const shown = (time: Time | undefined) => time && formatTime(time.clock);
 
 function read(content: Content) {
   const path = join(makeTempFolder(), 'roster.csv');
   writeFile(path, content);
-  return readRoster(path, 'roster.csv', lab);
+  return readRoster(path, 'roster.csv', assignment);
 }
 
 const lineOf = ({ id, aliases, submitted, isLate, isDraft, extension, entry }: Member) =>
@@ -30,7 +30,11 @@ test.each([
   ['fr', 'Identifiant,Nom complet,Note,Dernière modification (note),Feedback par commentaires', 'Participant9'],
   ['zh_cn', '标识符,全名,成绩,上次修改（评分）,反馈意见', '参与人9'],
 ])("Moodle's worksheet is read and answered in the language %s", (language, head, identifier) => {
-  const { members, sheet } = readRoster(fileURLToPath(new URL(`moodle/${language}.csv`, import.meta.url)), '', lab);
+  const { members, sheet } = readRoster(
+    fileURLToPath(new URL(`moodle/${language}.csv`, import.meta.url)),
+    '',
+    assignment,
+  );
   expect(members.map(lineOf)).toEqual([
     'bob@example.org 20260002 2026-11-04 15:10 late',
     'cy@example.org 20260003 2026-11-01 10:00 draft',

@@ -59,7 +59,10 @@ function read(path: string, students?: readonly (string | Partial<Member>)[]) {
     return { id, name: id, aliases: [], ...rest };
   });
   const rosterFor = () => members && { shown: 'roster.csv', members, hasTermIds: true };
-  return collect(path, 'class', { lab: manifest as Manifest, rosterFor });
+  return collect([{ path, shown: 'class' }], {
+    assignment: { name: '03', lab: manifest as Manifest, weight: 1 },
+    rosterFor,
+  });
 }
 const linesOf = async (tree: Tree, students?: Parameters<typeof read>[1]) =>
   (await read(folderOf(tree), students)).submissions.map(lineOf);
@@ -194,10 +197,10 @@ describe('folders and archives', () => {
   });
 
   test('a folder around the class is not a student, but the folder of the only student is', async () => {
-    expect(await linesOf({ ...both('all/lab/ada/', 'a'), ...both('all/lab/bob/', 'b') })).toEqual([
-      'ada: a a',
-      'bob: b b',
-    ]);
+    const tree = { ...both('all/lab/ada/', 'a'), ...both('all/lab/bob/', 'b') };
+    expect((await exported(await zip(tree))).submissions.map(lineOf)).toEqual(['ada: a a', 'bob: b b']);
+    expect(await linesOf(tree, ['ada', 'bob'])).toEqual(['ada: a a', 'bob: b b']);
+    await expect(linesOf(tree)).rejects.toThrow('If they are from different students, pass class/all/lab instead.');
     expect(await linesOf(both('ada/src/', 'a'))).toEqual(['ada: a a']);
   });
 
@@ -222,7 +225,9 @@ describe('folders and archives', () => {
     await expect(read(folderOf(both('', 'a')))).rejects.toThrow('class is a single submission.');
     await expect(linesOf({ 'ada/x.ts': '', 'bob/x.ts': '' })).rejects.toThrow('Is 03-tiny the right lab?');
     await expect(exported('<html>')).rejects.toThrow('class is neither a folder nor a valid zip or tar archive.');
-    expect((await read(folderOf({ ...both('ada/', 'a'), 'one.ts': '' }))).strays).toEqual(['one.ts']);
+    expect((await read(folderOf({ ...both('ada/', 'a'), 'one.ts': '' }))).strays).toEqual([
+      { label: 'one.ts', kind: 'work' },
+    ]);
   });
 });
 

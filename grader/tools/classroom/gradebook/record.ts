@@ -1,0 +1,145 @@
+/**
+ * The grades that have been recorded, with their history. `class` and `gradebook` compare their results with it before
+ * they write anything, so that a wrong folder or a deleted line never lowers a grade unnoticed.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { UsageError } from '#grading';
+import { plural } from '#views';
+import { type Cell, csvOf } from '../csv.ts';
+import { readCache, writeCache } from '../grading/store.ts';
+import { hashOf } from '../grading/version.ts';
+import { replaceFiles } from '../results/own-files.ts';
+import { idsOf } from '../roster/roster.ts';
+import { cellOf, type Grade, type Work } from './grade.ts';
+
+/** JSON data. */
+export interface Recorded {
+  /** "lab 05", "exam" */
+  readonly column: string;
+  readonly work: Pick<Work, 'name' | 'id' | 'aliases'> & Partial<Work>;
+  readonly grade: Grade;
+}
+
+/** Where a record is kept: its folder, and the name of the CSV file with its history. */
+export type RecordPlace = { readonly folder: string; readonly file: string };
+
+/** That of one assignment. `out`: its folder of results. */
+export const recordOf = (out: string): RecordPlace => ({ folder: out, file: 'history.csv' });
+
+interface Stored {
+  readonly grades: readonly Recorded[];
+  /** The rows for each run that changed a grade. */
+  readonly history: readonly (readonly Cell[][])[];
+}
+
+const nameOf = ({ file }: RecordPlace) => `record-${hashOf(file).slice(0, 32)}`;
+const storedAt = (place: RecordPlace): Stored => readCache(place.folder, nameOf(place)) ?? { grades: [], history: [] };
+
+export const recordedAt = (place: RecordPlace): readonly Recorded[] => storedAt(place).grades;
+
+/** At least one side is present. */
+export interface Change {
+  readonly before: Recorded | undefined;
+  readonly after: Recorded | undefined;
+}
+
+/** A roster may give students other ids, so their aliases and their uploads identify them too. */
+const identities: readonly ((work: Recorded['work']) => string[])[] = [
+  ({ id }) => [id],
+  idsOf,
+  ({ upload }) => (upload === undefined ? [] : [upload]),
+];
+
+function changesBetween(before: readonly Recorded[], after: readonly Recorded[]): Change[] {
+  const pairs = new Map<Recorded, Recorded>();
+  const unpaired = new Set(before);
+  for (const identify of identities) {
+    const keysOf = ({ column, work }: Recorded) => identify(work).map((it) => `${column}\0${it}`);
+    const byKey = new Map([...unpaired].flatMap((it) => keysOf(it).map((key) => [key, it] as const)));
+    for (const it of after) {
+      const [match] = pairs.has(it) ? [] : keysOf(it).flatMap((key) => byKey.get(key) ?? []);
+      if (match !== undefined && unpaired.delete(match)) pairs.set(it, match);
+    }
+  }
+  const all = [
+    ...after.map((it) => ({ before: pairs.get(it), after: it })),
+    ...[...unpaired].map((it) => ({ before: it, after: undefined })),
+  ];
+  return all.filter((it) => wordsOf(it.before) !== wordsOf(it.after));
+}
+
+const wordsOf = (it: Recorded | undefined): string =>
+  `${cellOf(it?.grade)}${it?.grade.bonus ? ` + ${it.grade.bonus}` : ''}`;
+
+/** The grades that would be lowered or removed, apart from those that a person has decided on. */
+export const lossesBetween = (before: readonly Recorded[], after: readonly Recorded[]): Change[] =>
+  changesBetween(before, after).filter((it) => isLoss(it) && !isIntended(it));
+
+function isLoss({ before, after }: Change): boolean {
+  if (before?.grade.points === undefined) return before?.grade.status === 'excused';
+  if (after?.grade.points === undefined) return true;
+  return after.grade.points < before.grade.points || after.grade.bonus < before.grade.bonus;
+}
+
+function isIntended({ before, after }: Change): boolean {
+  if (before === undefined || after === undefined) return false;
+  const { status, points, isOverridden, corrected, doubts } = after.grade;
+  if (status === 'excused' || doubts.some(({ kind }) => kind === 'byHand')) return true;
+  if (isOverridden) return !before.grade.isOverridden || before.grade.points !== points;
+  const hasNewTime = corrected !== undefined && hashOf(corrected) !== hashOf(before.grade.corrected ?? null);
+  const wasTested = before.grade.status === 'graded' && !before.grade.isOverridden;
+  return hasNewTime && wasTested && status === 'graded' && isDeepStrictEqual(before.work.score, after.work.score);
+}
+
+function causeOf({ before, after }: Change): string {
+  if (after === undefined) return '';
+  const { score, upload } = after.work;
+  const sentences: string[] = [];
+  if (before?.work.upload !== undefined && before.work.upload !== upload)
+    sentences.push(upload === undefined ? `The upload ${before.work.upload} is gone.` : `The upload is now ${upload}.`);
+  if (after.work.versions !== undefined) sentences.push('There are several versions.');
+  else if (
+    typeof before?.work.score === 'object' &&
+    score !== 'missing' &&
+    !isDeepStrictEqual(before.work.score, score)
+  )
+    sentences.push(score === undefined ? 'It cannot be graded.' : 'The points from the tests have changed.');
+  const earlier = before?.grade.notes ?? [];
+  const added = after.grade.notes.filter((it) => !earlier.includes(it));
+  const removed = earlier.filter((it) => !after.grade.notes.includes(it));
+  return [...sentences, ...added, ...removed.map((it) => `Previously: ${it}`)].join(' ');
+}
+
+/** Throws a UsageError that lists the losses, if there are any. `advice`: sentences about their usual cause. */
+export function refuseLosses(losses: readonly Change[], advice: readonly string[] = []): void {
+  if (losses.length === 0) return;
+  const lines = losses.flatMap((it) => {
+    const { column, work } = it.before as Recorded; // only a recorded grade can be lost
+    const change = `  ${work.name}, ${column}: from ${wordsOf(it.before)} to ${wordsOf(it.after)}. ${causeOf(it)}`;
+    // review.txt is not written, so this must say what a pending grade needs.
+    const doubts = it.after?.grade.status === 'pending' && it.after.work.upload ? it.after.grade.doubts : [];
+    return [change.trimEnd(), ...doubts.map(({ text, line }) => `    ${text}${line ? `\n      ${line}` : ''}`)];
+  });
+  throw new UsageError(
+    [
+      `Nothing was changed, because this would lower or remove ${plural(losses.length, 'recorded grade')}:`,
+      ...lines,
+      ...advice,
+      'If you want these changes, run the command again with --allow-lower.',
+    ].join('\n'),
+  );
+}
+
+/** Replaces the recorded grades, and adds every change to the history. Throws an `Unwritten`. */
+export function record(place: RecordPlace, grades: readonly Recorded[]): void {
+  const stored = storedAt(place);
+  const rows = changesBetween(stored.grades, grades).map((it) => {
+    const { column, work } = (it.after ?? it.before) as Recorded; // see `Change`
+    return [work.name, work.id, column, it.before ? wordsOf(it.before) : '', wordsOf(it.after), causeOf(it)];
+  });
+  const history = rows.length === 0 ? stored.history : [...stored.history, rows];
+  writeCache(place.folder, nameOf(place), { grades, history } satisfies Stored);
+  const head = ['revision', 'name', 'id', 'column', 'before', 'after', 'why'];
+  const all = history.flatMap((revision, nth) => revision.map((row) => [nth + 1, ...row]));
+  replaceFiles(place.folder, nameOf(place), new Map([[place.file, csvOf([head, ...all], true)]]));
+}
