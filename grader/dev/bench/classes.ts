@@ -1,12 +1,13 @@
-/** How fast `class` grades 180 submissions, compared with grading them one by one. Needs Git and `sh`. */
+/** How fast `class` and `quiz` are, compared with grading the submissions one by one. Needs Git and `sh`. */
 import { existsSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { labFolders, makeTempFolder } from '#grading';
 import { BEFORE, checkOut, timed } from '../support/commands.ts';
+import { correctClass, writeUploads } from '../support/correct-class.ts';
 import { copyCourse } from '../support/course-copy.ts';
 import { writeClass } from './sample-class.ts';
-import { type Benchmark, fixed, type Say } from './timing.ts';
+import { type Benchmark, cpuRatio, fixed, type Say } from './timing.ts';
 
 const SIZE = 180;
 type Timed = Readonly<Record<'wall' | 'cpu', number>>;
@@ -52,5 +53,23 @@ export const wholeClass: Benchmark = {
       `wall time / (CPU time / cores): ${fixed((time * availableParallelism()) / sum(all, 'cpu'))} (aim: ≤ 1.1; ` +
         `${fixed(time / 60, 1)} min)`,
     );
+  }),
+};
+
+/** Each program is a class of its own, so it pays for the whole start of the command. */
+export const quiz: Benchmark = {
+  what: "CPU time of `quiz` for one program / of that program's full grading",
+  run: inCopy(async (root, say) => {
+    for (const [place, lab] of labFolders().entries()) {
+      timed(root, `grade ${lab}`); // builds the bundles
+      for (const [id, program] of correctClass(lab)) {
+        const folder = join(root, `${lab}-${id}`);
+        writeUploads(folder, [[id, program]]);
+        if (place === 0) timed(root, `quiz ${lab} ${folder} --round 2`); // fills the cache of tsx
+        const now = timed(root, `quiz ${lab} ${folder}`).cpu;
+        const before = timed(root, `grade ${lab} --path ${folder}/${id} --official --student ${id}`).cpu;
+        say(`${lab}, ${id}: ${cpuRatio({ now, before }, 1)}`);
+      }
+    }
   }),
 };

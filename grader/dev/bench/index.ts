@@ -33,13 +33,14 @@ const benchmarks: { readonly [name: string]: (every?: number) => Promise<Benchma
   play: async () => (await import('./playground.ts')).playground,
   page: async () => (await import('./lab-page.ts')).labPage,
   class: async () => (await import('./classes.ts')).wholeClass,
+  quiz: async () => (await import('./classes.ts')).quiz,
 };
 
 export const benchNames: readonly string[] = Object.keys(benchmarks);
 
 /** These take minutes. */
 const onlyByName =
-  /^(sufficiency|suspects|rumours|loop|class|wrong|full|cluster|nemesis|play|page|printing|handout|check)\b/;
+  /^(sufficiency|suspects|rumours|loop|class|quiz|wrong|full|cluster|nemesis|play|page|printing|handout|check)\b/;
 
 /**
  * Runs the benchmarks with these names. Without names it runs all, except those of `onlyByName`. `commit` replaces each

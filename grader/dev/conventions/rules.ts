@@ -39,7 +39,7 @@ export const mayImport: { readonly [module: string]: readonly string[] } = {
 
   cache: [],
   check: ['cache', 'playground'],
-  classroom: ['cache', 'course-file', 'playground'],
+  classroom: ['cache', 'course-file', 'mutants', 'playground'],
   cluster: [],
   'course-file': [],
   'course-folder': ['course-file'],
@@ -48,9 +48,10 @@ export const mayImport: { readonly [module: string]: readonly string[] } = {
   figures: ['playground'],
   loopback: [],
   'lab-page': ['loopback', 'playground', 'watch'],
+  mutants: [],
   playground: [],
   site: ['classroom', 'course-file', 'figures', 'lab-page', 'loopback', 'playground'],
-  strength: ['check'],
+  strength: ['check', 'mutants'],
   testing: ['playground'],
   watch: [],
   cli: [

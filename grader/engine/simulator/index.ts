@@ -34,7 +34,9 @@ export {
 export type { HandlerPlace } from './handler-bytes.ts';
 export { type BootedProgram, LiveBackend, type LiveProgram, type LoadHooks, type StartBoot } from './live-backend.ts';
 export { FOREVER_MS, ManualWorld } from './manual-world.ts';
+export { randomIn } from './node-actions.ts';
 export { checkedNodeError, isProgramPath, ReplayMismatch } from './node-error-bytes.ts';
+export type { NodeState } from './node-state.ts';
 export { blind, type ChoicePoint, type Observer } from './observer.ts';
 export { PartialReplay, RecordedSchedule } from './partial-replay.ts';
 export type {

@@ -16,6 +16,10 @@ const RANDOM = 0x52414e44;
 /** The longest timer, in ms: about 31 years, so that times in µs stay exact integers. */
 const TIMER_MAX_MS = 1e12;
 
+/** What the nth call of `random()` returns in a handler, from 1. */
+export const randomIn = (handlerIdentity: number, nth: number): number =>
+  unit(finish(mix(mix(handlerIdentity, RANDOM), nth)));
+
 /** A refusal may end with a question of its own ("did you mean …?"). */
 const ended = (text: string): string => (text.endsWith('?') ? text : `${text}.`);
 
@@ -155,8 +159,7 @@ export class NodeActions {
   random(): number {
     if (this.mode !== 'handler') this.notHere();
     const { outcomes, handlerIdentity } = this.node;
-    if (outcomes === undefined || this.draws >= OUTCOMES_MAX)
-      return unit(finish(mix(mix(handlerIdentity, RANDOM), ++this.draws)));
+    if (outcomes === undefined || this.draws >= OUTCOMES_MAX) return randomIn(handlerIdentity, ++this.draws);
     const outcome = outcomes[this.draws++];
     if (outcome !== undefined) return outcome;
     this.node.lacksOutcome = true;

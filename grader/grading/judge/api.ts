@@ -4,6 +4,7 @@ import type { Choice } from '#engine';
 import type { Program } from '../sandbox/build/program.ts';
 import type { TestFailure } from './kinds/test-failure.ts';
 import type { Spectrum } from './lab/suspects.ts';
+import type { Mutation, Question } from './quiz/questions.ts';
 import type { Failure, GradeReport, TestResult } from './report.ts';
 import type { RuleVerdict } from './verdict.ts';
 
@@ -133,6 +134,13 @@ export type GradeOutcome =
   | { readonly kind: 'course-bug'; readonly text: string }
   | { readonly kind: 'interrupted' };
 
+export interface QuizRequest extends Pick<GradeRequest, 'lab' | 'program' | 'parts' | 'onGuest' | 'signal'> {
+  /** With the other fields, it determines the questions. */
+  readonly seed: number;
+  /** The changes to choose from. */
+  readonly mutations: readonly Mutation[];
+}
+
 export interface Judge {
   grade(request: GradeRequest): Promise<GradeOutcome>;
   /**
@@ -140,6 +148,11 @@ export interface Judge {
    * Undefined if the failure has no saved run. Throws a `CourseError` for a bug in the course.
    */
   spectrum(lab: string, program: Program, failure: Failure): Promise<Spectrum | undefined>;
+  /**
+   * Questions about the parts of the program that work, with their answers. Undefined if the request is aborted, or if
+   * the program has to be stopped. Throws a `CourseError` for a bug in the course.
+   */
+  quiz(request: QuizRequest): Promise<readonly Question[] | undefined>;
   /**
    * The tests of a lab. They come from a worker, because loading the suite in the main thread too would take a second.
    */

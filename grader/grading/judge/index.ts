@@ -18,6 +18,7 @@
  *   the failures, and `lab-report.ts` builds the report.
  * - `kinds/`: each kind of test, from its seeds to its result.
  * - `runs/`: a single run, its counterexample, shrinking and replay.
+ * - `quiz/`: questions about a program. `make-quiz.ts` leads from a sample of its runs to the questions.
  * - `workers/`: worker threads and their guest processes.
  *
  * To add a kind of test, start with `course/suite.ts` and `kinds/judge-test.ts`.
@@ -40,9 +41,19 @@ export { failuresOf, firstCounterexample } from './lab/failures.ts';
 export { byImportance, unstartedParts } from './lab/importance.ts';
 export { runsOf } from './lab/judge-tests.ts';
 export { entriesIn } from './lab/lab-files.ts';
-export { type OfficialKey, officialKeyOf } from './lab/official.ts';
+export { type OfficialKey, officialKeyOf, officialSeed } from './lab/official.ts';
 export { pointsOf, safetyCapOf } from './lab/score.ts';
 export { type Spectrum, type Suspect, suspectsIn } from './lab/suspects.ts';
+export { withMutation } from './quiz/make-quiz.ts';
+export {
+  type Binding,
+  type EventQuestion,
+  linesOf,
+  type Mutation,
+  type MutationQuestion,
+  QUESTIONS,
+  type Question,
+} from './quiz/questions.ts';
 export {
   Counterexample,
   Failure,

@@ -3,8 +3,11 @@
  * a class, and returns the results. It never prints. Main function: `runClass` (`class.ts`).
  *
  * - `student-copy/`: `contents.ts` decides what the copy contains, `make.ts` builds it, and `update.ts` updates it.
- * - `open-class.ts` reads what `class` needs. `roster/`: who is in the class, according to Moodle, Canvas or a CSV.
- * - `gradebook/`: turns points into grades, with the late policy and the adjustments; `term.ts` joins the labs.
+ * - `open-uploads.ts` finds each student's program, and `open-class.ts` reads what else `class` needs.
+ * - `roster/`: who is in the class, according to Moodle, Canvas or a CSV.
+ * - `quiz/`: prints the questions that the judge makes from each student's program.
+ * - `gradebook/`: turns points into grades, with the late policy and the adjustments; `term.ts` joins the labs, and
+ *   `record.ts` guards the grades that have been given.
  * - `submissions/`: turns folders and archives into programs. To support a new export, add a layout to `layouts.ts`.
  * - `grading/`: `grade-class.ts` decides what to grade; `graders.ts` grades locally, `queue.ts` on other machines.
  * - `results/`: pure functions from reports to feedback, tables and other tools' formats; `folder.ts` writes them.
@@ -32,6 +35,7 @@ export type { ClassProgress } from './grading/grade-class.ts';
 export { localGraders } from './grading/graders.ts';
 export { newLab } from './new-lab.ts';
 export { type ClassOptions, type OpenClass, openClass } from './open-class.ts';
+export { openQuiz, type QuizOptions, writeQuiz } from './quiz/quiz.ts';
 export { claimFolder } from './results/folder.ts';
 export { diffLines, namesOf, overviewLines, pointsOf, reviewLines, tableLines } from './results/tables.ts';
 export { accountWords } from './results/uploads.ts';

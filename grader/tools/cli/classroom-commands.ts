@@ -4,13 +4,14 @@ import type { Platform } from '../classroom/index.ts';
 import type { ClassArguments } from './commands/class.ts';
 import type { GradebookArguments } from './commands/gradebook.ts';
 import type { HandoutArguments } from './commands/handout.ts';
+import type { QuizArguments } from './commands/quiz.ts';
 import { type Commands, day, moment, partLetter, positive } from './flags.ts';
 
 const aLab = 'a number such as 01, or part of a name';
 const platform = () =>
   new Argument('<platform>').choices(['gradescope', 'prairielearn', 'classroom50'] satisfies Platform[]);
 const jobs = () =>
-  new Option('--jobs <n>', 'how many submissions to grade in parallel (default: one per core)').argParser(positive);
+  new Option('--jobs <n>', 'how many submissions to work on in parallel (default: one per core)').argParser(positive);
 const part = () =>
   new Option('--part <letter>', 'if course.yaml splits the lab: the assignment that has this part').argParser(
     partLetter,
@@ -64,6 +65,19 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .option('--queue <url>', 'distribute grading to workers through a queue: redis://host:6379')
     .action(async (lab: string, submissions: string, flags: Omit<ClassArguments, 'lab' | 'submissions'>) =>
       end(await (await import('./commands/class.ts')).gradeClass({ ...flags, lab, submissions }, context)),
+    );
+  add('quiz', "write a sheet of questions about each student's own program, and a key")
+    .showHelpAfterError('For example: npx lockstep quiz 06 ../submissions.zip')
+    .argument('<lab>', aLab)
+    .argument('<submissions>', 'the folder or export that you passed to `class`')
+    .addOption(part())
+    .addOption(roster())
+    .addOption(layout())
+    .option('--round <n>', 'choose other questions, as for a resit (default: 1)', positive)
+    .option('--out <folder>', "where to write the sheets (default: quiz-NN, next to the lab's results)")
+    .addOption(jobs())
+    .action(async (lab: string, submissions: string, flags: Omit<QuizArguments, 'lab' | 'submissions'>) =>
+      end(await (await import('./commands/quiz.ts')).quiz({ ...flags, lab, submissions }, context)),
     );
   add('gradebook', 'combine the lab results and other marks into one table for the term')
     .argument('[folders...]', 'folders with results from `class` (default: the one in course.yaml)')

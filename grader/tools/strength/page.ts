@@ -1,8 +1,8 @@
 /** Renders a lab's STRENGTH.md. The page mentions no durations and no machine. */
 import type { Verdict } from '#grading';
 import { count, hang, plural } from '#views';
+import type { Mutant } from '../mutants/index.ts';
 import { QUICK } from './grade-all.ts';
-import type { Mutant } from './mutants.ts';
 import { killersOf } from './results.ts';
 import { type Statistics, scoreMin } from './statistics.ts';
 import { collateralText, surenessText } from './variant-statistics.ts';

@@ -14,7 +14,7 @@ import {
   readProgram,
   type Test,
 } from '#grading';
-import { type Mutant, mutantsOf, normalForm } from './mutants.ts';
+import { type Mutant, mutantsOf, normalForm } from '../mutants/index.ts';
 import { type PortedVariant, portedVariantsOf } from './ported-variants.ts';
 import { loadTrial, type Trial } from './trial.ts';
 import { mutantTypeErrors } from './type-errors.ts';

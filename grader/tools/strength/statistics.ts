@@ -4,8 +4,8 @@
 
 import type { Equivalent, Program, Test } from '#grading';
 import { sourceHash } from '#grading';
+import type { Mutant } from '../mutants/index.ts';
 import { type Seeds, seedsOf } from './grade-all.ts';
-import type { Mutant } from './mutants.ts';
 import type { Programs } from './programs.ts';
 import { type Judged, keyOf, killersOf, type Result, type Results, survives } from './results.ts';
 import { smallestSet, type TestSet } from './smallest-set.ts';

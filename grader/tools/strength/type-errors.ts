@@ -4,7 +4,7 @@
  */
 import type { Program, TypeProblem } from '#grading';
 import { CourseError, courseRoot, diagnoseAll } from '#grading';
-import type { Mutant } from './mutants.ts';
+import type { Mutant } from '../mutants/index.ts';
 
 const UNCHANGED = 'solution';
 

@@ -15,9 +15,9 @@ export const preOf = (text: string): string =>
 
 /**
  * HTML without a script: the key events, the drawing, and the last picture of state. Each figure has its width
- * in pixels in the CSS variable `--width`. The counterexample must have events.
+ * in pixels in the CSS variable `--width`. The counterexample must have events. `room`: as in `layoutOf`.
  */
-export function counterexampleFigures(given: Counterexample): string {
+export function counterexampleFigures(given: Counterexample, room?: number): string {
   const counterexample = shown(given, true);
   const { nodes, events, facts, pictures, wait } = counterexample;
   const kept = drawnEvents(counterexample);
@@ -35,7 +35,7 @@ export function counterexampleFigures(given: Counterexample): string {
   ];
   const last = pictures?.at(-1);
   return (
-    figure(svgOf(run, alt), captions.join('<br>')) +
+    figure(svgOf(run, alt, [], room), captions.join('<br>')) +
     preOf(drawingLines(counterexample, styleOf(plainPage)).join('\n')) +
     (last === undefined ? '' : figure(markupOf(pictureShape(last.picture)), escaped(stateCaption(counterexample))))
   );

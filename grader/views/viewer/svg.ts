@@ -12,10 +12,10 @@ export { escaped };
 
 /**
  * The whole diagram. `alt`: its text alternative. `inside` is inserted first, and is used for the styles of a
- * standalone file.
+ * standalone file. `room`: as in `layoutOf`.
  */
-export function svgOf(run: SpaceTime, alt: string, inside: readonly Shape[] = []): string {
-  const layout = layoutOf(run);
+export function svgOf(run: SpaceTime, alt: string, inside: readonly Shape[] = [], room?: number): string {
+  const layout = layoutOf(run, room);
   const content = [...inside, ...namesOf(run, layout), ...rowsOf(run, layout, 0, run.rows.length)];
   return markupOf(svgShape('space-time', layout, alt, content));
 }

@@ -134,9 +134,13 @@ export class GuestRunner implements Runner {
     throw new ReplayMismatch('needed events that are not numbers');
   }
 
-  /** The node backend for one run, and the probes that the run reaches. Call it between tests. */
-  cover(test: WorldTest, run: Run): { readonly backend: NodeBackend; readonly coverage: Coverage } {
-    this.send({ kind: 'cover', test: test.id, run, bounds: this.bounds });
+  /** The node backend for one run, and its `Coverage`. Call it between tests. */
+  cover(
+    test: WorldTest,
+    run: Run,
+    events: readonly number[] = [],
+  ): { readonly backend: NodeBackend; readonly coverage: Coverage } {
+    this.send({ kind: 'cover', test: test.id, run, events, bounds: this.bounds });
     const backend = new Player(new Reader(this.run()));
     return { backend, coverage: checkedCoverage(this.decode(this.frame(frameKinds.covered))) };
   }

@@ -18,6 +18,7 @@ import {
   suiteHash,
 } from '../../loader/index.ts';
 import { suiteSource } from '../../loader/load-suite.ts';
+import type { Program } from '../../loader/program.ts';
 import { withParts } from '../../loader/student-copy.ts';
 import { type BuildCache, type BuiltProgram, buildProgram } from '../../sandbox/index.ts';
 import { bundleEntry } from '../../sandbox/process/bundle.ts';
@@ -27,8 +28,9 @@ import { cacheResults, keysOf } from '../lab/cached-results.ts';
 import type { TestProgress } from '../lab/judge-tests.ts';
 import { type LabJob, usablePart } from '../lab/lab-job.ts';
 import type { JudgedTest } from '../lab/score.ts';
+import { makeQuiz } from '../quiz/make-quiz.ts';
 import { type Ended, type JudgeWorker, openWorker } from './judge-worker.ts';
-import type { Answer } from './worker-messages.ts';
+import type { Answer, ToWorker } from './worker-messages.ts';
 
 /** Stays open between jobs for the same lab. */
 interface WorkerPool {
@@ -90,6 +92,20 @@ export function openJudge(options: JudgeOptions = {}): Judge {
     return pool;
   };
 
+  const buildFor = async ({ entries }: JudgeWorker, { files, problems, given }: Program, measuresCoverage: boolean) =>
+    usablePart(await buildProgram({ files, problems, given, entries, cache, measuresCoverage })).program;
+
+  /** For a job that one worker does alone. Undefined if it is aborted or its thread has ended. */
+  const askOne = async (worker: JudgeWorker, message: ToWorker, request: Pick<GradeRequest, 'onGuest' | 'signal'>) => {
+    if (request.signal?.aborted) return undefined;
+    const answer = await worker.ask(message, request, () => {});
+    if (answer.kind !== 'ended' && answer.kind !== 'course-bug') return answer;
+    await close();
+    const outcome = outcomeOf([answer]);
+    if (outcome.kind === 'course-bug' && !request.signal?.aborted) throw new CourseError(outcome.text);
+    return undefined;
+  };
+
   return {
     async grade(request) {
       const manifest = loadManifest(request.lab);
@@ -129,18 +145,34 @@ export function openJudge(options: JudgeOptions = {}): Judge {
       else if (options.warm && pool === chosen) for (const worker of chosen.workers) worker.warmUp();
       return outcome;
     },
-    async spectrum(lab, { files, problems, given }, failure) {
+    async spectrum(lab, program, failure) {
       const [worker] = (await poolFor(lab, 1)).workers;
-      const { entries } = worker;
-      const built = await buildProgram({ files, problems, given, entries, cache, measuresCoverage: true });
-      const job = { manifest: loadManifest(lab), program: usablePart(built).program, failure };
-      const answer = await worker.ask({ kind: 'cover', job, hasGuest: worker.hasGuest() }, {}, () => {});
+      const job = { manifest: loadManifest(lab), program: await buildFor(worker, program, true), failure };
+      const answer = await askOne(worker, { kind: 'cover', job, hasGuest: worker.hasGuest() }, {});
       if (!options.warm) worker.dismiss();
-      if (answer.kind === 'covered') return answer.spectrum;
-      await close();
-      const outcome = outcomeOf([answer]);
-      if (outcome.kind === 'course-bug') throw new CourseError(outcome.text);
-      return undefined;
+      return answer?.kind === 'covered' ? answer.spectrum : undefined;
+    },
+    async quiz(request) {
+      const [worker] = (await poolFor(request.lab, 1)).workers;
+      const { signal } = request;
+      signal?.addEventListener('abort', worker.dismiss);
+      try {
+        const questions = await makeQuiz(request, {
+          build: (program, measuresCoverage) => buildFor(worker, program, measuresCoverage),
+          async survey(job) {
+            const answer = await askOne(worker, { kind: 'survey', job, hasGuest: worker.hasGuest() }, request);
+            return answer?.kind === 'surveyed' ? answer.survey : undefined;
+          },
+          async tryMutant(job) {
+            const answer = await askOne(worker, { kind: 'mutant', job, hasGuest: worker.hasGuest() }, request);
+            return answer?.kind === 'tried' ? answer.killed : undefined;
+          },
+        });
+        return signal?.aborted || pool === undefined ? undefined : questions;
+      } finally {
+        signal?.removeEventListener('abort', worker.dismiss);
+        worker.dismiss();
+      }
     },
     tests: async (lab) => (await poolFor(lab, 1)).workers[0].tests,
     close,

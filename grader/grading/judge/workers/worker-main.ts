@@ -12,6 +12,9 @@ import { entriesIn } from '../lab/lab-files.ts';
 import { reportOf } from '../lab/lab-report.ts';
 import { officialSeed } from '../lab/official.ts';
 import { spectrumOf } from '../lab/spectrum.ts';
+import { surveyOf } from '../quiz/survey.ts';
+import { tryMutant } from '../quiz/try-mutant.ts';
+import { unlessStopped } from '../runs/shrink-counterexample.ts';
 import { GuestRunner } from './guest-runner.ts';
 import type { Answer, FromWorker, GuestDelivery, ToWorker, WorkerData } from './worker-messages.ts';
 
@@ -65,13 +68,22 @@ export function serveJudge(suite: Suite): void {
         session = open(message);
         return { kind: 'judged', judged: judgeTests(message.job, suite, session) };
       }
-      if (message.kind === 'cover') {
-        const { job, hasGuest } = message;
-        const currentRunner = load(job.program, job.manifest, hasGuest);
-        return { kind: 'covered', spectrum: spectrumOf(job, suite, currentRunner()) };
+      if (message.kind === 'report') {
+        if (session === undefined) throw new Error('a report was requested before any job');
+        return { kind: 'graded', ...reportOf(message.job, suite, message.judged, session) };
       }
-      if (session === undefined) throw new Error('a report was requested before any job');
-      return { kind: 'graded', ...reportOf(message.job, suite, message.judged, session) };
+      const current = load(message.job.program, message.job.manifest, message.hasGuest)();
+      const attempt = <T>(work: () => T) => unlessStopped({ alive() {} }, current, work);
+      switch (message.kind) {
+        case 'cover':
+          return { kind: 'covered', spectrum: spectrumOf(message.job, suite, current) };
+        case 'survey':
+          return { kind: 'surveyed', survey: attempt(() => surveyOf(message.job, suite, current)) };
+        case 'mutant':
+          return { kind: 'tried', killed: attempt(() => tryMutant(message.job, suite, current)) };
+        default:
+          return message satisfies never;
+      }
     } catch (error) {
       if (error instanceof Cancelled) return { kind: 'cancelled' };
       return { kind: 'course-bug', text: error instanceof Error ? error.message : String(error) };

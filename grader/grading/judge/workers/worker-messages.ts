@@ -11,6 +11,7 @@ import type { JudgedTest } from '../lab/score.ts';
 import type { SpectrumJob } from '../lab/spectrum.ts';
 import type { Spectrum } from '../lab/suspects.ts';
 import type { Sharing } from '../lab/test-queue.ts';
+import type { Killed, MutantJob, Survey, SurveyJob } from '../quiz/jobs.ts';
 
 /** Shared memory for a thread that blocks: 32-bit counters. */
 export interface WorkerData {
@@ -34,6 +35,8 @@ export type ToWorker =
       readonly hasGuest: boolean;
     }
   | { readonly kind: 'cover'; readonly job: SpectrumJob; readonly hasGuest: boolean }
+  | { readonly kind: 'survey'; readonly job: SurveyJob; readonly hasGuest: boolean }
+  | { readonly kind: 'mutant'; readonly job: MutantJob; readonly hasGuest: boolean }
   /** All tests of the last job have been judged; build the report. */
   | { readonly kind: 'report'; readonly job: LabJob; readonly judged: readonly JudgedTest[] };
 
@@ -44,11 +47,13 @@ export type FromWorker =
   | { readonly kind: 'progress'; readonly progress: TestProgress }
   | Answer;
 
-/** The last message about a `grade`, a `cover` or a `report`. */
+/** The last message about a request. */
 export type Answer =
   | { readonly kind: 'judged'; readonly judged: readonly JudgedTest[] }
   | ({ readonly kind: 'graded' } & Reported)
   | { readonly kind: 'covered'; readonly spectrum: Spectrum | undefined }
+  | { readonly kind: 'surveyed'; readonly survey: Survey | undefined }
+  | { readonly kind: 'tried'; readonly killed: Killed | undefined }
   | { readonly kind: 'cancelled' }
   | { readonly kind: 'course-bug'; readonly text: string };
 

@@ -15,7 +15,13 @@ export type Command =
   /** The answer is the numbers of the events that a failure needs, or null, in the same form. */
   | { readonly kind: 'needed'; readonly test: string; readonly request: NeededRequest; readonly bounds: Bounds }
   /** One run, as with `runs`. Its `Coverage` follows in a `covered` frame. */
-  | { readonly kind: 'cover'; readonly test: string; readonly run: Run; readonly bounds: Bounds }
+  | {
+      readonly kind: 'cover';
+      readonly test: string;
+      readonly run: Run;
+      readonly bounds: Bounds;
+      readonly events: readonly number[];
+    }
   /** Starts a model check. Each later `ask` and `audit` refers to the nodes of this test. */
   | { readonly kind: 'explore'; readonly test: string; readonly bounds: Bounds }
   | { readonly kind: 'ask'; readonly questions: readonly Question[] }
@@ -38,7 +44,10 @@ export type CallAnswer = { readonly engineNote?: string; readonly notes?: readon
   | { readonly kind: 'node-error'; readonly nodeError: NodeError }
 );
 
-/** The probes (`build/probes.ts`) that a run reaches, in that order, each with the first event that does so. */
+/**
+ * The probes (`build/probes.ts`) that a run reaches, in that order, each with the first event that does so. A probe is
+ * listed again for each of the command's `events` that reaches it.
+ */
 export type Coverage = readonly (readonly [probe: number, event: number])[];
 
 /** A guest sends its answers in a frame once they reach this many bytes. */

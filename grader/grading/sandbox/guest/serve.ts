@@ -72,7 +72,7 @@ class Server {
       case 'needed':
         return this.needed(command.test, command.request, command.bounds);
       case 'cover':
-        return this.cover(command.test, command.run, command.bounds);
+        return this.cover(command.test, command.run, command.bounds, new Set(command.events));
       case 'explore':
         return this.explore(command.test, command.bounds);
       case 'ask':
@@ -114,13 +114,18 @@ class Server {
     return test;
   }
 
-  private cover(id: string, run: Run, bounds: Bounds): void {
-    const firstEvents = new Map<number, number>();
+  private cover(id: string, run: Run, bounds: Bounds, events: ReadonlySet<number>): void {
+    const coverage: [probe: number, event: number][] = [];
+    const lastListed = new Map<number, number>();
     this.simulate(id, [run], bounds, (probe, { event, outcome }) => {
       // The handler of the event that exceeds a run's bound is not part of the run.
-      if (outcome === undefined && !firstEvents.has(probe)) firstEvents.set(probe, event);
+      if (outcome !== undefined) return;
+      const last = lastListed.get(probe);
+      if (last !== undefined && (last === event || !events.has(event))) return;
+      lastListed.set(probe, event);
+      coverage.push([probe, event]);
     });
-    this.sendJson(frameKinds.covered, [...firstEvents]);
+    this.sendJson(frameKinds.covered, coverage);
   }
 
   private simulate(

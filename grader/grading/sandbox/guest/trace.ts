@@ -1,5 +1,5 @@
 /** Runs the program once more on a run that is shown, to collect what it prints and how its fields change. */
-import type { Bounds, Details, LiveProgram, NodeBackend, RunDetails, World } from '#engine';
+import type { Bounds, Details, LiveProgram, NodeBackend, Note, RunDetails, World } from '#engine';
 import { blind, Recorder, Tracer, Writer } from '#engine';
 import { backendOf, makeWorld, type Run, type WorldTest } from '../../course/make-world.ts';
 
@@ -23,6 +23,9 @@ const PARTS_PER_CHARACTER = 2;
 
 const GAP = 'from here until near the end, most fields are left out, and so are printed lines if there are too many';
 const DIVERGES = 'nothing can be shown, because printing changes this run; look for a toString with side effects';
+
+/** Whether the fields are incomplete from this note on. */
+export const isGap = ({ text }: Note): boolean => text === GAP;
 
 /** `files`: as in `Tracing`. `pause` is called between handlers. */
 export function traceRun(

@@ -15,6 +15,10 @@ export const skeletonOf = ({ id, handIn }: Manifest): ReadonlyMap<string, string
 // Every closing delimiter is optional, so that no input makes the search backtrack.
 const STRING_OR_COMMENT = /(['"`])(?:\\.|(?!\1)[^\\\r\n]){0,2000}\1?|\/\/.*|\/\*[\s\S]*?(?:\*\/|$)/g;
 
+/** Every line keeps its number. */
+export const blankComments = (text: string): string =>
+  text.replace(STRING_OR_COMMENT, (it) => (it.startsWith('/') ? it.replace(/.+/g, '') : it));
+
 /** The text without comments, the wording of its todos, and whatever a formatter changes. Only for comparing. */
 export const codeOf = (text: string): string =>
   text

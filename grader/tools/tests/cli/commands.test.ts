@@ -198,6 +198,11 @@ describe('a teacher', () => {
     expect(read('results/gradebook.csv')).toMatch(/^ada,.*100/m);
   });
 
+  test('quiz', async () => {
+    expect(await run('quiz 20 uploads')).toMatch(/^0 .*1 sheet for 1 student.* file: "results\/quiz-20\/marks.csv"/);
+    expect(read('results/quiz-20/key.html')).toMatch(/1\. What does your handler do.*3\. What breaks.*<svg/s);
+  });
+
   test('autograder and autograde', async () => {
     expect(await run('autograder 20 classroom50 --out hosted')).toMatch(/^0 /);
     expect(existsSync(at('hosted/autograder.py'))).toBe(true);

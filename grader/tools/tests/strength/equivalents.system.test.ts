@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { listLabs, loadEquivalents, readProgram } from '#grading';
-import { mutantsOf } from '../../strength/mutants.ts';
+import { mutantsOf } from '../../mutants/index.ts';
 import { explain } from '../../strength/programs.ts';
 
 test.each(listLabs())('each explanation in equivalents.diff is of a mutant that still exists: $id', async ({ id }) => {

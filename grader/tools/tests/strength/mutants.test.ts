@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { readProgram } from '#grading';
-import { mutantsOf, normalForm } from '../../strength/mutants.ts';
+import { mutantsOf, normalForm } from '../../mutants/index.ts';
 import { mutantTypeErrors } from '../../strength/type-errors.ts';
 
 const never = new AbortController().signal;

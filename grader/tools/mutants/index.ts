@@ -7,8 +7,7 @@
 import { createHash } from 'node:crypto';
 import type { Instrumenter } from '@stryker-mutator/instrumenter';
 import { transform } from 'esbuild';
-import type { Program } from '#grading';
-import { CourseError } from '#grading';
+import { CourseError, linesOf, type Mutation, type Program } from '#grading';
 
 export interface Mutant {
   /** Eight hexadecimal digits: a hash of file, place, mutator and replacement. */
@@ -35,17 +34,12 @@ const trimmed = (lines: readonly string[]): string => `\n${lines.map((line) => l
  * this one continues: lines that are unchanged from it are not mutated, because that lab already covers them.
  */
 export async function mutantsOf(program: Program, carried?: Program): Promise<Mutant[]> {
-  const { Instrumenter } = await loadStryker();
   const mutants: Mutant[] = [];
   for (const [file, text] of program.files) {
     if (program.given?.includes(file)) continue;
-    const statements: Change[] = [];
-    const ignorers = [{ shouldIgnore: noteReason }, { shouldIgnore: collectStatements(statements) }];
-    const options = { plugins: null, excludedMutations: [], ignorers };
-    const found = await new Instrumenter(silent).instrument([{ name: file, content: text, mutate: true }], options);
     const forms = new Set<string>();
     const measured = trimmed(carried?.files.get(file)?.split('\n') ?? []);
-    for (const change of inOrder([...found.mutants, ...statements])) {
+    for (const change of await changesIn(file, text)) {
       const lines = text.split('\n').slice(change.location.start.line, change.location.end.line + 1);
       if (measured.includes(trimmed(lines))) continue;
       const mutant = mutantOf(program, file, text, change);
@@ -55,6 +49,40 @@ export async function mutantsOf(program: Program, carried?: Program): Promise<Mu
     }
   }
   return mutants;
+}
+
+/** The mutators whose changes look like a programmer's mistakes. The others write things like "Stryker was here!". */
+const PLAUSIBLE = /^(StatementRemoval|ConditionalExpression|BooleanLiteral|MethodExpression|\w+Operator)$/;
+
+/** The plausible changes that stay within one line. A file that does not parse has none. */
+export async function mutationsOf(files: Iterable<readonly [name: string, text: string]>): Promise<Mutation[]> {
+  const mutations: Mutation[] = [];
+  for (const [file, source] of files) {
+    const lines = linesOf(source);
+    const changes = await changesIn(file, source).catch((error) => {
+      if (error instanceof CourseError) throw error;
+      return [];
+    });
+    for (const { location, mutatorName, replacement } of changes) {
+      const { start, end } = location;
+      if (start.line !== end.line || !PLAUSIBLE.test(mutatorName) || replacement.includes('\n')) continue;
+      const old = lines[start.line] ?? '';
+      // Turning ?? into && makes a puzzle about JavaScript, not about the protocol.
+      if (mutatorName === 'LogicalOperator' && old.slice(start.column, end.column).includes('??')) continue;
+      const text = old.slice(0, start.column) + (replacement === ';' ? '{}' : replacement) + old.slice(end.column);
+      mutations.push({ file, line: start.line + 1, text });
+    }
+  }
+  return mutations;
+}
+
+async function changesIn(file: string, text: string): Promise<readonly Change[]> {
+  const { Instrumenter } = await loadStryker();
+  const statements: Change[] = [];
+  const ignorers = [{ shouldIgnore: noteReason }, { shouldIgnore: collectStatements(statements) }];
+  const options = { plugins: null, excludedMutations: [], ignorers };
+  const found = await new Instrumenter(silent).instrument([{ name: file, content: text, mutate: true }], options);
+  return inOrder([...found.mutants, ...statements]);
 }
 
 /** Line and column count from 0. */

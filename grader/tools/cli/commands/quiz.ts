@@ -1,0 +1,73 @@
+/** `lockstep quiz <lab> <submissions>`: writes the sheets and the key, and says how the marks reach the gradebook. */
+import { join, relative } from 'node:path';
+import { defaultJobs, QUESTIONS } from '#grading';
+import { plural } from '#views';
+import type { QuizOptions } from '../../classroom/index.ts';
+import type { Context } from '../context.ts';
+import { type ExitCode, exit } from '../exit.ts';
+import { courseKey } from '../official-key.ts';
+import { progressBar } from '../progress.ts';
+import { listing, paragraph } from '../say.ts';
+
+export interface QuizArguments extends QuizOptions {
+  readonly lab: string;
+  readonly jobs?: number;
+}
+
+export async function quiz(args: QuizArguments, context: Context): Promise<ExitCode> {
+  const { terminal, cwd, signal } = context;
+  const say = (text: string, lead?: string) => terminal.out(paragraph(terminal, text, lead));
+  const course = await context.course();
+  const lab = await course.lab(args.lab);
+  terminal.status('Reading the submissions …');
+  const classroom = await context.classroom();
+  const opened = await classroom.openQuiz(lab, args, { root: course.root, cwd });
+  const { submissions, assignment, folder, name } = opened;
+  const all = submissions.length;
+  const onProgress = (done: number) =>
+    terminal.status(`${progressBar(done / all, terminal.unicode)} ${done} of ${all}`);
+  const key = courseKey(course.root, context);
+  onProgress(0);
+  const openJudge = () => context.openJudge({ workers: 1 });
+  const made = await classroom.writeQuiz({
+    ...opened,
+    key,
+    jobs: args.jobs ?? defaultJobs(),
+    openJudge,
+    signal,
+    onProgress,
+  });
+  terminal.status(null);
+  if (made === undefined) {
+    terminal.err(paragraph(terminal, 'Interrupted. Run the same command again to resume.'));
+    return exit.interrupted;
+  }
+
+  const { sheets, skipped, replaced } = made;
+  const nameOf = classroom.namesOf(submissions);
+  const namesIn = (some: typeof sheets) => some.map(({ student }) => nameOf(student)).join('; ');
+  say(`Lab ${assignment.name}: ${plural(sheets.length, 'sheet')} for ${plural(all, 'student')}.`);
+  if (skipped.length > 0) say('No sheet:');
+  for (const { student, why } of skipped) say(`${nameOf(student)}: ${why}`, '  ');
+  const short = sheets.filter(({ questions }) => questions.length < QUESTIONS);
+  if (short.length > 0) say(`Fewer than ${QUESTIONS} questions, for lack of working code: ${namesIn(short)}.`);
+  if (replaced.length > 0)
+    say(
+      `These sheets have changed, because the program, the lab or the course key has: ${namesIn(replaced)}. ` +
+        'If you have printed the old ones, their answers are in the files named earlier-key.',
+    );
+  const contents = [
+    ['sheets.html', 'all sheets, to print double-sided from a browser; sheets/ has one file per student'],
+    ['key.html', 'the answers, for the examiner; runs/ has the run behind each of them'],
+    ['marks.csv', 'enter each mark here, or "missing" or "excused"'],
+  ] as const;
+  terminal.out(`\nIn ${classroom.shownFrom(cwd, folder)}:\n${listing(terminal, contents)}\n`);
+  const file = join(folder, 'marks.csv');
+  if (opened.course?.marks.some((it) => it.file === file)) say('When the marks are in, run `npx lockstep gradebook`.');
+  else {
+    const path = JSON.stringify(relative(course.root, file).replaceAll('\\', '/'));
+    say('To count the marks, add this under "marks:" in course.yaml, with a weight of your choice:');
+    terminal.out(`  - { name: ${name}, weight: 5, file: ${path} }\n`);
+  }
+  return exit.ok;
+}

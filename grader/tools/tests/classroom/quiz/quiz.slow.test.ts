@@ -1,0 +1,4 @@
+import { labFolders } from '#grading';
+import { testSheets } from './quiz.fixture.ts';
+
+testSheets(labFolders());
