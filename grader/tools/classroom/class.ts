@@ -3,8 +3,16 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { tryWriting, type Unwritten, writeFile } from './files.ts';
 import { noAdjustments } from './gradebook/adjustments.ts';
-import { decisionOf, gradeOf } from './gradebook/grade.ts';
-import { lossesBetween, type Recorded, record, recordedAt, recordOf, refuseLosses } from './gradebook/record.ts';
+import { decisionOf, gradeOf, type Work } from './gradebook/grade.ts';
+import {
+  type Change,
+  lossesBetween,
+  type Recorded,
+  record,
+  recordedAt,
+  recordOf,
+  refuseLosses,
+} from './gradebook/record.ts';
 import { noteExtensions } from './gradebook/released.ts';
 import { saveWork } from './gradebook/saved.ts';
 import { type ClassRequest, cachedReport, gradeClass } from './grading/grade-class.ts';
@@ -53,15 +61,19 @@ export async function runClass(request: RunRequest): Promise<GradedClass | undef
     noteExtensions(request);
   });
   const byHand = gradesByHand(out, request);
-  const policy: Policy = (work) => {
-    const own = { ...terms, freeDays: request.freeDays.get(work.id) };
-    return gradeOf({ ...work, byHand: byHand.get(work.id) }, own, adjustments.get(work.id) ?? []);
-  };
+  const recorded = recordedAt(recordOf(out));
+  const completed = (work: Work): Work => ({
+    ...work,
+    byHand: byHand.get(work.id),
+    staleTimes: staleTimesOf(work, recorded),
+  });
+  const policy: Policy = (work) =>
+    gradeOf(completed(work), { ...terms, freeDays: request.freeDays.get(work.id) }, adjustments.get(work.id) ?? []);
   const graded = await gradeClass({ ...request, policy, onUnwritten }).finally(() => graders.close());
   if (graded === undefined) return undefined;
-  const works = graded.map(({ work, grade }) => ({ work: { ...work, byHand: byHand.get(work.id) }, grade }));
+  const works = graded.map(({ work, grade }) => ({ work: completed(work), grade }));
   const grades = works.flatMap((it) => (it.work.isEnrolled ? { ...it, column: `lab ${assignment.name}` } : []));
-  if (!request.allowLower) refuseLossesIn(request, grades);
+  if (!request.allowLower) refuseLossesIn(request, lossesBetween(recorded, grades));
 
   // After a failed write, the cache may still have the report of an earlier program.
   for (const [nth, result] of isCacheComplete ? graded.entries() : []) {
@@ -97,9 +109,14 @@ export async function runClass(request: RunRequest): Promise<GradedClass | undef
   };
 }
 
-function refuseLossesIn({ out, isReplacing }: OpenClass, grades: readonly Recorded[]): void {
-  const losses = lossesBetween(recordedAt(recordOf(out)), grades);
+function refuseLossesIn({ isReplacing }: OpenClass, losses: readonly Change[]): void {
   const hasVanished = isReplacing && losses.some(({ after }) => after?.work.upload === undefined);
   const advice = 'To grade these uploads in addition to the earlier ones, run the command again with --add.';
   refuseLosses(losses, hasVanished ? [advice] : []);
+}
+
+function staleTimesOf({ id, upload, isAdded }: Work, recorded: readonly Recorded[]): Work['staleTimes'] {
+  const { work, grade } = (isAdded && recorded.find((it) => it.work.id === id)) || {};
+  if (work?.upload === undefined || work.upload === upload) return work?.staleTimes;
+  return [work.staleTimes ?? [], work.submitted ?? [], grade?.times ?? []].flat();
 }

@@ -63,7 +63,7 @@ export function readTable(path: string, shown: string): Table {
 
 /**
  * Calls `read` for each row, with its place ("marks.csv:7"). If `read` throws a UsageError for some rows, this throws
- * one that lists them all, each with its place.
+ * one that lists the first twenty, each with its place.
  */
 export function readRows<T>({ shown, head, rows }: Table, read: (cells: Row['cells'], place: string) => T): T[] {
   const mistakes: string[] = [];
@@ -77,10 +77,10 @@ export function readRows<T>({ shown, head, rows }: Table, read: (cells: Row['cel
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       mistakes.push(`${place}: ${error.message}`);
+      if (mistakes.length === MISTAKES_MAX) break;
     }
   }
-  const more = mistakes.length > MISTAKES_MAX ? [`… and ${mistakes.length - MISTAKES_MAX} more.`] : [];
-  if (mistakes.length > 0) throw new UsageError([...mistakes.slice(0, MISTAKES_MAX), ...more].join('\n'));
+  if (mistakes.length > 0) throw new UsageError(mistakes.join('\n'));
   return values;
 }
 

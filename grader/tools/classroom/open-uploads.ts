@@ -7,7 +7,7 @@ import { isWithin, shownFrom } from './files.ts';
 import { type Adjustment, adjustmentsFor, lastOf } from './gradebook/adjustments.ts';
 import { type Terms, termsOf } from './gradebook/lateness.ts';
 import { readAdjustments } from './gradebook/read-adjustments.ts';
-import { adjustmentsIn } from './gradebook/saved.ts';
+import { adjustmentsIn, isFor, savedIn } from './gradebook/saved.ts';
 import { hashOf } from './grading/version.ts';
 import { type Remembered, rememberedIn } from './results/folder.ts';
 import { readRoster, worksheetsIn } from './roster/read-roster.ts';
@@ -24,6 +24,8 @@ export interface UploadOptions {
   readonly submissions: string;
   /** Whether they are a further batch. Otherwise they replace the earlier ones, unless they are one of those. */
   readonly add?: boolean | undefined;
+  /** Whether recorded grades may be lowered or removed. An earlier batch that is gone is then left out. */
+  readonly allowLower?: boolean | undefined;
   readonly layout?: Platform | undefined;
   /** Chooses among the assignments of a split lab. */
   readonly part?: string | undefined;
@@ -62,7 +64,7 @@ export async function openUploads(lab: Manifest, options: UploadOptions, { root,
   const assignment = assignmentOf(lab, course, options.part);
   const source = resolve(cwd, options.submissions);
   const results = course?.results ?? join(dirname(source), `${basename(source).replace(ARCHIVE, '')}-results`);
-  const out = resolve(cwd, options.out ?? join(results, assignment.name));
+  const out = resolve(cwd, options.out ?? folderFor(assignment, results));
   const before = rememberedIn(out);
   const sources = sourcesOf(options, before, out, cwd);
   const due = assignment.due === undefined ? (options.due ?? before.due) : undefined;
@@ -130,8 +132,14 @@ export async function openUploads(lab: Manifest, options: UploadOptions, { root,
   };
 }
 
+/** A part that was graded before its lab was split keeps its folder. */
+function folderFor(assignment: Assignment, results: string): string {
+  const unsplit = join(results, assignment.name.slice(0, 2));
+  return isFor(assignment, savedIn(unsplit)) ? unsplit : join(results, assignment.name);
+}
+
 function sourcesOf(
-  { submissions, add, layout }: UploadOptions,
+  { submissions, add, layout, allowLower }: UploadOptions,
   before: Remembered,
   out: string,
   cwd: string,
@@ -147,14 +155,22 @@ function sourcesOf(
     throw new UsageError(
       `${shownFrom(cwd, out)} has no results to add these uploads to. Name the folder that has them with --out.`,
     );
-  const gone = earlier.find((it) => it !== same && !existsSync(it.path));
-  if (gone !== undefined)
+  const overlapping = earlier.find(
+    (it) => it !== same && (isWithin(it.path, typed.path) || isWithin(typed.path, it.path)),
+  );
+  if (overlapping !== undefined)
     throw new UsageError(
-      `The last run also read the uploads in ${gone.shown}, which is gone. Put it back, or pass a folder or an ` +
-        'export with all uploads, under a new name.',
+      `${typed.shown} overlaps ${overlapping.shown}, so uploads would be read twice. Move it to a folder of its own.`,
     );
-  if (same === undefined) return [...earlier, { ...typed, layout }];
-  return earlier.map((it) => (it === same ? { ...typed, layout: layout ?? it.layout } : it));
+  const gone = earlier.filter((it) => it !== same && !existsSync(it.path));
+  if (gone[0] !== undefined && !allowLower)
+    throw new UsageError(
+      `The last run also read the uploads in ${gone[0].shown}, which is gone. Put it back, or run \`class\` with ` +
+        '--allow-lower to do without them.',
+    );
+  const kept = earlier.filter((it) => !gone.includes(it));
+  if (same === undefined) return [...kept, { ...typed, layout }];
+  return kept.map((it) => (it === same ? { ...typed, layout: layout ?? it.layout } : it));
 }
 
 /** Throws a UsageError if writing these files and folders in `out` would touch what the teacher has supplied. */

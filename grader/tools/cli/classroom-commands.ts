@@ -18,6 +18,8 @@ const part = () =>
   );
 const roster = () =>
   new Option('--roster <file>', "Moodle's grading worksheet, Canvas's gradebook, or a CSV with id and name");
+const adjustments = () =>
+  new Option('--adjustments <file>', 'overrides, extensions and comments (default: adjustments.csv in the results)');
 const layout = () =>
   new Option('--layout <layout>', 'how to read the names of the uploads, if they are ambiguous').choices([
     'canvas',
@@ -46,7 +48,7 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .option('--add', 'add these uploads to those that were graded before, as for a batch of late work')
     .addOption(allowLower())
     .addOption(layout())
-    .option('--adjustments <file>', 'overrides, extensions and comments (default: adjustments.csv in the results)')
+    .addOption(adjustments())
     .option('--out <folder>', 'where to write the results (default: as course.yaml says, or in NAME-results/NN)')
     .option('--diff', 'instead of the table, show who gained or lost points when the results last changed')
     .option('--same-seeds', 'use the same secret seeds for everyone, so identical programs get identical points')
@@ -72,6 +74,7 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .argument('<submissions>', 'the folder or export that you passed to `class`')
     .addOption(part())
     .addOption(roster())
+    .addOption(adjustments())
     .addOption(layout())
     .option('--round <n>', 'choose other questions, as for a resit (default: 1)', positive)
     .option('--out <folder>', "where to write the sheets (default: quiz-NN, next to the lab's results)")

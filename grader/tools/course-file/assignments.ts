@@ -3,7 +3,7 @@ import { basesOf, isInstalledLab, loadManifest, type Manifest, resolveLab, Usage
 import { shortLab } from '#views';
 import { COURSE_FILE, type Entries } from './entries.ts';
 import { type LatePolicy, lastDayFor } from './late-policy.ts';
-import { formatTime, localTime, parseTime, type Time } from './time.ts';
+import { DAY, formatTime, localTime, parseTime, type Time } from './time.ts';
 
 /** What students hand in by one deadline, and get one grade for. Days have the form 2027-03-01. */
 export interface Assignment {
@@ -23,6 +23,8 @@ export interface Assignment {
   /** The day on which the solution to the whole lab is handed out. Undefined: never. */
   readonly solution?: string | undefined;
 }
+
+const NEARLY_A_YEAR = 300 * DAY;
 
 type Course = { readonly assignments: readonly Assignment[] };
 
@@ -146,9 +148,15 @@ function checkDates({ entry, lab, parts, due, refuse }: Listed, above: readonly 
   const release = entry.release ?? above.find((it) => it.lab.id === lab.id)?.entry.release ?? '';
   for (const field of ['solution', 'answers'] as const)
     if ((entry[field] ?? release) < release) refuse(field, `"${field}" is before the lab's release on ${release}.`);
+  const solution = above.find((it) => it.lab.id === lab.id && it.entry.solution !== undefined);
+  if (solution !== undefined && due === undefined)
+    solution.refuse('solution', `This solution covers part ${parts[0]} too. Move "solution" to the lab's last entry.`);
   if (entry.due !== undefined && due === undefined) refuse('due', 'Write "due" without an offset, or set "timeZone".');
   if (due === undefined) return;
   if (release > formatTime(due)) refuse('due', `${name} is due before its release.`);
+  for (const field of ['release', 'solution', 'answers'] as const)
+    if (Math.abs(Date.parse(entry[field] ?? '') - due) > NEARLY_A_YEAR)
+      refuse(field, `"${field}" and "due" are about a year or more apart. Is the year right in both?`);
   const bases = parts.flatMap((id) => basesOf(id, lab));
   const isBase = (it: Listed) =>
     it.lab.id === lab.id ? it.parts.some((id) => bases.includes(id)) : it.lab.id === lab.continues?.lab;

@@ -49,7 +49,7 @@ export interface MutantJob extends Job, Omit<Survey, 'questions'> {
 
 /** A mutant that violates a rule, and neither throws nor runs forever. */
 export interface Killed {
-  /** Lower is better. 0: it violates one of this lab's safety rules, and only in some runs. */
+  /** Lower is better. 0: it violates one of this lab's safety rules, in at most half of the runs. */
   readonly rank: number;
   readonly answer: Pick<MutationQuestion, 'counterexample' | 'otherRules'> | undefined;
 }

@@ -56,8 +56,8 @@ export function tryMutant(job: MutantJob, suite: Suite, runner: GuestRunner): Ki
   }
   const [best] = found.sort((a, b) => a.rank - b.rank || a.length - b.length);
   if (best === undefined) return undefined;
-  // If every run fails, there is little to say about which one does.
-  const rank = best.rank + (passed === 0 ? 1 : 0);
+  // If most runs fail, there is little to say about which one does.
+  const rank = best.rank + (passed < new Set(found.map(({ run }) => run)).size ? 1 : 0);
   if (rank > job.rankMax) return { rank, answer: undefined };
 
   const { test, rule, length } = best;

@@ -3,7 +3,7 @@ import { didYouMean } from '#engine';
 import { UsageError } from '#grading';
 import type { Time } from '../../course-file/index.ts';
 import { csvOf, spaced } from '../csv.ts';
-import { type Member, studentsNamed } from '../roster/roster.ts';
+import { finderOf, indexOf, type Member } from '../roster/roster.ts';
 
 export const ADJUSTMENTS = 'adjustments.csv';
 
@@ -45,13 +45,15 @@ type Named = Pick<Member, 'name' | 'id' | 'aliases' | 'group'>;
  */
 export function adjustmentsFor(assignment: string, students: readonly Named[], all: readonly Adjustment[]) {
   const found = new Map(students.map(({ id }) => [id, [[], [], []] as Adjustment[][]]));
+  const find = finderOf(students);
+  const byGroup = indexOf(students, ({ group = '' }) => [group], [(it) => spaced(it).toLowerCase()]);
+  const known = students.flatMap(({ name, id, group }) => [id, name, group ?? []].flat());
   const mistakes: string[] = [];
   for (const adjustment of all.filter((it) => it.assignment === assignment)) {
     const { place, student } = adjustment;
     const word = student.toLowerCase();
-    const named = studentsNamed(student, students);
-    const group = students.filter((it) => word === '*' || (it.group && spaced(it.group).toLowerCase() === word));
-    const known = students.flatMap(({ name, id, group }) => [id, name, group ?? []].flat());
+    const named = find(student);
+    const group = word === '*' ? students : byGroup(word);
     if (named.length > 1)
       mistakes.push(`${place}: "${student}" could be ${named.map(({ id }) => id).join(' or ')}. Write the id.`);
     else if (named.length > 0 && group.some((it) => !named.includes(it)))

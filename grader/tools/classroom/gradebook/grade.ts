@@ -1,12 +1,13 @@
 /** Turns the points from the tests into a grade, by applying the late policy and the adjustments. */
+import { plural } from '#views';
 import { formatTime } from '../../course-file/index.ts';
 import { csvOf } from '../csv.ts';
 import type { Member } from '../roster/roster.ts';
 import { type Adjustment, lastOf, sentence, type When } from './adjustments.ts';
-import { latenessOf, type Terms } from './lateness.ts';
+import { type Lateness, latenessOf, type Terms, type Timed } from './lateness.ts';
 
 /** Everything about a student's work that the grade depends on. JSON data, saved for `gradebook`. */
-export interface Work extends Omit<Member, 'entry' | 'platformId'> {
+export interface Work extends Omit<Member, 'entry' | 'platformId'>, Timed {
   readonly isEnrolled: boolean;
   /** `missing`: there is no upload. Undefined: there is one, but it has no points. */
   readonly score: { readonly points: number; readonly of: number; readonly bonus: number } | 'missing' | undefined;
@@ -52,8 +53,9 @@ export interface Grade {
   readonly late: string;
   /** How many free late days it uses. Undefined if that is not known yet. */
   readonly freeDays: number | undefined;
-  /** The time of submission, if an adjustment sets it. */
-  readonly corrected?: When | undefined;
+  /** What people have set for this student, in ascending order of precedence: marks, and times of submission. */
+  readonly overrides: readonly string[];
+  readonly times: readonly When[];
   /** Sentences for the student: everything that makes the grade differ from the tests' points, and the comments. */
   readonly notes: readonly string[];
   /** For the teacher only. */
@@ -120,8 +122,9 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
       bonus: isFinal ? bonus : 0,
       isOverridden: decision?.kind === 'override',
       late: timing.late,
-      freeDays: decision !== undefined ? 0 : timing.lacks ? undefined : timing.freeDays,
-      corrected: lastOf(own, 'submitted')?.when,
+      freeDays: freeDaysOf(timing, decision?.kind),
+      overrides: own.flatMap((it) => (it.kind === 'override' ? `${it.student} ${it.points} + ${it.bonus}` : [])),
+      times: own.flatMap((it) => (it.kind === 'submitted' ? it.when : [])),
       notes: [...notes, ...comments],
       doubts,
     };
@@ -134,6 +137,7 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
   if (decision !== undefined) {
     const points = rounded(decision.points);
     notes.push(`Grade set to ${points} of 100: ${sentence(decision.reason)}`);
+    if (timing.freeDays > 0) notes.push(`This lab still uses ${plural(timing.freeDays, 'free late day')}.`);
     if (earned !== undefined && earned > points)
       doubts.push({ kind: 'overridden', text: `${decision.place} gives ${points}, but the tests give ${earned}.` });
     return graded('graded', points);
@@ -174,17 +178,23 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
   if (timing.lacks === 'time') {
     const why = work.isUnsubmitted
       ? 'The roster is older than this upload. Download it again, or'
-      : `It ${work.added ? 'came in a later batch' : 'is late'}. Look up the time, and`;
+      : `${work.isAdded || work.hasLater ? `${work.upload} has no time of its own` : 'It is late'}. Look up the time, and`;
     advise('untimed', why, 'submitted', 'TIME');
     return graded('pending');
   }
   if (timing.lacks === 'freeDays') {
-    const text = `It is ${timing.late}. Finish grading lab ${terms.freeDays?.waitsFor.join(' and lab ')} first.`;
+    const text = `It is ${timing.late}. Finish grading lab ${terms.freeDays?.waitsFor.join(' and lab ')} first, without --out.`;
     doubts.push({ kind: 'freeDays', text });
     return graded('pending');
   }
   doubts.push(...timing.doubts.map((text) => ({ kind: 'deadline' as const, text })));
   return graded('graded', earned);
+}
+
+/** An override does not return the days, or an appeal in one lab would change the grade in another. */
+function freeDaysOf({ lacks, freeDays }: Lateness, decision: 'override' | 'excuse' | undefined): number | undefined {
+  if (decision === 'excuse' || (decision === 'override' && lacks === 'time')) return 0;
+  return lacks === undefined ? freeDays : undefined;
 }
 
 /** The points, or a word that says why there are none. */

@@ -1,4 +1,5 @@
 /** How late a student's work is, and what that costs. */
+import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '#grading';
 import { plural } from '#views';
 import {
@@ -15,7 +16,7 @@ import {
   type Time,
 } from '../../course-file/index.ts';
 import type { Timing } from '../roster/roster.ts';
-import { type Adjustment, lastOf, sentence, type When } from './adjustments.ts';
+import { type Adjustment, sentence, type When } from './adjustments.ts';
 
 /** The rules that apply to one assignment. */
 export interface Terms
@@ -74,6 +75,11 @@ export function mistakeIn(kind: 'submitted' | 'extension', when: When, terms: Te
   return farFrom(terms.period, clock);
 }
 
+export interface Timed extends Timing {
+  /** The times that were given for the uploads that this one replaces. They say nothing about this one. */
+  readonly staleTimes?: readonly When[] | undefined;
+}
+
 export interface Lateness {
   /** The fraction of the points that is left. */
   readonly share: number;
@@ -91,7 +97,7 @@ export interface Lateness {
 }
 
 /** `own`: the student's adjustments. Throws a UsageError if the times cannot be compared. */
-export function latenessOf(work: Timing, terms: Terms, own: readonly Adjustment[]): Lateness {
+export function latenessOf(work: Timed, terms: Terms, own: readonly Adjustment[]): Lateness {
   const { due, late: policy, release = '', solution } = terms;
   const extensions = [
     ...(work.extension && clockOf(work.extension, terms) > (due ?? 0) ? [{ when: work.extension, reason: '' }] : []),
@@ -99,19 +105,20 @@ export function latenessOf(work: Timing, terms: Terms, own: readonly Adjustment[
   ];
   // The longest counts, so that an extension for one student does not cut short a later one for everyone.
   const extension = extensions.sort((a, b) => clockOf(a.when, terms) - clockOf(b.when, terms)).at(-1);
-  const corrected = lastOf(own, 'submitted');
+  const isStale = (when: When | undefined) => work.staleTimes?.some((it) => isDeepStrictEqual(it, when));
+  const corrected = own.filter((it) => it.kind === 'submitted').findLast(({ when }) => !isStale(when));
   const because = (reason: string) => (reason === '' ? '.' : `: ${sentence(reason)}`);
   const notes = [
     ...(extension ? [`Extension until ${wordsOf(extension.when, terms)}${because(extension.reason)}`] : []),
     ...(corrected ? [`Counted as handed in at ${wordsOf(corrected.when, terms)}${because(corrected.reason)}`] : []),
   ];
   const isDecided = own.some(({ kind }) => kind === 'extension' || kind === 'submitted');
-  // Unless it is after the deadline, the roster's time may be that of the upload that this one replaces.
-  const isStale = work.added === 'replacing' && work.submitted && clockOf(work.submitted, terms) <= (due ?? 0);
-  const when = corrected?.when ?? (isStale ? undefined : work.submitted);
+  const deadline = Math.max(due ?? 0, extension ? clockOf(extension.when, terms) : 0);
+  const isInDoubt = work.hasLater && work.submitted !== undefined && clockOf(work.submitted, terms) > deadline;
+  const when = corrected?.when ?? (isInDoubt || isStale(work.submitted) ? undefined : work.submitted);
   if (due === undefined || when === undefined) {
     const isLate = work.isLate === true && corrected === undefined;
-    const mayBeLate = isLate || work.isUnsubmitted === true || work.added !== undefined;
+    const mayBeLate = isLate || work.isUnsubmitted || work.isAdded || isInDoubt;
     const isUnknown = due !== undefined && policy !== undefined && mayBeLate;
     return {
       share: 1,
@@ -124,7 +131,6 @@ export function latenessOf(work: Timing, terms: Terms, own: readonly Adjustment[
     };
   }
   const at = clockOf(when, terms);
-  const deadline = Math.max(due, extension ? clockOf(extension.when, terms) : due);
   const days = at - deadline <= (policy?.graceMinutes ?? 0) * MINUTE ? 0 : Math.ceil((at - deadline) / DAY);
   const handedIn = `Handed in at ${formatTime(at)}`;
   const late = days === 0 ? '' : `${plural(days, 'day')} late`;

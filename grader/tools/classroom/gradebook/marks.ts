@@ -3,16 +3,18 @@ import { didYouMean } from '#engine';
 import { UsageError } from '#grading';
 import { COURSE_FILE, type MarkColumn } from '../../course-file/index.ts';
 import { columnOf, numberIn, readRows, readTable } from '../csv.ts';
-import { type Member, studentsNamed } from '../roster/roster.ts';
+import { finderOf, type Member } from '../roster/roster.ts';
 import { type Grade, rounded } from './grade.ts';
 
-const markOf = (status: Grade['status'], points?: number): Grade => ({
+const markOf = (status: Grade['status'], points?: number, typed: string = status): Grade => ({
   status,
   points,
   bonus: 0,
   isOverridden: status !== 'pending', // a person has typed it
   late: '',
   freeDays: 0,
+  overrides: [typed],
+  times: [],
   notes: [],
   doubts: [],
 });
@@ -27,9 +29,10 @@ export function readMarks({ name, file, outOf }: MarkColumn, shown: string, stud
     throw new UsageError(`${shown}:1: The first line needs a column "id", and a column "mark" or "${name}".`);
   if (outOf === undefined && ownMaximum < 0)
     throw new UsageError(`${shown}:1: The maximum mark is unknown. Set "outOf" for "${name}" in ${COURSE_FILE}.`);
+  const find = finderOf(students);
   const places = new Map<Member, string>();
   const entries = readRows(table, (cells, place) => {
-    const student = studentNamed(cells[who] ?? '', students);
+    const student = studentNamed(cells[who] ?? '', students, find);
     if (places.has(student)) throw new UsageError(`${student.name} is also listed at ${places.get(student)}.`);
     places.set(student, place);
     return [student, gradeIn(cells[mark] ?? '', cells[ownMaximum] ? numberIn(cells[ownMaximum]) : outOf)] as const;
@@ -38,8 +41,8 @@ export function readMarks({ name, file, outOf }: MarkColumn, shown: string, stud
   return students.map((it) => grades.get(it) ?? markOf('pending'));
 }
 
-function studentNamed(word: string, students: readonly Member[]): Member {
-  const [student, other] = studentsNamed(word, students);
+function studentNamed(word: string, students: readonly Member[], find: (word: string) => Member[]): Member {
+  const [student, other] = find(word);
   if (student === undefined) {
     const known = students.flatMap(({ id, name }) => [id, name]);
     throw new UsageError(
@@ -58,5 +61,5 @@ function gradeIn(cell: string, maximum: number | undefined): Grade {
   const mark = numberIn(cell);
   if (mark === undefined || mark > maximum)
     throw new UsageError(`"${cell}" is not a mark. Write a number from 0 to ${maximum}, "missing" or "excused".`);
-  return markOf('graded', rounded((100 * mark) / maximum));
+  return markOf('graded', rounded((100 * mark) / maximum), String(mark));
 }

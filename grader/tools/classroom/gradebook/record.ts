@@ -16,6 +16,8 @@ import { cellOf, type Grade, type Work } from './grade.ts';
 export interface Recorded {
   /** "lab 05", "exam" */
   readonly column: string;
+  /** For a record with several columns. It outlasts the title, which changes when a lab is split. */
+  readonly columnId?: string;
   readonly work: Pick<Work, 'name' | 'id' | 'aliases'> & Partial<Work>;
   readonly grade: Grade;
 }
@@ -54,7 +56,7 @@ function changesBetween(before: readonly Recorded[], after: readonly Recorded[])
   const pairs = new Map<Recorded, Recorded>();
   const unpaired = new Set(before);
   for (const identify of identities) {
-    const keysOf = ({ column, work }: Recorded) => identify(work).map((it) => `${column}\0${it}`);
+    const keysOf = ({ columnId, work }: Recorded) => identify(work).map((it) => `${columnId}\0${it}`);
     const byKey = new Map([...unpaired].flatMap((it) => keysOf(it).map((key) => [key, it] as const)));
     for (const it of after) {
       const [match] = pairs.has(it) ? [] : keysOf(it).flatMap((key) => byKey.get(key) ?? []);
@@ -65,7 +67,9 @@ function changesBetween(before: readonly Recorded[], after: readonly Recorded[])
     ...after.map((it) => ({ before: pairs.get(it), after: it })),
     ...[...unpaired].map((it) => ({ before: it, after: undefined })),
   ];
-  return all.filter((it) => wordsOf(it.before) !== wordsOf(it.after));
+  return all.filter(
+    (it) => wordsOf(it.before) !== wordsOf(it.after) || (it.before?.grade.status === 'pending' && isLoss(it)),
+  );
 }
 
 const wordsOf = (it: Recorded | undefined): string =>
@@ -76,6 +80,8 @@ export const lossesBetween = (before: readonly Recorded[], after: readonly Recor
   changesBetween(before, after).filter((it) => isLoss(it) && !isIntended(it));
 
 function isLoss({ before, after }: Change): boolean {
+  // Work that is waiting for a decision must not turn into a 0 either.
+  if (before?.grade.status === 'pending') return before.work.upload !== undefined && after?.work.upload === undefined;
   if (before?.grade.points === undefined) return before?.grade.status === 'excused';
   if (after?.grade.points === undefined) return true;
   return after.grade.points < before.grade.points || after.grade.bonus < before.grade.bonus;
@@ -83,10 +89,13 @@ function isLoss({ before, after }: Change): boolean {
 
 function isIntended({ before, after }: Change): boolean {
   if (before === undefined || after === undefined) return false;
-  const { status, points, isOverridden, corrected, doubts } = after.grade;
+  const { status, isOverridden, overrides, times, doubts } = after.grade;
   if (status === 'excused' || doubts.some(({ kind }) => kind === 'byHand')) return true;
-  if (isOverridden) return !before.grade.isOverridden || before.grade.points !== points;
-  const hasNewTime = corrected !== undefined && hashOf(corrected) !== hashOf(before.grade.corrected ?? null);
+  // A line that takes effect because another was deleted is not a new decision.
+  const isNew = <T>(now: readonly T[], earlier: readonly T[]) =>
+    now.length > 0 && !earlier.some((it) => isDeepStrictEqual(it, now.at(-1)));
+  if (isOverridden) return isNew(overrides, before.grade.overrides);
+  const hasNewTime = isNew(times, before.grade.times);
   const wasTested = before.grade.status === 'graded' && !before.grade.isOverridden;
   return hasNewTime && wasTested && status === 'graded' && isDeepStrictEqual(before.work.score, after.work.score);
 }

@@ -28,8 +28,8 @@ export interface TermRow extends Pick<Member, 'name' | 'id' | 'aliases'> {
 
 /** A column's title is "lab 05", "lab 09A", or the name of a column of marks. */
 export interface Term {
-  /** The columns that have results. `percent`: a column's share of the total. */
-  readonly columns: readonly { readonly title: string; readonly percent: number }[];
+  /** The columns that have results. `id`: the lab and its first part, or the title. `percent`: of the total. */
+  readonly columns: readonly { readonly id: string; readonly title: string; readonly percent: number }[];
   /** Sorted by name. */
   readonly rows: readonly TermRow[];
   readonly hasFreeDays: boolean;
@@ -64,6 +64,7 @@ export function termOf(folders: readonly string[], course: CourseFile | undefine
   }));
 
   const columns = classes.map((it) => ({
+    id: `${it.lab} ${it.parts?.[0] ?? it.assignment.lab.parts[0]?.id}`,
     title: titleOf(it),
     weight: it.assignment.weight,
     grades: people.map(({ grades }) => grades.get(it.assignment.name)),
@@ -74,7 +75,7 @@ export function termOf(folders: readonly string[], course: CourseFile | undefine
   for (const it of marks) {
     const shown = shownFrom(cwd, it.file);
     if (existsSync(it.file))
-      columns.push({ title: it.name, weight: it.weight, grades: readMarks(it, shown, students) });
+      columns.push({ id: it.name, title: it.name, weight: it.weight, grades: readMarks(it, shown, students) });
     else if (it.weight > 0) ungraded.push(`${it.name} (${shown})`);
   }
 
@@ -85,7 +86,7 @@ export function termOf(folders: readonly string[], course: CourseFile | undefine
     return gradesIn(saved, people).some(({ work, grade }) => told.get(work) !== toldOf(grade));
   };
   return {
-    columns: columns.map(({ title, weight }) => ({ title, percent: rounded((100 * weight) / sum) })),
+    columns: columns.map(({ id, title, weight }) => ({ id, title, percent: rounded((100 * weight) / sum) })),
     rows: students.map((student, nth) => {
       const grades = columns.map((column) => column.grades[nth]);
       return { ...student, grades, ...totalOf(grades, weights), freeDays: leftOf(late?.freeDays ?? 0, grades) };
@@ -132,15 +133,15 @@ export function writeGradebook(path: string, shown: string, term: Term, allowLow
     throw new UsageError(`${shown} is not a table that \`gradebook\` wrote. Choose another file with --out.`);
   const place = { folder, file: `${parse(name).name}-history.csv` };
   const cells = term.rows.flatMap(({ name, id, aliases, grades }) =>
-    term.columns.flatMap(({ title }, nth) => {
+    term.columns.flatMap(({ id: columnId, title }, nth) => {
       const grade = grades[nth];
-      return grade === undefined ? [] : { column: title, work: { name, id, aliases }, grade };
+      return grade === undefined ? [] : { column: title, columnId, work: { name, id, aliases }, grade };
     }),
   );
   if (!allowLower) {
     // A lab has a record of its own, in which `class` may already have lowered a grade.
-    const labs = new Set([...term.classes.values()].map(([first]) => first?.column));
-    const others = recordedAt(place).filter(({ column }) => !labs.has(column));
+    const labs = term.columns.slice(0, term.classes.size);
+    const others = recordedAt(place).filter(({ columnId }) => !labs.some(({ id }) => id === columnId));
     const inLabs = [...term.classes].flatMap(([out, grades]) => lossesBetween(recordedAt(recordOf(out)), grades));
     refuseLosses([...inLabs, ...lossesBetween(others, cells)]);
   }

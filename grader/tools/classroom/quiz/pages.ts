@@ -14,6 +14,8 @@ export interface Sheet {
   readonly questions: readonly Question[];
   /** Printed on both the sheet and its key, to show that they belong together. */
   readonly code: string;
+  /** The quiz's folder, as seen from the top of the course, with `/` as the separator. */
+  readonly folder: string;
 }
 
 /** Where the run that confirms an answer is saved, relative to the key. `nth` counts from 0. */
@@ -77,7 +79,7 @@ function sheetOf(title: string, sheet: Sheet): string {
 function promptOf(question: Question): string {
   switch (question.kind) {
     case 'handler':
-      return 'What does it store, send and output, and in which order? Which fields change, and to what?';
+      return 'What does your handler store, send and output, and in which order? Which fields change, and to what?';
     case 'restart':
       return (
         'What does each of these fields hold when <code>onStart</code> returns? Give its value, or say what it is ' +
@@ -111,7 +113,8 @@ function situationOf(question: EventQuestion): string {
   return `<p>${who}</p>${rowsOf({ ...rows, Storage: storageOf(question), Event: code(question.cause) })}`;
 }
 
-const storageOf = ({ storage }: EventQuestion): string => bindingsOf(storage) || 'empty';
+const storageOf = ({ storage }: EventQuestion): string =>
+  storage.length === 0 ? 'empty' : `${bindingsOf(storage)} and nothing else`;
 
 /** The function, or as many of its lines around the change as fit into `room` printed lines. */
 function changeOf(
@@ -158,14 +161,14 @@ const withoutComments = (lines: readonly string[]): string[] =>
 
 function keyOf(title: string, sheet: Sheet): string {
   const sections = sheet.questions.map((question, nth) => {
-    const command = `npx lockstep replay ${quoted(runPath(sheet, nth))}`;
+    const command = `npx lockstep replay ${quoted(`${sheet.folder}/${runPath(sheet, nth)}`)}`;
     const body =
       question.kind === 'mutation'
         ? changeOf(question, sheet, LINES.key) + violationOf(question, command)
         : situationOf(question) + answerOf(question, command);
     return sectionOf(question, nth, body);
   });
-  const lead = '<b>For the examiner.</b> Accept any wording that has the same values. Paths are relative to this file.';
+  const lead = '<b>For the examiner.</b> Accept any wording that has the same values.';
   return pagesOf('key', headerOf(`Key · ${title}`, sheet), lead, sections);
 }
 
@@ -184,7 +187,7 @@ function answerOf(question: EventQuestion, command: string): string {
           Marks: '1 for the values or where they come from, and 1 for a sound reason, which you must judge.',
         };
   const replay = `${code(`${command} --full`)}, event #${question.event}`;
-  return `<div class="answer">${rowsOf({ ...rows, Code: safe(shorten(question.functions.join(', '), 110)), Replay: replay })}</div>`;
+  return `<div class="answer">${rowsOf({ ...rows, Code: code(shorten(question.functions.map((it) => it.replace(/.*\./, '')).join(', '), 95)), Replay: replay })}</div>`;
 }
 
 function violationOf({ counterexample, otherRules }: MutationQuestion, command: string): string {
@@ -198,6 +201,6 @@ function violationOf({ counterexample, otherRules }: MutationQuestion, command: 
     Marks: '1 for a rule, and 1 for a run that violates it. Other rules and other runs may be right too.',
     Replay: code(command),
   };
-  const { drawing, ...run } = counterexample;
+  const { drawing, pictures, ...run } = counterexample;
   return `<div class="answer">${rowsOf(rows)}</div>${counterexampleFigures(run, DIAGRAM_WIDTH)}`;
 }

@@ -1,7 +1,7 @@
 /** Writes a sheet of questions for each student, a key for the examiner, and a file for the marks. */
 import { setMaxListeners } from 'node:events';
 import { existsSync, statSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import {
   type Judge,
   listFolder,
@@ -23,7 +23,8 @@ import { type Submission, teamOf } from '../submissions/submission.ts';
 import { writeMarksFile } from './marks-file.ts';
 import { quizPage, runPath, type Sheet, transcriptOf } from './pages.ts';
 
-export interface QuizOptions extends Pick<UploadOptions, 'submissions' | 'part' | 'roster' | 'layout' | 'out'> {
+export interface QuizOptions
+  extends Pick<UploadOptions, 'submissions' | 'part' | 'roster' | 'adjustments' | 'layout' | 'out'> {
   /** Each round has different questions. Default: 1. */
   readonly round?: number | undefined;
 }
@@ -33,6 +34,8 @@ export interface OpenQuiz extends OpenUploads {
   readonly name: string;
   /** Where its files go. */
   readonly folder: string;
+  /** See `Sheet.folder`. */
+  readonly fromCourse: string;
 }
 
 /** Finds the programs as `class` last did, with the same roster, batches and adjustments. Throws a UsageError. */
@@ -49,7 +52,7 @@ export async function openQuiz(
   const isEmpty = !existsSync(folder) || (statSync(folder).isDirectory() && listFolder(folder).length === 0);
   if (!isEmpty && readCache(folder, 'quiz') !== name)
     throw new UsageError(`${shownFrom(cwd, folder)} contains other files. Choose a new or empty folder with --out.`);
-  return { ...opened, name, folder };
+  return { ...opened, name, folder, fromCourse: relative(where.root, folder).replaceAll('\\', '/') };
 }
 
 export interface QuizRequest extends OpenQuiz {
@@ -183,5 +186,5 @@ async function sheetFor(
   }
   if (questions.length === 0) return 'No part of the program runs well enough to ask about.';
   const printed = JSON.stringify(questions, (field, value) => (field === 'transcript' ? undefined : value));
-  return { student, files, questions, code: hashOf([student.id, printed]).slice(0, 6) };
+  return { student, files, questions, folder: request.fromCourse, code: hashOf([student.id, printed]).slice(0, 6) };
 }

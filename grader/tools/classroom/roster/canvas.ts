@@ -2,7 +2,7 @@
 import { UsageError, withParts } from '#grading';
 import type { Assignment } from '../../course-file/index.ts';
 import { type Cell, csvOf, numberIn, type Table } from '../csv.ts';
-import { labColumnOf, type Roster, type Sheet } from './roster.ts';
+import { labColumnOf, partPattern, type Roster, type Sheet } from './roster.ts';
 
 const KEYS = ['Student', 'ID', 'SIS User ID', 'SIS Login ID', 'Section'];
 
@@ -15,7 +15,7 @@ export function canvasRoster(table: Table, assignment: Assignment): Roster | und
   if (id < 0 || section < 0 || Math.max(name, last) < 0) return undefined;
   // An assignment's column ends with its id.
   const number = Number(assignment.name.slice(0, 2));
-  const form = new RegExp(`^lab\\W*0*${number} ?${assignment.name.slice(2)}\\b.*\\(\\d+\\)$`, 'i');
+  const form = new RegExp(`^lab\\W*0*${number}${partPattern(assignment.name)}\\b.*\\(\\d+\\)$`, 'i');
   const columnsOf = (isBonus: boolean) => head.filter((it) => form.test(it) && /bonus/i.test(it) === isBonus);
   const [title, other] = columnsOf(false);
   const [bonusTitle] = columnsOf(true);

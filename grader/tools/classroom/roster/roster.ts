@@ -1,6 +1,6 @@
 /** Who is in the class, and what their learning platform knows about each student's work on one lab. */
 import type { Time } from '../../course-file/index.ts';
-import { columnOf, spaced, type Table } from '../csv.ts';
+import { spaced, type Table } from '../csv.ts';
 
 export interface Student {
   readonly name: string;
@@ -19,8 +19,10 @@ export interface Timing {
   readonly isDraft?: boolean | undefined;
   /** Whether the platform said that nothing had been handed in, when the roster was downloaded. */
   readonly isUnsubmitted?: boolean | undefined;
-  /** Set if the upload is from a later batch and has no time of its own. `replacing`: it supersedes another. */
-  readonly added?: 'new' | 'replacing' | undefined;
+  /** Whether the upload is from a later batch, and so is probably late. */
+  readonly isAdded?: boolean | undefined;
+  /** Whether the student has a later upload that does not count. `submitted` may then be the time of that one. */
+  readonly hasLater?: boolean | undefined;
   /** A deadline of the student's own, set on the platform. */
   readonly extension?: Time | undefined;
 }
@@ -77,16 +79,28 @@ export const lettersOf = (name: string): string => name.toLowerCase().replace(/[
 export const idsOf = ({ id, aliases }: Pick<Member, 'id' | 'aliases'>): string[] =>
   [id, ...aliases].map((it) => it.toLowerCase());
 
-/** The students whom a person could mean by this id, or else by this name. */
-export function studentsNamed<T extends Pick<Member, 'name' | 'id' | 'aliases'>>(word: string, all: readonly T[]): T[] {
-  const typed = spaced(word);
-  const ways = [
-    (it: T) => spaced(it.id) === typed,
-    (it: T) => idsOf(it).includes(typed.toLowerCase()),
-    (it: T) => spaced(it.name).toLowerCase() === typed.toLowerCase(),
-  ];
-  for (const matches of ways) if (all.some(matches)) return all.filter(matches);
-  return [];
+/** Returns a function that finds the students whom a person could mean by an id, or else by a name. */
+export function finderOf<T extends Pick<Member, 'name' | 'id' | 'aliases'>>(all: readonly T[]): (word: string) => T[] {
+  const spellings = [spaced, (it: string) => spaced(it).toLowerCase()];
+  const byId = indexOf(all, ({ id, aliases }) => [id, ...aliases], spellings);
+  const byName = indexOf(all, ({ name }) => [name], spellings.slice(1));
+  return (word) => (byId(word).length > 0 ? byId(word) : byName(word));
+}
+
+/** Returns a function that finds the members who have a word among these names, in the first form that fits. */
+export function indexOf<T>(
+  members: readonly T[],
+  namesOf: (member: T) => string[],
+  forms: readonly ((name: string) => string)[],
+) {
+  const indexes = forms.map((form) => {
+    const index = new Map<string, T[]>();
+    for (const member of members)
+      for (const key of new Set(namesOf(member).map(form))) index.set(key, [...(index.get(key) ?? []), member]);
+    index.delete('');
+    return (word: string) => index.get(form(word));
+  });
+  return (word: string): T[] => indexes.map((find) => find(word)).find(Boolean) ?? [];
 }
 
 /**
@@ -94,6 +108,11 @@ export function studentsNamed<T extends Pick<Member, 'name' | 'id' | 'aliases'>>
  * lab, and "group" to the other labs.
  */
 export function labColumnOf(table: Table, name: string, assignment: string): number {
-  const suffixes = [assignment.toLowerCase(), assignment.slice(0, 2)].flatMap((it) => [it, it.replace(/^0/, '')]);
-  return columnOf(table, ...suffixes.map((it) => `${name} ${it}`), name);
+  const lab = `^${name} (lab )?0*${Number(assignment.slice(0, 2))}`;
+  const patterns = [`${lab}${partPattern(assignment)}$`, `${lab}$`, `^${name}$`].map((it) => new RegExp(it, 'i'));
+  return patterns.map((it) => table.head.findIndex((title) => it.test(title))).find((it) => it >= 0) ?? -1;
 }
+
+/** A regular expression for what follows the lab's number in a title: "CD", "C" or " part C" for 09CD. */
+export const partPattern = (assignment: string): string =>
+  assignment.length === 2 ? '' : `\\W*(parts?\\W*)?[${assignment.slice(2)}]+`;

@@ -72,7 +72,7 @@ export interface Choice {
 }
 
 /** Canvas and Gradescope number their uploads in order, whichever export they are in. */
-function byAge(a: OwnedAttempt, b: OwnedAttempt): number {
+export function byAge(a: OwnedAttempt, b: OwnedAttempt): number {
   const isNumbered = a.platform === b.platform && (a.platform === 'canvas' || a.platform === 'gradescope');
   const byNumber = a.upload.number - b.upload.number;
   if (isNumbered) return byNumber || a.batch - b.batch;
@@ -96,7 +96,10 @@ export function choose(own: readonly OwnedAttempt[], group: string | undefined):
   const others = all.filter((it) => it !== attempt);
   const rivals = others.filter((it) => hasWork(it) && !isSame(it, attempt));
   // The roster's groups may be tutorial groups, whose members work alone.
-  const fromOthers = rivals.filter((it) => it.author !== attempt.author && foundOf(it).kind === 'found');
+  const isComparable = (it: OwnedAttempt) => it.platform === attempt.platform || it.batch === attempt.batch;
+  const fromOthers = rivals.filter(
+    (it) => isComparable(it) && it.author !== attempt.author && foundOf(it).kind === 'found',
+  );
   if (group !== undefined && fromOthers.length > 0) {
     const why = `Members of the group ${group} handed in different programs, and only one can count.`;
     const contenders = [attempt, ...fromOthers];
@@ -107,14 +110,18 @@ export function choose(own: readonly OwnedAttempt[], group: string | undefined):
   const why = others.every((it) => byAge(it, attempt) < 0) ? 'is the latest attempt and was' : 'was';
   const replaced = others.filter((it) => it.batch === attempt.batch || !isSame(it, attempt)).map((it) => it.label);
   const tries = replaced.length === 0 ? [] : [`${attempt.label} ${why} used instead of ${replaced.join(', ')}.`];
-  const found = foundOf(attempt);
-  return {
-    attempt,
-    found:
-      found.kind === 'found'
-        ? { ...found, choices: [...tries, ...found.choices].map(harmless) }
-        : { ...found, why: harmless([found.why, ...tries].join(' ')) },
-    versions: contenders.flatMap((it) => it.versions),
-    contenders,
-  };
+  const found = withChoices(foundOf(attempt), tries);
+  return { attempt, found, versions: contenders.flatMap((it) => it.versions), contenders };
 }
+
+/** The attempt that an adjustment names. That line may be older than the student's last upload, so this says so. */
+export function chooseClaimed(attempt: OwnedAttempt, own: readonly OwnedAttempt[]): Choice {
+  const later = own.filter((it) => byAge(it, attempt) > 0);
+  const choices = later.map(({ label }) => `${label} is newer, but an adjustment chooses ${attempt.label}.`);
+  return { attempt, found: withChoices(foundOf(attempt), choices), versions: attempt.versions, contenders: [attempt] };
+}
+
+const withChoices = (found: Found, sentences: readonly string[]): Found =>
+  found.kind === 'found'
+    ? { ...found, choices: [...sentences, ...found.choices].map(harmless) }
+    : { ...found, why: harmless([found.why, ...sentences].join(' ')) };

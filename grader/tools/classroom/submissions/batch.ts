@@ -1,6 +1,6 @@
 /** Reads one folder or export, and sorts its entries into attempts and the rest. */
 import { statSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { type Manifest, UsageError } from '#grading';
 import { quoted } from '#views';
 import type { Roster } from '../roster/roster.ts';
@@ -16,7 +16,7 @@ import {
   platformOf,
 } from './layouts.ts';
 import { isOnRoster } from './owners.ts';
-import { type Entry, inNaturalOrder, limits, readTree } from './tree.ts';
+import { ARCHIVE, type Entry, inNaturalOrder, limits, readTree } from './tree.ts';
 
 /** A class may arrive in several batches, such as the export at the deadline and a folder of late uploads. */
 export interface Source {
@@ -45,6 +45,8 @@ interface Setting {
   readonly lab: Manifest;
   /** Called only if the names alone are ambiguous. */
   readonly roster: () => Roster | undefined;
+  /** The ids of the uploaders in earlier batches. */
+  readonly earlier: readonly string[];
 }
 
 /** `batch`: its number, from 0. Throws a UsageError if it cannot be read, or if its layout is ambiguous. */
@@ -138,7 +140,10 @@ function wrappersIn(entries: readonly Entry[], above: readonly string[], source:
   if (platform === 'moodle' || platform === 'gradescope') return wrappers;
   const roster = setting.roster();
   const paths = inner.filter((it) => isProgramFile(it, lab)).map(({ path }) => path);
-  const isKnown = (top: string) => roster !== undefined && isOnRoster(roster, folderUpload(top));
+  const isKnown = (top: string) => {
+    const upload = folderUpload(top);
+    return roster ? isOnRoster(roster, upload) : upload.students.some(({ id }) => setting.earlier.includes(id));
+  };
   if (isKnown(only)) return [];
   // One archive can have a name like Canvas's by chance.
   const areSeveral = new Set(paths.map(([top]) => top)).size > 1;
@@ -148,9 +153,13 @@ function wrappersIn(entries: readonly Entry[], above: readonly string[], source:
   const owners = [...new Set(paths.flatMap(([top = '', next]) => (next === undefined ? [] : top)))];
   if (owners.some(isKnown)) return wrappers;
   if (paths.some(([top, next]) => next === undefined || (top === 'labs' && next === lab.id))) return [];
-  if (owners.length < 2) return wrappersIn(inner, wrappers, source, setting);
-  // Packing a folder usually puts that folder into the archive.
-  if (statSync(source.path).isFile()) return wrappers;
+  // Packing a folder usually puts that folder into the archive, and names the archive after it.
+  const isPacked = statSync(source.path).isFile();
+  if (owners.length < 2) {
+    const deeper = wrappersIn(inner, wrappers, source, setting);
+    return deeper.length === 0 && isPacked && basename(source.path).replace(ARCHIVE, '') === only ? wrappers : deeper;
+  }
+  if (isPacked) return wrappers;
   const folder = join(source.shown, ...wrappers);
   throw new UsageError(
     `${folder} contains ${owners.length} programs, such as ${owners[0]} and ${owners[1]}. If they are from different ` +

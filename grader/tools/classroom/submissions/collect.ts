@@ -39,8 +39,13 @@ export async function collect(sources: readonly Source[], options: CollectOption
   const batches: Batch[] = [];
   const attempts: ReadAttempt[] = [];
   for (const source of sources) {
+    const earlier = attempts.flatMap(({ upload }) => upload.students.map(({ id }) => id));
     let known: Roster | undefined;
-    const batch = await readBatch(source, batches.length, { lab, roster: () => (known ??= rosterFor?.(attempts)) });
+    const batch = await readBatch(source, batches.length, {
+      lab,
+      earlier,
+      roster: () => (known ??= rosterFor?.(attempts)),
+    });
     const read = batch.attempts.map((it) => readAttempt(it, lab));
     assertIsClass(batch, read, lab);
     batches.push(batch);

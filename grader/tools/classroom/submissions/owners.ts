@@ -1,6 +1,6 @@
 /** Decides whose work an upload is. If in doubt, it is nobody's: that gets noticed, and a wrong guess does not. */
 import { UsageError } from '#grading';
-import { idsOf, lettersOf, type Member, type Roster } from '../roster/roster.ts';
+import { idsOf, indexOf, lettersOf, type Member, type Roster } from '../roster/roster.ts';
 import type { Attempt, Platform, Upload, Uploader } from './layouts.ts';
 
 export interface Match {
@@ -20,7 +20,8 @@ export function ownersOn(roster: Roster, attempts: readonly Attempt[]): Owners {
   const all = attempts.flatMap(({ platform, parts }) => parts[0].upload.students.map((it) => ({ ...it, platform })));
   const platforms = [...new Set(all.map(({ platform }) => platform))];
   const uploadersOn = (platform: Platform) => all.filter((it) => it.platform === platform);
-  const matchers = new Map(platforms.map((it) => [it, matcherFor(roster, it, uploadersOn(it))]));
+  const grouped = withRealGroups(roster, platforms.includes('moodle') ? uploadersOn('moodle') : all);
+  const matchers = new Map(platforms.map((it) => [it, matcherFor(grouped, it, uploadersOn(it))]));
   const owners: Owners = (uploader, platform) => matchers.get(platform)?.(uploader) ?? { members: [] };
   const unknown = all.filter((it) => !isKnown(owners(it, it.platform)));
   if (unknown.length <= all.length / 2) return owners;
@@ -36,6 +37,27 @@ export function ownersOn(roster: Roster, attempts: readonly Attempt[]): Owners {
       `"${unknown[0]?.name}". ${advice}${layout}`,
   );
 }
+
+/**
+ * Moodle itself decides who hands in together, and then its export has the groups' names. Otherwise, the column that
+ * looks like the group is the marker.
+ */
+function withRealGroups(roster: Roster, uploaders: readonly Uploader[]): Roster {
+  const { members, sheet } = roster;
+  if (sheet?.platform !== 'moodle') return roster;
+  const byGroup = groupIndexOf(members);
+  const groups = uploaders.filter(({ name }) => byGroup(name).length > 0);
+  if (groups.length === uploaders.length || groups.some((it) => participantsOf(it, members).length === 0))
+    return roster;
+  return { ...roster, members: members.map((it) => ({ ...it, group: undefined })) };
+}
+
+/** A group's id could be a participant number on another worksheet, so the name must fit, unless marking is blind. */
+const participantsOf = ({ id, name }: Uploader, members: readonly Member[]): Member[] =>
+  members.filter((it) => it.platformId === id && (it.name === it.entry?.keys[0] || resembles(it.name, name)));
+
+const groupIndexOf = (members: readonly Member[]) =>
+  indexOf(members, ({ group }) => (group === undefined ? [] : [group]), spellings);
 
 const isKnown = ({ members, isAmbiguous = false }: Match): boolean => members.length > 0 || isAmbiguous;
 
@@ -75,18 +97,6 @@ const spellings: readonly ((name: string) => string)[] = [
   (name) => lettersOf(name.replace(/(amp|lt|gt|quot);/g, '')),
 ];
 
-/** Returns a function that finds the members who have a word among these names, in the closest spelling. */
-function indexOf(members: readonly Member[], namesOf: (member: Member) => string[], forms = spellings) {
-  const indexes = forms.map((form) => {
-    const index = new Map<string, Member[]>();
-    for (const member of members)
-      for (const key of new Set(namesOf(member).map(form))) index.set(key, [...(index.get(key) ?? []), member]);
-    index.delete('');
-    return (word: string) => index.get(form(word));
-  });
-  return (word: string): Member[] => indexes.map((find) => find(word)).find(Boolean) ?? [];
-}
-
 function matcherFor(roster: Roster, platform: Platform, uploaders: readonly Uploader[]): (it: Uploader) => Match {
   const { members, sheet } = roster;
   const teamOf = (it: Member) => it.group ?? it;
@@ -96,17 +106,12 @@ function matcherFor(roster: Roster, platform: Platform, uploaders: readonly Uplo
       ? { members: [], isAmbiguous: true }
       : { members: members.filter((it) => teams.has(teamOf(it))) };
   };
-  const byGroup = indexOf(members, ({ group }) => (group === undefined ? [] : [group]));
+  const byGroup = groupIndexOf(members);
 
   if (sheet?.platform === 'moodle' && platform === 'moodle') {
-    // Moodle itself decides who hands in together, and then its export has the groups' ids.
-    // Those could also be participant numbers on another worksheet, so the name must fit, unless marking is blind.
-    const numbered = ({ id, name }: Uploader) =>
-      members.filter((it) => it.platformId === id && (it.name === it.entry?.keys[0] || resembles(it.name, name)));
-    const isGroup = ({ name }: Uploader) => byGroup(name).length > 0;
-    if (uploaders.every(isGroup) || uploaders.some((it) => isGroup(it) && numbered(it).length === 0))
+    if (members.some(({ group }) => group !== undefined))
       return (it) => (hasNamesake(it, uploaders) ? { members: [], isAmbiguous: true } : matchOf(byGroup(it.name)));
-    return (it) => ({ members: numbered(it).map((member) => ({ ...member, group: undefined })), isCertain: true });
+    return (it) => ({ members: participantsOf(it, members), isCertain: true });
   }
   if (sheet?.platform === 'canvas' && platform === 'canvas')
     return ({ id }) => ({ ...matchOf(members.filter((it) => it.platformId === id)), isCertain: true });
@@ -114,7 +119,7 @@ function matcherFor(roster: Roster, platform: Platform, uploaders: readonly Uplo
   const anyCase = spellings.slice(1, 2);
   const byId = indexOf(members, idsOf, anyCase);
   const byLogin = indexOf(members, (it) => idsOf(it).flatMap((id) => /^.+(?=@)/.exec(id) ?? []), anyCase);
-  const ways = [byId, byLogin, indexOf(members, ({ name }) => [name]), byGroup];
+  const ways = [byId, byLogin, indexOf(members, ({ name }) => [name], spellings), byGroup];
   const readingsFor = (name: string) => readingsOf(name).slice(0, platform === 'folders' ? undefined : 1);
   const fits = (way: typeof byId, { name }: Uploader) => readingsFor(name).some(({ stem }) => way(stem).length > 0);
   // One word can be an id, a name and a group. If all uploads are named in one way, that settles it.
@@ -136,6 +141,10 @@ function matcherFor(roster: Roster, platform: Platform, uploaders: readonly Uplo
     // A short id could be part of anything: "lab 1", "try 2".
     const contains = (text: string, part: string) => ` ${wordsOf(text)} `.includes(` ${wordsOf(part)} `);
     const found = members.filter((it) => idsOf(it).some((id) => wordsOf(id).length > 3 && contains(name, id)));
+    // The id "martin" is also in the name "Martin Schmidt".
+    const mentioned = members.filter((it) => contains(name, it.name));
+    const isInName = (id: string) => mentioned.some((it) => !found.includes(it) && contains(it.name, id));
+    if (found.flatMap(idsOf).some(isInName)) return { members: [], isAmbiguous: true };
     const own = found.flatMap((it) => [it.name, it.group ?? [], idsOf(it)].flat()).filter((it) => contains(name, it));
     const reading = readings.findLast(({ stem }) => own.every((it) => contains(stem, it)));
     return { ...matchOf(found), ...(reading && { reading }) };

@@ -2,7 +2,16 @@
 import { didYouMean, harmless } from '#engine';
 import { UsageError } from '#grading';
 import type { Member, Student, Timing } from '../roster/roster.ts';
-import { type Choice, choose, isBelow, type NamedVersion, type OwnedAttempt, type ReadAttempt } from './attempts.ts';
+import {
+  byAge,
+  type Choice,
+  choose,
+  chooseClaimed,
+  isBelow,
+  type NamedVersion,
+  type OwnedAttempt,
+  type ReadAttempt,
+} from './attempts.ts';
 import type { Stray } from './batch.ts';
 import type { Found } from './hand-in.ts';
 import { type Owners, readingsOf } from './owners.ts';
@@ -77,7 +86,7 @@ export function submissionsOf(attempts: readonly ReadAttempt[], options: Options
       lookalikes: options.owners ? [] : alike.map((it) => harmless(it.own[0]?.label ?? '')),
       folder: folderOf(member, taken),
     };
-    const chosen = choose(claimed ? [claimed] : own, member.group);
+    const chosen = claimed ? chooseClaimed(claimed, own) : choose(own, member.group);
     if (chosen === undefined) {
       const found = { kind: 'missing', why: 'Nothing was handed in.' } as const;
       const doubts = unclaimed.length === 0 ? {} : { unclaimed };
@@ -114,12 +123,13 @@ export function submissionsOf(attempts: readonly ReadAttempt[], options: Options
 const labelsOf = (attempts: readonly ReadAttempt[]): string[] =>
   attempts.flatMap(({ parts }) => parts.map(({ label }) => label));
 
-function timingOf({ attempt: { upload, students, batch, platform } }: Choice, { member, own }: Owner): Timing {
-  const isUntimed = batch > 0 && (platform === 'folders' || platform === 'moodle');
+function timingOf({ attempt }: Choice, { member, own, claimed }: Owner): Timing {
+  const { upload, students, batch, platform } = attempt;
   return {
     submitted: upload.submitted ?? member.submitted ?? students.find((it) => it.submitted)?.submitted,
     isLate: upload.isLate ?? member.isLate,
-    ...(isUntimed && { added: own.some((it) => it.batch < batch) ? 'replacing' : 'new' }),
+    isAdded: batch > 0 && (platform !== 'canvas' || upload.isLate),
+    hasLater: claimed !== undefined && upload.submitted === undefined && own.some((it) => byAge(it, claimed) > 0),
   };
 }
 
@@ -177,10 +187,16 @@ function withClaims(all: readonly Owner[], { claims, owners }: Options): Owner[]
           'A single file must be put in a folder first.',
       );
     }
-    const isOwn = owner.own.includes(attempt);
-    if (!isOwn) adopted.add(attempt);
-    const students = isOwn ? attempt.students : all.filter((it) => claimOf(it)?.path === path).map((it) => it.member);
-    return { ...owner, claimed: { ...attempt, students, versions: [first, ...rest] } };
+    const claimed: OwnedAttempt = { ...attempt, versions: [first, ...rest] };
+    if (owner.own.includes(attempt)) return { ...owner, claimed };
+    adopted.add(attempt);
+    // The time belongs to the upload, whoever gets its grade.
+    const upload = { ...attempt.upload };
+    upload.submitted ??= attempt.students.find((it) => it.submitted)?.submitted;
+    if (attempt.platform === 'folders' && readingsOf(attempt.author).at(-1)?.isLate) upload.isLate = true;
+    const partners = all.filter(({ own, enrolment }) => owners && enrolment === 'roster' && own.includes(attempt));
+    const students = [...partners, ...all.filter((it) => claimOf(it)?.path === path)].map((it) => it.member);
+    return { ...owner, claimed: { ...claimed, upload, students } };
   });
   // Such a student was only the name of an upload, which has turned out to be someone else's.
   const isOnlyAName = ({ enrolment, own, claimed }: Owner) =>

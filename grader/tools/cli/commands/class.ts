@@ -13,7 +13,6 @@ import { listing, paragraph } from '../say.ts';
 
 export interface ClassArguments extends ClassOptions {
   readonly lab: string;
-  readonly allowLower?: boolean;
   readonly diff?: boolean;
   readonly sameSeeds?: boolean;
   readonly jobs?: number;

@@ -1,5 +1,5 @@
 /** `lockstep quiz <lab> <submissions>`: writes the sheets and the key, and says how the marks reach the gradebook. */
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import { defaultJobs, QUESTIONS } from '#grading';
 import { plural } from '#views';
 import type { QuizOptions } from '../../classroom/index.ts';
@@ -65,7 +65,7 @@ export async function quiz(args: QuizArguments, context: Context): Promise<ExitC
   const file = join(folder, 'marks.csv');
   if (opened.course?.marks.some((it) => it.file === file)) say('When the marks are in, run `npx lockstep gradebook`.');
   else {
-    const path = JSON.stringify(relative(course.root, file).replaceAll('\\', '/'));
+    const path = JSON.stringify(`${opened.fromCourse}/marks.csv`);
     say('To count the marks, add this under "marks:" in course.yaml, with a weight of your choice:');
     terminal.out(`  - { name: ${name}, weight: 5, file: ${path} }\n`);
   }

@@ -95,6 +95,23 @@ describe('recorded grades', () => {
     expect(termIn(root, 'results').rows.map(({ total }) => total)).toEqual([72, 64, 40]);
   });
 
+  test.each([
+    ['0,*,override,50,x', '0,ada,override,90,x'],
+    ['0,*,override,50,x', '0,ada,excuse,,x'],
+    ['0,*,submitted,3 days late,x', '0,ada,submitted,on time,x'],
+  ])('do not fall back to %s when %s is deleted', async (general, own) => {
+    const root = courseWith({ ...base, 'results/adjustments.csv': adjustments(general, own) });
+    await graded(root, lab);
+    write(root, { 'results/adjustments.csv': adjustments(general) });
+    await expect(graded(root, lab)).rejects.toThrow('lower or remove 1 recorded grade:');
+  });
+
+  test('include work that is pending', async () => {
+    const root = courseWith({ ...base, ...uploads('lab', { 'ada/old': 1 }), ...uploads('again', { bob: '80+5' }) });
+    await graded(root, lab);
+    await expect(graded(root, { submissions: 'again' })).rejects.toThrow('The upload ada is gone.');
+  });
+
   test('follow a new override or time of submission, and a first roster', async () => {
     const root = courseWith({ ...base, 'course.yaml': courseOf().replace(/roster.*/, '') });
     await graded(root, lab);
@@ -184,11 +201,13 @@ labs: [{ lab: 05, weight: 1, due: 2026-12-23, solution: 2026-12-25 }, { lab: 06,
       const granted = adjustments(isOnMoodle ? '' : `5,Ada,extension,2026-12-${until},Ill`);
       const status = `Submitted for grading${isOnMoodle ? ` - Extension granted until: 2026-12-${until} 12:00` : ''}`;
       write(root, {
-        'Grades.csv': worksheet([{ id: 1, name: 'Ada', status }]),
+        'Grades.csv': worksheet([{ id: 1, name: 'Ada', ...(timing !== 'after class' && { status }) }]),
         [file]: timing === 'after class' ? adjustments() : granted,
       });
       await graded(root, { ...lab, roster: 'Grades.csv', adjustments: file, out }, '05');
       write(root, { [file]: granted });
+      if (isOnMoodle && timing === 'after class')
+        write(root, { 'New.csv': worksheet([{ id: 1, name: 'Ada', status }]) });
       if (timing === 'removed after class') rmSync(join(root, file));
     }
     const lastDay = Math.max(...all.map(({ until }) => until)) + 1;

@@ -60,7 +60,7 @@ export function uploads(folder: string, points: Record<string, string | number>,
   return Object.fromEntries(Object.entries(points).map(([name, it]) => [pathOf(name), String(it)]));
 }
 
-export async function graded(root: string, options: ClassOptions & { allowLower?: boolean }, lab = '00') {
+export async function graded(root: string, options: ClassOptions, lab = '00') {
   const opened = await openClass(loadManifest(resolveLab(lab)), options, { root, cwd: root });
   const settings = { lab: opened.lab.id, sameSeeds: false };
   const key = claimFolder(opened.out, 'out', settings, 'the-key-of-a-test-class', () => '');

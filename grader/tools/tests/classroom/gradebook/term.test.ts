@@ -49,7 +49,7 @@ labs:
   test('has a column, times and adjustments for each', async () => {
     const root = courseWith({
       'course.yaml': course,
-      'roster.csv': 'id,submitted 01A,submitted 01BC\nada,2027-03-11,2027-04-12',
+      'roster.csv': 'id,submitted 01A,submitted 1C\nada,2027-03-11,2027-04-12',
       'results/adjustments.csv': adjustments('01B,ada,extension,2 days,Ill'),
       ...uploads('first', { ada: 70 }, '01'),
       ...uploads('second', { ada: 35 }, '01'),
@@ -61,6 +61,19 @@ labs:
     const plan = loadCourseFile(root) as CourseFile;
     expect(partsIn(plan).parts).toEqual({ '01-lamport-clock': ['A', 'B', 'C'] });
     expect(scheduleOf(plan)).toMatch(/\| A \| 25 % .*2027-03-10.*\n.*\| B, C \| 75 % .*2027-04-10/);
+  });
+
+  test('keeps the grades of a part that was assigned alone at first', async () => {
+    const root = courseWith({
+      'course.yaml': course.replace(/.*\n$/, ''),
+      'roster.csv': 'id\nada',
+      ...uploads('first', { ada: 70 }, '01'),
+    });
+    await graded(root, { submissions: 'first' }, '01');
+    termIn(root, 'results').save();
+    write(root, { 'course.yaml': course, ...uploads('first', { ada: 35 }, '01') });
+    termIn(root, 'results').save();
+    await expect(graded(root, { submissions: 'first', part: 'A' }, '01')).rejects.toThrow('from 100 to 50');
   });
 
   test('tests the parts that a later one builds on, but does not count them twice', () => {
@@ -102,6 +115,8 @@ marks: [{ name: exam, weight: 3, outOf: 60, file: exam.csv }]`,
     termIn(root, 'results').save();
     write(root, { 'exam.csv': 'id,mark,out of\nada,1,4' });
     expect(() => termIn(root, 'results').save()).toThrow(/1 recorded grade:\n {2}bob, exam: from 50 to pending/);
+    write(root, { 'exam.csv': 'id,mark,out of\nada,30,600\nbob,30,' });
+    expect(() => termIn(root, 'results').save()).toThrow('ada, exam: from 50 to 5.');
     rmSync(join(root, 'exam.csv'));
     expect(() => termIn(root, 'results').save()).toThrow('2 recorded grades');
   });

@@ -2,7 +2,7 @@ import { renameSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { zipOf } from '../../../classroom/files.ts';
+import { type Content, zipOf } from '../../../classroom/files.ts';
 import { adjustments, courseWith, graded, uploads, worksheet, write } from './fake-class.ts';
 import { courseFor, type GeneratedClass, generatedClass, plainNames } from './generated-class.ts';
 
@@ -32,7 +32,7 @@ test('every entry of an export is accounted for exactly once, and every program 
   await fc.assert(property, { numRuns: 60 });
 });
 
-test("renaming students and groups changes nobody's points or lateness, unless `class` asks whose upload it is", async () => {
+test("renaming changes nobody's points or lateness, unless `class` asks whose upload it is", async () => {
   const property = fc.asyncProperty(generatedClass, async (given) => {
     const { results: renamed } = await run(given);
     const { results: plain } = await run({ ...given, names: plainNames });
@@ -134,5 +134,77 @@ describe('a guess never becomes a grade', () => {
     expect((await graded(root, lab)).lines).toEqual(expected);
     renameSync(join(root, 'late'), join(root, 'moved'));
     await expect(graded(root, lab)).rejects.toThrow('also read the uploads in late, which is gone');
+    expect((await graded(root, { ...lab, allowLower: true })).lines[1]).toMatch(/^Bob: missing/);
   });
+});
+
+describe('a time belongs to one upload', () => {
+  const course = 'results: .\nlate: { percentPerDay: 10, days: 3 }\nlabs: [{ lab: 0, weight: 1, due: 2026-12-23 }]';
+  const files = { 'course.yaml': course, 'roster.csv': 'id,submitted\nada,2026-12-24\nbob,\ncy,' };
+  const late = { submissions: 'late', add: true, allowLower: true };
+
+  test.each(['', '0,ada,extension,2 days,Ill', '0,ada,submitted,on time,Outage'])(
+    'and not to the next: %s',
+    async (line) => {
+      const root = courseWith({
+        ...files,
+        ...uploads('lab', { ada: 40 }),
+        ...uploads('late', { ada: 100 }),
+        'adjustments.csv': adjustments(line),
+      });
+      await graded(root, withRoster);
+      for (const options of [late, lab])
+        expect((await graded(root, options)).lines[0]).toMatch(/^ada: pending, untimed/);
+      write(root, { 'adjustments.csv': adjustments('0,ada,submitted,3 days late,By email') });
+      expect((await graded(root, lab)).lines[0]).toMatch(/^ada: 70/);
+    },
+  );
+
+  test('whoever gets its grade', async () => {
+    const root = courseWith({
+      ...files,
+      ...uploads('lab', { ada: 100, 'ada (2)': 50, cyy_late: 100 }),
+      'adjustments.csv': adjustments(
+        '0,ada,upload,ada,Asked',
+        '0,bob,upload,ada (2),Partner',
+        '0,cy,upload,cyy_late,Typo',
+      ),
+    });
+    expect((await graded(root, withRoster)).lines).toEqual([
+      'ada: pending, untimed, choice',
+      'bob: 45, 1 day late',
+      'cy: pending, late, untimed',
+    ]);
+  });
+});
+
+describe('a later batch finds its students', () => {
+  const pointsAfter = async (files: Record<string, Content>, submissions = 'late') => {
+    const root = courseWith(files);
+    await graded(root, lab);
+    return (await graded(root, { submissions, add: true, out: 'lab-results/00' })).results.map(
+      ({ grade }) => grade.points,
+    );
+  };
+  const sheet = { 'Grades.csv': worksheet(['Ada', 'Bob'].map((name, nth) => ({ id: nth + 1, name, group: 'Red' }))) };
+
+  test("in Moodle's groups, but not by their marker", async () => {
+    const late = { ...sheet, ...uploads('late', { Bob: 95 }) };
+    expect(await pointsAfter({ ...late, ...uploads('lab', { Red_7_assignsubmission_file: 50 }) })).toEqual([95, 95]);
+    expect(await pointsAfter({ ...late, ...uploads('lab', { Ada_1_assignsubmission_file: 50 }) })).toEqual([50, 95]);
+  });
+
+  test('in an archive, without a roster', async () => {
+    const files = { ...uploads('lab', { ada: 50, bob: 50 }), 'late.zip': await zipOf([['mail/ada/client.ts', '95']]) };
+    expect(await pointsAfter(files, 'late.zip')).toEqual([95, 50]);
+  });
+});
+
+test("an id that is part of someone else's name does not claim their upload", async () => {
+  const root = courseWith({
+    'roster.csv': 'id,name\nmartin,Paul Martin\nms,Martin Schmidt',
+    ...uploads('lab', { martin: 40, 'Martin Schmidt lab0 v2': 90 }),
+  });
+  const { results } = await graded(root, withRoster);
+  expect(results.flatMap((it) => (it.isEnrolled ? (it.grade.points ?? it.grade.status) : []))).toEqual(['pending', 40]);
 });

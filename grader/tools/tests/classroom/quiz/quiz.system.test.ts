@@ -25,7 +25,13 @@ test('the largest questions that are allowed fit, and what a program says is nev
     transcript: null,
   };
   const student = { name: `${text(40)} ${text(40)}`, id: text(40), folder: 'x'.repeat(61) };
-  const sheet = { student, files: new Map(), questions: [question, question, question], code: 'abcdef' };
+  const sheet = {
+    student,
+    files: new Map(),
+    questions: [question, question, question],
+    code: 'abcdef',
+    folder: '../results/quiz-09ABC',
+  };
   const file = join(classOf([]), 'page.html');
   for (const kind of ['sheet', 'key'] as const) {
     const html = await quizPage('Lab 09ABC: MapReduce, GFS and Bigtable', [sheet], kind);

@@ -9,7 +9,8 @@ import { classOf, confirm, quizIn } from './quiz.fixture.ts';
 test('sheets depend on the key and the student, and a later run loses neither marks nor answers', async () => {
   const lab = '00-warm-up';
   const program = readProgram(lab, { kind: 'solution' });
-  const root = classOf(['ada', 'bob'].map((id) => [id, program]));
+  const programs = Object.entries({ ada: program, bob: program });
+  const root = classOf(programs);
   const { sheets, folder } = await quizIn(root, lab);
   for (const sheet of sheets) {
     expect(sheet.questions.map(({ kind }) => kind)).toEqual(['handler', 'restart', 'mutation']);
@@ -17,7 +18,7 @@ test('sheets depend on the key and the student, and a later run loses neither ma
   }
   expect(sheets[0]?.questions).not.toEqual(sheets[1]?.questions);
   const first = contentsOf(folder);
-  expect(contentsOf((await quizIn(root, lab, { out: 'again', jobs: 2 })).folder)).toEqual(first);
+  expect(contentsOf((await quizIn(classOf(programs), lab, { jobs: 2 })).folder)).toEqual(first);
   expect(first['key.html']).toContain('outputs answered');
   expect(first['sheets.html']?.split('<body>')[1]).not.toMatch(/outputs answered|Violation|\/\/ /);
 
