@@ -117,6 +117,8 @@ async function mutationQuestions(
       rankMax,
     });
     if (killed?.answer === undefined) return killed?.rank;
+    const { because } = killed.answer.counterexample;
+    if (questions.some(({ counterexample }) => counterexample.because === because)) return undefined;
     questions.push({ kind: 'mutation', mutation, function: probe.function, ...killed.answer });
     return undefined;
   };

@@ -72,14 +72,17 @@ function sheetOf(title: string, sheet: Sheet): string {
   });
   const lead =
     'These questions are about the program that you handed in. Answer in words or in code: the values matter, but ' +
-    'exact names and syntax do not. You can ignore timers.';
+    'exact names and syntax do not.';
   return pagesOf('sheet', headerOf(title, sheet), lead, sections);
 }
 
 function promptOf(question: Question): string {
   switch (question.kind) {
     case 'handler':
-      return 'What does your handler store, send and output, and in which order? Which fields change, and to what?';
+      return (
+        'What does your handler store, send and output, and in which order? Which fields change, and to what? ' +
+        'Leave out timers.'
+      );
     case 'restart':
       return (
         'What does each of these fields hold when <code>onStart</code> returns? Give its value, or say what it is ' +
