@@ -1,6 +1,7 @@
 /** Defines the commands for running a class: the teacher's, and those that exist only in the student copy. */
 import { Argument, Option } from 'commander';
 import type { Platform } from '../classroom/index.ts';
+import { labAndPart } from '../course-file/assignment-name.ts';
 import type { ClassArguments } from './commands/class.ts';
 import type { GradebookArguments } from './commands/gradebook.ts';
 import type { HandoutArguments } from './commands/handout.ts';
@@ -66,7 +67,9 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .addOption(jobs().conflicts('queue'))
     .option('--queue <url>', 'distribute grading to workers through a queue: redis://host:6379')
     .action(async (lab: string, submissions: string, flags: Omit<ClassArguments, 'lab' | 'submissions'>) =>
-      end(await (await import('./commands/class.ts')).gradeClass({ ...flags, lab, submissions }, context)),
+      end(
+        await (await import('./commands/class.ts')).gradeClass({ ...flags, ...labAndPart(lab), submissions }, context),
+      ),
     );
   add('quiz', "write a sheet of questions about each student's own program, and a key")
     .showHelpAfterError('For example: npx lockstep quiz 06 ../submissions.zip')
@@ -80,7 +83,7 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .option('--out <folder>', "where to write the sheets (default: quiz-NN, next to the lab's results)")
     .addOption(jobs())
     .action(async (lab: string, submissions: string, flags: Omit<QuizArguments, 'lab' | 'submissions'>) =>
-      end(await (await import('./commands/quiz.ts')).quiz({ ...flags, lab, submissions }, context)),
+      end(await (await import('./commands/quiz.ts')).quiz({ ...flags, ...labAndPart(lab), submissions }, context)),
     );
   add('gradebook', 'combine the lab results and other marks into one table for the term')
     .argument('[folders...]', 'folders with results from `class` (default: the one in course.yaml)')
@@ -101,7 +104,12 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .option('--out <path>', 'where to write it (default: in .lockstep/)')
     .addOption(part())
     .action(async (lab: string, platform: Platform, flags: { out?: string; part?: string }) =>
-      end(await (await import('./commands/autograder.ts')).autograder({ ...flags, lab, platform }, context)),
+      end(
+        await (await import('./commands/autograder.ts')).autograder(
+          { ...flags, ...labAndPart(lab), platform },
+          context,
+        ),
+      ),
     );
   add('new', 'create your own lab from a small working example')
     .argument('<name>', 'the folder name, such as 20-ring-election')

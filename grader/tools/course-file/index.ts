@@ -2,6 +2,8 @@
  * The course file: the labs and parts that a teacher assigns, with their weights and dates, and the late policy. It
  * drives `handout`, `class`, `gradebook` and the lecture site. Main function: `readCourseFile` (`course-file.ts`).
  */
+
+export { labAndPart } from './assignment-name.ts';
 export { type Assignment, assignmentOf, solvedBy, testedParts } from './assignments.ts';
 export {
   type CourseFile,

@@ -43,6 +43,13 @@ export function effectsOf({ effects }: HandlerEvent): string[] {
   return texts;
 }
 
+function causeOf(event: HandlerEvent): string {
+  const { node, cause } = event;
+  if (cause.kind === 'deliver') return `${node} receives ${short(cause.message, VALUE_MAX)} from ${cause.from}`;
+  if (cause.kind === 'request') return `${node} gets the request ${short(cause.request, VALUE_MAX)}`;
+  return describeFact(event, 0);
+}
+
 /** A node just before a handler, as the judge's own simulation has it. */
 interface Before {
   readonly role: string;
@@ -156,7 +163,7 @@ export function questionsAt(
       ...common,
       kind: 'handler',
       fields: bindingsOf(fields).filter(isUsed),
-      cause: describeFact(event, 0).replace(/ \(sent in #\d+\)$/, ''),
+      cause: causeOf(event),
       changes: differencesOf('', fields, after).map(([name, value]) => [name, isRandom(value) ? '(random)' : value]),
     });
   });

@@ -1,6 +1,6 @@
 /**
  * Chooses the events to ask about. Every sheet aims at an answer of the same length, from the same amount of code and
- * state, which is as near to equal difficulty as counting can get.
+ * state, as an estimate of equal difficulty.
  */
 import {
   type Cause,
@@ -32,11 +32,13 @@ export interface SampledRun {
 }
 
 /** For each kind of question: how many runs are traced, and how many events of each are looked at. */
-const RUNS_TRACED = 6;
+const RUNS_TRACED = { usually: 6, max: 24 };
 const EVENTS_PER_RUN = 12;
 
 /** `items`: the effects and fields in the answer. `statements`: those that run. `size`: the columns of text given. */
 const aim = { items: 4, statements: 15, size: 350 };
+/** More runs are traced until some question is this close to `aim`. */
+const DISTANCE_GOOD = 2.5;
 /** What fits on half a page. */
 const limits = { effects: 4, items: 7, size: 900, answerSize: 500 };
 
@@ -101,13 +103,15 @@ function candidatesOf(
     const chosen = draw.shuffle(relevant.length > 0 ? relevant : wanted, 'events', place).slice(0, EVENTS_PER_RUN);
     return { sampled, chosen, penalty: 10 * sampled.tier + (relevant.length > 0 ? 0 : 3) };
   });
+  let hasGood = false;
   const promising = shortlists.filter(({ chosen }) => chosen.length > 0).sort((a, b) => a.penalty - b.penalty);
   for (const [place, { sampled, chosen, penalty }] of promising.entries()) {
-    if (place >= (candidates.length === 0 ? 4 : 1) * RUNS_TRACED) break;
+    if (place >= (hasGood ? RUNS_TRACED.usually : RUNS_TRACED.max)) break;
     const { test, run } = sampled;
     for (const { event, question, statements } of questionsAt(chosen, test, run, job, runner)) {
       const distance = distanceOf(question, statements);
       if (distance === undefined) continue;
+      hasGood ||= distance <= DISTANCE_GOOD;
       const topic = `${question.className} ${topicOf(event.cause)}`;
       // Everyone has the same scenarios, so chance must have a say, or the same event would always be the best.
       const chance = 2 * draw.chance('topic', topic) + draw.chance('event', place, event.n);
@@ -142,7 +146,7 @@ function distanceOf(question: EventQuestion, statements: number): number | undef
   const isOdd = /(?<![.\d])\d{6}|__proto__|\\/.test(text + answer) || /\W/.test(question.node);
   const offBy = (value: number, wanted: number) => Math.max(value, wanted) / Math.max(1, Math.min(value, wanted)) - 1;
   return (
-    offBy(items, aim.items) +
+    2 * offBy(items, aim.items) +
     offBy(statements, aim.statements) / 2 +
     Math.max(0, size / aim.size - 1) +
     2 * Number(isOdd)

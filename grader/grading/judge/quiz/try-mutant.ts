@@ -36,6 +36,7 @@ export function tryMutant(job: MutantJob, suite: Suite, runner: GuestRunner): Ki
     return judged;
   };
   const found: Found[] = [];
+  let isAboutEarlierLab = false;
   let passed = 0;
   let events = 0;
   for (const { test: id, run } of job.samples) {
@@ -49,7 +50,8 @@ export function tryMutant(job: MutantJob, suite: Suite, runner: GuestRunner): Ki
     for (const { property, earlier, found: at } of judged.violations) {
       const rule = property ?? (test.kind === 'scenario' ? test.ownRule : undefined);
       if (rule === undefined || job.violated.includes(rule.id)) continue;
-      const rank = 2 * ruleClasses.indexOf(rule.class) + (earlier === undefined ? 0 : 3);
+      const rank = 2 * ruleClasses.indexOf(rule.class);
+      isAboutEarlierLab ||= earlier !== undefined;
       const length = Math.min(eventOf(at) + 2, run.eventsMax ?? 0);
       found.push({ test, run, rule, sentence: (earlier?.rule ?? rule).rule, length, rank });
     }
@@ -57,7 +59,7 @@ export function tryMutant(job: MutantJob, suite: Suite, runner: GuestRunner): Ki
   const [best] = found.sort((a, b) => a.rank - b.rank || a.length - b.length);
   if (best === undefined) return undefined;
   // If most runs fail, there is little to say about which one does.
-  const rank = best.rank + (passed < new Set(found.map(({ run }) => run)).size ? 1 : 0);
+  const rank = best.rank + (passed < new Set(found.map(({ run }) => run)).size ? 1 : 0) + (isAboutEarlierLab ? 3 : 0);
   if (rank > job.rankMax) return { rank, answer: undefined };
 
   const { test, rule, length } = best;
@@ -71,6 +73,9 @@ export function tryMutant(job: MutantJob, suite: Suite, runner: GuestRunner): Ki
   runner.load(job.original, bounds);
   const { ending } = simulate(withOnly(test, rule.id), run);
   if (ending.kind === 'violated' || ending.kind === 'node-error') return undefined;
-  const otherRules = [...new Set(found.map(({ sentence }) => sentence))].filter((it) => it !== counterexample.rule);
+  const inSpecification = found.filter((it) => it.test.step === undefined);
+  const otherRules = [...new Set(inSpecification.map(({ sentence }) => sentence))].filter(
+    (it) => it !== counterexample.rule,
+  );
   return { rank, answer: { counterexample, otherRules } };
 }

@@ -178,7 +178,7 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
   if (timing.lacks === 'time') {
     const why = work.isUnsubmitted
       ? 'The roster is older than this upload. Download it again, or'
-      : `${work.isAdded || work.hasLater ? `${work.upload} has no time of its own` : 'It is late'}. Look up the time, and`;
+      : `${work.isAdded || work.hasLater ? `${work.upload} needs its own time of submission` : 'It is late'}. Look up the time, and`;
     advise('untimed', why, 'submitted', 'TIME');
     return graded('pending');
   }

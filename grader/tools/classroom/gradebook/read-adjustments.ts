@@ -1,7 +1,15 @@
 /** Reads the adjustments, and checks each line against the course. */
 import { didYouMean } from '#engine';
 import { loadManifest, resolveLab, UsageError, withParts } from '#grading';
-import { type Assignment, assignmentOf, type CourseFile, DAY, parseTime, type Time } from '../../course-file/index.ts';
+import {
+  type Assignment,
+  assignmentOf,
+  type CourseFile,
+  DAY,
+  labAndPart,
+  parseTime,
+  type Time,
+} from '../../course-file/index.ts';
 import { columnOf, numberIn, readRows, readTable, spaced } from '../csv.ts';
 import { type Adjustment, COLUMNS, type Decision, type When } from './adjustments.ts';
 import { mistakeIn, termsOf } from './lateness.ts';
@@ -68,8 +76,8 @@ export function readAdjustments(
 
 /** "5", "05-raft-election", "09A" */
 function assignmentNamed(text: string, course: CourseFile | undefined): Assignment {
-  const [, lab = text, parts] = /^(\d+) ?([a-z]+)$/i.exec(text) ?? [];
-  return assignmentOf(loadManifest(resolveLab(lab)), course, parts, () => 'Write one of these.');
+  const { lab, part } = labAndPart(text);
+  return assignmentOf(loadManifest(resolveLab(lab)), course, part, () => 'Write one of these.');
 }
 
 const bonusOf = ({ lab, parts }: Assignment): number =>

@@ -113,6 +113,8 @@ function causeOf({ before, after }: Change): string {
     !isDeepStrictEqual(before.work.score, score)
   )
     sentences.push(score === undefined ? 'It cannot be graded.' : 'The points from the tests have changed.');
+  if (after.grade.status === 'graded' && after.grade.bonus < (before?.grade.bonus ?? 0))
+    sentences.push('The bonus falls.');
   const earlier = before?.grade.notes ?? [];
   const added = after.grade.notes.filter((it) => !earlier.includes(it));
   const removed = earlier.filter((it) => !after.grade.notes.includes(it));

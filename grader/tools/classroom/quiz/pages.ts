@@ -144,12 +144,12 @@ function changeOf(
   }
   const excerpt = all.filter(({ line }) => shown.has(line));
   const indent = Math.min(...excerpt.map(({ text }) => text.search(/\S/)));
-  const row = (kind: string, label: string | number, text: string) =>
-    `<div class="${kind}"><span>${label}</span>${code(text.slice(indent))}</div>`;
+  const row = (kind: string, label: string | number, text: string, other = text) =>
+    `<div class="${kind}"><span>${label}</span><code>${withDifference(text.slice(indent), other.slice(indent))}</code></div>`;
   const isDeleted = changed.trim() === '{}';
   const rows = excerpt.map(({ text, line }) =>
     line === mutation.line
-      ? row('old', `− ${line}`, text) + (isDeleted ? '' : row('new', '+', changed))
+      ? row('old', `− ${line}`, text, changed) + (isDeleted ? '' : row('new', '+', changed, text))
       : row('', line, text),
   );
   return (
@@ -157,6 +157,17 @@ function changeOf(
     `${code(mutation.file)}, without comments. Suppose that line ${mutation.line} is ` +
     `${isDeleted ? 'deleted' : 'replaced by the line marked +'}.</p><div class="listing">${rows.join('')}</div>`
   );
+}
+
+/** Underlines the words that differ from the other line, because a single character is easy to miss. */
+function withDifference(line: string, other: string): string {
+  const words = line.split(/(?<= )|(?= )/);
+  const others = other.split(/(?<= )|(?= )/);
+  const from = words.findIndex((word, nth) => word !== others[nth]);
+  const to = words.findLastIndex((word, nth) => word !== others.at(nth - words.length)) + 1;
+  if (from < 0 || to <= from) return safe(line);
+  const part = (start: number, end?: number) => safe(words.slice(start, end).join(''));
+  return `${part(0, from)}<u>${part(from, to)}</u>${part(to)}`;
 }
 
 const withoutComments = (lines: readonly string[]): string[] =>
@@ -171,7 +182,7 @@ function keyOf(title: string, sheet: Sheet): string {
         : situationOf(question) + answerOf(question, command);
     return sectionOf(question, nth, body);
   });
-  const lead = '<b>For the examiner.</b> Accept any wording that has the same values.';
+  const lead = '<b>For the examiner.</b> Accept any wording that has the same values, and count a slip only once.';
   return pagesOf('key', headerOf(`Key · ${title}`, sheet), lead, sections);
 }
 
@@ -189,7 +200,7 @@ function answerOf(question: EventQuestion, command: string): string {
           Storage: storageOf(question),
           Marks: '1 for the values or where they come from, and 1 for a sound reason, which you must judge.',
         };
-  const replay = `${code(`${command} --full`)}, event #${question.event}`;
+  const replay = `event #${question.event} in ${code(`${command} --full`)}`;
   return `<div class="answer">${rowsOf({ ...rows, Code: code(shorten(question.functions.map((it) => it.replace(/.*\./, '')).join(', '), 95)), Replay: replay })}</div>`;
 }
 
@@ -202,7 +213,7 @@ function violationOf({ counterexample, otherRules }: MutationQuestion, command: 
       .map((it) => `<div>${safe(shorten(it, 220))}</div>`)
       .join(''),
     Marks: '1 for a rule, and 1 for a run that violates it. Other rules and other runs may be right too.',
-    Replay: code(command),
+    Replay: `the changed program in ${code(command)}`,
   };
   const { drawing, pictures, ...run } = counterexample;
   return `<div class="answer">${rowsOf(rows)}</div>${counterexampleFigures(run, DIAGRAM_WIDTH)}`;

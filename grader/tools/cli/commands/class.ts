@@ -107,7 +107,7 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
   ];
   terminal.out(`${lines.join('\n')}\n`);
   const strays = opened.strays.flatMap(({ label, kind }) => (kind === 'routine' ? [] : label));
-  terminal.out(paragraph(terminal, `The submissions have ${classroom.accountWords(graded.accounts)}.`));
+  terminal.out(paragraph(terminal, `Found ${classroom.accountWords(graded.accounts)}.`));
   if (strays.length > 0)
     terminal.out(
       paragraph(
