@@ -65,7 +65,7 @@ export const quiz: Benchmark = {
       for (const [id, program] of correctClass(lab)) {
         const folder = join(root, `${lab}-${id}`);
         writeUploads(folder, [[id, program]]);
-        if (place === 0) timed(root, `quiz ${lab} ${folder} --round 2`); // fills the cache of tsx
+        if (place === 0) timed(root, `quiz ${lab} ${folder} --round 2`); // builds the command's bundle
         const now = timed(root, `quiz ${lab} ${folder}`).cpu;
         const before = timed(root, `grade ${lab} --path ${folder}/${id} --official --student ${id}`).cpu;
         say(`${lab}, ${id}: ${cpuRatio({ now, before }, 1)}`);

@@ -35,7 +35,6 @@ export type { ClassProgress } from './grading/grade-class.ts';
 export { localGraders } from './grading/graders.ts';
 export { newLab } from './new-lab.ts';
 export { type ClassOptions, type OpenClass, openClass } from './open-class.ts';
-export { openQuiz, type QuizOptions, writeQuiz } from './quiz/quiz.ts';
 export { claimFolder } from './results/folder.ts';
 export { diffLines, namesOf, overviewLines, pointsOf, reviewLines, tableLines } from './results/tables.ts';
 export { accountWords } from './results/uploads.ts';

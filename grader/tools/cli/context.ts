@@ -50,6 +50,7 @@ export interface Context {
   readonly classroom: () => Promise<typeof import('../classroom/index.ts')>;
   /** The part of `classroom` that the student copy has. */
   readonly forStudents: () => Promise<typeof import('../classroom/for-students.ts')>;
+  readonly quiz: () => Promise<typeof import('../classroom/quiz/index.ts')>;
   readonly courseFolder: () => Promise<typeof import('../course-folder/index.ts')>;
   readonly specification: () => Promise<typeof import('../check/specification.ts')>;
   readonly etcd: () => Promise<typeof import('../etcd/index.ts')>;

@@ -14,8 +14,8 @@ export async function importBundle(path) {
     entry: `export * from '${path}';`,
     resolveDir: import.meta.dirname,
     outFile: 'cli.cjs',
-    // The first two look for executables next to their own files. ioredis is large, and few commands need it.
-    external: ['esbuild', 'open', 'ioredis'],
+    // The first three look for files next to their own. ioredis is large, and few commands need it.
+    external: ['esbuild', 'open', '@stryker-mutator/instrumenter', 'ioredis'],
   }).catch(() => undefined); // one missing package stops the build, but `doctor` can still run and name it
   return bundle?.file === undefined ? importSource(path) : require(bundle.file);
 }

@@ -39,6 +39,7 @@ export async function start(importSource: Import, importBundle: Import): Promise
     strength: () => importSource('../strength/index.ts'),
     classroom: () => importSource('../classroom/index.ts'),
     forStudents: () => importSource('../classroom/for-students.ts'),
+    quiz: () => importBundle('../classroom/quiz/index.ts'),
     courseFolder: () => importBundle('../course-folder/index.ts'),
     specification: () => importSource('../check/specification.ts'),
     etcd: () => importSource('../etcd/index.ts'),

@@ -32,7 +32,7 @@ export interface SampledRun {
 }
 
 /** For each kind of question: how many runs are traced, and how many events of each are looked at. */
-const RUNS_TRACED = { usually: 6, max: 24 };
+const RUNS_TRACED = { usually: 4, max: 12 };
 const EVENTS_PER_RUN = 12;
 
 /** `items`: the effects and fields in the answer. `statements`: those that run. `size`: the columns of text given. */

@@ -10,8 +10,8 @@ import { linesOf, type Mutation, type MutationQuestion, QUESTIONS, type Question
 
 /** Each pass tries this many mutants, and settles for this rank: first safety, then liveness, then any rule. */
 const passes = [
-  { mutants: 20, rankMax: 0 },
-  { mutants: 30, rankMax: 1 },
+  { mutants: 10, rankMax: 0 },
+  { mutants: 20, rankMax: 1 },
   { mutants: 40, rankMax: 4 },
   { mutants: 40, rankMax: Number.MAX_SAFE_INTEGER },
 ];

@@ -10,9 +10,9 @@ import type { Sample, Survey, SurveyJob } from './jobs.ts';
 
 /** A node's state soon outgrows a sheet of paper, so only the beginning of a run is of use. */
 const RUN_EVENTS_MAX = 400;
-/** For each part: how many scenarios, and how many runs of its storms. */
-const SCENARIOS_MAX = 12;
-const STORM_RUNS = 8;
+/** For each part: how many scenarios, and how many runs of its storms. Storms also make up for few scenarios. */
+const SCENARIOS_MAX = 10;
+const STORM_RUNS = 4;
 
 export function surveyOf(job: SurveyJob, suite: Suite, runner: GuestRunner): Survey {
   const { manifest, program, parts } = job;
@@ -43,7 +43,8 @@ export function surveyOf(job: SurveyJob, suite: Suite, runner: GuestRunner): Sur
       .filter(({ step }) => !step)
       .slice(0, SCENARIOS_MAX)
       .map((it) => simulate(it, 1));
-    for (let nth = 0; nth < STORM_RUNS; nth++) {
+    const stormRuns = Math.max(STORM_RUNS, SCENARIOS_MAX - tried.length);
+    for (let nth = 0; nth < stormRuns; nth++) {
       const storm = storms[nth % storms.length];
       if (storm !== undefined) tried.push(simulate(storm, draw.integer(1, 999_999, 'seed', part.id, nth)));
     }

@@ -11,7 +11,7 @@ import type { GuestRunner } from '../workers/guest-runner.ts';
 import type { Killed, MutantJob } from './jobs.ts';
 
 /** For all runs of one mutant. */
-const EVENTS_MAX = 3000;
+const EVENTS_MAX = 2000;
 /** A student must be able to describe the counterexample in a few sentences. */
 const DRAWN_MAX = 20;
 

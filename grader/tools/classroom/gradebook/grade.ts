@@ -176,14 +176,16 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
     return graded('pending');
   }
   if (timing.lacks === 'time') {
+    const cause = work.isAdded || work.hasLater ? `${work.upload} needs its own time of submission` : 'It is late';
     const why = work.isUnsubmitted
       ? 'The roster is older than this upload. Download it again, or'
-      : `${work.isAdded || work.hasLater ? `${work.upload} needs its own time of submission` : 'It is late'}. Look up the time, and`;
+      : `${cause}. Look up the time, and`;
     advise('untimed', why, 'submitted', 'TIME');
     return graded('pending');
   }
   if (timing.lacks === 'freeDays') {
-    const text = `It is ${timing.late}. Finish grading lab ${terms.freeDays?.waitsFor.join(' and lab ')} first, without --out.`;
+    const earlier = terms.freeDays?.waitsFor.map((name) => `lab ${name}`).join(' and ');
+    const text = `It is ${timing.late}. Finish grading ${earlier} first, without --out.`;
     doubts.push({ kind: 'freeDays', text });
     return graded('pending');
   }

@@ -54,14 +54,16 @@ function headerOf(title: string, { student: { name, id }, code: sheet }: Sheet):
 /** The last question gets the second page. */
 function pagesOf(kind: string, header: string, lead: string, sections: readonly string[]): string {
   const front = Math.max(1, sections.length - 1);
-  return `<article class="page ${kind}">${header}<p class="lead">${lead}</p>${sections.slice(0, front).join('')}</article>
-<article class="page ${kind}">${header}${sections.slice(front).join('')}</article>`;
+  const pages = [[`<p class="lead">${lead}</p>`, ...sections.slice(0, front)], sections.slice(front)];
+  return pages.map((parts) => `<article class="page ${kind}">${header}${parts.join('')}</article>`).join('\n');
 }
 
 const headings = { handler: 'What does your handler do?', restart: 'What survives a crash?', mutation: 'What breaks?' };
 
-const sectionOf = ({ kind }: Question, nth: number, body: string): string =>
-  `<section class="${kind}"><h2>${nth + 1}. ${headings[kind]}<span>/ ${MARKS_PER_QUESTION}</span></h2>${body}</section>`;
+function sectionOf({ kind }: Question, nth: number, body: string): string {
+  const heading = `<h2>${nth + 1}. ${headings[kind]}<span>/ ${MARKS_PER_QUESTION}</span></h2>`;
+  return `<section class="${kind}">${heading}${body}</section>`;
+}
 
 function sheetOf(title: string, sheet: Sheet): string {
   const { questions } = sheet;
@@ -145,7 +147,8 @@ function changeOf(
   const excerpt = all.filter(({ line }) => shown.has(line));
   const indent = Math.min(...excerpt.map(({ text }) => text.search(/\S/)));
   const row = (kind: string, label: string | number, text: string, other = text) =>
-    `<div class="${kind}"><span>${label}</span><code>${withDifference(text.slice(indent), other.slice(indent))}</code></div>`;
+    `<div class="${kind}"><span>${label}</span>` +
+    `<code>${withDifference(text.slice(indent), other.slice(indent))}</code></div>`;
   const isDeleted = changed.trim() === '{}';
   const rows = excerpt.map(({ text, line }) =>
     line === mutation.line
@@ -201,7 +204,8 @@ function answerOf(question: EventQuestion, command: string): string {
           Marks: '1 for the values or where they come from, and 1 for a sound reason, which you must judge.',
         };
   const replay = `event #${question.event} in ${code(`${command} --full`)}`;
-  return `<div class="answer">${rowsOf({ ...rows, Code: code(shorten(question.functions.map((it) => it.replace(/.*\./, '')).join(', '), 95)), Replay: replay })}</div>`;
+  const methods = question.functions.map((it) => it.replace(/.*\./, '')).join(', ');
+  return `<div class="answer">${rowsOf({ ...rows, Code: code(shorten(methods, COLUMNS)), Replay: replay })}</div>`;
 }
 
 function violationOf({ counterexample, otherRules }: MutationQuestion, command: string): string {

@@ -46,7 +46,7 @@ const entryPoints = [
 
 /** Only the teacher's commands load these modules. */
 const teachers =
-  /^grader\/tools\/((check|course-folder|figures|site|strength|classroom\/example)\/|classroom\/index\.ts$)/;
+  /^grader\/tools\/((check|course-folder|figures|site|strength|classroom\/(example|quiz))\/|classroom\/index\.ts$)/;
 
 /** The copy's `tsc` never reaches the commands, so the files that they take only types from can stay out. */
 const neededOf = (path: string, code: string): string =>

@@ -208,7 +208,7 @@ function choicesOf(chosen: readonly Candidate[], all: readonly Candidate[], best
   // These could be several students' folders, so even identical copies are mentioned.
   const work = chosen.find(({ rank }) => rank === ranks.own);
   const copies = all.filter(({ name, rank }) => name === work?.name && rank === ranks.own).map(pathOf);
-  const repeated = `The upload has ${copies.length} copies of this program, such as ${copies.slice(0, 2).join(' and ')}.`;
+  const repeated = `The upload has ${copies.length} copies of this program, such as ${copies[0]} and ${copies[1]}.`;
   return [instead ?? (copies.length > 1 ? repeated : []), isSpread ? spread : []].flat();
 }
 

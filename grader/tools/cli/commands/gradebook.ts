@@ -71,7 +71,8 @@ export async function gradebook(args: GradebookArguments, context: Context): Pro
     ...(stale.length === 0
       ? []
       : [
-          `Grades or their explanations in ${stale.join(', ')} have changed. Run \`class\` again to update the feedback and the exports.`,
+          `Grades or their explanations in ${stale.join(', ')} have changed. ` +
+            'Run `class` again to update the feedback and the exports.',
         ]),
   ];
   for (const text of sentences) terminal.out(paragraph(terminal, text));

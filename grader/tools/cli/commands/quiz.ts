@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { defaultJobs, QUESTIONS } from '#grading';
 import { plural } from '#views';
-import type { QuizOptions } from '../../classroom/index.ts';
+import type { QuizOptions } from '../../classroom/quiz/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { courseKey } from '../official-key.ts';
@@ -20,7 +20,7 @@ export async function quiz(args: QuizArguments, context: Context): Promise<ExitC
   const course = await context.course();
   const lab = await course.lab(args.lab);
   terminal.status('Reading the submissions …');
-  const classroom = await context.classroom();
+  const classroom = await context.quiz();
   const opened = await classroom.openQuiz(lab, args, { root: course.root, cwd });
   const { submissions, assignment, folder, name } = opened;
   const all = submissions.length;

@@ -159,7 +159,8 @@ describe('a class', () => {
     const same = 'feedback/Cy-Broken-3/feedback.txt';
     const other = 'feedback/Bob-Wrong-2/feedback.txt';
     for (const path of [same, other]) appendFileSync(at(out, path), 'See me.');
-    expect(await run('class 20 class.zip')).toContain('edited/ files you edited');
+    expect(await run('class 20 class.zip')).toMatch(/^2 .*Bob Wrong, lab 20: from 40 to 0\./);
+    expect(await run('class 20 class.zip --allow-lower')).toContain('edited/ files you edited');
     const remarked = Object.entries(contentsOf(at(out))).flatMap(([path, text]) =>
       text.endsWith('See me.') ? path : [],
     );

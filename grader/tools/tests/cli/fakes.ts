@@ -91,6 +91,7 @@ export function fakeContext(
     lectures: refuse,
     finder: refuse,
     strength: refuse,
+    quiz: () => import('../../classroom/quiz/index.ts'),
     courseFolder: refuse,
     specification: refuse,
     etcd: refuse,

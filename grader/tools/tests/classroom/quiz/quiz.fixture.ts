@@ -29,7 +29,7 @@ import {
   replayTranscript,
   withMutation,
 } from '#grading';
-import { openQuiz, writeQuiz } from '../../../classroom/index.ts';
+import { openQuiz, writeQuiz } from '../../../classroom/quiz/index.ts';
 import { runPath, type Sheet } from '../../../classroom/quiz/pages.ts';
 
 export function classOf(programs: Iterable<readonly [string, Program]>): string {
