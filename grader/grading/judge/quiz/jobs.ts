@@ -15,7 +15,7 @@ export interface SurveyJob extends Job {
   /** Undefined: all of them. */
   readonly parts: readonly string[] | undefined;
   readonly seed: number;
-  /** If the lab continues another: the words in its specification that the other's does not have. */
+  /** If the lab continues others: the words in its specification that theirs do not have. */
   readonly newWords: ReadonlySet<string>;
   /** By the number of a probe: the text of its line and function, and whether the student wrote that line. */
   readonly sources: readonly { readonly line: string; readonly function: string; readonly isOwn: boolean }[];

@@ -13,7 +13,7 @@ const passes = [
   { mutants: 10, rankMax: 0 },
   { mutants: 20, rankMax: 1 },
   { mutants: 40, rankMax: 4 },
-  { mutants: 40, rankMax: Number.MAX_SAFE_INTEGER },
+  { mutants: 120, rankMax: Number.MAX_SAFE_INTEGER },
 ];
 /** In characters: a longer line does not fit on a sheet. */
 const LINE_MAX = 200;
@@ -54,8 +54,10 @@ function newWordsOf({ id, continues }: Manifest): Set<string> {
     const spec = readText(join(courseRoot, 'labs', lab, 'spec.md'));
     return wordsIn(spec.kind === 'text' ? spec.text : '');
   };
-  const old = wordsOf(continues.lab);
-  return new Set([...wordsOf(id)].filter((word) => !old.has(word)));
+  const words = wordsOf(id);
+  for (let lab: string | undefined = continues.lab; lab !== undefined; lab = loadManifest(lab).continues?.lab)
+    for (const word of wordsOf(lab)) words.delete(word);
+  return words;
 }
 
 interface Candidate {

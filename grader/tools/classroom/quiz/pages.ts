@@ -119,7 +119,7 @@ function situationOf(question: EventQuestion): string {
 }
 
 const storageOf = ({ storage }: EventQuestion): string =>
-  storage.length === 0 ? 'empty' : `${bindingsOf(storage)} and nothing else`;
+  storage.length === 0 ? 'empty' : `${bindingsOf(storage)} and&nbsp;nothing&nbsp;else`;
 
 /** The function, or as many of its lines around the change as fit into `room` printed lines. */
 function changeOf(
@@ -158,7 +158,7 @@ function changeOf(
   return (
     `<p>This is ${excerpt.length < all.length ? 'part of ' : ''}your ${code(shorten(name, 60))} in ` +
     `${code(mutation.file)}, without comments. Suppose that line ${mutation.line} is ` +
-    `${isDeleted ? 'deleted' : 'replaced by the line marked +'}.</p><div class="listing">${rows.join('')}</div>`
+    `${isDeleted ? 'deleted' : 'changed as shown'}.</p><div class="listing">${rows.join('')}</div>`
   );
 }
 
