@@ -29,7 +29,7 @@ import { scan } from './student-copy/canaries.ts';
 import { courseFiles } from './student-copy/contents.ts';
 import { withRecord } from './student-copy/record.ts';
 import { findHandIn, wantsOf } from './submissions/hand-in.ts';
-import { teamOf } from './submissions/submission.ts';
+import { teamOf } from './submissions/team.ts';
 import { readTree } from './submissions/tree.ts';
 
 export type Platform = 'gradescope' | 'prairielearn' | 'classroom50';

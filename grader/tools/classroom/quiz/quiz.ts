@@ -19,7 +19,8 @@ import { readCache, writeCache } from '../grading/store.ts';
 import { hashOf, versionOf } from '../grading/version.ts';
 import { assertSparesInputs, type OpenUploads, openUploads, type UploadOptions, type Where } from '../open-uploads.ts';
 import { replaceFiles } from '../results/own-files.ts';
-import { type Submission, teamOf } from '../submissions/submission.ts';
+import type { Submission } from '../submissions/submission.ts';
+import { teamOf } from '../submissions/team.ts';
 import { writeMarksFile } from './marks-file.ts';
 import { quizPage, runPath, type Sheet, transcriptOf } from './pages.ts';
 

@@ -15,6 +15,7 @@ import {
 import type { Stray } from './batch.ts';
 import type { Found } from './hand-in.ts';
 import { type Owners, readingsOf } from './owners.ts';
+import { teamOf } from './team.ts';
 
 export interface Submission extends Member {
   /** False if there is a roster, and this student is not on it. */
@@ -205,10 +206,6 @@ function withClaims(all: readonly Owner[], { claims, owners }: Options): Owner[]
     own.every((it) => adopted.has(it));
   return updated.filter((it) => !isOnlyAName(it));
 }
-
-/** An id that `officialKeyOf` accepts, whatever the names contain. */
-export const teamOf = (ids: readonly string[]): string =>
-  (ids.map((id) => id.toLowerCase()).sort()[0] ?? '').replace(/[\p{C}\p{Zl}\p{Zp}\ufffd]/gu, '?').trim() || '?';
 
 function folderOf({ name, id }: Student, taken: Set<string>): string {
   const safe = (text: string) =>
