@@ -180,6 +180,12 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
     const why = work.isUnsubmitted
       ? 'The roster is older than this upload. Download it again, or'
       : `${cause}. Look up the time, and`;
+    const stale = lastOf(own, 'submitted');
+    if (stale !== undefined)
+      doubts.push({
+        kind: 'untimed',
+        text: `${stale.place} has the time of an earlier upload. This one's must differ.`,
+      });
     advise('untimed', why, 'submitted', 'TIME');
     return graded('pending');
   }
