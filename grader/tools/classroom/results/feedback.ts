@@ -16,7 +16,7 @@ const RUNS = 'runs';
 type Source = Pick<Program, 'files' | 'given'>;
 
 /** A student, or without `grade` a group. */
-type Addressee = Pick<Result, 'name' | 'concerns'> & Partial<Pick<Result, 'grade'>>;
+type Addressee = Pick<Result, 'name' | 'concerns'> & Partial<Pick<Result, 'grade' | 'score'>>;
 
 /** Nothing, if the report says it all. */
 function gradeWords(grade: Grade | undefined, report: GradeReport | undefined): string[] {
@@ -30,6 +30,16 @@ function gradeWords(grade: Grade | undefined, report: GradeReport | undefined): 
   return [`Your grade is ${points} out of 100${bonus === 0 ? '' : `, with a bonus of ${bonus}`}.`, ...notes, ...tests];
 }
 
+/** In a split lab, the report also has the earlier parts that this assignment builds on. */
+function uncountedWords(score: Result['score'], report: GradeReport | undefined): string[] {
+  if (score === undefined || report === undefined || score.of === report.of) return [];
+  const parts = `${score.parts.length === 1 ? 'part' : 'parts'} ${score.parts.map(({ id }) => id).join(', ')}`;
+  return [
+    `This grade is only for ${parts}, where you have ${score.points} of ${score.of} points. ` +
+      'The report also covers earlier work, because a mistake there can cap these points.',
+  ];
+}
+
 /** `report`: undefined if the tests did not run. `program`: the one that was graded. */
 export async function feedbackOf(
   lab: Manifest,
@@ -38,7 +48,7 @@ export async function feedbackOf(
   program?: Source,
 ): Promise<Files> {
   const title = `Feedback on lab ${shortLab(lab.id)} for ${result.name}`;
-  const grade = gradeWords(result.grade, report);
+  const grade = [...gradeWords(result.grade, report), ...uncountedWords(result.score, report)];
   const remarks = result.concerns.flatMap(({ kind, text }) => {
     // The grader's own error message may contain paths.
     if (kind === 'failed') return 'The grader failed on your program. This is not your fault.';
@@ -90,11 +100,12 @@ export async function writeFeedback(
   report?: GradeReport,
   program?: Source,
 ): Promise<void> {
-  const { folder, returned, group = '', concerns } = result;
+  const { folder, returned, group = '', concerns, score } = result;
   const write = async (name: string, to: Addressee) =>
     replaceFiles(out, `${FEEDBACK}/${name}`, inside(`${FEEDBACK}/${name}`, await feedbackOf(lab, to, report, program)));
   await write(folder, result);
-  if (returned !== undefined && returned.folder !== folder) await write(returned.folder, { name: group, concerns });
+  if (returned !== undefined && returned.folder !== folder)
+    await write(returned.folder, { name: group, concerns, score });
 }
 
 /**

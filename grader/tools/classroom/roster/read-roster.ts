@@ -56,17 +56,18 @@ function plainRoster(table: Table, terms: Terms): Roster {
         'gradebook, or a CSV with the columns id and name, and optionally email, group and submitted.',
     );
   const name = columnOf(table, 'name', 'full name');
-  const [group, time] = ['group', 'submitted'].map((it) => labColumnOf(table, it, terms.name));
+  const group = labColumnOf(table, 'group', terms.name);
+  const time = labColumnOf(table, 'submitted', terms.name);
   const members = readRows(table, (cells): Member => {
     const own = cells[id];
-    const given = cells[time ?? -1];
+    const given = cells[time];
     const submitted = given ? parseTime(given) : undefined;
     if (!own) throw new UsageError(`This student has no ${head[id]}.`);
     if (given && submitted === undefined) throw new UsageError(`"${given}" is not a time such as 2027-03-01 23:59.`);
     const mistake = submitted && mistakeIn('submitted', submitted, terms);
     if (mistake !== undefined) throw new UsageError(mistake);
     const aliases = email === id ? [] : [cells[email] || []].flat();
-    return { id: own, name: cells[name] || own, aliases, group: cells[group ?? -1] || undefined, submitted };
+    return { id: own, name: cells[name] || own, aliases, group: cells[group] || undefined, submitted };
   });
   return { shown, members, hasTermIds: true };
 }

@@ -132,8 +132,9 @@ const below = (top: string, entries: readonly Entry[]): Entry[] =>
 /** A lone folder is either around the class, or is the only student's. `above`: the lone folders so far. */
 function wrappersIn(entries: readonly Entry[], above: readonly string[], source: Source, setting: Setting): string[] {
   const { lab } = setting;
-  const [only, other] = [...byTop(entries)].flatMap(([top, own]) => (isFolder(top, own, lab) ? top : []));
-  if (only === undefined || other !== undefined || platformOf(entries, usersIn(setting)) !== 'folders') return [];
+  const folders = [...byTop(entries)].flatMap(([top, own]) => (isFolder(top, own, lab) ? top : []));
+  const [only] = folders;
+  if (only === undefined || folders.length > 1 || platformOf(entries, usersIn(setting)) !== 'folders') return [];
   const inner = below(only, entries);
   const wrappers = [...above, only];
   const platform = platformOf(inner, usersIn(setting));

@@ -12,7 +12,7 @@ import {
   gradescopeResults,
   prairieLearnResults,
 } from '../../../classroom/results/platforms.ts';
-import { type NoGrade, resultOf } from '../../../classroom/results/result.ts';
+import { resultOf, type Tested, testedOf } from '../../../classroom/results/result.ts';
 import {
   diffLines,
   gradesCsv,
@@ -32,7 +32,7 @@ const open = sampleReport({
 const lab = { id: perfect.lab.id, parts: perfect.parts } as unknown as Manifest; // tables read only the ids and `bonus`
 const style = styleOf(plainPage);
 
-const of = (name: string, id: string, found: GradeReport | NoGrade, isLate = false, choices: string[] = []) =>
+const of = (name: string, id: string, found: Tested, isLate = false, choices: string[] = []) =>
   resultOf(
     {
       name,
@@ -228,4 +228,11 @@ describe('platforms', () => {
     expect([Buffer.byteLength(json) < 2 ** 20, json.includes('\ufffd')]).toEqual([true, false]);
     expect(githubSummary(report).length).toBeLessThan(125_000);
   });
+});
+
+test('feedback on a split lab says which parts count', async () => {
+  const textFor = async (parts?: string[]) =>
+    (await feedbackOf(lab, of('Ada', '1', testedOf(half, parts)), half)).get('feedback.txt');
+  expect(await textFor(['B'])).toContain(`only for part B, where you have ${half.parts[1]?.points} of`);
+  expect(await textFor()).not.toContain('This grade is only for');
 });
