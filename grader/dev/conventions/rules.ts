@@ -75,7 +75,7 @@ export const mayImport: { readonly [module: string]: readonly string[] } = {
  * Modules that the CLI may import only types from. They load a lab's tests into the main thread, so they must come from
  * source and not from the CLI's bundle, or there would be two `Violation` classes.
  */
-export const loadedFromSource = ['check', 'classroom', 'etcd', 'figures', 'site', 'strength'];
+export const loadedFromSource = [] as string[];
 
 /**
  * Files that are started or bundled by name. Every other product file must be reachable from one of them or from a lab.

@@ -1,7 +1,7 @@
 /** Finds the code in a student copy that could be handed in, as a student looking for answers would. */
 import { gunzipSync } from 'node:zlib';
 import { build, type Plugin } from 'esbuild';
-import { pathOf } from '#grading';
+import { resolveImport } from '../../grading/loader/imports.ts';
 
 type Texts = Map<string, string>;
 
@@ -75,7 +75,7 @@ async function bundled(texts: Texts, entry: string, name: string): Promise<strin
     name: namespace,
     setup({ onResolve, onLoad }) {
       onResolve({ filter: /./ }, ({ path, importer }) => {
-        const target = path === 'entry' ? entry : pathOf(path, importer);
+        const target = path === 'entry' ? entry : (resolveImport(path, importer) ?? '');
         const inCopy = [target, target.replace(/(\.ts)?$/, '.js')].find((it) => texts.has(it));
         return inCopy === undefined
           ? { path, external: true, sideEffects: false }

@@ -1,10 +1,10 @@
 /** What a front end (CLI, watch, editor, classroom) asks of the judge, and what it gets back. */
 
 import type { Choice } from '#engine';
-import type { Program } from '../sandbox/build/program.ts';
+import type { Manifest } from '../course/manifest.ts';
+import type { BuiltProgram, Program } from '../sandbox/build/program.ts';
 import type { TestFailure } from './kinds/test-failure.ts';
 import type { Spectrum } from './lab/suspects.ts';
-import type { Mutation, Question } from './quiz/questions.ts';
 import type { Failure, GradeReport, TestResult } from './report.ts';
 import type { RuleVerdict } from './verdict.ts';
 
@@ -134,11 +134,16 @@ export type GradeOutcome =
   | { readonly kind: 'course-bug'; readonly text: string }
   | { readonly kind: 'interrupted' };
 
-export interface QuizRequest extends Pick<GradeRequest, 'lab' | 'program' | 'parts' | 'onGuest' | 'signal'> {
-  /** With the other fields, it determines the questions. */
-  readonly seed: number;
-  /** The changes to choose from. */
-  readonly mutations: readonly Mutation[];
+/** Work other than grading, for a worker thread. A `TaskHandler` gets a copy of it, with any further fields. */
+export interface Task {
+  readonly manifest: Manifest;
+  readonly program: BuiltProgram;
+}
+
+export interface TaskWorker {
+  build(program: Program, measuresCoverage: boolean): Promise<BuiltProgram>;
+  /** What the `TaskHandler` returns, or undefined if the program has to be stopped. */
+  run(task: Task): Promise<unknown>;
 }
 
 export interface Judge {
@@ -149,10 +154,13 @@ export interface Judge {
    */
   spectrum(lab: string, program: Program, failure: Failure): Promise<Spectrum | undefined>;
   /**
-   * Questions about the parts of the program that work, with their answers. Undefined if the request is aborted, or if
-   * the program has to be stopped. Throws a `CourseError` for a bug in the course.
+   * Lets `work` run tasks in one worker and its guest. Undefined if the request is aborted or the worker has ended.
+   * Throws a `CourseError` for a bug in the course.
    */
-  quiz(request: QuizRequest): Promise<readonly Question[] | undefined>;
+  withWorker<T>(
+    request: Pick<GradeRequest, 'lab' | 'onGuest' | 'signal'>,
+    work: (worker: TaskWorker) => Promise<T>,
+  ): Promise<T | undefined>;
   /**
    * The tests of a lab. They come from a worker, because loading the suite in the main thread too would take a second.
    */

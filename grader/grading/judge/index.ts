@@ -42,7 +42,7 @@ export { byImportance, unstartedParts } from './lab/importance.ts';
 export { runsOf } from './lab/judge-tests.ts';
 export { entriesIn } from './lab/lab-files.ts';
 export { type OfficialKey, officialKeyOf, officialSeed } from './lab/official.ts';
-export { pointsOf, safetyCapOf } from './lab/score.ts';
+export { isOpen, openPoints, pointsOf, safetyCapOf } from './lab/score.ts';
 export { type Spectrum, type Suspect, suspectsIn } from './lab/suspects.ts';
 export { withMutation } from './quiz/make-quiz.ts';
 export {

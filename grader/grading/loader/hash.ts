@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { Manifest } from '../course/manifest.ts';
+import { dependenciesOf } from './imports.ts';
 import { loadManifest } from './load-manifest.ts';
 import { suiteEntries } from './load-suite.ts';
 import type { Program } from './program.ts';
@@ -34,30 +35,14 @@ export function suiteHash(lab: string, root: string = courseRoot): string {
 /** Path → text, for these modules of a lab's tests and all the course modules that they import. */
 export function modulesOf(entries: readonly string[], lab: Pick<Manifest, 'id' | 'handIn'>, root: string) {
   const handIn = new Set(lab.handIn.map((name) => `labs/${lab.id}/${name}`));
-  const files = new Map<string, string>();
-  const waiting = [...entries];
-  for (let name = waiting.pop(); name !== undefined; name = waiting.pop()) {
+  const read = (path: string) => {
     // A suite may import types from a hand-in file, but that file belongs to the program.
-    if (files.has(name) || handIn.has(name)) continue;
-    const file = readText(join(root, name));
-    if (file.kind !== 'text') continue; // loading the suite gives a better message
-    files.set(name, file.text);
-    waiting.push(...importsOf(file.text).map((path) => pathOf(path, name)));
-  }
-  return files;
+    if (path.startsWith('grader/') || handIn.has(path)) return undefined;
+    const file = readText(join(root, path));
+    return file.kind === 'text' ? file.text : undefined; // loading the suite gives a better message
+  };
+  return dependenciesOf(entries, read, { withTypes: true }).files;
 }
-
-/**
- * The course's own files that a module imports. Text that only looks like an import names no file, so it does no harm.
- */
-const importsOf = (text: string): string[] =>
-  [...text.matchAll(/\b(?:from|import)\s*\(?\s*(['"])(\.[^'"\n]+|#lab\/[^'"\n]+)\1/g)].map((match) => match[2] ?? '');
-
-/** The file that an import resolves to. `#lab/NN-name` is defined in package.json. */
-export const pathOf = (imported: string, from: string): string =>
-  imported.startsWith('#lab/')
-    ? `labs/${imported.slice('#lab/'.length)}/tests/rules/index.ts`
-    : join(from, '..', imported).replaceAll('\\', '/');
 
 export const hashFiles = (files: ReadonlyMap<string, string>): string =>
   createHash('sha256').update(hashedText(files)).digest('hex');

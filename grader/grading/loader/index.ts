@@ -8,7 +8,7 @@ export { carryOver, editedAmong, skeletonProblems } from './carry-over.ts';
 export { isClutter, listFolder } from './clutter.ts';
 export { checkedKey, KEY_FILE, makeCourseKey, readCourseKey } from './course-key.ts';
 export { isDay } from './day.ts';
-export { hashFiles, judgedFields, modulesOf, pathOf, sourceHash, suiteHash } from './hash.ts';
+export { hashFiles, judgedFields, modulesOf, sourceHash, suiteHash } from './hash.ts';
 export { INSTALL_RECORD, installRecordText, isInstalledLab, readInstallRecord } from './installed.ts';
 export { dotFiles, kitVersion } from './kit.ts';
 export { LAB_FOLDER, labAmong, labFolders, listLabs, resolveLab } from './labs.ts';

@@ -1,11 +1,11 @@
 /** Loads the worlds and challenges of a lab's playground as tests, so that a run from the page can be replayed. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import type { WorldTest } from '../course/make-world.ts';
 import { defaultPlayground, isPlayTest, type Playground, testsIn } from '../course/playground.ts';
 import { withOnly } from '../course/rules-of.ts';
 import { type Storm, type Suite, testsAndChecks } from '../course/suite.ts';
+import { importModule } from './course-modules.ts';
 import { courseRoot } from './root.ts';
 
 export const playgroundEntry = (lab: string): string => `labs/${lab}/tests/playground.ts`;
@@ -23,6 +23,6 @@ async function loadPlaygroundTests(suite: Suite): Promise<readonly Storm[]> {
 
 /** Undefined if the lab does not define its own. */
 export async function loadPlayground(lab: string): Promise<Playground | undefined> {
-  const file = join(courseRoot, playgroundEntry(lab));
-  return existsSync(file) ? (await import(/* @vite-ignore */ pathToFileURL(file).href)).playground : undefined;
+  if (!existsSync(join(courseRoot, playgroundEntry(lab)))) return undefined;
+  return (await importModule<{ playground?: Playground }>(playgroundEntry(lab), courseRoot)).playground;
 }

@@ -1,7 +1,6 @@
 /** Loads the public and the hidden tests of a lab, and checks them against its manifest. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { type DrawPicture, nearest, ruleClasses } from '#engine';
 import type { Domain } from '../course/domain.ts';
 import { CourseError } from '../course/errors.ts';
@@ -9,7 +8,7 @@ import type { Features } from '../course/features.ts';
 import { givenFiles, type Manifest } from '../course/manifest.ts';
 import { establishes, rulesOf } from '../course/rules-of.ts';
 import { allTests, filesOf, type Rule, type StepCheck, type Suite, type Test } from '../course/suite.ts';
-import { importList } from './import-list.ts';
+import { type Exports, importFromCourse, importModule } from './course-modules.ts';
 import { loadManifest } from './load-manifest.ts';
 import { courseRoot } from './root.ts';
 import { builtTests } from './student-copy.ts';
@@ -43,24 +42,34 @@ ${picture === undefined ? 'const picture = undefined;' : `import { picture } fro
 const suite = { lab: '${lab}', public: publicTests, hidden: hiddenTests, stepChecks, picture };`;
 }
 
-async function loadPicture(lab: string, root: string): Promise<DrawPicture | undefined> {
-  const entry = pictureEntry(lab, root);
-  if (entry === undefined) return undefined;
-  const { picture } = await import(/* @vite-ignore */ pathToFileURL(join(root, entry)).href);
-  if (typeof picture !== 'function') throw new CourseError(`${entry} must export a function \`picture\`.`);
-  return picture;
+/** Checks only that each entry has an id: the type checker has checked the rest. */
+function listIn<T>(module: Exports | undefined, path: string, name: string): readonly T[] {
+  const list = module?.[name];
+  if (!Array.isArray(list)) throw new CourseError(`${path} must export a list called \`${name}\`.`);
+  const place = list.findIndex((entry) => typeof entry !== 'object' || entry === null || typeof entry.id !== 'string');
+  if (place >= 0) throw new CourseError(`${path}: ${name}[${place}] has no id.`);
+  return list;
 }
 
+/** Throws a CourseError. */
 export async function loadSuite(lab: string, root: string = courseRoot): Promise<Suite> {
   const manifest = loadManifest(lab, root);
-  const hidden = hiddenEntry(lab, root);
-  const steps = stepsEntry(lab, root);
+  if (!existsSync(join(root, publicEntry(lab))))
+    throw new CourseError(`${publicEntry(lab)} is missing: it must export \`publicTests\`.`);
+  const picturePath = pictureEntry(lab, root);
+  const paths = suiteEntries(lab, root).concat(picturePath ?? []);
+  const modules = await importFromCourse(paths, root);
+  const list = <T>(path: string | undefined, name: string) =>
+    path === undefined ? [] : listIn<T>(modules[paths.indexOf(path)], path, name);
+  const picture = picturePath && modules[paths.indexOf(picturePath)]?.picture;
+  if (picturePath !== undefined && typeof picture !== 'function')
+    throw new CourseError(`${picturePath} must export a function \`picture\`.`);
   const suite: Suite = {
     lab,
-    public: await importList<Test>(join(root, publicEntry(lab)), publicEntry(lab), 'publicTests'),
-    hidden: hidden === undefined ? [] : await importList<Test>(join(root, hidden), hidden, 'hiddenTests'),
-    stepChecks: steps === undefined ? [] : await importList<StepCheck>(join(root, steps), steps, 'stepChecks'),
-    picture: await loadPicture(lab, root),
+    public: list<Test>(publicEntry(lab), 'publicTests'),
+    hidden: list<Test>(hiddenEntry(lab, root), 'hiddenTests'),
+    stepChecks: list<StepCheck>(stepsEntry(lab, root), 'stepChecks'),
+    picture: picture as DrawPicture | undefined, // checked above
   };
   const problems = [...suiteProblems(suite, manifest), ...stepCheckProblems(suite, manifest)];
   if (problems.length > 0) {
@@ -80,11 +89,8 @@ export async function loadDomain(
   root: string = courseRoot,
 ): Promise<{ readonly promises: Domain; readonly features: Features } | undefined> {
   const shown = domainEntry(lab);
-  const file = join(root, shown);
-  if (!existsSync(file)) return undefined;
-  const { promises, features = {} }: { readonly promises?: Domain; readonly features?: Features } = await import(
-    /* @vite-ignore */ pathToFileURL(file).href
-  );
+  if (!existsSync(join(root, shown))) return undefined;
+  const { promises, features = {} } = await importModule<{ promises?: Domain; features?: Features }>(shown, root);
   if (promises === undefined) throw new CourseError(`${shown} must export \`promises\`.`);
   return { promises, features };
 }

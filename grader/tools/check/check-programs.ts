@@ -142,7 +142,7 @@ function inputsOf(manifest: Manifest): Map<string, string> {
     ['steps', JSON.stringify(loadStepEdits(lab))],
     ['key', cacheKeyOf(manifest)],
     ['claims', JSON.stringify([manifest, claims, alternatives.map(({ id, files }) => [id, files])])],
-    ...graderSources(['views', 'tools/check', 'tools/playground']),
+    ...graderSources(['tools/check/check-programs.ts']),
     ...modulesOf([playgroundEntry(lab), domainEntry(lab)], manifest, courseRoot),
   ]);
   const sources: ProgramSource[] = [{ kind: 'handed-in' }, ...knownPrograms(lab)];

@@ -25,7 +25,7 @@ export {
   testedParts,
   today,
 } from '../course-file/index.ts';
-export { autograderFiles, type Platform } from './autograder.ts';
+export { autograderFiles } from './autograder.ts';
 export { type GradedClass, runClass } from './class.ts';
 export { remove, shownFrom, writeFiles, writeZip } from './files.ts';
 export { cellOf } from './gradebook/grade.ts';
@@ -33,6 +33,7 @@ export { type Released, releasedBy } from './gradebook/released.ts';
 export { termOf, writeGradebook } from './gradebook/term.ts';
 export type { ClassProgress } from './grading/grade-class.ts';
 export { localGraders } from './grading/graders.ts';
+export type { Platform } from './hosted.ts';
 export { newLab } from './new-lab.ts';
 export { type ClassOptions, type OpenClass, openClass } from './open-class.ts';
 export { claimFolder } from './results/folder.ts';

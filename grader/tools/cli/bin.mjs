@@ -10,7 +10,7 @@ if (major < 20 || (major === 20 && minor < 19)) {
   console.error('Install Node.js 24 from https://nodejs.org (or `nvm install 24`), then run the same command again.');
   process.exitCode = 2;
 } else if (await finishUpdate()) {
-  const { importBundle, importSource, loadStart } = await import('./load.mjs');
+  const { loadStart } = await import('./load.mjs');
   const cli = await loadStart().catch((error) => {
     if (process.env.LOCKSTEP_DEBUG) throw error;
     console.error(`Lockstep cannot start: ${error.message.trim().split('\n').slice(0, 2).join(' ')}`);
@@ -18,7 +18,7 @@ if (major < 20 || (major === 20 && minor < 19)) {
     console.error('Run `npm ci` once in its folder (where package.json is), then run the same command again.');
     process.exitCode = 2;
   });
-  await cli?.start(importSource, importBundle);
+  await cli?.start();
 }
 
 /**

@@ -1,16 +1,14 @@
-/** Defines the commands for running a class: the teacher's, and those that exist only in the student copy. */
-import { Argument, Option } from 'commander';
+/** Defines the commands for running a class. */
+import { InvalidArgumentError, Option } from 'commander';
 import type { Platform } from '../classroom/index.ts';
 import { labAndPart } from '../course-file/assignment-name.ts';
+import { parseTime, type Time } from '../course-file/time.ts';
 import type { ClassArguments } from './commands/class.ts';
 import type { GradebookArguments } from './commands/gradebook.ts';
 import type { HandoutArguments } from './commands/handout.ts';
 import type { QuizArguments } from './commands/quiz.ts';
-import { type Commands, day, moment, partLetter, positive } from './flags.ts';
+import { aLab, type Commands, day, partLetter, platform, positive } from './flags.ts';
 
-const aLab = 'a number such as 01, or part of a name';
-const platform = () =>
-  new Argument('<platform>').choices(['gradescope', 'prairielearn', 'classroom50'] satisfies Platform[]);
 const jobs = () =>
   new Option('--jobs <n>', 'how many submissions to work on in parallel (default: one per core)').argParser(positive);
 const part = () =>
@@ -116,21 +114,8 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .action(async (name: string) => end(await (await import('./commands/new.ts')).newLab(name, context)));
 }
 
-export function studentCommands({ add, context, end }: Commands): void {
-  add('update', 'update to a new version of the course, keeping your work')
-    .argument('[version]', 'the zip archive or the folder from your teacher')
-    .option('--undo', 'undo the last update')
-    .action(async (source: string | undefined, { undo }: { undo?: boolean }) =>
-      end(await (await import('./commands/update.ts')).update({ source, undo }, context)),
-    );
-  add('lectures', 'open the lecture notes in your browser').action(async () =>
-    end(await (await import('./commands/lectures.ts')).openLectures(context)),
-  );
-  add('autograde', 'grade one submission on a platform, for its autograder', { hidden: true })
-    .argument('<lab>', aLab)
-    .addArgument(platform())
-    .argument('<folder>', "the platform's folder")
-    .action(async (lab: string, platform: Platform, folder: string) =>
-      end(await (await import('./commands/autograder.ts')).autograde({ lab, platform, folder }, context)),
-    );
+function moment(text: string): Time {
+  const time = parseTime(text);
+  if (time === undefined) throw new InvalidArgumentError('Use the format 2027-03-01T23:59, or 2027-03-01T23:59-08:00.');
+  return time;
 }

@@ -42,16 +42,4 @@ export interface Context {
   readonly course: () => Promise<Course>;
   /** Default: as many workers as suit this machine. */
   readonly openJudge: (options?: JudgeOptions) => Promise<Judge>;
-  readonly checker: () => Promise<typeof import('../check/index.ts')>;
-  readonly replayer: () => Promise<typeof import('./replayer.ts')>;
-  readonly lectures: () => Promise<typeof import('../site/index.ts')>;
-  readonly finder: () => Promise<Pick<typeof import('../figures/until.ts'), 'runUntil'>>;
-  readonly strength: () => Promise<typeof import('../strength/index.ts')>;
-  readonly classroom: () => Promise<typeof import('../classroom/index.ts')>;
-  /** The part of `classroom` that the student copy has. */
-  readonly forStudents: () => Promise<typeof import('../classroom/for-students.ts')>;
-  readonly quiz: () => Promise<typeof import('../classroom/quiz/index.ts')>;
-  readonly courseFolder: () => Promise<typeof import('../course-folder/index.ts')>;
-  readonly specification: () => Promise<typeof import('../check/specification.ts')>;
-  readonly etcd: () => Promise<typeof import('../etcd/index.ts')>;
 }

@@ -11,7 +11,7 @@ export function courseFolderCommands({ add, context }: Commands): void {
     .argument('<folder>', 'a new folder, or one that has no course yet')
     .option('--from <source>', "Lockstep's folder, tarball or Git address (default: where this copy came from)")
     .action(async (folder: string, { from }: { from?: string }) => {
-      const dependency = (await context.courseFolder()).initCourse({ folder, cwd, from });
+      const dependency = (await import('../course-folder/init.ts')).initCourse({ folder, cwd, from });
       const steps = [
         ['Go there', `cd ${quoted(folder)}`],
         ['Install', 'npm install'],
@@ -24,7 +24,7 @@ export function courseFolderCommands({ add, context }: Commands): void {
     .argument('<lab>', 'a number such as 01, or a folder such as lectures/01-lamport-clock or labs/shared')
     .action(async (lab: string) => {
       const { root } = await context.course();
-      const folders = (await context.courseFolder()).adopt(lab, root);
+      const folders = (await import('../course-folder/install.ts')).adopt(lab, root);
       const text =
         `Adopted ${folders.join(', ')}. Commit these files; new versions of Lockstep no longer change them. ` +
         'If course.yaml has "points" for an adopted lab, check that its lab.json has them too, and remove them.';
@@ -41,9 +41,9 @@ export async function prepareCourse(command: string, context: Context): Promise<
   const copy = foldersAround(cwd).find((folder) => folder.startsWith(root) && isStudentCopy(folder));
   if (copy !== undefined)
     throw new UsageError(`${copy} is a student copy. Run \`npm ci\` there, then run the same command again.`);
-  const { installCourse } = await context.courseFolder();
+  const { installCourse } = await import('../course-folder/install.ts');
   await installCourse(root, {
-    refreshSpec: async (lab, spec) => (await (await context.specification()).refreshedSpec(lab, spec)).text,
+    refreshSpec: async (lab, spec) => (await (await import('../check/specification.ts')).refreshedSpec(lab, spec)).text,
     onNotice: (text) => terminal.err(paragraph(terminal, text)),
     isAdopting: command === 'adopt',
   });

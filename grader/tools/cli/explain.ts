@@ -60,7 +60,7 @@ function isAboutTemporaryFiles(error: unknown): boolean {
   return typeof path === 'string' && (path === tmpdir() || path.includes(`lockstep-${process.pid}-`));
 }
 
-// Errors are identified by name, not by class: another loader may have made a second copy of errors.ts.
+// Errors are identified by name, not by class: one that comes from a worker thread has lost its class.
 function describe(error: unknown): { name: string; message: string; stack: string } {
   if (error instanceof Error) return { name: error.name, message: error.message, stack: error.stack ?? error.message };
   return { name: '', message: String(error), stack: String(error) };

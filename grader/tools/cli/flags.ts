@@ -1,8 +1,8 @@
 /** Parses and validates the values of flags. */
-import { type Command, CommanderError, type CommandOptions, InvalidArgumentError, Option } from 'commander';
+import { Argument, type Command, CommanderError, type CommandOptions, InvalidArgumentError, Option } from 'commander';
 import type { ProgramSource } from '#grading';
 import { checkedKey, isDay, type OfficialKey, officialKeyOf, readCourseKey } from '#grading';
-import { parseTime, type Time } from '../course-file/time.ts';
+import type { Platform } from '../classroom/hosted.ts';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';
 
@@ -103,12 +103,6 @@ export function day(text: string): string {
   return text;
 }
 
-export function moment(text: string): Time {
-  const time = parseTime(text);
-  if (time === undefined) throw new InvalidArgumentError('Use the format 2027-03-01T23:59, or 2027-03-01T23:59-08:00.');
-  return time;
-}
-
 /** A report or a page never has one of these names, so the shell has probably completed the name of an input. */
 export function outputFile(text: string): string {
   if (/\.(ts|csv|ya?ml|zip|lockstep|course-key)$|(^|[/\\])(lab|package)\.json$/i.test(text))
@@ -117,3 +111,8 @@ export function outputFile(text: string): string {
     );
   return text;
 }
+
+export const aLab = 'a number such as 01, or part of a name';
+
+export const platform = () =>
+  new Argument('<platform>').choices(['gradescope', 'prairielearn', 'classroom50'] satisfies Platform[]);

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { failedBefore, isChapterFolder, type Manifest, type ProgramSource } from '#grading';
+import { failedBefore, type Manifest, type ProgramSource } from '#grading';
 import { pageAssets, type Served, type Serving, serve } from '../lab-page/index.ts';
 import { type LoadedLab, loadLab } from '../playground/index.ts';
 import type { Context } from './context.ts';
@@ -37,7 +37,9 @@ export async function serveLabPage(
       return grade({ ...request, failedBefore: request.failedBefore ?? logged });
     },
     hasNotes: existsSync(join(course.root, 'lectures', manifest.lecture ?? '', notesFile)),
-    siteFile: context.isStudentCopy ? (path) => builtFile(course.root, path) : renderedFiles(course.root, context),
+    siteFile: context.isStudentCopy
+      ? (path) => builtFile(course.root, path)
+      : (await import('./rendered-notes.ts')).renderedFiles(course.root),
   });
 }
 
@@ -45,21 +47,4 @@ export async function serveLabPage(
 async function builtFile(root: string, path: string): Promise<Uint8Array | undefined> {
   const isInside = /^([\w-][\w. -]*\/)*[\w-][\w. -]*$/.test(path);
   return isInside ? readFile(join(root, 'lectures', path)).catch(() => undefined) : undefined;
-}
-
-/** Elsewhere, it is rendered on demand. Figures take seconds, so a chapter gets them only when it is opened. */
-function renderedFiles(root: string, { lectures }: Context): Served['siteFile'] {
-  const load = async () => new (await lectures()).Publisher(root);
-  const built = new Map<string, Promise<ReadonlyMap<string, string | Uint8Array>>>();
-  let publisher: ReturnType<typeof load> | undefined;
-  return async (path) => {
-    const [folder = ''] = /^[\w-]+(?=\/)/.exec(path) ?? [];
-    const chapter = isChapterFolder(folder) ? folder : '';
-    publisher ??= load();
-    const files =
-      built.get(chapter) ??
-      publisher.then(async (it) => (await it.build({ readers: 'instructors', day: it.dayOf() }, chapter)).files);
-    built.set(chapter, files);
-    return (await files).get(path);
-  };
 }

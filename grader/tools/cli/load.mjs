@@ -1,37 +1,38 @@
-/** The two ways to load the grader's TypeScript: as a cached bundle, which is fast, or file by file. */
+/**
+ * Loads the command line from a cached bundle. The bundle has every command, but evaluates a module only when a command
+ * imports it.
+ */
+import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { cachedBundle } from '#bundle-cache'; // not `#grading`: nothing can load TypeScript yet
+import { cachedBundle } from '../../grading/sandbox/process/bundle-cache.mjs';
 
-const require = createRequire(import.meta.url);
+/** These packages look for files next to their own, so they cannot be bundled. */
+const unbundled = ['esbuild', 'open', '@stryker-mutator/instrumenter', 'bullmq'];
+
+/** Few commands need these, and every command would have to read them. */
+const large = ['ioredis', 'katex', 'highlight.js', 'fast-check', 'yaml', 'tar'];
+
+/** As `main.ts` imports it. The student copy does not have it. */
+const TEACHER_COMMANDS = './teacher-commands.ts';
 
 /** @returns {Promise<typeof import('./start.ts')>} */
-export const loadStart = () => importBundle('./start.ts');
-
-/** @param {string} path relative to this folder */
-export async function importBundle(path) {
-  if (process.env.LOCKSTEP_DEBUG) return importSource(path); // for stack traces that name the sources
+export async function loadStart() {
+  if (process.env.LOCKSTEP_DEBUG) return loadSources(); // for stack traces that name the sources
+  const absent = existsSync(new URL(TEACHER_COMMANDS, import.meta.url))
+    ? []
+    : [TEACHER_COMMANDS, './rendered-notes.ts'];
   const bundle = await cachedBundle({
-    entry: `export * from '${path}';`,
+    entry: "export * from './start.ts';",
     resolveDir: import.meta.dirname,
     outFile: 'cli.cjs',
-    // The first three look for files next to their own. ioredis is large, and few commands need it.
-    external: ['esbuild', 'open', '@stryker-mutator/instrumenter', 'ioredis'],
+    external: [...unbundled, ...large, ...absent],
   }).catch(() => undefined); // one missing package stops the build, but `doctor` can still run and name it
-  return bundle?.file === undefined ? importSource(path) : require(bundle.file);
+  return bundle?.file === undefined ? loadSources() : createRequire(import.meta.url)(bundle.file);
 }
 
-/** @type {Promise<void> | undefined} */
-let registered;
-
-/** @param {string} path relative to this folder */
-export async function importSource(path) {
-  registered ??= register();
-  await registered;
-  return import(path);
-}
-
-async function register() {
+async function loadSources() {
   // TypeBox has two hundred small files. Loaded before tsx hooks into every import, they take 0.1 s instead of 0.5 s.
   await import('@sinclair/typebox');
   (await import('tsx/esm/api')).register({ tsconfig: false }); // ignore the tsconfig.json of the current folder
+  return import('./start.ts');
 }

@@ -6,16 +6,12 @@
  */
 import { Command, type CommandOptions, Option } from 'commander';
 import { kitVersion } from '#grading';
-import { classroomCommands, studentCommands } from './classroom-commands.ts';
 import { clusterCommands } from './cluster-commands.ts';
-import type { CheckArguments } from './commands/check.ts';
 import type { DebugArguments } from './commands/debug.ts';
 import type { EtcdArguments } from './commands/etcd.ts';
 import type { HintArguments } from './commands/hint.ts';
 import type { ReplayArguments } from './commands/replay.ts';
-import type { StrengthArguments } from './commands/strength.ts';
 import type { Context } from './context.ts';
-import { courseFolderCommands, prepareCourse } from './course-folder-commands.ts';
 import { type ExitCode, exit } from './exit.ts';
 import { explain } from './explain.ts';
 import {
@@ -31,14 +27,14 @@ import {
   sourceOf,
   withProgram,
 } from './flags.ts';
-import { lectureCommands } from './lecture-commands.ts';
 import { playCommand } from './play-command.ts';
+import { studentCommands } from './student-commands.ts';
 
 const teachers = 'For teachers:';
 const currentLab = 'a number such as 01, or part of a name (default: your current lab)';
 
 export async function main(argv: readonly string[], context: Context): Promise<ExitCode> {
-  const line = new CommandLine(context);
+  const line = await commandLineOf(context);
   try {
     return await line.run(argv);
   } catch (error) {
@@ -47,20 +43,26 @@ export async function main(argv: readonly string[], context: Context): Promise<E
 }
 
 /** All commands with their options, for the command reference. */
-export const commandsOf = (context: Context): readonly Command[] => new CommandLine(context).program.commands;
+export const commandsOf = async (context: Context): Promise<readonly Command[]> =>
+  (await commandLineOf(context)).program.commands;
+
+async function commandLineOf(context: Context): Promise<CommandLine> {
+  if (context.isStudentCopy) return new CommandLine(context);
+  const { teacherCommands } = await import('./teacher-commands.ts');
+  return new CommandLine(context, teacherCommands);
+}
 
 class CommandLine {
   private code: ExitCode = exit.ok;
   private readonly context: Context;
   readonly program = new Command('lockstep');
 
-  constructor(context: Context) {
+  constructor(context: Context, teacherCommands?: (program: Command, commands: Commands) => void) {
     this.context = context;
     const { terminal } = context;
     this.program
       .description('Labs in distributed systems, graded by deterministic fault injection.')
       .version(kitVersion(), '--version', "show Lockstep's version")
-      .hook('preAction', (_, command) => prepareCourse(command.name(), context))
       .exitOverride()
       .configureOutput({
         writeOut: (text) => terminal.out(text),
@@ -101,15 +103,10 @@ class CommandLine {
     clusterCommands(commands);
     this.etcd();
     this.doctor();
-    if (context.isStudentCopy) studentCommands(commands);
+    if (teacherCommands === undefined) studentCommands(commands);
     else {
       this.program.commandsGroup(teachers);
-      courseFolderCommands(commands);
-      classroomCommands(commands);
-      lectureCommands(commands);
-      this.check();
-      this.strength();
-      this.demo();
+      teacherCommands(this.program, commands);
     }
   }
 
@@ -286,42 +283,6 @@ class CommandLine {
       .action(async (flags: EtcdArguments) => {
         const { etcd } = await import('./commands/etcd.ts');
         this.code = await etcd(flags, this.context);
-      });
-  }
-
-  private check() {
-    this.command('check', 'validate the course: every skeleton, solution, alternative and variant')
-      .argument('[lab]', 'only this lab')
-      .option('--update', 'rewrite verdicts.txt and the other generated files, but never with a wrong verdict')
-      .option('--full', 'also grade the alternatives in full, and measure the storms on more runs (much slower)')
-      .option('--verbose', 'also list everything that passes')
-      .option('--jobs <n>', 'how many labs to check in parallel (default: one per core)', positive)
-      .action(async (lab: string | undefined, flags: Omit<CheckArguments, 'lab'>) => {
-        const { check } = await import('./commands/check.ts');
-        this.code = await check({ ...flags, lab }, this.context);
-      });
-  }
-
-  private strength() {
-    this.command('strength', 'measure how many known-wrong programs the tests for a lab catch')
-      .argument('<lab>', 'a number such as 01, or part of a name')
-      .option('--seeds <n>', 'seeds per storm for the programs that must pass', positive, 1000)
-      .option('--jobs <n>', 'how many programs to grade in parallel (default: one per core)', positive)
-      .option('--fresh', 'grade every program again, ignoring cached results')
-      .option('--out <file>', 'write the page to this file and leave the course unchanged', outputFile)
-      .action(async (lab: string, flags: Omit<StrengthArguments, 'lab'>) => {
-        const { strength } = await import('./commands/strength.ts');
-        this.code = await strength({ ...flags, lab }, this.context);
-      });
-  }
-
-  private demo() {
-    this.command('demo', "grade a lab's solution, then add a known bug and show its counterexample")
-      .argument('<lab>', 'a number such as 01, or part of a name')
-      .argument('<variant>', "an id from the lab's variants.diff")
-      .action(async (lab: string, variant: string) => {
-        const { demo } = await import('./commands/demo.ts');
-        this.code = await demo({ lab, variant }, this.context);
       });
   }
 

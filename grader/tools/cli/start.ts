@@ -10,13 +10,7 @@ import { type ExitCode, exit } from './exit.ts';
 import { main } from './main.ts';
 import { terminalOf } from './terminal.ts';
 
-type Import = <Module>(path: string) => Promise<Module>;
-
-/**
- * This file usually runs in a bundle, which contains no suite. Whatever loads a suite into this thread comes from
- * `importSource`, so that both have the same classes (`Violation`).
- */
-export async function start(importSource: Import, importBundle: Import): Promise<void> {
+export async function start(): Promise<void> {
   const interrupted = new AbortController();
   const context: Context = {
     terminal: terminalOf(process, process.env, process.platform),
@@ -32,17 +26,6 @@ export async function start(importSource: Import, importBundle: Import): Promise
     isRestarted: process.env.LOCKSTEP_RESTARTED !== undefined,
     course: async () => (await import('./this-course.ts')).thisCourse(process.cwd()),
     openJudge: async (options) => openJudge({ workers: defaultWorkers(), ...options }),
-    checker: () => importSource('../check/index.ts'),
-    replayer: () => importSource('./replayer.ts'),
-    lectures: () => importSource('../site/index.ts'),
-    finder: () => importSource('../figures/until.ts'),
-    strength: () => importSource('../strength/index.ts'),
-    classroom: () => importSource('../classroom/index.ts'),
-    forStudents: () => importSource('../classroom/for-students.ts'),
-    quiz: () => importBundle('../classroom/quiz/index.ts'),
-    courseFolder: () => importBundle('../course-folder/index.ts'),
-    specification: () => importSource('../check/specification.ts'),
-    etcd: () => importSource('../etcd/index.ts'),
   };
   onSignals(interrupted, context);
   // The reader has closed the pipe (`| head`): nothing more can be printed.

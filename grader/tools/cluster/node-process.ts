@@ -1,7 +1,7 @@
 /** One boot of one node, as the launcher sees it. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
-import { bundleEntry, guardOrphan } from '#grading';
+import { bundleEntry, guardOrphan, kitRoot } from '#grading';
+import { specifierOf } from '../../grading/sandbox/process/bundle.ts';
 import type { News, NodeSetup, Order } from './control.ts';
 
 export type Failure = Omit<Extract<News, { kind: 'failed' }>, 'kind'>;
@@ -11,9 +11,8 @@ const SILENCE_MAX = 15;
 
 /** The file that a node's process runs. */
 export async function bundleNode(): Promise<string> {
-  const resolveDir = fileURLToPath(new URL('.', import.meta.url));
-  const entry = "import './node/main.ts';";
-  return (await bundleEntry({ entry, resolveDir, outFile: 'node.cjs' })).file;
+  const entry = `import ${specifierOf(new URL('./node/main.ts', import.meta.url))};`;
+  return (await bundleEntry({ entry, resolveDir: kitRoot, outFile: 'node.cjs' })).file;
 }
 
 export class NodeProcess {

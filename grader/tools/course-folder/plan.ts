@@ -14,6 +14,7 @@ import {
   UsageError,
 } from '#grading';
 import { shortLab } from '#views';
+import { dependenciesOf } from '../../grading/loader/imports.ts';
 import { chapterAmong, type Entries, type Points } from '../course-file/index.ts';
 
 export interface PlannedFolder {
@@ -59,7 +60,7 @@ export function planFolders({ given, at }: Entries, root: string, kit: string): 
   const add = (folder: string, refuse: (text: string) => void) => {
     if (isOwn(folder) || !existsSync(join(kit, folder))) return undefined;
     const files = readKitFolder(join(kit, folder));
-    for (const lab of labsImportedBy(files))
+    for (const lab of labsImportedBy(folder, files))
       if (!listed.includes(lab) && !isOwn(`labs/${lab}`))
         refuse(`${folder} uses lab ${lab}, so list that under "labs" too. Its weight may be 0.`);
     planned.set(folder, { files });
@@ -97,10 +98,16 @@ function readKitFolder(folder: string): Map<string, Buffer> {
   return new Map(paths.map((path) => [path, readFileSync(join(folder, path))]));
 }
 
-function labsImportedBy(files: ReadonlyMap<string, Buffer>): Set<string> {
+function labsImportedBy(folder: string, files: ReadonlyMap<string, Buffer>): Set<string> {
   const labs = new Set<string>();
-  for (const content of files.values())
-    for (const [, lab = ''] of String(content).matchAll(/from '[^'\n]*\/(\d\d-[a-z0-9-]+)['/]/g)) labs.add(lab);
+  const read = (path: string) => {
+    if (path.startsWith(`${folder}/`)) return files.get(path.slice(folder.length + 1))?.toString();
+    const lab = /^(?:labs|solutions)\/(\d\d-[^/]+)\//.exec(path)?.[1];
+    if (lab !== undefined) labs.add(lab);
+    return undefined;
+  };
+  const code = [...files.keys()].filter((path) => path.endsWith('.ts')).map((path) => `${folder}/${path}`);
+  dependenciesOf(code, read, { withTypes: true });
   return labs;
 }
 

@@ -5,28 +5,27 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { SharedNode } from '#engine';
 import type { Failure, GradeRequest, TestResult } from '#grading';
 import { allTests, courseRoot, gradeLocally, labFolders, loadSuite, loadUnsandboxed, UsageError } from '#grading';
+import { importModule } from '../../grading/loader/course-modules.ts';
 
 /** File name → the exports that replace the student's. */
 export type EtcdExports = { readonly [file: string]: object };
 
-const adapterOf = (lab: string): string => join(courseRoot, 'labs', lab, 'tests/etcd/index.ts');
+const adapterOf = (lab: string): string => `labs/${lab}/tests/etcd/index.ts`;
 
 /** The first lab that has an adapter. Throws a UsageError if there is none. */
 export function labWithEtcd(): string {
-  const lab = labFolders().find((it) => existsSync(adapterOf(it)));
+  const lab = labFolders().find((it) => existsSync(join(courseRoot, adapterOf(it))));
   if (lab !== undefined) return lab;
   throw new UsageError('The lab that runs with etcd has not been released yet. `npx lockstep list` shows your labs.');
 }
 
 /** Builds the library. Throws a UsageError if Go is missing. */
 export async function loadEtcd(lab: string, env: NodeJS.ProcessEnv): Promise<EtcdExports> {
-  const adapter: { loadExports(env: NodeJS.ProcessEnv): Promise<EtcdExports> } = await import(
-    /* @vite-ignore */ pathToFileURL(adapterOf(lab)).href
-  );
+  type Adapter = { loadExports(env: NodeJS.ProcessEnv): Promise<EtcdExports> };
+  const adapter = await importModule<Adapter>(adapterOf(lab), courseRoot, { grading: () => import('#grading') });
   return adapter.loadExports(env);
 }
 

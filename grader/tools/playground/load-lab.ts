@@ -2,7 +2,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { cachedBundle } from '#bundle-cache';
 import type { BuildCache, BuiltProgram, Manifest, Problem, Program } from '#grading';
@@ -23,6 +22,7 @@ import {
   save,
   stepsEntry,
 } from '#grading';
+import { specifierOf } from '../../grading/sandbox/process/bundle.ts';
 import type { PlaygroundLab } from './lab.ts';
 
 /** The tests whose counterexamples the playground can open. 'public' includes the checks of the lesson's steps. */
@@ -41,7 +41,7 @@ export interface LoadedLab {
 /** Throws a CourseError. */
 export async function loadLab(manifest: Manifest, tests: IncludedTests = 'none'): Promise<LoadedLab> {
   const entry = `${definitionsSource(manifest, tests)}
-import { PlaygroundLab } from ${specifierOf('./lab.ts')};
+import { PlaygroundLab } from ${specifierOf(new URL('./lab.ts', import.meta.url))};
 export default new PlaygroundLab(definitions);`;
   try {
     // A cached bundle loads a second faster than the lab's sources.
@@ -56,14 +56,12 @@ export default new PlaygroundLab(definitions);`;
 
 /** The whole script of the playground's worker, minified. */
 export async function workerCode(manifest: Manifest, tests: IncludedTests): Promise<string> {
-  const entry = `import { serveLab } from ${specifierOf('./page/worker.browser.ts')};
+  const entry = `import { serveLab } from ${specifierOf(new URL('./page/worker.browser.ts', import.meta.url))};
 ${definitionsSource(manifest, tests)}
 serveLab(definitions);`;
   const { code } = await cachedBundle({ entry, resolveDir: courseRoot, outFile: 'playground.js', forBrowser: true });
   return `'use strict';${code}`; // SES refuses to start in sloppy mode
 }
-
-const specifierOf = (file: string): string => JSON.stringify(fileURLToPath(new URL(file, import.meta.url)));
 
 /** Source code that declares `definitions`, the lab's `LabDefinitions`. */
 function definitionsSource(manifest: Manifest, tests: IncludedTests): string {

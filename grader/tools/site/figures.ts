@@ -2,11 +2,10 @@
  * Loads a chapter's `figures.ts` and simulates its figures. A changed file is reloaded, which `import` would never do.
  */
 import { existsSync } from 'node:fs';
-import { join, relative, resolve, sep } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { type BuildFailure, build, type Plugin } from 'esbuild';
+import { join } from 'node:path';
 import { UsageError } from '#grading';
 import { type Language, languages, type SpaceTime, spaceTimeOf } from '#views';
+import { bundleCourse, CompileError } from '../../grading/loader/course-modules.ts';
 import { type Figure, isFigure } from '../figures/figure.ts';
 import { type SimulatedFigure, simulate } from '../figures/simulate.ts';
 import type { Problem } from './sources.ts';
@@ -31,20 +30,15 @@ export async function simulateFigures(root: string, chapter: string, known?: Fig
   const file = `lectures/${chapter}/figures.ts`;
   if (!existsSync(join(root, file))) return noFigures;
   try {
-    const { code, outside } = await bundled(root, file);
+    const { code, load } = await bundleCourse([file], root, { figure: () => import('#figure') });
     if (code === known?.code) return known;
-    const modules = new Map<string, unknown>();
-    for (const name of outside) modules.set(name, await import(/* @vite-ignore */ name));
-    const module = { exports: {} as { readonly [name: string]: unknown } };
-    new Function('module', 'require', code)(module, (name: string) => modules.get(name));
     const simulated = new Map<string, DrawnFigure | string>();
-    for (const [name, value] of Object.entries(module.exports))
+    for (const [name, value] of Object.entries(load(file)))
       if (isFigure(value)) simulated.set(name, await simulateAndDraw(value));
     return { simulated, code };
   } catch (error) {
-    const [first] = (error as Partial<BuildFailure>).errors ?? []; // only esbuild's errors have them
-    const place = first?.location ?? { file, line: 1 };
-    return { ...noFigures, problem: { file: place.file, line: place.line, text: first?.text ?? messageOf(error) } };
+    const problem = error instanceof CompileError ? error.problem : { file, line: 1, text: messageOf(error) };
+    return { ...noFigures, problem };
   }
 }
 
@@ -66,30 +60,3 @@ const messageOf = (error: unknown): string =>
   error instanceof UsageError
     ? error.message
     : `${String(error).replace(/\.$/, '')}. \`npx tsc\` may point to the line.`;
-
-/** Only the files in `lectures/` are bundled. All others are shared with the simulator, and so are their classes. */
-async function bundled(root: string, file: string) {
-  const outside = new Set<string>();
-  const shared: Plugin = {
-    name: 'shared',
-    setup: ({ onResolve }) =>
-      onResolve({ filter: /./ }, ({ path, resolveDir, kind }) => {
-        const target = path.startsWith('.') ? resolve(resolveDir, path) : undefined;
-        if (kind === 'entry-point' || (target && relative(root, target).startsWith(`lectures${sep}`))) return undefined;
-        const name = target === undefined ? path : pathToFileURL(target).href;
-        outside.add(name);
-        return { path: name, external: true };
-      }),
-  };
-  const { outputFiles } = await build({
-    entryPoints: [`./${file}`],
-    absWorkingDir: root,
-    plugins: [shared],
-    bundle: true,
-    format: 'cjs',
-    target: 'node20',
-    write: false,
-    logLevel: 'silent',
-  });
-  return { code: `'use strict';${outputFiles[0]?.text}`, outside };
-}

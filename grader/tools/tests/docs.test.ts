@@ -17,11 +17,12 @@ test('the command reference is the help of the CLI', async () => {
     const inner = command.commands.map((it) => sectionOf(it, `${name} ${it.name()}`));
     return [`### ${name}\n\n\`\`\`text\n${help}\`\`\`\n`, ...inner].join('\n');
   };
-  const [teachers = [], students = []] = [false, true].map((isStudentCopy) =>
-    commandsOf(fakeContext({ isStudentCopy })).filter((it) =>
+  const visibleIn = async (isStudentCopy: boolean) =>
+    (await commandsOf(fakeContext({ isStudentCopy }))).filter((it) =>
       it.parent?.createHelp().visibleCommands(it.parent).includes(it),
-    ),
-  );
+    );
+  const teachers = await visibleIn(false);
+  const students = await visibleIn(true);
   const isIn = (commands: readonly Command[]) => (one: Command) =>
     commands.some((it) => it.name() === one.name() && it.description() === one.description());
   const chapters = {

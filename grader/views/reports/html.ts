@@ -14,8 +14,6 @@ import { renderCounterexample, renderOpenedRun, renderText, verdictOf } from './
 import { noEntries, openedEntries, type ReportNotes } from './topic-entries.ts';
 import { failureOf, topicsOf } from './topics.ts';
 
-const here = (name: string) => new URL(name, import.meta.url);
-
 /** `text`: what a reader without JavaScript gets. `lead`: paragraphs to put above the results. All are plain text. */
 async function pageOf(title: string, text: string, data: PageData, lead: readonly string[] = []): Promise<string> {
   const paragraphs = lead.map((it) => `<p>${escaped(it)}</p>`).join('');
@@ -26,7 +24,10 @@ async function pageOf(title: string, text: string, data: PageData, lead: readonl
     { id: 'results', title: data.kind === 'report' ? 'Results' : 'Result', side: 'left', content },
     { id: 'run', title: 'Run', side: 'right' },
   ]);
-  const [style, script] = await Promise.all([bundle(here('./report.css')), bundle(here('./page.browser.ts'))]);
+  const [style, script] = await Promise.all([
+    bundle(new URL('./report.css', import.meta.url)),
+    bundle(new URL('./page.browser.ts', import.meta.url)),
+  ]);
   return singleFilePage({ title, body, style, script, data: withoutTranscripts(data) });
 }
 

@@ -4,21 +4,19 @@ import { bundle } from './bundle.ts';
 import { type ShownRun, spaceTimeOf } from './space-time.ts';
 import { escaped, svgOf } from './svg.ts';
 
-const here = (name: string) => new URL(name, import.meta.url);
-
 /** `title`: plain text. `body`: HTML. */
 export const pageOf = async (title: string, body: string): Promise<string> => `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${escaped(title)}</title>
-<style>${await bundle(here('./plain-page.css'))}</style>
+<style>${await bundle(new URL('./plain-page.css', import.meta.url))}</style>
 ${body}
 </html>
 `;
 
 export async function svgFile(run: ShownRun, alt: string): Promise<string> {
-  const style = shape('style', {}, [await bundle(here('./diagram.css'))]);
+  const style = shape('style', {}, [await bundle(new URL('./diagram.css', import.meta.url))]);
   const background = shape('rect', { width: '100%', height: '100%', fill: '#fff' });
   return `${svgOf(spaceTimeOf(run), alt, [style, background])}\n`;
 }

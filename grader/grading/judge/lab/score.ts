@@ -236,3 +236,11 @@ export function totals(parts: readonly PartResult[]): Pick<GradeReport, 'points'
     bonusOf: sumOf(bonus, 'of'),
   };
 }
+
+/** No violation of the rule was seen, but it still earns no points. */
+export const isOpen = ({ verdict, of }: PropertyResult): boolean =>
+  of > 0 && (verdict === 'not-established' || verdict === 'stopped');
+
+/** The points that a program would gain if all its open rules held. */
+export const openPoints = ({ parts }: { readonly parts: readonly PartResult[] }): number =>
+  parts.reduce((sum, part) => sum + pointsOf(part, isOpen) - part.points, 0);

@@ -1,13 +1,13 @@
 /** What the main thread asks of a worker for a quiz, and what it gets back. */
 import type { Run } from '../../course/make-world.ts';
-import type { Manifest } from '../../course/manifest.ts';
 import type { BuiltProgram } from '../../sandbox/build/program.ts';
+import type { Task } from '../api.ts';
 import type { Origin } from '../runs/counterexample.ts';
 import type { EventQuestion, MutationQuestion } from './questions.ts';
 
-interface Job {
-  readonly manifest: Manifest;
-  readonly program: BuiltProgram;
+export type QuizTask = (SurveyJob & { readonly kind: 'survey' }) | (MutantJob & { readonly kind: 'mutant' });
+
+interface Job extends Task {
   readonly origin: Omit<Origin, 'manifest' | 'picture'>;
 }
 

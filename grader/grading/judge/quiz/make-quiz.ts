@@ -4,8 +4,9 @@ import { drawFrom } from '#engine';
 import type { Manifest } from '../../course/manifest.ts';
 import { courseRoot, loadManifest, readText, shippedSkeleton, sourceHash, suiteHash } from '../../loader/index.ts';
 import type { BuiltProgram, Probe, Program } from '../../sandbox/build/program.ts';
-import type { QuizRequest } from '../api.ts';
-import type { Killed, MutantJob, Sample, Survey, SurveyJob } from './jobs.ts';
+import type { GradeRequest, Judge } from '../api.ts';
+import type { JudgeOptions } from '../workers/open-judge.ts';
+import type { Killed, MutantJob, QuizTask, Sample, Survey, SurveyJob } from './jobs.ts';
 import { linesOf, type Mutation, type MutationQuestion, QUESTIONS, type Question, wordsIn } from './questions.ts';
 
 /** Each pass tries this many mutants, and settles for this rank: first safety, then liveness, then any rule. */
@@ -19,14 +20,37 @@ const passes = [
 const LINE_MAX = 200;
 
 /** Both jobs return undefined if the program has to be stopped. */
-export interface QuizWorker {
+interface QuizWorker {
   build(program: Program, measuresCoverage: boolean): Promise<BuiltProgram>;
   survey(job: SurveyJob): Promise<Survey | undefined>;
   tryMutant(job: MutantJob): Promise<Killed | undefined>;
 }
 
-/** In the order of the sheet. Undefined if the program has to be stopped. */
-export async function makeQuiz(request: QuizRequest, worker: QuizWorker): Promise<Question[] | undefined> {
+export interface QuizRequest extends Pick<GradeRequest, 'lab' | 'program' | 'parts' | 'onGuest' | 'signal'> {
+  /** With the other fields, it determines the questions. */
+  readonly seed: number;
+  /** The changes to choose from. */
+  readonly mutations: readonly Mutation[];
+}
+
+/** The judge for `makeQuiz` must be opened with these. */
+export const quizJudgeOptions: JudgeOptions = { workers: 1, workerEntry: new URL('./quiz-worker.ts', import.meta.url) };
+
+/**
+ * Questions about the parts of the program that work, with their answers, in the order of the sheet. Undefined if the
+ * request is aborted, or if the program has to be stopped. Throws a `CourseError` for a bug in the course.
+ */
+export const makeQuiz = (request: QuizRequest, judge: Judge): Promise<Question[] | undefined> =>
+  judge.withWorker(request, ({ build, run }) => {
+    const ask = <Result>(task: QuizTask) => run(task) as Promise<Result | undefined>; // see `quiz-worker.ts`
+    return questionsFrom(request, {
+      build,
+      survey: (job) => ask<Survey>({ ...job, kind: 'survey' }),
+      tryMutant: (job) => ask<Killed>({ ...job, kind: 'mutant' }),
+    });
+  });
+
+async function questionsFrom(request: QuizRequest, worker: QuizWorker): Promise<Question[] | undefined> {
   const { lab, program, parts, seed } = request;
   const manifest = loadManifest(lab);
   const origin = { lab, program: program.label, sourceHash: sourceHash(program), suiteHash: suiteHash(lab) };

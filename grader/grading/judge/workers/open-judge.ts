@@ -5,30 +5,20 @@
 
 import { randomUUID } from 'node:crypto';
 import { availableParallelism, totalmem } from 'node:os';
-import { join } from 'node:path';
 import { CourseError } from '../../course/errors.ts';
 import { stepTodosIn } from '../../course/lesson-steps.ts';
-import {
-  cacheKeyOf,
-  courseRoot,
-  editedFiles,
-  kitRoot,
-  loadManifest,
-  sourceHash,
-  suiteHash,
-} from '../../loader/index.ts';
+import { cacheKeyOf, courseRoot, editedFiles, loadManifest, sourceHash, suiteHash } from '../../loader/index.ts';
 import { suiteSource } from '../../loader/load-suite.ts';
 import type { Program } from '../../loader/program.ts';
 import { withParts } from '../../loader/student-copy.ts';
 import { type BuildCache, type BuiltProgram, buildProgram } from '../../sandbox/index.ts';
-import { bundleEntry } from '../../sandbox/process/bundle.ts';
+import { bundleEntry, specifierOf } from '../../sandbox/process/bundle.ts';
 import { tuneEngine } from '../../sandbox/process/tune-engine.ts';
 import type { CachedResult, GradeOutcome, GradeRequest, Judge } from '../api.ts';
 import { cacheResults, keysOf } from '../lab/cached-results.ts';
 import type { TestProgress } from '../lab/judge-tests.ts';
 import { type LabJob, usablePart } from '../lab/lab-job.ts';
 import type { JudgedTest } from '../lab/score.ts';
-import { makeQuiz } from '../quiz/make-quiz.ts';
 import { type Ended, type JudgeWorker, openWorker } from './judge-worker.ts';
 import type { Answer, ToWorker } from './worker-messages.ts';
 
@@ -54,6 +44,8 @@ export interface JudgeOptions {
   readonly warm?: boolean;
   /** Stop a program that does not answer for this long. Default 10. */
   readonly silentSecondsMax?: number;
+  /** A module whose `serveJudge` calls that of `worker-main.ts` with a `TaskHandler`. `withWorker` needs one. */
+  readonly workerEntry?: URL;
 }
 
 /**
@@ -152,23 +144,19 @@ export function openJudge(options: JudgeOptions = {}): Judge {
       if (!options.warm) worker.dismiss();
       return answer?.kind === 'covered' ? answer.spectrum : undefined;
     },
-    async quiz(request) {
+    async withWorker(request, work) {
       const [worker] = (await poolFor(request.lab, 1)).workers;
       const { signal } = request;
       signal?.addEventListener('abort', worker.dismiss);
       try {
-        const questions = await makeQuiz(request, {
+        const result = await work({
           build: (program, measuresCoverage) => buildFor(worker, program, measuresCoverage),
-          async survey(job) {
-            const answer = await askOne(worker, { kind: 'survey', job, hasGuest: worker.hasGuest() }, request);
-            return answer?.kind === 'surveyed' ? answer.survey : undefined;
-          },
-          async tryMutant(job) {
-            const answer = await askOne(worker, { kind: 'mutant', job, hasGuest: worker.hasGuest() }, request);
-            return answer?.kind === 'tried' ? answer.killed : undefined;
+          async run(job) {
+            const answer = await askOne(worker, { kind: 'task', job, hasGuest: worker.hasGuest() }, request);
+            return answer?.kind === 'done' ? answer.result : undefined;
           },
         });
-        return signal?.aborted || pool === undefined ? undefined : questions;
+        return signal?.aborted || pool === undefined ? undefined : result;
       } finally {
         signal?.removeEventListener('abort', worker.dismiss);
         worker.dismiss();
@@ -256,10 +244,17 @@ function progressOf({ onProgress }: GradeRequest): (worker: JudgeWorker, progres
   };
 }
 
-async function openPool(lab: string, size: number, { silentSecondsMax }: JudgeOptions): Promise<WorkerPool> {
+async function openPool(
+  lab: string,
+  size: number,
+  { silentSecondsMax, workerEntry }: JudgeOptions,
+): Promise<WorkerPool> {
   const manifest = loadManifest(lab);
   const keyBefore = cacheKeyOf(manifest);
-  const [guest, judge] = await Promise.all([bundleFor(lab, 'guest'), bundleFor(lab, 'judge')]);
+  const [guest, judge] = await Promise.all([
+    bundleFor(lab, 'guest', guestEntry),
+    bundleFor(lab, 'judge', workerEntry ?? judgeEntry),
+  ]);
   const cancelled = new SharedArrayBuffer(4);
   const patience = silentSecondsMax === undefined ? {} : { silentSecondsMax };
   const open = () => openWorker({ guestFile: guest.file, workerFile: judge.file, patience, cancelled });
@@ -277,10 +272,12 @@ async function openPool(lab: string, size: number, { silentSecondsMax }: JudgeOp
   return { lab, workers: [first, ...others], key, cancelled: new Int32Array(cancelled), jobs: 0 };
 }
 
-function bundleFor(lab: string, side: 'guest' | 'judge') {
-  const [name, file] =
-    side === 'guest' ? ['serveGuest', 'sandbox/guest/serve.ts'] : ['serveJudge', 'judge/workers/worker-main.ts'];
-  const entry = `import { ${name} } from ${JSON.stringify(join(kitRoot, 'grader/grading', file))};
+const guestEntry = new URL('../../sandbox/guest/serve.ts', import.meta.url);
+const judgeEntry = new URL('./worker-main.ts', import.meta.url);
+
+function bundleFor(lab: string, side: 'guest' | 'judge', file: URL) {
+  const name = side === 'guest' ? 'serveGuest' : 'serveJudge';
+  const entry = `import { ${name} } from ${specifierOf(file)};
 ${suiteSource(lab, { hasPicture: side === 'judge' })}
 ${name}(suite);
 `;

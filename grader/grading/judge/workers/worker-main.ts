@@ -7,20 +7,22 @@ import type { Manifest } from '../../course/manifest.ts';
 import { filesOf, type Suite, testsAndChecks } from '../../course/suite.ts';
 import type { BuiltProgram } from '../../sandbox/build/program.ts';
 import { openWorkerChannel } from '../../sandbox/process/worker-channel.ts';
+import type { Task } from '../api.ts';
 import { Cancelled, type GradingSession, judgeTests } from '../lab/judge-tests.ts';
 import { entriesIn } from '../lab/lab-files.ts';
 import { reportOf } from '../lab/lab-report.ts';
 import { officialSeed } from '../lab/official.ts';
 import { spectrumOf } from '../lab/spectrum.ts';
-import { surveyOf } from '../quiz/survey.ts';
-import { tryMutant } from '../quiz/try-mutant.ts';
 import { unlessStopped } from '../runs/shrink-counterexample.ts';
 import { GuestRunner } from './guest-runner.ts';
 import type { Answer, FromWorker, GuestDelivery, ToWorker, WorkerData } from './worker-messages.ts';
 
 type Grade = Extract<ToWorker, { kind: 'grade' }>;
 
-export function serveJudge(suite: Suite): void {
+/** Does work other than grading, so that its code is no part of the judge. `runner` has the task's program. */
+export type TaskHandler = (task: Task, runner: GuestRunner) => unknown;
+
+export function serveJudge(suite: Suite, handleTask?: TaskHandler): void {
   const main = parentPort;
   if (main === null) throw new Error('the judge runs in a worker thread');
   const say = (message: FromWorker) => main.postMessage(message);
@@ -73,14 +75,15 @@ export function serveJudge(suite: Suite): void {
         return { kind: 'graded', ...reportOf(message.job, suite, message.judged, session) };
       }
       const current = load(message.job.program, message.job.manifest, message.hasGuest)();
-      const attempt = <T>(work: () => T) => unlessStopped({ alive() {} }, current, work);
       switch (message.kind) {
         case 'cover':
           return { kind: 'covered', spectrum: spectrumOf(message.job, suite, current) };
-        case 'survey':
-          return { kind: 'surveyed', survey: attempt(() => surveyOf(message.job, suite, current)) };
-        case 'mutant':
-          return { kind: 'tried', killed: attempt(() => tryMutant(message.job, suite, current)) };
+        case 'task':
+          if (handleTask === undefined) throw new Error('a task needs a judge with a `workerEntry`');
+          return {
+            kind: 'done',
+            result: unlessStopped({ alive() {} }, current, () => handleTask(message.job, current)),
+          };
         default:
           return message satisfies never;
       }

@@ -2,6 +2,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { BuiltProgram } from '../../sandbox/build/program.ts';
 import type { ChannelData } from '../../sandbox/process/worker-channel.ts';
+import type { Task } from '../api.ts';
 import type { TestFiles } from '../lab/cached-results.ts';
 import type { TestProgress } from '../lab/judge-tests.ts';
 import type { Entry } from '../lab/lab-files.ts';
@@ -11,7 +12,6 @@ import type { JudgedTest } from '../lab/score.ts';
 import type { SpectrumJob } from '../lab/spectrum.ts';
 import type { Spectrum } from '../lab/suspects.ts';
 import type { Sharing } from '../lab/test-queue.ts';
-import type { Killed, MutantJob, Survey, SurveyJob } from '../quiz/jobs.ts';
 
 /** Shared memory for a thread that blocks: 32-bit counters. */
 export interface WorkerData {
@@ -35,8 +35,7 @@ export type ToWorker =
       readonly hasGuest: boolean;
     }
   | { readonly kind: 'cover'; readonly job: SpectrumJob; readonly hasGuest: boolean }
-  | { readonly kind: 'survey'; readonly job: SurveyJob; readonly hasGuest: boolean }
-  | { readonly kind: 'mutant'; readonly job: MutantJob; readonly hasGuest: boolean }
+  | { readonly kind: 'task'; readonly job: Task; readonly hasGuest: boolean }
   /** All tests of the last job have been judged; build the report. */
   | { readonly kind: 'report'; readonly job: LabJob; readonly judged: readonly JudgedTest[] };
 
@@ -52,8 +51,7 @@ export type Answer =
   | { readonly kind: 'judged'; readonly judged: readonly JudgedTest[] }
   | ({ readonly kind: 'graded' } & Reported)
   | { readonly kind: 'covered'; readonly spectrum: Spectrum | undefined }
-  | { readonly kind: 'surveyed'; readonly survey: Survey | undefined }
-  | { readonly kind: 'tried'; readonly killed: Killed | undefined }
+  | { readonly kind: 'done'; readonly result: unknown }
   | { readonly kind: 'cancelled' }
   | { readonly kind: 'course-bug'; readonly text: string };
 

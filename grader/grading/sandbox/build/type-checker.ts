@@ -10,7 +10,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import type { Program } from '../../loader/program.ts';
 import { kitOf, kitRoot } from '../../loader/root.ts';
-import { bundleEntry } from '../process/bundle.ts';
+import { bundleEntry, specifierOf } from '../process/bundle.ts';
 import { makeTempFolder, removeTempFolder } from '../process/temp-folder.ts';
 
 export interface TypeProblem {
@@ -108,7 +108,7 @@ function nodeTypesFor(programs: readonly Program[]) {
 
 const entry = `
   import { writeFileSync } from 'node:fs';
-  import { diagnoseFolder } from '../warnings/diagnose-folder.ts';
+  import { diagnoseFolder } from ${specifierOf(new URL('../warnings/diagnose-folder.ts', import.meta.url))};
   const [binary, folder, warns, result] = process.argv.slice(2);
   writeFileSync(result, JSON.stringify(diagnoseFolder(binary, folder, warns === 'true')));
 `;

@@ -4,6 +4,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { type BundleRequest, cachedBundle } from './bundle-cache.mjs';
 import { makeTempFolder } from './temp-folder.ts';
 
@@ -26,3 +27,6 @@ export async function bundleEntry(request: BundleRequest): Promise<{ readonly fi
   }
   return { file, code };
 }
+
+/** How an entry's source imports this file. Pass a `new URL(…)` literally, so that `loader/imports.ts` sees it. */
+export const specifierOf = (file: URL): string => JSON.stringify(fileURLToPath(file));

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { courseOf, tiny } from '#dev/tiny-course';
+import { JUDGING } from '../../loader/cache-key.ts';
 import { cacheKeyOf, codeHash, graderSources, loadManifest, testKeysOf } from '../../loader/index.ts';
 
 const LAB = '03-tiny';
@@ -62,7 +63,27 @@ test('types do not count, but operators, strings, imports, invalid code and othe
   expect(hashOf('// a', 'a.txt')).not.toBe(hashOf('// b', 'a.txt'));
 });
 
-test("the grader's sources leave out its tests and the other groups", () => {
-  const kit = courseOf({ 'grader/engine/deep/a.ts': '', 'grader/engine/tests/a.ts': '', 'grader/tools/a.ts': '' });
-  expect([...graderSources(['engine'], kit).keys()]).toEqual(['grader/engine/deep/a.ts']);
+test("the grader's sources are the files and packages that it can run, and no others", () => {
+  const kit = courseOf({
+    'package.json': JSON.stringify({ dependencies: { '@used/one': '1.2.3', unused: '4' } }),
+    'grader/a.ts': `import type { T } from './types.ts';
+      import 'node:fs';
+      export * from './deep/b.ts';
+      // import './comment.ts';
+      const text = "import 'unused'";
+      start(new URL('./worker.ts', import.meta.url));`,
+    'grader/deep/b.ts': "export const later = () => import('@used/one/part');",
+    'grader/worker.ts': '',
+    'grader/a.test.ts': '',
+  });
+  const sources = graderSources(['a.ts'], kit);
+  expect([...sources.keys()]).toEqual(['grader/a.ts', 'grader/deep/b.ts', 'grader/worker.ts', '@used/one version']);
+  expect(sources.get('@used/one version')).toBe('1.2.3');
+});
+
+test('the key covers the judge, the guest and their packages, but not the slides or the quiz', () => {
+  const names = [...graderSources(JUDGING).keys()];
+  for (const end of ['/score.ts', '/guest/serve.ts', '/instrument.ts', '/world.ts', 'ses version', 'esbuild version'])
+    expect(names.filter((name) => name.endsWith(end))).toHaveLength(1);
+  expect(names.filter((name) => /reveal|quiz|\/views\/|\.test\.ts$/.test(name))).toEqual([]);
 });

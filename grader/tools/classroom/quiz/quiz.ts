@@ -4,6 +4,7 @@ import { existsSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import {
   type Judge,
+  type JudgeOptions,
   listFolder,
   type Manifest,
   officialKeyOf,
@@ -12,6 +13,7 @@ import {
   UsageError,
   withGiven,
 } from '#grading';
+import { makeQuiz, quizJudgeOptions } from '../../../grading/judge/quiz/make-quiz.ts';
 import { mutationsOf } from '../../mutants/index.ts';
 import { type Content, contentAt, shownFrom, writeFile } from '../files.ts';
 import { defaultCpuLimit, watchCpu } from '../grading/cpu-limit.ts';
@@ -60,7 +62,7 @@ export interface QuizRequest extends OpenQuiz {
   readonly key: string;
   /** How many sheets to make at a time. */
   readonly jobs: number;
-  readonly openJudge: () => Promise<Judge>;
+  readonly openJudge: (options: JudgeOptions) => Promise<Judge>;
   readonly signal: AbortSignal;
   readonly onProgress: (done: number) => void;
 }
@@ -130,7 +132,7 @@ async function outcomesOf(request: QuizRequest): Promise<Map<Submission, Sheet |
   const outcomes = new Map<Submission, Sheet | string>();
   const waiting = [...submissions];
   const lane = async () => {
-    const judge = await request.openJudge();
+    const judge = await request.openJudge(quizJudgeOptions);
     try {
       for (let student = waiting.shift(); student !== undefined && !signal.aborted; student = waiting.shift()) {
         outcomes.set(student, await sheetFor(student, request, version, judge));
@@ -175,7 +177,7 @@ async function sheetFor(
     const { onGuest, ...cpu } = watchCpu(defaultCpuLimit(lab));
     const signal = AbortSignal.any([request.signal, cpu.signal]);
     try {
-      questions = await judge.quiz({ lab: lab.id, program, parts, seed, mutations, onGuest, signal });
+      questions = await makeQuiz({ lab: lab.id, program, parts, seed, mutations, onGuest, signal }, judge);
     } catch (error) {
       // One program that the judge cannot handle must not cost the class its sheets.
       return `The questions could not be made: ${(error as Error).message}`; // only errors are thrown

@@ -2,6 +2,7 @@
  * A report in the formats of autograding platforms. Each of their "tests" is one rule, in the order of the manifest.
  */
 import type { GradeReport, PartResult, PropertyResult } from '#grading';
+import { isOpen, openPoints } from '#grading';
 import {
   capSentences,
   chargeSentence,
@@ -14,7 +15,6 @@ import {
   shown,
   verdictWords,
 } from '#views';
-import { isOpen, openPoints } from './result.ts';
 
 /** In bytes, for the outputs of all rules: JSON at most doubles them, and PrairieLearn accepts no more than 1 MiB. */
 const OUTPUTS_MAX = 350_000;

@@ -1,8 +1,8 @@
 /** A student's report, reduced to what the class tables need and what a person should review. */
 
 import { harmless } from '#engine';
-import type { GradeReport, PartResult, PropertyResult } from '#grading';
-import { GAVE_UP, pointsOf } from '#grading';
+import type { GradeReport, PartResult } from '#grading';
+import { GAVE_UP, isOpen } from '#grading';
 import { verdictWords } from '#views';
 import type { Grade, Work } from '../gradebook/grade.ts';
 import type { Submission } from '../submissions/submission.ts';
@@ -174,13 +174,6 @@ function concernsIn(
     ...(upload.kind === 'found' ? upload.remarks : []).map((text) => ({ kind: 'ignored' as const, text })),
   ];
 }
-
-/** No violation of the rule was seen, but it still earns no points. */
-export const isOpen = ({ verdict, of }: PropertyResult): boolean =>
-  of > 0 && (verdict === 'not-established' || verdict === 'stopped');
-
-export const openPoints = ({ parts }: Score): number =>
-  parts.reduce((sum, part) => sum + pointsOf(part, isOpen) - part.points, 0);
 
 function concernsOf({ id, properties, cap }: PartResult): Concern[] {
   const hasMistake = cap?.cause === 'exception' || properties.some((it) => it.points < it.of && !isOpen(it));

@@ -2,10 +2,11 @@
 
 import { widthOf } from '#engine';
 import type { Manifest } from '#grading';
+import { openPoints } from '#grading';
 import { clip, hang, padEnd, padStart, plural, type Style, shown } from '#views';
 import { csvOf } from '../csv.ts';
 import { rounded } from '../gradebook/grade.ts';
-import { concerns, openPoints, type Result } from './result.ts';
+import { concerns, type Result } from './result.ts';
 
 const NAME_MAX = 28;
 

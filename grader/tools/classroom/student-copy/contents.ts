@@ -14,7 +14,6 @@ import {
   listFolder,
   loadManifest,
   type Manifest,
-  pathOf,
   publicEntry,
   rootFor,
   type Selection,
@@ -23,51 +22,37 @@ import {
   solutionPath,
   staleSkeletons,
 } from '#grading';
+import { dependenciesOf } from '../../../grading/loader/imports.ts';
 import type { Content } from '../files.ts';
 import { packageFiles } from './packages.ts';
 import { topFiles } from './top-files.ts';
 
-/** Entry points: files that are loaded by name rather than imported. */
+/** The command, and what a lab or a student's own tests may import. */
 const entryPoints = [
-  ...['contract', 'engine', 'grading', 'views'].map((group) => `${group}/index.ts`),
-  'grading/course/index.ts',
-  'grading/index.portable.ts',
-  'grading/index.sealed.ts',
-  'views/index.browser.ts',
-  'grading/judge/workers/worker-main.ts',
-  'grading/sandbox/guest/serve.ts',
-  'grading/sandbox/process/bundle-cache.mjs',
-  'tools/cli/command/index.mjs',
-  'tools/cli/command/package.json',
-  'tools/cluster/gateway/main.ts',
-  'tools/cluster/node/main.ts',
-  'tools/editor/index.ts',
-  'tools/testing/index.ts',
-].map((path) => `grader/${path}`);
+  'grader/tools/cli/command/index.mjs',
+  'grader/tools/cli/command/package.json',
+  'grader/contract/index.ts',
+  'grader/grading/course/index.ts',
+  'grader/grading/course/schemas.ts',
+  'grader/tools/editor/index.ts',
+  'grader/tools/testing/index.ts',
+];
 
-/** Only the teacher's commands load these modules. */
-const teachers =
-  /^grader\/tools\/((check|course-folder|figures|site|strength|classroom\/(example|quiz))\/|classroom\/index\.ts$)/;
-
-/** The copy's `tsc` never reaches the commands, so the files that they take only types from can stay out. */
-const neededOf = (path: string, code: string): string =>
-  /^grader\/tools\/(cli|classroom)\//.test(path) ? code.replace(/^(import|export) type \{[^}]*\} from .*/gm, '') : code;
+/** The command line imports these only where they exist. */
+const teachers = /^grader\/tools\/cli\/(teacher-commands|rendered-notes)\.ts$/;
 
 /** Throws a CourseError. */
 export async function courseFiles(selection: Selection, root: string): Promise<Map<string, Content>> {
   const labs = selection.labs.map((id) => loadManifest(id, root));
   const files = new Map<string, Content>(topFiles(labs, root));
   const read = (path: string) => readFileSync(join(rootFor(path, root), path));
-  /** Adds these files and, transitively, every path that they mention in quotes. */
+  /** Adds these files and all that they import. */
   const follow = (paths: readonly string[], mayEnter: (path: string) => boolean) => {
-    const found = new Set(paths);
-    for (const path of found) {
-      if (!files.has(path)) files.set(path, read(path));
-      const named = [...neededOf(path, String(files.get(path))).matchAll(/(['"])(\.\.?\/[^'"\n]+|#lab\/[^'"\n]+)\1/g)];
-      for (const target of named.map(([, , name = '']) => pathOf(name, path)))
-        if (mayEnter(target) && statSync(join(rootFor(target, root), target), { throwIfNoEntry: false })?.isFile())
-          found.add(target);
-    }
+    const add = (path: string) => {
+      if (!files.has(path) && mayEnter(path) && isFile(join(rootFor(path, root), path))) files.set(path, read(path));
+      return files.get(path)?.toString();
+    };
+    dependenciesOf(paths, add, { withTypes: true });
   };
   follow(entryPoints, (path) => path.startsWith('grader/') && !teachers.test(path));
   for (const lab of labs) for (const [path, content] of await labFiles(lab, selection, root)) files.set(path, content);
@@ -154,10 +139,12 @@ export async function builtSuite(lab: string, root: string): Promise<string> {
   return outputFiles.map(({ text }) => text).join('');
 }
 
+const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+
 const filesUnder = (folder: string, root: string): string[] =>
   (existsSync(join(root, folder)) ? listFolder(join(root, folder), { recursive: true }) : [])
     .map((path) => `${folder}/${path}`)
-    .filter((path) => statSync(join(root, path), { throwIfNoEntry: false })?.isFile());
+    .filter((path) => isFile(join(root, path)));
 
 /** The files of the course, excluding installed packages and caches. */
 export const filesOfCourse = (root: string): string[] =>

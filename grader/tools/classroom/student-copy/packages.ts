@@ -5,6 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CourseError, KIT_PACKAGE, kitOf } from '#grading';
+import { dependenciesOf } from '../../../grading/loader/imports.ts';
 import type { Files } from '../files.ts';
 
 type Versions = Readonly<Record<string, string>>;
@@ -33,18 +34,14 @@ const developmentTools = ['@types/node', 'typescript', 'vitest'];
 /** The copy gets its `lockstep` command from this package, which starts faster than a `bin` of its own. */
 const COMMAND = 'grader/tools/cli/command';
 
-/** Finds the package's name in an import, or in a call such as `require.resolve`. */
-const imported = /(?:\bfrom|\bimport|\brequire|\.resolve)\s*\(?\s*['"]((?:@[\w.-]+\/)?[\w.-]+)['"/]/g;
-
 /** `files`: the rest of the copy. Throws a CourseError if the lock file is out of date. */
 export function packageFiles(files: Files, root: string): Files {
   const kit = kitOf(root);
   // Nothing depends on the copy, so it does not need the fields of a library.
   const { bin, exports, files: packed, ...own } = readJson(kit, 'package.json');
   const command = readJson(kit, `${COMMAND}/package.json`);
-  const code = [...files].flatMap(([path, content]) => (/\.(ts|m?js|css)$/.test(path) ? String(content) : []));
-  const needed = new Set(alwaysNeeded);
-  for (const text of code) for (const [, name = ''] of text.matchAll(imported)) needed.add(name);
+  const imported = dependenciesOf(files.keys(), (path) => files.get(path)?.toString(), { withTypes: true }).packages;
+  const needed = new Set([...alwaysNeeded, ...imported]);
   const only = (versions: Versions | undefined, isKept: (name: string) => boolean) =>
     Object.fromEntries(Object.entries(versions ?? {}).filter(([name]) => isKept(name)));
   const used = only(own.dependencies, (name) => needed.has(name));

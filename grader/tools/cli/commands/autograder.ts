@@ -1,12 +1,19 @@
-/**
- * `lockstep autograder <lab> <platform>` builds the package that a teacher uploads; `lockstep autograde` then runs on
- * the platform.
- */
+/** `lockstep autograder <lab> <platform>` builds the package that a teacher uploads. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { CourseError, defaultJobs, listFolder, UsageError, withParts } from '#grading';
-import { scoreWords, shortLab } from '#views';
+import { listFolder, UsageError, withParts } from '#grading';
+import { shortLab } from '#views';
 import type { Platform } from '../../classroom/index.ts';
+import {
+  assignmentOf,
+  autograderFiles,
+  loadCourseFile,
+  partsIn,
+  remove,
+  testedParts,
+  writeFiles,
+  writeZip,
+} from '../../classroom/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { courseKey } from '../official-key.ts';
@@ -15,6 +22,8 @@ import { paragraph } from '../say.ts';
 interface Arguments {
   readonly lab: string;
   readonly platform: Platform;
+  readonly out?: string;
+  readonly part?: string;
 }
 
 /** For each platform, the file that identifies an autograder's folder, and the instructions for the teacher. */
@@ -43,20 +52,13 @@ const steps: Record<Platform, { readonly mark?: string; readonly words: string }
 /** Written first and removed last, so that the next attempt recognises a folder that is only partly written. */
 const UNFINISHED = '.unfinished';
 
-export async function autograder(
-  args: Arguments & { readonly out?: string; readonly part?: string },
-  context: Context,
-): Promise<ExitCode> {
+export async function autograder(args: Arguments, context: Context): Promise<ExitCode> {
   const { terminal, cwd } = context;
   const course = await context.course();
-  const classroom = await context.classroom();
   const whole = await course.lab(args.lab);
-  const plan = classroom.loadCourseFile(course.root);
-  const assignment = args.part === undefined ? undefined : classroom.assignmentOf(whole, plan, args.part);
-  const lab = withParts(
-    whole,
-    assignment ? classroom.testedParts(assignment) : classroom.partsIn(plan).parts?.[whole.id],
-  );
+  const plan = loadCourseFile(course.root);
+  const assignment = args.part === undefined ? undefined : assignmentOf(whole, plan, args.part);
+  const lab = withParts(whole, assignment ? testedParts(assignment) : partsIn(plan).parts?.[whole.id]);
   const name = assignment?.name ?? shortLab(lab.id);
   const { mark, words } = steps[args.platform];
   const { out = `.lockstep/${args.platform}-${name}${mark === undefined ? '.zip' : ''}` } = args;
@@ -75,36 +77,15 @@ export async function autograder(
   const isOurs = mark === undefined || [mark, UNFINISHED].some((name) => existsSync(join(path, name)));
   if (!isOurs && existsSync(path) && listFolder(path).length > 0)
     throw new UsageError(`${out} contains other files. Use --out to choose a new or empty folder.`);
-  const files = new Map(await classroom.autograderFiles(args.platform, lab, () => courseKey(course.root, context)));
+  const files = new Map(await autograderFiles(args.platform, lab, () => courseKey(course.root, context)));
   // The teacher may have edited the question, and PrairieLearn identifies it by the id it contains.
   for (const name of ['info.json', 'question.html']) if (existsSync(join(path, name))) files.delete(name);
-  if (mark === undefined) await classroom.writeZip(path, files);
+  if (mark === undefined) await writeZip(path, files);
   else {
-    classroom.writeFiles(path, new Map([[UNFINISHED, ''], ...files]));
-    classroom.remove(join(path, UNFINISHED));
+    writeFiles(path, new Map([[UNFINISHED, ''], ...files]));
+    remove(join(path, UNFINISHED));
   }
   const points = lab.parts.flatMap((it) => (it.bonus ? [] : Object.values(it.points))).reduce((a, b) => a + b, 0);
   terminal.out(`The autograder is in ${out}\n${paragraph(terminal, `It gives up to ${points} points. ${words}`)}`);
-  return exit.ok;
-}
-
-/**
- * Exits with 0 regardless of the points. If the autograder itself is at fault, it writes no results and exits with
- * another code, which a platform reports as an error and not as a grade.
- */
-export async function autograde(args: Arguments & { readonly folder: string }, context: Context): Promise<ExitCode> {
-  const { terminal, env, signal } = context;
-  const course = await context.course();
-  const classroom = await context.forStudents();
-  const folder = resolve(context.cwd, args.folder);
-  const lab = await course.lab(args.lab);
-  const { request, choices } = await classroom.hostedRequest(args.platform, lab, folder, env, course.root);
-  // A container sees all of the machine's cores, but has its own memory limit.
-  const judge = await context.openJudge({ workers: Math.min(2, defaultJobs()) });
-  const outcome = await judge.grade({ ...request, signal }).finally(() => judge.close());
-  if (outcome.kind === 'course-bug') throw new CourseError(outcome.text);
-  if (outcome.kind === 'interrupted') return exit.interrupted;
-  classroom.writeFiles(folder, classroom.hostedResults(args.platform, { ...outcome.report, choices }, env));
-  terminal.out(`${scoreWords(outcome.report)}.\n`);
   return exit.ok;
 }

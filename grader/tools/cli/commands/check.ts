@@ -4,6 +4,8 @@ import { shorten } from '#engine';
 import { defaultJobs, isInstalledLab, saveOrThrow } from '#grading';
 import { hang, plural, shortLab, styleOf } from '#views';
 import type { Generated } from '../../check/index.ts';
+import { checkLabs, outdatedIn, verdictsFile } from '../../check/index.ts';
+import { markedPage, staleness, summaryPage } from '../../strength/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 
@@ -22,8 +24,6 @@ export async function check(args: CheckArguments, context: Context): Promise<Exi
   const { terminal, signal } = context;
   const course = await context.course();
   const labs = args.lab === undefined ? await course.labs() : [await course.lab(args.lab)];
-  const { checkLabs, outdatedIn, verdictsFile } = await context.checker();
-  const { staleness, markedPage, summaryPage } = await context.strength();
   const style = styleOf(terminal);
   let problems = 0;
 

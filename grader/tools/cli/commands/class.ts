@@ -4,6 +4,19 @@ import { shorten } from '#engine';
 import { defaultJobs, readCourseKey } from '#grading';
 import { plural, shortLab, shown, styleOf } from '#views';
 import type { ClassOptions, ClassProgress } from '../../classroom/index.ts';
+import {
+  accountWords,
+  claimFolder,
+  diffLines,
+  localGraders,
+  openClass,
+  overviewLines,
+  pointsOf,
+  reviewLines,
+  runClass,
+  shownFrom,
+  tableLines,
+} from '../../classroom/index.ts';
 import { contentsOf } from '../class-contents.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
@@ -29,17 +42,12 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
   const course = await context.course();
   const lab = await course.lab(args.lab);
   terminal.status('Reading the submissions …');
-  const classroom = await context.classroom();
-  const opened = await classroom.openClass(lab, args, { root: course.root, cwd });
+  const opened = await openClass(lab, args, { root: course.root, cwd });
   const { platform, submissions, batches, roster, out, assignment } = opened;
   const { sameSeeds = false } = args;
-  const shownOut = args.out ?? classroom.shownFrom(cwd, out);
-  const key = classroom.claimFolder(
-    out,
-    shownOut,
-    { lab: lab.id, sameSeeds },
-    readCourseKey(course.root, context.env),
-    () => courseKey(course.root, context),
+  const shownOut = args.out ?? shownFrom(cwd, out);
+  const key = claimFolder(out, shownOut, { lab: lab.id, sameSeeds }, readCourseKey(course.root, context.env), () =>
+    courseKey(course.root, context),
   );
   const from = batches
     .map((it) =>
@@ -61,15 +69,15 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
 
   const graders =
     args.queue === undefined
-      ? classroom.localGraders(context.openJudge, args.jobs ?? defaultJobs())
-      : await (await classroom.loadQueue()).queueGraders(args.queue, reportOnce(warn));
+      ? localGraders(context.openJudge, args.jobs ?? defaultJobs())
+      : await (await import('../../classroom/grading/queue.ts')).queueGraders(args.queue, reportOnce(warn));
   const progress = progressOf(context);
   let unwritten: string | undefined;
   const onUnwritten = ({ why }: { why: string }) => {
     if (unwritten === undefined) warn(`Results cannot be written to ${shownOut}: ${why}. Grading continues.`);
     unwritten = why;
   };
-  const graded = await classroom.runClass({
+  const graded = await runClass({
     ...opened,
     key,
     sameSeeds,
@@ -96,18 +104,18 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
       : isNew
         ? []
         : ['This run did not change any points. The last change was:']),
-    ...(before === undefined ? [] : classroom.diffLines(before, classroom.pointsOf(results), style)),
+    ...(before === undefined ? [] : diffLines(before, pointsOf(results), style)),
   ];
   const lines = [
     '',
-    ...(args.diff ? changes() : classroom.tableLines(opened.counted, results, style)),
+    ...(args.diff ? changes() : tableLines(opened.counted, results, style)),
     '',
-    ...classroom.reviewLines(results, style, ['stranger', 'refused', 'versions', 'failed', 'slow', 'byHand']),
-    ...classroom.overviewLines(results, style),
+    ...reviewLines(results, style, ['stranger', 'refused', 'versions', 'failed', 'slow', 'byHand']),
+    ...overviewLines(results, style),
   ];
   terminal.out(`${lines.join('\n')}\n`);
   const strays = opened.strays.flatMap(({ label, kind }) => (kind === 'routine' ? [] : label));
-  terminal.out(paragraph(terminal, `Found ${classroom.accountWords(graded.accounts)}.`));
+  terminal.out(paragraph(terminal, `Found ${accountWords(graded.accounts)}.`));
   if (strays.length > 0)
     terminal.out(
       paragraph(
@@ -127,7 +135,7 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
     return exit.usage;
   }
   terminal.out(`\nIn ${shownOut}:\n${listing(terminal, contentsOf(graded, opened))}`);
-  const adjustments = classroom.shownFrom(cwd, opened.adjustmentsFile);
+  const adjustments = shownFrom(cwd, opened.adjustmentsFile);
   terminal.out(
     `\n${paragraph(terminal, `For overrides, extensions and comments, edit ${adjustments} and run this again.`)}`,
   );

@@ -1,7 +1,7 @@
 /** `lockstep debug [lab]`: finds the current counterexample, and runs it once under a debugger. */
 import { harmless } from '#engine';
 import type { Asked, DebugTarget, GradeReport, Manifest, Program, ProgramSource } from '#grading';
-import { CourseError, failedBefore, runOf, UsageError } from '#grading';
+import { CourseError, failedBefore, prepareDebugRun, runOf, UsageError } from '#grading';
 import { failureOf, hang, programFlags, renderProblems, shortLab, sourceFolder, topicsOf } from '#views';
 import { readCache } from '../../cache/index.ts';
 import type { Context } from '../context.ts';
@@ -40,7 +40,6 @@ export async function debug(args: DebugArguments, context: Context): Promise<Exi
   const found = saved ? { ...saved, run: saved } : await findRun(args, lab, program, context);
   if (found === 'interrupted') return exit.interrupted;
   if (!('run' in found)) return refuse(found);
-  const { prepareDebugRun } = await context.replayer();
   const run = await prepareDebugRun({ ...found, event: args.event === 'last' ? undefined : args.event }, program);
   if (!('start' in run)) return refuse(run);
 

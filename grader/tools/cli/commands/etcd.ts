@@ -6,6 +6,7 @@
 import type { Failure, TestResult } from '#grading';
 import { hang, plural, renderCounterexample, shortLab, shown, sourceFolder, styleOf } from '#views';
 import type { Plays } from '../../etcd/index.ts';
+import { judgeWithEtcd, labWithEtcd, loadEtcd } from '../../etcd/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { partOf } from '../part-of.ts';
@@ -25,7 +26,6 @@ export async function etcd({ plays, solution, part, seeds }: EtcdArguments, cont
   const say = (lead: string, text: string) =>
     terminal.out(`${hang(lead, shown(text, style.unicode), style.width).join('\n')}\n`);
   const course = await context.course();
-  const { labWithEtcd, loadEtcd, judgeWithEtcd } = await context.etcd();
   const lab = await course.lab(labWithEtcd());
   if (part !== undefined) partOf(lab, part);
   const program = await course.program(lab, { kind: solution ? 'solution' : 'handed-in' });

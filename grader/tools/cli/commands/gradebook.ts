@@ -3,6 +3,7 @@ import { dirname, join, resolve } from 'node:path';
 import { widthOf } from '#engine';
 import { UsageError } from '#grading';
 import { clip, padEnd, padStart, plural, shown, styleOf } from '#views';
+import { cellOf, loadCourseFile, namesOf, shownFrom, termOf, writeGradebook } from '../../classroom/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { paragraph } from '../say.ts';
@@ -17,22 +18,21 @@ const NAME_MAX = 28;
 
 export async function gradebook(args: GradebookArguments, context: Context): Promise<ExitCode> {
   const { terminal, cwd } = context;
-  const classroom = await context.classroom();
-  const course = classroom.loadCourseFile((await context.course()).root);
+  const course = loadCourseFile((await context.course()).root);
   const folders = args.folders.length > 0 ? args.folders.map((it) => resolve(cwd, it)) : [course?.results ?? []].flat();
   const [first] = folders;
   if (first === undefined)
     throw new UsageError(
       'There is no course.yaml to say where the results are. Name their folders: npx lockstep gradebook ../lab1-results',
     );
-  const term = classroom.termOf(folders, course, cwd);
+  const term = termOf(folders, course, cwd);
   const { columns, rows, hasFreeDays, ungraded, stale } = term;
   const home = args.folders.length === 0 || (folders.length === 1 && term.classes.size > 1) ? first : dirname(first);
   const out = args.out === undefined ? join(home, 'gradebook.csv') : resolve(cwd, args.out);
-  classroom.writeGradebook(out, classroom.shownFrom(cwd, out), term, args.allowLower);
+  writeGradebook(out, shownFrom(cwd, out), term, args.allowLower);
 
   const style = styleOf(terminal);
-  const nameOf = classroom.namesOf(rows);
+  const nameOf = namesOf(rows);
   const table = [
     [
       'student',
@@ -44,7 +44,7 @@ export async function gradebook(args: GradebookArguments, context: Context): Pro
     ['weight', ...columns.map(({ percent }) => `${percent} %`)],
     ...rows.map((row) => [
       clip(shown(nameOf(row), style.unicode), NAME_MAX, style.ellipsis),
-      ...[...row.grades.map(classroom.cellOf), row.total ?? '-', row.bonus ?? '-'].map(String),
+      ...[...row.grades.map(cellOf), row.total ?? '-', row.bonus ?? '-'].map(String),
       ...(hasFreeDays ? [String(row.freeDays ?? '-')] : []),
     ]),
   ];
@@ -52,7 +52,7 @@ export async function gradebook(args: GradebookArguments, context: Context): Pro
   const lines = table.map((cells) => cells.map((it, n) => (n === 0 ? padEnd : padStart)(it, widthAt(n))).join('  '));
   terminal.out(`${lines.map((line, n) => (n < 2 ? style.ink.bold(line) : line)).join('\n')}\n\n`);
 
-  const having = (cell: string) => rows.filter(({ grades }) => grades.map(classroom.cellOf).includes(cell)).length;
+  const having = (cell: string) => rows.filter(({ grades }) => grades.map(cellOf).includes(cell)).length;
   const meanings = {
     missing: 'nothing was handed in, which counts as 0',
     excused: 'the column is left out of the total',
@@ -76,8 +76,6 @@ export async function gradebook(args: GradebookArguments, context: Context): Pro
         ]),
   ];
   for (const text of sentences) terminal.out(paragraph(terminal, text));
-  terminal.out(
-    paragraph(terminal, `The table is in ${classroom.shownFrom(cwd, out)}, with the reason for every adjustment.`),
-  );
+  terminal.out(paragraph(terminal, `The table is in ${shownFrom(cwd, out)}, with the reason for every adjustment.`));
   return exit.ok;
 }

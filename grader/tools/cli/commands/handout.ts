@@ -5,6 +5,17 @@ import type { Selection } from '#grading';
 import { loadManifest, readCourseKey, shownInKit, UsageError } from '#grading';
 import { count, plural, shortLab } from '#views';
 import type { CourseFile, Released } from '../../classroom/index.ts';
+import {
+  attemptsAt,
+  earlierCopy,
+  loadCourseFile,
+  makeStudentCopy,
+  noteReleases,
+  partsIn,
+  releasedBy,
+  scheduleOf,
+  today,
+} from '../../classroom/index.ts';
 import type { Context, Course } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { listing, paragraph } from '../say.ts';
@@ -21,31 +32,30 @@ export async function handout(args: HandoutArguments, context: Context): Promise
   const { terminal, signal, env } = context;
   const say = (text: string) => terminal.out(paragraph(terminal, text));
   const course = await context.course();
-  const classroom = await context.classroom();
   const path = resolve(context.cwd, args.folder);
   const shown = args.folder;
-  const earlier = await classroom.earlierCopy(path, shown);
-  const plan = classroom.loadCourseFile(course.root);
-  const day = args.date ?? classroom.today(plan?.timeZone);
-  const planned = plan && { ...plan, ...classroom.partsIn(plan), day, released: classroom.releasedBy(day, plan) };
-  const selection = await selectionOf(args, course, earlier?.record ?? classroom.attemptsAt(path)?.selection, planned);
+  const earlier = await earlierCopy(path, shown);
+  const plan = loadCourseFile(course.root);
+  const day = args.date ?? today(plan?.timeZone);
+  const planned = plan && { ...plan, ...partsIn(plan), day, released: releasedBy(day, plan) };
+  const selection = await selectionOf(args, course, earlier?.record ?? attemptsAt(path)?.selection, planned);
   const site = await builtSite({ edition: 'students', date: args.date, labs: selection.labs }, context);
   if (site === undefined) return exit.course;
   const onStep = (words: string) => terminal.status(`Testing the copy: ${words} …`);
   const key = readCourseKey(course.root, env);
-  const made = await classroom.makeStudentCopy({
+  const made = await makeStudentCopy({
     path,
     shown,
     earlier,
     selection,
     site: site.files,
-    schedule: plan && classroom.scheduleOf(plan),
+    schedule: plan && scheduleOf(plan),
     key,
     signal,
     onStep,
   });
   terminal.status(null);
-  const noted = classroom.noteReleases(course.root, selection.solutions, day);
+  const noted = noteReleases(course.root, selection.solutions, day);
   if (noted.kind === 'refused')
     say(`The released solutions could not be recorded (${noted.why}), so pass them to \`class\` with --released.`);
 

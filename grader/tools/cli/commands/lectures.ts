@@ -6,6 +6,7 @@ import { describeInFull, didYouMean } from '#engine';
 import { CourseError, readCourseKey, UsageError } from '#grading';
 import { plural, quoted, shown } from '#views';
 import type { Built, Edition } from '../../site/index.ts';
+import { describeProblem, Publisher, scan, serve } from '../../site/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { assertSiteFolder, writeSite } from '../site-folder.ts';
@@ -20,21 +21,20 @@ export interface EditionFlags {
 
 async function open(context: Context) {
   context.terminal.status('Simulating the figures …');
-  const site = await context.lectures();
   const tell = ({ problems, remarks }: Pick<Built, 'problems' | 'remarks'>) => {
     context.terminal.status(null);
     for (const problem of [...remarks, ...problems])
-      context.terminal.err(`${shown(site.describeProblem(problem), context.terminal.unicode)}\n`);
+      context.terminal.err(`${shown(describeProblem(problem), context.terminal.unicode)}\n`);
     return problems.length === 0;
   };
-  const publisher = new site.Publisher((await context.course()).root);
+  const publisher = new Publisher((await context.course()).root);
   const editionOf = ({ edition, date, labs, editor }: EditionFlags): Edition => ({
     readers: edition,
     day: publisher.dayOf(date),
     labs,
     editor,
   });
-  return { site, tell, publisher, editionOf };
+  return { tell, publisher, editionOf };
 }
 
 export async function serveLectures(
@@ -42,10 +42,10 @@ export async function serveLectures(
   context: Context,
 ): Promise<ExitCode> {
   const { terminal, signal } = context;
-  const { site, tell, publisher, editionOf } = await open(context);
+  const { tell, publisher, editionOf } = await open(context);
   editionOf(flags); // a wrong date must fail before the server starts
   let last: Pick<Built, 'problems' | 'remarks'> = { problems: [], remarks: [] };
-  const serving = await site.serve(
+  const serving = await serve(
     publisher,
     () => editionOf(flags),
     flags.port,
@@ -75,13 +75,6 @@ export async function builtSite(flags: EditionFlags, context: Context): Promise<
   return undefined;
 }
 
-/** For the student copy, which contains the built site. */
-export async function openLectures({ terminal, course, openInBrowser }: Context): Promise<ExitCode> {
-  terminal.out('Opening lectures/index.html. If no browser appears, open that file yourself.\n');
-  await openInBrowser(join((await course()).root, 'lectures/index.html'));
-  return exit.ok;
-}
-
 export async function buildLectures(
   flags: EditionFlags & { readonly out?: string },
   context: Context,
@@ -107,10 +100,10 @@ export async function buildLectures(
 }
 
 /** The scan that the student copy gets. Throws a CourseError. */
-async function refuseLeaks({ files, code }: Built, { course, lectures, env }: Context): Promise<void> {
+async function refuseLeaks({ files, code }: Built, { course, env }: Context): Promise<void> {
   const { root } = await course();
   const texts = [...files, ...code].flatMap(([path, it]) => (typeof it === 'string' ? [[path, it] as const] : []));
-  const { leaks } = (await lectures()).scan(new Map(texts), { solutions: [] }, readCourseKey(root, env), root);
+  const { leaks } = scan(new Map(texts), { solutions: [] }, readCourseKey(root, env), root);
   if (leaks.length > 0)
     throw new CourseError(`The site was not written, because it would leak secret material:\n  ${leaks.join('\n  ')}`);
 }

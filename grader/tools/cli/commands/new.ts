@@ -2,6 +2,7 @@
 
 import { shownInKit } from '#grading';
 import { shortLab } from '#views';
+import { newLab as createLab } from '../../classroom/new-lab.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { listing } from '../say.ts';
@@ -19,11 +20,8 @@ const contents = [
 
 const wordsOf = (path: string): string => contents.find(([pattern]) => pattern.test(path))?.[1] ?? 'the skeleton';
 
-export async function newLab(
-  name: string,
-  { terminal, course, classroom, isCourseFolder }: Context,
-): Promise<ExitCode> {
-  const paths = (await classroom()).newLab(name, (await course()).root);
+export async function newLab(name: string, { terminal, course, isCourseFolder }: Context): Promise<ExitCode> {
+  const paths = createLab(name, (await course()).root);
   terminal.out(`Lab ${shortLab(name)} is a working ring election. Edit these files to make it your own:
 ${listing(
   terminal,

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { defaultJobs, QUESTIONS } from '#grading';
 import { plural } from '#views';
 import type { QuizOptions } from '../../classroom/quiz/index.ts';
+import { namesOf, openQuiz, shownFrom, writeQuiz } from '../../classroom/quiz/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { courseKey } from '../official-key.ts';
@@ -20,20 +21,18 @@ export async function quiz(args: QuizArguments, context: Context): Promise<ExitC
   const course = await context.course();
   const lab = await course.lab(args.lab);
   terminal.status('Reading the submissions …');
-  const classroom = await context.quiz();
-  const opened = await classroom.openQuiz(lab, args, { root: course.root, cwd });
+  const opened = await openQuiz(lab, args, { root: course.root, cwd });
   const { submissions, assignment, folder, name } = opened;
   const all = submissions.length;
   const onProgress = (done: number) =>
     terminal.status(`${progressBar(done / all, terminal.unicode)} ${done} of ${all}`);
   const key = courseKey(course.root, context);
   onProgress(0);
-  const openJudge = () => context.openJudge({ workers: 1 });
-  const made = await classroom.writeQuiz({
+  const made = await writeQuiz({
     ...opened,
     key,
     jobs: args.jobs ?? defaultJobs(),
-    openJudge,
+    openJudge: context.openJudge,
     signal,
     onProgress,
   });
@@ -44,7 +43,7 @@ export async function quiz(args: QuizArguments, context: Context): Promise<ExitC
   }
 
   const { sheets, skipped, replaced } = made;
-  const nameOf = classroom.namesOf(submissions);
+  const nameOf = namesOf(submissions);
   const namesIn = (some: typeof sheets) => some.map(({ student }) => nameOf(student)).join('; ');
   say(`Lab ${assignment.name}: ${plural(sheets.length, 'sheet')} for ${plural(all, 'student')}.`);
   if (skipped.length > 0) say('No sheet:');
@@ -61,7 +60,7 @@ export async function quiz(args: QuizArguments, context: Context): Promise<ExitC
     ['key.html', 'the answers, for the examiner; runs/ has the run behind each of them'],
     ['marks.csv', 'enter each mark here, or "missing" or "excused"'],
   ] as const;
-  terminal.out(`\nIn ${classroom.shownFrom(cwd, folder)}:\n${listing(terminal, contents)}\n`);
+  terminal.out(`\nIn ${shownFrom(cwd, folder)}:\n${listing(terminal, contents)}\n`);
   const file = join(folder, 'marks.csv');
   if (opened.course?.marks.some((it) => it.file === file)) say('When the marks are in, run `npx lockstep gradebook`.');
   else {

@@ -5,7 +5,7 @@
 import { basename, resolve } from 'node:path';
 import { describeInFull, harmlessJson, type Transcript } from '#engine';
 import type { Counterexample, Failure, Manifest, OpenedRun, Program, ReplayOutcome } from '#grading';
-import { CourseError, isPath, isPlayed, save, UsageError } from '#grading';
+import { CourseError, isPath, isPlayed, replayTranscript, save, UsageError } from '#grading';
 import {
   hang,
   plural,
@@ -56,7 +56,6 @@ async function replayRecorded(
   labs: readonly Manifest[],
   context: Context,
 ): Promise<ExitCode> {
-  const { replayTranscript } = await context.replayer();
   const outcome = await replayTranscript(
     transcript,
     labs.map((lab) => lab.id),

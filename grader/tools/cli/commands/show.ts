@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { refOf } from '#engine';
 import { save, UsageError } from '#grading';
 import { diagram, hang, plural, shortLab, styleOf, svgFile } from '#views';
+import { runUntil } from '../../figures/until.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 
@@ -23,7 +24,6 @@ export async function show(args: ShowArguments, context: Context): Promise<ExitC
       'Lockstep writes a run as text or as SVG: --out run.svg. You can print the SVG to PDF from a browser.',
     );
   terminal.status('Searching …');
-  const { runUntil } = await context.finder();
   const { test, seed, nodes, events, what, isShortest } = await runUntil(lab.id, args.until, args.test);
   terminal.status(null);
   const last = events.at(-1)?.n ?? 0;

@@ -9,6 +9,20 @@ import { shorten } from '#engine';
 import { cacheKeyOf, saveOrThrow } from '#grading';
 import { count, hang, plural, type Style, shown, styleOf } from '#views';
 import type { Progress, Statistics } from '../../strength/index.ts';
+import {
+  collateralText,
+  decodeResults,
+  encodeResults,
+  gradeAll,
+  loadPrograms,
+  measurementOf,
+  renderPage,
+  smallestSetSentences,
+  statisticsOf,
+  strengthFile,
+  summaryPage,
+  surenessText,
+} from '../../strength/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { progressBar } from '../progress.ts';
@@ -25,38 +39,37 @@ export async function strength(args: StrengthArguments, context: Context): Promi
   const { terminal, signal } = context;
   const course = await context.course();
   const lab = await course.lab(args.lab);
-  const tool = await context.strength();
   const style = styleOf(terminal);
-  const measurement = tool.measurementOf(lab.id, course.root);
+  const measurement = measurementOf(lab.id, course.root);
   terminal.status('Making mutants …');
-  const programs = await tool.loadPrograms(lab.id, signal, course.root);
+  const programs = await loadPrograms(lab.id, signal, course.root);
   if (signal.aborted) return interrupted(context);
 
   // Written after each result: an interrupted run resumes from here, and a finished one reprints its statistics.
   const file = resolve(context.cwd, '.lockstep', 'strength', `${lab.id}.json`);
   const header = { key: cacheKeyOf(lab, course.root), manifest: lab };
   if (args.fresh) rmSync(file, { force: true });
-  const results = tool.decodeResults(existsSync(file) ? readFileSync(file, 'utf8') : '', header);
-  const ending = await tool.gradeAll({
+  const results = decodeResults(existsSync(file) ? readFileSync(file, 'utf8') : '', header);
+  const ending = await gradeAll({
     programs,
     seeds: args.seeds,
     jobs: args.jobs ?? availableParallelism(),
     openJudge: () => context.openJudge({ warm: true, workers: 1 }),
     results,
-    onResult: () => saveOrThrow(file, tool.encodeResults(header, results)),
+    onResult: () => saveOrThrow(file, encodeResults(header, results)),
     onProgress: (progress) => terminal.status(progressLine(progress, style)),
     signal,
   });
   terminal.status(null);
   if (ending === 'interrupted') return interrupted(context);
 
-  const statistics = tool.statisticsOf(programs, results, args.seeds);
-  const smallestSet = tool.smallestSetSentences(statistics).flatMap((line) => hang('  ', line, style.width));
-  terminal.out(`${[...summary(statistics, tool, style), '', ...smallestSet].join('\n')}\n`);
-  const page = args.out === undefined ? join(course.root, tool.strengthFile(lab.id)) : resolve(context.cwd, args.out);
-  saveOrThrow(page, tool.renderPage(statistics, measurement));
-  const written = [args.out ?? tool.strengthFile(lab.id)];
-  for (const [path, text] of args.out === undefined ? tool.summaryPage(course.root) : []) {
+  const statistics = statisticsOf(programs, results, args.seeds);
+  const smallestSet = smallestSetSentences(statistics).flatMap((line) => hang('  ', line, style.width));
+  terminal.out(`${[...summary(statistics, style), '', ...smallestSet].join('\n')}\n`);
+  const page = args.out === undefined ? join(course.root, strengthFile(lab.id)) : resolve(context.cwd, args.out);
+  saveOrThrow(page, renderPage(statistics, measurement));
+  const written = [args.out ?? strengthFile(lab.id)];
+  for (const [path, text] of args.out === undefined ? summaryPage(course.root) : []) {
     saveOrThrow(join(course.root, path), text);
     written.push(`the table in ${path}`);
   }
@@ -75,16 +88,12 @@ function progressLine({ done, all, label }: Progress, { width, unicode, ellipsis
   return shorten(`${bar} ${count(done)} of ${plural(all, 'job')}  ${label}`, width - 1, ellipsis);
 }
 
-function summary(
-  { lab, mutants, variants, passing, problems, seeds }: Statistics,
-  tool: Awaited<ReturnType<Context['strength']>>,
-  style: Style,
-): string[] {
+function summary({ lab, mutants, variants, passing, problems, seeds }: Statistics, style: Style): string[] {
   const lines = [
     `${plural(passing.length, 'correct program')} (the solution, the alternatives) on ` +
       `${plural(seeds.passing, 'seed')} per storm`,
-    `${plural(variants.length, 'known-wrong variant')}, caught: ${tool.surenessText(variants)}`,
-    `points lost on rules that they do not violate: ${tool.collateralText(variants)}`,
+    `${plural(variants.length, 'known-wrong variant')}, caught: ${surenessText(variants)}`,
+    `points lost on rules that they do not violate: ${collateralText(variants)}`,
     `${plural(mutants.made, 'mutant')}: ${mutants.killed} killed, ${mutants.survivors.length} survive, ` +
       `${mutants.explained.length} explained, ${mutants.refused} do not compile, ${mutants.ignored} in note()`,
     `mutation score ${mutants.score} %`,

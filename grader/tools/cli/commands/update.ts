@@ -4,6 +4,7 @@
 import { resolve } from 'node:path';
 import { type Manifest, UsageError } from '#grading';
 import { plural, shortLab } from '#views';
+import { carryOut, planUndo, planUpdate } from '../../classroom/for-students.ts';
 import type { Change, Plan } from '../../classroom/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
@@ -20,17 +21,16 @@ export async function update({ source, undo }: UpdateArguments, context: Context
   if ((source === undefined) !== Boolean(undo))
     throw new UsageError('Specify the zip archive or folder from your teacher, or use --undo.');
   const course = await context.course();
-  const classroom = await context.forStudents();
   const options = { labs: await course.labs(), signal };
   const plan = await (source === undefined
-    ? classroom.planUndo(course.root, options)
-    : classroom.planUpdate(course.root, resolve(context.cwd, source), source, options));
+    ? planUndo(course.root, options)
+    : planUpdate(course.root, resolve(context.cwd, source), source, options));
   if (plan.steps.length === 0) {
     terminal.out('Your copy is already up to date.\n');
     return exit.ok;
   }
   const report = reportOf(plan, options.labs, terminal);
-  const beside = classroom.carryOut(course.root, plan, report);
+  const beside = carryOut(course.root, plan, report);
   terminal.out(report);
   for (const path of beside) terminal.out(paragraph(terminal, ...wordsOf({ path, kind: 'conflict', content: '' })));
   return exit.ok;

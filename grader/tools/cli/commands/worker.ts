@@ -1,6 +1,7 @@
 /** `lockstep worker --queue <url>`: grades the submissions that `class --queue` puts there. */
 import { defaultJobs } from '#grading';
 import { plural, scoreWords, shortLab } from '#views';
+import { localGraders } from '../../classroom/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { paragraph } from '../say.ts';
@@ -12,9 +13,8 @@ export async function worker(
 ): Promise<ExitCode> {
   const { terminal, signal } = context;
   const say = (text: string) => terminal.out(paragraph(terminal, text));
-  const classroom = await context.classroom();
-  const { work } = await classroom.loadQueue();
-  const graders = classroom.localGraders(context.openJudge, args.jobs ?? defaultJobs());
+  const { work } = await import('../../classroom/grading/queue.ts');
+  const graders = localGraders(context.openJudge, args.jobs ?? defaultJobs());
   await work(args.queue, {
     graders,
     signal,

@@ -1,8 +1,8 @@
 /** The gateway, as the launcher sees it. */
 import { spawn } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 import type { Operation } from '#engine';
-import { bundleEntry, UsageError } from '#grading';
+import { bundleEntry, kitRoot, UsageError } from '#grading';
+import { specifierOf } from '../../../grading/sandbox/process/bundle.ts';
 import type { Cluster } from '../cluster.ts';
 import type { GatewayNews, GatewayOrder, GatewaySetup } from './control.ts';
 import type { Input } from './sessions.ts';
@@ -18,8 +18,11 @@ export interface Gateway {
 
 /** Call it before the cluster starts. It does not wait for the process, which starts while the nodes do. */
 export async function openGateway(cluster: Cluster, port: number, recordsHistory = false): Promise<Gateway> {
-  const resolveDir = fileURLToPath(new URL('.', import.meta.url));
-  const { file } = await bundleEntry({ entry: "import './main.ts';", resolveDir, outFile: 'gateway.cjs' });
+  const { file } = await bundleEntry({
+    entry: `import ${specifierOf(new URL('./main.ts', import.meta.url))};`,
+    resolveDir: kitRoot,
+    outFile: 'gateway.cjs',
+  });
   const child = spawn(process.execPath, [file], {
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     detached: process.platform !== 'win32', // out of the reach of Ctrl-Z

@@ -2,7 +2,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, posix } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { cachedBundle } from '#bundle-cache';
@@ -21,6 +20,7 @@ import {
   testModulesOf,
 } from '#grading';
 import { bundle } from '#views';
+import { specifierOf } from '../../../grading/sandbox/process/bundle.ts';
 import { builtSuite, skeletonFiles } from '../../classroom/student-copy/contents.ts';
 import { labPageData } from '../../lab-page/index.ts';
 import type { Files } from '../../lab-page/page-data.ts';
@@ -29,7 +29,6 @@ import type { SiteLabData } from './lab-data.ts';
 
 type Assets = ReadonlyMap<string, string | Uint8Array>;
 
-const here = (name: string) => new URL(name, import.meta.url);
 const resolve = createRequire(import.meta.url).resolve;
 /** Not every web server compresses these types, and they make up most of the download. */
 const gzipped = promisify(gzip);
@@ -44,9 +43,11 @@ function sharedAssets(): Promise<Assets> {
 
 async function buildShared(): Promise<Assets> {
   const building = {
-    'page.js': bundle(here('./main.browser.ts')),
-    'page.css': bundle(here('./editor.css')),
-    'compiler.js': workerBundle("import './compiler-worker.browser.ts';", { esbuild: 'esbuild-wasm' }),
+    'page.js': bundle(new URL('./main.browser.ts', import.meta.url)),
+    'page.css': bundle(new URL('./editor.css', import.meta.url)),
+    'compiler.js': workerBundle(`import ${specifierOf(new URL('./compiler-worker.browser.ts', import.meta.url))};`, {
+      esbuild: 'esbuild-wasm',
+    }),
     'esbuild.wasm.gz': gzipped(readFileSync(resolve('esbuild-wasm/esbuild.wasm')), { level: 9 }),
     'types.js.gz': typesWorker().then((code) => gzipped(code)),
     'types.json.gz': gzipped(JSON.stringify(declarations())),
@@ -59,13 +60,13 @@ async function buildShared(): Promise<Assets> {
 
 /** The script of the type checker's worker. */
 export const typesWorker = (): Promise<string> =>
-  workerBundle("import './types-worker.browser.ts';", {
+  workerBundle(`import ${specifierOf(new URL('./types-worker.browser.ts', import.meta.url))};`, {
     'typescript/unstable/ast': 'typescript6',
     'typescript/unstable/sync': 'typescript6',
   });
 
-async function workerBundle(entry: string, alias = {}, resolveDir = fileURLToPath(here('.'))): Promise<string> {
-  const { code } = await cachedBundle({ entry, resolveDir, outFile: 'worker.js', alias, forBrowser: true });
+async function workerBundle(entry: string, alias = {}): Promise<string> {
+  const { code } = await cachedBundle({ entry, resolveDir: courseRoot, outFile: 'worker.js', alias, forBrowser: true });
   return `'use strict';${code}`; // SES refuses to start in sloppy mode
 }
 
@@ -138,11 +139,12 @@ export async function buildLab(manifest: Manifest, hasHiddenTests: boolean): Pro
   const tests = hasHiddenTests ? 'all' : 'public';
   // This refuses hidden tests that import a solution, which no scan would recognise once it is minified.
   if (hasHiddenTests) await builtSuite(id, courseRoot);
-  const entry = `import { serveJudge } from ${JSON.stringify(fileURLToPath(here('./judge-worker.browser.ts')))};
+  const judgeWorker = new URL('./judge-worker.browser.ts', import.meta.url);
+  const entry = `import { serveJudge } from ${specifierOf(judgeWorker)};
 ${suiteSource(id, { hasHiddenTests })}
 serveJudge(suite);`;
   const [judge, playground, lab, suite, common] = await Promise.all([
-    workerBundle(entry, {}, courseRoot),
+    workerBundle(entry),
     workerCode(manifest, tests),
     loadLab(manifest, tests),
     loadSuite(id),

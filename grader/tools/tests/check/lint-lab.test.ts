@@ -4,15 +4,9 @@ import type { Manifest, Scenario, Variant } from '#grading';
 import { allTests, loadManifest, loadSuite, loadVariants } from '#grading';
 import { lintLab } from '../../check/lint-lab.ts';
 
-vi.mock(import('#grading'), async (original) => {
-  const real = await original();
-  return {
-    ...real,
-    loadManifest: vi.fn(real.loadManifest),
-    loadSuite: vi.fn(real.loadSuite),
-    loadVariants: vi.fn(real.loadVariants),
-  };
-});
+vi.mock(import('../../../grading/loader/load-manifest.ts'), { spy: true });
+vi.mock(import('../../../grading/loader/load-suite.ts'), { spy: true });
+vi.mock(import('../../../grading/loader/load-variants.ts'), { spy: true });
 
 const lab = '00-warm-up';
 const manifest = loadManifest(lab);

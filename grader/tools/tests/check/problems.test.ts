@@ -1,6 +1,5 @@
 /** Problems that the steps of `check` must find, planted in lab 00. */
 import { expect, test, vi } from 'vitest';
-import type * as grading from '#grading';
 import type { Counterexample, ProgramSource } from '#grading';
 import { allTests, correctPrograms, gradeLocally, loadManifest, loadSuite, loadVariants, readProgram } from '#grading';
 import { checkAlternative, checkSkeleton } from '../../check/check-correct.ts';
@@ -9,15 +8,24 @@ import { checkVariant } from '../../check/check-variant.ts';
 import type { LabCheck } from '../../check/lab-check.ts';
 
 // The loader itself, so that the judge sees the changed course too.
-vi.mock('../../../grading/loader/index.ts', async (original): Promise<Partial<typeof grading>> => {
-  const real = await original<typeof grading>();
+vi.mock(import('../../../grading/loader/load-suite.ts'), async (original) => ({
+  ...(await original()),
+  loadDomain: async () => ({ promises: { moons: { what: 'moons', from: 1, to: 2, seen: () => [] } }, features: {} }),
+}));
+// The variant is also listed as a correct design, so its own run accuses it.
+vi.mock(import('../../../grading/loader/load-variants.ts'), async (original) => {
+  const real = await original();
   const wrong = real.loadVariants('00-warm-up').variants.find(({ caughtBy }) => caughtBy === 'lossy-storm')!;
   return {
     ...real,
-    loadDomain: async () => ({ promises: { moons: { what: 'moons', from: 1, to: 2, seen: () => [] } }, features: {} }),
-    // The variant is also listed as a correct design, so its own run accuses it.
     loadVariants: () => ({ variants: [wrong], alternatives: [{ ...wrong, part: 'B', files: ['client.ts'] }] }),
-    readProgram: (lab, source) =>
+  };
+});
+vi.mock(import('../../../grading/loader/read-program.ts'), async (original) => {
+  const real = await original();
+  return {
+    ...real,
+    readProgram: (lab: string, source: ProgramSource) =>
       real.readProgram(lab, source.kind === 'alternative' ? { ...source, kind: 'variant' } : source),
   };
 });

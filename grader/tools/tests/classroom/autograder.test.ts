@@ -5,8 +5,9 @@ import { devNull, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { builtTests, CourseError, courseRoot, KEY_FILE, loadManifest, officialKeyOf, recordPath } from '#grading';
-import { autograderFiles, hostedRequest, type Platform } from '../../classroom/autograder.ts';
+import { autograderFiles } from '../../classroom/autograder.ts';
 import { writeFiles } from '../../classroom/files.ts';
+import { hostedRequest, type Platform } from '../../classroom/hosted.ts';
 
 const top = mkdtempSync(join(tmpdir(), 'lockstep-autograder-'));
 afterAll(() => rmSync(top, { recursive: true }));

@@ -217,8 +217,9 @@ describe('a teacher', () => {
   });
 });
 
-test('every command has a case here', () => {
+test('every command has a case here', async () => {
   const kinds = [{}, { isStudentCopy: true }, { isCourseFolder: true }];
-  const names = kinds.flatMap((kind) => commandsOf(fakeContext(kind)).map((command) => command.name()));
+  const commands = await Promise.all(kinds.map((kind) => commandsOf(fakeContext(kind))));
+  const names = commands.flat().map((command) => command.name());
   expect(names.filter((name) => !tried.has(name))).toEqual([]);
 });

@@ -86,17 +86,6 @@ export function fakeContext(
     isRestarted: false,
     course: async () => sampleCourse,
     openJudge: async () => judge,
-    checker: refuse,
-    replayer: refuse,
-    lectures: refuse,
-    finder: refuse,
-    strength: refuse,
-    quiz: () => import('../../classroom/quiz/index.ts'),
-    courseFolder: refuse,
-    specification: refuse,
-    etcd: refuse,
-    classroom: refuse,
-    forStudents: refuse,
     ...changes,
     terminal: (changes.terminal as FakeTerminal | undefined) ?? new FakeTerminal(), // tests only ever give a fake one
   };

@@ -14,8 +14,6 @@ async function run(root: string, line: string) {
   const context = fakeContext({
     cwd: root,
     course: async () => ({ ...thisCourse(root), root }),
-    lectures: () => import('../../site/index.ts'),
-    finder: () => import('../../figures/until.ts'),
   });
   return [await main(line.split(' '), context), context.terminal.printed];
 }

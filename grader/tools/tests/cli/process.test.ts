@@ -49,7 +49,7 @@ test('a graded skeleton: points are missing, and the report says where to begin'
   expect(out).toContain('1. Read    labs/00-warm-up/README.md');
 });
 
-// The CLI's bundle contains no suite, so these commands also load source files (`tools/cli/start.ts`).
+// These commands load a suite into the main thread, where it must share the classes of the CLI's bundle.
 test('a counterexample is replayed in another process', async () => {
   onTestFinished(() => rmSync(join(cwd, '.lockstep'), { recursive: true, force: true }));
   const graded = await lockstep('grade 05 --variant nothing-stored --test votes-after-a-crash');

@@ -2,13 +2,15 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { halfWay, nodeErrors } from '#dev/sample-endings';
 import { type Ending, sampleReport } from '#dev/sample-reports';
 import { encodeTranscript, type Transcript } from '#engine';
-import { prepareDebugRun, type ReplayOutcome } from '#grading';
+import { type ReplayOutcome, replayTranscript } from '#grading';
 import { main } from '../../cli/main.ts';
 import { fakeContext, fakeJudge, graded } from './fakes.ts';
+
+vi.mock(import('../../../grading/judge/runs/replay.ts'), () => ({ replayTranscript: vi.fn() }));
 
 const transcript: Transcript = {
   lab: '01-lamport-clock',
@@ -35,10 +37,8 @@ beforeAll(() => {
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
 async function replay(flags: string, outcome: ReplayOutcome) {
-  const context = fakeContext({
-    cwd,
-    replayer: async () => ({ prepareDebugRun, replayTranscript: async () => outcome }),
-  });
+  vi.mocked(replayTranscript).mockResolvedValue(outcome);
+  const context = fakeContext({ cwd });
   const code = await main(`replay ${flags}`.split(' '), context);
   return { code, printed: context.terminal.printed };
 }
@@ -110,12 +110,9 @@ test.each([
 
 test('--open writes one page, and shows it', async () => {
   const opened: string[] = [];
+  vi.mocked(replayTranscript).mockResolvedValue({ kind: 'fails', counterexample, stale: false });
   const context = fakeContext({
     cwd,
-    replayer: async () => ({
-      prepareDebugRun,
-      replayTranscript: async () => ({ kind: 'fails', counterexample, stale: false }),
-    }),
     openInBrowser: async (file) => void opened.push(file),
   });
   expect(await main(['replay', 'run.lockstep', '--open'], context)).toBe(1);

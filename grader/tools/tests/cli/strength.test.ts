@@ -1,20 +1,23 @@
 /** `lockstep strength` from the command line to the page, with a fake judge. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { Files } from '#dev/tiny-course';
 import { loadManifest } from '#grading';
+import { checkLabs } from '../../check/check-lab.ts';
 import type { Context } from '../../cli/context.ts';
 import { main } from '../../cli/main.ts';
 import { entry, LAB, numbersJudge, strengthCourse } from '../strength/fixture.ts';
 import { fakeContext, sampleCourse } from './fakes.ts';
+
+vi.mock(import('../../check/check-lab.ts'), () => ({ checkLabs: vi.fn() }));
+vi.mock(import('../../check/generated.ts'), async (original) => ({ ...(await original()), outdatedIn: () => [] }));
 
 async function strength(root: string, flags = '', changes: Partial<Context> = {}) {
   let graded = 0;
   const context = fakeContext({
     cwd: root,
     course: async () => ({ ...sampleCourse, root, lab: async () => loadManifest(LAB, root) }),
-    strength: () => import('../../strength/index.ts'),
     openJudge: async () => numbersJudge(() => graded++),
     ...changes,
   });
@@ -83,16 +86,11 @@ test('Ctrl-C: exit 130, no page, and the results so far are saved', async () => 
 test('`check` says when the statistics are missing or stale, but does not fail', async () => {
   const root = strengthCourse();
   const check = async (verdicts = '# none') => {
+    vi.mocked(checkLabs).mockImplementation(async function* () {
+      yield { lab: LAB, lines: [], generated: new Map(), verdicts };
+    });
     const context = fakeContext({
       course: async () => ({ ...sampleCourse, root, lab: async () => loadManifest(LAB, root) }),
-      strength: () => import('../../strength/index.ts'),
-      checker: async () => ({
-        ...(await import('../../check/index.ts')),
-        outdatedIn: () => [],
-        async *checkLabs() {
-          yield { lab: LAB, lines: [], generated: new Map(), verdicts };
-        },
-      }),
     });
     return [await main(['check', '03'], context), context.terminal.printed];
   };

@@ -35,7 +35,6 @@ function student(line: string, hasTypeScript = true) {
     const context = fakeContext({
       isStudentCopy: true,
       course: async () => ({ ...sampleCourse, root, labs: async () => listLabs(root) }),
-      forStudents: () => import('../../classroom/for-students.ts'),
     });
     const code = await main(['update', to === '--undo' ? to : courseOf(versionOf(to))], context);
     return `${code} ${context.terminal.printed.replace(/\s+/g, ' ')}`;

@@ -55,7 +55,7 @@ const ruleOf: { readonly [test: string]: string } = { 'safe-law': 'safe', 'live-
 
 /** `before` is called before each program is graded. */
 export const numbersJudge = (before: (request: GradeRequest) => void = () => {}): Judge => ({
-  quiz: async () => undefined,
+  withWorker: async () => undefined,
   spectrum: async () => undefined,
   tests: async () => [],
   close: async () => {},

@@ -46,7 +46,7 @@ export function fakeJudge(answer: (request: GradeRequest) => GradeOutcome | Prom
       judge.requests.push(request);
       return answer(request);
     },
-    quiz: async () => undefined,
+    withWorker: async () => undefined,
     spectrum: async () => undefined,
     tests: async () => sampleReport({}).tests,
     async close() {

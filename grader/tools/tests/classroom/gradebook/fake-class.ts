@@ -18,7 +18,7 @@ vi.mock(import('../../../classroom/grading/version.ts'), async (original) => ({
   ...(await original()),
   versionOf: () => 'version',
 }));
-vi.mock(import('#grading'), async (original) => ({
+vi.mock(import('../../../../grading/loader/cache-key.ts'), async (original) => ({
   ...(await original()),
   testKeysOf: async () => ({}),
 }));

@@ -42,7 +42,14 @@ export function classOf(programs: Iterable<readonly [string, Program]>): string 
 export async function quizIn(root: string, lab: string, { key = testKey, out = 'quiz', jobs = 1 } = {}) {
   const opened = await openQuiz(loadManifest(lab), { submissions: 'class', out }, { root, cwd: root });
   const { signal } = new AbortController();
-  const made = await writeQuiz({ ...opened, key, jobs, signal, openJudge: async () => openJudge(), onProgress() {} });
+  const made = await writeQuiz({
+    ...opened,
+    key,
+    jobs,
+    signal,
+    openJudge: async (options) => openJudge(options),
+    onProgress() {},
+  });
   if (made === undefined) throw new Error('interrupted');
   return { ...made, folder: opened.folder };
 }
