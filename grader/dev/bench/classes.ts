@@ -2,7 +2,8 @@
 import { existsSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { labFolders, makeTempFolder } from '#grading';
+import { labFolders } from '../../grading/loader/labs.ts';
+import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
 import { BEFORE, checkOut, timed } from '../support/commands.ts';
 import { correctClass, writeUploads } from '../support/correct-class.ts';
 import { copyCourse } from '../support/course-copy.ts';

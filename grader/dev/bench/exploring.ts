@@ -3,9 +3,13 @@
  * Times are user CPU time, because the machine may be busy.
  */
 
-import type { ProtocolCodecs, WorldModel } from '#engine';
-import { explore, LocalStates, type ModelCheck, property, SharedNode, Violation } from '#engine';
-import { anyJson } from '#grading';
+import { property, Violation } from '../../engine/checkers/property.ts';
+import { explore, type ModelCheck } from '../../engine/model-checker/explore.ts';
+import type { WorldModel } from '../../engine/model-checker/model.ts';
+import { LocalStates } from '../../engine/model-checker/nodes/local-states.ts';
+import { SharedNode } from '../../engine/simulator/current-node.ts';
+import type { ProtocolCodecs } from '../../engine/simulator/effects.ts';
+import { anyJson } from '../../grading/codec/index.ts';
 import { paxos } from '../support/models/paxos.ts';
 import { modelProgram } from '../support/models/program.ts';
 import type { ReferenceClasses } from '../support/reference-checker/reference-node.ts';

@@ -1,7 +1,7 @@
 /** What `handout` and `check` cost after a small change to the course. */
 import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeTempFolder } from '#grading';
+import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
 import { checkOut, timed } from '../support/commands.ts';
 import { copyCourse } from '../support/course-copy.ts';
 import { type Benchmark, cpuRatio } from './timing.ts';

@@ -1,6 +1,7 @@
 /** Times a lab's page in Chromium beside `lockstep grade` in a student copy, on the same wrong programs. */
 import type { Page } from 'playwright-core';
-import { labFolders, loadVariants } from '#grading';
+import { labFolders } from '../../grading/loader/labs.ts';
+import { loadVariants } from '../../grading/loader/load-variants.ts';
 import { launchChromium } from '../support/chromium.ts';
 import { started } from '../support/commands.ts';
 import { handInFiles, labFiles, openFiles, serveFiles, studentCopy } from '../support/lab-site.ts';

@@ -3,8 +3,9 @@
  * memoisation on histories that are small enough for it.
  */
 
-import type { CheckResult, Operation } from '#engine';
-import { checkLinearizable, keyValue } from '#engine';
+import { checkLinearizable } from '../../engine/checkers/consistency/check.ts';
+import type { CheckResult, Operation } from '../../engine/checkers/consistency/history.ts';
+import { keyValue } from '../../engine/checkers/consistency/models.ts';
 import { type HistoryPlan, type KeyedInput, legalHistory, withOneValueMoved } from '../support/random-histories.ts';
 import { referenceSearch } from '../support/reference-wing-gong.ts';
 import { type Benchmark, fixed, inTurn, type Say } from './timing.ts';

@@ -4,7 +4,8 @@
 import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { loadManifest, resolveLab } from '#grading';
+import { resolveLab } from '../../grading/loader/labs.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { BEFORE, checkOut, timed } from '../support/commands.ts';
 import { copyCourse, solve } from '../support/course-copy.ts';
 import { type Benchmark, fixed, median } from './timing.ts';

@@ -3,8 +3,9 @@
  */
 
 import type { Workload, WorldPlan } from '#course';
-import type { BuiltProgram } from '#grading';
-import { buildProgram, readProgram } from '#grading';
+import { readProgram } from '../../grading/loader/read-program.ts';
+import { buildProgram } from '../../grading/sandbox/build/build-program.ts';
+import type { BuiltProgram } from '../../grading/sandbox/build/program.ts';
 
 export const LAB = '01-lamport-clock';
 export const FILE = 'mutual-exclusion.ts';

@@ -5,9 +5,11 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { groupBy } from '#engine';
-import { courseRoot, loadVariants, makeTempFolder, removeTempFolder } from '#grading';
-import type { FaultSpan } from '#views';
+import { groupBy } from '../../engine/base/groups.ts';
+import { loadVariants } from '../../grading/loader/load-variants.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
+import { makeTempFolder, removeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
+import type { FaultSpan } from '../../views/reports/timeline.ts';
 import { started } from '../support/commands.ts';
 import { buildPorcupine } from './porcupine.ts';
 import type { Benchmark, Say } from './timing.ts';

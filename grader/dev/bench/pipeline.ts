@@ -2,20 +2,21 @@
  * Guest and judge on two cores against everything in one process without recording, and the bytes that an event takes
  * on its way from the guest to the judge.
  */
-import { blind, LiveBackend, Recorder, Writer } from '#engine';
-import {
-  allTests,
-  boundsOf,
-  buildProgram,
-  entriesIn,
-  gradeLocally,
-  loadSuite,
-  loadUnsandboxed,
-  makeWorld,
-  openJudge,
-  readProgram,
-  whereIn,
-} from '#grading';
+
+import { Writer } from '../../engine/base/bytes.ts';
+import { Recorder } from '../../engine/simulator/answers.ts';
+import { LiveBackend } from '../../engine/simulator/live-backend.ts';
+import { blind } from '../../engine/simulator/observer.ts';
+import { boundsOf, makeWorld } from '../../grading/course/make-world.ts';
+import { allTests } from '../../grading/course/suite.ts';
+import { entriesIn } from '../../grading/judge/lab/lab-files.ts';
+import { gradeLocally } from '../../grading/judge/workers/grade-locally.ts';
+import { openJudge } from '../../grading/judge/workers/open-judge.ts';
+import { loadSuite } from '../../grading/loader/load-suite.ts';
+import { readProgram } from '../../grading/loader/read-program.ts';
+import { buildProgram } from '../../grading/sandbox/build/build-program.ts';
+import { loadUnsandboxed } from '../../grading/sandbox/guest/load-unsandboxed.ts';
+import { whereIn } from '../../grading/sandbox/guest/where.ts';
 import { LAB } from './mutex-world.ts';
 import { type Benchmark, fixed, inTurn } from './timing.ts';
 

@@ -8,9 +8,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import type { History, Operation } from '#engine';
-import { checkLinearizable, keyValue } from '#engine';
-import { makeTempFolder } from '#grading';
+import { checkLinearizable } from '../../engine/checkers/consistency/check.ts';
+import type { History, Operation } from '../../engine/checkers/consistency/history.ts';
+import { keyValue } from '../../engine/checkers/consistency/models.ts';
+import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
 import type { KeyedInput } from '../support/random-histories.ts';
 import { type Benchmark, fixed, median, type Say } from './timing.ts';
 

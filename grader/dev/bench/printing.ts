@@ -1,7 +1,12 @@
 /** What printing costs a program that is graded. */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { courseRoot, type GradeReport, labFolders, makeTempFolder, type Program, readProgram } from '#grading';
+import type { GradeReport } from '../../grading/judge/report.ts';
+import { labFolders } from '../../grading/loader/labs.ts';
+import type { Program } from '../../grading/loader/program.ts';
+import { readProgram } from '../../grading/loader/read-program.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
+import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
 import { timed } from '../support/commands.ts';
 import { inEveryHandler, WHOLE_STATE } from '../support/printing.ts';
 import { type Benchmark, cpuRatio } from './timing.ts';

@@ -3,7 +3,7 @@
  * independently confirms the metrics that lab 03 grades, and shows which numbers each wrong reading of the rules would
  * give.
  */
-import { finish, mix, unit } from '#engine';
+import { finish, mix, unit } from '../../engine/base/draw.ts';
 
 export interface RumourOptions {
   readonly n: number;

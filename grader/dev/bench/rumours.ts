@@ -4,19 +4,16 @@
  * spread shows how many runs a tolerance needs.
  */
 
-import { LiveBackend } from '#engine';
-import {
-  allTests,
-  boundsOf,
-  buildProgram,
-  entriesIn,
-  judgeRun,
-  loadSuite,
-  loadUnsandboxed,
-  readProgram,
-  type StatisticalTest,
-  whereIn,
-} from '#grading';
+import { LiveBackend } from '../../engine/simulator/live-backend.ts';
+import { boundsOf } from '../../grading/course/make-world.ts';
+import { allTests, type StatisticalTest } from '../../grading/course/suite.ts';
+import { entriesIn } from '../../grading/judge/lab/lab-files.ts';
+import { judgeRun } from '../../grading/judge/runs/judge-run.ts';
+import { loadSuite } from '../../grading/loader/load-suite.ts';
+import { readProgram } from '../../grading/loader/read-program.ts';
+import { buildProgram } from '../../grading/sandbox/build/build-program.ts';
+import { loadUnsandboxed } from '../../grading/sandbox/guest/load-unsandboxed.ts';
+import { whereIn } from '../../grading/sandbox/guest/where.ts';
 import { type RumourOptions, simulateRumour } from './rumour-model.ts';
 import type { Benchmark } from './timing.ts';
 

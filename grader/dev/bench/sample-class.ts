@@ -1,7 +1,10 @@
 /** A class as a folder of submissions: solutions, alternatives, variants and ported variants. */
 import { join } from 'node:path';
-import { loadManifest, loadVariants, readProgram } from '#grading';
-import { portedVariantsOf, writeFiles } from '#tools';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { loadVariants } from '../../grading/loader/load-variants.ts';
+import { readProgram } from '../../grading/loader/read-program.ts';
+import { writeFiles } from '../../tools/classroom/files.ts';
+import { portedVariantsOf } from '../../tools/strength/ported-variants.ts';
 
 /**
  * Writes s001, s002, … and returns their names. `ownFiles`: a comment makes every file the student's own, as in a real

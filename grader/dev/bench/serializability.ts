@@ -1,5 +1,6 @@
 /** How the time of the checker for transactions grows with the history. */
-import { checkStrictlySerializable, type Transaction } from '#engine';
+import { checkStrictlySerializable } from '../../engine/checkers/serializability/check.ts';
+import type { Transaction } from '../../engine/checkers/serializability/history.ts';
 import { generatedHistory } from '../support/transactions.ts';
 import { type Benchmark, fixed, inTurn } from './timing.ts';
 

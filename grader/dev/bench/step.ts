@@ -3,9 +3,15 @@
  * same handlers: a heap and direct calls.
  */
 import type { Port } from '#contract';
-import { contextOf, enter, Folds, Heap, type HeapItem, LiveBackend, SharedNode, type StartBoot, World } from '#engine';
-import { compileProtocol, loadUnsandboxed } from '#grading';
 import { gc1OneHolder, gc2RequestOrder, gc3EveryRequestGranted, mutexProtocol } from '#lab/01-lamport-clock';
+import { Heap, type HeapItem } from '../../engine/base/heap.ts';
+import { Folds } from '../../engine/checkers/folds.ts';
+import { contextOf } from '../../engine/checkers/property.ts';
+import { enter, SharedNode } from '../../engine/simulator/current-node.ts';
+import { LiveBackend, type StartBoot } from '../../engine/simulator/live-backend.ts';
+import { World } from '../../engine/simulator/world.ts';
+import { compileProtocol } from '../../grading/course/compile-protocol.ts';
+import { loadUnsandboxed } from '../../grading/sandbox/guest/load-unsandboxed.ts';
 import { builtSolution, CLASS, FILE, NODES, plan, workload } from './mutex-world.ts';
 import { type Benchmark, fixed, inTurn } from './timing.ts';
 

@@ -1,6 +1,9 @@
 /** How often the diagram of a safety failure has all the events that it needs (`support/sufficiency.ts`). */
-import { labFolders, loadVariants, median } from '#grading';
-import { drawnEvents } from '#views';
+
+import { median } from '../../grading/judge/runs/tally.ts';
+import { labFolders } from '../../grading/loader/labs.ts';
+import { loadVariants } from '../../grading/loader/load-variants.ts';
+import { drawnEvents } from '../../views/diagram/key-events.ts';
 import { failureOfVariant } from '../support/sufficiency.ts';
 import type { Benchmark } from './timing.ts';
 

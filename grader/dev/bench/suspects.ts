@@ -1,7 +1,14 @@
 /** How often `hint --where` names a function that a variant has edited. */
 import { diffIndices } from 'node-diff3';
-import type { Judge, Program, Suspect, Variant } from '#grading';
-import { labFolders, loadVariants, median, openJudge, readProgram, suspectsIn } from '#grading';
+import type { Judge } from '../../grading/judge/api.ts';
+import { type Suspect, suspectsIn } from '../../grading/judge/lab/suspects.ts';
+import { median } from '../../grading/judge/runs/tally.ts';
+import { openJudge } from '../../grading/judge/workers/open-judge.ts';
+import { labFolders } from '../../grading/loader/labs.ts';
+import { loadVariants } from '../../grading/loader/load-variants.ts';
+import type { Program } from '../../grading/loader/program.ts';
+import { readProgram } from '../../grading/loader/read-program.ts';
+import type { Variant } from '../../grading/loader/variants.ts';
 import { type Benchmark, fixed, type Say } from './timing.ts';
 
 interface Result {

@@ -4,22 +4,20 @@
  */
 import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { CachedResults } from '#grading';
-import {
-  affectedTests,
-  allTests,
-  defaultWorkers,
-  diagnose,
-  isRemark,
-  listLabs,
-  loadManifest,
-  loadSuite,
-  loadVariants,
-  type Manifest,
-  openJudge,
-  readProgram,
-} from '#grading';
-import { isStale, topicOf, type WatchState, watchLab } from '#tools';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { isRemark } from '../../grading/course/rules-of.ts';
+import { allTests } from '../../grading/course/suite.ts';
+import type { CachedResults } from '../../grading/judge/api.ts';
+import { affectedTests } from '../../grading/judge/lab/affected.ts';
+import { defaultWorkers, openJudge } from '../../grading/judge/workers/open-judge.ts';
+import { listLabs } from '../../grading/loader/labs.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { loadSuite } from '../../grading/loader/load-suite.ts';
+import { loadVariants } from '../../grading/loader/load-variants.ts';
+import { readProgram } from '../../grading/loader/read-program.ts';
+import { diagnose } from '../../grading/sandbox/build/type-checker.ts';
+import { isStale, topicOf, type WatchState } from '../../tools/watch/state.ts';
+import { watchLab } from '../../tools/watch/watch.ts';
 import { copyCourse, solve } from '../support/course-copy.ts';
 import { type Benchmark, fixed, median } from './timing.ts';
 

@@ -1,7 +1,10 @@
 /** The CPU time for wrong programs, full runs and a class, compared with the commit that shrank every failing test. */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type GradeReport, labFolders, loadVariants, makeTempFolder, resolveLab } from '#grading';
+import type { GradeReport } from '../../grading/judge/report.ts';
+import { labFolders, resolveLab } from '../../grading/loader/labs.ts';
+import { loadVariants } from '../../grading/loader/load-variants.ts';
+import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
 import { checkOut, timed } from '../support/commands.ts';
 import { copyCourse } from '../support/course-copy.ts';
 import { writeClass } from './sample-class.ts';

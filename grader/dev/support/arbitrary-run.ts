@@ -1,7 +1,14 @@
 /** Runs of any shape, including impossible ones: diagrams and descriptions must accept them all. */
 import fc from 'fast-check';
 import type { Json } from '#contract';
-import { type Cause, type Ref, refOf, type TraceEffect, type TraceEvent, type WriteOp } from '#engine';
+import {
+  type Cause,
+  type Ref,
+  refOf,
+  type TraceEffect,
+  type TraceEvent,
+  type WriteOp,
+} from '../../engine/trace/events.ts';
 
 const node = fc.constantFrom('p1', 'p2', 'p3', 'n10', '节点', 'a-node-with-a-long-name', 'stranger');
 const text = fc.string({ unit: 'binary', maxLength: 30 });

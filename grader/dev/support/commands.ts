@@ -6,7 +6,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { courseRoot } from '#grading';
+import { courseRoot } from '../../grading/loader/root.ts';
 
 /** The commit before quick runs and the classroom tools. It has labs 00 to 04. */
 export const BEFORE = '30613a3';

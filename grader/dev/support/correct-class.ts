@@ -1,7 +1,9 @@
 /** A class of three, with different correct programs. */
 import { join } from 'node:path';
-import { loadVariants, type Program, readProgram } from '#grading';
-import { writeFiles } from '#tools';
+import { loadVariants } from '../../grading/loader/load-variants.ts';
+import type { Program } from '../../grading/loader/program.ts';
+import { readProgram } from '../../grading/loader/read-program.ts';
+import { writeFiles } from '../../tools/classroom/files.ts';
 
 /** Student id → program: the solution, and the first and the last alternative. */
 export function correctClass(lab: string): Map<string, Program> {

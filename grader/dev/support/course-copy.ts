@@ -4,8 +4,11 @@
 import { cpSync, mkdtempSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { courseRoot, loadManifest, logbookPath, solutionPath } from '#grading';
-import { linkPackages } from '#tools';
+import { solutionPath } from '../../grading/course/manifest.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { logbookPath } from '../../grading/loader/logbook.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
+import { linkPackages } from '../../tools/classroom/student-copy/trial.ts';
 
 /** Returns its folder, which the caller removes. */
 export function copyCourse(): string {

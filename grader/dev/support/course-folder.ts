@@ -1,7 +1,7 @@
 /** For tests of course folders: the course that `grader/docs/course-folder.md` describes. */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { kitRoot } from '#grading';
+import { kitRoot } from '../../grading/loader/root.ts';
 
 /** Adds the ABD register as the teacher's own lab 20, and the guide's course file, which changes lab 00's points. */
 export function followGuide(root: string): void {

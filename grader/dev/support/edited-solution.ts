@@ -1,6 +1,7 @@
 /** For tests that grade a lab's solution with small edits. */
 import { expect } from 'vitest';
-import { gradeLocally, type ProgramSource, readProgram } from '#grading';
+import { gradeLocally } from '../../grading/judge/workers/grade-locally.ts';
+import { type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
 
 export function gradingOf(lab: string) {
   /** `edits`: by file, what to replace. */

@@ -1,6 +1,12 @@
 /** Checks, by brute force, what the sentence about a history that is not linearizable claims. */
 import { expect } from 'vitest';
-import { type AnyModel, answeredAt, type CheckResult, type History, type Operation } from '#engine';
+import {
+  answeredAt,
+  type CheckResult,
+  type History,
+  type Operation,
+} from '../../engine/checkers/consistency/history.ts';
+import type { AnyModel } from '../../engine/checkers/consistency/model.ts';
 import { referenceSearch } from './reference-wing-gong.ts';
 
 export function expectConflict(

@@ -1,7 +1,7 @@
 /** Starts the system's Firefox, for tests. Playwright can drive only its own build, so this just opens a page. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { makeTempFolder } from '#grading';
+import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
 import { notInstalled, onPath } from './system-program.ts';
 
 export const findFirefox = (): string | undefined => onPath('firefox', 'firefox-esr');

@@ -1,6 +1,6 @@
 /** A run of any length, for tests: five nodes pass three tokens around. */
-import { refOf, type TraceEvent } from '#engine';
-import type { ShownRun } from '#views';
+import { refOf, type TraceEvent } from '../../engine/trace/events.ts';
+import type { ShownRun } from '../../views/viewer/space-time.ts';
 
 export function longRun(length: number): ShownRun {
   const nodes = ['p1', 'p2', 'p3', 'p4', 'p5'];

@@ -1,5 +1,5 @@
 /** For the tests and the benchmark of printing. */
-import type { Program } from '#grading';
+import type { Program } from '../../grading/loader/program.ts';
 
 /** Adds a statement to the start of every handler in the hand-in files, without moving any line. */
 export function inEveryHandler(program: Program, statement: string): Program {

@@ -1,7 +1,8 @@
 /** Histories for benchmarks and tests of the consistency checkers: legal ones, and the same with one value moved. */
 
-import type { RegisterInput } from '#engine';
-import { answeredAt, drawFrom, type History, type Operation } from '#engine';
+import { drawFrom } from '../../engine/base/draw.ts';
+import { answeredAt, type History, type Operation } from '../../engine/checkers/consistency/history.ts';
+import type { RegisterInput } from '../../engine/checkers/consistency/models.ts';
 
 export interface HistoryPlan {
   readonly clients: number;

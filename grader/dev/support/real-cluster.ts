@@ -1,6 +1,6 @@
 /** Starts `lockstep cluster` or `lockstep node` as a user does, and types commands into it. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { courseRoot } from '#grading';
+import { courseRoot } from '../../grading/loader/root.ts';
 import { type Running, started } from './commands.ts';
 
 export interface RealCluster extends Running {

@@ -3,8 +3,8 @@
  * nothing. For small histories.
  */
 
-import type { AnyModel } from '#engine';
-import { answeredAt, type History, type Operation } from '#engine';
+import { answeredAt, type History, type Operation } from '../../engine/checkers/consistency/history.ts';
+import type { AnyModel } from '../../engine/checkers/consistency/model.ts';
 
 /** `keeps`: whether `a` must come before `b`. Default: when `a` was answered before `b` was asked. */
 export function referenceSearch(

@@ -1,6 +1,14 @@
 /** Hand-written runs for tests: every call adds one event. */
 import type { Json, NodeId } from '#contract';
-import { type Cause, type Details, type NodeError, type Ref, refOf, type TraceEffect, type TraceEvent } from '#engine';
+import type { Details } from '../../engine/trace/details.ts';
+import {
+  type Cause,
+  type NodeError,
+  type Ref,
+  refOf,
+  type TraceEffect,
+  type TraceEvent,
+} from '../../engine/trace/events.ts';
 
 export const send = (to: NodeId, message: Json): TraceEffect => ({
   kind: 'send',

@@ -1,6 +1,18 @@
 /** Hand-written reports, for the tests of everything that shows reports. */
-import type { Counterexample, GradeReport, PartResult, PropertyResult, TestResult, Verdict } from '#grading';
-import { byImportance, failuresOf, pointsOf, severityOf, unstartedParts, withoutRun } from '#grading';
+
+import { severityOf } from '../../grading/judge/kinds/test-failure.ts';
+import { failuresOf } from '../../grading/judge/lab/failures.ts';
+import { byImportance, unstartedParts } from '../../grading/judge/lab/importance.ts';
+import { pointsOf } from '../../grading/judge/lab/score.ts';
+import type {
+  Counterexample,
+  GradeReport,
+  PartResult,
+  PropertyResult,
+  TestResult,
+  Verdict,
+} from '../../grading/judge/report.ts';
+import { withoutRun } from '../../grading/judge/runs/counterexample.ts';
 
 const partA = { id: 'A', title: 'Logical clock', bonus: false } as const;
 const partB = { id: 'B', title: 'Mutual exclusion', bonus: false } as const;

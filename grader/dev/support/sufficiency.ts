@@ -2,26 +2,23 @@
  * The drawn events of a counterexample are sufficient if replaying only those, along with the first boots and the
  * played nodes, makes the wrong program break the rule, but not the correct one.
  */
-import type { TraceEvent } from '#engine';
-import type { BuildCache, Counterexample, ProgramSource, Variant, WorldTest } from '#grading';
-import {
-  allTests,
-  backendOf,
-  boundsOf,
-  buildProgram,
-  entriesIn,
-  gradeLocally,
-  judgeRun,
-  loadManifest,
-  loadSuite,
-  loadUnsandboxed,
-  readProgram,
-  recordFailure,
-  rulesOf,
-  runOf,
-  whereIn,
-  withOnly,
-} from '#grading';
+import type { TraceEvent } from '../../engine/trace/events.ts';
+import { backendOf, boundsOf, type WorldTest } from '../../grading/course/make-world.ts';
+import { rulesOf, withOnly } from '../../grading/course/rules-of.ts';
+import { allTests } from '../../grading/course/suite.ts';
+import { entriesIn } from '../../grading/judge/lab/lab-files.ts';
+import type { Counterexample } from '../../grading/judge/report.ts';
+import { runOf } from '../../grading/judge/runs/counterexample.ts';
+import { judgeRun } from '../../grading/judge/runs/judge-run.ts';
+import { gradeLocally } from '../../grading/judge/workers/grade-locally.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { loadSuite } from '../../grading/loader/load-suite.ts';
+import { type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
+import type { Variant } from '../../grading/loader/variants.ts';
+import { type BuildCache, buildProgram } from '../../grading/sandbox/build/build-program.ts';
+import { loadUnsandboxed } from '../../grading/sandbox/guest/load-unsandboxed.ts';
+import { recordFailure } from '../../grading/sandbox/guest/needed.ts';
+import { whereIn } from '../../grading/sandbox/guest/where.ts';
 
 export interface VariantFailure {
   readonly counterexample: Counterexample;

@@ -1,5 +1,6 @@
 /** Generated histories of transactions, for the tests and the benchmark of the checker. */
-import { drawFrom, type Transaction } from '#engine';
+import { drawFrom } from '../../engine/base/draw.ts';
+import type { Transaction } from '../../engine/checkers/serializability/history.ts';
 
 type Op = Transaction['ops'][number];
 type Lists = Map<string, readonly string[]>;

@@ -3,8 +3,9 @@
  * them. Each takes the names of some of its stages, as in `npm run test:slow -- 05`; the default is all of them.
  */
 import { spawnSync } from 'node:child_process';
-import { kitRoot, labFolders } from '#grading';
-import { shortLab } from '#views';
+import { labFolders } from '../../grading/loader/labs.ts';
+import { kitRoot } from '../../grading/loader/root.ts';
+import { shortLab } from '../../views/reports/commands.ts';
 import { majors, secondMajor } from '../support/other-node.ts';
 import { browser, firefox, go, node, type Prerequisite, provide, python, redis, wine } from './prerequisites.ts';
 

@@ -4,8 +4,13 @@ import { protocolOf } from '#dev/model-checking/explored';
 import { bounds } from '#dev/model-checking/explored-run';
 import type { SmallProgram } from '#dev/model-checking/small-worlds';
 import { modelProgram } from '#dev/models/program';
-import { type Facts, LiveBackend, ScriptRunner, type Step, World, type WorldPlan } from '#engine';
+import { LiveBackend } from '../simulator/live-backend.ts';
 import { wanting } from '../simulator/observer.ts';
+import type { WorldPlan } from '../simulator/plan.ts';
+import type { Step } from '../simulator/script.ts';
+import { ScriptRunner } from '../simulator/script-runner.ts';
+import { World } from '../simulator/world.ts';
+import type { Facts } from '../trace/facts.ts';
 
 /** The outputs of the run. Throws if it does not finish. */
 export function simulate(

@@ -2,10 +2,18 @@
  * The parts that all generated functions share. The codec generates code instead of combining closures, because a step
  * of the simulator is little more than a check and a copy, and a closure per field costs three times as much.
  */
-import { REFUSED } from '#engine';
+import { REFUSED } from '../../engine/base/codec.ts';
 import * as json from './json.ts';
-import type { EnumShape, Field, NumberShape, Scalar, Shape, StringShape, UnionShape } from './shape.ts';
-import { tagValues } from './shape.ts';
+import {
+  type EnumShape,
+  type Field,
+  type NumberShape,
+  type Scalar,
+  type Shape,
+  type StringShape,
+  tagValues,
+  type UnionShape,
+} from './shape.ts';
 
 /** The names that generated code may use. They are parameters, because globals are slower and could be replaced. */
 const SCOPE = {

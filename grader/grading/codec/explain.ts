@@ -3,7 +3,7 @@
  * function has refused the value, so it may be slow. Both work from the same shape, so they apply the same rules.
  */
 
-import { nearest } from '#engine';
+import { nearest } from '../../engine/base/nearest.ts';
 import { own } from '../course/entry.ts';
 import { fieldsOf, quote, ruleOf } from './constraint.ts';
 import {

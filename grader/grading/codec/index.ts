@@ -7,14 +7,12 @@
  * 1.28 times the CPU time.
  */
 import type { TSchema } from '@sinclair/typebox';
-import { type Codec, REFUSED } from '#engine';
+import type { Codec } from '../../engine/base/codec.ts';
 import { Module } from './emit.ts';
 import { decodedInto, encoded } from './emit-bytes.ts';
 import { cloned, compared, copyInto } from './emit-copy.ts';
 import { explain } from './explain.ts';
 import { SIZE_MAX, shapeOf } from './shape.ts';
-
-export { type Codec, REFUSED };
 
 type Functions = Omit<Codec, 'refusal'>;
 

@@ -2,7 +2,8 @@
  * Functions for arbitrary JSON, used where a schema leaves the shape open, and the helpers of all generated functions.
  */
 import type { Json } from '#contract';
-import { Malformed, REFUSED, type Reader, type Writer } from '#engine';
+import { Malformed, type Reader, type Writer } from '../../engine/base/bytes.ts';
+import { REFUSED } from '../../engine/base/codec.ts';
 import { DEPTH_MAX } from './shape.ts';
 
 /**

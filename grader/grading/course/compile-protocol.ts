@@ -2,8 +2,9 @@
  * Compiles the schemas of a protocol. The guest and the judge each compile their own, since neither trusts the other.
  */
 import type { TSchema } from '@sinclair/typebox';
-import type { ProtocolCodecs, RoleCodecs } from '#engine';
-import { anyJson, type Codec, compileCodec } from '../codec/index.ts';
+import type { Codec } from '../../engine/base/codec.ts';
+import type { ProtocolCodecs, RoleCodecs } from '../../engine/simulator/effects.ts';
+import { anyJson, compileCodec } from '../codec/index.ts';
 import type { Protocol } from './suite.ts';
 
 const compiled = new WeakMap<Protocol, ProtocolCodecs>();

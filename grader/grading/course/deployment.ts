@@ -3,7 +3,9 @@
  * its `tests/cluster.ts`. No verdict depends on them.
  */
 import type { Json, NodeId } from '#contract';
-import type { NodePlan, RegisterInput, Rule } from '#engine';
+import type { RegisterInput } from '../../engine/checkers/consistency/models.ts';
+import type { Rule } from '../../engine/checkers/property.ts';
+import type { NodePlan } from '../../engine/simulator/plan.ts';
 import type { OptionRanges } from './option-ranges.ts';
 import type { RedisNodes } from './redis-service.ts';
 import type { Protocol } from './suite.ts';

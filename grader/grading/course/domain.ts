@@ -2,7 +2,9 @@
  * What a lab promises about its worlds, as data. The tests draw from it, the handout's table is generated from it, and
  * `check` fails if the tests never reach an end of a range.
  */
-import type { Draw, DrawKey, JsonTypes, ProtocolTypes, WorkloadRequest, WorldPlan } from '#engine';
+import type { Draw, DrawKey } from '../../engine/base/draw.ts';
+import type { WorkloadRequest, WorldPlan } from '../../engine/simulator/plan.ts';
+import type { JsonTypes, ProtocolTypes } from '../../engine/trace/facts.ts';
 import type { PlannedWorld } from './suite.ts';
 
 /** The part of a `PlannedWorld` that shows which requests its workload starts with. */

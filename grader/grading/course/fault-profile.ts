@@ -6,8 +6,9 @@
  * lab that uses a profile.
  */
 import type { Json, NodeId } from '#contract';
-import type { Draw, DrawKey, Fault, FilterAction, MessageFilter, MessageMatch, TriggeredFault } from '#engine';
-import { didYouMean } from '#engine';
+import type { Draw, DrawKey } from '../../engine/base/draw.ts';
+import { didYouMean } from '../../engine/base/nearest.ts';
+import type { Fault, FilterAction, MessageFilter, MessageMatch, TriggeredFault } from '../../engine/simulator/plan.ts';
 import { within } from './domain.ts';
 import { CourseError } from './errors.ts';
 

@@ -3,7 +3,9 @@
  * features meet, so each run of a storm draws its own mixture (swarm testing, Groce et al. 2012), and `check` fails if
  * two features never meet, or if one never meets a restart.
  */
-import type { Draw, JsonTypes, ProtocolTypes, WorldPlan } from '#engine';
+import type { Draw } from '../../engine/base/draw.ts';
+import type { WorldPlan } from '../../engine/simulator/plan.ts';
+import type { JsonTypes, ProtocolTypes } from '../../engine/trace/facts.ts';
 import type { FirstRequests } from './domain.ts';
 import type { Mixture, PlannedWorld, Storm } from './suite.ts';
 

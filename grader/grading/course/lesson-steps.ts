@@ -2,7 +2,7 @@
  * The steps of a lesson (A1, A2, …). Each has a `todo` in the skeleton, and checks that pass without the later steps.
  * Checks earn no points. They only tell a student how far they have got (`judge/lab/next-steps.ts`).
  */
-import type { Step } from '#engine';
+import type { Step } from '../../engine/simulator/script.ts';
 import type { LessonStep, PropertyTest, Rule, Scenario, StepCheck, Test } from './suite.ts';
 
 /** A scenario that exists only to check a step. Its run ends when its script does. */

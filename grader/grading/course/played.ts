@@ -1,6 +1,7 @@
 /** A workload that plays a node's peers: it makes random moves, and reacts to what its scripted nodes report. */
 import type { Json, NodeId } from '#contract';
-import type { AnyWorkload, Draw, WorkloadRequest } from '#engine';
+import type { Draw } from '../../engine/base/draw.ts';
+import type { AnyWorkload, WorkloadRequest } from '../../engine/simulator/plan.ts';
 
 export const times = <T>(count: number, make: (i: number) => T): T[] =>
   Array.from({ length: count }, (_, i) => make(i));

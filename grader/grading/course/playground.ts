@@ -3,15 +3,12 @@
  * No grade depends on it. Times are ms of virtual time.
  */
 import type { Json, NodeId } from '#contract';
-import {
-  type Action,
-  type AnyProperty,
-  type AnyWorkload,
-  FOREVER_MS,
-  type Transcript,
-  type WorldModel,
-  type WorldPlan,
-} from '#engine';
+import type { AnyProperty } from '../../engine/checkers/property.ts';
+import type { WorldModel } from '../../engine/model-checker/model.ts';
+import type { Action } from '../../engine/simulator/actions.ts';
+import { FOREVER_MS } from '../../engine/simulator/manual-world.ts';
+import type { AnyWorkload, WorldPlan } from '../../engine/simulator/plan.ts';
+import type { Transcript } from '../../engine/trace/transcript.ts';
 import { splitChoices, worldOf } from './make-world.ts';
 import type { ModelCheck, PlannedWorld, Protocol, Scenario, Storm, Test } from './suite.ts';
 

@@ -3,14 +3,10 @@
  * `RegisterRequest` and output a `RegisterReply` (`schemas.ts`). Requests and outputs of other types are ignored.
  */
 import type { Json, NodeId } from '#contract';
-import {
-  type AnyProperty,
-  linearizable,
-  type RegisterInput,
-  register,
-  type Workload,
-  type WorkloadStep,
-} from '#engine';
+import { type RegisterInput, register } from '../../engine/checkers/consistency/models.ts';
+import { linearizable } from '../../engine/checkers/consistent.ts';
+import type { AnyProperty } from '../../engine/checkers/property.ts';
+import type { Workload, WorkloadStep } from '../../engine/simulator/plan.ts';
 import type { RegisterReply, RegisterRequest } from './schemas.ts';
 import type { Rule } from './suite.ts';
 

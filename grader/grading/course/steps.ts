@@ -3,7 +3,8 @@
  * are ms of virtual time.
  */
 import type { Json, NodeId } from '#contract';
-import type { MessageMatch, Step, Watch } from '#engine';
+import type { MessageMatch } from '../../engine/simulator/plan.ts';
+import type { Step, Watch } from '../../engine/simulator/script.ts';
 
 export const ask = (node: NodeId, request: Json): Step => ({ kind: 'request', node, request });
 export const crash = (node: NodeId): Step => ({ kind: 'crash', node });

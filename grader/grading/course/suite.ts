@@ -5,24 +5,17 @@
 import { type TNull, type TSchema, Type } from '@sinclair/typebox';
 import type { Arbitrary } from 'fast-check';
 import type { Json } from '#contract';
-import type {
-  AnyProperty,
-  AnyWorkload,
-  Draw,
-  DrawPicture,
-  FactKind,
-  Facts,
-  PropertyContext,
-  Rule,
-  Step,
-  Substitutes,
-  WorldModel,
-  WorldPlan,
-} from '#engine';
-import { drawFrom, noSubstitutes, unscored } from '#engine';
+import { type Draw, drawFrom } from '../../engine/base/draw.ts';
+import { noSubstitutes, type Substitutes } from '../../engine/base/substitutes.ts';
+import { type AnyProperty, type PropertyContext, type Rule, unscored } from '../../engine/checkers/property.ts';
+import type { WorldModel } from '../../engine/model-checker/model.ts';
+import type { AnyWorkload, WorldPlan } from '../../engine/simulator/plan.ts';
+import type { Step } from '../../engine/simulator/script.ts';
+import type { FactKind, Facts } from '../../engine/trace/facts.ts';
+import type { DrawPicture } from '../../engine/trace/picture.ts';
 import { referenceName } from './manifest.ts';
 
-export type { Rule, RuleClass } from '#engine';
+export type { Rule, RuleClass } from '../../engine/checkers/property.ts';
 
 /** One class of a protocol: its file, and the schemas of what it exchanges with the application. */
 export interface Role<Request = TSchema, Output = TSchema, Status = TSchema> {

@@ -1,6 +1,7 @@
 /** Worlds in which only the program can break a tie, with `random()` or by comparing ids. */
 import type { NodeId } from '#contract';
-import type { JsonTypes, ProtocolTypes, WorldPlan } from '#engine';
+import type { WorldPlan } from '../../engine/simulator/plan.ts';
+import type { JsonTypes, ProtocolTypes } from '../../engine/trace/facts.ts';
 import { CourseError } from './errors.ts';
 
 /**

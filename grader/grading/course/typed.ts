@@ -5,8 +5,11 @@
  */
 import type { Static } from '@sinclair/typebox';
 import type { Json, NodeId } from '#contract';
-import type { MessageMatch, ProtocolTypes, Prune, Step, Watch, Workload, WorldPlan } from '#engine';
-import { type Fold, type Property, property } from '#engine';
+import { type Fold, type Property, property } from '../../engine/checkers/property.ts';
+import type { Prune } from '../../engine/model-checker/model.ts';
+import type { MessageMatch, Workload, WorldPlan } from '../../engine/simulator/plan.ts';
+import type { Step, Watch } from '../../engine/simulator/script.ts';
+import type { ProtocolTypes } from '../../engine/trace/facts.ts';
 import { type Domain, domain } from './domain.ts';
 import * as steps from './steps.ts';
 import type { Protocol, SingleMetricTest, StatisticalTest } from './suite.ts';

@@ -1,7 +1,11 @@
 /** The parts of the report's schema that describe a single run, and the helpers for all of it. */
 import { type Static, Type } from '@sinclair/typebox';
 import type { Json } from '#contract';
-import type { ClientLines, Cycle, Picture, Quorums, TraceEvent } from '#engine';
+import type { ClientLines } from '../../engine/trace/client-lines.ts';
+import type { Cycle } from '../../engine/trace/cycle.ts';
+import type { TraceEvent } from '../../engine/trace/events.ts';
+import type { Picture } from '../../engine/trace/picture.ts';
+import type { Quorums } from '../../engine/trace/quorums.ts';
 
 export const closed = { additionalProperties: false };
 export const nullable = <T extends Parameters<typeof Type.Union>[0][number]>(schema: T) =>

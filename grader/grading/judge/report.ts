@@ -4,7 +4,7 @@
  * renders it.
  */
 import { type Static, Type } from '@sinclair/typebox';
-import { ruleClasses } from '#engine';
+import { ruleClasses } from '../../engine/checkers/property.ts';
 import { Counterexample, closed, Ids, nullable, OpenedRun, oneOf, Where } from './report-schemas.ts';
 import { reasons, verdicts } from './verdict.ts';
 

@@ -3,7 +3,8 @@
  * `judgeRule` derives it from runs and model checks; a property test fails on its first wrong case. Code that needs the
  * reason must read `why`, never the sentence.
  */
-import type { AnyProperty, NodeError } from '#engine';
+import type { AnyProperty } from '../../engine/checkers/property.ts';
+import type { NodeError } from '../../engine/trace/events.ts';
 import type { Problem } from '../loader/program.ts';
 
 /**

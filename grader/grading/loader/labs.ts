@@ -1,7 +1,7 @@
 /** Lists the labs, and finds the one that the user typed. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { nearest } from '#engine';
+import { nearest } from '../../engine/base/nearest.ts';
 import { CourseError, UsageError } from '../course/errors.ts';
 import type { Manifest } from '../course/manifest.ts';
 import { loadManifest } from './load-manifest.ts';

@@ -3,7 +3,7 @@
  */
 import { join } from 'node:path';
 import { Ajv, type ErrorObject } from 'ajv';
-import { nearest } from '#engine';
+import { nearest } from '../../engine/base/nearest.ts';
 import { CourseError } from '../course/errors.ts';
 import { Manifest } from '../course/manifest.ts';
 import { readText } from './read-text.ts';

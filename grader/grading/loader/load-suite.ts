@@ -1,7 +1,9 @@
 /** Loads the public and the hidden tests of a lab, and checks them against its manifest. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type DrawPicture, nearest, ruleClasses } from '#engine';
+import { nearest } from '../../engine/base/nearest.ts';
+import { ruleClasses } from '../../engine/checkers/property.ts';
+import type { DrawPicture } from '../../engine/trace/picture.ts';
 import type { Domain } from '../course/domain.ts';
 import { CourseError } from '../course/errors.ts';
 import type { Features } from '../course/features.ts';

@@ -3,7 +3,7 @@
  * directly or through other own files. Any other file is never read, so a broken draft costs nothing.
  * Nothing here reads the disk, so a browser puts a program together in the same way.
  */
-import { isProgramPath } from '#engine';
+import { isProgramPath } from '../../engine/simulator/node-error-bytes.ts';
 import { type Manifest, referenceName } from '../course/manifest.ts';
 import { missingFile, type Problem, type Program, wholeFile } from './program.ts';
 import { SIZE_MAX, type TextFile } from './text-file.ts';

@@ -2,7 +2,7 @@
 import { type Dirent, existsSync, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { nearest } from '#engine';
+import { nearest } from '../../engine/base/nearest.ts';
 import { CourseError, UsageError } from '../course/errors.ts';
 import { givenFiles, givenPath, type Manifest, referenceName, solutionPath } from '../course/manifest.ts';
 import { loadManifest } from './load-manifest.ts';

@@ -5,8 +5,8 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { CachedResults } from '#grading';
-import { save } from '#grading';
+import type { CachedResults } from '../../grading/judge/api.ts';
+import { save } from '../../grading/loader/save.ts';
 
 export interface Capacity {
   readonly results: number;

@@ -1,7 +1,12 @@
 /** Checks that the skeleton earns nothing, and that the solution and every alternative earn everything. */
-import type { Alternative, GradeReport, ProgramSource, TestResult } from '#grading';
-import { affectedTests, readProgram } from '#grading';
-import { capSentences, gradeCommand, scoreWords } from '#views';
+
+import { affectedTests } from '../../grading/judge/lab/affected.ts';
+import type { GradeReport, TestResult } from '../../grading/judge/report.ts';
+import { type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
+import type { Alternative } from '../../grading/loader/variants.ts';
+import { gradeCommand } from '../../views/reports/commands.ts';
+import { capSentences } from '../../views/reports/deductions.ts';
+import { scoreWords } from '../../views/reports/text.ts';
 import { type LabCheck, rulesIn } from './lab-check.ts';
 import { correctLine, skeletonLine } from './verdicts.ts';
 

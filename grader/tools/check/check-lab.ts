@@ -3,9 +3,12 @@
  * caught by the test it names, and its score reflects how serious its mistake is.
  */
 import pLimit from 'p-limit';
-import type { Judge, JudgeOptions } from '#grading';
-import { loadManifest, loadSuite, loadVariants } from '#grading';
-import { plural } from '#views';
+import type { Judge } from '../../grading/judge/api.ts';
+import type { JudgeOptions } from '../../grading/judge/workers/open-judge.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { loadSuite } from '../../grading/loader/load-suite.ts';
+import { loadVariants } from '../../grading/loader/load-variants.ts';
+import { plural } from '../../views/reports/style.ts';
 import { checkPrograms, outcomeKey, type ProgramsRequest } from './check-programs.ts';
 import { courseText, type Generated } from './generated.ts';
 import { judgedText } from './histories/index.ts';

@@ -1,10 +1,13 @@
 /** Checks a lab's playground: no move makes a correct program fail, and every challenge can be won. */
 import { isDeepStrictEqual } from 'node:util';
-import { decodeTranscript, encodeTranscript } from '#engine';
-import type { Alternative, BuiltProgram, ProgramSource } from '#grading';
-import { loadPlayground, readProgram, replayTranscript } from '#grading';
-import { panelsFile } from '#views';
-import { buildFor, type LoadedLab, loadLab } from '../playground/index.ts';
+import { decodeTranscript, encodeTranscript } from '../../engine/trace/transcript.ts';
+import { replayTranscript } from '../../grading/judge/runs/replay.ts';
+import { loadPlayground } from '../../grading/loader/load-playground.ts';
+import { type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
+import type { Alternative } from '../../grading/loader/variants.ts';
+import type { BuiltProgram } from '../../grading/sandbox/build/program.ts';
+import { panelsFile } from '../../views/picture/panels-file.ts';
+import { buildFor, type LoadedLab, loadLab } from '../playground/load-lab.ts';
 import { followPath, playAtRandom } from '../playground/players.ts';
 import type { LabCheck } from './lab-check.ts';
 

@@ -2,8 +2,12 @@
  * Checks that a lab's points say how serious a mistake is: unsafe programs score low, programs that give up score
  * lower still, and programs that are safe and live score high.
  */
-import type { Duty, GradeReport, Manifest, PropertyResult, Rule, Test, Variant } from '#grading';
-import { isRemark, pointsOf, rulesOf, safetyCapOf } from '#grading';
+import type { Duty, Manifest } from '../../grading/course/manifest.ts';
+import { isRemark, rulesOf } from '../../grading/course/rules-of.ts';
+import type { Rule, Test } from '../../grading/course/suite.ts';
+import { pointsOf, safetyCapOf } from '../../grading/judge/lab/score.ts';
+import type { GradeReport, PropertyResult } from '../../grading/judge/report.ts';
+import type { Variant } from '../../grading/loader/variants.ts';
 import { type Caught, type LabCheck, rulesIn, sourceOf } from './lab-check.ts';
 
 /** All in points. The bounds on scores leave out the bonus. */

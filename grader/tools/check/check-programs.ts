@@ -1,26 +1,18 @@
 /** The part of `check` that runs programs, and so takes nearly all of its time. It is cached at two levels. */
 
-import type { Judge, Manifest, ProgramSource } from '#grading';
-import {
-  allTests,
-  CourseError,
-  cacheKeyOf,
-  codeHash,
-  correctPrograms,
-  courseRoot,
-  domainEntry,
-  graderSources,
-  knownPrograms,
-  loadManifest,
-  loadStepEdits,
-  loadSuite,
-  loadVariants,
-  modulesOf,
-  playgroundEntry,
-  readProgram,
-  testKeysOf,
-  UsageError,
-} from '#grading';
+import { CourseError, UsageError } from '../../grading/course/errors.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { allTests } from '../../grading/course/suite.ts';
+import type { Judge } from '../../grading/judge/api.ts';
+import { correctPrograms } from '../../grading/judge/runs/correct-programs.ts';
+import { cacheKeyOf, codeHash, graderSources, testKeysOf } from '../../grading/loader/cache-key.ts';
+import { modulesOf } from '../../grading/loader/hash.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { playgroundEntry } from '../../grading/loader/load-playground.ts';
+import { domainEntry, loadSuite } from '../../grading/loader/load-suite.ts';
+import { loadStepEdits, loadVariants } from '../../grading/loader/load-variants.ts';
+import { knownPrograms, type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
 import { type Capacity, readCache, readOutcome, writeCache, writeOutcome } from '../cache/index.ts';
 import { checkAlternative, checkSkeleton, checkSolution } from './check-correct.ts';
 import { checkPlayground } from './check-playground.ts';

@@ -1,6 +1,14 @@
 /** Checks how far a lab's storms reach: which worlds they can draw, and which unexpected mistakes they find. */
-import type { CorrectPrograms, Test, Variant } from '#grading';
-import { coverageOf, featureProblems, loadDomain, partOf, runsOf, withoutRemarks, worldOf } from '#grading';
+
+import { coverageOf } from '../../grading/course/domain.ts';
+import { featureProblems } from '../../grading/course/features.ts';
+import { worldOf } from '../../grading/course/make-world.ts';
+import { partOf, withoutRemarks } from '../../grading/course/rules-of.ts';
+import type { Test } from '../../grading/course/suite.ts';
+import { runsOf } from '../../grading/judge/lab/judge-tests.ts';
+import type { CorrectPrograms } from '../../grading/judge/runs/correct-programs.ts';
+import { loadDomain } from '../../grading/loader/load-suite.ts';
+import type { Variant } from '../../grading/loader/variants.ts';
 import { type LabCheck, sourceOf } from './lab-check.ts';
 
 /** Of the variants that once escaped a blind trial, the percentage that storms must catch without any scenario. */

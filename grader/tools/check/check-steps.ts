@@ -1,16 +1,11 @@
 /** Checks that a lab's lesson, todos and step checks agree, and that each check tells its step from the one before. */
-import type { LessonStep, ProgramSource } from '#grading';
-import {
-  courseRoot,
-  loadStepEdits,
-  loadSuite,
-  partOfStep,
-  readProgram,
-  stepInHeading,
-  stepsEntry,
-  stepsOf,
-  stepTodosIn,
-} from '#grading';
+
+import { partOfStep, stepInHeading, stepsOf, stepTodosIn } from '../../grading/course/lesson-steps.ts';
+import type { LessonStep } from '../../grading/course/suite.ts';
+import { loadSuite, stepsEntry } from '../../grading/loader/load-suite.ts';
+import { loadStepEdits } from '../../grading/loader/load-variants.ts';
+import { type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
 import { courseText } from './generated.ts';
 import type { LabCheck } from './lab-check.ts';
 

@@ -2,10 +2,20 @@
  * Checks one known-wrong program: the test that it names catches it, so does a quick run, and its counterexample is fit
  * to be shown.
  */
-import { decodeTranscript, fromBase64 } from '#engine';
-import type { CorrectPrograms, Counterexample, GradeReport, Variant } from '#grading';
-import { accused, affectedTests, isRemark, readProgram, replayTranscript } from '#grading';
-import { countRepeats, gradeCommand, plainPage, shown as printable, renderText } from '#views';
+
+import { fromBase64 } from '../../engine/base/base64.ts';
+import { decodeTranscript } from '../../engine/trace/transcript.ts';
+import { isRemark } from '../../grading/course/rules-of.ts';
+import { affectedTests } from '../../grading/judge/lab/affected.ts';
+import type { Counterexample, GradeReport } from '../../grading/judge/report.ts';
+import { accused, type CorrectPrograms } from '../../grading/judge/runs/correct-programs.ts';
+import { replayTranscript } from '../../grading/judge/runs/replay.ts';
+import { readProgram } from '../../grading/loader/read-program.ts';
+import type { Variant } from '../../grading/loader/variants.ts';
+import { gradeCommand } from '../../views/reports/commands.ts';
+import { countRepeats } from '../../views/reports/layout.ts';
+import { plainPage, shown as printable } from '../../views/reports/style.ts';
+import { renderText } from '../../views/reports/text.ts';
 import { type Caught, type LabCheck, rulesIn, sourceOf } from './lab-check.ts';
 import { variantLine } from './verdicts.ts';
 

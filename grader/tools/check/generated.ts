@@ -1,6 +1,7 @@
 /** Compares the files that `check` generates with those in the course. */
 import { join } from 'node:path';
-import { courseRoot, readText } from '#grading';
+import { readText } from '../../grading/loader/read-text.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
 
 /** Path from the root of the course → the text that the file should have. */
 export type Generated = ReadonlyMap<string, string>;

@@ -1,5 +1,11 @@
 /** What the steps of `check` share while they run one lab's programs. */
-import type { Asked, GradeReport, Manifest, ProgramSource, PropertyResult, Test, Variant } from '#grading';
+
+import type { Manifest } from '../../grading/course/manifest.ts';
+import type { Test } from '../../grading/course/suite.ts';
+import type { Asked } from '../../grading/judge/api.ts';
+import type { GradeReport, PropertyResult } from '../../grading/judge/report.ts';
+import type { ProgramSource } from '../../grading/loader/read-program.ts';
+import type { Variant } from '../../grading/loader/variants.ts';
 
 export interface CheckLine {
   readonly ok: boolean;

@@ -5,20 +5,15 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  allTests,
-  courseRoot,
-  loadManifest,
-  loadSuite,
-  loadVariants,
-  rulesOf,
-  type Scenario,
-  skeletonProblems,
-  solutionPath,
-  staleSkeletons,
-  suiteEntries,
-  variantProblems,
-} from '#grading';
+import { solutionPath } from '../../grading/course/manifest.ts';
+import { rulesOf } from '../../grading/course/rules-of.ts';
+import { allTests, type Scenario } from '../../grading/course/suite.ts';
+import { skeletonProblems } from '../../grading/loader/carry-over.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { loadSuite, suiteEntries } from '../../grading/loader/load-suite.ts';
+import { loadVariants, variantProblems } from '../../grading/loader/load-variants.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
+import { staleSkeletons } from '../../grading/loader/skeletons.ts';
 import { weightProblems } from './check-points.ts';
 import { stepProblems } from './check-steps.ts';
 

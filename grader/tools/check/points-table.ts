@@ -1,5 +1,8 @@
 /** The tables in a specification that give each rule's class and points, and each part's duties. */
-import { basesOf, type Manifest, type Rule, type Test } from '#grading';
+
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { basesOf } from '../../grading/course/rules-of.ts';
+import type { Rule, Test } from '../../grading/course/suite.ts';
 import { isCostOrConvention, rulesById } from './check-points.ts';
 
 const columns: readonly (readonly [head: string, has: (rule: Rule) => boolean])[] = [

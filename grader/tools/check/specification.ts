@@ -2,19 +2,14 @@
  * The generated text of a lab's specification, `spec.md`: the tables of points and of the domain, and a quote under
  * each rule's heading. It comes from the code that grades, so that the two cannot drift apart.
  */
-import type { AnyProperty } from '#engine';
-import {
-  allTests,
-  domainTable,
-  loadDomain,
-  loadManifest,
-  loadSuite,
-  type Manifest,
-  type Rule,
-  rulesOf,
-  type Test,
-} from '#grading';
-import { shortLab } from '#views';
+import type { AnyProperty } from '../../engine/checkers/property.ts';
+import { domainTable } from '../../grading/course/domain.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { rulesOf } from '../../grading/course/rules-of.ts';
+import { allTests, type Rule, type Test } from '../../grading/course/suite.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { loadDomain, loadSuite } from '../../grading/loader/load-suite.ts';
+import { shortLab } from '../../views/reports/commands.ts';
 import { pointsTable } from './points-table.ts';
 
 const WIDTH = 120;

@@ -2,8 +2,9 @@
  * A lab's verdicts.txt, which has one line for each known program. A refactoring leaves the file as it is, and any
  * other change shows in its diff. So a line has only numbers and ids: no rule texts, and no line numbers.
  */
-import type { Counterexample, GradeReport, TestResult } from '#grading';
-import { count, plural, shortLab } from '#views';
+import type { Counterexample, GradeReport, TestResult } from '../../grading/judge/report.ts';
+import { shortLab } from '../../views/reports/commands.ts';
+import { count, plural } from '../../views/reports/style.ts';
 import { bestCase } from './check-points.ts';
 import type { Caught } from './lab-check.ts';
 

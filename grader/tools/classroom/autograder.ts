@@ -1,8 +1,10 @@
 /** Builds the files that a teacher uploads to Gradescope, PrairieLearn or Classroom 50. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Manifest } from '#grading';
-import { CourseError, courseRoot, KEY_FILE, readCourseKey } from '#grading';
+import { CourseError } from '../../grading/course/errors.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { KEY_FILE, readCourseKey } from '../../grading/loader/course-key.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
 import { type Content, type Files, inside, zipOf } from './files.ts';
 import { hashOf } from './grading/version.ts';
 import { json, ourNodes, type Platform } from './hosted.ts';

@@ -3,7 +3,8 @@ import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import { parse } from 'csv-parse/sync';
 import { stringify } from 'csv-stringify/sync';
-import { describeFileError, UsageError } from '#grading';
+import { UsageError } from '../../grading/course/errors.ts';
+import { describeFileError } from '../../grading/loader/save.ts';
 
 export type Cell = string | number | undefined;
 

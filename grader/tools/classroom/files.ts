@@ -16,7 +16,8 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { ZipFile } from 'yazl';
-import { describeFileError, discard, draftFor, removeBelow, save, UsageError } from '#grading';
+import { UsageError } from '../../grading/course/errors.ts';
+import { describeFileError, discard, draftFor, removeBelow, save } from '../../grading/loader/save.ts';
 
 export type Content = string | Buffer;
 /** Path, with `/` as the separator → content. */

@@ -1,17 +1,15 @@
 /** Grades one submission on Gradescope, PrairieLearn or Classroom 50, in the autograder that a teacher uploaded. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { GradeRequest, Manifest } from '#grading';
-import {
-  CourseError,
-  KEY_FILE,
-  officialKeyOf,
-  readCourseKey,
-  readRecord,
-  readText,
-  wholeFile,
-  withGiven,
-} from '#grading';
+import { CourseError } from '../../grading/course/errors.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import type { GradeRequest } from '../../grading/judge/api.ts';
+import { officialKeyOf } from '../../grading/judge/lab/official.ts';
+import { KEY_FILE, readCourseKey } from '../../grading/loader/course-key.ts';
+import { wholeFile } from '../../grading/loader/program.ts';
+import { withGiven } from '../../grading/loader/read-program.ts';
+import { readText } from '../../grading/loader/read-text.ts';
+import { readRecord } from '../../grading/loader/student-copy.ts';
 import type { Files } from './files.ts';
 import {
   classroom50Result,

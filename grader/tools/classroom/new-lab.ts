@@ -1,7 +1,11 @@
 /** Starts a new lab as a copy of `example/`: Chang and Roberts' election on a ring. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { courseRoot, isDraft, kitRoot, LAB_FOLDER, labFolders, listFolder, UsageError } from '#grading';
+import { UsageError } from '../../grading/course/errors.ts';
+import { listFolder } from '../../grading/loader/clutter.ts';
+import { LAB_FOLDER, labFolders } from '../../grading/loader/labs.ts';
+import { courseRoot, kitRoot } from '../../grading/loader/root.ts';
+import { isDraft } from '../../grading/loader/save.ts';
 import { writeFiles } from './files.ts';
 
 /** Returns the paths written. If it throws a UsageError, nothing has been overwritten. */

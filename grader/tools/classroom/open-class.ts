@@ -1,6 +1,10 @@
 /** Reads and checks everything that `class` needs before it grades. */
-import { type Manifest, UsageError, withParts } from '#grading';
-import { COURSE_FILE, formatTime, GAP_MAX } from '../course-file/index.ts';
+
+import { UsageError } from '../../grading/course/errors.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { withParts } from '../../grading/loader/student-copy.ts';
+import { COURSE_FILE } from '../course-file/entries.ts';
+import { formatTime, GAP_MAX } from '../course-file/time.ts';
 import { type FreeDays, latenessOf } from './gradebook/lateness.ts';
 import { freeDaysIn } from './gradebook/people.ts';
 import { assertSparesInputs, type OpenUploads, openUploads, type UploadOptions, type Where } from './open-uploads.ts';

@@ -1,8 +1,11 @@
 /** Finds the program that counts for each student, from the uploads, the roster and the adjustments. */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { type Manifest, UsageError } from '#grading';
-import { type Assignment, assignmentOf, type CourseFile, loadCourseFile, type Time } from '../course-file/index.ts';
+import { UsageError } from '../../grading/course/errors.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { type Assignment, assignmentOf } from '../course-file/assignments.ts';
+import { type CourseFile, loadCourseFile } from '../course-file/course-file.ts';
+import type { Time } from '../course-file/time.ts';
 import { isWithin, shownFrom } from './files.ts';
 import { type Adjustment, adjustmentsFor, lastOf } from './gradebook/adjustments.ts';
 import { type Terms, termsOf } from './gradebook/lateness.ts';

@@ -1,6 +1,7 @@
 /** Describes the files that `class` has written, and what to do with each. */
-import { plural } from '#views';
-import type { GradedClass, OpenClass } from '../classroom/index.ts';
+import { plural } from '../../views/reports/style.ts';
+import type { GradedClass } from '../classroom/class.ts';
+import type { OpenClass } from '../classroom/open-class.ts';
 
 type Line = readonly [name: string, words: string];
 

@@ -1,6 +1,6 @@
 /** Defines the commands for running a class. */
 import { InvalidArgumentError, Option } from 'commander';
-import type { Platform } from '../classroom/index.ts';
+import type { Platform } from '../classroom/hosted.ts';
 import { labAndPart } from '../course-file/assignment-name.ts';
 import { parseTime, type Time } from '../course-file/time.ts';
 import type { ClassArguments } from './commands/class.ts';

@@ -1,8 +1,10 @@
 /** What `lockstep cluster` prints while it runs a batch job. */
 import { join, resolve } from 'node:path';
-import { type BatchJob, save } from '#grading';
-import { count, programFlags, shortLab } from '#views';
-import { differenceOf, runBatch } from '../cluster/index.ts';
+import type { BatchJob } from '../../grading/course/deployment.ts';
+import { save } from '../../grading/loader/save.ts';
+import { programFlags, shortLab } from '../../views/reports/commands.ts';
+import { count } from '../../views/reports/style.ts';
+import { differenceOf, runBatch } from '../cluster/batch.ts';
 import { narrate } from './cluster-console.ts';
 import type { Running } from './cluster-screen.ts';
 import type { Context } from './context.ts';

@@ -1,9 +1,17 @@
 /** The console of a running cluster: a live screen in a terminal, and lines of text elsewhere. */
 import { once } from 'node:events';
 import type { NodeId } from '#contract';
-import { message } from '#engine';
-import { hang, programFlags, renderProblems, shortLab, shown, sourceFolder, styleOf } from '#views';
-import { Clients, type Cluster, callRedis, type Failure, replaceLogs, Shell } from '../cluster/index.ts';
+import { message } from '../../engine/trace/short.ts';
+import { programFlags, shortLab, sourceFolder } from '../../views/reports/commands.ts';
+import { hang } from '../../views/reports/layout.ts';
+import { renderProblems } from '../../views/reports/problems.ts';
+import { shown, styleOf } from '../../views/reports/style.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { Failure } from '../cluster/node-process.ts';
+import { callRedis } from '../cluster/redis/call.ts';
+import { replaceLogs } from '../cluster/replace.ts';
+import { Clients } from '../cluster/sharded/clients.ts';
+import { Shell } from '../cluster/shell.ts';
 import { connectCommand, openClusterScreen, type Running, tableOf } from './cluster-screen.ts';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';

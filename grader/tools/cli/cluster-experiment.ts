@@ -1,21 +1,20 @@
 /** What `lockstep cluster --experiment` runs and prints. */
 import { join, resolve } from 'node:path';
-import { type ProgramSource, type RedisExperiment, save } from '#grading';
-import { type ExperimentReport, renderExperiment, renderExperimentPage, shortLab, type Trial } from '#views';
+import type { RedisExperiment } from '../../grading/course/redis-service.ts';
+import type { ProgramSource } from '../../grading/loader/read-program.ts';
+import { save } from '../../grading/loader/save.ts';
+import { shortLab } from '../../views/reports/commands.ts';
 import {
-  Cluster,
-  type ClusterPlan,
-  findRealRedis,
-  type LabCluster,
-  NotWorking,
-  planCluster,
-  runTrial,
-  type Subject,
-  startLabRedis,
-  startLabStore,
-  startRealRedis,
-  WAIT,
-} from '../cluster/index.ts';
+  type ExperimentReport,
+  renderExperiment,
+  renderExperimentPage,
+  type Trial,
+} from '../../views/reports/experiment.ts';
+import { Cluster } from '../cluster/cluster.ts';
+import { type LabCluster, startLabRedis, startLabStore } from '../cluster/experiment/lab-subjects.ts';
+import { findRealRedis, startRealRedis } from '../cluster/experiment/real-redis.ts';
+import { NotWorking, runTrial, type Subject, WAIT } from '../cluster/experiment/trial.ts';
+import { type ClusterPlan, planCluster } from '../cluster/plan.ts';
 import { describeFailure } from './cluster-console.ts';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';

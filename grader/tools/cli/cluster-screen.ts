@@ -1,10 +1,17 @@
 /** The screen of a running cluster: a table of its nodes, recent messages, and a line to type commands into. */
 import { PassThrough } from 'node:stream';
 import type { Json } from '#contract';
-import { short, status as statusWords, widthOf } from '#engine';
-import type { BuiltProgram, Problem } from '#grading';
-import { clip, count, ends, padEnd, programName, type Style, shortLab, shown, styleOf } from '#views';
-import type { Clients, Cluster, Gateway, Sessions } from '../cluster/index.ts';
+import { short, status as statusWords } from '../../engine/trace/short.ts';
+import { widthOf } from '../../engine/trace/text.ts';
+import type { Problem } from '../../grading/loader/program.ts';
+import type { BuiltProgram } from '../../grading/sandbox/build/program.ts';
+import { programName, shortLab } from '../../views/reports/commands.ts';
+import { clip, ends, padEnd } from '../../views/reports/layout.ts';
+import { count, type Style, shown, styleOf } from '../../views/reports/style.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { Gateway } from '../cluster/gateway/gateway-process.ts';
+import type { Sessions } from '../cluster/gateway/sessions.ts';
+import type { Clients } from '../cluster/sharded/clients.ts';
 import type { Terminal } from './terminal.ts';
 
 const FRAME_MS = 100;

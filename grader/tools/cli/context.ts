@@ -1,7 +1,12 @@
 /**
  * Everything a command needs from outside. Tests pass a fake terminal and a fake judge (`tools/tests/cli/fakes.ts`).
  */
-import type { Judge, JudgeOptions, Manifest, Program, ProgramSource } from '#grading';
+
+import type { Manifest } from '../../grading/course/manifest.ts';
+import type { Judge } from '../../grading/judge/api.ts';
+import type { JudgeOptions } from '../../grading/judge/workers/open-judge.ts';
+import type { Program } from '../../grading/loader/program.ts';
+import type { ProgramSource } from '../../grading/loader/read-program.ts';
 import type { ExitCode } from './exit.ts';
 import type { Terminal } from './terminal.ts';
 

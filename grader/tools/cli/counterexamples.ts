@@ -1,8 +1,8 @@
 /** Saves a report's counterexamples for `replay`, in .lockstep/ under the working directory. */
 import { resolve } from 'node:path';
-import type { GradeReport } from '#grading';
-import { save } from '#grading';
-import { transcriptPath } from '#views';
+import type { GradeReport } from '../../grading/judge/report.ts';
+import { save } from '../../grading/loader/save.ts';
+import { transcriptPath } from '../../views/reports/commands.ts';
 
 export type Saved =
   | { readonly kind: 'saved'; readonly files: readonly string[] }

@@ -1,6 +1,9 @@
 /** Defines `init` and `adopt`, and prepares a course folder for every other command. */
-import { foldersAround, isStudentCopy, UsageError } from '#grading';
-import { quoted } from '#views';
+
+import { UsageError } from '../../grading/course/errors.ts';
+import { foldersAround } from '../../grading/loader/root.ts';
+import { isStudentCopy } from '../../grading/loader/student-copy.ts';
+import { quoted } from '../../views/reports/commands.ts';
 import type { Context } from './context.ts';
 import type { Commands } from './flags.ts';
 import { listing, paragraph } from './say.ts';

@@ -2,7 +2,7 @@
 import inspector from 'node:inspector';
 import process from 'node:process';
 import { setTimeout } from 'node:timers/promises';
-import { UsageError } from '#grading';
+import { UsageError } from '../../grading/course/errors.ts';
 
 /** A debugger places breakpoints in the background, and never says when it is done. A run would often end first. */
 const BREAKPOINTS_MS = 1000;

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { availableParallelism, totalmem } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
-import { save } from '#grading';
+import { save } from '../../grading/loader/save.ts';
 import type { Context } from './context.ts';
 
 export type Diagnosis =

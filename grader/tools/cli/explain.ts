@@ -1,8 +1,8 @@
 /** Turns every error into an exit code and a message: what went wrong, whose mistake it is, and what to do. */
 import { tmpdir } from 'node:os';
 import { CommanderError } from 'commander';
-import { describeFileError } from '#grading';
-import { shown } from '#views';
+import { describeFileError } from '../../grading/loader/save.ts';
+import { shown } from '../../views/reports/style.ts';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';
 

@@ -1,7 +1,9 @@
 /** Parses and validates the values of flags. */
 import { Argument, type Command, CommanderError, type CommandOptions, InvalidArgumentError, Option } from 'commander';
-import type { ProgramSource } from '#grading';
-import { checkedKey, isDay, type OfficialKey, officialKeyOf, readCourseKey } from '#grading';
+import { type OfficialKey, officialKeyOf } from '../../grading/judge/lab/official.ts';
+import { checkedKey, readCourseKey } from '../../grading/loader/course-key.ts';
+import { isDay } from '../../grading/loader/day.ts';
+import type { ProgramSource } from '../../grading/loader/read-program.ts';
 import type { Platform } from '../classroom/hosted.ts';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';

@@ -2,9 +2,11 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { failedBefore, type Manifest, type ProgramSource } from '#grading';
-import { pageAssets, type Served, type Serving, serve } from '../lab-page/index.ts';
-import { type LoadedLab, loadLab } from '../playground/index.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { failedBefore } from '../../grading/loader/logbook.ts';
+import type { ProgramSource } from '../../grading/loader/read-program.ts';
+import { pageAssets, type Served, type Serving, serve } from '../lab-page/serve.ts';
+import { type LoadedLab, loadLab } from '../playground/load-lab.ts';
 import type { Context } from './context.ts';
 import { readLogbook } from './logbook-file.ts';
 

@@ -1,6 +1,6 @@
 /** Defines the `lectures` and `show` commands. */
 import { type Command, Option } from 'commander';
-import { didYouMean } from '#engine';
+import { didYouMean } from '../../engine/base/nearest.ts';
 import type { EditionFlags } from './commands/lectures.ts';
 import type { ShowArguments } from './commands/show.ts';
 import { type Commands, day, outputFile, portNumber } from './flags.ts';

@@ -3,18 +3,12 @@
  * specify one.
  */
 import { join } from 'node:path';
-import type { Manifest } from '#grading';
-import {
-  currentLab,
-  type Logbook,
-  type LogbookEntry,
-  logbookPath,
-  readText,
-  reasonOf,
-  save,
-  UsageError,
-  withEntries,
-} from '#grading';
+import { UsageError } from '../../grading/course/errors.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { currentLab, type Logbook, type LogbookEntry, logbookPath, withEntries } from '../../grading/loader/logbook.ts';
+import { readText } from '../../grading/loader/read-text.ts';
+import { save } from '../../grading/loader/save.ts';
+import { reasonOf } from '../../grading/loader/text-file.ts';
 import type { Course } from './context.ts';
 
 export function readLogbook(root: string): Logbook {

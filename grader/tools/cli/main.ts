@@ -5,7 +5,7 @@
  * such a file and add a method here that loads it.
  */
 import { Command, type CommandOptions, Option } from 'commander';
-import { kitVersion } from '#grading';
+import { kitVersion } from '../../grading/loader/kit.ts';
 import { clusterCommands } from './cluster-commands.ts';
 import type { DebugArguments } from './commands/debug.ts';
 import type { EtcdArguments } from './commands/etcd.ts';

@@ -1,5 +1,5 @@
 /** Returns the course key, creating one if there is none. */
-import { KEY_FILE, makeCourseKey, readCourseKey } from '#grading';
+import { KEY_FILE, makeCourseKey, readCourseKey } from '../../grading/loader/course-key.ts';
 import type { Context } from './context.ts';
 import { paragraph } from './say.ts';
 

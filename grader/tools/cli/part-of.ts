@@ -1,5 +1,5 @@
-import type { Manifest } from '#grading';
-import { UsageError } from '#grading';
+import { UsageError } from '../../grading/course/errors.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
 
 /** The part with this letter. Throws a `UsageError` that lists the parts of the lab when there is none. */
 export function partOf(lab: Manifest, letter: string): Manifest['parts'][number] {

@@ -1,8 +1,8 @@
 /** Shows grading progress on one line, which is redrawn in place and removed at the end. Terminals only. */
 
-import { shorten } from '#engine';
-import type { Progress } from '#grading';
-import { progressWords } from '#views';
+import { shorten } from '../../engine/trace/text.ts';
+import type { Progress } from '../../grading/judge/api.ts';
+import { progressWords } from '../../views/reports/progress.ts';
 import type { Terminal } from './terminal.ts';
 
 const redrawMs = 80;

@@ -1,6 +1,6 @@
 /** The lecture notes for a lab's page, where no built site exists. */
-import { isChapterFolder } from '#grading';
-import type { Served } from '../lab-page/index.ts';
+import { isChapterFolder } from '../../grading/loader/chapters.ts';
+import type { Served } from '../lab-page/serve.ts';
 
 /** Renders them on demand. Figures take seconds, so a chapter gets them only when it is opened. */
 export function renderedFiles(root: string): Served['siteFile'] {

@@ -1,5 +1,6 @@
 /** Formats text for the terminal: wrapped, and with control characters made harmless. */
-import { hang, shown } from '#views';
+import { hang } from '../../views/reports/layout.ts';
+import { shown } from '../../views/reports/style.ts';
 import type { Terminal } from './terminal.ts';
 
 /** `lead` precedes the first line, and the other lines are indented to match. */

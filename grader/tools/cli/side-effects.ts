@@ -2,9 +2,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { basename, join } from 'node:path';
-import type { Served, Serving } from '../lab-page/index.ts';
 import { fragmentText } from '../lab-page/local-data.ts';
-import type { SideEffect } from '../watch/index.ts';
+import type { Served, Serving } from '../lab-page/serve.ts';
+import type { SideEffect } from '../watch/events.ts';
 import { resetFiles } from './commands/reset.ts';
 import type { Context } from './context.ts';
 import { log } from './logbook-file.ts';

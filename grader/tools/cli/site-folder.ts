@@ -4,7 +4,9 @@
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
-import { describeFileError, isClutter, removeBelow, UsageError } from '#grading';
+import { UsageError } from '../../grading/course/errors.ts';
+import { isClutter } from '../../grading/loader/clutter.ts';
+import { describeFileError, removeBelow } from '../../grading/loader/save.ts';
 
 /** Lists the files of the last build: only these are ours to remove. */
 const list = '.lockstep-site';

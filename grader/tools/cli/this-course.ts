@@ -1,5 +1,10 @@
 /** The `Course` that this copy of Lockstep belongs to. */
-import { courseRoot, listLabs, loadManifest, readProgram, resolveLab, withParts } from '#grading';
+
+import { listLabs, resolveLab } from '../../grading/loader/labs.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { readProgram } from '../../grading/loader/read-program.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
+import { withParts } from '../../grading/loader/student-copy.ts';
 import type { Course } from './context.ts';
 
 /** `cwd`: the folder that relative paths are resolved against. */

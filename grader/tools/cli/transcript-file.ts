@@ -1,9 +1,13 @@
 /** Reads a saved run, for `replay` and `play`. */
 import { readFileSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import { decodeTranscript, explainTranscript, type Transcript } from '#engine';
-import { describeFileError, type Manifest, type ProgramSource, UsageError } from '#grading';
-import { shown } from '#views';
+import { decodeTranscript, type Transcript } from '../../engine/trace/transcript.ts';
+import { explainTranscript } from '../../engine/trace/transcript-words.ts';
+import { UsageError } from '../../grading/course/errors.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import type { ProgramSource } from '../../grading/loader/read-program.ts';
+import { describeFileError } from '../../grading/loader/save.ts';
+import { shown } from '../../views/reports/style.ts';
 
 /** Throws a UsageError. */
 export function readTranscript(file: string, folder: string): Transcript {

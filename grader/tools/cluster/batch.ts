@@ -1,6 +1,6 @@
 /** Runs a batch job once on a cluster while its workers fail, and compares the result with a sequential run's. */
 import type { Json, NodeId } from '#contract';
-import type { BatchJob } from '#grading';
+import type { BatchJob } from '../../grading/course/deployment.ts';
 import type { Cluster } from './cluster.ts';
 
 /** How long a killed worker stays down. */

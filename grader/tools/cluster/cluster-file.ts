@@ -2,8 +2,11 @@
 import { randomBytes } from 'node:crypto';
 import { type Static, Type } from '@sinclair/typebox';
 import type { NodeId } from '#contract';
-import { REFUSED } from '#engine';
-import { compileCodec, readText, reasonOf, UsageError } from '#grading';
+import { REFUSED } from '../../engine/base/codec.ts';
+import { compileCodec } from '../../grading/codec/index.ts';
+import { UsageError } from '../../grading/course/errors.ts';
+import { readText } from '../../grading/loader/read-text.ts';
+import { reasonOf } from '../../grading/loader/text-file.ts';
 import { type Options, SERVERS_MAX } from './plan.ts';
 import type { Address } from './wire.ts';
 

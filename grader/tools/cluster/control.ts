@@ -1,7 +1,9 @@
 /** The messages between the launcher and the process of one of its nodes. */
 import type { NodeId } from '#contract';
-import type { NodeError, NodePlan } from '#engine';
-import type { BuiltProgram, Protocol } from '#grading';
+import type { NodePlan } from '../../engine/simulator/plan.ts';
+import type { NodeError } from '../../engine/trace/events.ts';
+import type { Protocol } from '../../grading/course/suite.ts';
+import type { BuiltProgram } from '../../grading/sandbox/build/program.ts';
 import type { DeploymentFile } from './deployment-file.ts';
 import type { Address, Credentials } from './wire.ts';
 

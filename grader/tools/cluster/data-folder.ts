@@ -3,7 +3,10 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { NodeId } from '#contract';
-import { describeFileError, isAlive, listFolder, UsageError } from '#grading';
+import { UsageError } from '../../grading/course/errors.ts';
+import { listFolder } from '../../grading/loader/clutter.ts';
+import { describeFileError } from '../../grading/loader/save.ts';
+import { isAlive } from '../../grading/sandbox/process/temp-folder.ts';
 import { noMetadata, positionFileOf, syncFolder, Wal } from './node/wal.ts';
 
 const OWNER = 'owner.txt';

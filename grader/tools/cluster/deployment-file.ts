@@ -1,6 +1,6 @@
 /** A deployment contains functions, so other processes get its bundle and load it for themselves. */
 import { createRequire } from 'node:module';
-import type { Deployment } from '#grading';
+import type { Deployment } from '../../grading/course/deployment.ts';
 
 export interface DeploymentFile {
   /** The path of a bundle that exports `deployments`. */

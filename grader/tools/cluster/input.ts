@@ -2,7 +2,8 @@
 import { isUtf8 } from 'node:buffer';
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { describeFileError, UsageError } from '#grading';
+import { UsageError } from '../../grading/course/errors.ts';
+import { describeFileError } from '../../grading/loader/save.ts';
 
 /** In bytes. With much more, a node's messages would overflow its connections. */
 const INPUT_MAX = 2 << 20;

@@ -1,8 +1,11 @@
 /** The connections of a launcher or a gateway to all nodes, local or remote. Faults never cut them. */
 import { EventEmitter } from 'node:events';
 import type { Json, NodeId } from '#contract';
-import { groupBy, REFUSED, type RoleCodecs } from '#engine';
-import { codecsOf, type Leader } from '#grading';
+import { REFUSED } from '../../engine/base/codec.ts';
+import { groupBy } from '../../engine/base/groups.ts';
+import type { RoleCodecs } from '../../engine/simulator/effects.ts';
+import { codecsOf } from '../../grading/course/compile-protocol.ts';
+import type { Leader } from '../../grading/course/deployment.ts';
 import { SIZE_MAX } from './control.ts';
 import type { ClusterPlan } from './plan.ts';
 import { type Address, type ClientFrame, type Connection, type Credentials, type Donation, dial } from './wire.ts';

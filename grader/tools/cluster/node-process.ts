@@ -1,7 +1,8 @@
 /** One boot of one node, as the launcher sees it. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { bundleEntry, guardOrphan, kitRoot } from '#grading';
-import { specifierOf } from '../../grading/sandbox/process/bundle.ts';
+import { kitRoot } from '../../grading/loader/root.ts';
+import { bundleEntry, specifierOf } from '../../grading/sandbox/process/bundle.ts';
+import { guardOrphan } from '../../grading/sandbox/process/orphan-guard.ts';
 import type { News, NodeSetup, Order } from './control.ts';
 
 export type Failure = Omit<Extract<News, { kind: 'failed' }>, 'kind'>;

@@ -1,6 +1,6 @@
 /** Runs a lab's operator commands, such as adding a server, against whichever node leads. */
 import type { Json, NodeId } from '#contract';
-import type { Operator } from '#grading';
+import type { Operator } from '../../grading/course/deployment.ts';
 import type { Cluster } from './cluster.ts';
 
 const COMMAND_MS = 5000;

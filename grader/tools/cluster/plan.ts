@@ -2,18 +2,15 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Json } from '#contract';
-import { didYouMean, type NodePlan } from '#engine';
-import {
-  type BuiltProgram,
-  buildProgram,
-  bundleEntry,
-  CourseError,
-  courseRoot,
-  type Deployment,
-  type Problem,
-  type Program,
-  UsageError,
-} from '#grading';
+import { didYouMean } from '../../engine/base/nearest.ts';
+import type { NodePlan } from '../../engine/simulator/plan.ts';
+import type { Deployment } from '../../grading/course/deployment.ts';
+import { CourseError, UsageError } from '../../grading/course/errors.ts';
+import type { Problem, Program } from '../../grading/loader/program.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
+import { buildProgram } from '../../grading/sandbox/build/build-program.ts';
+import type { BuiltProgram } from '../../grading/sandbox/build/program.ts';
+import { bundleEntry } from '../../grading/sandbox/process/bundle.ts';
 import { type DeploymentFile, deploymentsIn } from './deployment-file.ts';
 import { readInput } from './input.ts';
 

@@ -8,7 +8,9 @@
  */
 import { existsSync, renameSync } from 'node:fs';
 import type { NodeId } from '#contract';
-import { describeFileError, type Replacement, UsageError } from '#grading';
+import type { Replacement } from '../../grading/course/deployment.ts';
+import { UsageError } from '../../grading/course/errors.ts';
+import { describeFileError } from '../../grading/loader/save.ts';
 import type { Cluster } from './cluster.ts';
 import { noMetadata, Wal } from './node/wal.ts';
 import { type Donation, FRAME_MAX, positionIn } from './wire.ts';

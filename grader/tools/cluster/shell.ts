@@ -1,8 +1,9 @@
 /** The commands that a user types into a running cluster. */
 import { isUtf8 } from 'node:buffer';
 import type { Json, NodeId } from '#contract';
-import { didYouMean, REFUSED } from '#engine';
-import { UsageError } from '#grading';
+import { REFUSED } from '../../engine/base/codec.ts';
+import { didYouMean } from '../../engine/base/nearest.ts';
+import { UsageError } from '../../grading/course/errors.ts';
 import type { Cluster } from './cluster.ts';
 import { UNKNOWN } from './gateway/gateway.ts';
 import { DEADLINE_MS, type Input, Sessions } from './gateway/sessions.ts';

@@ -5,7 +5,7 @@
  */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { Json, NodeId } from '#contract';
-import type { StoredWrite } from '#engine';
+import type { StoredWrite } from '../../engine/simulator/standalone.ts';
 import type { Position } from './node/wal.ts';
 
 export interface Address {

@@ -1,6 +1,12 @@
 /** The field `labs` of the course file. A lab whose parts have different deadlines is listed once for each. */
-import { basesOf, isInstalledLab, loadManifest, type Manifest, resolveLab, UsageError } from '#grading';
-import { shortLab } from '#views';
+
+import { UsageError } from '../../grading/course/errors.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { basesOf } from '../../grading/course/rules-of.ts';
+import { isInstalledLab } from '../../grading/loader/installed.ts';
+import { resolveLab } from '../../grading/loader/labs.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { shortLab } from '../../views/reports/commands.ts';
 import { COURSE_FILE, type Entries } from './entries.ts';
 import { type LatePolicy, lastDayFor } from './late-policy.ts';
 import { DAY, formatTime, localTime, parseTime, type Time } from './time.ts';

@@ -1,7 +1,8 @@
 /** Reads and validates course.yaml. `grader/docs/plans/` has examples. */
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { isChapterFolder, type Selection, withParts } from '#grading';
+import { isChapterFolder } from '../../grading/loader/chapters.ts';
+import { type Selection, withParts } from '../../grading/loader/student-copy.ts';
 import { type Assignment, assignmentsOf } from './assignments.ts';
 import { type Entries, type Refuse, readEntries, throwingMistakes } from './entries.ts';
 import { type LatePolicy, latePolicyOf } from './late-policy.ts';

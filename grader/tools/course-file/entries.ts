@@ -2,7 +2,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Static, Type } from '@sinclair/typebox';
-import { readText, reasonOf, record, UsageError } from '#grading';
+import { UsageError } from '../../grading/course/errors.ts';
+import { record } from '../../grading/course/schemas.ts';
+import { readText } from '../../grading/loader/read-text.ts';
+import { reasonOf } from '../../grading/loader/text-file.ts';
 import { Day, lineOf, readYaml, Text } from './yaml.ts';
 
 /** In the course's root folder. */

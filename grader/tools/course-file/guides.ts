@@ -1,6 +1,6 @@
 /** The students' guides in labs/, as the student copy and the site have them. */
-import type { Manifest } from '#grading';
-import { shortLab } from '#views';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { shortLab } from '../../views/reports/commands.ts';
 
 export const MAIN_GUIDE = 'labs/README.md';
 

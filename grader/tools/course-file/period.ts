@@ -1,5 +1,5 @@
 /** The period that a course's dates cover. A date far outside it usually has the wrong year. */
-import { UsageError } from '#grading';
+import { UsageError } from '../../grading/course/errors.ts';
 import type { Entries } from './entries.ts';
 import { formatTime, GAP_MAX, parseTime } from './time.ts';
 

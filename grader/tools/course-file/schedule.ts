@@ -1,6 +1,7 @@
 /** What students need to know from the course file. */
-import { withParts } from '#grading';
-import { plural, shortLab } from '#views';
+import { withParts } from '../../grading/loader/student-copy.ts';
+import { shortLab } from '../../views/reports/commands.ts';
+import { plural } from '../../views/reports/style.ts';
 import type { CourseFile } from './course-file.ts';
 import { formatTime } from './time.ts';
 

@@ -2,7 +2,7 @@
  * Deadlines and submission times. They are compared as local times, to the minute, because that is all that Moodle's
  * worksheet gives, and because "a day late" must end at the same hour when the clocks change.
  */
-import { isDay } from '#grading';
+import { isDay } from '../../grading/loader/day.ts';
 
 /** In ms. */
 export const MINUTE = 60_000;

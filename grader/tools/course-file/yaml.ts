@@ -2,8 +2,8 @@
 import { type Static, type TSchema, Type } from '@sinclair/typebox';
 import { Ajv, type ErrorObject } from 'ajv';
 import { isMap, isNode, LineCounter, parseDocument } from 'yaml';
-import { didYouMean } from '#engine';
-import { isDay } from '#grading';
+import { didYouMean } from '../../engine/base/nearest.ts';
+import { isDay } from '../../grading/loader/day.ts';
 import { parseTime } from './time.ts';
 
 export const Text = Type.String({ minLength: 1, description: 'a string' });

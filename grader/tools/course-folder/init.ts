@@ -1,9 +1,13 @@
 /** Creates a course folder. It installs no packages, so it needs no network. */
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { dotFiles, KIT_PACKAGE, kitRoot, labFolders, saveOrThrow, UsageError } from '#grading';
-import { shortLab } from '#views';
-import { COURSE_FILE } from '../course-file/index.ts';
+import { UsageError } from '../../grading/course/errors.ts';
+import { dotFiles } from '../../grading/loader/kit.ts';
+import { labFolders } from '../../grading/loader/labs.ts';
+import { KIT_PACKAGE, kitRoot } from '../../grading/loader/root.ts';
+import { saveOrThrow } from '../../grading/loader/save.ts';
+import { shortLab } from '../../views/reports/commands.ts';
+import { COURSE_FILE } from '../course-file/entries.ts';
 
 export interface InitRequest {
   /** As the user typed it. */

@@ -5,19 +5,15 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
-import {
-  INSTALL_RECORD,
-  installRecordText,
-  kitOf,
-  kitVersion,
-  labAmong,
-  readInstallRecord,
-  removeBelow,
-  saveOrThrow,
-  UsageError,
-} from '#grading';
-import { shortLab } from '#views';
-import { COURSE_FILE, loadCourseFile, readEntries, throwingMistakes } from '../course-file/index.ts';
+import { UsageError } from '../../grading/course/errors.ts';
+import { INSTALL_RECORD, installRecordText, readInstallRecord } from '../../grading/loader/installed.ts';
+import { kitVersion } from '../../grading/loader/kit.ts';
+import { labAmong } from '../../grading/loader/labs.ts';
+import { kitOf } from '../../grading/loader/root.ts';
+import { removeBelow, saveOrThrow } from '../../grading/loader/save.ts';
+import { shortLab } from '../../views/reports/commands.ts';
+import { loadCourseFile } from '../course-file/course-file.ts';
+import { COURSE_FILE, readEntries, throwingMistakes } from '../course-file/entries.ts';
 import { filesIn, namesIn, type PlannedFolder, planFolders } from './plan.ts';
 
 export interface InstallOptions {

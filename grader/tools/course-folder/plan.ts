@@ -1,21 +1,19 @@
 /** Decides which of the kit's folders a course needs, and what their files contain. It writes nothing. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { didYouMean } from '#engine';
-import {
-  isChapterFolder,
-  isDraft,
-  labAmong,
-  labFolders,
-  listFolder,
-  loadManifest,
-  type Manifest,
-  readInstallRecord,
-  UsageError,
-} from '#grading';
-import { shortLab } from '#views';
+import { didYouMean } from '../../engine/base/nearest.ts';
+import { UsageError } from '../../grading/course/errors.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { isChapterFolder } from '../../grading/loader/chapters.ts';
+import { listFolder } from '../../grading/loader/clutter.ts';
 import { dependenciesOf } from '../../grading/loader/imports.ts';
-import { chapterAmong, type Entries, type Points } from '../course-file/index.ts';
+import { readInstallRecord } from '../../grading/loader/installed.ts';
+import { labAmong, labFolders } from '../../grading/loader/labs.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { isDraft } from '../../grading/loader/save.ts';
+import { shortLab } from '../../views/reports/commands.ts';
+import { chapterAmong } from '../course-file/course-file.ts';
+import type { Entries, Points } from '../course-file/entries.ts';
 
 export interface PlannedFolder {
   /** Path within the folder → content. */

@@ -2,9 +2,14 @@
  * `#editor`: runs a lab's public tests in the editor's test runner (`npx vitest labs/01`), in a guest process as usual.
  */
 import { afterAll, beforeAll, describe, test } from 'vitest';
-import type { GradeOutcome, Judge } from '#grading';
-import { loadManifest, loadSuite, openJudge, readProgram, withParts } from '#grading';
-import { renderFailure, renderProblems } from '#views';
+import type { GradeOutcome, Judge } from '../../grading/judge/api.ts';
+import { openJudge } from '../../grading/judge/workers/open-judge.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { loadSuite } from '../../grading/loader/load-suite.ts';
+import { readProgram } from '../../grading/loader/read-program.ts';
+import { withParts } from '../../grading/loader/student-copy.ts';
+import { renderProblems } from '../../views/reports/problems.ts';
+import { renderFailure } from '../../views/reports/text.ts';
 
 /** Declares one test for each public test of the lab. */
 export async function editorTests(lab: string): Promise<void> {

@@ -5,10 +5,17 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { SharedNode } from '#engine';
-import type { Failure, GradeRequest, TestResult } from '#grading';
-import { allTests, courseRoot, gradeLocally, labFolders, loadSuite, loadUnsandboxed, UsageError } from '#grading';
+import { SharedNode } from '../../engine/simulator/current-node.ts';
+import { UsageError } from '../../grading/course/errors.ts';
+import { allTests } from '../../grading/course/suite.ts';
+import type { GradeRequest } from '../../grading/judge/api.ts';
+import type { Failure, TestResult } from '../../grading/judge/report.ts';
+import { gradeLocally } from '../../grading/judge/workers/grade-locally.ts';
 import { importModule } from '../../grading/loader/course-modules.ts';
+import { labFolders } from '../../grading/loader/labs.ts';
+import { loadSuite } from '../../grading/loader/load-suite.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
+import { loadUnsandboxed } from '../../grading/sandbox/guest/load-unsandboxed.ts';
 
 /** File name → the exports that replace the student's. */
 export type EtcdExports = { readonly [file: string]: object };

@@ -1,5 +1,6 @@
 /** Checks the events of a run against a figure's claims, and selects the events to draw. */
-import { describeInFull, type TraceEvent } from '#engine';
+import { describeInFull } from '../../engine/trace/describe.ts';
+import type { TraceEvent } from '../../engine/trace/events.ts';
 import type { Figure, Pattern } from './figure.ts';
 
 export interface Selection {

@@ -1,7 +1,10 @@
 /** A figure as data: a program, a scenario, a seed, and what the run must show. */
-import type { AnyProperty, DrawPicture, NodeView as JsonView, Step, WorldPlan } from '#engine';
-import type { PlannedWorld } from '#grading';
-import type { PlayedRun } from '../playground/index.ts';
+import type { AnyProperty } from '../../engine/checkers/property.ts';
+import type { WorldPlan } from '../../engine/simulator/plan.ts';
+import type { Step } from '../../engine/simulator/script.ts';
+import type { DrawPicture, NodeView as JsonView } from '../../engine/trace/picture.ts';
+import type { PlannedWorld } from '../../grading/course/suite.ts';
+import type { PlayedRun } from '../playground/frame.ts';
 
 /**
  * Identifies events by their descriptions, as `npx lockstep lectures run` lists them. A pattern matches from the start

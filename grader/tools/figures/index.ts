@@ -5,10 +5,10 @@
  * the runs.
  */
 import type { NodeConstructor, NodeMembers } from '#contract';
-import { SharedNode } from '#engine';
+import { SharedNode } from '../../engine/simulator/current-node.ts';
 
 export type { Json, NodeId } from '#contract';
-export { steps } from '#grading';
+export * as steps from '../../grading/course/steps.ts';
 export { type Figure, figure, type NodeView } from './figure.ts';
 
 /** The base class of a figure's own nodes: the same as the students' (`grader/contract/index.ts`). */

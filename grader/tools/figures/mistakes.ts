@@ -3,9 +3,9 @@
  * obscure engine error.
  */
 
-import type { WorldPlan } from '#engine';
-import { didYouMean } from '#engine';
-import { UsageError } from '#grading';
+import { didYouMean } from '../../engine/base/nearest.ts';
+import type { WorldPlan } from '../../engine/simulator/plan.ts';
+import { UsageError } from '../../grading/course/errors.ts';
 import type { Figure } from './figure.ts';
 
 /** The kind of each field. A new field does not compile until it is listed here. */

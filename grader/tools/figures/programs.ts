@@ -1,27 +1,23 @@
 /** The programs that figures run, in this process: a lab's program, or a figure's own classes. */
 import type { TSchema } from '@sinclair/typebox';
-import type { Bounds, LiveProgram } from '#engine';
-import { decodeTranscript, type TraceEvent } from '#engine';
-import type { Counterexample } from '#grading';
-import {
-  allTests,
-  type BuildCache,
-  backendOf,
-  boundsOf,
-  buildProgram,
-  CourseError,
-  entriesIn,
-  firstCounterexample,
-  judgeRun,
-  LocalRunner,
-  loadManifest,
-  loadSuite,
-  loadUnsandboxed,
-  type Protocol,
-  readProgram,
-  type WorldTest,
-  whereIn,
-} from '#grading';
+import type { Bounds } from '../../engine/simulator/effects.ts';
+import type { LiveProgram } from '../../engine/simulator/live-backend.ts';
+import type { TraceEvent } from '../../engine/trace/events.ts';
+import { decodeTranscript } from '../../engine/trace/transcript.ts';
+import { CourseError } from '../../grading/course/errors.ts';
+import { backendOf, boundsOf, type WorldTest } from '../../grading/course/make-world.ts';
+import { allTests, type Protocol } from '../../grading/course/suite.ts';
+import { firstCounterexample } from '../../grading/judge/lab/failures.ts';
+import { entriesIn } from '../../grading/judge/lab/lab-files.ts';
+import type { Counterexample } from '../../grading/judge/report.ts';
+import { judgeRun } from '../../grading/judge/runs/judge-run.ts';
+import { LocalRunner } from '../../grading/judge/workers/guest-runner.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { loadSuite } from '../../grading/loader/load-suite.ts';
+import { readProgram } from '../../grading/loader/read-program.ts';
+import { type BuildCache, buildProgram } from '../../grading/sandbox/build/build-program.ts';
+import { loadUnsandboxed } from '../../grading/sandbox/guest/load-unsandboxed.ts';
+import { whereIn } from '../../grading/sandbox/guest/where.ts';
 import type { Figure } from './figure.ts';
 
 export interface LabProgram {

@@ -1,26 +1,25 @@
 /** Simulates a figure and checks its run against its claims. */
 import type { NodeId } from '#contract';
-import type { Bounds, Choice, LiveProgram, TraceEvent } from '#engine';
-import { describeNodeError, picturesAfter, substitutesOf, timeOf } from '#engine';
-import type { Protocol, Scenario } from '#grading';
-import {
-  actionChoices,
-  backendOf,
-  boundsOf,
-  judgeRun,
-  loadSavedTest,
-  loadSuite,
-  loadVariants,
-  propertiesOf,
-  resolveLab,
-  runOf,
-  runsOf,
-  UsageError,
-  type WorldTest,
-  worldOf,
-} from '#grading';
-import type { Panel, ShownRun } from '#views';
-import type { PlayedRun } from '../playground/index.ts';
+import { substitutesOf } from '../../engine/base/substitutes.ts';
+import type { Bounds } from '../../engine/simulator/effects.ts';
+import type { LiveProgram } from '../../engine/simulator/live-backend.ts';
+import { picturesAfter } from '../../engine/simulator/run-state.ts';
+import { describeNodeError, timeOf } from '../../engine/trace/describe.ts';
+import type { TraceEvent } from '../../engine/trace/events.ts';
+import type { Choice } from '../../engine/trace/transcript.ts';
+import { UsageError } from '../../grading/course/errors.ts';
+import { actionChoices, backendOf, boundsOf, type WorldTest, worldOf } from '../../grading/course/make-world.ts';
+import type { Protocol, Scenario } from '../../grading/course/suite.ts';
+import { runsOf } from '../../grading/judge/lab/judge-tests.ts';
+import { runOf } from '../../grading/judge/runs/counterexample.ts';
+import { judgeRun, propertiesOf } from '../../grading/judge/runs/judge-run.ts';
+import { resolveLab } from '../../grading/loader/labs.ts';
+import { loadSavedTest } from '../../grading/loader/load-playground.ts';
+import { loadSuite } from '../../grading/loader/load-suite.ts';
+import { loadVariants } from '../../grading/loader/load-variants.ts';
+import type { Panel } from '../../views/picture/panels.ts';
+import type { ShownRun } from '../../views/viewer/space-time.ts';
+import type { PlayedRun } from '../playground/frame.ts';
 import { select } from './claims.ts';
 import type { Figure } from './figure.ts';
 import { assertFields, assertWorld, guarded } from './mistakes.ts';

@@ -1,6 +1,8 @@
 /** Follows the fields of a figure's `state` through its run. */
-import { type NodePlan, RunState, type TraceEvent } from '#engine';
-import type { ShownRun } from '#views';
+import type { NodePlan } from '../../engine/simulator/plan.ts';
+import { RunState } from '../../engine/simulator/run-state.ts';
+import type { TraceEvent } from '../../engine/trace/events.ts';
+import type { ShownRun } from '../../views/viewer/space-time.ts';
 import type { Figure } from './figure.ts';
 
 /** Event number → the fields of its node afterwards. */

@@ -3,9 +3,15 @@
  * that moment, so the model checker returns a shortest path to it and the shrinker a short one.
  */
 import type { Json } from '#contract';
-import { type AnyProperty, didYouMean, type FactKind, type Facts, short, Violation } from '#engine';
-import type { Counterexample, ModelCheck, WorldTest } from '#grading';
-import { propertiesOf, UsageError } from '#grading';
+import { didYouMean } from '../../engine/base/nearest.ts';
+import { type AnyProperty, Violation } from '../../engine/checkers/property.ts';
+import type { FactKind, Facts } from '../../engine/trace/facts.ts';
+import { short } from '../../engine/trace/short.ts';
+import { UsageError } from '../../grading/course/errors.ts';
+import type { WorldTest } from '../../grading/course/make-world.ts';
+import type { ModelCheck } from '../../grading/course/suite.ts';
+import type { Counterexample } from '../../grading/judge/report.ts';
+import { propertiesOf } from '../../grading/judge/runs/judge-run.ts';
 import { labProgram } from './programs.ts';
 
 export interface Found extends Pick<Counterexample, 'nodes' | 'events' | 'seed'> {

@@ -1,10 +1,15 @@
 /** Connects the panes of a lab's page: a grading ticks off the lesson, a failure leads to its run, and so on. */
 import { html, nothing, render } from 'lit-html';
-import { decodeTranscript } from '#engine';
-import type { Diagnostics, GradeReport } from '#grading';
-import { hintsOf } from '#grading/portable';
-import type { Topic } from '#views';
-import { headlineOf, Panes, ReportView, scoreWords, withWarnings } from '#views/browser';
+import { decodeTranscript } from '../../engine/trace/transcript.ts';
+import { hintsOf } from '../../grading/course/hints.ts';
+import type { GradeReport } from '../../grading/judge/report.ts';
+import type { Diagnostics } from '../../grading/sandbox/build/type-checker.ts';
+import { Panes } from '../../views/page/panes.browser.ts';
+import { withWarnings } from '../../views/reports/diagnostics.ts';
+import { headlineOf } from '../../views/reports/headline.ts';
+import { ReportView } from '../../views/reports/report-view.browser.ts';
+import { scoreWords } from '../../views/reports/text.ts';
+import type { Topic } from '../../views/reports/topics.ts';
 import { runIn } from '../playground/inputs.ts';
 import { type PlaygroundOptions, PlaygroundView } from '../playground/page/playground.browser.ts';
 import type { LessonCommand } from './commands.ts';

@@ -1,5 +1,5 @@
 /** Brings the lesson's HTML to life: ticks for its steps and parts, and buttons for its commands. */
-import { stepInHeading } from '#grading/portable';
+import { stepInHeading } from '../../grading/course/lesson-steps.ts';
 import { commandIn, type LessonCommand } from './commands.ts';
 import type { LessonProgress } from './progress.ts';
 

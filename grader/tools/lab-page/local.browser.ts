@@ -1,6 +1,7 @@
 /** The script of a lab's page on the student's own machine. */
 import { html, render } from 'lit-html';
-import { listing, pageData } from '#views/browser';
+import { pageData } from '../../views/page/panes.browser.ts';
+import { listing } from '../../views/reports/listing.browser.ts';
 import { LabPage, type Place } from './lab-page.browser.ts';
 import type { Fragment, LocalData, ServerEvent } from './local-data.ts';
 import type { Files, TestsDone } from './page-data.ts';

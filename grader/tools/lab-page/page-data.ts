@@ -1,5 +1,9 @@
 /** What a lab's page knows about its lab, and what it asks of whoever grades the program. */
-import type { Asked, EngineNote, GradeReport, Manifest, TypeProblem } from '#grading';
+
+import type { Manifest } from '../../grading/course/manifest.ts';
+import type { Asked, EngineNote } from '../../grading/judge/api.ts';
+import type { GradeReport } from '../../grading/judge/report.ts';
+import type { TypeProblem } from '../../grading/sandbox/build/type-checker.ts';
 import type { Menu } from '../playground/lab.ts';
 
 export interface LabPageData {

@@ -1,7 +1,9 @@
 /** Writes the parts of a lab's page that the local server and the published site have in common. */
-import { suiteHash } from '#grading';
-import { escaped, shellOf, shortLab } from '#views';
-import type { LoadedLab } from '../playground/index.ts';
+import { suiteHash } from '../../grading/loader/hash.ts';
+import { shellOf } from '../../views/page/shell.ts';
+import { shortLab } from '../../views/reports/commands.ts';
+import { escaped } from '../../views/viewer/svg.ts';
+import type { LoadedLab } from '../playground/load-lab.ts';
 import type { LabPageData } from './page-data.ts';
 
 /** What does not depend on where the page is. */

@@ -1,6 +1,7 @@
 /** How far a student has got in a lesson, as far as the reports so far can tell. */
-import type { GradeReport, PartResult } from '#grading';
-import { partOfStep } from '#grading/portable';
+
+import { partOfStep } from '../../grading/course/lesson-steps.ts';
+import type { GradeReport, PartResult } from '../../grading/judge/report.ts';
 import type { Request } from './page-data.ts';
 
 export interface LessonProgress {

@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname } from 'node:path';
-import { UsageError } from '#grading';
+import { UsageError } from '../../grading/course/errors.ts';
 
 export interface LoopbackServer {
   /** The secret path below which everything is served: "/1f0c9a7e52d4/". */

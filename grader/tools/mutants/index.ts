@@ -7,7 +7,9 @@
 import { createHash } from 'node:crypto';
 import type { Instrumenter } from '@stryker-mutator/instrumenter';
 import { transform } from 'esbuild';
-import { CourseError, linesOf, type Mutation, type Program } from '#grading';
+import { CourseError } from '../../grading/course/errors.ts';
+import { linesOf, type Mutation } from '../../grading/judge/quiz/questions.ts';
+import type { Program } from '../../grading/loader/program.ts';
 
 export interface Mutant {
   /** Eight hexadecimal digits: a hash of file, place, mutator and replacement. */

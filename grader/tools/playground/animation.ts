@@ -1,6 +1,9 @@
 /** Records a lab's example run, so that a page can show it without the program. */
-import { loadPlayground, type Manifest, readProgram } from '#grading';
-import { playTestId } from '#grading/portable';
+
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { playTestId } from '../../grading/course/playground.ts';
+import { loadPlayground } from '../../grading/loader/load-playground.ts';
+import { readProgram } from '../../grading/loader/read-program.ts';
 import type { Frame } from './frame.ts';
 import { buildFor, loadLab } from './load-lab.ts';
 import type { Scene } from './scene.ts';

@@ -1,7 +1,12 @@
 /** The events of a session, with what their handlers printed and changed. */
 import type { NodeId } from '#contract';
-import type { Composite, Details, NodeBackend, TraceEvent, Tracer, Tracing } from '#engine';
-import { describeEvent, isIdleEvent, withDetails } from '#engine';
+import type { NodeBackend } from '../../engine/simulator/backend.ts';
+import { describeEvent } from '../../engine/trace/describe.ts';
+import { type Details, withDetails } from '../../engine/trace/details.ts';
+import type { TraceEvent } from '../../engine/trace/events.ts';
+import { isIdleEvent } from '../../engine/trace/idle.ts';
+import type { Composite } from '../../engine/trace/values.ts';
+import type { Tracer, Tracing } from '../../engine/tracer/tracer.ts';
 import { EVENTS_MAX, type FrameEvent } from './frame.ts';
 
 export type TracerOf = (tracing: Omit<Tracing, 'files'>) => Tracer;

@@ -3,8 +3,9 @@
  * the page checks each one against these schemas.
  */
 import { type Static, type TObject, type TProperties, type TSchema, Type } from '@sinclair/typebox';
-import type { Action, Choice } from '#engine';
-import { checked } from '#grading/portable';
+import type { Action } from '../../engine/simulator/actions.ts';
+import type { Choice } from '../../engine/trace/transcript.ts';
+import * as checked from '../../grading/judge/checked.ts';
 
 /** Everything that determines a run, apart from the program. */
 export interface PlayedRun {

@@ -1,6 +1,6 @@
 /** Where the drawing of a cluster puts its nodes, and the routes of the messages between them. */
 import type { NodeId } from '#contract';
-import type { Layout } from '#grading/portable';
+import type { Layout } from '../../grading/course/playground.ts';
 
 export interface Point {
   readonly x: number;

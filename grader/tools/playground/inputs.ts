@@ -1,6 +1,7 @@
 /** What a page hands to the playground: a program, and a run to open. This file also runs in a browser. */
-import type { Transcript } from '#engine';
-import { type BuildResult, type BuiltProgram, type Problem, splitChoices } from '#grading/portable';
+import type { Transcript } from '../../engine/trace/transcript.ts';
+import { splitChoices } from '../../grading/course/make-world.ts';
+import type { BuildResult, BuiltProgram, Problem } from '../../grading/sandbox/build/program.ts';
 import type { PlayedRun } from './frame.ts';
 
 export interface PageProgram {

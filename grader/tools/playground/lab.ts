@@ -2,40 +2,38 @@
  * A lab as the playground sees it. `load-lab.ts` bundles this file with the lab's definitions, for Node.js and for
  * the page's worker.
  */
-import type { AnyProperty, Bounds, DrawPicture, LiveProgram, NodePlan, PathStep, Picture, StateGraph } from '#engine';
+
+import { substitutesOf } from '../../engine/base/substitutes.ts';
+import type { AnyProperty } from '../../engine/checkers/property.ts';
+import { explore } from '../../engine/model-checker/explore.ts';
+import { LocalStates } from '../../engine/model-checker/nodes/local-states.ts';
+import { GraphPlayer, GraphRecorder, type StateGraph } from '../../engine/model-checker/nodes/state-graph.ts';
+import type { PathStep } from '../../engine/model-checker/paths/path.ts';
+import { StateBackend } from '../../engine/model-checker/paths/state-backend.ts';
+import type { Bounds } from '../../engine/simulator/effects.ts';
+import type { LiveProgram } from '../../engine/simulator/live-backend.ts';
+import type { NodePlan } from '../../engine/simulator/plan.ts';
+import type { DrawPicture, Picture } from '../../engine/trace/picture.ts';
+import { message } from '../../engine/trace/short.ts';
+import { Tracer } from '../../engine/tracer/tracer.ts';
+import { compileProtocol } from '../../grading/course/compile-protocol.ts';
+import { CourseError } from '../../grading/course/errors.ts';
+import { backendOf, type WorldTest, worldOf } from '../../grading/course/make-world.ts';
 import {
-  explore,
-  GraphPlayer,
-  GraphRecorder,
-  LocalStates,
-  message,
-  StateBackend,
-  substitutesOf,
-  Tracer,
-} from '#engine';
-import type {
-  BuiltProgram,
-  Challenge,
-  Playground,
-  PlaygroundWorld,
-  Protocol,
-  RequestButton,
-  Test,
-  WorldTest,
-} from '#grading/portable';
-import {
-  backendOf,
   CHALLENGE_DELAY,
-  CourseError,
-  compileProtocol,
+  type Challenge,
   defaultPlayground,
-  loadUnsandboxed,
+  type Playground,
+  type PlaygroundWorld,
   playTestId,
+  type RequestButton,
   testsIn,
-  whereIn,
-  withOnly,
-  worldOf,
-} from '#grading/portable';
+} from '../../grading/course/playground.ts';
+import { withOnly } from '../../grading/course/rules-of.ts';
+import type { Protocol, Test } from '../../grading/course/suite.ts';
+import type { BuiltProgram } from '../../grading/sandbox/build/program.ts';
+import { loadUnsandboxed } from '../../grading/sandbox/guest/load-unsandboxed.ts';
+import { whereIn } from '../../grading/sandbox/guest/where.ts';
 import type { PlayedRun } from './frame.ts';
 import { borrowedLayout, defaultLayout } from './layout.ts';
 import { type LabManifest, Session, type SessionSetup } from './session.ts';

@@ -3,26 +3,22 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { cachedBundle } from '#bundle-cache';
-import type { BuildCache, BuiltProgram, Manifest, Problem, Program } from '#grading';
-import {
-  boundsOf,
-  buildProgram,
-  builtGraph,
-  bundleEntry,
-  CourseError,
-  courseRoot,
-  hashFiles,
-  hiddenEntry,
-  loadManifest,
-  pictureEntry,
-  playgroundEntry,
-  publicEntry,
-  readProgram,
-  save,
-  stepsEntry,
-} from '#grading';
-import { specifierOf } from '../../grading/sandbox/process/bundle.ts';
+import { CourseError } from '../../grading/course/errors.ts';
+import { boundsOf } from '../../grading/course/make-world.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { hashFiles } from '../../grading/loader/hash.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { playgroundEntry } from '../../grading/loader/load-playground.ts';
+import { hiddenEntry, pictureEntry, publicEntry, stepsEntry } from '../../grading/loader/load-suite.ts';
+import type { Problem, Program } from '../../grading/loader/program.ts';
+import { readProgram } from '../../grading/loader/read-program.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
+import { save } from '../../grading/loader/save.ts';
+import { builtGraph } from '../../grading/loader/student-copy.ts';
+import { type BuildCache, buildProgram } from '../../grading/sandbox/build/build-program.ts';
+import type { BuiltProgram } from '../../grading/sandbox/build/program.ts';
+import { bundleEntry, specifierOf } from '../../grading/sandbox/process/bundle.ts';
+import { cachedBundle } from '../../grading/sandbox/process/bundle-cache.mjs';
 import type { PlaygroundLab } from './lab.ts';
 
 /** The tests whose counterexamples the playground can open. 'public' includes the checks of the lesson's steps. */

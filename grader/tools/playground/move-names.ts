@@ -1,5 +1,5 @@
 /** Names moves, so that the page can tell which of its buttons a frame's restrictions apply to. */
-import type { Move } from '#engine';
+import type { Move } from '../../engine/simulator/actions.ts';
 import type { Restriction } from './frame.ts';
 
 /** A press of a request button. Only the worker knows which request it sends. */

@@ -1,7 +1,8 @@
 /** What passes from the command to the page, and between the page and its worker. */
 import { type Static, Type } from '@sinclair/typebox';
-import type { Move, Transcript } from '#engine';
-import type { BuiltProgram } from '#grading/portable';
+import type { Move } from '../../engine/simulator/actions.ts';
+import type { Transcript } from '../../engine/trace/transcript.ts';
+import type { BuiltProgram } from '../../grading/sandbox/build/program.ts';
 import type { EventFilter } from './event-log.ts';
 import { Frame, type Moment, object, optional, type PlayedRun, Saved } from './frame.ts';
 import type { PageProgram } from './inputs.ts';

@@ -1,6 +1,13 @@
 /** Writes a page that has only the playground. It is one file, and loads nothing. */
-import { type BuildCache, buildProgram, type Program, sourceHash, suiteHash } from '#grading';
-import { bundle, escaped, shellOf, shortLab, singleFilePage, sourceFolder } from '#views';
+
+import { sourceHash, suiteHash } from '../../grading/loader/hash.ts';
+import type { Program } from '../../grading/loader/program.ts';
+import { type BuildCache, buildProgram } from '../../grading/sandbox/build/build-program.ts';
+import { singleFilePage } from '../../views/page/document.ts';
+import { shellOf } from '../../views/page/shell.ts';
+import { shortLab, sourceFolder } from '../../views/reports/commands.ts';
+import { bundle } from '../../views/viewer/bundle.ts';
+import { escaped } from '../../views/viewer/svg.ts';
 import { type PageProgram, pageProgramOf } from './inputs.ts';
 import { graphFile, type LoadedLab, workerCode } from './load-lab.ts';
 import type { PageData } from './page-data.ts';

@@ -1,6 +1,11 @@
 /** Two ways to steer a session without a person: at random, and along a model check's path. */
-import { canonical, drawFrom, type Move, type PathStep, short } from '#engine';
-import { rulesOut } from '#grading/portable';
+
+import { drawFrom } from '../../engine/base/draw.ts';
+import { canonical } from '../../engine/model-checker/nodes/canonical.ts';
+import type { PathStep } from '../../engine/model-checker/paths/path.ts';
+import type { Move } from '../../engine/simulator/actions.ts';
+import { short } from '../../engine/trace/short.ts';
+import { rulesOut } from '../../grading/course/playground.ts';
 import type { Session } from './session.ts';
 
 /** Makes random moves, except those of the `forbidden` kinds, until the run ends. */

@@ -1,6 +1,6 @@
 /** Which moves a world or a challenge rules out, and why. */
-import type { Action, Move } from '#engine';
-import type { Challenge } from '#grading/portable';
+import type { Action, Move } from '../../engine/simulator/actions.ts';
+import type { Challenge } from '../../grading/course/playground.ts';
 import type { Frame, Restriction } from './frame.ts';
 import { nameOf, type Press } from './move-names.ts';
 

@@ -3,18 +3,25 @@
  * the run again from its start. This file runs in a browser's worker as well as in Node.js.
  */
 import type { Json, NodeId } from '#contract';
-import type { Action, Bounds, DrawPicture, Move, NodeBackend, TraceEvent, Transcript } from '#engine';
-import { blind, FOREVER_MS, ManualWorld, OutsideGraph, REFUSED, Recorder, RunState, Writer } from '#engine';
-import type { Counterexample, Layout, RequestButton, WorldTest } from '#grading/portable';
-import {
-  actionChoices,
-  counterexampleOf,
-  makeWorld,
-  propertiesOf,
-  rulesOut,
-  watchRun,
-  withOnly,
-} from '#grading/portable';
+import { Writer } from '../../engine/base/bytes.ts';
+import { REFUSED } from '../../engine/base/codec.ts';
+import { OutsideGraph } from '../../engine/model-checker/nodes/state-graph.ts';
+import type { Action, Move } from '../../engine/simulator/actions.ts';
+import { Recorder } from '../../engine/simulator/answers.ts';
+import type { NodeBackend } from '../../engine/simulator/backend.ts';
+import type { Bounds } from '../../engine/simulator/effects.ts';
+import { FOREVER_MS, ManualWorld } from '../../engine/simulator/manual-world.ts';
+import { blind } from '../../engine/simulator/observer.ts';
+import { RunState } from '../../engine/simulator/run-state.ts';
+import type { TraceEvent } from '../../engine/trace/events.ts';
+import type { DrawPicture } from '../../engine/trace/picture.ts';
+import type { Transcript } from '../../engine/trace/transcript.ts';
+import { actionChoices, makeWorld, type WorldTest } from '../../grading/course/make-world.ts';
+import { type Layout, type RequestButton, rulesOut } from '../../grading/course/playground.ts';
+import { withOnly } from '../../grading/course/rules-of.ts';
+import type { Counterexample } from '../../grading/judge/report.ts';
+import { counterexampleOf } from '../../grading/judge/runs/counterexample.ts';
+import { propertiesOf, watchRun } from '../../grading/judge/runs/judge-run.ts';
 import { ALL_EVENTS, type EventFilter, EventLog, type TracerOf } from './event-log.ts';
 import type { Ending, Frame, Moment, PlayedRun, Saved } from './frame.ts';
 import type { Press } from './move-names.ts';

@@ -1,7 +1,10 @@
 /** Reads the part of a frame that describes the world itself: its nodes, messages and links. */
 import type { NodeId } from '#contract';
-import { eventOf, type ManualWorld, short, status, type TraceEvent } from '#engine';
-import type { Protocol, RequestButton } from '#grading/portable';
+import type { ManualWorld } from '../../engine/simulator/manual-world.ts';
+import { eventOf, type TraceEvent } from '../../engine/trace/events.ts';
+import { short, status } from '../../engine/trace/short.ts';
+import type { RequestButton } from '../../grading/course/playground.ts';
+import type { Protocol } from '../../grading/course/suite.ts';
 import type { EventLog } from './event-log.ts';
 import { type FrameMessage, type FrameNode, type Mark, MESSAGES_MAX, NODES_MAX } from './frame.ts';
 

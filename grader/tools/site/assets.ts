@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
-import { bundle } from '#views';
+import { bundle } from '../../views/viewer/bundle.ts';
 
 const entries = {
   'home.css': './home.css',

@@ -1,9 +1,11 @@
 /** Renders block directives. */
 import { posix } from 'node:path';
 import hljs from 'highlight.js/lib/common';
-import { didYouMean } from '#engine';
-import { escaped, panelsSvg, shortLab, svgOf } from '#views';
-import { readYaml } from '../course-file/index.ts';
+import { didYouMean } from '../../engine/base/nearest.ts';
+import { panelsSvg } from '../../views/picture/panels.ts';
+import { shortLab } from '../../views/reports/commands.ts';
+import { escaped, svgOf } from '../../views/viewer/svg.ts';
+import { readYaml } from '../course-file/yaml.ts';
 import type { SimulatedFigure } from '../figures/simulate.ts';
 import { labAssets } from './playgrounds.ts';
 import { quotable } from './quotable.ts';

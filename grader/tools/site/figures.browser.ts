@@ -1,6 +1,10 @@
 /** Makes figures interactive, on pages and on slides. Without JavaScript they remain static images. */
-import type { Panel, SpaceTime } from '#views';
-import { DiagramView, panelsElement, type pictureElement, stepThrough } from '#views/browser';
+
+import { panelsElement, type pictureElement } from '../../views/picture/markup.browser.ts';
+import type { Panel } from '../../views/picture/panels.ts';
+import { DiagramView } from '../../views/viewer/diagram.browser.ts';
+import type { SpaceTime } from '../../views/viewer/rows.ts';
+import { stepThrough } from '../../views/viewer/stepper.browser.ts';
 import { load } from './load.browser.ts';
 import type { SteppedFigure } from './step-buttons.browser.ts';
 

@@ -3,9 +3,11 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { UsageError } from '#grading';
-import { type Language, languages, type SpaceTime, spaceTimeOf } from '#views';
+import { UsageError } from '../../grading/course/errors.ts';
 import { bundleCourse, CompileError } from '../../grading/loader/course-modules.ts';
+import type { SpaceTime } from '../../views/viewer/rows.ts';
+import { spaceTimeOf } from '../../views/viewer/space-time.ts';
+import { type Language, languages } from '../../views/viewer/words.ts';
 import { type Figure, isFigure } from '../figures/figure.ts';
 import { type SimulatedFigure, simulate } from '../figures/simulate.ts';
 import type { Problem } from './sources.ts';

@@ -1,7 +1,7 @@
 /** The script for the home page: that of every page, and the animation of a cluster. */
 import './page.browser.ts';
 import { html, render } from 'lit-html';
-import { pageData } from '#views/browser';
+import { pageData } from '../../views/page/panes.browser.ts';
 import type { Animation } from '../playground/animation.ts';
 import { clusterDrawing } from '../playground/page/cluster.browser.ts';
 import { chip } from '../playground/page/widgets.browser.ts';

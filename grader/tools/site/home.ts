@@ -1,7 +1,9 @@
 /** The home page: a title, a way into the first lab and a running cluster, and then the chapters. */
 
-import { APPENDIX } from '#grading';
-import { dataScript, escaped, shortLab } from '#views';
+import { APPENDIX } from '../../grading/loader/chapters.ts';
+import { dataScript } from '../../views/page/document.ts';
+import { shortLab } from '../../views/reports/commands.ts';
+import { escaped } from '../../views/viewer/svg.ts';
 import { bodyOf, frame, langOf, type Page, type Site, slidesPath } from './pages.ts';
 import type { Note } from './sources.ts';
 import { wordsIn } from './words.ts';

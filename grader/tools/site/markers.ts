@@ -3,7 +3,7 @@
  * recognise as text, so these checks are deliberately more tolerant than the syntax.
  */
 import type { Token } from 'marked';
-import { nearest } from '#engine';
+import { nearest } from '../../engine/base/nearest.ts';
 import type { Rendering } from './rendering.ts';
 
 /** What the author sees: full-width characters become ASCII, and invisible ones and escapes disappear. */

@@ -1,5 +1,6 @@
 /** The script for every page except the slides: figures, challenges, search and the theme. */
-import { offerTheme, pictureElement } from '#views/browser';
+import { offerTheme } from '../../views/page/panes.browser.ts';
+import { pictureElement } from '../../views/picture/markup.browser.ts';
 import { offerChallenges } from './challenges.browser.ts';
 import { fitFigures, openStepper } from './figures.browser.ts';
 import { offerSearch } from './search.browser.ts';

@@ -1,8 +1,11 @@
 /** Lays out the pages: the shared frame, a chapter, a handout, a guide, the glossary and the references. */
-import type { Manifest } from '#grading';
-import { APPENDIX } from '#grading';
-import { escaped, headOf, type Language, type Policy, shortLab } from '#views';
-import type { Animation } from '../playground/index.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { APPENDIX } from '../../grading/loader/chapters.ts';
+import { headOf, type Policy } from '../../views/page/document.ts';
+import { shortLab } from '../../views/reports/commands.ts';
+import { escaped } from '../../views/viewer/svg.ts';
+import type { Language } from '../../views/viewer/words.ts';
+import type { Animation } from '../playground/animation.ts';
 import type { Rendered } from './markdown.ts';
 import { type Heading, hrefOf, textOf } from './rendering.ts';
 import { inLanguage, type Note, type References, type Source } from './sources.ts';

@@ -1,9 +1,11 @@
 /** What the site takes from the labs' playgrounds: their challenges, and an example run for the home page. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { loadPlayground, type Manifest, playgroundEntry } from '#grading';
-import type { Playground } from '#grading/portable';
-import { type Animation, animationOf, graphFile, loadLab, messageOf, workerCode } from '../playground/index.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import type { Playground } from '../../grading/course/playground.ts';
+import { loadPlayground, playgroundEntry } from '../../grading/loader/load-playground.ts';
+import { type Animation, animationOf } from '../playground/animation.ts';
+import { graphFile, loadLab, messageOf, workerCode } from '../playground/load-lab.ts';
 import type { Problem } from './sources.ts';
 
 type Files = ReadonlyMap<string, string | Uint8Array>;

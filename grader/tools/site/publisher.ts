@@ -3,26 +3,25 @@
  * page.
  */
 
-import { didYouMean } from '#engine';
-import type { Manifest } from '#grading';
-import { APPENDIX, kitOf, listLabs, loadManifest, rootFor, UsageError } from '#grading';
-import { shortLab } from '#views';
-import {
-  COURSE_FILE,
-  checkDate,
-  guideFiles,
-  MAIN_GUIDE,
-  partsIn,
-  readCourseFile,
-  releasedGuide,
-  releasedOn,
-  today,
-} from '../course-file/index.ts';
-import { messageOf } from '../playground/index.ts';
+import { didYouMean } from '../../engine/base/nearest.ts';
+import { UsageError } from '../../grading/course/errors.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { APPENDIX } from '../../grading/loader/chapters.ts';
+import { listLabs } from '../../grading/loader/labs.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { kitOf, rootFor } from '../../grading/loader/root.ts';
+import { shortLab } from '../../views/reports/commands.ts';
+import { partsIn, readCourseFile, releasedOn } from '../course-file/course-file.ts';
+import { COURSE_FILE } from '../course-file/entries.ts';
+import { guideFiles, MAIN_GUIDE, releasedGuide } from '../course-file/guides.ts';
+import { checkDate } from '../course-file/period.ts';
+import { today } from '../course-file/time.ts';
+import { messageOf } from '../playground/load-lab.ts';
 import { assetsOf } from './assets.ts';
 import { type Figures, noFigures, simulateFigures } from './figures.ts';
 import { homePage } from './home.ts';
-import { type BuiltLab, buildLab, labPage } from './lab/index.ts';
+import { type BuiltLab, buildLab } from './lab/assets.ts';
+import { labPage } from './lab/index.ts';
 import { leaksIn } from './leaks.ts';
 import { type Rendered, render } from './markdown.ts';
 import * as pages from './pages.ts';

@@ -1,7 +1,7 @@
 /** Decides which file a snippet or an image names, and whether students may see it. */
 import { realpathSync } from 'node:fs';
 import { isAbsolute, join, posix, relative, sep } from 'node:path';
-import { rootFor } from '#grading';
+import { rootFor } from '../../grading/loader/root.ts';
 import type { Rendering } from './rendering.ts';
 
 /**

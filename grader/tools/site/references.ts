@@ -2,9 +2,12 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import type { Tokens } from 'marked';
-import { didYouMean } from '#engine';
-import { kitOf, labFolders, type Manifest, rootFor } from '#grading';
-import { escaped, shortLab } from '#views';
+import { didYouMean } from '../../engine/base/nearest.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { labFolders } from '../../grading/loader/labs.ts';
+import { kitOf, rootFor } from '../../grading/loader/root.ts';
+import { shortLab } from '../../views/reports/commands.ts';
+import { escaped } from '../../views/viewer/svg.ts';
 import { quotable } from './quotable.ts';
 import { hrefOf, type Rendering } from './rendering.ts';
 import { referencesFile } from './sources.ts';

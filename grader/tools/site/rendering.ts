@@ -1,8 +1,8 @@
 /** The context for rendering one Markdown file, and what is collected along the way. */
 import { posix } from 'node:path';
 import type { Token } from 'marked';
-import type { Manifest } from '#grading';
-import type { Playground } from '#grading/portable';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import type { Playground } from '../../grading/course/playground.ts';
 import type { Figures } from './figures.ts';
 import type { Problem, References, Source } from './sources.ts';
 import type { Words } from './words.ts';

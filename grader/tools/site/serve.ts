@@ -2,8 +2,8 @@
 import type { ServerResponse } from 'node:http';
 import { join, relative, sep } from 'node:path';
 import { watch } from 'chokidar';
-import { isClutter } from '#grading';
-import { bundle } from '#views';
+import { isClutter } from '../../grading/loader/clutter.ts';
+import { bundle } from '../../views/viewer/bundle.ts';
 import { contentTypeOf, EventStream, listenOnLoopback } from '../loopback/index.ts';
 import type { Built, Edition, Publisher } from './publisher.ts';
 import { describeProblem } from './sources.ts';

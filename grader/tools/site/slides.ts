@@ -3,8 +3,9 @@
  * notes.
  */
 
-import { APPENDIX } from '#grading';
-import { escaped, shortLab } from '#views';
+import { APPENDIX } from '../../grading/loader/chapters.ts';
+import { shortLab } from '../../views/reports/commands.ts';
+import { escaped } from '../../views/viewer/svg.ts';
 import { documentOf, type Page, slidesPath } from './pages.ts';
 import { type Block, hrefOf, textOf } from './rendering.ts';
 import type { Note } from './sources.ts';

@@ -3,9 +3,13 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Static, Type } from '@sinclair/typebox';
-import { isChapterFolder, isClutter, kitOf, record, rootFor } from '#grading';
-import { type Language, languages, shortLab } from '#views';
-import { Day, readYaml, Text } from '../course-file/index.ts';
+import { record } from '../../grading/course/schemas.ts';
+import { isChapterFolder } from '../../grading/loader/chapters.ts';
+import { isClutter } from '../../grading/loader/clutter.ts';
+import { kitOf, rootFor } from '../../grading/loader/root.ts';
+import { shortLab } from '../../views/reports/commands.ts';
+import { type Language, languages } from '../../views/viewer/words.ts';
+import { Day, readYaml, Text } from '../course-file/yaml.ts';
 
 /** The lines between the two `---` that open a Markdown file, and the text after them. */
 function frontMatterOf(text: string): { readonly yaml: string | undefined; readonly body: string } {

@@ -1,5 +1,5 @@
 /** The site's own interface strings, in each language. Those inside a diagram are in `grader/views/viewer/words.ts`. */
-import type { Language } from '#views';
+import type { Language } from '../../views/viewer/words.ts';
 
 const en = {
   name: 'English',

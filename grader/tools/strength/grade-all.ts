@@ -1,7 +1,11 @@
 /** Grades every program that has no result yet, several at a time. */
 
-import type { Judge, Limits, Program, Test } from '#grading';
-import { affectedTests, runsOf, sourceHash } from '#grading';
+import type { Test } from '../../grading/course/suite.ts';
+import type { Judge, Limits } from '../../grading/judge/api.ts';
+import { affectedTests } from '../../grading/judge/lab/affected.ts';
+import { runsOf } from '../../grading/judge/lab/judge-tests.ts';
+import { sourceHash } from '../../grading/loader/hash.ts';
+import type { Program } from '../../grading/loader/program.ts';
 import type { Programs } from './programs.ts';
 import { keyOf, type Result, type Results, resultOf, survives } from './results.ts';
 import { failsReliably } from './variant-statistics.ts';

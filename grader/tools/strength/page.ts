@@ -1,6 +1,7 @@
 /** Renders a lab's STRENGTH.md. The page mentions no durations and no machine. */
-import type { Verdict } from '#grading';
-import { count, hang, plural } from '#views';
+import type { Verdict } from '../../grading/judge/report.ts';
+import { hang } from '../../views/reports/layout.ts';
+import { count, plural } from '../../views/reports/style.ts';
 import type { Mutant } from '../mutants/index.ts';
 import { QUICK } from './grade-all.ts';
 import { killersOf } from './results.ts';

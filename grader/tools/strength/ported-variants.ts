@@ -3,8 +3,10 @@
  * wrong programs that no test author has read.
  */
 
-import type { Alternative, Program, Variant } from '#grading';
-import { applyEdits, CourseError } from '#grading';
+import { CourseError } from '../../grading/course/errors.ts';
+import type { Program } from '../../grading/loader/program.ts';
+import { applyEdits } from '../../grading/loader/program-edits.ts';
+import type { Alternative, Variant } from '../../grading/loader/variants.ts';
 
 export interface PortedVariant {
   /** `<variant>-in-<alternative>` */

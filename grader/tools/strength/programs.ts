@@ -1,19 +1,16 @@
 /** Loads every program that the tests of a lab are measured on. */
 
-import type { Alternative, Equivalent, Program, Variant } from '#grading';
-import {
-  allTests,
-  applyEdits,
-  CourseError,
-  courseRoot,
-  isRemark,
-  loadEquivalents,
-  loadManifest,
-  loadSuite,
-  loadVariants,
-  readProgram,
-  type Test,
-} from '#grading';
+import { CourseError } from '../../grading/course/errors.ts';
+import { isRemark } from '../../grading/course/rules-of.ts';
+import { allTests, type Test } from '../../grading/course/suite.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { loadSuite } from '../../grading/loader/load-suite.ts';
+import { loadEquivalents, loadVariants } from '../../grading/loader/load-variants.ts';
+import type { Program } from '../../grading/loader/program.ts';
+import { applyEdits } from '../../grading/loader/program-edits.ts';
+import { readProgram } from '../../grading/loader/read-program.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
+import type { Alternative, Equivalent, Variant } from '../../grading/loader/variants.ts';
 import { type Mutant, mutantsOf, normalForm } from '../mutants/index.ts';
 import { type PortedVariant, portedVariantsOf } from './ported-variants.ts';
 import { loadTrial, type Trial } from './trial.ts';

@@ -4,8 +4,10 @@
  */
 import { type Static, Type } from '@sinclair/typebox';
 import { Value } from '@sinclair/typebox/value';
-import type { GradeOutcome, Manifest } from '#grading';
-import { judgedFields, Verdict } from '#grading';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import type { GradeOutcome } from '../../grading/judge/api.ts';
+import { Verdict } from '../../grading/judge/report.ts';
+import { judgedFields } from '../../grading/loader/hash.ts';
 
 const Result = Type.Union([
   Type.Object({

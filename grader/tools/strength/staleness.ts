@@ -4,7 +4,8 @@
  */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { hashFiles, readText } from '#grading';
+import { hashFiles } from '../../grading/loader/hash.ts';
+import { readText } from '../../grading/loader/read-text.ts';
 import { verdictsFile } from '../check/verdicts.ts';
 import { type Measurement, strengthFile } from './page.ts';
 

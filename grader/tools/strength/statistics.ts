@@ -2,8 +2,10 @@
  * Turns the results of all programs into statistics about the tests. Pure: the same results give the same statistics.
  */
 
-import type { Equivalent, Program, Test } from '#grading';
-import { sourceHash } from '#grading';
+import type { Test } from '../../grading/course/suite.ts';
+import { sourceHash } from '../../grading/loader/hash.ts';
+import type { Program } from '../../grading/loader/program.ts';
+import type { Equivalent } from '../../grading/loader/variants.ts';
 import type { Mutant } from '../mutants/index.ts';
 import { type Seeds, seedsOf } from './grade-all.ts';
 import type { Programs } from './programs.ts';

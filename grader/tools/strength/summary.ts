@@ -3,7 +3,9 @@
  */
 import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { CourseError, labFolders, readText } from '#grading';
+import { CourseError } from '../../grading/course/errors.ts';
+import { labFolders } from '../../grading/loader/labs.ts';
+import { readText } from '../../grading/loader/read-text.ts';
 import { strengthFile } from './page.ts';
 import { isStale, recordedVerdicts } from './staleness.ts';
 import { loadTrial, type Trial, trialFile } from './trial.ts';

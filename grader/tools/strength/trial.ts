@@ -1,6 +1,7 @@
 /** Blind trials: programs written from the handout alone, by authors who never saw the tests. */
 import { join } from 'node:path';
-import { CourseError, readText } from '#grading';
+import { CourseError } from '../../grading/course/errors.ts';
+import { readText } from '../../grading/loader/read-text.ts';
 
 /** The first trial is the one that counts: the tests were improved after each, so later ones flatter them. */
 export interface Trial {

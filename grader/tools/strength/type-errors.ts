@@ -2,8 +2,11 @@
  * Finds the mutants with type errors. A student's editor flags these, so they would never be handed in. One run of the
  * checker covers all mutants.
  */
-import type { Program, TypeProblem } from '#grading';
-import { CourseError, courseRoot, diagnoseAll } from '#grading';
+
+import { CourseError } from '../../grading/course/errors.ts';
+import type { Program } from '../../grading/loader/program.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
+import { diagnoseAll, type TypeProblem } from '../../grading/sandbox/build/type-checker.ts';
 import type { Mutant } from '../mutants/index.ts';
 
 const UNCHANGED = 'solution';

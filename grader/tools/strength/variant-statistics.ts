@@ -1,6 +1,8 @@
 /** How reliably each known-wrong program is caught, and how many points it loses on rules that it obeys. */
-import type { Test, Variant } from '#grading';
-import { median, runsOf } from '#grading';
+import type { Test } from '../../grading/course/suite.ts';
+import { runsOf } from '../../grading/judge/lab/judge-tests.ts';
+import { median } from '../../grading/judge/runs/tally.ts';
+import type { Variant } from '../../grading/loader/variants.ts';
 import { type Judged, killersOf, type Result } from './results.ts';
 
 /** If seven failing runs are expected, there is a one in a thousand chance (e⁻⁷) that a full run sees none. */

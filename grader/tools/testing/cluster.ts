@@ -1,6 +1,7 @@
 /** What a student's test can do to a cluster and its network. Times are ms of virtual time. */
 import type { Json, NodeId } from '#contract';
-import { describeEvent, type MessageName } from '#engine';
+import type { MessageName } from '../../engine/simulator/actions.ts';
+import { describeEvent } from '../../engine/trace/describe.ts';
 import { type AnyNode, type NodeClass, TestNode } from './node.ts';
 import type { Simulation } from './simulation.ts';
 

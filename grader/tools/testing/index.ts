@@ -5,7 +5,10 @@
  * process. The worlds are those of the lab's playground. A class that a test passes in only supplies a name and types.
  */
 import { expect } from 'vitest';
-import { type BuildCache, labFolders, loadManifest, readProgram } from '#grading';
+import { labFolders } from '../../grading/loader/labs.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { readProgram } from '../../grading/loader/read-program.ts';
+import type { BuildCache } from '../../grading/sandbox/build/build-program.ts';
 import type { TestCluster } from './cluster.ts';
 import type { AnyNode, NodeClass, SingleNode } from './node.ts';
 import { type ClusterSetup, type NodeSetup, type SavedRun, TestedLab } from './tested-lab.ts';

@@ -1,25 +1,25 @@
 /** A `ManualWorld` for a student's test: it prints the program's notes, and turns whatever goes wrong into an error. */
 import type { Json, NodeId } from '#contract';
-import {
-  type Choice,
-  type Details,
-  describeNote,
-  type LiveProgram,
-  ManualWorld,
-  type Move,
-  micros,
-  type NodeBackend,
-  type NodePlan,
-  type NodeView,
-  REFUSED,
-  RunState,
-  type TraceEvent,
-  Tracer,
-  withDetails,
-} from '#engine';
-import { boundsOf, type Manifest, type WorldTest } from '#grading';
-import { backendOf, counterexampleOf, rulesOut, watchRun } from '#grading/portable';
-import { renderCounterexample } from '#views';
+import { REFUSED } from '../../engine/base/codec.ts';
+import { micros } from '../../engine/base/time.ts';
+import type { Move } from '../../engine/simulator/actions.ts';
+import type { NodeBackend } from '../../engine/simulator/backend.ts';
+import type { LiveProgram } from '../../engine/simulator/live-backend.ts';
+import { ManualWorld } from '../../engine/simulator/manual-world.ts';
+import type { NodePlan } from '../../engine/simulator/plan.ts';
+import { RunState } from '../../engine/simulator/run-state.ts';
+import { describeNote } from '../../engine/trace/describe.ts';
+import { type Details, withDetails } from '../../engine/trace/details.ts';
+import type { TraceEvent } from '../../engine/trace/events.ts';
+import type { NodeView } from '../../engine/trace/picture.ts';
+import type { Choice } from '../../engine/trace/transcript.ts';
+import { Tracer } from '../../engine/tracer/tracer.ts';
+import { backendOf, boundsOf, type WorldTest } from '../../grading/course/make-world.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { rulesOut } from '../../grading/course/playground.ts';
+import { counterexampleOf } from '../../grading/judge/runs/counterexample.ts';
+import { watchRun } from '../../grading/judge/runs/judge-run.ts';
+import { renderCounterexample } from '../../views/reports/text.ts';
 
 export interface SimulationSetup {
   readonly manifest: Manifest;

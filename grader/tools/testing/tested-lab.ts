@@ -1,11 +1,17 @@
 /** Chooses a world for a student's test, and builds the program for it. */
 import type { Json, NodeId } from '#contract';
-import type { NodePlan } from '#engine';
-import type { BuildCache, Manifest, Program, WorldTest } from '#grading';
-import { buildProgram, loadPlayground, loadSavedTest, loadSuite } from '#grading';
-import { type BuiltProgram, defaultPlayground, type PlaygroundWorld, testsIn } from '#grading/portable';
-import { renderProblems } from '#views';
-import { liveOf, type PlayedRun } from '../playground/index.ts';
+import type { NodePlan } from '../../engine/simulator/plan.ts';
+import type { WorldTest } from '../../grading/course/make-world.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { defaultPlayground, type PlaygroundWorld, testsIn } from '../../grading/course/playground.ts';
+import { loadPlayground, loadSavedTest } from '../../grading/loader/load-playground.ts';
+import { loadSuite } from '../../grading/loader/load-suite.ts';
+import type { Program } from '../../grading/loader/program.ts';
+import { type BuildCache, buildProgram } from '../../grading/sandbox/build/build-program.ts';
+import type { BuiltProgram } from '../../grading/sandbox/build/program.ts';
+import { renderProblems } from '../../views/reports/problems.ts';
+import type { PlayedRun } from '../playground/frame.ts';
+import { liveOf } from '../playground/lab.ts';
 import { TestCluster } from './cluster.ts';
 import { type AnyNode, type NodeClass, SingleNode } from './node.ts';
 import { Simulation, type SimulationSetup } from './simulation.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { sampleReport } from '#dev/sample-reports';
 import { courseOf } from '#dev/tiny-course';
-import type { CachedResults } from '#grading';
+import type { CachedResults } from '../../grading/judge/api.ts';
 import { readCache, writeCache } from '../cache/index.ts';
 
 const result = { result: { ...sampleReport({}).tests[0]!, because: 'one\ntwo' }, ruleVerdicts: [], failures: [] };

@@ -3,8 +3,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { describe, expect, test } from 'vitest';
-import { courseRoot, gradeLocally, readProgram } from '#grading';
-import { svgFile } from '#views';
+import { gradeLocally } from '../../grading/judge/workers/grade-locally.ts';
+import { readProgram } from '../../grading/loader/read-program.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
+import { svgFile } from '../../views/viewer/pages.ts';
 import { commandsOf } from '../cli/main.ts';
 import { fakeContext } from './cli/fakes.ts';
 

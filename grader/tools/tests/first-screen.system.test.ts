@@ -1,8 +1,11 @@
 /** A solution with one beginner's slip: the first screen of its report leads to that slip. */
 import { expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
-import { type Asked, courseRoot, diagnose } from '#grading';
-import { renderText, withWarnings } from '#views';
+import type { Asked } from '../../grading/judge/api.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
+import { diagnose } from '../../grading/sandbox/build/type-checker.ts';
+import { withWarnings } from '../../views/reports/diagnostics.ts';
+import { renderText } from '../../views/reports/text.ts';
 
 /** `place`: the file and line of the first edit. */
 async function gradeWith(lab: string, file: string, edits: [string, string][], asked: Asked = { part: 'A' }) {

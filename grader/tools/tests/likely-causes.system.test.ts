@@ -2,8 +2,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { listOfCauses } from '#engine';
-import { allTests, courseRoot, loadSuite, rulesOf } from '#grading';
+import { listOfCauses } from '../../engine/checkers/likely-cause.ts';
+import { rulesOf } from '../../grading/course/rules-of.ts';
+import { allTests } from '../../grading/course/suite.ts';
+import { loadSuite } from '../../grading/loader/load-suite.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
 
 /** The words for a fault, and the circumstances in which a run has it. */
 const faults: readonly (readonly [words: RegExp, circumstance: RegExp])[] = [

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { transformSync } from 'esbuild';
 import { expect, test } from 'vitest';
 import { nodeClass, type Port } from '#contract';
-import { courseRoot, diagnose } from '#grading';
+import { courseRoot } from '../../grading/loader/root.ts';
+import { diagnose } from '../../grading/sandbox/build/type-checker.ts';
 
 const page = readFileSync(join(courseRoot, 'labs/typescript.md'), 'utf8');
 const examples = [...page.matchAll(/```ts\r?\n(.*?)```/gs)].map(([, code = '']) => code);

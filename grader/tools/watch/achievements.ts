@@ -1,8 +1,17 @@
 /** Derives logbook entries and milestones from a report on the student's own program. */
 
-import type { GradeReport, Manifest, PartResult, PropertyResult, TestResult } from '#grading';
-import { brokenRule, failedBefore, type Logbook, type LogbookEntry, partsDone, withEntries } from '#grading';
-import { type Milestone, nextStepOf } from '#views';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import type { GradeReport, PartResult, PropertyResult, TestResult } from '../../grading/judge/report.ts';
+import {
+  brokenRule,
+  failedBefore,
+  type Logbook,
+  type LogbookEntry,
+  partsDone,
+  withEntries,
+} from '../../grading/loader/logbook.ts';
+import type { Milestone } from '../../views/reports/milestone.ts';
+import { nextStepOf } from '../../views/reports/next-step.ts';
 
 /** The tests in which the program did something wrong, or never became idle. */
 export const failedIn = (report: GradeReport | undefined): readonly TestResult[] =>

@@ -1,5 +1,9 @@
 /** What can happen while a lab is watched (`WatchEvent`), and what `watch` can do about it (`WatchEffect`). */
-import type { Asked, GradeOutcome, LogbookEntry, Manifest, Progress, TypeProblem } from '#grading';
+
+import type { Manifest } from '../../grading/course/manifest.ts';
+import type { Asked, GradeOutcome, Progress } from '../../grading/judge/api.ts';
+import type { LogbookEntry } from '../../grading/loader/logbook.ts';
+import type { TypeProblem } from '../../grading/sandbox/build/type-checker.ts';
 
 export type WatchEvent =
   /** A hand-in file changed on disk. */

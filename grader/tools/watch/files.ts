@@ -6,7 +6,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { watch as chokidar } from 'chokidar';
-import { type Manifest, pendingUpdatePath, programFilesIn, readText, recordPath, suiteHash } from '#grading';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { suiteHash } from '../../grading/loader/hash.ts';
+import { programFilesIn } from '../../grading/loader/read-program.ts';
+import { readText } from '../../grading/loader/read-text.ts';
+import { pendingUpdatePath, recordPath } from '../../grading/loader/student-copy.ts';
 
 export interface FileWatch {
   close(): Promise<void>;

@@ -3,9 +3,12 @@
  * request.
  */
 
-import type { Asked, GradeReport, Manifest } from '#grading';
-import { failedBefore, type LogbookEntry, withEntries } from '#grading';
-import { plural, standingOf, topicsOf } from '#views';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import type { Asked } from '../../grading/judge/api.ts';
+import type { GradeReport } from '../../grading/judge/report.ts';
+import { failedBefore, type LogbookEntry, withEntries } from '../../grading/loader/logbook.ts';
+import { plural, standingOf } from '../../views/reports/style.ts';
+import { topicsOf } from '../../views/reports/topics.ts';
 import { achievementsOf, failedIn, failureEntries } from './achievements.ts';
 import type { Depth, Graded, WatchEffect, WatchOutcome } from './events.ts';
 import { reportOf, type Turn, topicOf, topics, type WatchState, withHintChecked } from './state.ts';

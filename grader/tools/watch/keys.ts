@@ -1,6 +1,8 @@
 /** The keys that are currently active, with their labels and actions. To add a key, add one entry here. */
-import { givenFiles, hintsUsed, partsDone, withEntries } from '#grading';
-import { failureOf, isLabDone } from '#views';
+import { givenFiles } from '../../grading/course/manifest.ts';
+import { hintsUsed, partsDone, withEntries } from '../../grading/loader/logbook.ts';
+import { isLabDone } from '../../views/reports/milestone.ts';
+import { failureOf } from '../../views/reports/topics.ts';
 import type { SideEffect } from './events.ts';
 import { nextDepth, open, start } from './grading.ts';
 import {

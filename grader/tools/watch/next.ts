@@ -1,5 +1,5 @@
 /** The state transition for each event. It is a pure function, so tests can try events in any order. */
-import { standingOf } from '#views';
+import { standingOf } from '../../views/reports/style.ts';
 import type { WatchEvent } from './events.ts';
 import { finish, showEarly, showTopic, start } from './grading.ts';
 import { keysOf } from './keys.ts';

@@ -1,5 +1,9 @@
 /** Renders `watch` as a stream of lines, for screen readers and pipes. Only what has changed is printed. */
-import { hang, pointsNotJudged, scoreWords, shortLab, shown, styleOf } from '#views';
+
+import { shortLab } from '../../views/reports/commands.ts';
+import { hang } from '../../views/reports/layout.ts';
+import { shown, styleOf } from '../../views/reports/style.ts';
+import { pointsNotJudged, scoreWords } from '../../views/reports/text.ts';
 import { keysOf } from './keys.ts';
 import { menuOf, newsOf, statusOf, topicSection } from './sections.ts';
 import { isEarly, isStale, reportOf, type WatchState } from './state.ts';

@@ -1,22 +1,14 @@
 /** Renders the `watch` screen as lines. It is a pure function of the state. */
 import { stripVTControlCharacters } from 'node:util';
-import { takeColumns, widthOf, wrap } from '#engine';
-import type { GradeReport, PartResult } from '#grading';
-import {
-  cappedPoints,
-  clip,
-  ends,
-  hang,
-  isUnfinished,
-  plural,
-  pointsNotJudged,
-  type Style,
-  shortLab,
-  shown,
-  standingIn,
-  styleOf,
-  worstStanding,
-} from '#views';
+import { takeColumns, widthOf, wrap } from '../../engine/trace/text.ts';
+import type { GradeReport, PartResult } from '../../grading/judge/report.ts';
+import { shortLab } from '../../views/reports/commands.ts';
+import { cappedPoints } from '../../views/reports/deductions.ts';
+import { clip, ends, hang } from '../../views/reports/layout.ts';
+import { isUnfinished } from '../../views/reports/next-step.ts';
+import { standingIn, worstStanding } from '../../views/reports/overview.ts';
+import { plural, type Style, shown, styleOf } from '../../views/reports/style.ts';
+import { pointsNotJudged } from '../../views/reports/text.ts';
 import { keysOf, type Scrolling } from './keys.ts';
 import { menuOf, newsOf, statusOf, topicSection } from './sections.ts';
 import { isEarly, isStale, reportOf, topicOf, topics, type WatchState } from './state.ts';

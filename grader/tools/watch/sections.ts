@@ -2,26 +2,15 @@
  * The content of `watch`, as sections of lines. `screen.ts` fits them into a window, and `plain.ts` prints the ones
  * that change.
  */
-import { partsDone } from '#grading';
-import {
-  ends,
-  hang,
-  isLabDone,
-  lastPrintedLines,
-  milestoneLines,
-  playCommand,
-  plural,
-  printedLines,
-  progressWords,
-  type Style,
-  shortLab,
-  shown,
-  styleOf,
-  topicLines,
-  undrawnLines,
-  warningSection,
-  whereCommand,
-} from '#views';
+import { partsDone } from '../../grading/loader/logbook.ts';
+import { playCommand, shortLab, whereCommand } from '../../views/reports/commands.ts';
+import { warningSection } from '../../views/reports/diagnostics.ts';
+import { ends, hang } from '../../views/reports/layout.ts';
+import { isLabDone, milestoneLines } from '../../views/reports/milestone.ts';
+import { lastPrintedLines, printedLines, undrawnLines } from '../../views/reports/opened-run.ts';
+import { progressWords } from '../../views/reports/progress.ts';
+import { plural, type Style, shown, styleOf } from '../../views/reports/style.ts';
+import { topicLines } from '../../views/reports/topic-lines.ts';
 import type { Graded, View } from './events.ts';
 import { hintsFor, isStale, reportOf, resetChoices, topicOf, type WatchState } from './state.ts';
 

@@ -1,6 +1,13 @@
 /** The state of `watch`, and values derived from it. */
-import { type GradeReport, type Hints, hintsOf, type Logbook, type Manifest, type Progress } from '#grading';
-import { type Milestone, type Standing, type Topic, topicsOf } from '#views';
+
+import { type Hints, hintsOf } from '../../grading/course/hints.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import type { Progress } from '../../grading/judge/api.ts';
+import type { GradeReport } from '../../grading/judge/report.ts';
+import type { Logbook } from '../../grading/loader/logbook.ts';
+import type { Milestone } from '../../views/reports/milestone.ts';
+import type { Standing } from '../../views/reports/style.ts';
+import { type Topic, topicsOf } from '../../views/reports/topics.ts';
 import type { Depth, View, WatchEffect, WatchOutcome } from './events.ts';
 
 export interface WatchState {

@@ -1,7 +1,13 @@
 /** The main loop of `watch`: takes one event at a time and performs the effects that `next` returns. */
-import type { Asked, Diagnostics, GradeOutcome, GradeRequest, Logbook, Manifest, Program, Progress } from '#grading';
-import { hashFiles } from '#grading';
-import { topicsOf, withWarnings } from '#views';
+
+import type { Manifest } from '../../grading/course/manifest.ts';
+import type { Asked, GradeOutcome, GradeRequest, Progress } from '../../grading/judge/api.ts';
+import { hashFiles } from '../../grading/loader/hash.ts';
+import type { Logbook } from '../../grading/loader/logbook.ts';
+import type { Program } from '../../grading/loader/program.ts';
+import type { Diagnostics } from '../../grading/sandbox/build/type-checker.ts';
+import { withWarnings } from '../../views/reports/diagnostics.ts';
+import { topicsOf } from '../../views/reports/topics.ts';
 import { EventQueue } from './event-queue.ts';
 import type { Depth, SideEffect, View, WatchEffect, WatchEvent, WatchOutcome } from './events.ts';
 import { type FileWatch, watchFiles } from './files.ts';

@@ -1,7 +1,7 @@
 /** Draws one row of lifelines, arrows and symbols into cells that are one terminal column wide. */
 import type { NodeId } from '#contract';
-import type { Send } from '#engine';
-import { shorten } from '#engine';
+import type { Send } from '../../engine/trace/events.ts';
+import { shorten } from '../../engine/trace/text.ts';
 
 /** The meaning of a point on a lifeline. */
 export type Sign =

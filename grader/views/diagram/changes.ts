@@ -1,6 +1,8 @@
 /** The phrase for the fields of its node that a handler changed. */
 import type { Json } from '#contract';
-import { type FieldChange, glue, type HandlerEvent, harmless, type Value, valueText } from '#engine';
+import type { HandlerEvent } from '../../engine/trace/events.ts';
+import { glue, harmless } from '../../engine/trace/text.ts';
+import { type FieldChange, type Value, valueText } from '../../engine/trace/values.ts';
 import { fieldOf, isScalar, someOf, widths } from './fields.ts';
 import type { Phrase } from './phrases.ts';
 import { isCited, type RowContext } from './row.ts';

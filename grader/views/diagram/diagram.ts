@@ -4,17 +4,9 @@
  */
 
 import type { NodeId } from '#contract';
-import {
-  asciiOf,
-  eventOf,
-  type HandlerEvent,
-  name,
-  type Ref,
-  shortenMiddle,
-  type TraceEvent,
-  takeColumns,
-  widthOf,
-} from '#engine';
+import { name } from '../../engine/trace/describe.ts';
+import { eventOf, type HandlerEvent, type Ref, type TraceEvent } from '../../engine/trace/events.ts';
+import { asciiOf, shortenMiddle, takeColumns, widthOf } from '../../engine/trace/text.ts';
 import { asciiPen, drawRow, type Pen, type Scene, unicodePen } from './canvas.ts';
 import { isQuietStart, type Shown } from './excerpt.ts';
 import { flightsOf } from './flights.ts';

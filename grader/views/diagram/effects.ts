@@ -3,20 +3,10 @@
  * shortest wording names each send, store and timer, so a reader can tell when one is missing.
  */
 import type { Json } from '#contract';
-import {
-  describeEffect,
-  describeNote,
-  fateOf,
-  glue,
-  type HandlerEvent,
-  isRecord,
-  name,
-  nodeList,
-  refOf,
-  type Send,
-  type TraceEffect,
-  typeOf,
-} from '#engine';
+import { describeEffect, describeNote, fateOf, name, nodeList } from '../../engine/trace/describe.ts';
+import { type HandlerEvent, refOf, type Send, type TraceEffect } from '../../engine/trace/events.ts';
+import { isRecord, typeOf } from '../../engine/trace/short.ts';
+import { glue } from '../../engine/trace/text.ts';
 import type { Stroke } from './canvas.ts';
 import {
   brief,

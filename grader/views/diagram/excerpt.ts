@@ -3,7 +3,7 @@
  * The search goes backwards from both facts along program order and messages, following Lamport's happened-before
  * relation.
  */
-import { eventOf, type Ref, sentOf, type TraceEvent } from '#engine';
+import { eventOf, type Ref, sentOf, type TraceEvent } from '../../engine/trace/events.ts';
 
 /**
  * Events left out of a diagram. We still need them, because their consequences are visible: which nodes are down, and

@@ -1,6 +1,7 @@
 /** Short texts for messages and stored values: some of their fields, what has changed, or what several share. */
 import type { Json } from '#contract';
-import { glue, isRecord, short, shortenMiddle, typeOf, widthOf, word } from '#engine';
+import { isRecord, short, typeOf, word } from '../../engine/trace/short.ts';
+import { glue, shortenMiddle, widthOf } from '../../engine/trace/text.ts';
 
 export type Field = readonly [name: string, value: Json];
 

@@ -2,7 +2,8 @@
  * What later events say about earlier ones: where every message of a run arrived, and which handler a crash cut short.
  */
 import type { NodeId } from '#contract';
-import { type HandlerEvent, type Ref, sentOf, typeOf, type WriteOp, word } from '#engine';
+import { type HandlerEvent, type Ref, sentOf, type WriteOp } from '../../engine/trace/events.ts';
+import { typeOf, word } from '../../engine/trace/short.ts';
 import { eachEvent, type Shown } from './excerpt.ts';
 
 export interface Landing {

@@ -1,6 +1,8 @@
 /** Chooses the events of a counterexample that its diagram draws. */
-import { eventOf, isFault, sentOf } from '#engine';
-import type { Counterexample } from '#grading';
+
+import { isFault } from '../../engine/trace/awaited.ts';
+import { eventOf, sentOf } from '../../engine/trace/events.ts';
+import type { Counterexample } from '../../grading/judge/report.ts';
 import { excerpt } from './excerpt.ts';
 import { waitEvents } from './wait-events.ts';
 

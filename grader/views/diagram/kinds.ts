@@ -1,6 +1,13 @@
 /** Sorts the events of a run into kinds, so that one event can stand for all that are like it. */
 import type { Json, NodeId } from '#contract';
-import { type Cause, eventOf, type HandlerEvent, sentOf, type TraceEffect, type TraceEvent } from '#engine';
+import {
+  type Cause,
+  eventOf,
+  type HandlerEvent,
+  sentOf,
+  type TraceEffect,
+  type TraceEvent,
+} from '../../engine/trace/events.ts';
 
 /** A handler that ran, or a message that was lost on arrival. */
 export interface Step {

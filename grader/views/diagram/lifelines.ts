@@ -3,7 +3,10 @@
  * row.
  */
 import type { NodeId } from '#contract';
-import { eventOf, name, type Ref, type TraceEvent, typeOf, widthOf } from '#engine';
+import { name } from '../../engine/trace/describe.ts';
+import { eventOf, type Ref, type TraceEvent } from '../../engine/trace/events.ts';
+import { typeOf } from '../../engine/trace/short.ts';
+import { widthOf } from '../../engine/trace/text.ts';
 import type { Life, Pen, Scene } from './canvas.ts';
 import { eachEvent, isQuietStart, type Shown } from './excerpt.ts';
 

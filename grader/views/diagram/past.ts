@@ -1,6 +1,7 @@
 /** What came before the event that is being drawn, so that its text can concentrate on what is new. */
 import type { Json, NodeId } from '#contract';
-import { type TraceEffect, type TraceEvent, typeOf } from '#engine';
+import type { TraceEffect, TraceEvent } from '../../engine/trace/events.ts';
+import { typeOf } from '../../engine/trace/short.ts';
 
 export class Past {
   /** By type: the last message whose arrival was drawn. */

@@ -2,7 +2,7 @@
  * Fits the text of an event into a few lines. Each part of it is a phrase, which can be worded in more or less detail.
  * The shortest wordings are always shown, however many lines they take. Any space that is left goes to longer ones.
  */
-import { widthOf, wrap } from '#engine';
+import { widthOf, wrap } from '../../engine/trace/text.ts';
 import type { Stroke } from './canvas.ts';
 import type { Row } from './row.ts';
 

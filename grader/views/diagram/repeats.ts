@@ -1,6 +1,6 @@
 /** Finds what a run keeps doing until its end, and one round of it. */
 import type { NodeId } from '#contract';
-import { groupBy } from '#engine';
+import { groupBy } from '../../engine/base/groups.ts';
 import { distinct, type Step, senderOf } from './kinds.ts';
 
 /** Something has to happen this often to count as repeating. */

@@ -1,6 +1,6 @@
 /** One line of a diagram: its text, and the strokes to its left. */
 import type { NodeId } from '#contract';
-import { effectOf, eventOf, type Ref } from '#engine';
+import { effectOf, eventOf, type Ref } from '../../engine/trace/events.ts';
 import type { Sign, Stroke } from './canvas.ts';
 import type { Flights } from './flights.ts';
 import type { Past } from './past.ts';

@@ -2,24 +2,18 @@
 
 import type { Json, NodeId } from '#contract';
 import {
-  allFieldsWidth,
   describeClock,
   describeCut,
   describeDisk,
   describeNodeError,
   describeSides,
-  effectOf,
-  eventOf,
-  glue,
-  type HandlerEvent,
-  message,
   name,
   nodeList,
-  status,
-  type TraceEvent,
-  typeOf,
   whyLost,
-} from '#engine';
+} from '../../engine/trace/describe.ts';
+import { effectOf, eventOf, type HandlerEvent, type TraceEvent } from '../../engine/trace/events.ts';
+import { allFieldsWidth, message, status, typeOf } from '../../engine/trace/short.ts';
+import { glue } from '../../engine/trace/text.ts';
 import type { Stroke } from './canvas.ts';
 import { changePhrases } from './changes.ts';
 import { effectPhrases } from './effects.ts';

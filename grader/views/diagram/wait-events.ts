@@ -3,8 +3,11 @@
  * hangs too once events are left out. So each function here answers one question that a person would ask of the run.
  */
 import type { NodeId } from '#contract';
-import { eventOf, type FieldChange, groupBy, isFault, refOf, sentOf, type TraceEffect, type TraceEvent } from '#engine';
-import type { Counterexample, Wait } from '#grading';
+import { groupBy } from '../../engine/base/groups.ts';
+import { isFault } from '../../engine/trace/awaited.ts';
+import { eventOf, refOf, sentOf, type TraceEffect, type TraceEvent } from '../../engine/trace/events.ts';
+import type { FieldChange } from '../../engine/trace/values.ts';
+import type { Counterexample, Wait } from '../../grading/judge/report.ts';
 import { isNothing } from './changes.ts';
 import { printing } from './excerpt.ts';
 import { distinct, effectsOf, type Step, shapeOf, stepsOf, timerKind } from './kinds.ts';

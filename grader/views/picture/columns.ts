@@ -1,5 +1,5 @@
 /** Sizes the columns of a picture, in pixels or in characters. */
-import type { Box, Picture } from '#engine';
+import type { Box, Picture } from '../../engine/trace/picture.ts';
 
 /** Each column is at least `least(heading)` wide, and grows until its boxes fit. `gap` lies between two columns. */
 export function columnWidths(

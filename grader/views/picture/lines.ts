@@ -1,5 +1,7 @@
 /** Draws a picture as text: `[1]` is a box, and `(1)` is one that is dashed. */
-import { asciiOf, type Box, type Picture, type PictureRow, padEnd, shorten, widthOf, wrap } from '#engine';
+
+import type { Box, Picture, PictureRow } from '../../engine/trace/picture.ts';
+import { asciiOf, padEnd, shorten, widthOf, wrap } from '../../engine/trace/text.ts';
 import { columnWidths, extentOf } from './columns.ts';
 
 const ROWS_MAX = 9;

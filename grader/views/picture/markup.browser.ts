@@ -1,5 +1,5 @@
 /** Builds the DOM nodes of a drawing. */
-import type { Picture } from '#engine';
+import type { Picture } from '../../engine/trace/picture.ts';
 import { Shape, SVG_NAMESPACE } from './markup.ts';
 import { gridOf, type Panel } from './panels.ts';
 import { pictureShape, svgAround } from './svg.ts';

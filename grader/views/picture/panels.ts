@@ -1,5 +1,5 @@
 /** Several pictures of one run in a grid, like the panels of a figure in a paper. */
-import type { Picture } from '#engine';
+import type { Picture } from '../../engine/trace/picture.ts';
 import { markupOf, type Shape, shape } from './markup.ts';
 import { type Drawing, layoutOf, legendOf, PADDING, svgAround, text, wrappedDrawingOf } from './svg.ts';
 import { linesOf, widthOf } from './svg-text.ts';

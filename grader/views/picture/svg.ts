@@ -1,5 +1,5 @@
 /** Draws a picture as SVG, both at build time and in the browser. Lengths are in pixels. */
-import type { Box, Colour, Picture, PictureRow } from '#engine';
+import type { Box, Colour, Picture, PictureRow } from '../../engine/trace/picture.ts';
 import { columnWidths, extentOf } from './columns.ts';
 import { type Shape, shape, svgShape } from './markup.ts';
 import { linesOf, widthOf } from './svg-text.ts';

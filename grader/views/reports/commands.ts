@@ -1,5 +1,5 @@
 /** The commands that a report suggests. They are always complete, so they can be pasted. */
-import type { Failure, GradeReport } from '#grading';
+import type { Failure, GradeReport } from '../../grading/judge/report.ts';
 
 /** "01-lamport-clock" → "01": the short form that the command line accepts. */
 export const shortLab = (id: string): string => /^\d+/.exec(id)?.[0] ?? id;

@@ -3,19 +3,13 @@
  * how to replay it.
  */
 
-import {
-  clientLines,
-  cycleLines,
-  describeNote,
-  effectOf,
-  isFault,
-  type NodeError,
-  name,
-  nodeList,
-  quorumLines,
-  timeOf,
-} from '#engine';
-import type { Counterexample, Failure, GradeReport, TestResult, Verdict, Wait } from '#grading';
+import { isFault } from '../../engine/trace/awaited.ts';
+import { clientLines } from '../../engine/trace/client-lines.ts';
+import { cycleLines } from '../../engine/trace/cycle.ts';
+import { describeNote, name, nodeList, timeOf } from '../../engine/trace/describe.ts';
+import { effectOf, type NodeError } from '../../engine/trace/events.ts';
+import { quorumLines } from '../../engine/trace/quorums.ts';
+import type { Counterexample, Failure, GradeReport, TestResult, Verdict, Wait } from '../../grading/judge/report.ts';
 import { diagram } from '../diagram/diagram.ts';
 import { only, type Shown } from '../diagram/excerpt.ts';
 import { type DrawnRun, type KeyEvents, keyEvents, predecessors } from '../diagram/key-events.ts';

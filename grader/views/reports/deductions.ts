@@ -1,5 +1,5 @@
 /** Explains why a part has fewer points than its rules add up to (`grading/judge/lab/score.ts`). */
-import type { GradeReport, PartResult, PropertyResult } from '#grading';
+import type { GradeReport, PartResult, PropertyResult } from '../../grading/judge/report.ts';
 import { plural } from './style.ts';
 
 type Cap = NonNullable<PartResult['cap']>;

@@ -1,5 +1,6 @@
 /** Type errors and warnings. They never affect verdicts, but they often explain a failure. */
-import type { Failure, GradeReport, TypeProblem, Warning } from '#grading';
+import type { Failure, GradeReport } from '../../grading/judge/report.ts';
+import type { TypeProblem, Warning } from '../../grading/sandbox/build/type-checker.ts';
 import { sourceFolder } from './commands.ts';
 import { entryLines, header } from './counterexample.ts';
 import { type Entry, entry } from './entries.ts';

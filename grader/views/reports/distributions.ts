@@ -1,6 +1,7 @@
 /** Shows metrics that have percentiles as a table and a box plot, with each row next to the published one. */
-import { groupBy, widthOf } from '#engine';
-import type { MetricResult, TestResult } from '#grading';
+import { groupBy } from '../../engine/base/groups.ts';
+import { widthOf } from '../../engine/trace/text.ts';
+import type { MetricResult, TestResult } from '../../grading/judge/report.ts';
 import { hang, padEnd, padStart } from './layout.ts';
 import { count, type Style } from './style.ts';
 

@@ -1,5 +1,5 @@
 /** What a report says about a topic, as labelled entries. A terminal shows them as lines, and a page as a list. */
-import type { Verdict } from '#grading';
+import type { Verdict } from '../../grading/judge/report.ts';
 
 /** A place in the program's source. Without a line, it is the whole file. */
 export interface Place {

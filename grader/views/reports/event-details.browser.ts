@@ -1,17 +1,9 @@
 /** What the Run pane says about the chosen event: what it did, the state after it, and the handler that ran. */
 import { html, nothing } from 'lit-html';
-import {
-  describeCut,
-  describeEffect,
-  describeFact,
-  describeNodeError,
-  type HandlerEvent,
-  type Note,
-  noFields,
-  type Picture,
-  type TraceEvent,
-  withChanges,
-} from '#engine';
+import { describeCut, describeEffect, describeFact, describeNodeError } from '../../engine/trace/describe.ts';
+import type { HandlerEvent, Note, TraceEvent } from '../../engine/trace/events.ts';
+import type { Picture } from '../../engine/trace/picture.ts';
+import { noFields, withChanges } from '../../engine/trace/values.ts';
 import { pictureElement } from '../picture/markup.browser.ts';
 import { fieldTree } from '../viewer/fields.browser.ts';
 import { type SpaceTime, statesAt } from '../viewer/rows.ts';

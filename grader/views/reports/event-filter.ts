@@ -1,6 +1,8 @@
 /** Chooses the events that a page draws of a run. */
-import { eventOf, type HandlerEvent, isIdleEvent, type TraceEvent, typeOf } from '#engine';
-import type { Counterexample, OpenedRun } from '#grading';
+import { eventOf, type HandlerEvent, type TraceEvent } from '../../engine/trace/events.ts';
+import { isIdleEvent } from '../../engine/trace/idle.ts';
+import { typeOf } from '../../engine/trace/short.ts';
+import type { Counterexample, OpenedRun } from '../../grading/judge/report.ts';
 import { drawnEvents } from '../diagram/key-events.ts';
 import { wordsIn } from '../viewer/words.ts';
 

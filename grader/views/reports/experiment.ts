@@ -1,5 +1,7 @@
 /** The result of lab 08's experiment on real processes, as text and as a self-contained page. */
-import { escaped, pageOf } from '../viewer/index.ts';
+
+import { pageOf } from '../viewer/pages.ts';
+import { escaped } from '../viewer/svg.ts';
 import { shortLab } from './commands.ts';
 import { hang, padEnd, padStart } from './layout.ts';
 import { count, shown, styleOf, type TextOptions } from './style.ts';

@@ -1,6 +1,6 @@
 /** The results that earn no points: the tables of statistical tests, and the runs that scenarios demonstrate. */
-import { widthOf } from '#engine';
-import type { Counterexample, GradeReport, TestResult } from '#grading';
+import { widthOf } from '../../engine/trace/text.ts';
+import type { Counterexample, GradeReport, TestResult } from '../../grading/judge/report.ts';
 import { gradeCommand } from './commands.ts';
 import {
   command,

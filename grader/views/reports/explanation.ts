@@ -1,5 +1,5 @@
 /** Explains a counterexample as a list of terms and sentences, for the playground. */
-import type { Counterexample, Verdict } from '#grading';
+import type { Counterexample, Verdict } from '../../grading/judge/report.ts';
 import { labelOf, ruleWords } from './counterexample.ts';
 import { verdictOf } from './text.ts';
 import { waitWords } from './wait-words.ts';

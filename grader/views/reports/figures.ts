@@ -1,10 +1,11 @@
 /** Parts of a counterexample as static HTML, for the pages that have no panes. */
-import type { Counterexample } from '#grading';
+import type { Counterexample } from '../../grading/judge/report.ts';
 import { drawnEvents } from '../diagram/key-events.ts';
 import { waitEvents } from '../diagram/wait-events.ts';
 import { markupOf } from '../picture/markup.ts';
 import { pictureShape } from '../picture/svg.ts';
-import { escaped, spaceTimeOf, svgOf } from '../viewer/index.ts';
+import { spaceTimeOf } from '../viewer/space-time.ts';
+import { escaped, svgOf } from '../viewer/svg.ts';
 import { drawingLines, stateCaption } from './counterexample.ts';
 import { plainPage, shown, styleOf } from './style.ts';
 import { waitCaptions } from './wait-words.ts';

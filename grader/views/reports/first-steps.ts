@@ -1,7 +1,7 @@
 /** The report on an untouched skeleton. Nothing is wrong yet, so it says only what to do first, and where. */
 
-import { widthOf } from '#engine';
-import type { Failure, GradeReport } from '#grading';
+import { widthOf } from '../../engine/trace/text.ts';
+import type { Failure, GradeReport } from '../../grading/judge/report.ts';
 import { hintCommand, lessonPath, playCommand, shortLab } from './commands.ts';
 import { ends, hang, padEnd } from './layout.ts';
 import type { Style } from './style.ts';

@@ -1,6 +1,7 @@
 /** Finds the handler of an event in the program's source. It reads the text, so the program need not compile. */
 import type { NodeId } from '#contract';
-import { type HandlerEvent, type TraceEvent, typeOf } from '#engine';
+import type { HandlerEvent, TraceEvent } from '../../engine/trace/events.ts';
+import { typeOf } from '../../engine/trace/short.ts';
 import { tokensOf } from './tokens.ts';
 
 export const handlerNames = { start: 'onStart', request: 'onRequest', deliver: 'onMessage', timer: 'onTimer' } as const;

@@ -1,5 +1,5 @@
 /** Sums up a topic, or a whole report, in one line. */
-import type { GradeReport } from '#grading';
+import type { GradeReport } from '../../grading/judge/report.ts';
 import { placeText } from './entries.ts';
 import { countRepeats } from './layout.ts';
 import { stepWords } from './next-step.ts';

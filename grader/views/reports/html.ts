@@ -2,9 +2,12 @@
  * Self-contained pages: a report with its runs, and a single run. Each holds its data as JSON, which `page.browser.ts`
  * shows. Without JavaScript, it shows the same text as a terminal.
  */
-import type { Counterexample, GradeReport, OpenedRun, Program, Verdict } from '#grading';
-import { shellOf, singleFilePage } from '../page/index.ts';
-import { bundle, escaped } from '../viewer/index.ts';
+import type { Counterexample, GradeReport, OpenedRun, Verdict } from '../../grading/judge/report.ts';
+import type { Program } from '../../grading/loader/program.ts';
+import { singleFilePage } from '../page/document.ts';
+import { shellOf } from '../page/shell.ts';
+import { bundle } from '../viewer/bundle.ts';
+import { escaped } from '../viewer/svg.ts';
 import { programName, shortLab } from './commands.ts';
 import { causeEntries, claimEntries, readEntries } from './counterexample.ts';
 import { type Entry, entry } from './entries.ts';

@@ -3,8 +3,8 @@
  * reports.
  */
 
-import { harmlessJson } from '#engine';
-import type { GradeReport } from '#grading';
+import { harmlessJson } from '../../engine/trace/text.ts';
+import type { GradeReport } from '../../grading/judge/report.ts';
 import { failureCommand } from './commands.ts';
 import schema from './grade-report.schema.json' with { type: 'json' };
 import { shortened } from './shortened.ts';

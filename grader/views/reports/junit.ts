@@ -2,8 +2,8 @@
  * Formats reports as JUnit XML, which Jenkins, GitLab and most other CI servers can display: one suite per program, one
  * case per rule.
  */
-import type { GradeReport, PartResult, Verdict } from '#grading';
-import { escaped } from '../viewer/index.ts';
+import type { GradeReport, PartResult, Verdict } from '../../grading/judge/report.ts';
+import { escaped } from '../viewer/svg.ts';
 import { capSentences } from './deductions.ts';
 import { shown, verdictWords } from './style.ts';
 

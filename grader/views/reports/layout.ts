@@ -1,5 +1,5 @@
 /** Fits text into the columns of a terminal. Colours must be added afterwards. */
-import { padEnd, takeColumns, widthOf } from '#engine';
+import { padEnd, takeColumns, widthOf } from '../../engine/trace/text.ts';
 
 export { padEnd };
 export const padStart = (text: string, width: number): string => ' '.repeat(Math.max(0, width - widthOf(text))) + text;

@@ -1,5 +1,5 @@
 /** Describes the metrics of a statistical test. */
-import type { MetricResult } from '#grading';
+import type { MetricResult } from '../../grading/judge/report.ts';
 import { decimal } from './style.ts';
 
 export function metricWords(measured: MetricResult): string {

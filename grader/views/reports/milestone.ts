@@ -1,5 +1,5 @@
 /** The message for a finished part or lab: what the program can do now, and what comes next. */
-import type { Manifest } from '#grading';
+import type { Manifest } from '../../grading/course/manifest.ts';
 import { shortLab } from './commands.ts';
 import { hang } from './layout.ts';
 import { type Style, shown } from './style.ts';

@@ -1,7 +1,8 @@
 /** The result of a nemesis run on a real cluster, as text and as a self-contained page. */
-import type { History } from '#engine';
-import type { Counterexample, Verdict } from '#grading';
-import { escaped, pageOf } from '../viewer/index.ts';
+import type { History } from '../../engine/checkers/consistency/history.ts';
+import type { Counterexample, Verdict } from '../../grading/judge/report.ts';
+import { pageOf } from '../viewer/pages.ts';
+import { escaped } from '../viewer/svg.ts';
 import { programFlags, programName, shortLab, sourceFolder } from './commands.ts';
 import { counterexampleLines } from './counterexample.ts';
 import { preOf } from './figures.ts';

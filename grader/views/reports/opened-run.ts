@@ -1,6 +1,7 @@
 /** Formats a run that is not a counterexample: the one that was asked for, or the lines that the program printed. */
-import { describeNote, type Note, name } from '#engine';
-import type { GradeReport, OpenedRun } from '#grading';
+import { describeNote, name } from '../../engine/trace/describe.ts';
+import type { Note } from '../../engine/trace/events.ts';
+import type { GradeReport, OpenedRun } from '../../grading/judge/report.ts';
 import { excerpt } from '../diagram/excerpt.ts';
 import { gradeCommand } from './commands.ts';
 import { callEntries, command, diagramLines, entryLines, header, labelled, stateLines } from './counterexample.ts';

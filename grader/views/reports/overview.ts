@@ -1,5 +1,5 @@
 /** The short form of the score: one line for each part, and the tests as a count. */
-import type { GradeReport, PartResult, TestResult } from '#grading';
+import type { GradeReport, PartResult, TestResult } from '../../grading/judge/report.ts';
 import { cappedPoints } from './deductions.ts';
 import { distributions } from './distributions.ts';
 import { experimentLines } from './experiments.ts';

@@ -1,7 +1,7 @@
 /** The parts of the Results pane that are about points: the score, the parts, every rule and every test. */
 import { html, nothing } from 'lit-html';
-import { groupBy } from '#engine';
-import type { GradeReport, PartResult, PropertyResult, TestResult } from '#grading';
+import { groupBy } from '../../engine/base/groups.ts';
+import type { GradeReport, PartResult, PropertyResult, TestResult } from '../../grading/judge/report.ts';
 import { cappedPoints, capWords, chargeSentence, isListed, scoreSentences } from './deductions.ts';
 import { cell, columns } from './distributions.ts';
 import { metricWords } from './metrics.ts';

@@ -1,6 +1,8 @@
 /** Formats a report as a compiler would, for an editor: `FILE:LINE:COLUMN: SEVERITY: MESSAGE`, one problem per line. */
-import { type HandlerEvent, harmless } from '#engine';
-import type { Counterexample, GradeReport, Program } from '#grading';
+import type { HandlerEvent } from '../../engine/trace/events.ts';
+import { harmless } from '../../engine/trace/text.ts';
+import type { Counterexample, GradeReport } from '../../grading/judge/report.ts';
+import type { Program } from '../../grading/loader/program.ts';
 import { showCommand, sourceFolder } from './commands.ts';
 import { filesOfNodes, handlerNames, methodsOf } from './handlers.ts';
 import { isUnfinished, placeOfStep, stepWords } from './next-step.ts';

@@ -2,7 +2,8 @@
  * Formats the problems that keep a program from running: the location, the source line with a caret, what is wrong and
  * how to fix it.
  */
-import type { GradeReport, Problem } from '#grading';
+import type { GradeReport } from '../../grading/judge/report.ts';
+import type { Problem } from '../../grading/loader/program.ts';
 import { hang } from './layout.ts';
 import { plainPage, plural, type Style, shown, styleOf, type TextOptions } from './style.ts';
 

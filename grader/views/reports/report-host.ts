@@ -1,5 +1,5 @@
 /** What a `ReportView` is given, and what it may ask of the page around it. */
-import type { GradeReport } from '#grading';
+import type { GradeReport } from '../../grading/judge/report.ts';
 import type { ReportNotes } from './topic-entries.ts';
 import type { Topic } from './topics.ts';
 

@@ -1,7 +1,7 @@
 /** A report in a page. It fills the Results pane, and shows the run of the chosen item in the Run pane. */
 import { html, nothing } from 'lit-html';
 import { repeat } from 'lit-html/directives/repeat.js';
-import type { Failure, GradeReport } from '#grading';
+import type { Failure, GradeReport } from '../../grading/judge/report.ts';
 import { sourceFolder } from './commands.ts';
 import { WARNINGS } from './diagnostics.ts';
 import { entry } from './entries.ts';

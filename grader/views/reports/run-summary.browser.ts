@@ -1,7 +1,7 @@
 /** What the Results pane says about a run. Whatever names an event is a button that goes to it. */
 import { html, nothing } from 'lit-html';
-import type { Note } from '#engine';
-import type { Counterexample } from '#grading';
+import type { Note } from '../../engine/trace/events.ts';
+import type { Counterexample } from '../../grading/judge/report.ts';
 import { waitEvents } from '../diagram/wait-events.ts';
 import { drawingLines } from './counterexample.ts';
 import { entry } from './entries.ts';

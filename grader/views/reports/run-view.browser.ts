@@ -1,7 +1,7 @@
 /** The Run pane: filters, the space-time diagram, and the details of the chosen event. */
 import { html, nothing } from 'lit-html';
 import { live } from 'lit-html/directives/live.js';
-import type { TraceEvent } from '#engine';
+import type { TraceEvent } from '../../engine/trace/events.ts';
 import { DiagramView } from '../viewer/diagram.browser.ts';
 import { spaceTimeOf } from '../viewer/space-time.ts';
 import { arrowSteps, legendOf } from '../viewer/stepper.browser.ts';

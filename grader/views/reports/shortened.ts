@@ -1,5 +1,5 @@
 /** Shortens everything in a report whose size depends on the program. The size of the rest depends only on the lab. */
-import type { Counterexample, Failure, GradeReport, OpenedRun, TestResult } from '#grading';
+import type { Counterexample, Failure, GradeReport, OpenedRun, TestResult } from '../../grading/judge/report.ts';
 
 /** A report has hundreds of sentences but few lists, so a sentence gets this fraction of a list's size. */
 const SENTENCE_SHARE = 1 / 50;

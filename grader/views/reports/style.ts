@@ -1,7 +1,7 @@
 /** What the terminal can display. The caller decides this, which keeps a report a pure function of its arguments. */
 import pc from 'picocolors';
-import { glue, harmless, spelled } from '#engine';
-import type { TestResult, Verdict } from '#grading';
+import { glue, harmless, spelled } from '../../engine/trace/text.ts';
+import type { TestResult, Verdict } from '../../grading/judge/report.ts';
 
 export interface TextOptions {
   /** Columns, at least 60. No line is longer, except a command, a path or a line of source that cannot be wrapped. */

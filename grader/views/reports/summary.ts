@@ -1,7 +1,7 @@
 /** The long form of the score: one line for every part, rule and test. */
 
-import { widthOf } from '#engine';
-import type { GradeReport, PartResult, PropertyResult, TestResult, Verdict } from '#grading';
+import { widthOf } from '../../engine/trace/text.ts';
+import type { GradeReport, PartResult, PropertyResult, TestResult, Verdict } from '../../grading/judge/report.ts';
 import { programName } from './commands.ts';
 import { cappedPoints, capWords, chargeSentence, isListed } from './deductions.ts';
 import { distributions } from './distributions.ts';

@@ -1,6 +1,7 @@
 /** What `hint --where` says: the functions to read first, or why there are none. */
-import { harmless } from '#engine';
-import type { Failure, GradeReport, Spectrum, Suspect } from '#grading';
+import { harmless } from '../../engine/trace/text.ts';
+import type { Spectrum, Suspect } from '../../grading/judge/lab/suspects.ts';
+import type { Failure, GradeReport } from '../../grading/judge/report.ts';
 import { gradeCommand, sourceFolder } from './commands.ts';
 import { hang } from './layout.ts';
 import { plural, type Style } from './style.ts';

@@ -3,8 +3,8 @@
  * of each part.
  */
 
-import { widthOf } from '#engine';
-import type { Counterexample, Failure, GradeReport, OpenedRun, Verdict } from '#grading';
+import { widthOf } from '../../engine/trace/text.ts';
+import type { Counterexample, Failure, GradeReport, OpenedRun, Verdict } from '../../grading/judge/report.ts';
 import { failureCommand, gradeCommand, hintCommand, quoted, showCommand, transcriptPath } from './commands.ts';
 import { command, counterexampleLines, failedTestOf, header, nodeErrorOf, rerunCommand } from './counterexample.ts';
 import { scoreSentences } from './deductions.ts';

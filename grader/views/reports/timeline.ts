@@ -1,7 +1,7 @@
 /** Plots the throughput and latency of a real run as SVG, with its faults on the same time axis. */
 import type { NodeId } from '#contract';
-import type { History } from '#engine';
-import { escaped } from '../viewer/index.ts';
+import type { History } from '../../engine/checkers/consistency/history.ts';
+import { escaped } from '../viewer/svg.ts';
 import { count } from './style.ts';
 
 /** A fault or an operator's command. Times are in ms. */

@@ -1,6 +1,7 @@
 /** The body of the chosen item in the Results pane: a topic, an opened run or a demonstration. */
 import { html, nothing } from 'lit-html';
-import type { Failure, Problem } from '#grading';
+import type { Failure } from '../../grading/judge/report.ts';
+import type { Problem } from '../../grading/loader/program.ts';
 import { failureCommand, quoted, transcriptPath } from './commands.ts';
 import { failedTestOf, rerunCommand } from './counterexample.ts';
 import { type Entry, entry } from './entries.ts';

@@ -1,5 +1,5 @@
 /** Formats a topic for the terminal. The text comes before the diagram, so it is visible without scrolling. */
-import type { Counterexample, GradeReport } from '#grading';
+import type { Counterexample, GradeReport } from '../../grading/judge/report.ts';
 import { sourceFolder } from './commands.ts';
 import {
   callEntries,

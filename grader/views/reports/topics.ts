@@ -3,7 +3,7 @@
  * shows one at a time.
  */
 
-import type { Failure, GradeReport, NextStep, PartResult } from '#grading';
+import type { Failure, GradeReport, NextStep, PartResult } from '../../grading/judge/report.ts';
 import { isUnfinished, nextStepOf, placeOfStep } from './next-step.ts';
 import { standingOf } from './style.ts';
 import { isUnstarted, isUntouched, testsOfPart, todosOf } from './unstarted.ts';

@@ -1,5 +1,5 @@
 /** Helpers for the parts that have not been started (`GradeReport.unstarted`). */
-import type { Failure, GradeReport, PartResult, TestResult } from '#grading';
+import type { Failure, GradeReport, PartResult, TestResult } from '../../grading/judge/report.ts';
 import { lessonPath, sourceFolder } from './commands.ts';
 
 export const testsOfPart = (report: GradeReport, part: Pick<PartResult, 'id'>): readonly TestResult[] =>

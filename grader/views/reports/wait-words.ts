@@ -1,25 +1,12 @@
 /** Says what a run waited for in vain, and what could still have happened when it ended. */
 import type { NodeId } from '#contract';
-import {
-  type Composite,
-  describeEffect,
-  describeSides,
-  effectOf,
-  eventOf,
-  groupBy,
-  type HandlerEvent,
-  harmless,
-  name,
-  nodeList,
-  noFields,
-  type TraceEvent,
-  typeOf,
-  type Value,
-  valueText,
-  withChanges,
-  word,
-} from '#engine';
-import type { Wait } from '#grading';
+import { groupBy } from '../../engine/base/groups.ts';
+import { describeEffect, describeSides, name, nodeList } from '../../engine/trace/describe.ts';
+import { effectOf, eventOf, type HandlerEvent, type TraceEvent } from '../../engine/trace/events.ts';
+import { typeOf, word } from '../../engine/trace/short.ts';
+import { harmless } from '../../engine/trace/text.ts';
+import { type Composite, noFields, type Value, valueText, withChanges } from '../../engine/trace/values.ts';
+import type { Wait } from '../../grading/judge/report.ts';
 import { distinct } from '../diagram/kinds.ts';
 import { stuckNodes, type WaitingRun } from '../diagram/wait-events.ts';
 

@@ -1,7 +1,7 @@
 /** Builds a script or a style sheet for the browser, including everything it imports. */
 import { basename, dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { cachedBundle } from '#bundle-cache';
+import { cachedBundle } from '../../grading/sandbox/process/bundle-cache.mjs';
 
 const built = new Map<string, Promise<string>>();
 

@@ -1,5 +1,5 @@
 /** A node's fields as a tree that the reader can expand. It is built from elements, so a program's text stays text. */
-import { type Composite, type Value, valueText } from '#engine';
+import { type Composite, type Value, valueText } from '../../engine/trace/values.ts';
 
 /** The width of a collapsed value. */
 const BRIEF = 60;

@@ -1,5 +1,5 @@
 /** A run as the rows of a diagram: JSON data that is embedded in a page. Time flows down, with one event per row. */
-import type { Picture } from '#engine';
+import type { Picture } from '../../engine/trace/picture.ts';
 
 export interface SpaceTime {
   /** The names of the lifelines. */

@@ -1,18 +1,9 @@
 /** Turns the events of a run into the rows of its diagram. */
 import type { Json, NodeId } from '#contract';
-import {
-  describeNodeError,
-  eventOf,
-  type HandlerEvent,
-  harmless,
-  refOf,
-  sentOf,
-  short,
-  shorten,
-  type TraceEvent,
-  typeOf,
-  widthOf,
-} from '#engine';
+import { describeNodeError } from '../../engine/trace/describe.ts';
+import { eventOf, type HandlerEvent, refOf, sentOf, type TraceEvent } from '../../engine/trace/events.ts';
+import { short, typeOf } from '../../engine/trace/short.ts';
+import { harmless, shorten, widthOf } from '../../engine/trace/text.ts';
 import type { PictureAfter, Row, SpaceTime, Span } from './rows.ts';
 import { type Language, sidesOf, type Words, wordsIn } from './words.ts';
 

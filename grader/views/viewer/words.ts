@@ -3,8 +3,15 @@
  * they are.
  */
 
-import type { Cause, TraceEffect, TraceEvent, WriteOp } from '#engine';
-import { describeCut, describeEffect, describeFact, describeNodeError, describeNote, short } from '#engine';
+import {
+  describeCut,
+  describeEffect,
+  describeFact,
+  describeNodeError,
+  describeNote,
+} from '../../engine/trace/describe.ts';
+import type { Cause, TraceEffect, TraceEvent, WriteOp } from '../../engine/trace/events.ts';
+import { short } from '../../engine/trace/short.ts';
 import type { StepperWords } from './rows.ts';
 
 export const languages = ['en', 'zh'] as const;

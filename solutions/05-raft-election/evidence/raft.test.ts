@@ -13,7 +13,8 @@ import {
   readProgram,
 } from '#grading';
 import * as raft from '#lab/05-raft-election';
-import { distributions, plainPage, shown, styleOf } from '#views';
+import { distributions } from '../../../grader/views/reports/distributions.ts';
+import { plainPage, shown, styleOf } from '../../../grader/views/reports/style.ts';
 
 const lab = '05-raft-election';
 

@@ -5,7 +5,8 @@ import { steps } from '#course';
 import { gradingOf } from '#dev/edited-solution';
 import { carryOver, correctPrograms, loadManifest } from '#grading';
 import * as raft from '#lab/07-raft-membership';
-import { drawingLines, plainPage, styleOf } from '#views';
+import { drawingLines } from '../../../grader/views/reports/counterexample.ts';
+import { plainPage, styleOf } from '../../../grader/views/reports/style.ts';
 
 const lab = '07-raft-membership';
 const { programOf, reportOf } = gradingOf(lab);

@@ -3,7 +3,9 @@ import { expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
 import { decodeTranscript } from '#engine';
 import { replayTranscript } from '#grading';
-import { plainPage, renderCounterexamplePage, renderText } from '#views';
+import { renderCounterexamplePage } from '../../../grader/views/reports/html.ts';
+import { plainPage } from '../../../grader/views/reports/style.ts';
+import { renderText } from '../../../grader/views/reports/text.ts';
 
 const lab = '09-mapreduce-gfs-bigtable';
 const { programOf, reportOf } = gradingOf(lab);

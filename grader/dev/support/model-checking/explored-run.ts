@@ -1,7 +1,11 @@
 /** For tests of model checks: replays a path as an ordinary run, from the answers that the program gives on it. */
 
-import type { PathStep, WorldModel } from '#engine';
-import { answersOn, choicesOf, type ModelCheck, type Protocol, type Run, replayRecorded, testsOf } from '#grading';
+import type { WorldModel } from '../../../engine/model-checker/model.ts';
+import type { PathStep } from '../../../engine/model-checker/paths/path.ts';
+import { choicesOf, type Run } from '../../../grading/course/make-world.ts';
+import { type ModelCheck, type Protocol, testsOf } from '../../../grading/course/suite.ts';
+import { answersOn } from '../../../grading/judge/kinds/judge-model-check.ts';
+import { replayRecorded } from '../../../grading/judge/runs/counterexample.ts';
 import { nodeRunnerOf } from './explored.ts';
 import type { SmallProgram } from './small-worlds.ts';
 

@@ -1,7 +1,12 @@
 /** For tests of the model checker: searches a model program with the model checker and with the reference search. */
-import type { AnyProperty, NodeRunner, ProtocolCodecs, WorldModel } from '#engine';
-import { explore, LocalStates, type ModelCheck, SharedNode } from '#engine';
-import { anyJson } from '#grading';
+import type { AnyProperty } from '../../../engine/checkers/property.ts';
+import { explore, type ModelCheck } from '../../../engine/model-checker/explore.ts';
+import type { WorldModel } from '../../../engine/model-checker/model.ts';
+import { LocalStates } from '../../../engine/model-checker/nodes/local-states.ts';
+import type { NodeRunner } from '../../../engine/model-checker/nodes/node-runner.ts';
+import { SharedNode } from '../../../engine/simulator/current-node.ts';
+import type { ProtocolCodecs } from '../../../engine/simulator/effects.ts';
+import { anyJson } from '../../../grading/codec/index.ts';
 import { modelProgram } from '../models/program.ts';
 import { type ReferenceResult, referenceSearch } from '../reference-checker/reference-search.ts';
 import type { SmallProgram } from './small-worlds.ts';

@@ -1,9 +1,12 @@
 /** For tests of local states: a small protocol, and programs written as functions of the base class. */
 import { Type } from '@sinclair/typebox';
 import type { NodeConstructor } from '#contract';
-import type { Answer, BootedProgram, LiveProgram, LoadHooks, Question, Setting, StartBoot } from '#engine';
-import { LocalStates, MESSAGE, type ProtocolCodecs, REQUEST, START, TIMER } from '#engine';
-import { anyJson, compileCodec } from '#grading';
+import type { Setting } from '../../../engine/model-checker/nodes/handler-runner.ts';
+import { LocalStates } from '../../../engine/model-checker/nodes/local-states.ts';
+import type { Answer, Question } from '../../../engine/model-checker/nodes/node-runner.ts';
+import { MESSAGE, type ProtocolCodecs, REQUEST, START, TIMER } from '../../../engine/simulator/effects.ts';
+import type { BootedProgram, LiveProgram, LoadHooks, StartBoot } from '../../../engine/simulator/live-backend.ts';
+import { anyJson, compileCodec } from '../../../grading/codec/index.ts';
 
 export type Word = { type: 'word'; text: string };
 export const word = (text: string): Word => ({ type: 'word', text });

@@ -1,7 +1,7 @@
 /** More tiny programs: messages to oneself, timers with several durations, and programs that cannot be explored. */
 import type { NodeConstructor, NodeId } from '#contract';
-import type { Prune } from '#engine';
-import { property, Violation } from '#engine';
+import { property, Violation } from '../../../engine/checkers/property.ts';
+import type { Prune } from '../../../engine/model-checker/model.ts';
 
 type Word = { readonly type: string; readonly n?: number };
 

@@ -3,7 +3,7 @@
  * outputs.
  */
 import type { Json, NodeConstructor } from '#contract';
-import { type AnyProperty, property, Violation } from '#engine';
+import { type AnyProperty, property, Violation } from '../../../engine/checkers/property.ts';
 import type { SmallProgram } from './small-worlds.ts';
 
 export const about = (id: string) => ({

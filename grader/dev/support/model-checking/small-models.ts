@@ -1,8 +1,8 @@
 /** Tiny programs with their properties, correct and wrong: small enough for the reference search. */
 
 import type { NodeConstructor, NodeId } from '#contract';
-import type { AnyWorkload } from '#engine';
-import { Overdue, property, Violation } from '#engine';
+import { Overdue, property, Violation } from '../../../engine/checkers/property.ts';
+import type { AnyWorkload } from '../../../engine/simulator/plan.ts';
 
 type Word = { readonly type: string; readonly n?: number };
 

@@ -3,7 +3,7 @@
  * counterexamples.
  */
 import type { Json, NodeConstructor } from '#contract';
-import type { WorldModel } from '#engine';
+import type { WorldModel } from '../../../engine/model-checker/model.ts';
 import { paxos } from '../models/paxos.ts';
 import { twoPhase } from '../models/two-phase.ts';
 import * as odd from './odd-models.ts';

@@ -1,7 +1,7 @@
 /** Makes a program of node classes that belong to Lockstep: models with published counts, for benchmarks and tests. */
 import type { NodeConstructor } from '#contract';
-import type { LiveProgram } from '#engine';
-import { SharedNode } from '#engine';
+import { SharedNode } from '../../../engine/simulator/current-node.ts';
+import type { LiveProgram } from '../../../engine/simulator/live-backend.ts';
 
 /** `classes` must keep no state outside its nodes. `roles`: role → name of its class. */
 export function modelProgram(

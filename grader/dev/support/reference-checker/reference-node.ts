@@ -3,8 +3,11 @@
  * It only supports models whose fields are JSON data, lists, Maps and Sets, and share no object.
  */
 import type { Json, Log, NodeConstructor, NodeId, Port, Storage, WriteOptions } from '#contract';
-import type { NodePlan, WriteOp } from '#engine';
-import { type CallKind, canonical, type Effect, enter, MESSAGE, REQUEST, SharedNode, START, valueIn } from '#engine';
+import { canonical, valueIn } from '../../../engine/model-checker/nodes/canonical.ts';
+import { enter, SharedNode } from '../../../engine/simulator/current-node.ts';
+import { type CallKind, type Effect, MESSAGE, REQUEST, START } from '../../../engine/simulator/effects.ts';
+import type { NodePlan } from '../../../engine/simulator/plan.ts';
+import type { WriteOp } from '../../../engine/trace/events.ts';
 
 /** The classes of a model by role. All extend `SharedNode`. */
 export type ReferenceClasses = { readonly [role: string]: abstract new () => object };

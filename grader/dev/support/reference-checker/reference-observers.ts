@@ -1,7 +1,10 @@
 /** The observers of the reference search: the workload and the folds, as JSON values that every step copies. */
 import type { Json, NodeId } from '#contract';
-import type { Goal, Observation, WorkloadStep, WorldModel } from '#engine';
-import { type AnyProperty, canonical, contextOf, Violation, valueIn } from '#engine';
+import { type AnyProperty, contextOf, Violation } from '../../../engine/checkers/property.ts';
+import type { Goal, WorldModel } from '../../../engine/model-checker/model.ts';
+import { canonical, valueIn } from '../../../engine/model-checker/nodes/canonical.ts';
+import type { Observation } from '../../../engine/model-checker/states/observations.ts';
+import type { WorkloadStep } from '../../../engine/simulator/plan.ts';
 
 export interface Observed {
   readonly state: Json;

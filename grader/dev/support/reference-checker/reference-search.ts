@@ -3,8 +3,9 @@
  * node that changes and runs its handler. The tests check that the model checker finds the same results, and the
  * benchmark compares speeds.
  */
-import type { AnyProperty } from '#engine';
-import { type Goal, judgesCycles, START, type WorldModel } from '#engine';
+import type { AnyProperty } from '../../../engine/checkers/property.ts';
+import { type Goal, judgesCycles, type WorldModel } from '../../../engine/model-checker/model.ts';
+import { START } from '../../../engine/simulator/effects.ts';
 import { fairStates, type ReferenceStep } from './reference-cycles.ts';
 import { nodeDown, nothingDurable, type ReferenceClasses } from './reference-node.ts';
 import { ReferenceObservers } from './reference-observers.ts';

@@ -1,19 +1,11 @@
 /** The steps of the reference search: what each event does to a whole state. */
 import type { Json } from '#contract';
-import {
-  type CallKind,
-  canonical,
-  type FactKind,
-  isCut,
-  MESSAGE,
-  micros,
-  type Observation,
-  REQUEST,
-  START,
-  TIMER,
-  valueIn,
-  type WorldModel,
-} from '#engine';
+import { micros } from '../../../engine/base/time.ts';
+import { isCut, type WorldModel } from '../../../engine/model-checker/model.ts';
+import { canonical, valueIn } from '../../../engine/model-checker/nodes/canonical.ts';
+import type { Observation } from '../../../engine/model-checker/states/observations.ts';
+import { type CallKind, MESSAGE, REQUEST, START, TIMER } from '../../../engine/simulator/effects.ts';
+import type { FactKind } from '../../../engine/trace/facts.ts';
 import {
   fieldsText,
   mayBeNext,

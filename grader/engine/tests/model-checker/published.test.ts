@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { modelProgram } from '#dev/models/program';
 import { twoPhase } from '#dev/models/two-phase';
-import { anyJson } from '#grading';
+import { anyJson } from '../../../grading/codec/index.ts';
 import { explore } from '../../model-checker/explore.ts';
 import type { WorldModel } from '../../model-checker/model.ts';
 import { LocalStates } from '../../model-checker/nodes/local-states.ts';

@@ -7,7 +7,7 @@ import * as odd from '#dev/model-checking/odd-models';
 import { before, nodes, type Part, program } from '#dev/model-checking/parts';
 import * as small from '#dev/model-checking/small-models';
 import { counter, lock, lockers, type SmallProgram, smallWorlds } from '#dev/model-checking/small-worlds';
-import { Overdue } from '#engine';
+import { Overdue } from '../../checkers/property.ts';
 import type { ModelCheck } from '../../model-checker/explore.ts';
 import type { WorldModel } from '../../model-checker/model.ts';
 import type { NodeRunner } from '../../model-checker/nodes/node-runner.ts';

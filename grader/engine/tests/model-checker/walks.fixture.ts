@@ -4,22 +4,16 @@
  */
 import { expect, test } from 'vitest';
 import type { Json } from '#contract';
-import {
-  allTests,
-  boundsOf,
-  buildProgram,
-  compileProtocol,
-  entriesIn,
-  loadManifest,
-  loadSuite,
-  loadUnsandboxed,
-  loadVariants,
-  makeWorld,
-  type ProgramSource,
-  readProgram,
-  type Storm,
-  worldOf,
-} from '#grading';
+import { compileProtocol } from '../../../grading/course/compile-protocol.ts';
+import { boundsOf, makeWorld, worldOf } from '../../../grading/course/make-world.ts';
+import { allTests, type Storm } from '../../../grading/course/suite.ts';
+import { entriesIn } from '../../../grading/judge/lab/lab-files.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { loadSuite } from '../../../grading/loader/load-suite.ts';
+import { loadVariants } from '../../../grading/loader/load-variants.ts';
+import { type ProgramSource, readProgram } from '../../../grading/loader/read-program.ts';
+import { buildProgram } from '../../../grading/sandbox/build/build-program.ts';
+import { loadUnsandboxed } from '../../../grading/sandbox/guest/load-unsandboxed.ts';
 import { LocalStates } from '../../model-checker/nodes/local-states.ts';
 import type { LocalHistory, Question } from '../../model-checker/nodes/node-runner.ts';
 import { StateBackend } from '../../model-checker/paths/state-backend.ts';

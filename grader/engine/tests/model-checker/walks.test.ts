@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { request, setting, walk } from '#dev/model-checking/local-nodes';
-import { buildProgram, loadUnsandboxed } from '#grading';
+import { buildProgram } from '../../../grading/sandbox/build/build-program.ts';
+import { loadUnsandboxed } from '../../../grading/sandbox/guest/load-unsandboxed.ts';
 import { LocalStates } from '../../model-checker/nodes/local-states.ts';
 import { walkTests } from './walks.fixture.ts';
 

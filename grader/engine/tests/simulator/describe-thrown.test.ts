@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { describeThrown, isStackOverflow } from '#engine';
+import { describeThrown, isStackOverflow } from '../../simulator/describe-thrown.ts';
 
 const internalError = (message: string) => Object.assign(new Error(message), { name: 'InternalError' });
 

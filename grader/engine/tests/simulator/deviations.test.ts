@@ -1,7 +1,7 @@
 import { Type } from '@sinclair/typebox';
 import { describe, expect, test } from 'vitest';
 import type { Json, NodeConstructor } from '#contract';
-import { anyJson, compileCodec } from '#grading';
+import { anyJson, compileCodec } from '../../../grading/codec/index.ts';
 import { Deviations } from '../../simulator/deviations.ts';
 import { LiveBackend } from '../../simulator/live-backend.ts';
 import { type ChoicePoint, wanting } from '../../simulator/observer.ts';

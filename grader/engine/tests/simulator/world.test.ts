@@ -2,7 +2,7 @@ import { Type } from '@sinclair/typebox';
 import { describe, expect, test } from 'vitest';
 import type { Json, NodeConstructor } from '#contract';
 import { symmetric } from '#course';
-import { anyJson, compileCodec } from '#grading';
+import { anyJson, compileCodec } from '../../../grading/codec/index.ts';
 import { Reader, Writer } from '../../base/bytes.ts';
 import { Player, Recorder } from '../../simulator/answers.ts';
 import type { NodeBackend } from '../../simulator/backend.ts';

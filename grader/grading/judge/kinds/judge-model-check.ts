@@ -1,17 +1,15 @@
 /** Judges one model check. The search runs here; the guest only answers what a node does in one of its local states. */
 
-import type { AnyProperty, Bounds, NodeRunner, PathStep } from '#engine';
-import {
-  blind,
-  defaults,
-  type ModelCheck as Explored,
-  type ExploreHooks,
-  explore,
-  Recorder,
-  StateBackend,
-  Unreadable,
-  Writer,
-} from '#engine';
+import { Writer } from '../../../engine/base/bytes.ts';
+import type { AnyProperty } from '../../../engine/checkers/property.ts';
+import { type ModelCheck as Explored, type ExploreHooks, explore } from '../../../engine/model-checker/explore.ts';
+import { defaults } from '../../../engine/model-checker/model.ts';
+import type { NodeRunner } from '../../../engine/model-checker/nodes/node-runner.ts';
+import type { PathStep } from '../../../engine/model-checker/paths/path.ts';
+import { StateBackend, Unreadable } from '../../../engine/model-checker/paths/state-backend.ts';
+import { Recorder } from '../../../engine/simulator/answers.ts';
+import type { Bounds } from '../../../engine/simulator/effects.ts';
+import { blind } from '../../../engine/simulator/observer.ts';
 import { compileProtocol } from '../../course/compile-protocol.ts';
 import { choicesOf, makeWorld, type Run } from '../../course/make-world.ts';
 import type { ModelCheck } from '../../course/suite.ts';

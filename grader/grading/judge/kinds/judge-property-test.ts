@@ -3,7 +3,7 @@
  */
 import fc from 'fast-check';
 import type { Json } from '#contract';
-import { finish, mix, mixText } from '#engine';
+import { finish, mix, mixText } from '../../../engine/base/draw.ts';
 import type { PropertyTest } from '../../course/suite.ts';
 import type { Call } from '../report-schemas.ts';
 import { passed, type RuleVerdict, violated, withError } from '../verdict.ts';

@@ -1,6 +1,7 @@
 /** Judges one test of a suite: from its seeds to its result. */
 
-import type { Bounds, Choice } from '#engine';
+import type { Bounds } from '../../../engine/simulator/effects.ts';
+import type { Choice } from '../../../engine/trace/transcript.ts';
 import type { Run, WorldTest } from '../../course/make-world.ts';
 import type { Manifest } from '../../course/manifest.ts';
 import { isRemark, partOf, rulesOf, withoutRemarks } from '../../course/rules-of.ts';

@@ -1,5 +1,7 @@
 /** A failure as one test finds it. `lab/importance.ts` merges those of all tests into the report's failures. */
-import { type NodeError, ruleClasses } from '#engine';
+
+import { ruleClasses } from '../../../engine/checkers/property.ts';
+import type { NodeError } from '../../../engine/trace/events.ts';
 import type { Run } from '../../course/make-world.ts';
 import type { Rule } from '../../course/suite.ts';
 import type { Counterexample, Failure } from '../report.ts';

@@ -1,6 +1,7 @@
 /** Judges the tests of a lab. Several workers may do so at the same time, each with its own guest. */
 
-import { Malformed, ReplayMismatch } from '#engine';
+import { Malformed } from '../../../engine/base/bytes.ts';
+import { ReplayMismatch } from '../../../engine/simulator/node-error-bytes.ts';
 import { boundsOf } from '../../course/make-world.ts';
 import { allTests, filesOf, type Suite, type Test, testsAndChecks, type Visibility } from '../../course/suite.ts';
 import { GuestGone } from '../../sandbox/process/frames.ts';

@@ -1,5 +1,6 @@
 /** Completes the runs that a report shows: its counterexamples, and a run that was opened although it does not fail. */
-import { explore, type PathStep } from '#engine';
+import { explore } from '../../../engine/model-checker/explore.ts';
+import type { PathStep } from '../../../engine/model-checker/paths/path.ts';
 import { compileProtocol } from '../../course/compile-protocol.ts';
 import { boundsOf, choicesOf, type Run } from '../../course/make-world.ts';
 import { isRemark, withoutRemarks } from '../../course/rules-of.ts';

@@ -1,20 +1,13 @@
 /** Turns an event into a question: the state that its handler starts from, and what the handler does. */
 import type { Json } from '#contract';
-import {
-  type Composite,
-  describeEffect,
-  describeFact,
-  type HandlerEvent,
-  type NodeBackend,
-  type NodeState,
-  noFields,
-  type RunDetails,
-  randomIn,
-  short,
-  type Value,
-  valueText,
-  withChanges,
-} from '#engine';
+import type { NodeBackend } from '../../../engine/simulator/backend.ts';
+import { randomIn } from '../../../engine/simulator/node-actions.ts';
+import type { NodeState } from '../../../engine/simulator/node-state.ts';
+import { describeEffect, describeFact } from '../../../engine/trace/describe.ts';
+import type { RunDetails } from '../../../engine/trace/details.ts';
+import type { HandlerEvent } from '../../../engine/trace/events.ts';
+import { short } from '../../../engine/trace/short.ts';
+import { type Composite, noFields, type Value, valueText, withChanges } from '../../../engine/trace/values.ts';
 import { boundsOf, type Run, type WorldTest } from '../../course/make-world.ts';
 import { isGap } from '../../sandbox/guest/trace.ts';
 import { detailSizes } from '../runs/details.ts';

@@ -2,17 +2,14 @@
  * Chooses the events to ask about. Every sheet aims at an answer of the same length, from the same amount of code and
  * state, as an estimate of equal difficulty.
  */
-import {
-  type Cause,
-  describeFact,
-  drawFrom,
-  type HandlerEvent,
-  isIdleEvent,
-  type NodePlan,
-  type TraceEvent,
-  typeOf,
-  widthOf,
-} from '#engine';
+
+import { drawFrom } from '../../../engine/base/draw.ts';
+import type { NodePlan } from '../../../engine/simulator/plan.ts';
+import { describeFact } from '../../../engine/trace/describe.ts';
+import type { Cause, HandlerEvent, TraceEvent } from '../../../engine/trace/events.ts';
+import { isIdleEvent } from '../../../engine/trace/idle.ts';
+import { typeOf } from '../../../engine/trace/short.ts';
+import { widthOf } from '../../../engine/trace/text.ts';
 import { boundsOf, type Run, type WorldTest } from '../../course/make-world.ts';
 import { replayRecorded, transcriptOf } from '../runs/counterexample.ts';
 import { detailSizes, traced } from '../runs/details.ts';

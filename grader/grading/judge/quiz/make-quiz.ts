@@ -1,8 +1,12 @@
 /** The main thread's side of a quiz: it builds the program and its mutants, and a worker runs them in its guest. */
 import { join } from 'node:path';
-import { drawFrom } from '#engine';
+import { drawFrom } from '../../../engine/base/draw.ts';
 import type { Manifest } from '../../course/manifest.ts';
-import { courseRoot, loadManifest, readText, shippedSkeleton, sourceHash, suiteHash } from '../../loader/index.ts';
+import { sourceHash, suiteHash } from '../../loader/hash.ts';
+import { loadManifest } from '../../loader/load-manifest.ts';
+import { readText } from '../../loader/read-text.ts';
+import { courseRoot } from '../../loader/root.ts';
+import { shippedSkeleton } from '../../loader/skeletons.ts';
 import type { BuiltProgram, Probe, Program } from '../../sandbox/build/program.ts';
 import type { GradeRequest, Judge } from '../api.ts';
 import type { JudgeOptions } from '../workers/open-judge.ts';

@@ -1,5 +1,6 @@
 /** Samples a program's runs, to find out which parts work and which events are worth a question. */
-import { drawFrom, type TraceEvent } from '#engine';
+import { drawFrom } from '../../../engine/base/draw.ts';
+import type { TraceEvent } from '../../../engine/trace/events.ts';
 import { boundsOf, type WorldTest } from '../../course/make-world.ts';
 import { withoutRemarks } from '../../course/rules-of.ts';
 import { filesOf, type Suite, testsAndChecks } from '../../course/suite.ts';

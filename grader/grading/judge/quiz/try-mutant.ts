@@ -1,5 +1,7 @@
 /** Runs a mutant on schedules that the program passes, and shrinks the violation that makes the best question. */
-import { eventOf, ruleClasses } from '#engine';
+
+import { ruleClasses } from '../../../engine/checkers/property.ts';
+import { eventOf } from '../../../engine/trace/events.ts';
 import { boundsOf, type Run, type WorldTest } from '../../course/make-world.ts';
 import { withOnly, withoutRemarks } from '../../course/rules-of.ts';
 import { type Rule, type Suite, testsAndChecks } from '../../course/suite.ts';

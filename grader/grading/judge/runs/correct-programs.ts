@@ -2,10 +2,13 @@
 
 import { backendOf, boundsOf, type Run, type WorldTest } from '../../course/make-world.ts';
 import { withoutRemarks } from '../../course/rules-of.ts';
-import { loadManifest, loadSuite, loadVariants, type ProgramSource, readProgram } from '../../loader/index.ts';
+import { loadManifest } from '../../loader/load-manifest.ts';
+import { loadSuite } from '../../loader/load-suite.ts';
+import { loadVariants } from '../../loader/load-variants.ts';
+import { type ProgramSource, readProgram } from '../../loader/read-program.ts';
+import { buildProgram } from '../../sandbox/build/build-program.ts';
 import { loadUnsandboxed } from '../../sandbox/guest/load.ts';
 import { whereIn } from '../../sandbox/guest/where.ts';
-import { buildProgram } from '../../sandbox/index.ts';
 import { affectedTests } from '../lab/affected.ts';
 import { entriesIn } from '../lab/lab-files.ts';
 import { type Judged, judgeRun } from './judge-run.ts';

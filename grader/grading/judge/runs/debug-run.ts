@@ -3,17 +3,22 @@
  * only for the user's own program and for those of the course.
  */
 import type { Json } from '#contract';
-import type { BootedProgram, Note, StartBoot, TraceEvent } from '#engine';
-import { describeEvent, Tracer } from '#engine';
+import type { BootedProgram, StartBoot } from '../../../engine/simulator/live-backend.ts';
+import { describeEvent } from '../../../engine/trace/describe.ts';
+import type { Note, TraceEvent } from '../../../engine/trace/events.ts';
+import { Tracer } from '../../../engine/tracer/tracer.ts';
 import { UsageError } from '../../course/errors.ts';
 import { backendOf, boundsOf, type Run, type WorldTest } from '../../course/make-world.ts';
 import { type PropertyTest, testsAndChecks } from '../../course/suite.ts';
-import { loadManifest, loadSavedTest, loadSuite } from '../../loader/index.ts';
+import { loadManifest } from '../../loader/load-manifest.ts';
+import { loadSavedTest } from '../../loader/load-playground.ts';
+import { loadSuite } from '../../loader/load-suite.ts';
 import type { Problem, Program } from '../../loader/program.ts';
+import { buildProgram } from '../../sandbox/build/build-program.ts';
+import type { BuiltProgram } from '../../sandbox/build/program.ts';
 import { callFunction } from '../../sandbox/guest/call.ts';
 import { loadUnsandboxed } from '../../sandbox/guest/load-unsandboxed.ts';
 import { whereIn } from '../../sandbox/guest/where.ts';
-import { type BuiltProgram, buildProgram } from '../../sandbox/index.ts';
 import { usablePart } from '../lab/lab-job.ts';
 import { endingWords } from './counterexample.ts';
 import { watchRun } from './judge-run.ts';

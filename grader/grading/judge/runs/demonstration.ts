@@ -1,15 +1,8 @@
 /** Shows what a correct program cannot guarantee: a run that passes its test, and violates a stronger property. */
-import {
-  type Bounds,
-  eventOf,
-  type FieldChange,
-  type HandlerEvent,
-  type Ref,
-  refOf,
-  sentOf,
-  short,
-  type TraceEvent,
-} from '#engine';
+import type { Bounds } from '../../../engine/simulator/effects.ts';
+import { eventOf, type HandlerEvent, type Ref, refOf, sentOf, type TraceEvent } from '../../../engine/trace/events.ts';
+import { short } from '../../../engine/trace/short.ts';
+import type { FieldChange } from '../../../engine/trace/values.ts';
 import type { Run } from '../../course/make-world.ts';
 
 import type { Scenario } from '../../course/suite.ts';

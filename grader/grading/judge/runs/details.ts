@@ -1,6 +1,7 @@
 /** Adds the program's printed lines and changed fields to a run that is shown. */
 import type { Json } from '#contract';
-import { canonical, type RunDetails, withDetails } from '#engine';
+import { canonical } from '../../../engine/model-checker/nodes/canonical.ts';
+import { type RunDetails, withDetails } from '../../../engine/trace/details.ts';
 import type { WorldTest } from '../../course/make-world.ts';
 import type { TraceRequest } from '../../sandbox/guest/trace.ts';
 import type { Counterexample } from '../report.ts';

@@ -1,7 +1,13 @@
 /** Describes a run that was stopped because it had too many events, by counting what repeats in its last events. */
 
-import type { Bounds, HandlerEvent, TraceEffect, TraceEvent } from '#engine';
-import { blind, name, Player, Reader, shorten, timeOf, typeOf, word } from '#engine';
+import { Reader } from '../../../engine/base/bytes.ts';
+import { Player } from '../../../engine/simulator/answers.ts';
+import type { Bounds } from '../../../engine/simulator/effects.ts';
+import { blind } from '../../../engine/simulator/observer.ts';
+import { name, timeOf } from '../../../engine/trace/describe.ts';
+import type { HandlerEvent, TraceEffect, TraceEvent } from '../../../engine/trace/events.ts';
+import { typeOf, word } from '../../../engine/trace/short.ts';
+import { shorten } from '../../../engine/trace/text.ts';
 import { makeWorld, type Run, type WorldTest } from '../../course/make-world.ts';
 import type { Counterexample } from '../report.ts';
 import { nodesOf, withoutRun } from './counterexample.ts';

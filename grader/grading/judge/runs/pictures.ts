@@ -1,5 +1,9 @@
 /** The pictures of state that a counterexample carries. */
-import { type DrawPicture, type NodePlan, picturesAfter, type TraceEvent } from '#engine';
+
+import type { NodePlan } from '../../../engine/simulator/plan.ts';
+import { picturesAfter } from '../../../engine/simulator/run-state.ts';
+import type { TraceEvent } from '../../../engine/trace/events.ts';
+import type { DrawPicture } from '../../../engine/trace/picture.ts';
 import type { Counterexample } from '../report.ts';
 
 /** Only the end of a long run is drawn, because a picture takes a few kilobytes of the report. */

@@ -3,9 +3,13 @@
  * file.
  */
 
-import { type Transcript, withDetails } from '#engine';
+import { withDetails } from '../../../engine/trace/details.ts';
+import type { Transcript } from '../../../engine/trace/transcript.ts';
 import { boundsOf } from '../../course/make-world.ts';
-import { loadManifest, loadSavedTest, loadSuite, suiteHash } from '../../loader/index.ts';
+import { suiteHash } from '../../loader/hash.ts';
+import { loadManifest } from '../../loader/load-manifest.ts';
+import { loadSavedTest } from '../../loader/load-playground.ts';
+import { loadSuite } from '../../loader/load-suite.ts';
 import type { Counterexample, OpenedRun } from '../report.ts';
 import { counterexampleOf, openedRunOf, replayRecorded } from './counterexample.ts';
 

@@ -3,8 +3,18 @@
  * `views/reports/index.ts`).
  */
 
-import type { Bounds, Choice, ChoicePoint, NodeBackend, Offer, TraceEvent, Trial } from '#engine';
-import { Malformed, ordinaryValues, Player, Reader, type Replay, ReplayMismatch, shrink, substitutesOf } from '#engine';
+import { Malformed, Reader } from '../../../engine/base/bytes.ts';
+import { type Offer, substitutesOf } from '../../../engine/base/substitutes.ts';
+import { ordinaryValues } from '../../../engine/shrinker/candidates.ts';
+import { type Replay, shrink } from '../../../engine/shrinker/shrink.ts';
+import type { Trial } from '../../../engine/shrinker/trial.ts';
+import { Player } from '../../../engine/simulator/answers.ts';
+import type { NodeBackend } from '../../../engine/simulator/backend.ts';
+import type { Bounds } from '../../../engine/simulator/effects.ts';
+import { ReplayMismatch } from '../../../engine/simulator/node-error-bytes.ts';
+import type { ChoicePoint } from '../../../engine/simulator/observer.ts';
+import type { TraceEvent } from '../../../engine/trace/events.ts';
+import type { Choice } from '../../../engine/trace/transcript.ts';
 import { type Run, type WorldTest, worldOf } from '../../course/make-world.ts';
 import { withOnly } from '../../course/rules-of.ts';
 import { GuestGone } from '../../sandbox/process/frames.ts';

@@ -1,6 +1,6 @@
 /** Adds up the runs of one test, in the order of their seeds: nothing here depends on how fast they arrived. */
-import type { AnyProperty } from '#engine';
-import { eventOf, type NodeError, ruleClasses } from '#engine';
+import { type AnyProperty, ruleClasses } from '../../../engine/checkers/property.ts';
+import { eventOf, type NodeError } from '../../../engine/trace/events.ts';
 import type { Run, WorldTest } from '../../course/make-world.ts';
 import type { Rule } from '../../course/suite.ts';
 import { byClarity, EVENTS_AIM, ofNodeError, ofRule, severityOf, type TestFailure } from '../kinds/test-failure.ts';

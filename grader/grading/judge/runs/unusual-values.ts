@@ -2,7 +2,9 @@
  * Compares a failing run with the same run on ordinary values. A substitute may also change what the test does, for
  * example if it is the key of a draw. If such a run passes, that says nothing about the value.
  */
-import type { TraceEvent, UnusualValue } from '#engine';
+
+import type { UnusualValue } from '../../../engine/base/substitutes.ts';
+import type { TraceEvent } from '../../../engine/trace/events.ts';
 
 const NAMED_MAX = 3;
 const CHARACTERS_MAX = 24;

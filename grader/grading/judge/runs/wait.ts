@@ -1,5 +1,8 @@
 /** What a counterexample says about something that did not happen. */
-import { type Awaited, eventOf, isFault, type Ref, refOf, type TraceEvent, type World } from '#engine';
+
+import type { World } from '../../../engine/simulator/world.ts';
+import { type Awaited, isFault } from '../../../engine/trace/awaited.ts';
+import { eventOf, type Ref, refOf, type TraceEvent } from '../../../engine/trace/events.ts';
 import type { Wait } from '../report.ts';
 
 /** Undefined if the wait began with the run. */

@@ -4,9 +4,12 @@
  */
 
 import { stepTodosIn } from '../../course/lesson-steps.ts';
-import { editedFiles, loadManifest, loadSuite, sourceHash, suiteHash } from '../../loader/index.ts';
+import { sourceHash, suiteHash } from '../../loader/hash.ts';
+import { loadManifest } from '../../loader/load-manifest.ts';
+import { loadSuite } from '../../loader/load-suite.ts';
+import { editedFiles } from '../../loader/skeletons.ts';
+import { type BuildCache, buildProgram } from '../../sandbox/build/build-program.ts';
 import { loadUnsandboxed } from '../../sandbox/guest/load.ts';
-import { type BuildCache, buildProgram } from '../../sandbox/index.ts';
 import type { Asked, GradeOutcome, GradeRequest } from '../api.ts';
 import { judgeTests } from '../lab/judge-tests.ts';
 import { entriesIn } from '../lab/lab-files.ts';

@@ -3,19 +3,16 @@
  * process.
  */
 import type { Json } from '#contract';
-import type { Bounds, LiveProgram, NodeBackend, NodeRunner, RunDetails, StartBoot } from '#engine';
-import {
-  areDetails,
-  areNotes,
-  blind,
-  checkedNodeError,
-  LocalStates,
-  Player,
-  Reader,
-  Recorder,
-  ReplayMismatch,
-  Writer,
-} from '#engine';
+import { Reader, Writer } from '../../../engine/base/bytes.ts';
+import { LocalStates } from '../../../engine/model-checker/nodes/local-states.ts';
+import type { NodeRunner } from '../../../engine/model-checker/nodes/node-runner.ts';
+import { Player, Recorder } from '../../../engine/simulator/answers.ts';
+import type { NodeBackend } from '../../../engine/simulator/backend.ts';
+import type { Bounds } from '../../../engine/simulator/effects.ts';
+import type { LiveProgram, StartBoot } from '../../../engine/simulator/live-backend.ts';
+import { checkedNodeError, ReplayMismatch } from '../../../engine/simulator/node-error-bytes.ts';
+import { blind } from '../../../engine/simulator/observer.ts';
+import { areDetails, areNotes, type RunDetails } from '../../../engine/trace/details.ts';
 import { anyJson } from '../../codec/index.ts';
 import { backendOf, boundsOf, makeWorld, type Run, settingOf, type WorldTest } from '../../course/make-world.ts';
 import type { Manifest } from '../../course/manifest.ts';

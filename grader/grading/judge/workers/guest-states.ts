@@ -1,7 +1,12 @@
 /** Asks the guest about local states of nodes, and accepts only answers that a program could have given. */
 
-import type { Answer, HandlerPlace, LocalHistory, NodeRunner, Question, Setting } from '#engine';
-import { Reader, ReplayMismatch, readAnswer, START } from '#engine';
+import { Reader } from '../../../engine/base/bytes.ts';
+import { readAnswer } from '../../../engine/model-checker/nodes/answer-bytes.ts';
+import type { Setting } from '../../../engine/model-checker/nodes/handler-runner.ts';
+import type { Answer, LocalHistory, NodeRunner, Question } from '../../../engine/model-checker/nodes/node-runner.ts';
+import { START } from '../../../engine/simulator/effects.ts';
+import type { HandlerPlace } from '../../../engine/simulator/handler-bytes.ts';
+import { ReplayMismatch } from '../../../engine/simulator/node-error-bytes.ts';
 import { anyJson } from '../../codec/index.ts';
 import { type Command, frameKinds } from '../../sandbox/guest/messages.ts';
 

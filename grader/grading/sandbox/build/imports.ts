@@ -1,6 +1,6 @@
 /** Imports and exports of a file. Values can be imported from the program's files and `builtInModules` only. */
 import type { AnyNode } from 'acorn';
-import { isProgramPath } from '#engine';
+import { isProgramPath } from '../../../engine/simulator/node-error-bytes.ts';
 import { importTargets, isReservedPath } from '../../loader/program-files.ts';
 import { builtInModules } from './built-in-modules.ts';
 import type { Problem } from './program.ts';

@@ -3,8 +3,13 @@
  * as for a handler.
  */
 
-import type { BootedProgram, NodeError, StartBoot } from '#engine';
-import { describeThrown, isStackOverflow, listening, Printer, REFUSED, SharedNode, tooDeep, tooLong } from '#engine';
+import { REFUSED } from '../../../engine/base/codec.ts';
+import { SharedNode } from '../../../engine/simulator/current-node.ts';
+import { describeThrown, isStackOverflow, tooDeep, tooLong } from '../../../engine/simulator/describe-thrown.ts';
+import type { BootedProgram, StartBoot } from '../../../engine/simulator/live-backend.ts';
+import { listening } from '../../../engine/simulator/printing.ts';
+import type { NodeError } from '../../../engine/trace/events.ts';
+import { Printer } from '../../../engine/tracer/printer.ts';
 import { anyJson } from '../../codec/index.ts';
 import type { BuiltProgram } from '../build/program.ts';
 import type { CallAnswer, CallCommand } from './messages.ts';

@@ -1,7 +1,12 @@
 /** The guest's side of a model check. It answers the judge's questions about the nodes' local states. */
 
-import type { LiveProgram, LocalHistory, Question, RoleCodecs, Setting } from '#engine';
-import { LocalStates, Writer, writeAnswer } from '#engine';
+import { Writer } from '../../../engine/base/bytes.ts';
+import { writeAnswer } from '../../../engine/model-checker/nodes/answer-bytes.ts';
+import type { Setting } from '../../../engine/model-checker/nodes/handler-runner.ts';
+import { LocalStates } from '../../../engine/model-checker/nodes/local-states.ts';
+import type { LocalHistory, Question } from '../../../engine/model-checker/nodes/node-runner.ts';
+import type { RoleCodecs } from '../../../engine/simulator/effects.ts';
+import type { LiveProgram } from '../../../engine/simulator/live-backend.ts';
 import { anyJson } from '../../codec/index.ts';
 import type { GuestChannel } from '../process/guest-channel.ts';
 import { frameBytes, frameKinds } from './messages.ts';

@@ -1,12 +1,6 @@
 /** Boots a loaded program and passes it the loader's hooks. `build/wrap.ts` generates the program's side. */
-import {
-  type BootedProgram,
-  isListening,
-  type LoadHooks,
-  programConsole,
-  runSkippedCode,
-  type StartBoot,
-} from '#engine';
+import type { BootedProgram, LoadHooks, StartBoot } from '../../../engine/simulator/live-backend.ts';
+import { isListening, programConsole, runSkippedCode } from '../../../engine/simulator/printing.ts';
 import { makeAssert } from '../library/assert.ts';
 import { makeComparable } from '../library/locale-compare.ts';
 import { sortable } from '../library/sort.ts';

@@ -1,5 +1,5 @@
 /** Records what a program's functions capture, for the model checker. `build/closures.ts` generates the calls. */
-import type { CapturedVariable, Closure, Closures } from '#engine';
+import type { CapturedVariable, Closure, Closures } from '../../../engine/simulator/closures.ts';
 
 /** False while nothing is recorded, which saves the program from listing them. */
 type Variables = readonly CapturedVariable[] | false;

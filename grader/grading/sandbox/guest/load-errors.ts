@@ -3,7 +3,7 @@
  * They differ between versions of Node, so a program that catches one reads our message instead. The name (`TypeError`)
  * is unchanged.
  */
-import { isStackOverflow } from '#engine';
+import { isStackOverflow } from '../../../engine/simulator/describe-thrown.ts';
 
 export interface ErrorMessages {
   /** Marks and returns what the program itself throws, so that its message is preserved. */

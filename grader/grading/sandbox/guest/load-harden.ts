@@ -1,5 +1,5 @@
 /** Deeply freezes the values that are declared outside functions, so that a program cannot keep state in them. */
-import type { Closures } from '#engine';
+import type { Closures } from '../../../engine/simulator/closures.ts';
 import type { Language } from './load-language.ts';
 
 export interface Harden {

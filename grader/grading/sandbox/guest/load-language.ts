@@ -2,7 +2,7 @@
  * The course's language as values: the intrinsics that a program can reach. The list is Node 20's, member by member.
  * Members that a later Node adds are removed, so a program behaves the same on every Node.
  */
-import { programConsole } from '#engine';
+import { programConsole } from '../../../engine/simulator/printing.ts';
 import { languageGlobals } from '../build/globals.ts';
 import { courseMath } from './load-math.ts';
 import { courseRegExp, type RegExpLike } from './load-regexp.ts';

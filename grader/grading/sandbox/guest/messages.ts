@@ -1,6 +1,8 @@
 /** Messages between judge and guest: the judge sends commands as JSON lines, the guest answers in frames. */
 import type { Json } from '#contract';
-import type { Bounds, LocalHistory, NodeError, Note, Question } from '#engine';
+import type { LocalHistory, Question } from '../../../engine/model-checker/nodes/node-runner.ts';
+import type { Bounds } from '../../../engine/simulator/effects.ts';
+import type { NodeError, Note } from '../../../engine/trace/events.ts';
 import type { Run } from '../../course/make-world.ts';
 import type { BuiltProgram } from '../build/program.ts';
 import type { NeededRequest } from './needed.ts';

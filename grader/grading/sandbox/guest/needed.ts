@@ -2,18 +2,19 @@
  * Finds the events that a failure needs. That takes hundreds of replays, so the guest checks the rule itself. The judge
  * can afford to believe it, because the answer only chooses what is drawn.
  */
-import type { Bounds, NodeBackend, Observer, TraceEvent, World, WorldPlan } from '#engine';
-import {
-  contextOf,
-  eventOf,
-  Folds,
-  isFault,
-  neededEvents,
-  PartialReplay,
-  RecordedSchedule,
-  refOf,
-  typeOf,
-} from '#engine';
+
+import { Folds } from '../../../engine/checkers/folds.ts';
+import { contextOf } from '../../../engine/checkers/property.ts';
+import { neededEvents } from '../../../engine/shrinker/needed-events.ts';
+import type { NodeBackend } from '../../../engine/simulator/backend.ts';
+import type { Bounds } from '../../../engine/simulator/effects.ts';
+import type { Observer } from '../../../engine/simulator/observer.ts';
+import { PartialReplay, RecordedSchedule } from '../../../engine/simulator/partial-replay.ts';
+import type { WorldPlan } from '../../../engine/simulator/plan.ts';
+import type { World } from '../../../engine/simulator/world.ts';
+import { isFault } from '../../../engine/trace/awaited.ts';
+import { eventOf, refOf, type TraceEvent } from '../../../engine/trace/events.ts';
+import { typeOf } from '../../../engine/trace/short.ts';
 import { makeWorld, type Run, type WorldTest } from '../../course/make-world.ts';
 import { withOnly } from '../../course/rules-of.ts';
 

@@ -3,8 +3,13 @@
  * never judges: the judge derives every verdict itself, whatever a guest sends.
  */
 import type { Json } from '#contract';
-import type { Bounds, LiveProgram, NodeBackend, StartBoot, World } from '#engine';
-import { blind, Recorder, Writer } from '#engine';
+import { Writer } from '../../../engine/base/bytes.ts';
+import { Recorder } from '../../../engine/simulator/answers.ts';
+import type { NodeBackend } from '../../../engine/simulator/backend.ts';
+import type { Bounds } from '../../../engine/simulator/effects.ts';
+import type { LiveProgram, StartBoot } from '../../../engine/simulator/live-backend.ts';
+import { blind } from '../../../engine/simulator/observer.ts';
+import type { World } from '../../../engine/simulator/world.ts';
 import { anyJson } from '../../codec/index.ts';
 import { backendOf, makeWorld, type Run, settingOf, type WorldTest } from '../../course/make-world.ts';
 import { type ModelCheck, type Protocol, type Suite, type Test, testsAndChecks } from '../../course/suite.ts';

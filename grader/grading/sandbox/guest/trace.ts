@@ -1,6 +1,15 @@
 /** Runs the program once more on a run that is shown, to collect what it prints and how its fields change. */
-import type { Bounds, Details, LiveProgram, NodeBackend, Note, RunDetails, World } from '#engine';
-import { blind, Recorder, Tracer, Writer } from '#engine';
+
+import { Writer } from '../../../engine/base/bytes.ts';
+import { Recorder } from '../../../engine/simulator/answers.ts';
+import type { NodeBackend } from '../../../engine/simulator/backend.ts';
+import type { Bounds } from '../../../engine/simulator/effects.ts';
+import type { LiveProgram } from '../../../engine/simulator/live-backend.ts';
+import { blind } from '../../../engine/simulator/observer.ts';
+import type { World } from '../../../engine/simulator/world.ts';
+import type { Details, RunDetails } from '../../../engine/trace/details.ts';
+import type { Note } from '../../../engine/trace/events.ts';
+import { Tracer } from '../../../engine/tracer/tracer.ts';
 import { backendOf, makeWorld, type Run, type WorldTest } from '../../course/make-world.ts';
 
 export interface TraceRequest {

@@ -1,5 +1,5 @@
 /** Converts a position number of a running program to a file and line of the student's source. */
-import type { LiveProgram } from '#engine';
+import type { LiveProgram } from '../../../engine/simulator/live-backend.ts';
 import type { BuiltProgram } from '../build/program.ts';
 
 export const whereIn =

@@ -1,5 +1,7 @@
 /** The assertions of `node:assert` about values, with messages that are the same on every version of Node. */
-import { snapshotOf, valueText } from '#engine';
+
+import { valueText } from '../../../engine/trace/values.ts';
+import { snapshotOf } from '../../../engine/tracer/snapshot.ts';
 import type { assertMembers } from '../build/built-in-modules.ts';
 import { isDeepEqual, isLooselyEqual } from './deep-equal.ts';
 import type { Spend } from './spend.ts';

@@ -1,5 +1,5 @@
 /** `structuredClone` for the course's language. The host's own counts no steps, and its errors are host objects. */
-import { isIterator } from '#engine';
+import { isIterator } from '../../../engine/base/iterators.ts';
 import type { Spend } from './spend.ts';
 
 const errorClasses = [EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError];

@@ -2,8 +2,9 @@
 import { type TSchema, Type } from '@sinclair/typebox';
 import { describe, expect, test } from 'vitest';
 import type { Json } from '#contract';
-import { Malformed, Reader, Writer } from '#engine';
-import { anyJson, type Codec, compileCodec, REFUSED } from '../../codec/index.ts';
+import { Malformed, Reader, Writer } from '../../../engine/base/bytes.ts';
+import { type Codec, REFUSED } from '../../../engine/base/codec.ts';
+import { anyJson, compileCodec } from '../../codec/index.ts';
 import { gossip, mutualExclusion, mutualExclusionStatus, raft, vectorClock } from './samples.ts';
 
 const message = compileCodec(mutualExclusion, 'message');

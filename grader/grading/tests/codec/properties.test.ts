@@ -5,8 +5,9 @@ import { Ajv } from 'ajv';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Json } from '#contract';
-import { Malformed, Reader, Writer } from '#engine';
-import { anyJson, compileCodec, REFUSED } from '../../codec/index.ts';
+import { Malformed, Reader, Writer } from '../../../engine/base/bytes.ts';
+import { REFUSED } from '../../../engine/base/codec.ts';
+import { anyJson, compileCodec } from '../../codec/index.ts';
 import { type Field, type Shape, shapeOf } from '../../codec/shape.ts';
 import { samples } from './samples.ts';
 

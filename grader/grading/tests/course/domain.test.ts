@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { drawFrom } from '#engine';
+import { drawFrom } from '../../../engine/base/draw.ts';
 import { coverageOf, domain, domainTable, textsOf, within } from '../../course/domain.ts';
 import type { PlannedWorld } from '../../course/suite.ts';
 

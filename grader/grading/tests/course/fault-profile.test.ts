@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { Fault } from '#engine';
-import { drawFrom } from '#engine';
+import { drawFrom } from '../../../engine/base/draw.ts';
+import type { Fault } from '../../../engine/simulator/plan.ts';
 import { CourseError } from '../../course/errors.ts';
 import { drawFaults, type FaultProfile, type FaultScope } from '../../course/fault-profile.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Fault } from '#engine';
+import type { Fault } from '../../../engine/simulator/plan.ts';
 import { type Features, featureProblems } from '../../course/features.ts';
 import { worldOf } from '../../course/make-world.ts';
 import type { Storm } from '../../course/suite.ts';

@@ -1,16 +1,9 @@
 /** Most of these tests are checked by the compiler: `tsc` fails if a line marked as an error compiles. */
 import { expect, expectTypeOf, test } from 'vitest';
-import {
-  optionsAt,
-  type Protocol,
-  record,
-  roleOf,
-  steps,
-  Type,
-  type TypesOf,
-  tagged,
-  typed,
-} from '../../course/index.ts';
+import { type Protocol, roleOf, Type } from '../../course/index.ts';
+import { record, tagged } from '../../course/schemas.ts';
+import * as steps from '../../course/steps.ts';
+import { optionsAt, type TypesOf, typed } from '../../course/typed.ts';
 
 const protocol = {
   id: 'ping',

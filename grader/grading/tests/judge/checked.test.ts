@@ -6,7 +6,8 @@ import { describe, expect, test } from 'vitest';
 import { anyRun } from '#dev/arbitrary-run';
 import { halfWay, nodeErrors, skeleton } from '#dev/sample-endings';
 import { sampleReport, withDeductions } from '#dev/sample-reports';
-import { checked, matches } from '#grading/portable';
+import * as checked from '../../judge/checked.ts';
+import { matches } from '../../judge/checked.ts';
 
 const Events = Type.Array(checked.TraceEvent);
 const reports = [skeleton, halfWay, nodeErrors].map((endings) => withDeductions(sampleReport(endings)));
@@ -66,7 +67,7 @@ describe('the strict schemas', () => {
   });
 
   test('are not in a bundle that does not use them', async () => {
-    const contents = "export { whereIn } from '#grading/portable';";
+    const contents = "export { whereIn } from '../../sandbox/guest/where.ts';";
     const stdin = { contents, resolveDir: fileURLToPath(new URL('.', import.meta.url)) };
     const { outputFiles } = await build({ stdin, bundle: true, write: false, format: 'esm' });
     expect(outputFiles[0]?.text).not.toContain('TypeBox');

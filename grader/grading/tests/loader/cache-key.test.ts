@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { courseOf, tiny } from '#dev/tiny-course';
-import { JUDGING } from '../../loader/cache-key.ts';
-import { cacheKeyOf, codeHash, graderSources, loadManifest, testKeysOf } from '../../loader/index.ts';
+import { cacheKeyOf, codeHash, graderSources, JUDGING, testKeysOf } from '../../loader/cache-key.ts';
+import { loadManifest } from '../../loader/load-manifest.ts';
 
 const LAB = '03-tiny';
 const hashesIn = (root: string) => testKeysOf(loadManifest(LAB, root), root);

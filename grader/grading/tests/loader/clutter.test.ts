@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { courseOf, tiny } from '#dev/tiny-course';
-import { listFolder, loadVariants } from '../../loader/index.ts';
+import { listFolder } from '../../loader/clutter.ts';
+import { loadVariants } from '../../loader/load-variants.ts';
 
 const clutter = [
   '.DS_Store',

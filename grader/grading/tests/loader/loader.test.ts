@@ -3,19 +3,12 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { courseOf, manifest, propertyTest, tiny } from '#dev/tiny-course';
 import { CourseError, UsageError } from '../../course/errors.ts';
-import {
-  labFolders,
-  listLabs,
-  loadManifest,
-  loadSuite,
-  loadVariants,
-  type ProgramSource,
-  readProgram,
-  resolveLab,
-  sourceHash,
-  suiteHash,
-  variantProblems,
-} from '../../loader/index.ts';
+import { sourceHash, suiteHash } from '../../loader/hash.ts';
+import { labFolders, listLabs, resolveLab } from '../../loader/labs.ts';
+import { loadManifest } from '../../loader/load-manifest.ts';
+import { loadSuite } from '../../loader/load-suite.ts';
+import { loadVariants, variantProblems } from '../../loader/load-variants.ts';
+import { type ProgramSource, readProgram } from '../../loader/read-program.ts';
 
 const LAB = '03-tiny';
 

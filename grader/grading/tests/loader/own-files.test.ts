@@ -6,16 +6,14 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
 import { courseOf } from '#dev/tiny-course';
-import {
-  buildProgram,
-  courseRoot,
-  diagnose,
-  loadManifest,
-  ownPathsOf,
-  programFiles,
-  readProgram,
-  type TextFile,
-} from '#grading';
+import { loadManifest } from '../../loader/load-manifest.ts';
+import { ownPathsOf } from '../../loader/own-files.ts';
+import { programFiles } from '../../loader/program-files.ts';
+import { readProgram } from '../../loader/read-program.ts';
+import { courseRoot } from '../../loader/root.ts';
+import type { TextFile } from '../../loader/text-file.ts';
+import { buildProgram } from '../../sandbox/build/build-program.ts';
+import { diagnose } from '../../sandbox/build/type-checker.ts';
 
 type Texts = Record<string, string>;
 

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
-import { labFolders, loadEquivalents, loadVariants, readProgram } from '../../loader/index.ts';
+import { labFolders } from '../../loader/labs.ts';
+import { loadEquivalents, loadVariants } from '../../loader/load-variants.ts';
 import { applyEdits } from '../../loader/program-edits.ts';
+import { readProgram } from '../../loader/read-program.ts';
 
 test.each([
   ['ab\n', 'b\n', 'does not occur'], // whole lines only

@@ -1,7 +1,10 @@
 /** The habits of newcomers to TypeScript, graded in the sandbox and checked with the students' settings. */
 import { afterAll, expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
-import { courseRoot, diagnose, openJudge, type Program } from '../../index.ts';
+import { openJudge } from '../../judge/workers/open-judge.ts';
+import type { Program } from '../../loader/program.ts';
+import { courseRoot } from '../../loader/root.ts';
+import { diagnose } from '../../sandbox/build/type-checker.ts';
 
 const lab = '00-warm-up';
 const { programOf } = gradingOf(lab);

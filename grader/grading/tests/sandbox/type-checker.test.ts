@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
-import { courseRoot } from '../../loader/index.ts';
-import { diagnose } from '../../sandbox/index.ts';
+import { courseRoot } from '../../loader/root.ts';
+import { diagnose } from '../../sandbox/build/type-checker.ts';
 
 const LAB = '06-raft-replication';
 const { programOf } = gradingOf(LAB);

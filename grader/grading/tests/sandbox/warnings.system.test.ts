@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
-import { courseRoot, knownPrograms, labFolders, readProgram } from '../../loader/index.ts';
-import { diagnoseAll } from '../../sandbox/index.ts';
+import { labFolders } from '../../loader/labs.ts';
+import { knownPrograms, readProgram } from '../../loader/read-program.ts';
+import { courseRoot } from '../../loader/root.ts';
+import { diagnoseAll } from '../../sandbox/build/type-checker.ts';
 
 test.each(labFolders())('no skeleton, solution or alternative of %s has a warning or a type error', async (lab) => {
   const sources = [{ kind: 'skeleton' } as const, ...knownPrograms(lab).filter(({ kind }) => kind !== 'variant')];

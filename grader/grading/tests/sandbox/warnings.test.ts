@@ -1,8 +1,8 @@
 /** Each warning fires at the line of its trap, and not on the code that it recommends. */
 import { beforeAll, expect, test } from 'vitest';
 import { exampleFiles, traps } from '#dev/warning-examples';
-import { courseRoot } from '../../loader/index.ts';
-import { type Diagnostics, diagnose } from '../../sandbox/index.ts';
+import { courseRoot } from '../../loader/root.ts';
+import { type Diagnostics, diagnose } from '../../sandbox/build/type-checker.ts';
 
 let found: Diagnostics;
 beforeAll(async () => {

@@ -1,7 +1,9 @@
 /** Turns a hand-written history into the facts that a property sees. */
 import type { Json } from '#contract';
-import { type FactKind, type Facts, micros, refOf, toMicros } from '#engine';
-import type { Protocol } from '#grading';
+import { micros, toMicros } from '../../../engine/base/time.ts';
+import { refOf } from '../../../engine/trace/events.ts';
+import type { FactKind, Facts } from '../../../engine/trace/facts.ts';
+import type { Protocol } from '../../../grading/course/suite.ts';
 import { read, readUntyped, wordsOf } from './values.ts';
 
 /** A fact, and the number of its step from 1. */

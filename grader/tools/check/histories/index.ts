@@ -35,8 +35,10 @@
  */
 
 import type { Json } from '#contract';
-import { type AnyProperty, contextOf, Folds, type PropertyContext, wrap } from '#engine';
-import { allTests, type Protocol, type Suite, type Test } from '#grading';
+import { Folds } from '../../../engine/checkers/folds.ts';
+import { type AnyProperty, contextOf, type PropertyContext } from '../../../engine/checkers/property.ts';
+import { wrap } from '../../../engine/trace/text.ts';
+import { allTests, type Protocol, type Suite, type Test } from '../../../grading/course/suite.ts';
 import { StepReader } from './history.ts';
 
 interface Judgement {

@@ -1,7 +1,7 @@
 /** What a person decided: one CSV file for the whole term, which Lockstep reads but never changes. */
-import { didYouMean } from '#engine';
-import { UsageError } from '#grading';
-import type { Time } from '../../course-file/index.ts';
+import { didYouMean } from '../../../engine/base/nearest.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import type { Time } from '../../course-file/time.ts';
 import { csvOf, spaced } from '../csv.ts';
 import { finderOf, indexOf, type Member } from '../roster/roster.ts';
 

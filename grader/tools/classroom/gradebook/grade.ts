@@ -1,6 +1,6 @@
 /** Turns the points from the tests into a grade, by applying the late policy and the adjustments. */
-import { plural } from '#views';
-import { formatTime } from '../../course-file/index.ts';
+import { plural } from '../../../views/reports/style.ts';
+import { formatTime } from '../../course-file/time.ts';
 import { csvOf } from '../csv.ts';
 import type { Member } from '../roster/roster.ts';
 import { type Adjustment, lastOf, sentence, type When } from './adjustments.ts';

@@ -1,20 +1,13 @@
 /** How late a student's work is, and what that costs. */
 import { isDeepStrictEqual } from 'node:util';
-import { UsageError } from '#grading';
-import { plural } from '#views';
-import {
-  type Assignment,
-  COURSE_FILE,
-  type CourseFile,
-  DAY,
-  farFrom,
-  formatTime,
-  GAP_MAX,
-  type LatePolicy,
-  localTime,
-  MINUTE,
-  type Time,
-} from '../../course-file/index.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { plural } from '../../../views/reports/style.ts';
+import type { Assignment } from '../../course-file/assignments.ts';
+import type { CourseFile } from '../../course-file/course-file.ts';
+import { COURSE_FILE } from '../../course-file/entries.ts';
+import type { LatePolicy } from '../../course-file/late-policy.ts';
+import { farFrom } from '../../course-file/period.ts';
+import { DAY, formatTime, GAP_MAX, localTime, MINUTE, type Time } from '../../course-file/time.ts';
 import type { Timing } from '../roster/roster.ts';
 import { type Adjustment, sentence, type When } from './adjustments.ts';
 

@@ -1,7 +1,8 @@
 /** Reads the marks for a column that is not a lab, such as an exam or a quiz. */
-import { didYouMean } from '#engine';
-import { UsageError } from '#grading';
-import { COURSE_FILE, type MarkColumn } from '../../course-file/index.ts';
+import { didYouMean } from '../../../engine/base/nearest.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import type { MarkColumn } from '../../course-file/course-file.ts';
+import { COURSE_FILE } from '../../course-file/entries.ts';
 import { columnOf, numberIn, readRows, readTable } from '../csv.ts';
 import { finderOf, type Member } from '../roster/roster.ts';
 import { type Grade, rounded } from './grade.ts';

@@ -1,6 +1,7 @@
 /** Follows each student from one assignment to the next, which the totals and the free late days depend on. */
-import { UsageError } from '#grading';
-import type { Assignment, CourseFile } from '../../course-file/index.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import type { Assignment } from '../../course-file/assignments.ts';
+import type { CourseFile } from '../../course-file/course-file.ts';
 import { idsOf } from '../roster/roster.ts';
 import { adjustmentsFor } from './adjustments.ts';
 import { type Grade, gradeOf, type Work } from './grade.ts';

@@ -1,15 +1,13 @@
 /** Reads the adjustments, and checks each line against the course. */
-import { didYouMean } from '#engine';
-import { loadManifest, resolveLab, UsageError, withParts } from '#grading';
-import {
-  type Assignment,
-  assignmentOf,
-  type CourseFile,
-  DAY,
-  labAndPart,
-  parseTime,
-  type Time,
-} from '../../course-file/index.ts';
+import { didYouMean } from '../../../engine/base/nearest.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { resolveLab } from '../../../grading/loader/labs.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { withParts } from '../../../grading/loader/student-copy.ts';
+import { labAndPart } from '../../course-file/assignment-name.ts';
+import { type Assignment, assignmentOf } from '../../course-file/assignments.ts';
+import type { CourseFile } from '../../course-file/course-file.ts';
+import { DAY, parseTime, type Time } from '../../course-file/time.ts';
 import { columnOf, numberIn, readRows, readTable, spaced } from '../csv.ts';
 import { type Adjustment, COLUMNS, type Decision, type When } from './adjustments.ts';
 import { mistakeIn, termsOf } from './lateness.ts';

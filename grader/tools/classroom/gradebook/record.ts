@@ -3,8 +3,8 @@
  * they write anything, so that a wrong folder or a deleted line never lowers a grade unnoticed.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { UsageError } from '#grading';
-import { plural } from '#views';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { plural } from '../../../views/reports/style.ts';
 import { type Cell, csvOf } from '../csv.ts';
 import { readCache, writeCache } from '../grading/store.ts';
 import { hashOf } from '../grading/version.ts';

@@ -1,8 +1,11 @@
 /** What may be handed out: what the course file releases, except solutions that someone is still working on. */
 import { existsSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
-import type { Selection } from '#grading';
-import { type CourseFile, lastDayFor, parseTime, releasedOn, solvedBy } from '../../course-file/index.ts';
+import type { Selection } from '../../../grading/loader/student-copy.ts';
+import { solvedBy } from '../../course-file/assignments.ts';
+import { type CourseFile, releasedOn } from '../../course-file/course-file.ts';
+import { lastDayFor } from '../../course-file/late-policy.ts';
+import { parseTime } from '../../course-file/time.ts';
 import { readCache, writeCache } from '../grading/store.ts';
 import type { OpenClass } from '../open-class.ts';
 import { worksheetsIn } from '../roster/read-roster.ts';

@@ -1,8 +1,11 @@
 /** What `class` saves about each student's work, so that the grades can be worked out again without the uploads. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { loadManifest, UsageError } from '#grading';
-import { type Assignment, assignmentOf, COURSE_FILE, type CourseFile } from '../../course-file/index.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { type Assignment, assignmentOf } from '../../course-file/assignments.ts';
+import type { CourseFile } from '../../course-file/course-file.ts';
+import { COURSE_FILE } from '../../course-file/entries.ts';
 import { shownFrom } from '../files.ts';
 import { readCache, writeCache } from '../grading/store.ts';
 import { hashOf } from '../grading/version.ts';

@@ -4,8 +4,8 @@
  */
 import { existsSync } from 'node:fs';
 import { basename, dirname, parse } from 'node:path';
-import { UsageError } from '#grading';
-import type { CourseFile } from '../../course-file/index.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import type { CourseFile } from '../../course-file/course-file.ts';
 import { csvOf } from '../csv.ts';
 import { isWithin, shownFrom } from '../files.ts';
 import { replaceFiles, wasWritten } from '../results/own-files.ts';

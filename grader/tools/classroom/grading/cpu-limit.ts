@@ -3,7 +3,10 @@
  * nor the sum over thousands of runs. CPU time depends on the machine, so it never decides a grade: a program that
  * exceeds the bound gets none.
  */
-import { cpuSeconds, type GradeReport, type Manifest } from '#grading';
+
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import type { GradeReport } from '../../../grading/judge/report.ts';
+import { cpuSeconds } from '../../../grading/sandbox/process/proc.ts';
 
 /** In seconds. Longer labs have more tests. */
 export const defaultCpuLimit = ({ hours }: Manifest): number => Math.ceil(2 + hours / 3) * 60;

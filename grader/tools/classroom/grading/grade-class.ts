@@ -1,8 +1,10 @@
 /** Grades all submissions that have no valid report yet. Only the reports in progress are held in memory. */
 import { setMaxListeners } from 'node:events';
-import type { GradeReport } from '#grading';
-import { GAVE_UP, officialKeyOf, testKeysOf } from '#grading';
-import { type Assignment, testedParts } from '../../course-file/index.ts';
+import { officialKeyOf } from '../../../grading/judge/lab/official.ts';
+import type { GradeReport } from '../../../grading/judge/report.ts';
+import { testKeysOf } from '../../../grading/loader/cache-key.ts';
+import { GAVE_UP } from '../../../grading/sandbox/build/source-file.ts';
+import { type Assignment, testedParts } from '../../course-file/assignments.ts';
 import { tryWriting, type Unwritten } from '../files.ts';
 import { type NoGrade, type Policy, type Result, resultOf, type Tested, testedOf } from '../results/result.ts';
 import type { Submission } from '../submissions/submission.ts';

@@ -1,6 +1,12 @@
 /** Grades submissions on this machine, several at a time. `queue.ts` does the same on other machines. */
-import type { CachedResult, CachedResults, GradeReport, Judge, JudgeOptions, OfficialKey } from '#grading';
-import { loadManifest, UsageError, withGiven } from '#grading';
+
+import { UsageError } from '../../../grading/course/errors.ts';
+import type { CachedResult, CachedResults, Judge } from '../../../grading/judge/api.ts';
+import type { OfficialKey } from '../../../grading/judge/lab/official.ts';
+import type { GradeReport } from '../../../grading/judge/report.ts';
+import type { JudgeOptions } from '../../../grading/judge/workers/open-judge.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { withGiven } from '../../../grading/loader/read-program.ts';
 import type { HandIn } from '../submissions/hand-in.ts';
 import { overLimit, type Slow, silenceLimitOf, stalledIn, watchCpu } from './cpu-limit.ts';
 import { versionOf } from './version.ts';

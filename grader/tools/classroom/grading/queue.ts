@@ -8,7 +8,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { Queue, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
-import { listLabs, UsageError } from '#grading';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { listLabs } from '../../../grading/loader/labs.ts';
 import type { Graders, Outcome, Task } from './graders.ts';
 import { versionOf } from './version.ts';
 

@@ -1,7 +1,9 @@
 /** Hashes that say which reports are still valid after the course has changed. */
 import { createHash } from 'node:crypto';
-import type { Manifest } from '#grading';
-import { cacheKeyOf, sourceHash, suiteHash, withGiven } from '#grading';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import { cacheKeyOf } from '../../../grading/loader/cache-key.ts';
+import { sourceHash, suiteHash } from '../../../grading/loader/hash.ts';
+import { withGiven } from '../../../grading/loader/read-program.ts';
 
 export const hashOf = (value: unknown): string => createHash('sha256').update(JSON.stringify(value)).digest('hex');
 

@@ -1,6 +1,6 @@
 /** The file in which the examiner enters the marks, in the format that `gradebook/marks.ts` reads. */
 import { existsSync } from 'node:fs';
-import { QUESTIONS } from '#grading';
+import { QUESTIONS } from '../../../grading/judge/quiz/questions.ts';
 import { columnOf, csvOf, readTable, spaced } from '../csv.ts';
 import { writeFile } from '../files.ts';
 import type { Student } from '../roster/roster.ts';

@@ -1,7 +1,17 @@
 /** The sheets and the key, as HTML for printing. A sheet has exactly two pages, so it can be printed double-sided. */
-import { harmless, shorten, widthOf } from '#engine';
-import { type Binding, type EventQuestion, linesOf, type MutationQuestion, type Question } from '#grading';
-import { bundle, counterexampleFigures, escaped, headOf, quoted } from '#views';
+import { harmless, shorten, widthOf } from '../../../engine/trace/text.ts';
+import {
+  type Binding,
+  type EventQuestion,
+  linesOf,
+  type MutationQuestion,
+  type Question,
+} from '../../../grading/judge/quiz/questions.ts';
+import { headOf } from '../../../views/page/document.ts';
+import { quoted } from '../../../views/reports/commands.ts';
+import { counterexampleFigures } from '../../../views/reports/figures.ts';
+import { bundle } from '../../../views/viewer/bundle.ts';
+import { escaped } from '../../../views/viewer/svg.ts';
 import { blankComments } from '../submissions/skeleton.ts';
 import type { Submission } from '../submissions/submission.ts';
 

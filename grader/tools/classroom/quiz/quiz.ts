@@ -2,18 +2,15 @@
 import { setMaxListeners } from 'node:events';
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import {
-  type Judge,
-  type JudgeOptions,
-  listFolder,
-  type Manifest,
-  officialKeyOf,
-  officialSeed,
-  type Question,
-  UsageError,
-  withGiven,
-} from '#grading';
+import { UsageError } from '../../../grading/course/errors.ts';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import type { Judge } from '../../../grading/judge/api.ts';
+import { officialKeyOf, officialSeed } from '../../../grading/judge/lab/official.ts';
 import { makeQuiz, quizJudgeOptions } from '../../../grading/judge/quiz/make-quiz.ts';
+import type { Question } from '../../../grading/judge/quiz/questions.ts';
+import type { JudgeOptions } from '../../../grading/judge/workers/open-judge.ts';
+import { listFolder } from '../../../grading/loader/clutter.ts';
+import { withGiven } from '../../../grading/loader/read-program.ts';
 import { mutationsOf } from '../../mutants/index.ts';
 import { type Content, contentAt, shownFrom, writeFile } from '../files.ts';
 import { defaultCpuLimit, watchCpu } from '../grading/cpu-limit.ts';

@@ -4,9 +4,12 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
-import { describeFact, effectOf, type TraceEvent } from '#engine';
-import type { Counterexample, Manifest } from '#grading';
-import { ownPathsOf, rootFor } from '#grading';
+import { describeFact } from '../../../engine/trace/describe.ts';
+import { effectOf, type TraceEvent } from '../../../engine/trace/events.ts';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import type { Counterexample } from '../../../grading/judge/report.ts';
+import { ownPathsOf } from '../../../grading/loader/own-files.ts';
+import { rootFor } from '../../../grading/loader/root.ts';
 
 export interface Vocabulary {
   /** The words of the course's own code. */

@@ -1,16 +1,16 @@
 /** class.html: how the class did, and its commonest mistakes. It is for a lecture, so it names nobody. */
-import type { Counterexample, GradeReport, Manifest, PartResult, PropertyResult } from '#grading';
-import { courseRoot } from '#grading';
-import {
-  bundle,
-  counterexampleFigures,
-  escaped,
-  isListed,
-  pageOf,
-  plural,
-  renderCounterexamplePage,
-  shortLab,
-} from '#views';
+
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import type { Counterexample, GradeReport, PartResult, PropertyResult } from '../../../grading/judge/report.ts';
+import { courseRoot } from '../../../grading/loader/root.ts';
+import { shortLab } from '../../../views/reports/commands.ts';
+import { isListed } from '../../../views/reports/deductions.ts';
+import { counterexampleFigures } from '../../../views/reports/figures.ts';
+import { renderCounterexamplePage } from '../../../views/reports/html.ts';
+import { plural } from '../../../views/reports/style.ts';
+import { bundle } from '../../../views/viewer/bundle.ts';
+import { pageOf } from '../../../views/viewer/pages.ts';
+import { escaped } from '../../../views/viewer/svg.ts';
 import { anonymous, vocabularyOf } from './anonymous.ts';
 import type { Result, Score } from './result.ts';
 

@@ -6,8 +6,8 @@
  * upload happen: a row counts as uploaded if it has not changed since the first export, or if a fresh roster has it.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { harmless } from '#engine';
-import { scoreWords } from '#views';
+import { harmless } from '../../../engine/trace/text.ts';
+import { scoreWords } from '../../../views/reports/text.ts';
 import type { Files } from '../files.ts';
 import { type ByHand, decisionOf, isShownAs, rounded } from '../gradebook/grade.ts';
 import { readCache, writeCache } from '../grading/store.ts';

@@ -1,9 +1,18 @@
 /** What each student gets back. It mentions no other student and no path on the teacher's machine. */
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { GradeReport, Manifest, Program } from '#grading';
-import { listFolder } from '#grading';
-import { escaped, hang, pageOf, plainPage, renderHtml, renderJson, renderText, shortLab } from '#views';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import type { GradeReport } from '../../../grading/judge/report.ts';
+import { listFolder } from '../../../grading/loader/clutter.ts';
+import type { Program } from '../../../grading/loader/program.ts';
+import { shortLab } from '../../../views/reports/commands.ts';
+import { renderHtml } from '../../../views/reports/html.ts';
+import { renderJson } from '../../../views/reports/json.ts';
+import { hang } from '../../../views/reports/layout.ts';
+import { plainPage } from '../../../views/reports/style.ts';
+import { renderText } from '../../../views/reports/text.ts';
+import { pageOf } from '../../../views/viewer/pages.ts';
+import { escaped } from '../../../views/viewer/svg.ts';
 import { type Content, type Files, inside, type ZipEntry, zipOf } from '../files.ts';
 import type { Grade } from '../gradebook/grade.ts';
 import type { Platform } from '../submissions/layouts.ts';

@@ -4,7 +4,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { isAlive } from '#grading';
+import { isAlive } from '../../../grading/sandbox/process/temp-folder.ts';
 import { contentAt, type Files, hashOfFile, remove, removeFile, writeFile } from '../files.ts';
 import { readCache, writeCache } from '../grading/store.ts';
 import { hashOf } from '../grading/version.ts';

@@ -1,20 +1,13 @@
 /**
  * A report in the formats of autograding platforms. Each of their "tests" is one rule, in the order of the manifest.
  */
-import type { GradeReport, PartResult, PropertyResult } from '#grading';
-import { isOpen, openPoints } from '#grading';
-import {
-  capSentences,
-  chargeSentence,
-  isListed,
-  renderCounterexample,
-  renderFailure,
-  renderProblems,
-  scoreSentences,
-  scoreWords,
-  shown,
-  verdictWords,
-} from '#views';
+
+import { isOpen, openPoints } from '../../../grading/judge/lab/score.ts';
+import type { GradeReport, PartResult, PropertyResult } from '../../../grading/judge/report.ts';
+import { capSentences, chargeSentence, isListed, scoreSentences } from '../../../views/reports/deductions.ts';
+import { renderProblems } from '../../../views/reports/problems.ts';
+import { shown, verdictWords } from '../../../views/reports/style.ts';
+import { renderCounterexample, renderFailure, scoreWords } from '../../../views/reports/text.ts';
 
 /** In bytes, for the outputs of all rules: JSON at most doubles them, and PrairieLearn accepts no more than 1 MiB. */
 const OUTPUTS_MAX = 350_000;

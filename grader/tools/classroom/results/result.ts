@@ -1,9 +1,10 @@
 /** A student's report, reduced to what the class tables need and what a person should review. */
 
-import { harmless } from '#engine';
-import type { GradeReport, PartResult } from '#grading';
-import { GAVE_UP, isOpen } from '#grading';
-import { verdictWords } from '#views';
+import { harmless } from '../../../engine/trace/text.ts';
+import { isOpen } from '../../../grading/judge/lab/score.ts';
+import type { GradeReport, PartResult } from '../../../grading/judge/report.ts';
+import { GAVE_UP } from '../../../grading/sandbox/build/source-file.ts';
+import { verdictWords } from '../../../views/reports/style.ts';
 import type { Grade, Work } from '../gradebook/grade.ts';
 import type { Submission } from '../submissions/submission.ts';
 

@@ -1,9 +1,10 @@
 /** The results of a class as text for its teacher: the table, what to review, and what changed since the last run. */
 
-import { widthOf } from '#engine';
-import type { Manifest } from '#grading';
-import { openPoints } from '#grading';
-import { clip, hang, padEnd, padStart, plural, type Style, shown } from '#views';
+import { widthOf } from '../../../engine/trace/text.ts';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import { openPoints } from '../../../grading/judge/lab/score.ts';
+import { clip, hang, padEnd, padStart } from '../../../views/reports/layout.ts';
+import { plural, type Style, shown } from '../../../views/reports/style.ts';
 import { csvOf } from '../csv.ts';
 import { rounded } from '../gradebook/grade.ts';
 import { concerns, type Result } from './result.ts';

@@ -1,6 +1,6 @@
 /** Accounts for every top-level entry of the submissions, exactly once. */
-import { harmless } from '#engine';
-import { plural } from '#views';
+import { harmless } from '../../../engine/trace/text.ts';
+import { plural } from '../../../views/reports/style.ts';
 import { csvOf } from '../csv.ts';
 import type { Collected } from '../submissions/collect.ts';
 import type { Result } from './result.ts';

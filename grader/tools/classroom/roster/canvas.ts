@@ -1,6 +1,7 @@
 /** Canvas's gradebook: what Grades → Export writes, and what Grades → Import reads. */
-import { UsageError, withParts } from '#grading';
-import type { Assignment } from '../../course-file/index.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { withParts } from '../../../grading/loader/student-copy.ts';
+import type { Assignment } from '../../course-file/assignments.ts';
 import { type Cell, csvOf, numberIn, type Table } from '../csv.ts';
 import { labColumnOf, partPattern, type Roster, type Sheet } from './roster.ts';
 

@@ -1,5 +1,5 @@
 /** Reads the times in Moodle's worksheet, which are written out in the teacher's language and time zone. */
-import { parseTime, type Time } from '../../course-file/index.ts';
+import { parseTime, type Time } from '../../course-file/time.ts';
 
 const LANGUAGES = 'en de fr es it pt nl ca gl sv da nb fi pl cs sk sl hr hu ro bg el tr ru uk he ar id ms et lt lv';
 

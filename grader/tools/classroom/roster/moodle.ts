@@ -3,7 +3,7 @@
  * assignment, so they are recognised by their contents and order: identifier, name, identity fields, status, group and
  * other options, grade, maximum grade, whether it can be changed, time of submission, time of grading, comments.
  */
-import { UsageError } from '#grading';
+import { UsageError } from '../../../grading/course/errors.ts';
 import { csvOf, numberIn, type Table } from '../csv.ts';
 import { moodleTime } from './moodle-time.ts';
 import type { Member, Roster, Sheet, Timing } from './roster.ts';

@@ -1,8 +1,9 @@
 /** Reads a roster: Moodle's grading worksheet, Canvas's gradebook, or a plain CSV. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { UsageError } from '#grading';
-import { type Assignment, parseTime } from '../../course-file/index.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import type { Assignment } from '../../course-file/assignments.ts';
+import { parseTime } from '../../course-file/time.ts';
 import { columnOf, readRows, readTable, type Table } from '../csv.ts';
 import { mistakeIn, type Terms } from '../gradebook/lateness.ts';
 import { canvasRoster } from './canvas.ts';

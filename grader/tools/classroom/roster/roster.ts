@@ -1,5 +1,5 @@
 /** Who is in the class, and what their learning platform knows about each student's work on one lab. */
-import type { Time } from '../../course-file/index.ts';
+import type { Time } from '../../course-file/time.ts';
 import { spaced, type Table } from '../csv.ts';
 
 export interface Student {

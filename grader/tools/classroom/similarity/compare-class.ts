@@ -1,8 +1,11 @@
 /** Decides what the programs of a class are compared with, and turns near-copies into concerns. */
 import { relative, resolve } from 'node:path';
-import { harmless } from '#engine';
-import { type Manifest, resolveLab, UsageError } from '#grading';
-import { type CourseFile, formatTime, releasedOn } from '../../course-file/index.ts';
+import { harmless } from '../../../engine/trace/text.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import { resolveLab } from '../../../grading/loader/labs.ts';
+import { type CourseFile, releasedOn } from '../../course-file/course-file.ts';
+import { formatTime } from '../../course-file/time.ts';
 import { isWithin } from '../files.ts';
 import type { Result } from '../results/result.ts';
 import { namesOf } from '../results/tables.ts';

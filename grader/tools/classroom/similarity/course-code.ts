@@ -1,9 +1,15 @@
 /** The course's own code: what students were given, and the programs in solutions/, which anyone can find. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Manifest, ProgramSource, Variant } from '#grading';
-import { courseRoot, givenPath, listLabs, loadVariants, ownPathsOf, readProgram, readText, rootFor } from '#grading';
-import { shortLab } from '#views';
+import { givenPath, type Manifest } from '../../../grading/course/manifest.ts';
+import { listLabs } from '../../../grading/loader/labs.ts';
+import { loadVariants } from '../../../grading/loader/load-variants.ts';
+import { ownPathsOf } from '../../../grading/loader/own-files.ts';
+import { type ProgramSource, readProgram } from '../../../grading/loader/read-program.ts';
+import { readText } from '../../../grading/loader/read-text.ts';
+import { courseRoot, rootFor } from '../../../grading/loader/root.ts';
+import type { Variant } from '../../../grading/loader/variants.ts';
+import { shortLab } from '../../../views/reports/commands.ts';
 import type { Program, Sources } from './fingerprints.ts';
 
 /** The lab, those that it continues, and those that continue it, in the order of the course. */

@@ -1,5 +1,8 @@
 /** Reads the programs of earlier terms. Nobody is graded, so every version counts, wherever it is. */
-import { decodeText, labFolders, type Manifest } from '#grading';
+
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import { labFolders } from '../../../grading/loader/labs.ts';
+import { decodeText } from '../../../grading/loader/text-file.ts';
 import { isCourseFile, unnumbered, wantsOf } from '../submissions/hand-in.ts';
 import { type Entry, inNaturalOrder, linked, readTree } from '../submissions/tree.ts';
 import { UploadedFiles } from '../submissions/uploaded-files.ts';

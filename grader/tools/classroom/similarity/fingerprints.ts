@@ -5,7 +5,8 @@
  */
 import { WinnowFilter } from '@dodona/dolos-core';
 import type { AnyNode } from 'acorn';
-import { childrenOf, placeOf, readSource } from '#grading';
+import { placeOf, readSource } from '../../../grading/sandbox/build/source-file.ts';
+import { childrenOf } from '../../../grading/sandbox/build/syntax.ts';
 
 /** File name → text. */
 export type Sources = Iterable<readonly [name: string, text: string]>;

@@ -1,6 +1,7 @@
 /** The note in which `handout` records the solutions that it has released, so that `class` can ignore their code. */
 import { join } from 'node:path';
-import { readText, type Saved, save } from '#grading';
+import { readText } from '../../../grading/loader/read-text.ts';
+import { type Saved, save } from '../../../grading/loader/save.ts';
 
 const NOTE = '.lockstep/released-solutions.txt';
 

@@ -1,6 +1,8 @@
 /** What the teacher reads about similar programs. None of it may reach a student. */
-import { harmless } from '#engine';
-import { hang, plural, shortLab } from '#views';
+import { harmless } from '../../../engine/trace/text.ts';
+import { shortLab } from '../../../views/reports/commands.ts';
+import { hang } from '../../../views/reports/layout.ts';
+import { plural } from '../../../views/reports/style.ts';
 import type { Match, Similarity } from './compare.ts';
 import type { Program } from './fingerprints.ts';
 

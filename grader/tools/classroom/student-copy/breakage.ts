@@ -1,18 +1,13 @@
 /** Finds the type errors that an update would cause in a student's programs, before anything is changed. */
 import { existsSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  diagnoseAll,
-  handInOf,
-  type Manifest,
-  makeTempFolder,
-  ownPathsOf,
-  programFiles,
-  readRecord,
-  removeTempFolder,
-  type TextFile,
-  type TypeProblem,
-} from '#grading';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import { ownPathsOf } from '../../../grading/loader/own-files.ts';
+import { handInOf, programFiles } from '../../../grading/loader/program-files.ts';
+import { readRecord } from '../../../grading/loader/student-copy.ts';
+import type { TextFile } from '../../../grading/loader/text-file.ts';
+import { diagnoseAll, type TypeProblem } from '../../../grading/sandbox/build/type-checker.ts';
+import { makeTempFolder, removeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
 import { type Content, contentAt, hashOfFile, writeFile } from '../files.ts';
 
 /** Path → new content. Undefined means that the file is deleted. */

@@ -5,8 +5,9 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Selection } from '#grading';
-import { loadManifest, solutionPath } from '#grading';
+import { solutionPath } from '../../../grading/course/manifest.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import type { Selection } from '../../../grading/loader/student-copy.ts';
 import type { Files } from '../files.ts';
 import { filesOfCourse } from './contents.ts';
 

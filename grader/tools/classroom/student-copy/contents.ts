@@ -6,23 +6,15 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { build } from 'esbuild';
-import {
-  builtTests,
-  CourseError,
-  givenPath,
-  hiddenEntry,
-  listFolder,
-  loadManifest,
-  type Manifest,
-  publicEntry,
-  rootFor,
-  type Selection,
-  shippedSkeleton,
-  skeletonPath,
-  solutionPath,
-  staleSkeletons,
-} from '#grading';
+import { CourseError } from '../../../grading/course/errors.ts';
+import { givenPath, type Manifest, solutionPath } from '../../../grading/course/manifest.ts';
+import { listFolder } from '../../../grading/loader/clutter.ts';
 import { dependenciesOf } from '../../../grading/loader/imports.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { hiddenEntry, publicEntry } from '../../../grading/loader/load-suite.ts';
+import { rootFor } from '../../../grading/loader/root.ts';
+import { shippedSkeleton, skeletonPath, staleSkeletons } from '../../../grading/loader/skeletons.ts';
+import { builtTests, type Selection } from '../../../grading/loader/student-copy.ts';
 import type { Content } from '../files.ts';
 import { packageFiles } from './packages.ts';
 import { topFiles } from './top-files.ts';

@@ -4,7 +4,9 @@
  * longer wanted.
  */
 import { join } from 'node:path';
-import { recordPath, removeDrafts, type Selection, UsageError } from '#grading';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { removeDrafts } from '../../../grading/loader/save.ts';
+import { recordPath, type Selection } from '../../../grading/loader/student-copy.ts';
 import {
   contentAt,
   type Files,

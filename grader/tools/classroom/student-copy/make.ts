@@ -1,8 +1,11 @@
 /** Makes the student copy of the course: gathers the files, scans them, tests them, and only then writes them. */
 import { statSync } from 'node:fs';
 import { relative } from 'node:path';
-import { CourseError, courseRoot, isChapterFolder, listFolder, UsageError } from '#grading';
-import { graphFiles } from '../../playground/index.ts';
+import { CourseError, UsageError } from '../../../grading/course/errors.ts';
+import { isChapterFolder } from '../../../grading/loader/chapters.ts';
+import { listFolder } from '../../../grading/loader/clutter.ts';
+import { courseRoot } from '../../../grading/loader/root.ts';
+import { graphFiles } from '../../playground/load-lab.ts';
 import { type Content, type Files, inside } from '../files.ts';
 import { scan } from './canaries.ts';
 import { courseFiles, leftOut } from './contents.ts';

@@ -4,8 +4,9 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CourseError, KIT_PACKAGE, kitOf } from '#grading';
+import { CourseError } from '../../../grading/course/errors.ts';
 import { dependenciesOf } from '../../../grading/loader/imports.ts';
+import { KIT_PACKAGE, kitOf } from '../../../grading/loader/root.ts';
 import type { Files } from '../files.ts';
 
 type Versions = Readonly<Record<string, string>>;

@@ -2,16 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import {
-  makeTempFolder,
-  recordIn,
-  recordPath,
-  removeTempFolder,
-  type Selection,
-  type StudentCopyRecord,
-  suiteHash,
-  UsageError,
-} from '#grading';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { suiteHash } from '../../../grading/loader/hash.ts';
+import { recordIn, recordPath, type Selection, type StudentCopyRecord } from '../../../grading/loader/student-copy.ts';
+import { makeTempFolder, removeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
 import { type Files, hashOfFile, textOf, writeFiles } from '../files.ts';
 import { readTree } from '../submissions/tree.ts';
 

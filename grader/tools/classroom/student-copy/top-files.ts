@@ -1,8 +1,10 @@
 /** The top-level files of the student copy. They are derived from the kit's own, to avoid duplication. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Manifest } from '#grading';
-import { builtTests, dotFiles, kitOf, rootFor } from '#grading';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import { dotFiles } from '../../../grading/loader/kit.ts';
+import { kitOf, rootFor } from '../../../grading/loader/root.ts';
+import { builtTests } from '../../../grading/loader/student-copy.ts';
 import { guideFiles, releasedGuide } from '../../course-file/guides.ts';
 import type { Files } from '../files.ts';
 

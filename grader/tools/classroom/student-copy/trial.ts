@@ -2,26 +2,18 @@
 import { execFile } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import type { GradeReport } from '#grading';
-import {
-  CourseError,
-  cacheKeyOf,
-  codeHash,
-  courseRoot,
-  foldersAround,
-  hashFiles,
-  kitRoot,
-  loadManifest,
-  makeTempFolder,
-  modulesOf,
-  readProgram,
-  recordIn,
-  recordPath,
-  removeTempFolder,
-  solutionPath,
-  suiteEntries,
-} from '#grading';
-import { scoreWords } from '#views';
+import { CourseError } from '../../../grading/course/errors.ts';
+import { solutionPath } from '../../../grading/course/manifest.ts';
+import type { GradeReport } from '../../../grading/judge/report.ts';
+import { cacheKeyOf, codeHash } from '../../../grading/loader/cache-key.ts';
+import { hashFiles, modulesOf } from '../../../grading/loader/hash.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { suiteEntries } from '../../../grading/loader/load-suite.ts';
+import { readProgram } from '../../../grading/loader/read-program.ts';
+import { courseRoot, foldersAround, kitRoot } from '../../../grading/loader/root.ts';
+import { recordIn, recordPath } from '../../../grading/loader/student-copy.ts';
+import { makeTempFolder, removeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
+import { scoreWords } from '../../../views/reports/text.ts';
 import { readOutcome, writeOutcome } from '../../cache/index.ts';
 import { type Files, writeFiles } from '../files.ts';
 

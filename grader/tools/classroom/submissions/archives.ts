@@ -10,7 +10,7 @@ import { buffer } from 'node:stream/consumers';
 import { createGunzip } from 'node:zlib';
 import { Parser } from 'tar';
 import * as yauzl from 'yauzl';
-import { describeFileError } from '#grading';
+import { describeFileError } from '../../../grading/loader/save.ts';
 
 export interface Member {
   /** Its path according to the archive. Do not trust it. */

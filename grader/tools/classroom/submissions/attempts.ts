@@ -1,6 +1,6 @@
 /** Reads the programs in an attempt, and chooses the attempt that counts. */
-import { harmless } from '#engine';
-import type { Manifest } from '#grading';
+import { harmless } from '../../../engine/trace/text.ts';
+import type { Manifest } from '../../../grading/course/manifest.ts';
 import { spaced } from '../csv.ts';
 import type { Member } from '../roster/roster.ts';
 import { type Found, isSameProgram, versionsIn } from './hand-in.ts';

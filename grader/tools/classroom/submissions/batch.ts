@@ -1,8 +1,9 @@
 /** Reads one folder or export, and sorts its entries into attempts and the rest. */
 import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { type Manifest, UsageError } from '#grading';
-import { quoted } from '#views';
+import { UsageError } from '../../../grading/course/errors.ts';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import { quoted } from '../../../views/reports/commands.ts';
 import type { Roster } from '../roster/roster.ts';
 import { isHandInName, UNOPENED, wantsOf } from './hand-in.ts';
 import {

@@ -1,7 +1,9 @@
 /** Reads the submissions of a class from one or more folders or exports. */
-import { type Manifest, UsageError } from '#grading';
-import { quoted } from '#views';
-import type { Assignment } from '../../course-file/index.ts';
+
+import { UsageError } from '../../../grading/course/errors.ts';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import { quoted } from '../../../views/reports/commands.ts';
+import type { Assignment } from '../../course-file/assignments.ts';
 import { canvasSheet } from '../roster/canvas.ts';
 import { moodleSheet } from '../roster/moodle.ts';
 import type { Roster, Sheet } from '../roster/roster.ts';

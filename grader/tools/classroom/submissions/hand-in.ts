@@ -1,9 +1,12 @@
 /** Finds the hand-in files among everything that a student has uploaded. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { nearest } from '#engine';
-import type { Manifest, Problem, TextFile } from '#grading';
-import { handInOf, LAB_FOLDER, labFolders, SIZE_MAX } from '#grading';
+import { nearest } from '../../../engine/base/nearest.ts';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import { LAB_FOLDER, labFolders } from '../../../grading/loader/labs.ts';
+import type { Problem } from '../../../grading/loader/program.ts';
+import { handInOf } from '../../../grading/loader/program-files.ts';
+import { SIZE_MAX, type TextFile } from '../../../grading/loader/text-file.ts';
 import { codeOf, skeletonOf, todosIn } from './skeleton.ts';
 import { ARCHIVE, type Entry, escaping, inNaturalOrder, limits, linked, tooLarge, type Wants } from './tree.ts';
 import { UploadedFiles, withoutNumber } from './uploaded-files.ts';

@@ -5,8 +5,8 @@
 import { type Static, Type } from '@sinclair/typebox';
 import { Value } from '@sinclair/typebox/value';
 import { parseAllDocuments } from 'yaml';
-import { UsageError } from '#grading';
-import { parseTime } from '../../course-file/index.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { parseTime } from '../../course-file/time.ts';
 import { canvasKeys } from '../roster/canvas.ts';
 import { moodleKeys } from '../roster/moodle.ts';
 import type { Student, Timing } from '../roster/roster.ts';

@@ -1,5 +1,5 @@
 /** Decides whose work an upload is. If in doubt, it is nobody's: that gets noticed, and a wrong guess does not. */
-import { UsageError } from '#grading';
+import { UsageError } from '../../../grading/course/errors.ts';
 import { idsOf, indexOf, lettersOf, type Member, type Roster } from '../roster/roster.ts';
 import type { Attempt, Platform, Upload, Uploader } from './layouts.ts';
 

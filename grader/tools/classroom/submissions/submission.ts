@@ -1,6 +1,7 @@
 /** Turns uploads into one submission per student: chooses the attempt that counts, and adds what the roster knows. */
-import { didYouMean, harmless } from '#engine';
-import { UsageError } from '#grading';
+import { didYouMean } from '../../../engine/base/nearest.ts';
+import { harmless } from '../../../engine/trace/text.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
 import type { Member, Student, Timing } from '../roster/roster.ts';
 import {
   byAge,

@@ -1,6 +1,7 @@
 /** Lists the contents of a folder or an archive, including nested archives, and flags what it cannot read. */
 import { statSync } from 'node:fs';
-import { describeFileError, UsageError } from '#grading';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { describeFileError } from '../../../grading/loader/save.ts';
 import { inArchive, inFolder, type Member, type Needs } from './archives.ts';
 
 export interface Entry {

@@ -1,8 +1,9 @@
 import { resolve } from 'node:path';
-import { CourseError, defaultJobs } from '#grading';
-import { scoreWords } from '#views';
-import { hostedRequest, hostedResults, writeFiles } from '../../classroom/for-students.ts';
-import type { Platform } from '../../classroom/index.ts';
+import { CourseError } from '../../../grading/course/errors.ts';
+import { defaultJobs } from '../../../grading/judge/workers/open-judge.ts';
+import { scoreWords } from '../../../views/reports/text.ts';
+import { writeFiles } from '../../classroom/files.ts';
+import { hostedRequest, hostedResults, type Platform } from '../../classroom/hosted.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 

@@ -1,19 +1,15 @@
 /** `lockstep autograder <lab> <platform>` builds the package that a teacher uploads. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { listFolder, UsageError, withParts } from '#grading';
-import { shortLab } from '#views';
-import type { Platform } from '../../classroom/index.ts';
-import {
-  assignmentOf,
-  autograderFiles,
-  loadCourseFile,
-  partsIn,
-  remove,
-  testedParts,
-  writeFiles,
-  writeZip,
-} from '../../classroom/index.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { listFolder } from '../../../grading/loader/clutter.ts';
+import { withParts } from '../../../grading/loader/student-copy.ts';
+import { shortLab } from '../../../views/reports/commands.ts';
+import { autograderFiles } from '../../classroom/autograder.ts';
+import { remove, writeFiles, writeZip } from '../../classroom/files.ts';
+import type { Platform } from '../../classroom/hosted.ts';
+import { assignmentOf, testedParts } from '../../course-file/assignments.ts';
+import { loadCourseFile, partsIn } from '../../course-file/course-file.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { courseKey } from '../official-key.ts';

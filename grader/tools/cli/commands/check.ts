@@ -1,11 +1,17 @@
 /** `lockstep check [lab]`: validates the course itself, and keeps its generated files up to date. */
 import { join } from 'node:path';
-import { shorten } from '#engine';
-import { defaultJobs, isInstalledLab, saveOrThrow } from '#grading';
-import { hang, plural, shortLab, styleOf } from '#views';
-import type { Generated } from '../../check/index.ts';
-import { checkLabs, outdatedIn, verdictsFile } from '../../check/index.ts';
-import { markedPage, staleness, summaryPage } from '../../strength/index.ts';
+import { shorten } from '../../../engine/trace/text.ts';
+import { defaultJobs } from '../../../grading/judge/workers/open-judge.ts';
+import { isInstalledLab } from '../../../grading/loader/installed.ts';
+import { saveOrThrow } from '../../../grading/loader/save.ts';
+import { shortLab } from '../../../views/reports/commands.ts';
+import { hang } from '../../../views/reports/layout.ts';
+import { plural, styleOf } from '../../../views/reports/style.ts';
+import { checkLabs } from '../../check/check-lab.ts';
+import { type Generated, outdatedIn } from '../../check/generated.ts';
+import { verdictsFile } from '../../check/verdicts.ts';
+import { markedPage, staleness } from '../../strength/staleness.ts';
+import { summaryPage } from '../../strength/summary.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 

@@ -1,22 +1,18 @@
 /** `lockstep class <lab> <submissions>`: grades a class, prints its table, and says where the results are. */
 import { join } from 'node:path';
-import { shorten } from '#engine';
-import { defaultJobs, readCourseKey } from '#grading';
-import { plural, shortLab, shown, styleOf } from '#views';
-import type { ClassOptions, ClassProgress } from '../../classroom/index.ts';
-import {
-  accountWords,
-  claimFolder,
-  diffLines,
-  localGraders,
-  openClass,
-  overviewLines,
-  pointsOf,
-  reviewLines,
-  runClass,
-  shownFrom,
-  tableLines,
-} from '../../classroom/index.ts';
+import { shorten } from '../../../engine/trace/text.ts';
+import { defaultJobs } from '../../../grading/judge/workers/open-judge.ts';
+import { readCourseKey } from '../../../grading/loader/course-key.ts';
+import { shortLab } from '../../../views/reports/commands.ts';
+import { plural, shown, styleOf } from '../../../views/reports/style.ts';
+import { runClass } from '../../classroom/class.ts';
+import { shownFrom } from '../../classroom/files.ts';
+import type { ClassProgress } from '../../classroom/grading/grade-class.ts';
+import { localGraders } from '../../classroom/grading/graders.ts';
+import { type ClassOptions, openClass } from '../../classroom/open-class.ts';
+import { claimFolder } from '../../classroom/results/folder.ts';
+import { diffLines, overviewLines, pointsOf, reviewLines, tableLines } from '../../classroom/results/tables.ts';
+import { accountWords } from '../../classroom/results/uploads.ts';
 import { contentsOf } from '../class-contents.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';

@@ -1,26 +1,25 @@
 /** `lockstep cluster` and `lockstep node`: run a program as real processes. They award no points. */
 import { basename, join, relative, resolve } from 'node:path';
-import { type BuiltProgram, type Problem, type ProgramSource, save, UsageError } from '#grading';
-import { count, programName, renderNemesis, renderNemesisPage, renderProblems, sourceFolder } from '#views';
-import {
-  buildFor,
-  Clients,
-  Cluster,
-  type ClusterPlan,
-  type Gateway,
-  jsonOrString,
-  keyValueWorkload,
-  ListAppendWorkload,
-  openGateway,
-  type Placement,
-  planCluster,
-  readClusterFile,
-  readInput,
-  runNemesis,
-  SERVERS_MAX,
-  Sessions,
-  type Wanted,
-} from '../../cluster/index.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import type { Problem } from '../../../grading/loader/program.ts';
+import type { ProgramSource } from '../../../grading/loader/read-program.ts';
+import { save } from '../../../grading/loader/save.ts';
+import type { BuiltProgram } from '../../../grading/sandbox/build/program.ts';
+import { programName, sourceFolder } from '../../../views/reports/commands.ts';
+import { renderNemesis, renderNemesisPage } from '../../../views/reports/nemesis.ts';
+import { renderProblems } from '../../../views/reports/problems.ts';
+import { count } from '../../../views/reports/style.ts';
+import { Cluster, type Placement } from '../../cluster/cluster.ts';
+import { readClusterFile } from '../../cluster/cluster-file.ts';
+import { type Gateway, openGateway } from '../../cluster/gateway/gateway-process.ts';
+import { Sessions } from '../../cluster/gateway/sessions.ts';
+import { readInput } from '../../cluster/input.ts';
+import { keyValueWorkload } from '../../cluster/nemesis/key-value.ts';
+import { ListAppendWorkload } from '../../cluster/nemesis/list-append.ts';
+import { runNemesis } from '../../cluster/nemesis/nemesis.ts';
+import { buildFor, type ClusterPlan, planCluster, SERVERS_MAX, type Wanted } from '../../cluster/plan.ts';
+import { jsonOrString } from '../../cluster/requests.ts';
+import { Clients } from '../../cluster/sharded/clients.ts';
 import { runBatchJob } from '../cluster-batch.ts';
 import { runConsole } from '../cluster-console.ts';
 import { runExperiment } from '../cluster-experiment.ts';

@@ -1,8 +1,18 @@
 /** `lockstep debug [lab]`: finds the current counterexample, and runs it once under a debugger. */
-import { harmless } from '#engine';
-import type { Asked, DebugTarget, GradeReport, Manifest, Program, ProgramSource } from '#grading';
-import { CourseError, failedBefore, prepareDebugRun, runOf, UsageError } from '#grading';
-import { failureOf, hang, programFlags, renderProblems, shortLab, sourceFolder, topicsOf } from '#views';
+import { harmless } from '../../../engine/trace/text.ts';
+import { CourseError, UsageError } from '../../../grading/course/errors.ts';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import type { Asked } from '../../../grading/judge/api.ts';
+import type { GradeReport } from '../../../grading/judge/report.ts';
+import { runOf } from '../../../grading/judge/runs/counterexample.ts';
+import { type DebugTarget, prepareDebugRun } from '../../../grading/judge/runs/debug-run.ts';
+import { failedBefore } from '../../../grading/loader/logbook.ts';
+import type { Program } from '../../../grading/loader/program.ts';
+import type { ProgramSource } from '../../../grading/loader/read-program.ts';
+import { programFlags, shortLab, sourceFolder } from '../../../views/reports/commands.ts';
+import { hang } from '../../../views/reports/layout.ts';
+import { renderProblems } from '../../../views/reports/problems.ts';
+import { failureOf, topicsOf } from '../../../views/reports/topics.ts';
 import { readCache } from '../../cache/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';

@@ -1,8 +1,13 @@
 /** `lockstep demo <lab> <variant>`, which is what `npm start` runs: grades the solution, and then breaks it. */
 import { diffComm } from 'node-diff3';
-import type { Asked, Program } from '#grading';
-import { CourseError, loadVariants, shownInKit } from '#grading';
-import { count, playCommand, plural, renderFailure, scoreWords, shortLab, styleOf } from '#views';
+import { CourseError } from '../../../grading/course/errors.ts';
+import type { Asked } from '../../../grading/judge/api.ts';
+import { loadVariants } from '../../../grading/loader/load-variants.ts';
+import type { Program } from '../../../grading/loader/program.ts';
+import { shownInKit } from '../../../grading/loader/root.ts';
+import { playCommand, shortLab } from '../../../views/reports/commands.ts';
+import { count, plural, styleOf } from '../../../views/reports/style.ts';
+import { renderFailure, scoreWords } from '../../../views/reports/text.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { progressOn } from '../progress.ts';

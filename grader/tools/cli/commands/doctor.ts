@@ -1,5 +1,6 @@
 /** `lockstep doctor`: shows what this machine has, and the effect of anything that is missing. */
-import { hang, type Style, styleOf } from '#views';
+import { hang } from '../../../views/reports/layout.ts';
+import { type Style, styleOf } from '../../../views/reports/style.ts';
 import type { Context } from '../context.ts';
 import { type Diagnosis, examine } from '../examine.ts';
 import { type ExitCode, exit } from '../exit.ts';

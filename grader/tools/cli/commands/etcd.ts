@@ -3,10 +3,12 @@
  * no points.
  */
 
-import type { Failure, TestResult } from '#grading';
-import { hang, plural, renderCounterexample, shortLab, shown, sourceFolder, styleOf } from '#views';
-import type { Plays } from '../../etcd/index.ts';
-import { judgeWithEtcd, labWithEtcd, loadEtcd } from '../../etcd/index.ts';
+import type { Failure, TestResult } from '../../../grading/judge/report.ts';
+import { shortLab, sourceFolder } from '../../../views/reports/commands.ts';
+import { hang } from '../../../views/reports/layout.ts';
+import { plural, shown, styleOf } from '../../../views/reports/style.ts';
+import { renderCounterexample } from '../../../views/reports/text.ts';
+import { judgeWithEtcd, labWithEtcd, loadEtcd, type Plays } from '../../etcd/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { partOf } from '../part-of.ts';

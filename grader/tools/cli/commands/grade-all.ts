@@ -1,8 +1,12 @@
 /** `lockstep grade all`: one line for each lab of the course. The failures themselves are shown by `grade NN`. */
 
-import type { GradeReport } from '#grading';
-import { CourseError, failedBefore, UsageError } from '#grading';
-import { ends, scoreWords, shortLab, styleOf } from '#views';
+import { CourseError, UsageError } from '../../../grading/course/errors.ts';
+import type { GradeReport } from '../../../grading/judge/report.ts';
+import { failedBefore } from '../../../grading/loader/logbook.ts';
+import { shortLab } from '../../../views/reports/commands.ts';
+import { ends } from '../../../views/reports/layout.ts';
+import { styleOf } from '../../../views/reports/style.ts';
+import { scoreWords } from '../../../views/reports/text.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { readLogbook } from '../logbook-file.ts';

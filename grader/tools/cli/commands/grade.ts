@@ -1,21 +1,24 @@
 /** `lockstep grade [lab]`: judges a program, prints the report and saves the counterexamples. */
 import { resolve } from 'node:path';
-import { nearest } from '#engine';
-import type { Asked, GradeOutcome, GradeReport, GradeRequest, Judge, Manifest, Program, ProgramSource } from '#grading';
-import { CourseError, type Diagnostics, diagnose, failedBefore, type Saved, save, UsageError } from '#grading';
-import {
-  failureCommand,
-  milestoneLines,
-  playCommand,
-  renderHtml,
-  renderJson,
-  renderJunit,
-  renderProblemList,
-  renderText,
-  shortLab,
-  styleOf,
-  withWarnings,
-} from '#views';
+import { nearest } from '../../../engine/base/nearest.ts';
+import { CourseError, UsageError } from '../../../grading/course/errors.ts';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import type { Asked, GradeOutcome, GradeRequest, Judge } from '../../../grading/judge/api.ts';
+import type { GradeReport } from '../../../grading/judge/report.ts';
+import { failedBefore } from '../../../grading/loader/logbook.ts';
+import type { Program } from '../../../grading/loader/program.ts';
+import type { ProgramSource } from '../../../grading/loader/read-program.ts';
+import { type Saved, save } from '../../../grading/loader/save.ts';
+import { type Diagnostics, diagnose } from '../../../grading/sandbox/build/type-checker.ts';
+import { failureCommand, playCommand, shortLab } from '../../../views/reports/commands.ts';
+import { withWarnings } from '../../../views/reports/diagnostics.ts';
+import { renderHtml } from '../../../views/reports/html.ts';
+import { renderJson } from '../../../views/reports/json.ts';
+import { renderJunit } from '../../../views/reports/junit.ts';
+import { milestoneLines } from '../../../views/reports/milestone.ts';
+import { renderProblemList } from '../../../views/reports/problem-list.ts';
+import { styleOf } from '../../../views/reports/style.ts';
+import { renderText } from '../../../views/reports/text.ts';
 import { readCache, writeCache } from '../../cache/index.ts';
 import { achievementsOf } from '../../watch/achievements.ts';
 import type { Context, Course } from '../context.ts';

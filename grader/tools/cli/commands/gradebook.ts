@@ -1,9 +1,14 @@
 /** `lockstep gradebook [folders...]`: prints the term's table, writes it as CSV, and says what is not final yet. */
 import { dirname, join, resolve } from 'node:path';
-import { widthOf } from '#engine';
-import { UsageError } from '#grading';
-import { clip, padEnd, padStart, plural, shown, styleOf } from '#views';
-import { cellOf, loadCourseFile, namesOf, shownFrom, termOf, writeGradebook } from '../../classroom/index.ts';
+import { widthOf } from '../../../engine/trace/text.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { clip, padEnd, padStart } from '../../../views/reports/layout.ts';
+import { plural, shown, styleOf } from '../../../views/reports/style.ts';
+import { shownFrom } from '../../classroom/files.ts';
+import { cellOf } from '../../classroom/gradebook/grade.ts';
+import { termOf, writeGradebook } from '../../classroom/gradebook/term.ts';
+import { namesOf } from '../../classroom/results/tables.ts';
+import { loadCourseFile } from '../../course-file/course-file.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { paragraph } from '../say.ts';

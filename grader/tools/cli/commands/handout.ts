@@ -1,21 +1,20 @@
 /** `lockstep handout <folder>`: makes the student copy, and reports what it left out and what it tested. */
 
 import { resolve } from 'node:path';
-import type { Selection } from '#grading';
-import { loadManifest, readCourseKey, shownInKit, UsageError } from '#grading';
-import { count, plural, shortLab } from '#views';
-import type { CourseFile, Released } from '../../classroom/index.ts';
-import {
-  attemptsAt,
-  earlierCopy,
-  loadCourseFile,
-  makeStudentCopy,
-  noteReleases,
-  partsIn,
-  releasedBy,
-  scheduleOf,
-  today,
-} from '../../classroom/index.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { readCourseKey } from '../../../grading/loader/course-key.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { shownInKit } from '../../../grading/loader/root.ts';
+import type { Selection } from '../../../grading/loader/student-copy.ts';
+import { shortLab } from '../../../views/reports/commands.ts';
+import { count, plural } from '../../../views/reports/style.ts';
+import { type Released, releasedBy } from '../../classroom/gradebook/released.ts';
+import { noteReleases } from '../../classroom/similarity/released.ts';
+import { attemptsAt } from '../../classroom/student-copy/destination.ts';
+import { earlierCopy, makeStudentCopy } from '../../classroom/student-copy/make.ts';
+import { type CourseFile, loadCourseFile, partsIn } from '../../course-file/course-file.ts';
+import { scheduleOf } from '../../course-file/schedule.ts';
+import { today } from '../../course-file/time.ts';
 import type { Context, Course } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { listing, paragraph } from '../say.ts';

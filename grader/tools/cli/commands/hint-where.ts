@@ -1,16 +1,17 @@
 /** `lockstep hint [lab] [about] --where`: names the functions that are the most likely to cause a failure. */
-import type { Asked, Failure, GradeReport, Manifest, ProgramSource } from '#grading';
-import { CourseError, failedBefore, suspectsIn } from '#grading';
-import {
-  failureOf,
-  noFailureLines,
-  renderProblems,
-  sourceFolder,
-  styleOf,
-  suspectLines,
-  topicsOf,
-  whereCommand,
-} from '#views';
+
+import { CourseError } from '../../../grading/course/errors.ts';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import type { Asked } from '../../../grading/judge/api.ts';
+import { suspectsIn } from '../../../grading/judge/lab/suspects.ts';
+import type { Failure, GradeReport } from '../../../grading/judge/report.ts';
+import { failedBefore } from '../../../grading/loader/logbook.ts';
+import type { ProgramSource } from '../../../grading/loader/read-program.ts';
+import { sourceFolder, whereCommand } from '../../../views/reports/commands.ts';
+import { renderProblems } from '../../../views/reports/problems.ts';
+import { styleOf } from '../../../views/reports/style.ts';
+import { noFailureLines, suspectLines } from '../../../views/reports/suspects.ts';
+import { failureOf, topicsOf } from '../../../views/reports/topics.ts';
 import { readCache } from '../../cache/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';

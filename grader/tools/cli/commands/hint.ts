@@ -4,10 +4,15 @@
  * used, including in `watch`.
  */
 
-import { nearest } from '#engine';
-import type { Hints, Logbook, Manifest, ProgramSource } from '#grading';
-import { brokenRule, hintsOf, hintsUsed, hintsUsedIn, UsageError } from '#grading';
-import { ends, hang, hintCommand, lessonPath, plural, type Style, styleOf, whereCommand } from '#views';
+import { nearest } from '../../../engine/base/nearest.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { type Hints, hintsOf } from '../../../grading/course/hints.ts';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import { brokenRule, hintsUsed, hintsUsedIn, type Logbook } from '../../../grading/loader/logbook.ts';
+import type { ProgramSource } from '../../../grading/loader/read-program.ts';
+import { hintCommand, lessonPath, whereCommand } from '../../../views/reports/commands.ts';
+import { ends, hang } from '../../../views/reports/layout.ts';
+import { plural, type Style, styleOf } from '../../../views/reports/style.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { labOf, log, readLogbook } from '../logbook-file.ts';

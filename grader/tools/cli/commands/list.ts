@@ -1,6 +1,9 @@
 /** `lockstep list`: lists the labs in order, with their parts, points and hours, and the progress from the logbook. */
-import { currentLab, hintsUsedIn, partsDone } from '#grading';
-import { ends, isLabDone, plural, shortLab, styleOf } from '#views';
+import { currentLab, hintsUsedIn, partsDone } from '../../../grading/loader/logbook.ts';
+import { shortLab } from '../../../views/reports/commands.ts';
+import { ends } from '../../../views/reports/layout.ts';
+import { isLabDone } from '../../../views/reports/milestone.ts';
+import { plural, styleOf } from '../../../views/reports/style.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { labOf, readLogbook } from '../logbook-file.ts';

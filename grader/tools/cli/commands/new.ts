@@ -1,7 +1,7 @@
 /** `lockstep new <name>`: creates a lab. */
 
-import { shownInKit } from '#grading';
-import { shortLab } from '#views';
+import { shownInKit } from '../../../grading/loader/root.ts';
+import { shortLab } from '../../../views/reports/commands.ts';
 import { newLab as createLab } from '../../classroom/new-lab.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';

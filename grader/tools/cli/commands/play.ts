@@ -1,13 +1,20 @@
 /** `lockstep play <lab>`: opens the lab's page at its playground, where the user steers a run by hand. */
 import { once } from 'node:events';
 import { resolve } from 'node:path';
-import { didYouMean } from '#engine';
-import type { CachedResults, GradeRequest, Manifest, ProgramSource } from '#grading';
-import { isPlayTest, referenceName, save, UsageError } from '#grading';
-import { hang, shortLab } from '#views';
-import { fragmentText } from '../../lab-page/index.ts';
-import type { LoadedLab, PlayedRun } from '../../playground/index.ts';
-import { loadLab, pageProgram, runIn, standalonePage } from '../../playground/index.ts';
+import { didYouMean } from '../../../engine/base/nearest.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { type Manifest, referenceName } from '../../../grading/course/manifest.ts';
+import { isPlayTest } from '../../../grading/course/playground.ts';
+import type { CachedResults, GradeRequest } from '../../../grading/judge/api.ts';
+import type { ProgramSource } from '../../../grading/loader/read-program.ts';
+import { save } from '../../../grading/loader/save.ts';
+import { shortLab } from '../../../views/reports/commands.ts';
+import { hang } from '../../../views/reports/layout.ts';
+import { fragmentText } from '../../lab-page/local-data.ts';
+import type { PlayedRun } from '../../playground/frame.ts';
+import { runIn } from '../../playground/inputs.ts';
+import { type LoadedLab, loadLab } from '../../playground/load-lab.ts';
+import { pageProgram, standalonePage } from '../../playground/page.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { loadLabForPage, serveLabPage } from '../lab-pages.ts';

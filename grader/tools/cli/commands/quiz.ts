@@ -1,9 +1,11 @@
 /** `lockstep quiz <lab> <submissions>`: writes the sheets and the key, and says how the marks reach the gradebook. */
 import { join } from 'node:path';
-import { defaultJobs, QUESTIONS } from '#grading';
-import { plural } from '#views';
-import type { QuizOptions } from '../../classroom/quiz/index.ts';
-import { namesOf, openQuiz, shownFrom, writeQuiz } from '../../classroom/quiz/index.ts';
+import { QUESTIONS } from '../../../grading/judge/quiz/questions.ts';
+import { defaultJobs } from '../../../grading/judge/workers/open-judge.ts';
+import { plural } from '../../../views/reports/style.ts';
+import { shownFrom } from '../../classroom/files.ts';
+import { openQuiz, type QuizOptions, writeQuiz } from '../../classroom/quiz/quiz.ts';
+import { namesOf } from '../../classroom/results/tables.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { courseKey } from '../official-key.ts';

@@ -3,26 +3,23 @@
  * the current program runs on the same schedule, which shows whether the bug is fixed.
  */
 import { basename, resolve } from 'node:path';
-import { describeInFull, harmlessJson, type Transcript } from '#engine';
-import type { Counterexample, Failure, Manifest, OpenedRun, Program, ReplayOutcome } from '#grading';
-import { CourseError, isPath, isPlayed, replayTranscript, save, UsageError } from '#grading';
-import {
-  hang,
-  plural,
-  programFlags,
-  programName,
-  quoted,
-  renderCounterexample,
-  renderCounterexamplePage,
-  renderFailure,
-  renderOpenedRun,
-  renderOpenedRunPage,
-  renderProblems,
-  STAND_INS,
-  shortLab,
-  sourceFolder,
-  styleOf,
-} from '#views';
+import { describeInFull } from '../../../engine/trace/describe.ts';
+import { harmlessJson } from '../../../engine/trace/text.ts';
+import type { Transcript } from '../../../engine/trace/transcript.ts';
+import { CourseError, UsageError } from '../../../grading/course/errors.ts';
+import { isPath } from '../../../grading/course/make-world.ts';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import { isPlayed } from '../../../grading/course/playground.ts';
+import type { Counterexample, Failure, OpenedRun } from '../../../grading/judge/report.ts';
+import { type ReplayOutcome, replayTranscript } from '../../../grading/judge/runs/replay.ts';
+import type { Program } from '../../../grading/loader/program.ts';
+import { save } from '../../../grading/loader/save.ts';
+import { programFlags, programName, quoted, shortLab, sourceFolder } from '../../../views/reports/commands.ts';
+import { renderCounterexamplePage, renderOpenedRunPage } from '../../../views/reports/html.ts';
+import { hang } from '../../../views/reports/layout.ts';
+import { renderProblems } from '../../../views/reports/problems.ts';
+import { plural, styleOf } from '../../../views/reports/style.ts';
+import { renderCounterexample, renderFailure, renderOpenedRun, STAND_INS } from '../../../views/reports/text.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { lookOf } from '../terminal.ts';

@@ -1,9 +1,14 @@
 /** `lockstep reset [lab]`: restores the skeleton. It asks first, and backs up the student's work. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Manifest } from '#grading';
-import { programFilesIn, readSkeleton, readText, save, UsageError } from '#grading';
-import { hang, shortLab } from '#views';
+import { UsageError } from '../../../grading/course/errors.ts';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import { programFilesIn } from '../../../grading/loader/read-program.ts';
+import { readText } from '../../../grading/loader/read-text.ts';
+import { save } from '../../../grading/loader/save.ts';
+import { readSkeleton } from '../../../grading/loader/skeletons.ts';
+import { shortLab } from '../../../views/reports/commands.ts';
+import { hang } from '../../../views/reports/layout.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { labOf, log } from '../logbook-file.ts';

@@ -1,8 +1,13 @@
 /** `lockstep show <lab> --until …`: the shortest run of the solution in which something happens. */
 import { resolve } from 'node:path';
-import { refOf } from '#engine';
-import { save, UsageError } from '#grading';
-import { diagram, hang, plural, shortLab, styleOf, svgFile } from '#views';
+import { refOf } from '../../../engine/trace/events.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { save } from '../../../grading/loader/save.ts';
+import { diagram } from '../../../views/diagram/diagram.ts';
+import { shortLab } from '../../../views/reports/commands.ts';
+import { hang } from '../../../views/reports/layout.ts';
+import { plural, styleOf } from '../../../views/reports/style.ts';
+import { svgFile } from '../../../views/viewer/pages.ts';
 import { runUntil } from '../../figures/until.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';

@@ -4,8 +4,12 @@
  * runs it in the student copy, it only leads to the current one.
  */
 import { join } from 'node:path';
-import { carryOver, editedAmong, saveOrThrow, UsageError } from '#grading';
-import { hang, lessonPath, shortLab, styleOf } from '#views';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { carryOver, editedAmong } from '../../../grading/loader/carry-over.ts';
+import { saveOrThrow } from '../../../grading/loader/save.ts';
+import { lessonPath, shortLab } from '../../../views/reports/commands.ts';
+import { hang } from '../../../views/reports/layout.ts';
+import { styleOf } from '../../../views/reports/style.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { labOf, log } from '../logbook-file.ts';

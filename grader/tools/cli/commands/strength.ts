@@ -5,24 +5,19 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
-import { shorten } from '#engine';
-import { cacheKeyOf, saveOrThrow } from '#grading';
-import { count, hang, plural, type Style, shown, styleOf } from '#views';
-import type { Progress, Statistics } from '../../strength/index.ts';
-import {
-  collateralText,
-  decodeResults,
-  encodeResults,
-  gradeAll,
-  loadPrograms,
-  measurementOf,
-  renderPage,
-  smallestSetSentences,
-  statisticsOf,
-  strengthFile,
-  summaryPage,
-  surenessText,
-} from '../../strength/index.ts';
+import { shorten } from '../../../engine/trace/text.ts';
+import { cacheKeyOf } from '../../../grading/loader/cache-key.ts';
+import { saveOrThrow } from '../../../grading/loader/save.ts';
+import { hang } from '../../../views/reports/layout.ts';
+import { count, plural, type Style, shown, styleOf } from '../../../views/reports/style.ts';
+import { gradeAll, type Progress } from '../../strength/grade-all.ts';
+import { renderPage, smallestSetSentences, strengthFile } from '../../strength/page.ts';
+import { loadPrograms } from '../../strength/programs.ts';
+import { decodeResults, encodeResults } from '../../strength/results.ts';
+import { measurementOf } from '../../strength/staleness.ts';
+import { type Statistics, statisticsOf } from '../../strength/statistics.ts';
+import { summaryPage } from '../../strength/summary.ts';
+import { collateralText, surenessText } from '../../strength/variant-statistics.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { progressBar } from '../progress.ts';

@@ -2,10 +2,11 @@
  * `lockstep update <version>`, in the student copy: installs a new version of the course, or undoes the last update.
  */
 import { resolve } from 'node:path';
-import { type Manifest, UsageError } from '#grading';
-import { plural, shortLab } from '#views';
-import { carryOut, planUndo, planUpdate } from '../../classroom/for-students.ts';
-import type { Change, Plan } from '../../classroom/index.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import { shortLab } from '../../../views/reports/commands.ts';
+import { plural } from '../../../views/reports/style.ts';
+import { type Change, carryOut, type Plan, planUndo, planUpdate } from '../../classroom/student-copy/update.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { paragraph } from '../say.ts';

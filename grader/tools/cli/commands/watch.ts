@@ -3,21 +3,18 @@
  * appends whatever is new.
  */
 import { join } from 'node:path';
-import { type CachedResults, diagnose, type Judge } from '#grading';
-import { scoreWords, shortLab } from '#views';
+import type { CachedResults, Judge } from '../../../grading/judge/api.ts';
+import { diagnose } from '../../../grading/sandbox/build/type-checker.ts';
+import { shortLab } from '../../../views/reports/commands.ts';
+import { scoreWords } from '../../../views/reports/text.ts';
 import { readCache, writeCache } from '../../cache/index.ts';
-import {
-  isEarly,
-  keysIn,
-  plainRenderer,
-  reportOf,
-  screen,
-  type View,
-  type WatchOptions,
-  type WatchState,
-  watchLab as watchFolder,
-  watchTests,
-} from '../../watch/index.ts';
+import type { View } from '../../watch/events.ts';
+import { watchTests } from '../../watch/files.ts';
+import { keysIn } from '../../watch/keys.ts';
+import { plainRenderer } from '../../watch/plain.ts';
+import { screen } from '../../watch/screen.ts';
+import { isEarly, reportOf, type WatchState } from '../../watch/state.ts';
+import { type WatchOptions, watchLab as watchFolder } from '../../watch/watch.ts';
 import type { Context } from '../context.ts';
 import { saveCounterexamples } from '../counterexamples.ts';
 import { type ExitCode, exit } from '../exit.ts';

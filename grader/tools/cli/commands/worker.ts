@@ -1,7 +1,9 @@
 /** `lockstep worker --queue <url>`: grades the submissions that `class --queue` puts there. */
-import { defaultJobs } from '#grading';
-import { plural, scoreWords, shortLab } from '#views';
-import { localGraders } from '../../classroom/index.ts';
+import { defaultJobs } from '../../../grading/judge/workers/open-judge.ts';
+import { shortLab } from '../../../views/reports/commands.ts';
+import { plural } from '../../../views/reports/style.ts';
+import { scoreWords } from '../../../views/reports/text.ts';
+import { localGraders } from '../../classroom/grading/graders.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { paragraph } from '../say.ts';

@@ -1,6 +1,6 @@
 /** Runs a student's programs as subjects of the experiment. */
 import type { NodeId } from '#contract';
-import type { RedisExperiment } from '#grading';
+import type { RedisExperiment } from '../../../grading/course/redis-service.ts';
 import type { Cluster } from '../cluster.ts';
 import { openGateway } from '../gateway/gateway-process.ts';
 import type { Failure } from '../node-process.ts';

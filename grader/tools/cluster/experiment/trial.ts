@@ -1,7 +1,7 @@
 /** One trial of the experiment: clients write to a fresh store while its master fails, then read everything back. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
-import type { Trial, TrialWrite } from '#views';
+import type { Trial, TrialWrite } from '../../../views/reports/experiment.ts';
 import { type ClientOptions, redisClient } from '../redis/call.ts';
 
 /** A running store. Its methods, and the function that starts it, throw a `NotWorking`. */

@@ -1,7 +1,8 @@
 /** The messages between the launcher and the process of the gateway. */
 import type { NodeId } from '#contract';
-import type { NodePlan, Operation } from '#engine';
-import type { BuiltProgram } from '#grading';
+import type { Operation } from '../../../engine/checkers/consistency/history.ts';
+import type { NodePlan } from '../../../engine/simulator/plan.ts';
+import type { BuiltProgram } from '../../../grading/sandbox/build/program.ts';
 import type { DeploymentFile } from '../deployment-file.ts';
 import type { Failure } from '../node-process.ts';
 import type { Address, Credentials } from '../wire.ts';

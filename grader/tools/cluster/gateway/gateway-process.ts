@@ -1,8 +1,9 @@
 /** The gateway, as the launcher sees it. */
 import { spawn } from 'node:child_process';
-import type { Operation } from '#engine';
-import { bundleEntry, kitRoot, UsageError } from '#grading';
-import { specifierOf } from '../../../grading/sandbox/process/bundle.ts';
+import type { Operation } from '../../../engine/checkers/consistency/history.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { kitRoot } from '../../../grading/loader/root.ts';
+import { bundleEntry, specifierOf } from '../../../grading/sandbox/process/bundle.ts';
 import type { Cluster } from '../cluster.ts';
 import type { GatewayNews, GatewayOrder, GatewaySetup } from './control.ts';
 import type { Input } from './sessions.ts';

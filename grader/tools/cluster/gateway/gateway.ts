@@ -3,7 +3,7 @@
  * silently resend a command if its answer takes 5 s, and nothing distinguishes that from a second command. So it
  * answers in time, if only to say that the outcome is unknown. The differences from Redis are in labs/cluster.md.
  */
-import type { RedisCommands, RedisConnection, RedisReply } from '#grading';
+import type { RedisCommands, RedisConnection, RedisReply } from '../../../grading/course/redis-service.ts';
 import { error, OK } from '../redis/resp.ts';
 import { type Client, RedisServer } from '../redis/server.ts';
 import { DEADLINE_MS, type Input, type Outcome, type Session, type Sessions } from './sessions.ts';

@@ -3,7 +3,7 @@
  * and it builds programs and checks histories. Clients would resend their commands meanwhile, so nothing here ever
  * waits for the launcher.
  */
-import type { Deployment, KeyValueStore } from '#grading';
+import type { Deployment, KeyValueStore } from '../../../grading/course/deployment.ts';
 import { loadDeployment } from '../deployment-file.ts';
 import { Links } from '../links.ts';
 import { Clients } from '../sharded/clients.ts';

@@ -4,8 +4,9 @@
  */
 import { randomBytes } from 'node:crypto';
 import type { Json, NodeId } from '#contract';
-import type { Operation, RegisterInput } from '#engine';
-import type { KeyValueStore } from '#grading';
+import type { Operation } from '../../../engine/checkers/consistency/history.ts';
+import type { RegisterInput } from '../../../engine/checkers/consistency/models.ts';
+import type { KeyValueStore } from '../../../grading/course/deployment.ts';
 import type { Links } from '../links.ts';
 
 export type Input = RegisterInput & { readonly key: string };

@@ -1,6 +1,6 @@
 /** The nemesis (Jepsen's term) injects one random fault after another into a real cluster, and repairs each. */
 import type { NodeId } from '#contract';
-import type { FaultSpan } from '#views';
+import type { FaultSpan } from '../../../views/reports/timeline.ts';
 import type { Cluster } from '../cluster.ts';
 import { machineTime } from '../gateway/sessions.ts';
 import { operate } from '../operator.ts';

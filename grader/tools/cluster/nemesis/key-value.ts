@@ -1,6 +1,9 @@
 /** The workload for a key-value store, whose history must be linearizable. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { checkLinearizable, drawingOf, type History, keyValue, type Operation } from '#engine';
+import { checkLinearizable } from '../../../engine/checkers/consistency/check.ts';
+import { drawingOf } from '../../../engine/checkers/consistency/drawing.ts';
+import type { History, Operation } from '../../../engine/checkers/consistency/history.ts';
+import { keyValue } from '../../../engine/checkers/consistency/models.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Gateway } from '../gateway/gateway-process.ts';
 import { type Input, machineTime, type Sessions } from '../gateway/sessions.ts';

@@ -1,7 +1,9 @@
 /** The workload for a sharded store: transactions that read and append to lists, as in Elle, while shards move. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { checkStrictlySerializable, type ListOp, type Rule, showOp, type Transaction } from '#engine';
-import type { FaultSpan } from '#views';
+import type { Rule } from '../../../engine/checkers/property.ts';
+import { checkStrictlySerializable } from '../../../engine/checkers/serializability/check.ts';
+import { type ListOp, showOp, type Transaction } from '../../../engine/checkers/serializability/history.ts';
+import type { FaultSpan } from '../../../views/reports/timeline.ts';
 import type { Cluster } from '../cluster.ts';
 import { machineTime } from '../gateway/sessions.ts';
 import type { Clients } from '../sharded/clients.ts';

@@ -1,8 +1,10 @@
 /** Runs a workload and the nemesis against a real cluster, and then judges the history. */
 import type { NodeId } from '#contract';
-import { type Circumstance, likelyCause, type Rule, type Violation } from '#engine';
-import type { Counterexample } from '#grading';
-import type { FaultSpan, NemesisReport } from '#views';
+import { type Circumstance, likelyCause } from '../../../engine/checkers/likely-cause.ts';
+import type { Rule, Violation } from '../../../engine/checkers/property.ts';
+import type { Counterexample } from '../../../grading/judge/report.ts';
+import type { NemesisReport } from '../../../views/reports/nemesis.ts';
+import type { FaultSpan } from '../../../views/reports/timeline.ts';
 import type { Cluster } from '../cluster.ts';
 import { machineTime } from '../gateway/sessions.ts';
 import type { Failure } from '../node-process.ts';

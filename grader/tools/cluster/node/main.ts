@@ -3,8 +3,14 @@
  * program runs without the sandbox, so this must never be used for grading.
  */
 import { readSync } from 'node:fs';
-import { type Codec, type NodeError, type ProtocolCodecs, REQUEST, type RoleCodecs, START, Standalone } from '#engine';
-import { codecsOf, describeFileError, loadUnsandboxed, whereIn } from '#grading';
+import type { Codec } from '../../../engine/base/codec.ts';
+import { type ProtocolCodecs, REQUEST, type RoleCodecs, START } from '../../../engine/simulator/effects.ts';
+import { Standalone } from '../../../engine/simulator/standalone.ts';
+import type { NodeError } from '../../../engine/trace/events.ts';
+import { codecsOf } from '../../../grading/course/compile-protocol.ts';
+import { describeFileError } from '../../../grading/loader/save.ts';
+import { loadUnsandboxed } from '../../../grading/sandbox/guest/load-unsandboxed.ts';
+import { whereIn } from '../../../grading/sandbox/guest/where.ts';
 import { bounds, type News, type NodeSetup, type Order, SIZE_MAX } from '../control.ts';
 import { loadDeployment } from '../deployment-file.ts';
 import { listen } from '../wire.ts';

@@ -1,5 +1,9 @@
 /** Passes on what a real node prints. */
-import { describeNote, listening, Printer, type Standalone } from '#engine';
+
+import { listening } from '../../../engine/simulator/printing.ts';
+import type { Standalone } from '../../../engine/simulator/standalone.ts';
+import { describeNote } from '../../../engine/trace/describe.ts';
+import { Printer } from '../../../engine/tracer/printer.ts';
 import { now } from './timers.ts';
 
 /** A real node handles thousands of events per second, so its output would soon bury everything else. */

@@ -1,8 +1,8 @@
 /** A node's own port for Redis clients. It is in the node's process, so it dies and freezes with the node. */
 import calculateSlot from 'cluster-key-slot';
 import type { Json, NodeId } from '#contract';
-import { MESSAGE, REQUEST } from '#engine';
-import type { RedisNode, RedisNodes } from '#grading';
+import { MESSAGE, REQUEST } from '../../../engine/simulator/effects.ts';
+import type { RedisNode, RedisNodes } from '../../../grading/course/redis-service.ts';
 import type { NodeSetup } from '../control.ts';
 import { RedisServer } from '../redis/server.ts';
 import type { Outgoing, Runtime } from './runtime.ts';

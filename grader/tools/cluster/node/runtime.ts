@@ -3,7 +3,9 @@
  * nothing leaves the node before the durable writes that precede it are on the disk.
  */
 import type { Json, NodeId } from '#contract';
-import { type CallKind, type Effect, type NodeError, type Standalone, type StoredWrite, TIMER } from '#engine';
+import { type CallKind, type Effect, TIMER } from '../../../engine/simulator/effects.ts';
+import type { Standalone, StoredWrite } from '../../../engine/simulator/standalone.ts';
+import type { NodeError } from '../../../engine/trace/events.ts';
 import { now, Timers } from './timers.ts';
 import type { Position, Wal } from './wal.ts';
 

@@ -7,7 +7,9 @@
  */
 import type { Server, Socket } from 'node:net';
 import type { Json, NodeId } from '#contract';
-import { type CallKind, type Codec, MESSAGE, REFUSED, REQUEST, typeOf } from '#engine';
+import { type Codec, REFUSED } from '../../../engine/base/codec.ts';
+import { type CallKind, MESSAGE, REQUEST } from '../../../engine/simulator/effects.ts';
+import { typeOf } from '../../../engine/trace/short.ts';
 import type { Network, NodeSetup } from '../control.ts';
 import {
   Connection,

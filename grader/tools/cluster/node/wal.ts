@@ -30,7 +30,7 @@ import {
 import { basename, dirname, join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import type { NodeId } from '#contract';
-import type { StoredWrite } from '#engine';
+import type { StoredWrite } from '../../../engine/simulator/standalone.ts';
 
 const HEADER = 12;
 /** In bytes. The log is compacted once it is this long, and twice as long as after its last compaction. */

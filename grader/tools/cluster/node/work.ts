@@ -1,7 +1,7 @@
 /** Does the tasks of a batch job in the process of the node that starts them, so that they die with it. */
 import { randomInt } from 'node:crypto';
 import type { Json } from '#contract';
-import type { BatchJob } from '#grading';
+import type { BatchJob } from '../../../grading/course/deployment.ts';
 
 /** Small inputs take no time at all, which would leave no task for a fault to interrupt. */
 const TASK_MS = 200;

@@ -1,5 +1,12 @@
 /** The Redis commands that concern only a connection, and the state that they keep. Clients need them to connect. */
-import type { RedisCall, RedisCommand, RedisCommands, RedisConnection, RedisReply, RedisService } from '#grading';
+import type {
+  RedisCall,
+  RedisCommand,
+  RedisCommands,
+  RedisConnection,
+  RedisReply,
+  RedisService,
+} from '../../../grading/course/redis-service.ts';
 import { Multi } from './multi.ts';
 import { error, OK, wrongArity } from './resp.ts';
 

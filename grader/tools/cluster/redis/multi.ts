@@ -1,5 +1,5 @@
 /** MULTI, EXEC and DISCARD for one connection, with Redis's own replies. */
-import type { RedisCall, RedisCommands, RedisConnection, RedisReply } from '#grading';
+import type { RedisCall, RedisCommands, RedisConnection, RedisReply } from '../../../grading/course/redis-service.ts';
 import { COMMAND_MAX, error, OK } from './resp.ts';
 
 type Exec = NonNullable<RedisConnection['exec']>;

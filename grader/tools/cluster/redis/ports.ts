@@ -1,7 +1,7 @@
 /** Chooses ports that a restarted server can listen on again, as its clients expect. */
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { UsageError } from '#grading';
+import { UsageError } from '../../../grading/course/errors.ts';
 import { listen } from '../wire.ts';
 
 /** Below the ports that systems give to outgoing connections, one of which could take the port of a dead server. */

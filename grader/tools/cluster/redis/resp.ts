@@ -2,7 +2,7 @@
  * The server's side of RESP, the Redis protocol, which no maintained package implements. A request is an array of bulk
  * strings, or one line of words. Strings are latin1, so every byte survives.
  */
-import type { RedisReply } from '#grading';
+import type { RedisReply } from '../../../grading/course/redis-service.ts';
 
 /** In bytes. A full batch of such commands, with every byte escaped for JSON, still fits into one frame. */
 export const COMMAND_MAX = 128 << 10;

@@ -4,7 +4,7 @@
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { RedisClient, RedisService } from '#grading';
+import type { RedisClient, RedisService } from '../../../grading/course/redis-service.ts';
 import { listen } from '../wire.ts';
 import { ConnectionCommands } from './connection-commands.ts';
 import { encode, encodePush, error, type Request, RequestParser } from './resp.ts';

@@ -4,8 +4,15 @@
  */
 import { randomBytes } from 'node:crypto';
 import type { Json, NodeId } from '#contract';
-import { type List, type ListOp, MESSAGE, type ProtocolCodecs, REQUEST, START, Standalone } from '#engine';
-import { type BuiltProgram, codecsOf, loadUnsandboxed, type Protocol, type ShardedStore, whereIn } from '#grading';
+import type { List, ListOp } from '../../../engine/checkers/serializability/history.ts';
+import { MESSAGE, type ProtocolCodecs, REQUEST, START } from '../../../engine/simulator/effects.ts';
+import { Standalone } from '../../../engine/simulator/standalone.ts';
+import { codecsOf } from '../../../grading/course/compile-protocol.ts';
+import type { ShardedStore } from '../../../grading/course/deployment.ts';
+import type { Protocol } from '../../../grading/course/suite.ts';
+import type { BuiltProgram } from '../../../grading/sandbox/build/program.ts';
+import { loadUnsandboxed } from '../../../grading/sandbox/guest/load-unsandboxed.ts';
+import { whereIn } from '../../../grading/sandbox/guest/where.ts';
 import { bounds, SIZE_MAX } from '../control.ts';
 import type { Links } from '../links.ts';
 import { printing } from '../node/printing.ts';

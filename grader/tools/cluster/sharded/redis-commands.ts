@@ -2,8 +2,9 @@
  * Redis's commands for strings, on a store of lists. A key exists if its list is not empty, and its value is the list
  * joined. All ops of a transaction are fixed before it runs, so no write can depend on a read, as INCR would.
  */
-import type { List, ListOp } from '#engine';
-import type { RedisCall, RedisCommand, RedisConnection, RedisReply, ShardedStore } from '#grading';
+import type { List, ListOp } from '../../../engine/checkers/serializability/history.ts';
+import type { ShardedStore } from '../../../grading/course/deployment.ts';
+import type { RedisCall, RedisCommand, RedisConnection, RedisReply } from '../../../grading/course/redis-service.ts';
 import { type Deadlines, UNKNOWN } from '../gateway/gateway.ts';
 import { error, OK, wrongArity } from '../redis/resp.ts';
 import type { Clients } from './clients.ts';

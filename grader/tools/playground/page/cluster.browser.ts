@@ -3,7 +3,7 @@ import { html, nothing, svg } from 'lit-html';
 import { classMap } from 'lit-html/directives/class-map.js';
 import { repeat } from 'lit-html/directives/repeat.js';
 import type { NodeId } from '#contract';
-import { colourClass } from '#views/browser';
+import { colourClass } from '../../../views/picture/svg.ts';
 import { type Arrangement, arrange, RADIUS, type Route, routeOf, type Size } from '../geometry.ts';
 import type { Scene, SceneMessage, SceneNode } from '../scene.ts';
 

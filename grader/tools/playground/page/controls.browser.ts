@@ -1,7 +1,7 @@
 /** What can be done to the selected node or message. */
 import { html, nothing } from 'lit-html';
 import { ifDefined } from 'lit-html/directives/if-defined.js';
-import type { Move } from '#engine';
+import type { Move } from '../../../engine/simulator/actions.ts';
 import type { Frame, FrameMessage, FrameNode } from '../frame.ts';
 import type { Press } from '../move-names.ts';
 import { conditionOf } from './cluster.browser.ts';

@@ -1,5 +1,5 @@
 /** The script of a page that has only the playground. */
-import { Panes, pageData } from '#views/browser';
+import { Panes, pageData } from '../../../views/page/panes.browser.ts';
 import type { PageData } from '../page-data.ts';
 import { PlaygroundView } from './playground.browser.ts';
 

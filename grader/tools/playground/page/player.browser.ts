@@ -1,6 +1,6 @@
 /** The state of a playground, and everything that its controls can do. */
 import type { NodeId } from '#contract';
-import type { Move } from '#engine';
+import type { Move } from '../../../engine/simulator/actions.ts';
 import type { EventFilter } from '../event-log.ts';
 import type { Frame, Mark, Moment, PlayedRun, Restriction, Saved } from '../frame.ts';
 import type { PageProgram } from '../inputs.ts';

@@ -1,6 +1,6 @@
 /** Saves the run so far as a download: a replay file, a scenario or a figure. */
 import { html, nothing } from 'lit-html';
-import { download } from '#views/browser';
+import { download } from '../../../views/page/download.browser.ts';
 import { figureSource } from '../figure-source.ts';
 import { scenarioSource } from '../scenario-source.ts';
 import type { Player } from './player.browser.ts';

@@ -2,7 +2,7 @@
  * The page's side of the worker: it sends one command at a time. A program runs in the worker, so nothing that comes
  * from there is trusted, and a worker that misbehaves is replaced.
  */
-import { matches } from '#grading/portable';
+import { matches } from '../../../grading/judge/checked.ts';
 import { type Order, Reply, WORKING_EVERY_MS } from '../page-data.ts';
 
 /** The step counter stops a program's own loops, but not a built-in function that takes forever. */

@@ -1,6 +1,6 @@
 /** Text that points at files: the problems in a program, and links to its lines and to the pages of the course. */
 import { html, nothing } from 'lit-html';
-import type { Problem } from '#grading/portable';
+import type { Problem } from '../../../grading/sandbox/build/program.ts';
 import type { Player } from './player.browser.ts';
 
 const PROBLEMS_MAX = 3;

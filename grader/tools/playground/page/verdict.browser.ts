@@ -1,6 +1,6 @@
 /** What the page has to say: a challenge's task, why the run has ended, and what is wrong with the program. */
 import { html, nothing } from 'lit-html';
-import { explanationOf } from '#views/browser';
+import { explanationOf } from '../../../views/reports/explanation.ts';
 import type { Ending, Frame } from '../frame.ts';
 import { assumptionOf } from '../restrictions.ts';
 import type { Player } from './player.browser.ts';

@@ -1,7 +1,7 @@
 /** The small parts from which the playground's panels are built. */
 import { html, nothing } from 'lit-html';
 import { ifDefined } from 'lit-html/directives/if-defined.js';
-import { colourClass } from '#views/browser';
+import { colourClass } from '../../../views/picture/svg.ts';
 import type { Mark } from '../frame.ts';
 
 const keyNames: { readonly [key: string]: string } = { ArrowLeft: '←', ArrowRight: '→' };

@@ -1,6 +1,8 @@
 /** Runs the simulation, so that a program which never returns cannot freeze the page. */
-import { encodeTranscript, type StateGraph } from '#engine';
-import { loadSealed, sealRealm } from '#grading/sealed';
+
+import type { StateGraph } from '../../../engine/model-checker/nodes/state-graph.ts';
+import { encodeTranscript } from '../../../engine/trace/transcript.ts';
+import { loadSealed, sealRealm } from '../../../grading/sandbox/guest/load-sealed.ts';
 import type { Saved } from '../frame.ts';
 import { type LabDefinitions, PlaygroundLab } from '../lab.ts';
 import { type Command, type Order, type Reply, WORKING_EVERY_MS } from '../page-data.ts';

@@ -1,6 +1,6 @@
 /** Packs a lab's files into a zip archive that `lockstep class` accepts, and finds them in one. */
 import { strToU8, unzipSync, zipSync } from 'fflate';
-import { decodeText, reasonOf, SIZE_MAX } from '#grading/portable';
+import { decodeText, reasonOf, SIZE_MAX } from '../../../grading/loader/text-file.ts';
 import type { Files } from '../../lab-page/page-data.ts';
 import type { Lab } from './work.ts';
 

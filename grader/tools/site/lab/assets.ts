@@ -4,27 +4,21 @@ import { createRequire } from 'node:module';
 import { dirname, join, posix } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { cachedBundle } from '#bundle-cache';
-import type { Manifest } from '#grading';
-import {
-  asProgramFile,
-  courseRoot,
-  entriesIn,
-  givenPath,
-  hashFiles,
-  kitRoot,
-  loadSuite,
-  modulesOf,
-  skeletonPath,
-  suiteSource,
-  testModulesOf,
-} from '#grading';
-import { bundle } from '#views';
+import { givenPath, type Manifest } from '../../../grading/course/manifest.ts';
+import { entriesIn } from '../../../grading/judge/lab/lab-files.ts';
+import { hashFiles, modulesOf } from '../../../grading/loader/hash.ts';
+import { loadSuite, suiteSource } from '../../../grading/loader/load-suite.ts';
+import { testModulesOf } from '../../../grading/loader/own-files.ts';
+import { asProgramFile } from '../../../grading/loader/program-files.ts';
+import { courseRoot, kitRoot } from '../../../grading/loader/root.ts';
+import { skeletonPath } from '../../../grading/loader/skeletons.ts';
 import { specifierOf } from '../../../grading/sandbox/process/bundle.ts';
+import { cachedBundle } from '../../../grading/sandbox/process/bundle-cache.mjs';
+import { bundle } from '../../../views/viewer/bundle.ts';
 import { builtSuite, skeletonFiles } from '../../classroom/student-copy/contents.ts';
-import { labPageData } from '../../lab-page/index.ts';
+import { labPageData } from '../../lab-page/page.ts';
 import type { Files } from '../../lab-page/page-data.ts';
-import { loadLab, workerCode } from '../../playground/index.ts';
+import { loadLab, workerCode } from '../../playground/load-lab.ts';
 import type { SiteLabData } from './lab-data.ts';
 
 type Assets = ReadonlyMap<string, string | Uint8Array>;

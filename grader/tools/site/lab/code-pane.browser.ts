@@ -1,6 +1,6 @@
 /** The Code pane on the site: the files, the editor, and everything that saves, opens or replaces files. */
 import { html, nothing, render } from 'lit-html';
-import { download } from '#views/browser';
+import { download } from '../../../views/page/download.browser.ts';
 import type { Place } from '../../lab-page/lab-page.browser.ts';
 import type { Files } from '../../lab-page/page-data.ts';
 import { filesInZip, textOf, zipOf } from './archive.ts';

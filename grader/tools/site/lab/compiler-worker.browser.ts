@@ -2,8 +2,9 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { initialize } from 'esbuild';
-import { type BuildCache, buildProgram } from '#grading/compiler';
-import { hashedText, usablePart } from '#grading/portable';
+import { usablePart } from '../../../grading/judge/lab/lab-job.ts';
+import { hashedText } from '../../../grading/loader/program-files.ts';
+import { type BuildCache, buildProgram } from '../../../grading/sandbox/build/build-program.ts';
 import { answerCommands } from './answer.browser.ts';
 import type { CompilerCommand } from './lab-data.ts';
 

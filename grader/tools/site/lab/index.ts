@@ -3,8 +3,8 @@
  * only. `assets.ts` builds them, `main.browser.ts` starts the page, `workers.browser.ts` grades, and `work.ts` keeps
  * the student's files.
  */
-import { dataScript, headOf } from '#views';
-import { labShell } from '../../lab-page/index.ts';
+import { dataScript, headOf } from '../../../views/page/document.ts';
+import { labShell } from '../../lab-page/page.ts';
 import type { BuiltLab } from './assets.ts';
 import type { SiteLabData } from './lab-data.ts';
 

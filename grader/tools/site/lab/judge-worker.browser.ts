@@ -1,7 +1,12 @@
 /** Runs the judge and the visitor's own program in one worker. No guest is needed, because no grade depends on it. */
-import type { Suite } from '#grading';
-import { judgeTests, type LabJob, localRunner, reportOf, stepTodosIn } from '#grading/portable';
-import { loadSealed, sealRealm } from '#grading/sealed';
+
+import { stepTodosIn } from '../../../grading/course/lesson-steps.ts';
+import type { Suite } from '../../../grading/course/suite.ts';
+import { judgeTests } from '../../../grading/judge/lab/judge-tests.ts';
+import type { LabJob } from '../../../grading/judge/lab/lab-job.ts';
+import { reportOf } from '../../../grading/judge/lab/lab-report.ts';
+import { localRunner } from '../../../grading/judge/workers/guest-runner.ts';
+import { loadSealed, sealRealm } from '../../../grading/sandbox/guest/load-sealed.ts';
 import { answerCommands, tell } from './answer.browser.ts';
 import type { JudgeCommand } from './lab-data.ts';
 

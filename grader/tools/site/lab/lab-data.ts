@@ -1,7 +1,10 @@
 /** What a lab's page on the site knows, and what passes between the page and its workers. */
 import { type Static, Type } from '@sinclair/typebox';
-import type { Asked, Manifest, Program } from '#grading';
-import { checked, givenFiles, handInOf, mayBeOwnPath, programFiles, withStandIns } from '#grading/portable';
+import { givenFiles, type Manifest } from '../../../grading/course/manifest.ts';
+import type { Asked } from '../../../grading/judge/api.ts';
+import * as checked from '../../../grading/judge/checked.ts';
+import type { Program } from '../../../grading/loader/program.ts';
+import { handInOf, mayBeOwnPath, programFiles, withStandIns } from '../../../grading/loader/program-files.ts';
 import type { Files, LabPageData } from '../../lab-page/page-data.ts';
 
 /** A class or function that the program must export. */

@@ -4,8 +4,12 @@
  */
 import type { Static, TSchema } from '@sinclair/typebox';
 import { html, nothing, render } from 'lit-html';
-import type { Asked, Diagnostics } from '#grading';
-import { download, pageData, renderJson, withWarnings } from '#views/browser';
+import type { Asked } from '../../../grading/judge/api.ts';
+import type { Diagnostics } from '../../../grading/sandbox/build/type-checker.ts';
+import { download } from '../../../views/page/download.browser.ts';
+import { pageData } from '../../../views/page/panes.browser.ts';
+import { withWarnings } from '../../../views/reports/diagnostics.ts';
+import { renderJson } from '../../../views/reports/json.ts';
 import { LabPage } from '../../lab-page/lab-page.browser.ts';
 import { askedOf, type Files, type TestsDone } from '../../lab-page/page-data.ts';
 import { CodePane } from './code-pane.browser.ts';

@@ -3,7 +3,9 @@
  * the last that runs in a browser. No verdict depends on it.
  */
 import * as ts from 'typescript6';
-import { positionOf, Types, warningsIn } from '#grading/warnings';
+import { warningsIn } from '../../../grading/sandbox/warnings/find-warnings.ts';
+import { positionOf } from '../../../grading/sandbox/warnings/syntax.ts';
+import { Types } from '../../../grading/sandbox/warnings/types.ts';
 import type { Files } from '../../lab-page/page-data.ts';
 import { answerCommands } from './answer.browser.ts';
 import type { Completions, Found, Spans, TypesCommand } from './lab-data.ts';

@@ -4,8 +4,9 @@
  */
 import { type Static, Type } from '@sinclair/typebox';
 import { merge } from 'node-diff3';
-import type { Manifest } from '#grading';
-import { carriedFile, matches } from '#grading/portable';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import { matches } from '../../../grading/judge/checked.ts';
+import { carriedFile } from '../../../grading/loader/carried-file.ts';
 import type { Files } from '../../lab-page/page-data.ts';
 import type { LessonProgress } from '../../lab-page/progress.ts';
 import type { Lifetime, Store } from './store.ts';

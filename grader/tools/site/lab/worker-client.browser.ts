@@ -1,6 +1,6 @@
 /** The page's end of the connection to a worker that answers one command at a time. */
 import { type Static, Type } from '@sinclair/typebox';
-import { matches } from '#grading/portable';
+import { matches } from '../../../grading/judge/checked.ts';
 
 const Message = Type.Union([
   /** A sign of life. `test` is the one that is running, if that is known. */

@@ -1,7 +1,9 @@
 /** Downloads and drives the page's workers: the compiler, the judge and the type checker. */
 import { type Static, type TSchema, Type } from '@sinclair/typebox';
-import type { Asked } from '#grading';
-import { checked, isEdited, matches } from '#grading/portable';
+import type { Asked } from '../../../grading/judge/api.ts';
+import * as checked from '../../../grading/judge/checked.ts';
+import { matches } from '../../../grading/judge/checked.ts';
+import { isEdited } from '../../../grading/loader/program-files.ts';
 import type { Files, TestsDone } from '../../lab-page/page-data.ts';
 import {
   Built,

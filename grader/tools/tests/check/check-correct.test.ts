@@ -1,7 +1,8 @@
 /** What `check` demands of a skeleton, and of the tests that a solution passes, in made-up reports. */
 import { expect, test } from 'vitest';
 import { sampleReport } from '#dev/sample-reports';
-import type { Asked, TestResult } from '#grading';
+import type { Asked } from '../../../grading/judge/api.ts';
+import type { TestResult } from '../../../grading/judge/report.ts';
 import { checkSkeleton, checkSolution } from '../../check/check-correct.ts';
 import { sampleManifest } from '../cli/fakes.ts';
 

@@ -1,8 +1,9 @@
 /** What `check` does when the author goes on writing, and when the machine is too slow. */
 import { expect, test, vi } from 'vitest';
 import { sampleReport } from '#dev/sample-reports';
-import type { GradeReport } from '#grading';
-import { checkLabs, verdictsFile } from '../../check/index.ts';
+import type { GradeReport } from '../../../grading/judge/report.ts';
+import { checkLabs } from '../../check/check-lab.ts';
+import { verdictsFile } from '../../check/verdicts.ts';
 import { fakeJudge, graded } from '../cli/fakes.ts';
 
 const lab = '00-warm-up';

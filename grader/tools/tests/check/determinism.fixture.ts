@@ -10,18 +10,15 @@ import { promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { afterAll, expect, test } from 'vitest';
 import { type Major, otherNode } from '#dev/other-node';
-import type { Asked, GradeOutcome, Variant } from '#grading';
-import {
-  allTests,
-  gradeLocally,
-  loadSuite,
-  loadVariants,
-  makeTempFolder,
-  openJudge,
-  type ProgramSource,
-  readProgram,
-  type Test,
-} from '#grading';
+import { allTests, type Test } from '../../../grading/course/suite.ts';
+import type { Asked, GradeOutcome } from '../../../grading/judge/api.ts';
+import { gradeLocally } from '../../../grading/judge/workers/grade-locally.ts';
+import { openJudge } from '../../../grading/judge/workers/open-judge.ts';
+import { loadSuite } from '../../../grading/loader/load-suite.ts';
+import { loadVariants } from '../../../grading/loader/load-variants.ts';
+import { type ProgramSource, readProgram } from '../../../grading/loader/read-program.ts';
+import type { Variant } from '../../../grading/loader/variants.ts';
+import { makeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
 
 type Effort = Pick<Asked, 'seeds' | 'states' | 'runs'>;
 

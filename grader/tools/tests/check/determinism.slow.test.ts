@@ -1,6 +1,8 @@
 import { describe } from 'vitest';
 import { majors } from '#dev/other-node';
-import { labFolders, type Test, type Variant } from '#grading';
+import type { Test } from '../../../grading/course/suite.ts';
+import { labFolders } from '../../../grading/loader/labs.ts';
+import type { Variant } from '../../../grading/loader/variants.ts';
 import { otherMachineTests, repeatedRunTests, skeletonAndSolution, variantCases } from './determinism.fixture.ts';
 
 const effort = { seeds: 8, states: 5000, runs: 2 };

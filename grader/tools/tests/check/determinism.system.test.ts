@@ -1,6 +1,6 @@
 import { describe } from 'vitest';
 import { secondMajor } from '#dev/other-node';
-import { labFolders } from '#grading';
+import { labFolders } from '../../../grading/loader/labs.ts';
 import { otherMachineTests, repeatedRunTests, skeletonAndSolution, variantCases } from './determinism.fixture.ts';
 
 describe.for(labFolders())('%s', async (lab) => {

@@ -1,6 +1,8 @@
 /** A smoke test for every lab. `lockstep check` validates the rest. */
 import { describe, expect, test } from 'vitest';
-import { gradeLocally, labFolders, readProgram } from '#grading';
+import { gradeLocally } from '../../../grading/judge/workers/grade-locally.ts';
+import { labFolders } from '../../../grading/loader/labs.ts';
+import { readProgram } from '../../../grading/loader/read-program.ts';
 
 describe.for(labFolders())('a quick run of %s', (lab) => {
   async function reportOf(kind: 'solution' | 'skeleton') {

@@ -1,7 +1,11 @@
 /** Problems that `check` must find without running anything, planted in lab 00. */
 import { expect, test, vi } from 'vitest';
-import type { Manifest, Scenario, Variant } from '#grading';
-import { allTests, loadManifest, loadSuite, loadVariants } from '#grading';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import { allTests, type Scenario } from '../../../grading/course/suite.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { loadSuite } from '../../../grading/loader/load-suite.ts';
+import { loadVariants } from '../../../grading/loader/load-variants.ts';
+import type { Variant } from '../../../grading/loader/variants.ts';
 import { lintLab } from '../../check/lint-lab.ts';
 
 vi.mock(import('../../../grading/loader/load-manifest.ts'), { spy: true });

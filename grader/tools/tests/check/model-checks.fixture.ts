@@ -3,31 +3,27 @@
  * length of the shortest counterexample, and the one that a storm shows must not be much longer.
  */
 import { expect, test } from 'vitest';
-import type { Facts } from '#engine';
-import { contextOf, explore, Folds, groupBy, LiveBackend } from '#engine';
-import {
-  allTests,
-  answersOn,
-  boundsOf,
-  buildProgram,
-  choicesOf,
-  compileProtocol,
-  entriesIn,
-  gradeLocally,
-  LocalRunner,
-  labFolders,
-  loadManifest,
-  loadSuite,
-  loadUnsandboxed,
-  loadVariants,
-  type ModelCheck,
-  makeWorld,
-  type ProgramSource,
-  type Protocol,
-  readProgram,
-  replayRecorded,
-  type Storm,
-} from '#grading';
+import { groupBy } from '../../../engine/base/groups.ts';
+import { Folds } from '../../../engine/checkers/folds.ts';
+import { contextOf } from '../../../engine/checkers/property.ts';
+import { explore } from '../../../engine/model-checker/explore.ts';
+import { LiveBackend } from '../../../engine/simulator/live-backend.ts';
+import type { Facts } from '../../../engine/trace/facts.ts';
+import { compileProtocol } from '../../../grading/course/compile-protocol.ts';
+import { boundsOf, choicesOf, makeWorld } from '../../../grading/course/make-world.ts';
+import { allTests, type ModelCheck, type Protocol, type Storm } from '../../../grading/course/suite.ts';
+import { answersOn } from '../../../grading/judge/kinds/judge-model-check.ts';
+import { entriesIn } from '../../../grading/judge/lab/lab-files.ts';
+import { replayRecorded } from '../../../grading/judge/runs/counterexample.ts';
+import { gradeLocally } from '../../../grading/judge/workers/grade-locally.ts';
+import { LocalRunner } from '../../../grading/judge/workers/guest-runner.ts';
+import { labFolders } from '../../../grading/loader/labs.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { loadSuite } from '../../../grading/loader/load-suite.ts';
+import { loadVariants } from '../../../grading/loader/load-variants.ts';
+import { type ProgramSource, readProgram } from '../../../grading/loader/read-program.ts';
+import { buildProgram } from '../../../grading/sandbox/build/build-program.ts';
+import { loadUnsandboxed } from '../../../grading/sandbox/guest/load-unsandboxed.ts';
 
 /** Seeds per storm: enough to catch every variant. */
 const SEEDS = 60;

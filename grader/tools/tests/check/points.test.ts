@@ -1,6 +1,10 @@
 /** Points that `check` must refuse, planted in made-up labs and reports. */
 import { describe, expect, test } from 'vitest';
-import type { GradeReport, Manifest, ProgramSource, Rule, Test, Variant } from '#grading';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import type { Rule, Test } from '../../../grading/course/suite.ts';
+import type { GradeReport } from '../../../grading/judge/report.ts';
+import type { ProgramSource } from '../../../grading/loader/read-program.ts';
+import type { Variant } from '../../../grading/loader/variants.ts';
 import { checkPoints, weightProblems } from '../../check/check-points.ts';
 import { checkEscapes } from '../../check/check-reach.ts';
 

@@ -1,7 +1,13 @@
 /** Problems that the steps of `check` must find, planted in lab 00. */
 import { expect, test, vi } from 'vitest';
-import type { Counterexample, ProgramSource } from '#grading';
-import { allTests, correctPrograms, gradeLocally, loadManifest, loadSuite, loadVariants, readProgram } from '#grading';
+import { allTests } from '../../../grading/course/suite.ts';
+import type { Counterexample } from '../../../grading/judge/report.ts';
+import { correctPrograms } from '../../../grading/judge/runs/correct-programs.ts';
+import { gradeLocally } from '../../../grading/judge/workers/grade-locally.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { loadSuite } from '../../../grading/loader/load-suite.ts';
+import { loadVariants } from '../../../grading/loader/load-variants.ts';
+import { type ProgramSource, readProgram } from '../../../grading/loader/read-program.ts';
 import { checkAlternative, checkSkeleton } from '../../check/check-correct.ts';
 import { checkGoals, checkWorlds } from '../../check/check-reach.ts';
 import { checkVariant } from '../../check/check-variant.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { loadSuite } from '#grading';
+import { loadSuite } from '../../../grading/loader/load-suite.ts';
 import { judgedText } from '../../check/histories/index.ts';
 
 test('updating the file changes explanations, but never an outcome', async () => {

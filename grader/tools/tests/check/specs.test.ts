@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { courseRoot } from '#grading';
+import { courseRoot } from '../../../grading/loader/root.ts';
 import { refreshedSpec } from '../../check/specification.ts';
 
 const fileOf = (lab: string) => join(courseRoot, 'labs', lab, 'spec.md');

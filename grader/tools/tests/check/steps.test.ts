@@ -2,8 +2,12 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
-import { type GradeReport, type ProgramSource, stepTodosIn } from '#grading';
-import { plainPage, renderText, topicsOf } from '#views';
+import { stepTodosIn } from '../../../grading/course/lesson-steps.ts';
+import type { GradeReport } from '../../../grading/judge/report.ts';
+import type { ProgramSource } from '../../../grading/loader/read-program.ts';
+import { plainPage } from '../../../views/reports/style.ts';
+import { renderText } from '../../../views/reports/text.ts';
+import { topicsOf } from '../../../views/reports/topics.ts';
 
 const short = { quick: true, failFast: true, longTests: [] };
 const before = (id: string): ProgramSource => ({ kind: 'before-step', id });

@@ -7,7 +7,8 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { contentsOf, testKey } from '#dev/commands';
 import { copyCourse } from '#dev/course-copy';
 import { type Ended, openWindows, type Windows } from '#dev/wine';
-import { listLabs, loadVariants } from '#grading';
+import { listLabs } from '../../../grading/loader/labs.ts';
+import { loadVariants } from '../../../grading/loader/load-variants.ts';
 
 const timeout = 900_000;
 

@@ -3,7 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { testKey } from '#dev/commands';
 import { courseOf } from '#dev/tiny-course';
-import { KEY_FILE, loadManifest } from '#grading';
+import { KEY_FILE } from '../../../grading/loader/course-key.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
 import { autograderFiles } from '../../classroom/autograder.ts';
 
 test('without the key, Gradescope fails when the teacher uploads the autograder', async () => {

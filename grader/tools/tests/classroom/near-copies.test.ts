@@ -2,9 +2,12 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { courseOf } from '#dev/tiny-course';
-import { gradeLocally, loadManifest, readProgram } from '#grading';
+import { gradeLocally } from '../../../grading/judge/workers/grade-locally.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { readProgram } from '../../../grading/loader/read-program.ts';
+import { runClass } from '../../classroom/class.ts';
 import { inside } from '../../classroom/files.ts';
-import { openClass, runClass } from '../../classroom/index.ts';
+import { openClass } from '../../classroom/open-class.ts';
 
 test("near-copies are in review.txt, and in nobody's feedback", async () => {
   const lab = loadManifest('00-warm-up');

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { contentsOf } from '#dev/commands';
 import { failingEveryWrite } from '#dev/failing-writes';
 import { courseOf } from '#dev/tiny-course';
-import { labFolders } from '#grading';
+import { labFolders } from '../../../grading/loader/labs.ts';
 import { newLab } from '../../classroom/new-lab.ts';
 
 const prepare = () => courseOf({ 'labs/README.md': '' });

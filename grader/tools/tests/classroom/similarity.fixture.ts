@@ -1,6 +1,7 @@
 /** Known programs, disguises for them, and a class that hands them in. */
 import { buildSync, transformSync } from 'esbuild';
-import { courseRoot, type Manifest, solutionPath } from '#grading';
+import { type Manifest, solutionPath } from '../../../grading/course/manifest.ts';
+import { courseRoot } from '../../../grading/loader/root.ts';
 import { type Background, similarityOf } from '../../classroom/similarity/compare.ts';
 import { filesOf, handedOut } from '../../classroom/similarity/course-code.ts';
 

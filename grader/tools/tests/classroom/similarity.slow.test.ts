@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { listLabs, loadVariants } from '#grading';
+import { listLabs } from '../../../grading/loader/labs.ts';
+import { loadVariants } from '../../../grading/loader/load-variants.ts';
 import { filesOf, publicPrograms } from '../../classroom/similarity/course-code.ts';
 import { bundled, compare, design, minified, solutionOf } from './similarity.fixture.ts';
 

@@ -1,13 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import { courseOf } from '#dev/tiny-course';
-import { carryOver, loadManifest, type Manifest } from '#grading';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import { carryOver } from '../../../grading/loader/carry-over.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
 import { zipOf } from '../../classroom/files.ts';
 import type { Match } from '../../classroom/similarity/compare.ts';
 import { openComparison } from '../../classroom/similarity/compare-class.ts';
 import { codeIn, filesOf, handedOut, publicPrograms } from '../../classroom/similarity/course-code.ts';
 import { noteReleases } from '../../classroom/similarity/released.ts';
 import { nearCopies, similarityText } from '../../classroom/similarity/report.ts';
-import { parseTime } from '../../course-file/index.ts';
+import { parseTime } from '../../course-file/time.ts';
 import { bundled, compare, design, type Files, minified, solutionOf } from './similarity.fixture.ts';
 
 const warmUp = loadManifest('00-warm-up');

@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { contentsOf } from '#dev/commands';
 import { failingEveryWrite } from '#dev/failing-writes';
 import { courseOf } from '#dev/tiny-course';
-import { autograderFiles } from '../../classroom/index.ts';
+import { autograderFiles } from '../../classroom/autograder.ts';
 import { main } from '../../cli/main.ts';
 import { fakeContext } from './fakes.ts';
 

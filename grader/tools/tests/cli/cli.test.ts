@@ -14,7 +14,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { testKey } from '#dev/commands';
 import { cannotRun, halfWay, noBonus, nodeErrors, skeleton, unusable } from '#dev/sample-endings';
 import { sampleReport } from '#dev/sample-reports';
-import type { GradeOutcome } from '#grading';
+import type { GradeOutcome } from '../../../grading/judge/api.ts';
 import { exitCodeOf } from '../../cli/commands/grade.ts';
 import type { Context } from '../../cli/context.ts';
 import { main } from '../../cli/main.ts';

@@ -3,8 +3,9 @@
  */
 
 import { sampleReport } from '#dev/sample-reports';
-import type { GradeOutcome, GradeReport, Judge } from '#grading';
-import { CourseError, UsageError } from '#grading';
+import { CourseError, UsageError } from '../../../grading/course/errors.ts';
+import type { GradeOutcome, Judge } from '../../../grading/judge/api.ts';
+import type { GradeReport } from '../../../grading/judge/report.ts';
 import type { Context, Course } from '../../cli/context.ts';
 import type { Terminal } from '../../cli/terminal.ts';
 import { fakeJudge, sampleManifest } from '../watch/fakes.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { sampleReport } from '#dev/sample-reports';
 import { courseOf } from '#dev/tiny-course';
-import type { GradeOutcome } from '#grading';
+import type { GradeOutcome } from '../../../grading/judge/api.ts';
 import { main } from '../../cli/main.ts';
 import { fakeContext, fakeJudge, graded, sampleCourse, sampleManifest } from './fakes.ts';
 

@@ -1,7 +1,10 @@
 /** `hint --where`, with a real judge and guest. */
 import { afterAll, expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
-import { loadManifest, openJudge, type Program, readProgram } from '#grading';
+import { openJudge } from '../../../grading/judge/workers/open-judge.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import type { Program } from '../../../grading/loader/program.ts';
+import { readProgram } from '../../../grading/loader/read-program.ts';
 import { hint } from '../../cli/commands/hint.ts';
 import { fakeContext, sampleCourse } from './fakes.ts';
 

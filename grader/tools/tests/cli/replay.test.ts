@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { halfWay, nodeErrors } from '#dev/sample-endings';
 import { type Ending, sampleReport } from '#dev/sample-reports';
-import { encodeTranscript, type Transcript } from '#engine';
-import { type ReplayOutcome, replayTranscript } from '#grading';
+import { encodeTranscript, type Transcript } from '../../../engine/trace/transcript.ts';
+import { type ReplayOutcome, replayTranscript } from '../../../grading/judge/runs/replay.ts';
 import { main } from '../../cli/main.ts';
 import { fakeContext, fakeJudge, graded } from './fakes.ts';
 

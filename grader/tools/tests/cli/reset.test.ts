@@ -4,7 +4,8 @@ import { expect, test } from 'vitest';
 import { contentsOf } from '#dev/commands';
 import { failingEveryWrite } from '#dev/failing-writes';
 import { courseOf, tiny } from '#dev/tiny-course';
-import { loadManifest, skeletonPath } from '#grading';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { skeletonPath } from '../../../grading/loader/skeletons.ts';
 import { main } from '../../cli/main.ts';
 import { FakeTerminal, fakeContext, sampleCourse } from './fakes.ts';
 

@@ -5,18 +5,15 @@ import { describe, expect, test } from 'vitest';
 import { contentsOf } from '#dev/commands';
 import { failingEveryWrite } from '#dev/failing-writes';
 import { courseOf, type Files, manifest } from '#dev/tiny-course';
-import {
-  courseRoot,
-  diagnose,
-  loadManifest,
-  loadVariants,
-  readProgram,
-  resolveLab,
-  skeletonPath,
-  skeletonProblems,
-  staleSkeletons,
-  stepTodosIn,
-} from '#grading';
+import { stepTodosIn } from '../../../grading/course/lesson-steps.ts';
+import { skeletonProblems } from '../../../grading/loader/carry-over.ts';
+import { resolveLab } from '../../../grading/loader/labs.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { loadVariants } from '../../../grading/loader/load-variants.ts';
+import { readProgram } from '../../../grading/loader/read-program.ts';
+import { courseRoot } from '../../../grading/loader/root.ts';
+import { skeletonPath, staleSkeletons } from '../../../grading/loader/skeletons.ts';
+import { diagnose } from '../../../grading/sandbox/build/type-checker.ts';
 import { resetFiles } from '../../cli/commands/reset.ts';
 import { main } from '../../cli/main.ts';
 import { fakeContext, sampleCourse } from './fakes.ts';

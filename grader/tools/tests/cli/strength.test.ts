@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import type { Files } from '#dev/tiny-course';
-import { loadManifest } from '#grading';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
 import { checkLabs } from '../../check/check-lab.ts';
 import type { Context } from '../../cli/context.ts';
 import { main } from '../../cli/main.ts';

@@ -3,8 +3,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { started } from '#dev/commands';
-import { courseRoot, makeTempFolder, UsageError } from '#grading';
-import { differenceOf, readInput } from '../../cluster/index.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { courseRoot } from '../../../grading/loader/root.ts';
+import { makeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
+import { differenceOf } from '../../cluster/batch.ts';
+import { readInput } from '../../cluster/input.ts';
 
 const cwd = makeTempFolder();
 const lines = Array.from({ length: 300 }, (_, i) => `the __proto__\tword${i % 7}`);

@@ -8,9 +8,13 @@ import { Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
 import { eventually, type RealCluster } from '#dev/real-cluster';
 import { freePort, redisCli, redisPipe } from '#dev/redis';
-import { courseRoot, isAlive, listLabs, makeTempFolder, readProgram } from '#grading';
-import { Cluster, planCluster, Shell } from '../../cluster/index.ts';
-import { loadDeployments } from '../../cluster/plan.ts';
+import { listLabs } from '../../../grading/loader/labs.ts';
+import { readProgram } from '../../../grading/loader/read-program.ts';
+import { courseRoot } from '../../../grading/loader/root.ts';
+import { isAlive, makeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
+import { Cluster } from '../../cluster/cluster.ts';
+import { loadDeployments, planCluster } from '../../cluster/plan.ts';
+import { Shell } from '../../cluster/shell.ts';
 import { dial } from '../../cluster/wire.ts';
 import { insist, outputOf, start } from './commands.fixture.ts';
 

@@ -3,7 +3,7 @@ import { onTestFinished } from 'vitest';
 import { started } from '#dev/commands';
 import { eventually, type RealCluster, startCluster } from '#dev/real-cluster';
 import { redisCli } from '#dev/redis';
-import { courseRoot } from '#grading';
+import { courseRoot } from '../../../grading/loader/root.ts';
 
 export async function start(...args: Parameters<typeof startCluster>): Promise<RealCluster> {
   const cluster = await startCluster(...args);

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { eventually } from '#dev/real-cluster';
 import { freePort, redisCli } from '#dev/redis';
-import { courseRoot, makeTempFolder } from '#grading';
+import { courseRoot } from '../../../grading/loader/root.ts';
+import { makeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
 import { insist, outputOf, start } from './commands.fixture.ts';
 import { testSlips } from './slips.fixture.ts';
 

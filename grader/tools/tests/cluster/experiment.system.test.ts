@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { makeTempFolder } from '#grading';
+import { makeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
 import { outputOf } from './commands.fixture.ts';
 
 test('in a partition, both Redis stores lose writes unless the client waits, and Raft loses none', {

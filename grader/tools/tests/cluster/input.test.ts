@@ -4,19 +4,16 @@ import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { listLabs, makeTempFolder, readProgram } from '#grading';
+import { listLabs } from '../../../grading/loader/labs.ts';
+import { readProgram } from '../../../grading/loader/read-program.ts';
+import { makeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
+import { Cluster } from '../../cluster/cluster.ts';
+import { readClusterFile } from '../../cluster/cluster-file.ts';
 import { claimFolder } from '../../cluster/data-folder.ts';
-import {
-  Cluster,
-  type ClusterPlan,
-  planCluster,
-  readClusterFile,
-  readInput,
-  type Wanted,
-} from '../../cluster/index.ts';
+import { readInput } from '../../cluster/input.ts';
 import { replay } from '../../cluster/node/wal.ts';
 import { NodeProcess } from '../../cluster/node-process.ts';
-import { loadDeployments } from '../../cluster/plan.ts';
+import { type ClusterPlan, loadDeployments, planCluster, type Wanted } from '../../cluster/plan.ts';
 import { Connection, FRAME_MAX, listen } from '../../cluster/wire.ts';
 
 const file = { name: 'a', lab: '07', servers: 1, addresses: { s1: '[::1]:7401' } };

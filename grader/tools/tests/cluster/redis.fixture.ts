@@ -4,8 +4,8 @@ import { Cluster, Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
 import { eventually } from '#dev/real-cluster';
 import { redisCli, redisPipe } from '#dev/redis';
-import { makeTempFolder } from '#grading';
-import { callRedis } from '../../cluster/index.ts';
+import { makeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
+import { callRedis } from '../../cluster/redis/call.ts';
 import { start } from './commands.fixture.ts';
 
 const host = '127.0.0.1';

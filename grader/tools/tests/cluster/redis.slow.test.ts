@@ -1,4 +1,4 @@
-import { knownPrograms } from '#grading';
+import { knownPrograms } from '../../../grading/loader/read-program.ts';
 import { testRedis } from './redis.fixture.ts';
 
 for (const source of knownPrograms('08-redis'))

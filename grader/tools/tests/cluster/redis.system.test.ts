@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { makeTempFolder, readProgram } from '#grading';
+import { readProgram } from '../../../grading/loader/read-program.ts';
+import { makeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
 import { outputOf } from './commands.fixture.ts';
 import { testRedis } from './redis.fixture.ts';
 

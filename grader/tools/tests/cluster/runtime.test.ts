@@ -1,7 +1,8 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { eventually } from '#dev/real-cluster';
-import { type Effect, type NodeError, REQUEST } from '#engine';
+import { type Effect, REQUEST } from '../../../engine/simulator/effects.ts';
+import type { NodeError } from '../../../engine/trace/events.ts';
 import { Runtime } from '../../cluster/node/runtime.ts';
 import { now, Timers } from '../../cluster/node/timers.ts';
 

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { makeTempFolder } from '#grading';
-import type { FaultSpan } from '#views';
+import { makeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
+import type { FaultSpan } from '../../../views/reports/timeline.ts';
 import { outputOf } from './commands.fixture.ts';
 import { solutionWith } from './sharded.fixture.ts';
 

@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { eventually } from '#dev/real-cluster';
 import { redisSession, startRedis } from '#dev/redis';
-import { makeTempFolder } from '#grading';
+import { makeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
 import { insist, outputOf, start } from './commands.fixture.ts';
 import { gatewayToShards, repliesTo } from './sharded.fixture.ts';
 

@@ -2,10 +2,13 @@
 import { EventEmitter } from 'node:events';
 import { expect, onTestFinished, test } from 'vitest';
 import { eventually } from '#dev/real-cluster';
-import { readProgram, type ShardedStore } from '#grading';
+import type { ShardedStore } from '../../../grading/course/deployment.ts';
+import { readProgram } from '../../../grading/loader/read-program.ts';
 import { UNKNOWN } from '../../cluster/gateway/gateway.ts';
-import { Clients, type ClusterPlan, type Failure, planCluster } from '../../cluster/index.ts';
+import type { Failure } from '../../cluster/node-process.ts';
+import { type ClusterPlan, planCluster } from '../../cluster/plan.ts';
 import { COMMAND_MAX } from '../../cluster/redis/resp.ts';
+import { Clients } from '../../cluster/sharded/clients.ts';
 import { retryUntil } from '../../cluster/sharded/retry.ts';
 import { gatewayToShards, LAB, repliesTo } from './sharded.fixture.ts';
 

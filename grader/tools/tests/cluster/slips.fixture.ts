@@ -7,9 +7,14 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { eventually } from '#dev/real-cluster';
-import { type KeyValueStore, makeTempFolder, type ProgramSource, readProgram, UsageError } from '#grading';
-import type { Input, Outcome } from '../../cluster/gateway/sessions.ts';
-import { Cluster, type ClusterPlan, planCluster, Sessions, Shell } from '../../cluster/index.ts';
+import type { KeyValueStore } from '../../../grading/course/deployment.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { type ProgramSource, readProgram } from '../../../grading/loader/read-program.ts';
+import { makeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
+import { Cluster } from '../../cluster/cluster.ts';
+import { type Input, type Outcome, Sessions } from '../../cluster/gateway/sessions.ts';
+import { type ClusterPlan, planCluster } from '../../cluster/plan.ts';
+import { Shell } from '../../cluster/shell.ts';
 
 const nodes = ['s1', 's2', 's3'] as const;
 /** The same folder at two earlier times, and the folders of other clusters. */

@@ -1,8 +1,8 @@
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test, vi } from 'vitest';
-import type { StoredWrite } from '#engine';
-import { makeTempFolder } from '#grading';
+import type { StoredWrite } from '../../../engine/simulator/standalone.ts';
+import { makeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
 import { dropUnsynced, noMetadata, positionFileOf, replay, UnusableLog, Wal } from '../../cluster/node/wal.ts';
 
 /** The calls that write, in order. */

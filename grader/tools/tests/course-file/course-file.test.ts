@@ -1,9 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { courseRoot } from '#grading';
+import { courseRoot } from '../../../grading/loader/root.ts';
 import { releasedBy } from '../../classroom/gradebook/released.ts';
-import { type CourseFile, loadCourseFile, releasedOn, scheduleOf, today } from '../../course-file/index.ts';
+import { type CourseFile, loadCourseFile, releasedOn } from '../../course-file/course-file.ts';
+import { scheduleOf } from '../../course-file/schedule.ts';
+import { today } from '../../course-file/time.ts';
 import { adjustments, courseWith } from '../classroom/gradebook/fake-class.ts';
 
 const load = (text: string) => loadCourseFile(courseWith({ 'course.yaml': text })) as CourseFile;

@@ -4,8 +4,11 @@ import { expect, test } from 'vitest';
 import { started } from '#dev/commands';
 import { followGuide } from '#dev/course-folder';
 import { courseOf } from '#dev/tiny-course';
-import { KIT_PACKAGE, kitRoot, kitVersion, recordPath, saveOrThrow } from '#grading';
-import { initCourse } from '../../course-folder/index.ts';
+import { kitVersion } from '../../../grading/loader/kit.ts';
+import { KIT_PACKAGE, kitRoot } from '../../../grading/loader/root.ts';
+import { saveOrThrow } from '../../../grading/loader/save.ts';
+import { recordPath } from '../../../grading/loader/student-copy.ts';
+import { initCourse } from '../../course-folder/init.ts';
 
 const read = (...path: string[]) => readFileSync(join(...path), 'utf8');
 

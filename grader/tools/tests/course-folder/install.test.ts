@@ -3,8 +3,12 @@ import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { courseOf, manifest } from '#dev/tiny-course';
-import { isInstalledLab, KIT_PACKAGE, labFolders, loadManifest, saveOrThrow } from '#grading';
-import { adopt, installCourse } from '../../course-folder/index.ts';
+import { isInstalledLab } from '../../../grading/loader/installed.ts';
+import { labFolders } from '../../../grading/loader/labs.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { KIT_PACKAGE } from '../../../grading/loader/root.ts';
+import { saveOrThrow } from '../../../grading/loader/save.ts';
+import { adopt, installCourse } from '../../course-folder/install.ts';
 
 const LAB = 'labs/03-tiny';
 const kit = {

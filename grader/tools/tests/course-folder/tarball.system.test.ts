@@ -8,7 +8,9 @@ import { expect, test } from 'vitest';
 import { testKey } from '#dev/commands';
 import { followGuide } from '#dev/course-folder';
 import { courseOf } from '#dev/tiny-course';
-import { kitRoot, kitVersion, loadManifest } from '#grading';
+import { kitVersion } from '../../../grading/loader/kit.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { kitRoot } from '../../../grading/loader/root.ts';
 
 /** Rejects unless the command exits with 0. */
 async function run(cwd: string, command: string): Promise<string> {

@@ -1,7 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { describeEvent } from '#engine';
-import { spaceTimeOf } from '#views';
-import { type Figure, Node, type NodeView, steps } from '../../figures/index.ts';
+import { describeEvent } from '../../../engine/trace/describe.ts';
+import * as steps from '../../../grading/course/steps.ts';
+import { spaceTimeOf } from '../../../views/viewer/space-time.ts';
+import type { Figure, NodeView } from '../../figures/figure.ts';
+import { Node } from '../../figures/index.ts';
 import { simulate } from '../../figures/simulate.ts';
 import { runUntil } from '../../figures/until.ts';
 

@@ -1,6 +1,8 @@
 /** What a lab's page makes of the lesson: its ticks and its commands. */
 import { expect, test } from 'vitest';
-import { type Asked, gradeLocally, type ProgramSource, readProgram } from '#grading';
+import type { Asked } from '../../../grading/judge/api.ts';
+import { gradeLocally } from '../../../grading/judge/workers/grade-locally.ts';
+import { type ProgramSource, readProgram } from '../../../grading/loader/read-program.ts';
 import { commandIn } from '../../lab-page/commands.ts';
 import { failedBeforeIn, type LessonProgress, progressAfter } from '../../lab-page/progress.ts';
 

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import { labFolders, loadSuite } from '#grading';
-import { matches } from '#grading/portable';
+import { matches } from '../../../grading/judge/checked.ts';
+import { labFolders } from '../../../grading/loader/labs.ts';
+import { loadSuite } from '../../../grading/loader/load-suite.ts';
 import { Frame } from '../../playground/frame.ts';
 import { act, after, labWith } from './lab.fixture.ts';
 

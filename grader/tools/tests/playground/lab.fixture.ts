@@ -1,6 +1,7 @@
-import type { Move } from '#engine';
-import { loadManifest, type ProgramSource, readProgram } from '#grading';
-import { buildFor, loadLab } from '../../playground/index.ts';
+import type { Move } from '../../../engine/simulator/actions.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { type ProgramSource, readProgram } from '../../../grading/loader/read-program.ts';
+import { buildFor, loadLab } from '../../playground/load-lab.ts';
 import type { Session } from '../../playground/session.ts';
 
 /** A lab's playground, with a program built for it. */

@@ -11,10 +11,14 @@ import { launchChromium } from '#dev/chromium';
 import { started } from '#dev/commands';
 import { copyCourse, solve } from '#dev/course-copy';
 import { gradingOf } from '#dev/edited-solution';
-import { courseRoot, labFolders, loadManifest, makeTempFolder } from '#grading';
+import { labFolders } from '../../../grading/loader/labs.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { courseRoot } from '../../../grading/loader/root.ts';
+import { makeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
 import { figure } from '../../figures/figure.ts';
 import { simulate } from '../../figures/simulate.ts';
-import { loadLab, pageProgram, standalonePage } from '../../playground/index.ts';
+import { loadLab } from '../../playground/load-lab.ts';
+import { pageProgram, standalonePage } from '../../playground/page.ts';
 
 const folder = makeTempFolder();
 let browser: Browser;

@@ -1,20 +1,20 @@
 /** What each action does, how a run is rewound and saved, and how a person takes over from a test. */
 import { describe, expect, test } from 'vitest';
-import { decodeTranscript, describeEvent, isAction, type Move, withDetails } from '#engine';
-import {
-  allTests,
-  gradeLocally,
-  isPlayed,
-  loadSuite,
-  loadVariants,
-  readProgram,
-  replayTranscript,
-  splitChoices,
-} from '#grading';
-import { defaultPlayground, matches } from '#grading/portable';
+import { isAction, type Move } from '../../../engine/simulator/actions.ts';
+import { describeEvent } from '../../../engine/trace/describe.ts';
+import { withDetails } from '../../../engine/trace/details.ts';
+import { decodeTranscript } from '../../../engine/trace/transcript.ts';
+import { splitChoices } from '../../../grading/course/make-world.ts';
+import { defaultPlayground, isPlayed } from '../../../grading/course/playground.ts';
+import { allTests } from '../../../grading/course/suite.ts';
+import { matches } from '../../../grading/judge/checked.ts';
+import { replayTranscript } from '../../../grading/judge/runs/replay.ts';
+import { gradeLocally } from '../../../grading/judge/workers/grade-locally.ts';
+import { loadSuite } from '../../../grading/loader/load-suite.ts';
+import { loadVariants } from '../../../grading/loader/load-variants.ts';
+import { readProgram } from '../../../grading/loader/read-program.ts';
 import { figureSource } from '../../playground/figure-source.ts';
-import { Frame } from '../../playground/frame.ts';
-import type { PlayedRun } from '../../playground/index.ts';
+import { Frame, type PlayedRun } from '../../playground/frame.ts';
 import { PlaygroundLab } from '../../playground/lab.ts';
 import { restrictionOn } from '../../playground/move-names.ts';
 import { playAtRandom } from '../../playground/players.ts';

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { strToU8, zipSync } from 'fflate';
 import { expect, test } from 'vitest';
-import { mayBeOwnPath } from '#grading/portable';
+import { mayBeOwnPath } from '../../../grading/loader/program-files.ts';
 import { filesInZip, zipOf } from '../../site/lab/archive.ts';
 
 const lab = { manifest: { id: '05-raft', handIn: ['server.ts', 'log.ts'] }, isOwnPath: mayBeOwnPath };

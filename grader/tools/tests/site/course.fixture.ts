@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { courseRoot } from '#grading';
+import { courseRoot } from '../../../grading/loader/root.ts';
 
 const real = (file: string) => readFileSync(join(courseRoot, file), 'utf8');
 const example = (language: string) =>

@@ -8,8 +8,10 @@ import { barriers } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
 import { started } from '#dev/commands';
 import { chooseInMenu, downloadFromMenu, handInFiles, openFiles, serveFiles } from '#dev/lab-site';
-import { courseRoot, loadSuite, makeTempFolder } from '#grading';
-import { type Edition, Publisher } from '../../site/index.ts';
+import { loadSuite } from '../../../grading/loader/load-suite.ts';
+import { courseRoot } from '../../../grading/loader/root.ts';
+import { makeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
+import { type Edition, Publisher } from '../../site/publisher.ts';
 
 const LAB = '00-warm-up';
 const labs = [LAB, '05-raft-election', '06-raft-replication', '07-raft-membership'];

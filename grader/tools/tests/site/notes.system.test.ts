@@ -1,9 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { APPENDIX, courseRoot, listLabs, loadPlayground } from '#grading';
-import { shortLab, wordsIn } from '#views';
-import { describeProblem, Publisher } from '../../site/index.ts';
+import { APPENDIX } from '../../../grading/loader/chapters.ts';
+import { listLabs } from '../../../grading/loader/labs.ts';
+import { loadPlayground } from '../../../grading/loader/load-playground.ts';
+import { courseRoot } from '../../../grading/loader/root.ts';
+import { shortLab } from '../../../views/reports/commands.ts';
+import { wordsIn } from '../../../views/viewer/words.ts';
+import { Publisher } from '../../site/publisher.ts';
 import { textOf } from '../../site/rendering.ts';
-import { chaptersIn } from '../../site/sources.ts';
+import { chaptersIn, describeProblem } from '../../site/sources.ts';
 
 const site = await new Publisher(courseRoot).build({ readers: 'instructors', day: '2027-01-01' });
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { type Built, describeProblem, type Edition, Publisher } from '../../site/index.ts';
+import { type Built, type Edition, Publisher } from '../../site/publisher.ts';
+import { describeProblem } from '../../site/sources.ts';
 import { figures, given, notes, smallCourse, withChallenge } from './course.fixture.ts';
 
 const instructors: Edition = { readers: 'instructors', day: '2027-01-01' };

@@ -11,9 +11,9 @@ import { launchChromium } from '#dev/chromium';
 import { longRun } from '#dev/long-run';
 import { halfWay, skeleton } from '#dev/sample-endings';
 import { sampleReport } from '#dev/sample-reports';
-import type { Counterexample, GradeReport, OpenedRun } from '#grading';
-import { renderHtml, renderOpenedRunPage } from '#views';
-import type { ShownReport } from '#views/browser';
+import type { Counterexample, GradeReport, OpenedRun } from '../../../grading/judge/report.ts';
+import { renderHtml, renderOpenedRunPage } from '../../../views/reports/html.ts';
+import type { ShownReport } from '../../../views/reports/report-host.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'lockstep-report-'));
 let browser: Browser;
@@ -46,7 +46,7 @@ async function visit(html: string, options: BrowserContextOptions = {}): Promise
 
 /** `view` is a `ReportView` whose host can do everything, and lists in `calls` what it was asked to do. */
 const hostScript = `
-  import { ReportView } from '#views/browser';
+  import { ReportView } from '../../../views/reports/report-view.browser.ts';
   window.calls = [];
   const actions = ['revealRun', 'showFailure', 'openTest', 'openSource', 'continueFrom'];
   const host = Object.fromEntries(actions.map((name) => [name, (...args) => calls.push([name, ...args])]));

@@ -2,7 +2,7 @@
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { launchChromium } from '#dev/chromium';
 import { type Files, handInFiles, labFiles, serveFiles, studentCopy } from '#dev/lab-site';
-import { loadVariants } from '#grading';
+import { loadVariants } from '../../../grading/loader/load-variants.ts';
 
 /** Lines that do something else in another engine, with another TypeScript, or without the sealed loader. */
 const slips = [

@@ -7,9 +7,10 @@ import type { Browser, BrowserContextOptions } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { barriers } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
-import { courseRoot } from '#grading';
+import { courseRoot } from '../../../grading/loader/root.ts';
 import { listenOnLoopback } from '../../loopback/index.ts';
-import { type Edition, Publisher, serve } from '../../site/index.ts';
+import { type Edition, Publisher } from '../../site/publisher.ts';
+import { serve } from '../../site/serve.ts';
 import { figures, given, notes, smallCourse, withChallenge } from './course.fixture.ts';
 
 const edition: Edition = { readers: 'instructors', day: '2027-01-01' };

@@ -3,7 +3,10 @@ import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { handInFiles } from '#dev/lab-site';
 import { exampleFiles } from '#dev/warning-examples';
-import { courseRoot, diagnose, labFolders, loadManifest } from '#grading';
+import { labFolders } from '../../../grading/loader/labs.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { courseRoot } from '../../../grading/loader/root.ts';
+import { diagnose } from '../../../grading/sandbox/build/type-checker.ts';
 import { declarations, readOnlyFiles, typesWorker } from '../../site/lab/assets.ts';
 import type { TypesCommand } from '../../site/lab/lab-data.ts';
 

@@ -2,7 +2,9 @@
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { describeProblem, type Edition, Publisher, serve } from '../../site/index.ts';
+import { type Edition, Publisher } from '../../site/publisher.ts';
+import { serve } from '../../site/serve.ts';
+import { describeProblem } from '../../site/sources.ts';
 import { figures, notes, smallCourse } from './course.fixture.ts';
 
 const students: Edition = { readers: 'students', day: '2027-01-01' };

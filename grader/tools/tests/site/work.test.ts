@@ -1,7 +1,9 @@
 /** A student's files in the browser's storage. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { carryOver, loadManifest, readProgram } from '#grading';
+import { carryOver } from '../../../grading/loader/carry-over.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { readProgram } from '../../../grading/loader/read-program.ts';
 import { type Area, Store } from '../../site/lab/store.ts';
 import { type Lab, Work } from '../../site/lab/work.ts';
 

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
-import { listLabs, loadEquivalents, readProgram } from '#grading';
+import { listLabs } from '../../../grading/loader/labs.ts';
+import { loadEquivalents } from '../../../grading/loader/load-variants.ts';
+import { readProgram } from '../../../grading/loader/read-program.ts';
 import { mutantsOf } from '../../mutants/index.ts';
 import { explain } from '../../strength/programs.ts';
 

@@ -3,8 +3,9 @@ import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { transform } from 'esbuild';
 import { courseOf, type Files, tiny } from '#dev/tiny-course';
-import type { GradeOutcome, GradeRequest, Judge, Verdict } from '#grading';
-import { courseRoot } from '#grading';
+import type { GradeOutcome, GradeRequest, Judge } from '../../../grading/judge/api.ts';
+import type { Verdict } from '../../../grading/judge/report.ts';
+import { courseRoot } from '../../../grading/loader/root.ts';
 
 export const LAB = '03-tiny';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readProgram } from '#grading';
+import { readProgram } from '../../../grading/loader/read-program.ts';
 import { mutantsOf, normalForm } from '../../mutants/index.ts';
 import { mutantTypeErrors } from '../../strength/type-errors.ts';
 

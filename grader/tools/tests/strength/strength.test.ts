@@ -1,26 +1,19 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { GradeRequest, Test, Variant } from '#grading';
-import { loadManifest, sourceHash } from '#grading';
-import { verdictsFile } from '../../check/index.ts';
-import {
-  decodeResults,
-  encodeResults,
-  gradeAll,
-  loadPrograms,
-  markedPage,
-  measurementOf,
-  type Programs,
-  type Results,
-  renderPage,
-  type Statistics,
-  staleness,
-  statisticsOf,
-  strengthFile,
-  summaryPage,
-} from '../../strength/index.ts';
-import { keyOf, resultOf } from '../../strength/results.ts';
+import type { Test } from '../../../grading/course/suite.ts';
+import type { GradeRequest } from '../../../grading/judge/api.ts';
+import { sourceHash } from '../../../grading/loader/hash.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import type { Variant } from '../../../grading/loader/variants.ts';
+import { verdictsFile } from '../../check/verdicts.ts';
+import { gradeAll } from '../../strength/grade-all.ts';
+import { renderPage, strengthFile } from '../../strength/page.ts';
+import { loadPrograms, type Programs } from '../../strength/programs.ts';
+import { decodeResults, encodeResults, keyOf, type Results, resultOf } from '../../strength/results.ts';
+import { markedPage, measurementOf, staleness } from '../../strength/staleness.ts';
+import { type Statistics, statisticsOf } from '../../strength/statistics.ts';
+import { summaryPage } from '../../strength/summary.ts';
 import { trialFile } from '../../strength/trial.ts';
 import {
   collateralProblems,

@@ -1,16 +1,13 @@
 /** In every lab, a test can start each class and each part, and a saved scenario repeats its run exactly. */
 import { describe, expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
-import { decodeTranscript } from '#engine';
-import {
-  listLabs,
-  loadManifest,
-  loadPlayground,
-  loadVariants,
-  type ProgramSource,
-  readProgram,
-  splitChoices,
-} from '#grading';
+import { decodeTranscript } from '../../../engine/trace/transcript.ts';
+import { splitChoices } from '../../../grading/course/make-world.ts';
+import { listLabs } from '../../../grading/loader/labs.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { loadPlayground } from '../../../grading/loader/load-playground.ts';
+import { loadVariants } from '../../../grading/loader/load-variants.ts';
+import { type ProgramSource, readProgram } from '../../../grading/loader/read-program.ts';
 import { playAtRandom } from '../../playground/players.ts';
 import { scenarioSource } from '../../playground/scenario-source.ts';
 import type { Session } from '../../playground/session.ts';

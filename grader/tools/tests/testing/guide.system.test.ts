@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { copyCourse } from '#dev/course-copy';
 import { courseOf } from '#dev/tiny-course';
-import { courseRoot, loadManifest } from '#grading';
-import { linkPackages } from '#tools';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { courseRoot } from '../../../grading/loader/root.ts';
 import { courseFiles } from '../../classroom/student-copy/contents.ts';
+import { linkPackages } from '../../classroom/student-copy/trial.ts';
 
 const labs = ['00-warm-up', '05-raft-election'];
 

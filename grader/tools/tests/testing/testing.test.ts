@@ -1,7 +1,7 @@
 /** What a student's own test can do and see, and what it says about a mistake. */
 import { describe, expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
-import { loadManifest } from '#grading';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
 import { TestedLab } from '../../testing/tested-lab.ts';
 import { classNamed } from './testing.fixture.ts';
 

@@ -1,7 +1,8 @@
 /** A sample lab and a fake judge, for the tests of `watch` and `cli`. */
 
 import { sampleReport } from '#dev/sample-reports';
-import type { GradeOutcome, GradeRequest, Judge, Manifest } from '#grading';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import type { GradeOutcome, GradeRequest, Judge } from '../../../grading/judge/api.ts';
 
 export const sampleManifest: Manifest = {
   format: 1,

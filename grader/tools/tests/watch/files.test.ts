@@ -2,7 +2,8 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { courseOf, tiny } from '#dev/tiny-course';
-import { pendingUpdatePath, recordPath, save } from '#grading';
+import { save } from '../../../grading/loader/save.ts';
+import { pendingUpdatePath, recordPath } from '../../../grading/loader/student-copy.ts';
 import { watchTests } from '../../watch/files.ts';
 
 function watched() {

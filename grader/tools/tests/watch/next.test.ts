@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { cannotRun, halfWay, nodeErrors, skeleton, unusable } from '#dev/sample-endings';
-import { brokenRule, hintsUsed, partsDone } from '#grading';
+import { brokenRule, hintsUsed, partsDone } from '../../../grading/loader/logbook.ts';
 import { keysOf } from '../../watch/keys.ts';
 import { scrollingOf } from '../../watch/screen.ts';
 import { isStale, reportOf, topicOf } from '../../watch/state.ts';

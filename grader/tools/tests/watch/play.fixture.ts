@@ -1,7 +1,8 @@
 /** Feeds events to `watch`, for tests. */
 
 import { sampleReport } from '#dev/sample-reports';
-import type { GradeReport, Manifest } from '#grading';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import type { GradeReport } from '../../../grading/judge/report.ts';
 import type { Graded, View, WatchEffect, WatchEvent, WatchOutcome } from '../../watch/events.ts';
 import { open } from '../../watch/grading.ts';
 import { keysIn } from '../../watch/keys.ts';

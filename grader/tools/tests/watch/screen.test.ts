@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
 import { cannotRun, clients, halfWay, nodeErrors, skeleton, typo, unusable } from '#dev/sample-endings';
-import { widthOf } from '#engine';
+import { widthOf } from '../../../engine/trace/text.ts';
 import { plainRenderer } from '../../watch/plain.ts';
 import { screen } from '../../watch/screen.ts';
 import { full, type Move, play, quick, save } from './play.fixture.ts';

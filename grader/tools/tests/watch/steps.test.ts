@@ -2,8 +2,10 @@
 import { expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
 import { inEveryHandler } from '#dev/printing';
-import { brokenRule, loadManifest } from '#grading';
-import { plainPage, renderText } from '#views';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { brokenRule } from '../../../grading/loader/logbook.ts';
+import { plainPage } from '../../../views/reports/style.ts';
+import { renderText } from '../../../views/reports/text.ts';
 import { plainRenderer } from '../../watch/plain.ts';
 import { screen } from '../../watch/screen.ts';
 import { hintsFor } from '../../watch/state.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { halfWay } from '#dev/sample-endings';
 import { sampleReport } from '#dev/sample-reports';
-import type { GradeOutcome, GradeRequest } from '#grading';
+import type { GradeOutcome, GradeRequest } from '../../../grading/judge/api.ts';
 import type { WatchEvent } from '../../watch/events.ts';
 import { keysIn } from '../../watch/keys.ts';
 import { watchLab } from '../../watch/watch.ts';

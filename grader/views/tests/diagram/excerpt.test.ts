@@ -2,7 +2,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { anyRun } from '#dev/arbitrary-run';
 import { Run, send } from '#dev/run-builder';
-import { describeFact, refOf } from '#engine';
+import { describeFact } from '../../../engine/trace/describe.ts';
+import { refOf } from '../../../engine/trace/events.ts';
 import { diagram } from '../../diagram/diagram.ts';
 import { eachEvent, excerpt, type Shown } from '../../diagram/excerpt.ts';
 

@@ -1,17 +1,15 @@
 /** The events that are drawn for real programs, and the partial replays that choose them. */
 import { expect, test } from 'vitest';
 import { backendsOf, failureOfVariant } from '#dev/sufficiency';
-import { isFault, type TraceEvent } from '#engine';
-import {
-  allTests,
-  boundsOf,
-  labFolders,
-  loadManifest,
-  loadSuite,
-  loadVariants,
-  recordFailure,
-  resolveLab,
-} from '#grading';
+import { isFault } from '../../../engine/trace/awaited.ts';
+import type { TraceEvent } from '../../../engine/trace/events.ts';
+import { boundsOf } from '../../../grading/course/make-world.ts';
+import { allTests } from '../../../grading/course/suite.ts';
+import { labFolders, resolveLab } from '../../../grading/loader/labs.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { loadSuite } from '../../../grading/loader/load-suite.ts';
+import { loadVariants } from '../../../grading/loader/load-variants.ts';
+import { recordFailure } from '../../../grading/sandbox/guest/needed.ts';
 import { keyEvents } from '../../diagram/key-events.ts';
 
 /** In a replay, the schedule and not the network decides the fate of a message. */

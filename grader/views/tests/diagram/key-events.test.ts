@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { micros, refOf, type TraceEvent } from '#engine';
+import { micros } from '../../../engine/base/time.ts';
+import { refOf, type TraceEvent } from '../../../engine/trace/events.ts';
 import { keyEvents } from '../../diagram/key-events.ts';
 
 const LENGTH = 200;

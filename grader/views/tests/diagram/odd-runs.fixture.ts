@@ -1,7 +1,7 @@
 /** Unusual runs for the golden diagrams: long, wide, with strange strings, with every fault. */
 
 import { output, printed, Run, send, timer, unsent } from '#dev/run-builder';
-import { refOf } from '#engine';
+import { refOf } from '../../../engine/trace/events.ts';
 import type { SampleRun } from './runs.fixture.ts';
 
 /** One reply that came too late, among many rounds of pings that have nothing to do with it, and a crash. */

@@ -1,7 +1,14 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Json } from '#contract';
-import { type HandlerEvent, refOf, type Send, type TraceEffect, type TraceEvent, wrap } from '#engine';
+import {
+  type HandlerEvent,
+  refOf,
+  type Send,
+  type TraceEffect,
+  type TraceEvent,
+} from '../../../engine/trace/events.ts';
+import { wrap } from '../../../engine/trace/text.ts';
 import { type DiagramOptions, diagram } from '../../diagram/diagram.ts';
 import { only, type Shown } from '../../diagram/excerpt.ts';
 

@@ -1,7 +1,7 @@
 /** Runs like those in the labs, for the golden diagrams. */
 import type { NodeId } from '#contract';
 import { output, printed, Run, send, store, timer, unsent } from '#dev/run-builder';
-import { type Ref, refOf, type TraceEvent } from '#engine';
+import { type Ref, refOf, type TraceEvent } from '../../../engine/trace/events.ts';
 
 export interface SampleRun {
   readonly events: readonly TraceEvent[];

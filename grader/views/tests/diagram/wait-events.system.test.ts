@@ -1,11 +1,14 @@
 /** The reports of real programs that hang. */
 import { expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
-import { describeInFull } from '#engine';
-import { type GradeReport, loadVariants, resolveLab } from '#grading';
+import { describeInFull } from '../../../engine/trace/describe.ts';
+import type { GradeReport } from '../../../grading/judge/report.ts';
+import { resolveLab } from '../../../grading/loader/labs.ts';
+import { loadVariants } from '../../../grading/loader/load-variants.ts';
 import { waitEvents } from '../../diagram/wait-events.ts';
 import { counterexampleLines } from '../../reports/counterexample.ts';
-import { plainPage, renderCounterexamplePage, styleOf } from '../../reports/index.ts';
+import { renderCounterexamplePage } from '../../reports/html.ts';
+import { plainPage, styleOf } from '../../reports/style.ts';
 
 function hangIn({ failures }: GradeReport) {
   const counterexample = failures.find((it) => it.counterexample?.wait)!.counterexample!;

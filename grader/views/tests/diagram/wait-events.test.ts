@@ -2,8 +2,9 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { anyRun } from '#dev/arbitrary-run';
 import { printed, Run, send, store, timer, unsent } from '#dev/run-builder';
-import { isFault, refOf } from '#engine';
-import type { Wait } from '#grading';
+import { isFault } from '../../../engine/trace/awaited.ts';
+import { refOf } from '../../../engine/trace/events.ts';
+import type { Wait } from '../../../grading/judge/report.ts';
 import { waitEvents } from '../../diagram/wait-events.ts';
 import { endRows } from '../../reports/wait-words.ts';
 

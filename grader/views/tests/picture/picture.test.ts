@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { type Picture, widthOf } from '#engine';
+import type { Picture } from '../../../engine/trace/picture.ts';
+import { widthOf } from '../../../engine/trace/text.ts';
 import { pictureLines } from '../../picture/lines.ts';
 import { markupOf } from '../../picture/markup.ts';
 import { panelsFile } from '../../picture/panels-file.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Run, send, store } from '#dev/run-builder';
 import { halfWay } from '#dev/sample-endings';
 import { sampleReport } from '#dev/sample-reports';
-import { refOf } from '#engine';
+import { refOf } from '../../../engine/trace/events.ts';
 import { predecessors } from '../../diagram/key-events.ts';
 import { runLines, stateCaption } from '../../reports/counterexample.ts';
 import { styleOf } from '../../reports/style.ts';

@@ -14,13 +14,15 @@ import {
   unusable,
 } from '#dev/sample-endings';
 import { type Ending, sampleReport, withDeductions } from '#dev/sample-reports';
-import { widthOf } from '#engine';
-import { GradeReport } from '#grading';
+import { widthOf } from '../../../engine/trace/text.ts';
+import { GradeReport } from '../../../grading/judge/report.ts';
 import { labelled } from '../../reports/counterexample.ts';
 import { renderHtml } from '../../reports/html.ts';
-import { type ReportTextOptions, renderJson, renderProblems, renderText } from '../../reports/index.ts';
+import { renderJson } from '../../reports/json.ts';
+import { renderProblems } from '../../reports/problems.ts';
 import { shortened } from '../../reports/shortened.ts';
 import { styleOf } from '../../reports/style.ts';
+import { type ReportTextOptions, renderText } from '../../reports/text.ts';
 
 // The golden files are what a student reads. After a change, run `npx vitest run grader/views/tests/reports -u` and
 // review them.

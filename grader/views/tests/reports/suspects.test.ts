@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
 import { sampleReport } from '#dev/sample-reports';
-import { type Failure, suspectsIn } from '#grading';
-import { plainPage, styleOf, suspectLines } from '../../reports/index.ts';
+import { suspectsIn } from '../../../grading/judge/lab/suspects.ts';
+import type { Failure } from '../../../grading/judge/report.ts';
+import { plainPage, styleOf } from '../../reports/style.ts';
+import { suspectLines } from '../../reports/suspects.ts';
 
 const failure: Failure = {
   id: 'rule',

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { longRun } from '#dev/long-run';
-import { eventOf, sentOf, type TraceEvent } from '#engine';
+import { eventOf, sentOf, type TraceEvent } from '../../../engine/trace/events.ts';
 import { markupOf } from '../../picture/markup.ts';
 import { layoutOf, rowAt, wrappedText, yOf } from '../../viewer/layout.ts';
 import { relationsTo, statesAt } from '../../viewer/rows.ts';

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
-import type { TestResult } from '#grading';
-import { readProgram } from '#grading';
-import { judgeWithEtcd } from '#tools';
+import { readProgram, type TestResult } from '#grading';
+import { judgeWithEtcd } from '../../../../grader/tools/etcd/index.ts';
 import { exportsOf } from '../../../../labs/06-raft-replication/tests/etcd/index.ts';
 import { loadLibrary } from '../../../../labs/06-raft-replication/tests/etcd/library.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { UsageError } from '#grading';
-import { labWithEtcd, loadEtcd } from '#tools';
+import { labWithEtcd, loadEtcd } from '../../../../grader/tools/etcd/index.ts';
 
 test('without Go, the error says what is missing and that no points depend on it', async () => {
   const loading = loadEtcd(labWithEtcd(), { PATH: import.meta.dirname });

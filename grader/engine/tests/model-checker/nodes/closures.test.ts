@@ -2,7 +2,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { request, setting, walk } from '#dev/model-checking/local-nodes';
-import { buildProgram, loadUnsandboxed } from '#grading';
+import { buildProgram } from '../../../../grading/sandbox/build/build-program.ts';
+import { loadUnsandboxed } from '../../../../grading/sandbox/guest/load-unsandboxed.ts';
 import { LocalStates } from '../../../model-checker/nodes/local-states.ts';
 
 /** `files`: the first two are the programs of p1 and p2. With only one, both nodes run it. */

@@ -4,7 +4,7 @@ import type { Json } from '#contract';
 import { nodeRunnerOf } from '#dev/model-checking/explored';
 import { bounds, modelCheckOf } from '#dev/model-checking/explored-run';
 import { nodes, program } from '#dev/model-checking/parts';
-import { choicesOf, makeWorld } from '#grading';
+import { choicesOf, makeWorld } from '../../../../grading/course/make-world.ts';
 import { isPathStep, type PathStep } from '../../../model-checker/paths/path.ts';
 import { StateBackend } from '../../../model-checker/paths/state-backend.ts';
 import { blind } from '../../../simulator/observer.ts';

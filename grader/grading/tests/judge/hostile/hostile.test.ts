@@ -3,7 +3,7 @@ import { subscribe } from 'node:diagnostics_channel';
 import { afterAll, expect, test } from 'vitest';
 import type { GradeOutcome } from '../../../judge/api.ts';
 import { openJudge } from '../../../judge/workers/open-judge.ts';
-import { readProgram } from '../../../loader/index.ts';
+import { readProgram } from '../../../loader/read-program.ts';
 import type { Program } from '../../../sandbox/build/program.ts';
 import { hostilePrograms } from './programs.ts';
 import { refusedPrograms } from './refused.ts';

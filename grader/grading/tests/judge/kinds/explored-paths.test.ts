@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { exploreModel } from '#dev/model-checking/explored';
 import { ending, modelCheckOf } from '#dev/model-checking/explored-run';
 import { smallWorlds } from '#dev/model-checking/small-worlds';
-import type { PathStep } from '#engine';
+import type { PathStep } from '../../../../engine/model-checker/paths/path.ts';
 
 const networks = ['set', 'multiset', 'fifo'] as const;
 interface Way {

@@ -8,8 +8,10 @@ import { exploreModel, nodeRunnerOf } from '#dev/model-checking/explored';
 import { bounds, ending, modelCheckOf } from '#dev/model-checking/explored-run';
 import { about, before, nodes, type Part, program } from '#dev/model-checking/parts';
 import type { SmallProgram } from '#dev/model-checking/small-worlds';
-import type { Answer, NodeRunner, PathStep, WorldModel } from '#engine';
-import { type AnyProperty, Overdue, property, Violation } from '#engine';
+import { type AnyProperty, Overdue, property, Violation } from '../../../../engine/checkers/property.ts';
+import type { WorldModel } from '../../../../engine/model-checker/model.ts';
+import type { Answer, NodeRunner } from '../../../../engine/model-checker/nodes/node-runner.ts';
+import type { PathStep } from '../../../../engine/model-checker/paths/path.ts';
 import { judgeModelCheck } from '../../../judge/kinds/judge-model-check.ts';
 import { notEstablished, passed, violated } from '../../../judge/verdict.ts';
 

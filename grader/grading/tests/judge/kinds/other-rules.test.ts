@@ -1,7 +1,7 @@
 /** A run continues after a violation, and the other rules are judged to its end. */
 import { expect, test } from 'vitest';
 import { gradeLocally } from '../../../judge/workers/grade-locally.ts';
-import { readProgram } from '../../../loader/index.ts';
+import { readProgram } from '../../../loader/read-program.ts';
 
 test('a rule that is violated in every run does not affect the other verdicts', async () => {
   const lab = '02-two-phase-commit';

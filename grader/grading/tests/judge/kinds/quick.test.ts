@@ -1,12 +1,12 @@
 /** When a test ends early. `lockstep check` shows that a quick run is enough for all programs of the course. */
 import { afterAll, describe, expect, test } from 'vitest';
-import { drawFrom } from '#engine';
-import { renderText } from '#views';
+import { drawFrom } from '../../../../engine/base/draw.ts';
+import { renderText } from '../../../../views/reports/text.ts';
 import type { StatisticalTest } from '../../../course/suite.ts';
 import type { Asked } from '../../../judge/api.ts';
 import { Metrics } from '../../../judge/kinds/metrics.ts';
 import { openJudge } from '../../../judge/workers/open-judge.ts';
-import { type ProgramSource, readProgram } from '../../../loader/index.ts';
+import { type ProgramSource, readProgram } from '../../../loader/read-program.ts';
 
 const judge = openJudge({ warm: true });
 afterAll(() => judge.close());

@@ -8,7 +8,8 @@ import { expect, test } from 'vitest';
 import { exploreModel } from '#dev/model-checking/explored';
 import { ending, modelCheckOf } from '#dev/model-checking/explored-run';
 import { about, nodes, type Part, program } from '#dev/model-checking/parts';
-import { property, Violation, type WorldModel } from '#engine';
+import { property, Violation } from '../../../../engine/checkers/property.ts';
+import type { WorldModel } from '../../../../engine/model-checker/model.ts';
 
 /** Like `linearizable`, it is judged only at the end. Every run with that many crashes violates it. */
 const failsAtEnd = (crashes: number) =>

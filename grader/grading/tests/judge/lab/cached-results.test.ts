@@ -6,8 +6,9 @@ import type { LabJob } from '../../../judge/lab/lab-job.ts';
 import type { GradeReport } from '../../../judge/report.ts';
 import { stopped } from '../../../judge/verdict.ts';
 import { openJudge } from '../../../judge/workers/open-judge.ts';
-import { loadManifest, readProgram } from '../../../loader/index.ts';
+import { loadManifest } from '../../../loader/load-manifest.ts';
 import type { Program } from '../../../loader/program.ts';
+import { readProgram } from '../../../loader/read-program.ts';
 
 const lab = '01-lamport-clock';
 const judge = openJudge({ warm: true });

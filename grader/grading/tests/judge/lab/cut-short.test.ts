@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { GradeRequest } from '../../../judge/api.ts';
 import { gradeLocally } from '../../../judge/workers/grade-locally.ts';
-import { type ProgramSource, readProgram } from '../../../loader/index.ts';
+import { type ProgramSource, readProgram } from '../../../loader/read-program.ts';
 
 async function graded(
   lab: string,

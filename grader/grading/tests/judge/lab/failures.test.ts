@@ -1,7 +1,7 @@
 /** Which failures a report has, in which order, and what a quick run skips after one. */
 import { afterAll, describe, expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
-import { decodeTranscript } from '#engine';
+import { decodeTranscript } from '../../../../engine/trace/transcript.ts';
 import type { CachedResults } from '../../../judge/api.ts';
 import { EVENTS_AIM, severityOf, type TestFailure } from '../../../judge/kinds/test-failure.ts';
 import { failuresOf } from '../../../judge/lab/failures.ts';

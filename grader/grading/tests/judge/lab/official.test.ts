@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { officialKeyOf, officialSeed } from '../../../judge/lab/official.ts';
 import { gradeLocally } from '../../../judge/workers/grade-locally.ts';
-import { readProgram } from '../../../loader/index.ts';
+import { readProgram } from '../../../loader/read-program.ts';
 
 const seed = (key: string, student: string) => officialSeed(officialKeyOf(key, student), '01', 'storm', 0);
 

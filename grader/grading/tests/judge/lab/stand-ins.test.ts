@@ -1,10 +1,17 @@
 /** Labs 00 and 04 as a student copy grades them, part by part. */
 import { afterAll, expect, test } from 'vitest';
-import type { CachedResults, GradeReport, GradeRequest, Test } from '#grading';
-import { loadManifest, loadSuite, openJudge, readProgram, referenceName, withStandIns } from '#grading';
+import { referenceName } from '../../../course/manifest.ts';
+import type { Test } from '../../../course/suite.ts';
+import type { CachedResults, GradeRequest } from '../../../judge/api.ts';
 import type { LabJob } from '../../../judge/lab/lab-job.ts';
 import type { JudgedTest } from '../../../judge/lab/score.ts';
 import { withWaiting } from '../../../judge/lab/stand-ins.ts';
+import type { GradeReport } from '../../../judge/report.ts';
+import { openJudge } from '../../../judge/workers/open-judge.ts';
+import { loadManifest } from '../../../loader/load-manifest.ts';
+import { loadSuite } from '../../../loader/load-suite.ts';
+import { withStandIns } from '../../../loader/program-files.ts';
+import { readProgram } from '../../../loader/read-program.ts';
 
 const paxos = '04-single-decree-paxos';
 const judge = openJudge({ warm: true });

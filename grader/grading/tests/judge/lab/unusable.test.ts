@@ -3,7 +3,7 @@ import { afterAll, expect, test } from 'vitest';
 import type { GradeReport } from '../../../judge/report.ts';
 import { gradeLocally } from '../../../judge/workers/grade-locally.ts';
 import { openJudge } from '../../../judge/workers/open-judge.ts';
-import { readProgram } from '../../../loader/index.ts';
+import { readProgram } from '../../../loader/read-program.ts';
 
 const judge = openJudge();
 afterAll(() => judge.close());

@@ -3,9 +3,10 @@ import { Type } from '@sinclair/typebox';
 import { expect, test } from 'vitest';
 import type { NodeConstructor } from '#contract';
 import { keyValue, linearizable, testsOf } from '#course';
-import type { Facts, TraceEvent } from '#engine';
-import { LiveBackend } from '#engine';
-import { renderCounterexample } from '#views';
+import { LiveBackend } from '../../../../engine/simulator/live-backend.ts';
+import type { TraceEvent } from '../../../../engine/trace/events.ts';
+import type { Facts } from '../../../../engine/trace/facts.ts';
+import { renderCounterexample } from '../../../../views/reports/text.ts';
 import { counterexampleOf } from '../../../judge/runs/counterexample.ts';
 import { judgeRun } from '../../../judge/runs/judge-run.ts';
 

@@ -1,12 +1,12 @@
 /** A program that never stops sending: its first such run ends the test, and the report says what repeats. */
 import { afterAll, describe, expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
-import type { TraceEffect, TraceEvent } from '#engine';
-import { renderText } from '#views';
+import type { TraceEffect, TraceEvent } from '../../../../engine/trace/events.ts';
+import { renderText } from '../../../../views/reports/text.ts';
 import { whatRepeats } from '../../../judge/runs/endless.ts';
 import { gradeLocally } from '../../../judge/workers/grade-locally.ts';
 import { openJudge } from '../../../judge/workers/open-judge.ts';
-import { readProgram } from '../../../loader/index.ts';
+import { readProgram } from '../../../loader/read-program.ts';
 
 const LAB = '00-warm-up';
 const judge = openJudge({ silentSecondsMax: 20 });

@@ -1,8 +1,9 @@
 /** The guest's answer only chooses what is drawn, so no answer may cost the student the counterexample. */
 import { afterEach, expect, test, vi } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
-import { ReplayMismatch } from '#engine';
-import { plainPage, renderText } from '#views';
+import { ReplayMismatch } from '../../../../engine/simulator/node-error-bytes.ts';
+import { plainPage } from '../../../../views/reports/style.ts';
+import { renderText } from '../../../../views/reports/text.ts';
 import { LocalRunner } from '../../../judge/workers/guest-runner.ts';
 
 const { programOf, reportOf } = gradingOf('00-warm-up');

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { TraceEvent } from '#engine';
+import type { TraceEvent } from '../../../../engine/trace/events.ts';
 import { picturesOf } from '../../../judge/runs/pictures.ts';
 
 const plans = [{ id: 'a', role: 'r' }];

@@ -3,8 +3,9 @@
  * the counterexample, replays it, and runs the correct programs in it.
  */
 import { expect, test } from 'vitest';
-import type { TraceEvent } from '#engine';
-import { decodeTranscript, fromBase64, type Transcript } from '#engine';
+import { fromBase64 } from '../../../../engine/base/base64.ts';
+import type { TraceEvent } from '../../../../engine/trace/events.ts';
+import { decodeTranscript, type Transcript } from '../../../../engine/trace/transcript.ts';
 import { worldOf } from '../../../course/make-world.ts';
 import { isRemark } from '../../../course/rules-of.ts';
 import { allTests } from '../../../course/suite.ts';
@@ -12,7 +13,10 @@ import type { GradeOutcome } from '../../../judge/api.ts';
 import type { Counterexample } from '../../../judge/report.ts';
 import { REPLAYS_MAX } from '../../../judge/runs/shrink-counterexample.ts';
 import { gradeLocally } from '../../../judge/workers/grade-locally.ts';
-import { loadManifest, loadSuite, loadVariants, readProgram } from '../../../loader/index.ts';
+import { loadManifest } from '../../../loader/load-manifest.ts';
+import { loadSuite } from '../../../loader/load-suite.ts';
+import { loadVariants } from '../../../loader/load-variants.ts';
+import { readProgram } from '../../../loader/read-program.ts';
 
 /** The shortest, if there are several. */
 export const shownIn = (outcome: GradeOutcome) =>

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { TraceEvent } from '#engine';
+import type { TraceEvent } from '../../../../engine/trace/events.ts';
 import { EVENTS_AIM } from '../../../judge/kinds/test-failure.ts';
 import { gradeLocally } from '../../../judge/workers/grade-locally.ts';
-import { readProgram } from '../../../loader/index.ts';
+import { readProgram } from '../../../loader/read-program.ts';
 import { domainViolations, shown, shownIn, shrinkTests, transcriptOf } from './shrink-counterexample.fixture.ts';
 
 describe('with FIFO links', () => shrinkTests('01-lamport-clock', ['queue-by-arrival']));

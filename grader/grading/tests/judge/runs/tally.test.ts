@@ -1,6 +1,7 @@
 /** What runs say about a rule when something else goes wrong in them. */
 import { expect, test } from 'vitest';
-import { type AnyProperty, property, type RuleClass, refOf } from '#engine';
+import { type AnyProperty, property, type RuleClass } from '../../../../engine/checkers/property.ts';
+import { refOf } from '../../../../engine/trace/events.ts';
 import type { Storm } from '../../../course/suite.ts';
 import type { Judged } from '../../../judge/runs/judge-run.ts';
 import { Tally } from '../../../judge/runs/tally.ts';

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Json } from '#contract';
-import { micros, type TraceEvent } from '#engine';
+import { micros } from '../../../../engine/base/time.ts';
+import type { TraceEvent } from '../../../../engine/trace/events.ts';
 import { diagnosisOf, hasSameSchedule } from '../../../judge/runs/unusual-values.ts';
 
 type Handler = [at: number, request: Json, ...outputs: Json[]];

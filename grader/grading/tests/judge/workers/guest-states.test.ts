@@ -14,29 +14,26 @@ import {
   walk,
   word,
 } from '#dev/model-checking/local-nodes';
-import type { Answer, LocalHistory, NodeRunner, Question } from '#engine';
-import {
-  drawFrom,
-  type Effect,
-  LocalStates,
-  REQUEST,
-  ReplayMismatch,
-  type RoleCodecs,
-  START,
-  Writer,
-  writeAnswer,
-} from '#engine';
 import { mutexProtocol } from '#lab/01-lamport-clock';
+import { Writer } from '../../../../engine/base/bytes.ts';
+import { drawFrom } from '../../../../engine/base/draw.ts';
+import { writeAnswer } from '../../../../engine/model-checker/nodes/answer-bytes.ts';
+import { LocalStates } from '../../../../engine/model-checker/nodes/local-states.ts';
+import type { Answer, LocalHistory, NodeRunner, Question } from '../../../../engine/model-checker/nodes/node-runner.ts';
+import { type Effect, REQUEST, type RoleCodecs, START } from '../../../../engine/simulator/effects.ts';
+import { ReplayMismatch } from '../../../../engine/simulator/node-error-bytes.ts';
 import { settingOf } from '../../../course/make-world.ts';
 import type { ModelCheck } from '../../../course/suite.ts';
 import { entriesIn } from '../../../judge/lab/lab-files.ts';
 import { LocalRunner } from '../../../judge/workers/guest-runner.ts';
 import { GuestStates } from '../../../judge/workers/guest-states.ts';
-import { courseRoot, loadSuite, readProgram } from '../../../loader/index.ts';
+import { loadSuite } from '../../../loader/load-suite.ts';
+import { readProgram } from '../../../loader/read-program.ts';
+import { courseRoot } from '../../../loader/root.ts';
+import { buildProgram } from '../../../sandbox/build/build-program.ts';
 import { Explore } from '../../../sandbox/guest/explore.ts';
 import { loadUnsandboxed } from '../../../sandbox/guest/load.ts';
 import type { Command } from '../../../sandbox/guest/messages.ts';
-import { buildProgram } from '../../../sandbox/index.ts';
 import { bundleEntry } from '../../../sandbox/process/bundle.ts';
 import { startGuest } from '../../../sandbox/process/guest-process.ts';
 import { lendChannel } from '../../../sandbox/process/lend-channel.ts';

@@ -2,7 +2,7 @@
 import { afterAll, expect, test } from 'vitest';
 import type { GradeOutcome, Progress } from '../../../judge/api.ts';
 import { openJudge } from '../../../judge/workers/open-judge.ts';
-import { readProgram } from '../../../loader/index.ts';
+import { readProgram } from '../../../loader/read-program.ts';
 import type { Program } from '../../../sandbox/build/program.ts';
 
 const LAB = '00-warm-up';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { SharedNode } from '#engine';
+import { SharedNode } from '../../../../engine/simulator/current-node.ts';
 import { buildProgram } from '../../../sandbox/build/build-program.ts';
 import { loadUnsandboxed } from '../../../sandbox/guest/load-unsandboxed.ts';
 

@@ -1,6 +1,6 @@
 /** For tests: the part of a trial that runs in the same process as the program. */
 import { nodeClass, type Port } from '#contract';
-import { isStackOverflow } from '#engine';
+import { isStackOverflow } from '../../../../engine/simulator/describe-thrown.ts';
 import type { BuiltProgram } from '../../../sandbox/build/program.ts';
 import type { BootedProgram, StartBoot } from '../../../sandbox/guest/load-boot.ts';
 

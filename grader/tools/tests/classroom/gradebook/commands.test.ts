@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { contentsOf } from '#dev/commands';
 import { releasedBy } from '../../../classroom/gradebook/released.ts';
 import { outputs } from '../../../classroom/results/folder.ts';
-import { type CourseFile, loadCourseFile } from '../../../course-file/index.ts';
+import { type CourseFile, loadCourseFile } from '../../../course-file/course-file.ts';
 import { adjustments, courseWith, graded, termIn, uploads, worksheet, write } from './fake-class.ts';
 
 const students = ['ada', 'bob', 'cy'];

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { contentsOf } from '#dev/commands';
 import { failingEveryWrite } from '#dev/failing-writes';
 import { readTree } from '../../../classroom/submissions/tree.ts';
-import { parseTime } from '../../../course-file/index.ts';
+import { parseTime } from '../../../course-file/time.ts';
 import { adjustments, courseWith, graded, type Participant, uploads, worksheet, write } from './fake-class.ts';
 
 const lab = { submissions: 'lab' };

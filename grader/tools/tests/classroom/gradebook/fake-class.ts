@@ -4,14 +4,18 @@ import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { vi } from 'vitest';
 import { sampleReport } from '#dev/sample-reports';
-import { courseRoot, loadManifest, makeTempFolder, resolveLab } from '#grading';
+import { resolveLab } from '../../../../grading/loader/labs.ts';
+import { loadManifest } from '../../../../grading/loader/load-manifest.ts';
+import { courseRoot } from '../../../../grading/loader/root.ts';
+import { makeTempFolder } from '../../../../grading/sandbox/process/temp-folder.ts';
+import { runClass } from '../../../classroom/class.ts';
 import { type Content, writeFiles } from '../../../classroom/files.ts';
 import { cellOf } from '../../../classroom/gradebook/grade.ts';
 import { termOf, writeGradebook } from '../../../classroom/gradebook/term.ts';
 import type { Graders } from '../../../classroom/grading/graders.ts';
-import { claimFolder, openClass, runClass } from '../../../classroom/index.ts';
-import type { ClassOptions } from '../../../classroom/open-class.ts';
-import { loadCourseFile } from '../../../course-file/index.ts';
+import { type ClassOptions, openClass } from '../../../classroom/open-class.ts';
+import { claimFolder } from '../../../classroom/results/folder.ts';
+import { loadCourseFile } from '../../../course-file/course-file.ts';
 
 // Hashing the grader and comparing with solutions/ would take most of the time. They have tests of their own.
 vi.mock(import('../../../classroom/grading/version.ts'), async (original) => ({

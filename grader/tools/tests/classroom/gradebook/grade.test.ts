@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { gradeOf, type Work } from '../../../classroom/gradebook/grade.ts';
 import type { Terms } from '../../../classroom/gradebook/lateness.ts';
-import { parseTime } from '../../../course-file/index.ts';
+import { parseTime } from '../../../course-file/time.ts';
 import { adjustments, courseWith, graded, termIn, uploads, worksheet, write } from './fake-class.ts';
 
 describe('late work', () => {

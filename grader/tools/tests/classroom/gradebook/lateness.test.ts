@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { latenessOf } from '../../../classroom/gradebook/lateness.ts';
-import { DAY } from '../../../course-file/index.ts';
+import { DAY } from '../../../course-file/time.ts';
 
 const due = Date.UTC(2027, 2, 1);
 const terms = { name: '00', due, late: { percentPerDay: 10, days: 3, graceMinutes: 15 } };

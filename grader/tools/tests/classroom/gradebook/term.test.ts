@@ -5,7 +5,9 @@ import { describe, expect, test } from 'vitest';
 import { halfWay } from '#dev/sample-endings';
 import { sampleReport } from '#dev/sample-reports';
 import { testedOf } from '../../../classroom/results/result.ts';
-import { type CourseFile, loadCourseFile, partsIn, scheduleOf, testedParts } from '../../../course-file/index.ts';
+import { testedParts } from '../../../course-file/assignments.ts';
+import { type CourseFile, loadCourseFile, partsIn } from '../../../course-file/course-file.ts';
+import { scheduleOf } from '../../../course-file/schedule.ts';
 import { adjustments, courseWith, graded, termIn, uploads, write } from './fake-class.ts';
 
 test('free late days go to the earliest deadlines, and no grade depends on the order of grading', async () => {

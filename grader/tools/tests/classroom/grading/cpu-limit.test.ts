@@ -1,5 +1,8 @@
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { loadManifest, officialKeyOf, openJudge, readProgram } from '#grading';
+import { officialKeyOf } from '../../../../grading/judge/lab/official.ts';
+import { openJudge } from '../../../../grading/judge/workers/open-judge.ts';
+import { loadManifest } from '../../../../grading/loader/load-manifest.ts';
+import { readProgram } from '../../../../grading/loader/read-program.ts';
 import { defaultCpuLimit, silenceLimitOf, watchCpu } from '../../../classroom/grading/cpu-limit.ts';
 import { localGraders } from '../../../classroom/grading/graders.ts';
 import { versionOf } from '../../../classroom/grading/version.ts';

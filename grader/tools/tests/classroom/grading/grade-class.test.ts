@@ -1,7 +1,11 @@
 import { rmSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
-import type { GradeReport } from '#grading';
-import { GAVE_UP, gradeLocally, loadManifest, makeTempFolder, readProgram } from '#grading';
+import type { GradeReport } from '../../../../grading/judge/report.ts';
+import { gradeLocally } from '../../../../grading/judge/workers/grade-locally.ts';
+import { loadManifest } from '../../../../grading/loader/load-manifest.ts';
+import { readProgram } from '../../../../grading/loader/read-program.ts';
+import { GAVE_UP } from '../../../../grading/sandbox/build/source-file.ts';
+import { makeTempFolder } from '../../../../grading/sandbox/process/temp-folder.ts';
 import { inside, writeFiles } from '../../../classroom/files.ts';
 import { gradeOf, type Work } from '../../../classroom/gradebook/grade.ts';
 import { overLimit } from '../../../classroom/grading/cpu-limit.ts';

@@ -6,31 +6,23 @@ import { expect, onTestFinished, test } from 'vitest';
 import { launchChromium } from '#dev/chromium';
 import { testKey } from '#dev/commands';
 import { correctClass, writeUploads } from '#dev/correct-class';
-import {
-  decodeTranscript,
-  describeEffect,
-  type HandlerEvent,
-  isIdleEvent,
-  noFields,
-  short,
-  type Value,
-  valueText,
-  withChanges,
-} from '#engine';
-import {
-  type Asked,
-  type Binding,
-  type EventQuestion,
-  gradeLocally,
-  loadManifest,
-  makeTempFolder,
-  openJudge,
-  type Program,
-  replayTranscript,
-  withMutation,
-} from '#grading';
-import { openQuiz, writeQuiz } from '../../../classroom/quiz/index.ts';
+import { describeEffect } from '../../../../engine/trace/describe.ts';
+import type { HandlerEvent } from '../../../../engine/trace/events.ts';
+import { isIdleEvent } from '../../../../engine/trace/idle.ts';
+import { short } from '../../../../engine/trace/short.ts';
+import { decodeTranscript } from '../../../../engine/trace/transcript.ts';
+import { noFields, type Value, valueText, withChanges } from '../../../../engine/trace/values.ts';
+import type { Asked } from '../../../../grading/judge/api.ts';
+import { withMutation } from '../../../../grading/judge/quiz/make-quiz.ts';
+import type { Binding, EventQuestion } from '../../../../grading/judge/quiz/questions.ts';
+import { replayTranscript } from '../../../../grading/judge/runs/replay.ts';
+import { gradeLocally } from '../../../../grading/judge/workers/grade-locally.ts';
+import { openJudge } from '../../../../grading/judge/workers/open-judge.ts';
+import { loadManifest } from '../../../../grading/loader/load-manifest.ts';
+import type { Program } from '../../../../grading/loader/program.ts';
+import { makeTempFolder } from '../../../../grading/sandbox/process/temp-folder.ts';
 import { runPath, type Sheet } from '../../../classroom/quiz/pages.ts';
+import { openQuiz, writeQuiz } from '../../../classroom/quiz/quiz.ts';
 
 export function classOf(programs: Iterable<readonly [string, Program]>): string {
   const root = makeTempFolder();

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { Question } from '#grading';
+import type { Question } from '../../../../grading/judge/quiz/questions.ts';
 import { writeFile } from '../../../classroom/files.ts';
 import { quizPage } from '../../../classroom/quiz/pages.ts';
 import { classOf, expectToPrint, testSheets } from './quiz.fixture.ts';

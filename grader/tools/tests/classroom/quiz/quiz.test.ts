@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { contentsOf } from '#dev/commands';
-import { readProgram } from '#grading';
+import { readProgram } from '../../../../grading/loader/read-program.ts';
 import { writeFile } from '../../../classroom/files.ts';
 import { classOf, confirm, quizIn } from './quiz.fixture.ts';
 

@@ -3,7 +3,7 @@ import { barriers } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
 import { halfWay } from '#dev/sample-endings';
 import { sampleReport } from '#dev/sample-reports';
-import { loadManifest } from '#grading';
+import { loadManifest } from '../../../../grading/loader/load-manifest.ts';
 import { classPage } from '../../../classroom/results/class-page.ts';
 
 test('in a browser, the page is accessible, fits a phone, and opens the viewer', async () => {

@@ -2,8 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
 import { halfWay, skeleton } from '#dev/sample-endings';
 import { sampleReport } from '#dev/sample-reports';
-import { refOf, type TraceEvent } from '#engine';
-import { type Counterexample, courseRoot, type GradeReport, loadManifest } from '#grading';
+import { refOf, type TraceEvent } from '../../../../engine/trace/events.ts';
+import type { Counterexample, GradeReport } from '../../../../grading/judge/report.ts';
+import { loadManifest } from '../../../../grading/loader/load-manifest.ts';
+import { courseRoot } from '../../../../grading/loader/root.ts';
 import { anonymous, vocabularyOf } from '../../../classroom/results/anonymous.ts';
 import { classPage } from '../../../classroom/results/class-page.ts';
 

@@ -2,8 +2,10 @@ import { parse } from 'csv-parse/sync';
 import { describe, expect, test } from 'vitest';
 import { cannotRun, halfWay, nodeErrors, unusable } from '#dev/sample-endings';
 import { sampleReport, withDeductions } from '#dev/sample-reports';
-import type { GradeReport, Manifest } from '#grading';
-import { plainPage, renderJunit, styleOf } from '#views';
+import type { Manifest } from '../../../../grading/course/manifest.ts';
+import type { GradeReport } from '../../../../grading/judge/report.ts';
+import { renderJunit } from '../../../../views/reports/junit.ts';
+import { plainPage, styleOf } from '../../../../views/reports/style.ts';
 import { gradeOf } from '../../../classroom/gradebook/grade.ts';
 import { feedbackOf } from '../../../classroom/results/feedback.ts';
 import {

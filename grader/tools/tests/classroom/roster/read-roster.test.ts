@@ -1,12 +1,13 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { loadManifest, makeTempFolder } from '#grading';
+import { loadManifest } from '../../../../grading/loader/load-manifest.ts';
+import { makeTempFolder } from '../../../../grading/sandbox/process/temp-folder.ts';
 import { type Content, writeFile } from '../../../classroom/files.ts';
 import { moodleTime } from '../../../classroom/roster/moodle-time.ts';
 import { readRoster } from '../../../classroom/roster/read-roster.ts';
 import type { Member } from '../../../classroom/roster/roster.ts';
-import { formatTime, type Time } from '../../../course-file/index.ts';
+import { formatTime, type Time } from '../../../course-file/time.ts';
 
 const assignment = { name: '00', lab: loadManifest('00-warm-up'), weight: 1 };
 const shown = (time: Time | undefined) => time && formatTime(time.clock);

@@ -2,8 +2,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { courseOf, tiny } from '#dev/tiny-course';
-import type { Selection } from '#grading';
-import { courseRoot, labFolders, loadManifest, makeTempFolder, readProgram } from '#grading';
+import { labFolders } from '../../../../grading/loader/labs.ts';
+import { loadManifest } from '../../../../grading/loader/load-manifest.ts';
+import { readProgram } from '../../../../grading/loader/read-program.ts';
+import { courseRoot } from '../../../../grading/loader/root.ts';
+import type { Selection } from '../../../../grading/loader/student-copy.ts';
+import { makeTempFolder } from '../../../../grading/sandbox/process/temp-folder.ts';
 import { autograderFiles } from '../../../classroom/autograder.ts';
 import { writeFiles } from '../../../classroom/files.ts';
 import { scan } from '../../../classroom/student-copy/canaries.ts';
@@ -29,7 +33,7 @@ test('every alias that its code imports leads to one of its files', () => {
     .flatMap(([, text]) => [...String(text).matchAll(/^(?!import type |export type ).*['"](#[\w/.-]+)['"];$/gm)])
     .map(([, alias = '']) => alias)
     .filter((alias) => alias in imports);
-  expect(aliases).toContain('#grading/sealed');
+  expect(aliases).toContain('#contract');
   expect([...new Set(aliases)].filter((alias) => !files.has(imports[alias].slice('./'.length)))).toEqual([]);
 });
 

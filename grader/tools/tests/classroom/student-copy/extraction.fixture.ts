@@ -2,8 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Extracted, programsIn, textsIn } from '#dev/extract-programs';
-import type { Asked, CachedResults } from '#grading';
-import { courseRoot, labFolders, loadManifest, openJudge, readProgram, solutionPath } from '#grading';
+import { solutionPath } from '../../../../grading/course/manifest.ts';
+import type { Asked, CachedResults } from '../../../../grading/judge/api.ts';
+import { openJudge } from '../../../../grading/judge/workers/open-judge.ts';
+import { labFolders } from '../../../../grading/loader/labs.ts';
+import { loadManifest } from '../../../../grading/loader/load-manifest.ts';
+import { readProgram } from '../../../../grading/loader/read-program.ts';
+import { courseRoot } from '../../../../grading/loader/root.ts';
 import type { Files } from '../../../classroom/files.ts';
 
 export const labs = labFolders();

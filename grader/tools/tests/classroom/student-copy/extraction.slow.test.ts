@@ -3,10 +3,11 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { started } from '#dev/commands';
-import { courseRoot, makeTempFolder } from '#grading';
+import { courseRoot } from '../../../../grading/loader/root.ts';
+import { makeTempFolder } from '../../../../grading/sandbox/process/temp-folder.ts';
 import type { Files } from '../../../classroom/files.ts';
 import { courseFiles } from '../../../classroom/student-copy/contents.ts';
-import { graphFiles } from '../../../playground/index.ts';
+import { graphFiles } from '../../../playground/load-lab.ts';
 import { earnings, extract, handInsOf, labs, lookAlikes } from './extraction.fixture.ts';
 
 async function siteFiles(): Promise<Files> {

@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib';
 import { transformSync } from 'esbuild';
 import { describe, expect, test } from 'vitest';
 import type { Extracted } from '#dev/extract-programs';
-import { courseRoot } from '#grading';
+import { courseRoot } from '../../../../grading/loader/root.ts';
 import { courseFiles } from '../../../classroom/student-copy/contents.ts';
 import { earnings, extract, handInsOf, isSkeleton, labs, lookAlikes, source } from './extraction.fixture.ts';
 

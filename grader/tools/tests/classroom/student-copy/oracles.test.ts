@@ -7,7 +7,11 @@ import { build } from 'esbuild';
 import fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import type { Json } from '#contract';
-import { builtTests, courseRoot, labFolders, makeTempFolder, type Test } from '#grading';
+import type { Test } from '../../../../grading/course/suite.ts';
+import { labFolders } from '../../../../grading/loader/labs.ts';
+import { courseRoot } from '../../../../grading/loader/root.ts';
+import { builtTests } from '../../../../grading/loader/student-copy.ts';
+import { makeTempFolder } from '../../../../grading/sandbox/process/temp-folder.ts';
 import { builtSuite } from '../../../classroom/student-copy/contents.ts';
 
 /** The values that the bundle declares at its top level, by their minified names, and its tests. */

@@ -1,6 +1,7 @@
 import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { courseRoot, labFolders } from '#grading';
+import { labFolders } from '../../../../grading/loader/labs.ts';
+import { courseRoot } from '../../../../grading/loader/root.ts';
 import { courseFiles } from '../../../classroom/student-copy/contents.ts';
 
 export const files = await courseFiles({ labs: labFolders(), solutions: [] }, courseRoot);

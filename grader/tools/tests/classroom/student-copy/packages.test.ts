@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { courseOf } from '#dev/tiny-course';
-import { courseRoot } from '#grading';
+import { courseRoot } from '../../../../grading/loader/root.ts';
 import { packageFiles } from '../../../classroom/student-copy/packages.ts';
 import { linkPackages } from '../../../classroom/student-copy/trial.ts';
 import { files, MEGABYTES_MAX, megabytesIn, packages } from './packages.fixture.ts';

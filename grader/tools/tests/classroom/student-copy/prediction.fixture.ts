@@ -3,18 +3,17 @@
  * on the known programs. Both get the same seeds, because the strength pages already measure what seeds change.
  */
 import { afterAll, expect, test } from 'vitest';
-import type { CachedResults, GradeReport, Program } from '#grading';
-import {
-  allTests,
-  knownPrograms,
-  loadManifest,
-  loadSuite,
-  loadVariants,
-  openJudge,
-  readProgram,
-  referenceName,
-  withStandIns,
-} from '#grading';
+import { referenceName } from '../../../../grading/course/manifest.ts';
+import { allTests } from '../../../../grading/course/suite.ts';
+import type { CachedResults } from '../../../../grading/judge/api.ts';
+import type { GradeReport } from '../../../../grading/judge/report.ts';
+import { openJudge } from '../../../../grading/judge/workers/open-judge.ts';
+import { loadManifest } from '../../../../grading/loader/load-manifest.ts';
+import { loadSuite } from '../../../../grading/loader/load-suite.ts';
+import { loadVariants } from '../../../../grading/loader/load-variants.ts';
+import type { Program } from '../../../../grading/loader/program.ts';
+import { withStandIns } from '../../../../grading/loader/program-files.ts';
+import { knownPrograms, readProgram } from '../../../../grading/loader/read-program.ts';
 
 /** A full run takes about a minute. It is left out if a test that is the same in both copies catches the program. */
 const slow = '07-raft-membership';
