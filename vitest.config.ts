@@ -49,7 +49,7 @@ const kitTests = (mode: string): ViteUserConfig['test'] => ({
   projects: projectsOf(mode).map((project) => ({
     test: {
       ...timeouts,
-      setupFiles: ['grader/dev/support/fixed-seed.ts', 'grader/grading/tests/tuned-engine.ts'],
+      setupFiles: ['grader/dev/support/fixed-seed.ts', 'grader/dev/support/tuned-engine.ts'],
       expect: { requireAssertions: true },
       ...project,
     },

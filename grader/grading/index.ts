@@ -6,7 +6,11 @@
  * entry `#course`.
  */
 
-export { anyJson, compileCodec } from './codec/index.ts';
+export { anyJson, compileCodec } from './codec/codec.ts';
+export { type BuildCache, buildProgram } from './compiler/build-program.ts';
+export type { BuiltProgram } from './compiler/program.ts';
+export { GAVE_UP, placeOf, readSource } from './compiler/source-file.ts';
+export { childrenOf } from './compiler/syntax.ts';
 export { codecsOf, compileProtocol } from './course/compile-protocol.ts';
 export type {
   BatchJob,
@@ -65,6 +69,13 @@ export {
   type Test,
   testsOf,
 } from './course/suite.ts';
+export {
+  type Diagnostics,
+  diagnose,
+  diagnoseAll,
+  type TypeProblem,
+  type Warning,
+} from './diagnostics/type-checker.ts';
 export type {
   Asked,
   CachedResult,
@@ -186,17 +197,6 @@ export {
 } from './loader/student-copy.ts';
 export { decodeText, reasonOf, SIZE_MAX, type TextFile, tooLargeFile } from './loader/text-file.ts';
 export type { Alternative, Equivalent, Variant } from './loader/variants.ts';
-export { type BuildCache, buildProgram } from './sandbox/build/build-program.ts';
-export type { BuiltProgram } from './sandbox/build/program.ts';
-export { GAVE_UP, placeOf, readSource } from './sandbox/build/source-file.ts';
-export { childrenOf } from './sandbox/build/syntax.ts';
-export {
-  type Diagnostics,
-  diagnose,
-  diagnoseAll,
-  type TypeProblem,
-  type Warning,
-} from './sandbox/build/type-checker.ts';
 export { loadUnsandboxed } from './sandbox/guest/load-unsandboxed.ts';
 export { recordFailure } from './sandbox/guest/needed.ts';
 export { whereIn } from './sandbox/guest/where.ts';

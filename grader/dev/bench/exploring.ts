@@ -9,7 +9,7 @@ import type { WorldModel } from '../../engine/model-checker/model.ts';
 import { LocalStates } from '../../engine/model-checker/nodes/local-states.ts';
 import { SharedNode } from '../../engine/simulator/current-node.ts';
 import type { ProtocolCodecs } from '../../engine/simulator/effects.ts';
-import { anyJson } from '../../grading/codec/index.ts';
+import { anyJson } from '../../grading/codec/codec.ts';
 import { paxos } from '../support/models/paxos.ts';
 import { modelProgram } from '../support/models/program.ts';
 import type { ReferenceClasses } from '../support/reference-checker/reference-node.ts';

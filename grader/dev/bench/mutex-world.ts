@@ -3,9 +3,9 @@
  */
 
 import type { Workload, WorldPlan } from '#course';
+import { buildProgram } from '../../grading/compiler/build-program.ts';
+import type { BuiltProgram } from '../../grading/compiler/program.ts';
 import { readProgram } from '../../grading/loader/read-program.ts';
-import { buildProgram } from '../../grading/sandbox/build/build-program.ts';
-import type { BuiltProgram } from '../../grading/sandbox/build/program.ts';
 
 export const LAB = '01-lamport-clock';
 export const FILE = 'mutual-exclusion.ts';

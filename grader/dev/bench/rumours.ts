@@ -5,13 +5,13 @@
  */
 
 import { LiveBackend } from '../../engine/simulator/live-backend.ts';
+import { buildProgram } from '../../grading/compiler/build-program.ts';
 import { boundsOf } from '../../grading/course/make-world.ts';
 import { allTests, type StatisticalTest } from '../../grading/course/suite.ts';
 import { entriesIn } from '../../grading/judge/lab/lab-files.ts';
 import { judgeRun } from '../../grading/judge/runs/judge-run.ts';
 import { loadSuite } from '../../grading/loader/load-suite.ts';
 import { readProgram } from '../../grading/loader/read-program.ts';
-import { buildProgram } from '../../grading/sandbox/build/build-program.ts';
 import { loadUnsandboxed } from '../../grading/sandbox/guest/load-unsandboxed.ts';
 import { whereIn } from '../../grading/sandbox/guest/where.ts';
 import { type RumourOptions, simulateRumour } from './rumour-model.ts';

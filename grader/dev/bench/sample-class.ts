@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { loadVariants } from '../../grading/loader/load-variants.ts';
 import { readProgram } from '../../grading/loader/read-program.ts';
-import { writeFiles } from '../../tools/classroom/files.ts';
-import { portedVariantsOf } from '../../tools/strength/ported-variants.ts';
+import { writeFiles } from '../../student/hand-in/files.ts';
+import { portedVariantsOf } from '../../teacher/check/strength/ported-variants.ts';
 
 /**
  * Writes s001, s002, … and returns their names. `ownFiles`: a comment makes every file the student's own, as in a real

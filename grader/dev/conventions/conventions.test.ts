@@ -35,13 +35,13 @@ describe('imports', () => {
   test('go through entries, and only point down', () => expect(graph.forbiddenImports()).toEqual([]));
 
   test.each([
-    ['grader/tools/cli/say.ts', "import { World } from '../../engine/simulator/world.ts';", 'use the entry #engine'],
-    ['grader/tools/cli/say.ts', "import('../../grading/judge/api.ts');", 'use the entry #grading'],
-    ['grader/views/tests/a.test.ts', "import '../../engine/base/draw.ts';", 'use the entry #engine'],
+    ['grader/cli/say.ts', "import { World } from '../../engine/simulator/world.ts';", 'use the entry #engine'],
+    ['grader/cli/say.ts', "import('../../grading/judge/api.ts');", 'use the entry #grading'],
+    ['grader/views/a.test.ts', "import '../../engine/base/draw.ts';", 'use the entry #engine'],
     ['grader/engine/base/draw.ts', "import { loadSuite } from '#grading';", 'grading is above engine'],
     ['grader/engine/base/draw.ts', "import '../simulator/world.ts';", 'base may not import simulator'],
-    ['grader/tools/cli/say.ts', "import '#lab/00-warm-up';", 'the grader knows no lab'],
-    ['grader/tools/cli/say.ts', "import '../tests/cli/fakes.ts';", 'must not use test code'],
+    ['grader/cli/say.ts', "import '#lab/00-warm-up';", 'the grader knows no lab'],
+    ['grader/cli/say.ts', "import '../tests/cli/fakes.ts';", 'must not use test code'],
     ['labs/00-warm-up/messages.ts', "import '../../solutions/00-warm-up/client.ts';", 'may import only'],
   ])('%s: %s is refused', (file, line, why) => {
     expect(planted({ [file]: line }).forbiddenImports()).toEqual([expect.stringContaining(why)]);
@@ -131,8 +131,8 @@ test('the core is pure', () => {
 test('only the CLI prints or exits', () => {
   const printing = product.filter(
     (file) =>
-      !file.startsWith('grader/tools/cli/') &&
-      file !== 'grader/tools/testing/index.ts' && // passes what a student's program prints on to Vitest
+      !file.startsWith('grader/cli/') &&
+      file !== 'grader/student/testing/index.ts' && // passes what a student's program prints on to Vitest
       /\bconsole\.|process\.(exit\(|stdout|exitCode)/.test(withoutComments(text(file))),
   );
   expect(printing).toEqual([]);

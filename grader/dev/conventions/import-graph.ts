@@ -17,7 +17,7 @@ interface Import {
 export const isCode = (file: string): boolean => /\.(ts|mjs)$/.test(file);
 export const isTest = (file: string): boolean => file.endsWith('.test.ts');
 const isTestCode = (file: string): boolean => /^grader\/(dev|\w+\/tests)\//.test(file);
-const isTemplate = (file: string): boolean => file.startsWith('grader/tools/classroom/example/');
+const isTemplate = (file: string): boolean => file.startsWith('grader/teacher/course/example/');
 export const isProduct = (file: string): boolean =>
   file.startsWith('grader/') && !isTestCode(file) && !isTemplate(file);
 

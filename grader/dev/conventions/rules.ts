@@ -81,12 +81,12 @@ export const loadedFromSource = [] as string[];
  * Files that are started or bundled by name. Every other product file must be reachable from one of them or from a lab.
  */
 export const startedByName = [
-  'grader/tools/testing/index.ts',
-  'grader/tools/cli/command/index.mjs',
+  'grader/student/testing/index.ts',
+  'grader/cli/command/index.mjs',
   'grader/grading/judge/workers/worker-main.ts',
   'grader/grading/sandbox/guest/serve.ts',
-  'grader/tools/cluster/gateway/main.ts',
-  'grader/tools/cluster/node/main.ts',
+  'grader/cluster/gateway/main.ts',
+  'grader/cluster/node/main.ts',
 ];
 
 /** What the pure core (`contract/` and `engine/`) must not use, and what to use instead. */

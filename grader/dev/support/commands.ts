@@ -45,7 +45,7 @@ export interface Running {
 
 /** `before`: a command that starts it, such as taskset. */
 export function started(root: string, words: readonly string[], before: readonly string[] = [], cwd = root): Running {
-  const [program = '', ...rest] = [...before, process.execPath, join(root, 'grader/tools/cli/bin.mjs'), ...words];
+  const [program = '', ...rest] = [...before, process.execPath, join(root, 'grader/cli/bin.mjs'), ...words];
   const env = { ...process.env, LOCKSTEP_KEY: testKey, NO_COLOR: '1' };
   const child = spawn(program, rest, { cwd, env, detached: true });
   let printed = '';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { loadVariants } from '../../grading/loader/load-variants.ts';
 import type { Program } from '../../grading/loader/program.ts';
 import { readProgram } from '../../grading/loader/read-program.ts';
-import { writeFiles } from '../../tools/classroom/files.ts';
+import { writeFiles } from '../../student/hand-in/files.ts';
 
 /** Student id → program: the solution, and the first and the last alternative. */
 export function correctClass(lab: string): Map<string, Program> {

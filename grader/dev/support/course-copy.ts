@@ -8,7 +8,7 @@ import { solutionPath } from '../../grading/course/manifest.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { logbookPath } from '../../grading/loader/logbook.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
-import { linkPackages } from '../../tools/classroom/student-copy/trial.ts';
+import { linkPackages } from '../../teacher/handout/trial.ts';
 
 /** Returns its folder, which the caller removes. */
 export function copyCourse(): string {
@@ -18,7 +18,7 @@ export function copyCourse(): string {
   for (const name of [...tops, 'LICENSE', '.vscode', 'README.md', 'grader', 'labs', 'solutions', 'lectures'])
     cpSync(join(courseRoot, name), join(root, name), { recursive: true, filter });
   linkPackages(root);
-  symlinkSync(join(root, 'grader/tools/cli/bin.mjs'), join(root, 'node_modules/.bin/lockstep'));
+  symlinkSync(join(root, 'grader/cli/bin.mjs'), join(root, 'node_modules/.bin/lockstep'));
   return root;
 }
 

@@ -75,7 +75,7 @@ async function bundled(texts: Texts, entry: string, name: string): Promise<strin
     name: namespace,
     setup({ onResolve, onLoad }) {
       onResolve({ filter: /./ }, ({ path, importer }) => {
-        const target = path === 'entry' ? entry : (resolveImport(path, importer) ?? '');
+        const target = path === 'entry' ? entry : (/^(\.|#lab\/)/.test(path) && resolveImport(path, importer)) || path;
         const inCopy = [target, target.replace(/(\.ts)?$/, '.js')].find((it) => texts.has(it));
         return inCopy === undefined
           ? { path, external: true, sideEffects: false }

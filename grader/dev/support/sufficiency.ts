@@ -3,6 +3,7 @@
  * played nodes, makes the wrong program break the rule, but not the correct one.
  */
 import type { TraceEvent } from '../../engine/trace/events.ts';
+import { type BuildCache, buildProgram } from '../../grading/compiler/build-program.ts';
 import { backendOf, boundsOf, type WorldTest } from '../../grading/course/make-world.ts';
 import { rulesOf, withOnly } from '../../grading/course/rules-of.ts';
 import { allTests } from '../../grading/course/suite.ts';
@@ -15,7 +16,6 @@ import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { loadSuite } from '../../grading/loader/load-suite.ts';
 import { type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
 import type { Variant } from '../../grading/loader/variants.ts';
-import { type BuildCache, buildProgram } from '../../grading/sandbox/build/build-program.ts';
 import { loadUnsandboxed } from '../../grading/sandbox/guest/load-unsandboxed.ts';
 import { recordFailure } from '../../grading/sandbox/guest/needed.ts';
 import { whereIn } from '../../grading/sandbox/guest/where.ts';

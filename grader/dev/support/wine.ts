@@ -70,7 +70,7 @@ export function openWindows(): Windows {
     const out = join(folder, `${++runs}.out`);
     const err = join(folder, `${runs}.err`);
     const files = [openSync(out, 'w'), openSync(err, 'w')];
-    const child = spawn('wine', ['C:\\node.exe', 'grader/tools/cli/bin.mjs', ...words], {
+    const child = spawn('wine', ['C:\\node.exe', 'grader/cli/bin.mjs', ...words], {
       cwd: root,
       env: { ...env, ...more },
       stdio: ['ignore', ...files],

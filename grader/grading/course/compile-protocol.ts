@@ -4,7 +4,7 @@
 import type { TSchema } from '@sinclair/typebox';
 import type { Codec } from '../../engine/base/codec.ts';
 import type { ProtocolCodecs, RoleCodecs } from '../../engine/simulator/effects.ts';
-import { anyJson, compileCodec } from '../codec/index.ts';
+import { anyJson, compileCodec } from '../codec/codec.ts';
 import type { Protocol } from './suite.ts';
 
 const compiled = new WeakMap<Protocol, ProtocolCodecs>();

@@ -1,8 +1,8 @@
 /** What a front end (CLI, watch, editor, classroom) asks of the judge, and what it gets back. */
 
 import type { Choice } from '../../engine/trace/transcript.ts';
+import type { BuiltProgram, Program } from '../compiler/program.ts';
 import type { Manifest } from '../course/manifest.ts';
-import type { BuiltProgram, Program } from '../sandbox/build/program.ts';
 import type { TestFailure } from './kinds/test-failure.ts';
 import type { Spectrum } from './lab/suspects.ts';
 import type { Failure, GradeReport, TestResult } from './report.ts';

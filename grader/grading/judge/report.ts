@@ -235,7 +235,7 @@ const Problem = Type.Object(
   closed,
 );
 
-/** `Warning` from `sandbox/build/type-checker.ts`. */
+/** `Warning` from `grading/diagnostics/type-checker.ts`. */
 const Warning = Type.Object(
   {
     file: Type.String(),

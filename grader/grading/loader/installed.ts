@@ -1,5 +1,5 @@
 /**
- * Tells the folders that a course has installed from the kit (`tools/course-folder/`) from its own. The record of an
+ * Tells the folders that a course has installed from the kit (`teacher/course/`) from its own. The record of an
  * installed folder is a comment in its .gitignore, so a folder is installed exactly as long as Git ignores it.
  */
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
 /**
- * How the student copy of the course differs from the instructors' copy. `tools/classroom/student-copy/` creates it.
+ * How the student copy of the course differs from the instructors' copy. `teacher/handout/` creates it.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -25,7 +25,7 @@ export interface StudentCopyRecord extends Selection {
 
 export const recordPath = 'grader/handout.json';
 
-/** Exists while an update is unfinished. `tools/cli/bin.mjs` has its own copy of this path. */
+/** Exists while an update is unfinished. `cli/bin.mjs` has its own copy of this path. */
 export const pendingUpdatePath = '.lockstep/pending-update.mjs';
 
 export const isStudentCopy = (root: string): boolean => existsSync(join(root, recordPath));

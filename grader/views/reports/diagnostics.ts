@@ -1,6 +1,7 @@
 /** Type errors and warnings. They never affect verdicts, but they often explain a failure. */
+
+import type { TypeProblem, Warning } from '../../grading/diagnostics/type-checker.ts';
 import type { Failure, GradeReport } from '../../grading/judge/report.ts';
-import type { TypeProblem, Warning } from '../../grading/sandbox/build/type-checker.ts';
 import { sourceFolder } from './commands.ts';
 import { entryLines, header } from './counterexample.ts';
 import { type Entry, entry } from './entries.ts';

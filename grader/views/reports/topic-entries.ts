@@ -1,8 +1,8 @@
 /** What there is to say about a topic, apart from its run. A terminal and a page both show these words. */
 
+import type { TypeProblem } from '../../grading/diagnostics/type-checker.ts';
 import type { EngineNote } from '../../grading/judge/api.ts';
 import type { Counterexample, Failure, GradeReport, OpenedRun, PartResult } from '../../grading/judge/report.ts';
-import type { TypeProblem } from '../../grading/sandbox/build/type-checker.ts';
 import { gradeCommand, lessonPath } from './commands.ts';
 import {
   causeEntries,

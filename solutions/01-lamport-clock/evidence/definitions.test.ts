@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { drawFrom, type Json } from '#course';
 import { contextOf } from '#engine';
 import * as clocks from '#lab/01-lamport-clock';
-import { judge } from '../../../grader/tools/check/histories/index.ts';
+import { judge } from '../../../grader/teacher/check/histories/check-histories.ts';
 
 const nodes = clocks.named(3);
 const context = contextOf(clocks.processes(nodes));

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { contextOf } from '#engine';
 import * as gossip from '#lab/03-gossip';
-import { judge } from '../../../grader/tools/check/histories/index.ts';
+import { judge } from '../../../grader/teacher/check/histories/check-histories.ts';
 
 test('checksum-first counts only what an exchange between equal copies sends', () => {
   const nodes = ['n2', 'n10'];

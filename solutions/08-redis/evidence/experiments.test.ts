@@ -14,9 +14,9 @@ import {
   type ProgramSource,
   readProgram,
 } from '#grading';
-import { renderHtml } from '../../../grader/views/reports/html.ts';
 import { plainPage } from '../../../grader/views/reports/style.ts';
 import { renderText } from '../../../grader/views/reports/text.ts';
+import { renderHtml } from '../../../grader/web/report/html.ts';
 import type { Output } from '../../../labs/06-raft-replication/messages.ts';
 
 import { protocol } from '../../../labs/06-raft-replication/tests/rules/parts.ts';

@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
 import { decodeTranscript } from '#engine';
 import { replayTranscript } from '#grading';
-import { renderCounterexamplePage } from '../../../grader/views/reports/html.ts';
 import { plainPage } from '../../../grader/views/reports/style.ts';
 import { renderText } from '../../../grader/views/reports/text.ts';
+import { renderCounterexamplePage } from '../../../grader/web/report/html.ts';
 
 const lab = '09-mapreduce-gfs-bigtable';
 const { programOf, reportOf } = gradingOf(lab);

@@ -6,7 +6,7 @@ import { LocalStates } from '../../../engine/model-checker/nodes/local-states.ts
 import type { NodeRunner } from '../../../engine/model-checker/nodes/node-runner.ts';
 import { SharedNode } from '../../../engine/simulator/current-node.ts';
 import type { ProtocolCodecs } from '../../../engine/simulator/effects.ts';
-import { anyJson } from '../../../grading/codec/index.ts';
+import { anyJson } from '../../../grading/codec/codec.ts';
 import { modelProgram } from '../models/program.ts';
 import { type ReferenceResult, referenceSearch } from '../reference-checker/reference-search.ts';
 import type { SmallProgram } from './small-worlds.ts';

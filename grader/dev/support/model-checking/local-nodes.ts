@@ -6,7 +6,7 @@ import { LocalStates } from '../../../engine/model-checker/nodes/local-states.ts
 import type { Answer, Question } from '../../../engine/model-checker/nodes/node-runner.ts';
 import { MESSAGE, type ProtocolCodecs, REQUEST, START, TIMER } from '../../../engine/simulator/effects.ts';
 import type { BootedProgram, LiveProgram, LoadHooks, StartBoot } from '../../../engine/simulator/live-backend.ts';
-import { anyJson, compileCodec } from '../../../grading/codec/index.ts';
+import { anyJson, compileCodec } from '../../../grading/codec/codec.ts';
 
 export type Word = { type: 'word'; text: string };
 export const word = (text: string): Word => ({ type: 'word', text });

@@ -4,10 +4,10 @@
  * fresh one.
  */
 import { createHash } from 'node:crypto';
+import type { BuiltProgram } from '../../compiler/program.ts';
 import { isRemark } from '../../course/rules-of.ts';
 import type { Test } from '../../course/suite.ts';
 import type { Program } from '../../loader/program.ts';
-import type { BuiltProgram } from '../../sandbox/build/program.ts';
 import type { CachedResults } from '../api.ts';
 import { isQuick, type LabJob, withImported } from './lab-job.ts';
 import type { JudgedTest } from './score.ts';

@@ -2,10 +2,11 @@
  * The job that a worker judges. This file imports neither the simulator nor any tests, because the main thread does not
  * need them and would start more slowly.
  */
+
+import type { BuildResult, BuiltProgram } from '../../compiler/program.ts';
 import type { StepTodo } from '../../course/lesson-steps.ts';
 import type { Manifest } from '../../course/manifest.ts';
 import type { Problem } from '../../loader/program.ts';
-import type { BuildResult, BuiltProgram } from '../../sandbox/build/program.ts';
 import type { Asked, CachedResult } from '../api.ts';
 
 export const isQuick = ({ quick, official }: Asked): boolean => quick === true && official === undefined;

@@ -1,9 +1,10 @@
 /** Simulates a sample of a lab's runs, and counts how many failing and passing ones reach each probe. */
+
+import type { BuiltProgram } from '../../compiler/program.ts';
 import { boundsOf, type Run, type WorldTest } from '../../course/make-world.ts';
 import type { Manifest } from '../../course/manifest.ts';
 import { isRemark } from '../../course/rules-of.ts';
 import { filesOf, type Suite, testsAndChecks } from '../../course/suite.ts';
-import type { BuiltProgram } from '../../sandbox/build/program.ts';
 import type { Coverage } from '../../sandbox/guest/messages.ts';
 import type { Failure } from '../report.ts';
 import { runOf } from '../runs/counterexample.ts';

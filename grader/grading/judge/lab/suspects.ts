@@ -2,7 +2,7 @@
  * Spectrum-based fault localisation: code is suspect if failing runs execute it and passing runs do not. The score is
  * the Ochiai coefficient (Abreu, Zoeteweij and van Gemund, "On the Accuracy of Spectrum-based Fault Localization").
  */
-import type { Probe } from '../../sandbox/build/program.ts';
+import type { Probe } from '../../compiler/program.ts';
 
 /** Numbers of runs. */
 interface Counts {

@@ -1,12 +1,12 @@
 /** The correct programs of a lab, each built once. None of them may fail in a run that is shown to a student. */
 
+import { buildProgram } from '../../compiler/build-program.ts';
 import { backendOf, boundsOf, type Run, type WorldTest } from '../../course/make-world.ts';
 import { withoutRemarks } from '../../course/rules-of.ts';
 import { loadManifest } from '../../loader/load-manifest.ts';
 import { loadSuite } from '../../loader/load-suite.ts';
 import { loadVariants } from '../../loader/load-variants.ts';
 import { type ProgramSource, readProgram } from '../../loader/read-program.ts';
-import { buildProgram } from '../../sandbox/build/build-program.ts';
 import { loadUnsandboxed } from '../../sandbox/guest/load.ts';
 import { whereIn } from '../../sandbox/guest/where.ts';
 import { affectedTests } from '../lab/affected.ts';

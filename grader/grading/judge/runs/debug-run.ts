@@ -7,6 +7,8 @@ import type { BootedProgram, StartBoot } from '../../../engine/simulator/live-ba
 import { describeEvent } from '../../../engine/trace/describe.ts';
 import type { Note, TraceEvent } from '../../../engine/trace/events.ts';
 import { Tracer } from '../../../engine/tracer/tracer.ts';
+import { buildProgram } from '../../compiler/build-program.ts';
+import type { BuiltProgram } from '../../compiler/program.ts';
 import { UsageError } from '../../course/errors.ts';
 import { backendOf, boundsOf, type Run, type WorldTest } from '../../course/make-world.ts';
 import { type PropertyTest, testsAndChecks } from '../../course/suite.ts';
@@ -14,8 +16,6 @@ import { loadManifest } from '../../loader/load-manifest.ts';
 import { loadSavedTest } from '../../loader/load-playground.ts';
 import { loadSuite } from '../../loader/load-suite.ts';
 import type { Problem, Program } from '../../loader/program.ts';
-import { buildProgram } from '../../sandbox/build/build-program.ts';
-import type { BuiltProgram } from '../../sandbox/build/program.ts';
 import { callFunction } from '../../sandbox/guest/call.ts';
 import { loadUnsandboxed } from '../../sandbox/guest/load-unsandboxed.ts';
 import { whereIn } from '../../sandbox/guest/where.ts';

@@ -3,12 +3,12 @@
  * benchmarks, by `lockstep etcd`, and by the test that grading with and without a guest gives the same bytes.
  */
 
+import { type BuildCache, buildProgram } from '../../compiler/build-program.ts';
 import { stepTodosIn } from '../../course/lesson-steps.ts';
 import { sourceHash, suiteHash } from '../../loader/hash.ts';
 import { loadManifest } from '../../loader/load-manifest.ts';
 import { loadSuite } from '../../loader/load-suite.ts';
 import { editedFiles } from '../../loader/skeletons.ts';
-import { type BuildCache, buildProgram } from '../../sandbox/build/build-program.ts';
 import { loadUnsandboxed } from '../../sandbox/guest/load.ts';
 import type { Asked, GradeOutcome, GradeRequest } from '../api.ts';
 import { judgeTests } from '../lab/judge-tests.ts';

@@ -13,11 +13,11 @@ import type { LiveProgram, StartBoot } from '../../../engine/simulator/live-back
 import { checkedNodeError, ReplayMismatch } from '../../../engine/simulator/node-error-bytes.ts';
 import { blind } from '../../../engine/simulator/observer.ts';
 import { areDetails, areNotes, type RunDetails } from '../../../engine/trace/details.ts';
-import { anyJson } from '../../codec/index.ts';
+import { anyJson } from '../../codec/codec.ts';
+import type { BuiltProgram } from '../../compiler/program.ts';
 import { backendOf, boundsOf, makeWorld, type Run, settingOf, type WorldTest } from '../../course/make-world.ts';
 import type { Manifest } from '../../course/manifest.ts';
 import type { ModelCheck, PropertyTest } from '../../course/suite.ts';
-import type { BuiltProgram } from '../../sandbox/build/program.ts';
 import { callFunction } from '../../sandbox/guest/call.ts';
 import { type CallAnswer, type Command, type Coverage, frameKinds } from '../../sandbox/guest/messages.ts';
 import { findNeeded, type NeededRequest } from '../../sandbox/guest/needed.ts';

@@ -7,7 +7,7 @@ import type { Answer, LocalHistory, NodeRunner, Question } from '../../../engine
 import { START } from '../../../engine/simulator/effects.ts';
 import type { HandlerPlace } from '../../../engine/simulator/handler-bytes.ts';
 import { ReplayMismatch } from '../../../engine/simulator/node-error-bytes.ts';
-import { anyJson } from '../../codec/index.ts';
+import { anyJson } from '../../codec/codec.ts';
 import { type Command, frameKinds } from '../../sandbox/guest/messages.ts';
 
 /** A guest that is serving a model check. */

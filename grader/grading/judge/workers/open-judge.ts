@@ -5,6 +5,8 @@
 
 import { randomUUID } from 'node:crypto';
 import { availableParallelism, totalmem } from 'node:os';
+import { type BuildCache, buildProgram } from '../../compiler/build-program.ts';
+import type { BuiltProgram } from '../../compiler/program.ts';
 import { CourseError } from '../../course/errors.ts';
 import { stepTodosIn } from '../../course/lesson-steps.ts';
 import { cacheKeyOf } from '../../loader/cache-key.ts';
@@ -15,8 +17,6 @@ import type { Program } from '../../loader/program.ts';
 import { courseRoot } from '../../loader/root.ts';
 import { editedFiles } from '../../loader/skeletons.ts';
 import { withParts } from '../../loader/student-copy.ts';
-import { type BuildCache, buildProgram } from '../../sandbox/build/build-program.ts';
-import type { BuiltProgram } from '../../sandbox/build/program.ts';
 import { bundleEntry, specifierOf } from '../../sandbox/process/bundle.ts';
 import { tuneEngine } from '../../sandbox/process/tune-engine.ts';
 import type { CachedResult, GradeOutcome, GradeRequest, Judge } from '../api.ts';

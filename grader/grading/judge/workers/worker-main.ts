@@ -2,10 +2,10 @@
  * The main loop of a worker thread. It blocks while it waits for a guest, so judging can be written as sequential code.
  */
 import { type MessagePort, parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
+import type { BuiltProgram } from '../../compiler/program.ts';
 import { boundsOf } from '../../course/make-world.ts';
 import type { Manifest } from '../../course/manifest.ts';
 import { filesOf, type Suite, testsAndChecks } from '../../course/suite.ts';
-import type { BuiltProgram } from '../../sandbox/build/program.ts';
 import { openWorkerChannel } from '../../sandbox/process/worker-channel.ts';
 import type { Task } from '../api.ts';
 import { Cancelled, type GradingSession, judgeTests } from '../lab/judge-tests.ts';

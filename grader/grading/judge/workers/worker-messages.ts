@@ -1,6 +1,6 @@
 /** The messages between the main thread and the threads of its workers. */
 import type { MessagePort } from 'node:worker_threads';
-import type { BuiltProgram } from '../../sandbox/build/program.ts';
+import type { BuiltProgram } from '../../compiler/program.ts';
 import type { ChannelData } from '../../sandbox/process/worker-channel.ts';
 import type { Task } from '../api.ts';
 import type { TestFiles } from '../lab/cached-results.ts';

@@ -10,8 +10,8 @@ import type { BootedProgram, StartBoot } from '../../../engine/simulator/live-ba
 import { listening } from '../../../engine/simulator/printing.ts';
 import type { NodeError } from '../../../engine/trace/events.ts';
 import { Printer } from '../../../engine/tracer/printer.ts';
-import { anyJson } from '../../codec/index.ts';
-import type { BuiltProgram } from '../build/program.ts';
+import { anyJson } from '../../codec/codec.ts';
+import type { BuiltProgram } from '../../compiler/program.ts';
 import type { CallAnswer, CallCommand } from './messages.ts';
 import { whereIn } from './where.ts';
 

@@ -7,7 +7,7 @@ import { LocalStates } from '../../../engine/model-checker/nodes/local-states.ts
 import type { LocalHistory, Question } from '../../../engine/model-checker/nodes/node-runner.ts';
 import type { RoleCodecs } from '../../../engine/simulator/effects.ts';
 import type { LiveProgram } from '../../../engine/simulator/live-backend.ts';
-import { anyJson } from '../../codec/index.ts';
+import { anyJson } from '../../codec/codec.ts';
 import type { GuestChannel } from '../process/guest-channel.ts';
 import { frameBytes, frameKinds } from './messages.ts';
 

@@ -3,7 +3,7 @@
  * Members that a later Node adds are removed, so a program behaves the same on every Node.
  */
 import { programConsole } from '../../../engine/simulator/printing.ts';
-import { languageGlobals } from '../build/globals.ts';
+import { languageGlobals } from '../../compiler/globals.ts';
 import { courseMath } from './load-math.ts';
 import { courseRegExp, type RegExpLike } from './load-regexp.ts';
 

@@ -5,7 +5,7 @@
  */
 import ln from '@stdlib/math-base-special-ln';
 import stdlibPow from '@stdlib/math-base-special-pow';
-import { mathConstants, mathExact } from '../build/globals.ts';
+import { mathConstants, mathExact } from '../../compiler/globals.ts';
 
 /** `**`. Big integers are exact in every engine. */
 export function pow(base: unknown, power: unknown): unknown {

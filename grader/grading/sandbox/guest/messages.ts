@@ -3,8 +3,8 @@ import type { Json } from '#contract';
 import type { LocalHistory, Question } from '../../../engine/model-checker/nodes/node-runner.ts';
 import type { Bounds } from '../../../engine/simulator/effects.ts';
 import type { NodeError, Note } from '../../../engine/trace/events.ts';
+import type { BuiltProgram } from '../../compiler/program.ts';
 import type { Run } from '../../course/make-world.ts';
-import type { BuiltProgram } from '../build/program.ts';
 import type { NeededRequest } from './needed.ts';
 import type { TraceRequest } from './trace.ts';
 
@@ -47,7 +47,7 @@ export type CallAnswer = { readonly engineNote?: string; readonly notes?: readon
 );
 
 /**
- * The probes (`build/probes.ts`) that a run reaches, in that order, each with the first event that does so. A probe is
+ * The probes (`grading/compiler/probes.ts`) that a run reaches, in that order, each with the first event that does so. A probe is
  * listed again for each of the command's `events` that reaches it.
  */
 export type Coverage = readonly (readonly [probe: number, event: number])[];

@@ -1,6 +1,6 @@
 /** Converts a position number of a running program to a file and line of the student's source. */
 import type { LiveProgram } from '../../../engine/simulator/live-backend.ts';
-import type { BuiltProgram } from '../build/program.ts';
+import type { BuiltProgram } from '../../compiler/program.ts';
 
 export const whereIn =
   (program: BuiltProgram): LiveProgram['where'] =>

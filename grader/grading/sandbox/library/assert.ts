@@ -2,7 +2,7 @@
 
 import { valueText } from '../../../engine/trace/values.ts';
 import { snapshotOf } from '../../../engine/tracer/snapshot.ts';
-import type { assertMembers } from '../build/built-in-modules.ts';
+import type { assertMembers } from '../../compiler/built-in-modules.ts';
 import { isDeepEqual, isLooselyEqual } from './deep-equal.ts';
 import type { Spend } from './spend.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { readProgram, type TestResult } from '#grading';
-import { judgeWithEtcd } from '../../../../grader/tools/etcd/index.ts';
+import { judgeWithEtcd } from '../../../../grader/cluster/etcd.ts';
 import { exportsOf } from '../../../../labs/06-raft-replication/tests/etcd/index.ts';
 import { loadLibrary } from '../../../../labs/06-raft-replication/tests/etcd/library.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { UsageError } from '#grading';
-import { labWithEtcd, loadEtcd } from '../../../../grader/tools/etcd/index.ts';
+import { labWithEtcd, loadEtcd } from '../../../../grader/cluster/etcd.ts';
 
 test('without Go, the error says what is missing and that no points depend on it', async () => {
   const loading = loadEtcd(labWithEtcd(), { PATH: import.meta.dirname });

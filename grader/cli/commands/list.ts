@@ -1,0 +1,45 @@
+/** `lockstep list`: lists the labs in order, with their parts, points and hours, and the progress from the logbook. */
+import { currentLab, hintsUsedIn, partsDone } from '../../grading/loader/logbook.ts';
+import { shortLab } from '../../views/reports/commands.ts';
+import { ends } from '../../views/reports/layout.ts';
+import { isLabDone } from '../../views/reports/milestone.ts';
+import { plural, styleOf } from '../../views/reports/style.ts';
+import type { Context } from '../context.ts';
+import { type ExitCode, exit } from '../exit.ts';
+import { labOf, readLogbook } from '../logbook-file.ts';
+
+export async function list({ terminal, course }: Context): Promise<ExitCode> {
+  const known = await course();
+  const labs = await known.labs();
+  const current = await labOf(known, undefined);
+  const logbook = readLogbook(known.root);
+  const style = styleOf(terminal);
+  const { ink, width, ellipsis } = style;
+  const star = style.unicode ? '★' : '*';
+  const lines: string[] = [];
+  for (const lab of labs) {
+    const done = partsDone(logbook, lab.id);
+    const standing = isLabDone(lab, done) ? '  (done)' : lab.id === currentLab(logbook) ? '  (current)' : '';
+    lines.push(
+      ink.bold(
+        ends(`${shortLab(lab.id)}  ${lab.title}${standing}`, `about ${plural(lab.hours, 'hour')}`, width, ellipsis),
+      ),
+    );
+    for (const part of lab.parts) {
+      const isDone = done.includes(part.id);
+      const used = hintsUsedIn(logbook, lab.id, part.id);
+      const points = `${Object.values(part.points).reduce((a, b) => a + b, 0)} points`;
+      const name = `  ${isDone ? style.mark('passed') : ' '} ${part.id} ${part.bonus ? star : ' '} ${part.title}`;
+      const line = ends(name, used === 0 ? points : `${plural(used, 'hint')} used, ${points}`, width, ellipsis);
+      lines.push(isDone ? ink.green(line) : line);
+    }
+    lines.push(ink.dim(`    labs/${lab.id}/README.md`), '');
+  }
+  if (labs.some((lab) => lab.parts.some((part) => part.bonus)))
+    lines.push(`${star} bonus: extra points on top of the lab's total`);
+  const next = labs.find((lab) => lab.id >= current.id && !isLabDone(lab, partsDone(logbook, lab.id)));
+  if (next !== undefined)
+    lines.push(`${logbook === '' ? 'Start' : 'Continue'}: npx lockstep watch ${shortLab(next.id)}`);
+  terminal.out(`${lines.join('\n')}\n`);
+  return exit.ok;
+}

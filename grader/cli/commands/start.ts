@@ -1,0 +1,67 @@
+/**
+ * `lockstep start [lab]`: makes a lab the current one, and carries over the program that it continues. It replaces only
+ * skeletons, and old copies of a program that the lab uses unchanged, which it backs up. Without a lab, as `npm start`
+ * runs it in the student copy, it only leads to the current one.
+ */
+import { join } from 'node:path';
+import { UsageError } from '../../grading/course/errors.ts';
+import { carryOver, editedAmong } from '../../grading/loader/carry-over.ts';
+import { saveOrThrow } from '../../grading/loader/save.ts';
+import { lessonPath, shortLab } from '../../views/reports/commands.ts';
+import { hang } from '../../views/reports/layout.ts';
+import { styleOf } from '../../views/reports/style.ts';
+import type { Context } from '../context.ts';
+import { type ExitCode, exit } from '../exit.ts';
+import { labOf, log } from '../logbook-file.ts';
+import { resetFiles } from './reset.ts';
+
+export interface StartArguments {
+  readonly lab: string | undefined;
+  readonly from: 'own' | 'reference';
+}
+
+export async function startLab(args: StartArguments, { terminal, course }: Context): Promise<ExitCode> {
+  const known = await course();
+  const lab = await labOf(known, args.lab);
+  const { ink, width } = styleOf(terminal);
+  const say = (text: string) => terminal.out(`${hang('', text, width).join('\n')}\n`);
+  const step = (verb: string, text: string) => terminal.out(`  ${verb.padEnd(5)}  ${ink.cyan(text)}\n`);
+  if (args.lab === undefined) {
+    if (args.from !== 'own')
+      throw new UsageError(`With --from, specify the lab: npx lockstep start NN --from ${args.from}`);
+    say(`Your current lab is ${shortLab(lab.id)} (${lab.title}).`);
+    terminal.out('\n');
+    step('Read', lessonPath(lab.id));
+    step('Run', `npx lockstep watch ${shortLab(lab.id)}`);
+    terminal.out('\n');
+    say('To see all labs and your progress, run `npx lockstep list`.');
+    return exit.ok;
+  }
+  const files = carryOver(lab, args.from === 'own' ? 'handed-in' : 'solution', known.root);
+  const isUnchanged = lab.continues?.unchanged === true;
+  const replaced = editedAmong(files, lab, known.root);
+  if (replaced.length > 0) say(resetFiles(known.root, lab, replaced));
+  for (const { name, text, steps } of files) {
+    const path = `labs/${lab.id}/${name}`;
+    saveOrThrow(join(known.root, path), text, path);
+    const source = `${args.from === 'own' ? 'labs' : 'solutions'}/${lab.continues?.lab}/${name}`;
+    const how = steps?.isInClass ? '' : ', as a comment: move them into your class';
+    say(`Copied ${source} to ${path}${steps ? `, and added the new steps at line ${steps.line}${how}` : ''}.`);
+  }
+  const earlier = lab.continues?.lab ?? '';
+  if (args.from === 'own' && files.some(({ own }) => /\btodo\(/.test(own)))
+    say(
+      `Your code from lab ${shortLab(earlier)} still has a todo. To start from the reference solution instead, ` +
+        (isUnchanged ? '' : `run \`npx lockstep reset ${shortLab(lab.id)}\` and `) +
+        'repeat this command with --from reference.',
+    );
+  const isExtended = files.length > 0 && !isUnchanged;
+  if (isExtended) say('Some types may have been extended. The compiler will show what else needs to change.');
+  const logError = log(known.root, [{ kind: 'current', lab: lab.id }]);
+  say(logError ?? `Lab ${shortLab(lab.id)} is now your current lab. Commands use it by default.`);
+  terminal.out('\n');
+  step('Read', lessonPath(lab.id));
+  if (isExtended) step('Check', 'npx tsc');
+  step('Run', `npx lockstep watch ${shortLab(lab.id)}`);
+  return exit.ok;
+}

@@ -1,0 +1,178 @@
+/** `lockstep class <lab> <submissions>`: grades a class, prints its table, and says where the results are. */
+import { join } from 'node:path';
+import { shorten } from '../../engine/trace/text.ts';
+import { defaultJobs } from '../../grading/judge/workers/open-judge.ts';
+import { readCourseKey } from '../../grading/loader/course-key.ts';
+import { shownFrom } from '../../student/hand-in/files.ts';
+import { runClass } from '../../teacher/class/class.ts';
+import type { ClassProgress } from '../../teacher/class/grading/grade-class.ts';
+import { localGraders } from '../../teacher/class/grading/graders.ts';
+import { type ClassOptions, openClass } from '../../teacher/class/open-class.ts';
+import { claimFolder } from '../../teacher/class/results/folder.ts';
+import { diffLines, overviewLines, pointsOf, reviewLines, tableLines } from '../../teacher/class/results/tables.ts';
+import { accountWords } from '../../teacher/class/results/uploads.ts';
+import { shortLab } from '../../views/reports/commands.ts';
+import { plural, shown, styleOf } from '../../views/reports/style.ts';
+import type { Context } from '../context.ts';
+import { type ExitCode, exit } from '../exit.ts';
+import { progressBar } from '../progress.ts';
+import { listing, paragraph } from '../say.ts';
+import { contentsOf } from './class-contents.ts';
+import { courseKey } from './official-key.ts';
+
+export interface ClassArguments extends ClassOptions {
+  readonly lab: string;
+  readonly diff?: boolean;
+  readonly sameSeeds?: boolean;
+  readonly jobs?: number;
+  /** In seconds. */
+  readonly cpuLimit?: number;
+  readonly queue?: string;
+}
+
+const platformNames = { moodle: 'the Moodle export', canvas: 'the Canvas export', gradescope: 'the Gradescope export' };
+
+export async function gradeClass(args: ClassArguments, context: Context): Promise<ExitCode> {
+  const { terminal, cwd, signal } = context;
+  const warn = (text: string) => terminal.err(paragraph(terminal, text));
+  const course = await context.course();
+  const lab = await course.lab(args.lab);
+  terminal.status('Reading the submissions …');
+  const opened = await openClass(lab, args, { root: course.root, cwd });
+  const { platform, submissions, batches, roster, out, assignment } = opened;
+  const { sameSeeds = false } = args;
+  const shownOut = args.out ?? shownFrom(cwd, out);
+  const key = claimFolder(out, shownOut, { lab: lab.id, sameSeeds }, readCourseKey(course.root, context.env), () =>
+    courseKey(course.root, context),
+  );
+  const from = batches
+    .map((it) =>
+      it.platform === 'folders' ? join(it.shown, ...it.wrappers) : `${platformNames[it.platform]} ${it.shown}`,
+    )
+    .join(' and ');
+  const enrolled = roster ? `, and ${roster.members.length} in ${roster.shown}` : '';
+  const uploaded = submissions.filter(({ found }) => found.kind !== 'missing').length;
+  const parts = assignment.parts
+    ? ` (${assignment.parts.length === 1 ? 'part' : 'parts'} ${assignment.parts.join(', ')})`
+    : '';
+  warn(`Lab ${shortLab(lab.id)}${parts}: ${plural(uploaded, 'student')} in ${from}${enrolled}.`);
+  if (
+    (opened.terms.due ?? opened.terms.late) !== undefined &&
+    !submissions.some((it) => it.submitted) &&
+    platform !== 'canvas'
+  )
+    warn('There are no submission times, so late work cannot be detected. Use a roster that includes them.');
+
+  const graders =
+    args.queue === undefined
+      ? localGraders(context.openJudge, args.jobs ?? defaultJobs())
+      : await (await import('../../teacher/class/grading/queue.ts')).queueGraders(args.queue, reportOnce(warn));
+  const progress = progressOf(context);
+  let unwritten: string | undefined;
+  const onUnwritten = ({ why }: { why: string }) => {
+    if (unwritten === undefined) warn(`Results cannot be written to ${shownOut}: ${why}. Grading continues.`);
+    unwritten = why;
+  };
+  const graded = await runClass({
+    ...opened,
+    key,
+    sameSeeds,
+    graders,
+    cpuLimit: args.cpuLimit,
+    signal,
+    onUnwritten,
+    allowLower: args.allowLower,
+    onProgress: progress.show,
+    onFeedback: (done) => terminal.status(`Writing feedback: ${done} of ${submissions.length} …`),
+  });
+  terminal.status(null);
+  const { done, all, reused } = progress.last();
+  if (graded === undefined) {
+    warn(`Interrupted after ${done} of ${all}. Nothing is lost: run the same command again to resume.`);
+    return exit.interrupted;
+  }
+
+  const style = styleOf(terminal);
+  const { results, before, isNew } = graded;
+  const changes = () => [
+    ...(before === undefined
+      ? ['Nothing has changed since the class was first graded.']
+      : isNew
+        ? []
+        : ['This run did not change any points. The last change was:']),
+    ...(before === undefined ? [] : diffLines(before, pointsOf(results), style)),
+  ];
+  const lines = [
+    '',
+    ...(args.diff ? changes() : tableLines(opened.counted, results, style)),
+    '',
+    ...reviewLines(results, style, ['stranger', 'refused', 'versions', 'failed', 'slow', 'byHand']),
+    ...overviewLines(results, style),
+  ];
+  terminal.out(`${lines.join('\n')}\n`);
+  const strays = opened.strays.flatMap(({ label, kind }) => (kind === 'routine' ? [] : label));
+  terminal.out(paragraph(terminal, `Found ${accountWords(graded.accounts)}.`));
+  if (strays.length > 0)
+    terminal.out(
+      paragraph(
+        terminal,
+        `Skipped (not a student's folder or archive): ` +
+          `${strays.slice(0, 5).join(', ')}${strays.length > 5 ? ` and ${strays.length - 5} more` : ''}.`,
+      ),
+    );
+  if (reused > 0) terminal.out(paragraph(terminal, `Reused from an earlier run: ${plural(reused, 'result')}.`));
+  if (before !== undefined && isNew && !args.diff)
+    terminal.out(paragraph(terminal, 'Add --diff to see who gained or lost points.'));
+  if (unwritten !== undefined) {
+    warn(
+      `The points above are valid, but ${shownOut} is incomplete: ${unwritten}. ` +
+        'Fix this and run the command again; the results already written will be reused.',
+    );
+    return exit.usage;
+  }
+  terminal.out(`\nIn ${shownOut}:\n${listing(terminal, contentsOf(graded, opened))}`);
+  const adjustments = shownFrom(cwd, opened.adjustmentsFile);
+  terminal.out(
+    `\n${paragraph(terminal, `For overrides, extensions and comments, edit ${adjustments} and run this again.`)}`,
+  );
+  return results.some(({ concerns }) => concerns.some(({ kind }) => kind === 'failed')) ? exit.course : exit.ok;
+}
+
+/** Reports each problem once when it starts, not repeatedly while it lasts. */
+export function reportOnce(tell: (text: string) => void): (why: string | undefined) => void {
+  let last: string | undefined;
+  return (why) => {
+    if (why !== undefined && why !== last) tell(why);
+    last = why;
+  };
+}
+
+/** The interval between progress lines when the output is not a terminal, in ms. */
+const LOG_MS = 60_000;
+
+function progressOf({ terminal, now }: Context) {
+  let last: ClassProgress = { done: 0, all: 0, graded: 0, reused: 0, waitingFor: [] };
+  let began = now();
+  let logged = now();
+  const show = (progress: ClassProgress) => {
+    const { done, all, graded, waitingFor } = progress;
+    // Cached results take no time, so they would skew the estimate.
+    if (graded === 0 && waitingFor.length === 0) began = now();
+    last = progress;
+    const minutes = Math.round((((now() - began) / graded) * (all - done)) / 60_000);
+    const left =
+      graded < 2 || done === all
+        ? ''
+        : minutes === 0
+          ? ', less than a minute left'
+          : `, about ${plural(minutes, 'minute')} left`;
+    const more = waitingFor.length > 2 ? ` and ${waitingFor.length - 2} more` : '';
+    const names = waitingFor.length === 0 ? '' : `; waiting for ${waitingFor.slice(0, 2).join(', ')}${more}`;
+    const words = `${done} of ${all}${left}${shown(names, terminal.unicode)}`;
+    terminal.status(shorten(`${progressBar(done / all, terminal.unicode)} ${words}`, terminal.width - 1, '...'));
+    if (terminal.live || now() - logged < LOG_MS) return;
+    logged = now();
+    terminal.err(`${words}\n`);
+  };
+  return { show, last: () => last };
+}

@@ -1,0 +1,114 @@
+/** Defines the commands for running a class. */
+import { InvalidArgumentError, Option } from 'commander';
+import type { Platform } from '../../student/hand-in/hosted.ts';
+import { labAndPart } from '../../teacher/course/assignment-name.ts';
+import { parseTime, type Time } from '../../teacher/course/time.ts';
+import { aLab, type Commands, day, partLetter, platform, positive } from '../flags.ts';
+import type { ClassArguments } from './class.ts';
+import type { GradebookArguments } from './gradebook.ts';
+import type { HandoutArguments } from './handout.ts';
+import type { QuizArguments } from './quiz.ts';
+
+const jobs = () =>
+  new Option('--jobs <n>', 'how many submissions to work on in parallel (default: one per core)').argParser(positive);
+const part = () =>
+  new Option('--part <letter>', 'if course.yaml splits the lab: the assignment that has this part').argParser(
+    partLetter,
+  );
+const roster = () =>
+  new Option('--roster <file>', "Moodle's grading worksheet, Canvas's gradebook, or a CSV with id and name");
+const adjustments = () =>
+  new Option('--adjustments <file>', 'overrides, extensions and comments (default: adjustments.csv in the results)');
+const layout = () =>
+  new Option('--layout <layout>', 'how to read the names of the uploads, if they are ambiguous').choices([
+    'canvas',
+    'folders',
+  ]);
+const allowLower = () => new Option('--allow-lower', 'go ahead even if that lowers or removes recorded grades');
+
+export function classroomCommands({ add, context, end }: Commands): void {
+  add('handout', 'create or update the student copy of the course')
+    .argument('<folder>', 'a folder, or a file that ends in .zip')
+    .option('--up-to <lab>', 'include only the labs up to this one (default: as course.yaml says, or as last time)')
+    .option('--solutions <labs...>', 'include the solutions to these labs, or "none" (default: same as last time)')
+    .option('--date <day>', 'include the notes, and the labs in course.yaml, as of this day (default: today)', day)
+    .action(async (folder: string, flags: Omit<HandoutArguments, 'folder'>) =>
+      end(await (await import('./handout.ts')).handout({ ...flags, folder }, context)),
+    );
+  add('class', 'grade the submissions from a class, and write grades and feedback')
+    .showHelpAfterError('For example: npx lockstep class 01 ../submissions.zip')
+    .argument('<lab>', aLab)
+    .argument(
+      '<submissions>',
+      'a folder with one subfolder or archive per student, or a Moodle, Canvas or Gradescope export',
+    )
+    .addOption(part())
+    .addOption(roster())
+    .option('--add', 'add these uploads to those that were graded before, as for a batch of late work')
+    .addOption(allowLower())
+    .addOption(layout())
+    .addOption(adjustments())
+    .option('--out <folder>', 'where to write the results (default: as course.yaml says, or in NAME-results/NN)')
+    .option('--diff', 'instead of the table, show who gained or lost points when the results last changed')
+    .option('--same-seeds', 'use the same secret seeds for everyone, so identical programs get identical points')
+    .option('--due <time>', 'flag submissions made after this time, if course.yaml sets no deadline', moment)
+    .option('--earlier <folders...>', 'also compare the programs with these folders or exports from earlier terms')
+    .option(
+      '--released <labs...>',
+      'earlier labs whose solutions you gave out without `handout`; similarity ignores them',
+    )
+    .option(
+      '--cpu-limit <seconds>',
+      'CPU time for each program; a slower one gets no grade (default: 3 to 12 minutes)',
+      positive,
+    )
+    .addOption(jobs().conflicts('queue'))
+    .option('--queue <url>', 'distribute grading to workers through a queue: redis://host:6379')
+    .action(async (lab: string, submissions: string, flags: Omit<ClassArguments, 'lab' | 'submissions'>) =>
+      end(await (await import('./class.ts')).gradeClass({ ...flags, ...labAndPart(lab), submissions }, context)),
+    );
+  add('quiz', "write a sheet of questions about each student's own program, and a key")
+    .showHelpAfterError('For example: npx lockstep quiz 06 ../submissions.zip')
+    .argument('<lab>', aLab)
+    .argument('<submissions>', 'the folder or export that you passed to `class`')
+    .addOption(part())
+    .addOption(roster())
+    .addOption(adjustments())
+    .addOption(layout())
+    .option('--round <n>', 'choose other questions, as for a resit (default: 1)', positive)
+    .option('--out <folder>', "where to write the sheets (default: quiz-NN, next to the lab's results)")
+    .addOption(jobs())
+    .action(async (lab: string, submissions: string, flags: Omit<QuizArguments, 'lab' | 'submissions'>) =>
+      end(await (await import('./quiz.ts')).quiz({ ...flags, ...labAndPart(lab), submissions }, context)),
+    );
+  add('gradebook', 'combine the lab results and other marks into one table for the term')
+    .argument('[folders...]', 'folders with results from `class` (default: the one in course.yaml)')
+    .option('--out <file>', 'where to write the table (default: gradebook.csv, with the results)')
+    .addOption(allowLower())
+    .action(async (folders: string[], flags: Omit<GradebookArguments, 'folders'>) =>
+      end(await (await import('./gradebook.ts')).gradebook({ ...flags, folders }, context)),
+    );
+  add('worker', 'grade submissions queued by `class --queue`, until Ctrl-C')
+    .requiredOption('--queue <url>', 'redis://host:6379')
+    .addOption(jobs())
+    .action(async (flags: { queue: string; jobs?: number }) =>
+      end(await (await import('./worker.ts')).worker(flags, context)),
+    );
+  add('autograder', "build a lab's autograder for Gradescope, PrairieLearn or Classroom 50")
+    .argument('<lab>', aLab)
+    .addArgument(platform())
+    .option('--out <path>', 'where to write it (default: in .lockstep/)')
+    .addOption(part())
+    .action(async (lab: string, platform: Platform, flags: { out?: string; part?: string }) =>
+      end(await (await import('./autograder.ts')).autograder({ ...flags, ...labAndPart(lab), platform }, context)),
+    );
+  add('new', 'create your own lab from a small working example')
+    .argument('<name>', 'the folder name, such as 20-ring-election')
+    .action(async (name: string) => end(await (await import('./new.ts')).newLab(name, context)));
+}
+
+function moment(text: string): Time {
+  const time = parseTime(text);
+  if (time === undefined) throw new InvalidArgumentError('Use the format 2027-03-01T23:59, or 2027-03-01T23:59-08:00.');
+  return time;
+}

@@ -1,0 +1,86 @@
+/** `lockstep gradebook [folders...]`: prints the term's table, writes it as CSV, and says what is not final yet. */
+import { dirname, join, resolve } from 'node:path';
+import { widthOf } from '../../engine/trace/text.ts';
+import { UsageError } from '../../grading/course/errors.ts';
+import { shownFrom } from '../../student/hand-in/files.ts';
+import { cellOf } from '../../teacher/class/gradebook/grade.ts';
+import { termOf, writeGradebook } from '../../teacher/class/gradebook/term.ts';
+import { namesOf } from '../../teacher/class/results/tables.ts';
+import { loadCourseFile } from '../../teacher/course/course-file.ts';
+import { clip, padEnd, padStart } from '../../views/reports/layout.ts';
+import { plural, shown, styleOf } from '../../views/reports/style.ts';
+import type { Context } from '../context.ts';
+import { type ExitCode, exit } from '../exit.ts';
+import { paragraph } from '../say.ts';
+
+export interface GradebookArguments {
+  readonly folders: readonly string[];
+  readonly out?: string;
+  readonly allowLower?: boolean;
+}
+
+const NAME_MAX = 28;
+
+export async function gradebook(args: GradebookArguments, context: Context): Promise<ExitCode> {
+  const { terminal, cwd } = context;
+  const course = loadCourseFile((await context.course()).root);
+  const folders = args.folders.length > 0 ? args.folders.map((it) => resolve(cwd, it)) : [course?.results ?? []].flat();
+  const [first] = folders;
+  if (first === undefined)
+    throw new UsageError(
+      'There is no course.yaml to say where the results are. Name their folders: npx lockstep gradebook ../lab1-results',
+    );
+  const term = termOf(folders, course, cwd);
+  const { columns, rows, hasFreeDays, ungraded, stale } = term;
+  const home = args.folders.length === 0 || (folders.length === 1 && term.classes.size > 1) ? first : dirname(first);
+  const out = args.out === undefined ? join(home, 'gradebook.csv') : resolve(cwd, args.out);
+  writeGradebook(out, shownFrom(cwd, out), term, args.allowLower);
+
+  const style = styleOf(terminal);
+  const nameOf = namesOf(rows);
+  const table = [
+    [
+      'student',
+      ...columns.map(({ title }) => shown(title.replace(/^lab (?=\d)/, ''), style.unicode)),
+      'total',
+      'bonus',
+      ...(hasFreeDays ? ['days left'] : []),
+    ],
+    ['weight', ...columns.map(({ percent }) => `${percent} %`)],
+    ...rows.map((row) => [
+      clip(shown(nameOf(row), style.unicode), NAME_MAX, style.ellipsis),
+      ...[...row.grades.map(cellOf), row.total ?? '-', row.bonus ?? '-'].map(String),
+      ...(hasFreeDays ? [String(row.freeDays ?? '-')] : []),
+    ]),
+  ];
+  const widthAt = (column: number) => Math.max(...table.map((cells) => widthOf(cells[column] ?? '')));
+  const lines = table.map((cells) => cells.map((it, n) => (n === 0 ? padEnd : padStart)(it, widthAt(n))).join('  '));
+  terminal.out(`${lines.map((line, n) => (n < 2 ? style.ink.bold(line) : line)).join('\n')}\n\n`);
+
+  const having = (cell: string) => rows.filter(({ grades }) => grades.map(cellOf).includes(cell)).length;
+  const meanings = {
+    missing: 'nothing was handed in, which counts as 0',
+    excused: 'the column is left out of the total',
+    pending: "there is no total until you decide, or enter the mark. A lab's review.txt says what is needed",
+    unlisted:
+      "not in that lab's class, so there is no total. For a late joiner, run `class` again with a current roster",
+  };
+  const sentences = [
+    ...Object.entries(meanings).flatMap(([cell, words]) =>
+      having(cell) === 0 ? [] : `${cell} (${plural(having(cell), 'student')}): ${words}.`,
+    ),
+    ...(course === undefined ? ['There is no course.yaml, so all labs have the same weight.'] : []),
+    ...(ungraded.length === 0
+      ? []
+      : [`The totals are not final: there are no results for ${ungraded.join(', ')} yet.`]),
+    ...(stale.length === 0
+      ? []
+      : [
+          `Grades or their explanations in ${stale.join(', ')} have changed. ` +
+            'Run `class` again to update the feedback and the exports.',
+        ]),
+  ];
+  for (const text of sentences) terminal.out(paragraph(terminal, text));
+  terminal.out(paragraph(terminal, `The table is in ${shownFrom(cwd, out)}, with the reason for every adjustment.`));
+  return exit.ok;
+}

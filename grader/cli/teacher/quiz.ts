@@ -1,0 +1,74 @@
+/** `lockstep quiz <lab> <submissions>`: writes the sheets and the key, and says how the marks reach the gradebook. */
+import { join } from 'node:path';
+import { defaultJobs } from '../../grading/judge/workers/open-judge.ts';
+import { shownFrom } from '../../student/hand-in/files.ts';
+import { QUESTIONS } from '../../teacher/class/quiz/questions.ts';
+import { openQuiz, type QuizOptions, writeQuiz } from '../../teacher/class/quiz/quiz.ts';
+import { namesOf } from '../../teacher/class/results/tables.ts';
+import { plural } from '../../views/reports/style.ts';
+import type { Context } from '../context.ts';
+import { type ExitCode, exit } from '../exit.ts';
+import { progressBar } from '../progress.ts';
+import { listing, paragraph } from '../say.ts';
+import { courseKey } from './official-key.ts';
+
+export interface QuizArguments extends QuizOptions {
+  readonly lab: string;
+  readonly jobs?: number;
+}
+
+export async function quiz(args: QuizArguments, context: Context): Promise<ExitCode> {
+  const { terminal, cwd, signal } = context;
+  const say = (text: string, lead?: string) => terminal.out(paragraph(terminal, text, lead));
+  const course = await context.course();
+  const lab = await course.lab(args.lab);
+  terminal.status('Reading the submissions …');
+  const opened = await openQuiz(lab, args, { root: course.root, cwd });
+  const { submissions, assignment, folder, name } = opened;
+  const all = submissions.length;
+  const onProgress = (done: number) =>
+    terminal.status(`${progressBar(done / all, terminal.unicode)} ${done} of ${all}`);
+  const key = courseKey(course.root, context);
+  onProgress(0);
+  const made = await writeQuiz({
+    ...opened,
+    key,
+    jobs: args.jobs ?? defaultJobs(),
+    openJudge: context.openJudge,
+    signal,
+    onProgress,
+  });
+  terminal.status(null);
+  if (made === undefined) {
+    terminal.err(paragraph(terminal, 'Interrupted. Run the same command again to resume.'));
+    return exit.interrupted;
+  }
+
+  const { sheets, skipped, replaced } = made;
+  const nameOf = namesOf(submissions);
+  const namesIn = (some: typeof sheets) => some.map(({ student }) => nameOf(student)).join('; ');
+  say(`Lab ${assignment.name}: ${plural(sheets.length, 'sheet')} for ${plural(all, 'student')}.`);
+  if (skipped.length > 0) say('No sheet:');
+  for (const { student, why } of skipped) say(`${nameOf(student)}: ${why}`, '  ');
+  const short = sheets.filter(({ questions }) => questions.length < QUESTIONS);
+  if (short.length > 0) say(`Fewer than ${QUESTIONS} questions, for lack of working code: ${namesIn(short)}.`);
+  if (replaced.length > 0)
+    say(
+      `These sheets have changed, because the program, the lab or the course key has: ${namesIn(replaced)}. ` +
+        'If you have printed the old ones, their answers are in the files named earlier-key.',
+    );
+  const contents = [
+    ['sheets.html', 'all sheets, to print double-sided from a browser; sheets/ has one file per student'],
+    ['key.html', 'the answers, for the examiner; runs/ has the run behind each of them'],
+    ['marks.csv', 'enter each mark here, or "missing" or "excused"'],
+  ] as const;
+  terminal.out(`\nIn ${shownFrom(cwd, folder)}:\n${listing(terminal, contents)}\n`);
+  const file = join(folder, 'marks.csv');
+  if (opened.course?.marks.some((it) => it.file === file)) say('When the marks are in, run `npx lockstep gradebook`.');
+  else {
+    const path = JSON.stringify(`${opened.fromCourse}/marks.csv`);
+    say('To count the marks, add this under "marks:" in course.yaml, with a weight of your choice:');
+    terminal.out(`  - { name: ${name}, weight: 5, file: ${path} }\n`);
+  }
+  return exit.ok;
+}

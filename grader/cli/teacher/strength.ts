@@ -1,0 +1,107 @@
+/**
+ * `lockstep strength <lab>`: how many known-wrong programs the tests of a lab catch, and the smallest set of tests that
+ * catches as many.
+ */
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { join, resolve } from 'node:path';
+import { shorten } from '../../engine/trace/text.ts';
+import { cacheKeyOf } from '../../grading/loader/cache-key.ts';
+import { saveOrThrow } from '../../grading/loader/save.ts';
+import { gradeAll, type Progress } from '../../teacher/check/strength/grade-all.ts';
+import { renderPage, smallestSetSentences, strengthFile } from '../../teacher/check/strength/page.ts';
+import { loadPrograms } from '../../teacher/check/strength/programs.ts';
+import { decodeResults, encodeResults } from '../../teacher/check/strength/results.ts';
+import { measurementOf } from '../../teacher/check/strength/staleness.ts';
+import { type Statistics, statisticsOf } from '../../teacher/check/strength/statistics.ts';
+import { summaryPage } from '../../teacher/check/strength/summary.ts';
+import { collateralText, surenessText } from '../../teacher/check/strength/variant-statistics.ts';
+import { hang } from '../../views/reports/layout.ts';
+import { count, plural, type Style, shown, styleOf } from '../../views/reports/style.ts';
+import type { Context } from '../context.ts';
+import { type ExitCode, exit } from '../exit.ts';
+import { progressBar } from '../progress.ts';
+
+export interface StrengthArguments {
+  readonly lab: string;
+  readonly seeds: number;
+  readonly jobs?: number | undefined;
+  readonly fresh?: boolean | undefined;
+  readonly out?: string | undefined;
+}
+
+export async function strength(args: StrengthArguments, context: Context): Promise<ExitCode> {
+  const { terminal, signal } = context;
+  const course = await context.course();
+  const lab = await course.lab(args.lab);
+  const style = styleOf(terminal);
+  const measurement = measurementOf(lab.id, course.root);
+  terminal.status('Making mutants …');
+  const programs = await loadPrograms(lab.id, signal, course.root);
+  if (signal.aborted) return interrupted(context);
+
+  // Written after each result: an interrupted run resumes from here, and a finished one reprints its statistics.
+  const file = resolve(context.cwd, '.lockstep', 'strength', `${lab.id}.json`);
+  const header = { key: cacheKeyOf(lab, course.root), manifest: lab };
+  if (args.fresh) rmSync(file, { force: true });
+  const results = decodeResults(existsSync(file) ? readFileSync(file, 'utf8') : '', header);
+  const ending = await gradeAll({
+    programs,
+    seeds: args.seeds,
+    jobs: args.jobs ?? availableParallelism(),
+    openJudge: () => context.openJudge({ warm: true, workers: 1 }),
+    results,
+    onResult: () => saveOrThrow(file, encodeResults(header, results)),
+    onProgress: (progress) => terminal.status(progressLine(progress, style)),
+    signal,
+  });
+  terminal.status(null);
+  if (ending === 'interrupted') return interrupted(context);
+
+  const statistics = statisticsOf(programs, results, args.seeds);
+  const smallestSet = smallestSetSentences(statistics).flatMap((line) => hang('  ', line, style.width));
+  terminal.out(`${[...summary(statistics, style), '', ...smallestSet].join('\n')}\n`);
+  const page = args.out === undefined ? join(course.root, strengthFile(lab.id)) : resolve(context.cwd, args.out);
+  saveOrThrow(page, renderPage(statistics, measurement));
+  const written = [args.out ?? strengthFile(lab.id)];
+  for (const [path, text] of args.out === undefined ? summaryPage(course.root) : []) {
+    saveOrThrow(join(course.root, path), text);
+    written.push(`the table in ${path}`);
+  }
+  terminal.out(`\nWritten: ${written.join(', and ')}\n`);
+  return statistics.problems.length === 0 ? exit.ok : exit.course;
+}
+
+function interrupted({ terminal }: Context): ExitCode {
+  terminal.status(null);
+  terminal.err('Interrupted. The results so far are saved. Run the same command again to resume.\n');
+  return exit.interrupted;
+}
+
+function progressLine({ done, all, label }: Progress, { width, unicode, ellipsis }: Style): string {
+  const bar = progressBar(all === 0 ? 0 : done / all, unicode);
+  return shorten(`${bar} ${count(done)} of ${plural(all, 'job')}  ${label}`, width - 1, ellipsis);
+}
+
+function summary({ lab, mutants, variants, passing, problems, seeds }: Statistics, style: Style): string[] {
+  const lines = [
+    `${plural(passing.length, 'correct program')} (the solution, the alternatives) on ` +
+      `${plural(seeds.passing, 'seed')} per storm`,
+    `${plural(variants.length, 'known-wrong variant')}, caught: ${surenessText(variants)}`,
+    `points lost on rules that they do not violate: ${collateralText(variants)}`,
+    `${plural(mutants.made, 'mutant')}: ${mutants.killed} killed, ${mutants.survivors.length} survive, ` +
+      `${mutants.explained.length} explained, ${mutants.refused} do not compile, ${mutants.ignored} in note()`,
+    `mutation score ${mutants.score} %`,
+  ];
+  const left = mutants.survivors.map(
+    ({ file, line, column, original, replacement }) =>
+      `survives: ${file}:${line}:${column} ${original.replace(/\s+/g, ' ')} ${style.arrow} ` +
+      `${replacement.replace(/\s+/g, ' ')}`,
+  );
+  return [
+    style.ink.bold(`Lab ${lab}`),
+    ...lines.flatMap((line) => hang('  ', line, style.width)),
+    ...left.flatMap((line) => hang(`  ${style.mark('not-established')} `, shown(line, style.unicode), style.width)),
+    ...problems.flatMap((problem) => hang(`  ${style.mark('violated')} `, shown(problem, style.unicode), style.width)),
+  ];
+}

@@ -1,0 +1,164 @@
+/**
+ * The clients of a lab's key-value store (Raft §8). A session numbers its operations, finds the leader, and retries
+ * with the same `(client, seq)`, so that the store can apply each operation exactly once.
+ */
+import { randomBytes } from 'node:crypto';
+import type { Json, NodeId } from '#contract';
+import type { Operation } from '../../engine/checkers/consistency/history.ts';
+import type { RegisterInput } from '../../engine/checkers/consistency/models.ts';
+import type { KeyValueStore } from '../../grading/course/deployment.ts';
+import type { Links } from '../links.ts';
+
+export type Input = RegisterInput & { readonly key: string };
+
+/** The value for a `get`, whether a `cas` swapped, and true for other writes. Undefined: the outcome is unknown. */
+export type Outcome = string | boolean | undefined;
+
+/** From a command's arrival to its answer. Jedis gives up after 2 s, and redis-py and go-redis resend after 5 s. */
+export const DEADLINE_MS = 1500;
+/** How long a server has to answer before the next one is asked. */
+const ATTEMPT_MS = 300;
+/** The wait before the next attempt, while no leader is known. */
+const BACKOFF_MS = 10;
+
+/** In ms. Unlike `performance.now()`, it is the same in all processes of a machine, so histories can be merged. */
+export const machineTime = (): number => Number(process.hrtime.bigint() / 1000n) / 1000;
+
+type Network = Pick<Links, 'ids' | 'request' | 'on'>;
+
+export class Sessions {
+  /** If set, every operation is added to it, with times from `machineTime()`. */
+  history: Operation<Input>[] | undefined;
+  /** How many operations have been answered. */
+  answered = 0;
+  readonly links: Network;
+  readonly store: KeyValueStore;
+  /** The server that answered last. */
+  leader: NodeId;
+  private readonly all = new Map<string, Session>();
+  private readonly idle: Session[] = [];
+  /** The store remembers the names of earlier gateways, and would drop writes under those names as duplicates. */
+  private readonly prefix = randomBytes(6).toString('base64url');
+
+  constructor(links: Network, store: KeyValueStore) {
+    this.links = links;
+    this.store = store;
+    this.leader = links.ids[0] ?? '';
+    links.on('output', (node, output) => {
+      const reply = store.reply(output);
+      if (reply !== undefined) this.all.get(reply.client)?.receive(node, reply);
+    });
+    links.on('closed', (node) => {
+      for (const session of this.all.values()) session.lose(node);
+    });
+  }
+
+  /** Sessions never expire in the store, and `redis-cli` connects once per command, so they come from a pool. */
+  take(): Session {
+    const session = this.idle.pop() ?? new Session(this, `${this.prefix}.${this.all.size + 1}`);
+    this.all.set(session.name, session);
+    session.server = this.leader;
+    return session;
+  }
+
+  /** The session must have no operation in progress. */
+  giveBack(session: Session): void {
+    this.idle.push(session);
+  }
+}
+
+interface Pending {
+  readonly request: Json;
+  readonly deadline: number;
+  readonly asked: NodeId[];
+  readonly finish: (result: string | undefined) => void;
+}
+
+export class Session {
+  readonly name: string;
+  /** The server that it asks next. */
+  server: NodeId = '';
+  private readonly pool: Sessions;
+  private seq = 0;
+  private pending: Pending | undefined;
+  private timer: NodeJS.Timeout | undefined;
+
+  constructor(pool: Sessions, name: string) {
+    this.pool = pool;
+    this.name = name;
+  }
+
+  /** One at a time. `deadline` is a time from `performance.now()`. Never rejects. */
+  async execute(input: Input, deadline = performance.now() + DEADLINE_MS): Promise<Outcome> {
+    const { pool, name } = this;
+    const { history } = pool;
+    const operation = { client: name, input, asked: history === undefined ? 0 : machineTime() };
+    const place = (history?.push(operation) ?? 0) - 1;
+    const result = await new Promise<string | undefined>((finish) => {
+      this.pending = { request: pool.store.request(name, ++this.seq, input), deadline, asked: [], finish };
+      this.attempt(this.pending);
+    });
+    if (result === undefined) return undefined; // it may still take effect, so it never ends in the history
+    const output = input.kind === 'get' ? result : input.kind !== 'cas' || result === pool.store.swapped;
+    if (history !== undefined) history[place] = { ...operation, answer: { at: machineTime(), output } };
+    pool.answered++;
+    return output;
+  }
+
+  receive(node: NodeId, reply: NonNullable<ReturnType<KeyValueStore['reply']>>): void {
+    const { pending } = this;
+    if (pending === undefined || reply.seq !== this.seq || !pending.asked.includes(node)) return;
+    if ('result' in reply) {
+      this.server = this.pool.leader = node;
+      return this.finish(pending, reply.result);
+    }
+    if (node !== this.server) return;
+    // Each hint is followed only once, or a minority that still believes in its old leader would trap the session.
+    // Nor is it followed to a dead leader: the session would ask the others without a pause, and slow their election.
+    const { retryAt } = reply;
+    if (retryAt === null || pending.asked.includes(retryAt) || !this.ask(pending, retryAt))
+      this.retry(pending, BACKOFF_MS);
+  }
+
+  /** The connection to this node has closed. */
+  lose(node: NodeId): void {
+    if (this.pending !== undefined && node === this.server) this.retry(this.pending, 0);
+  }
+
+  /** Asks this server, or else the next one that is connected. */
+  private attempt(pending: Pending, server = this.server): void {
+    const { ids } = this.pool.links;
+    const first = ids.indexOf(server);
+    for (let step = 0; step < ids.length; step++)
+      if (this.ask(pending, ids[(first + step) % ids.length] ?? server)) return;
+    this.retry(pending, BACKOFF_MS);
+  }
+
+  /** Returns false if the server is not connected. */
+  private ask(pending: Pending, server: NodeId): boolean {
+    if (!this.pool.links.request(server, pending.request)) return false;
+    this.server = server;
+    pending.asked.push(server);
+    this.retry(pending, ATTEMPT_MS);
+    return true;
+  }
+
+  /** Asks the next server after `ms`, unless the deadline comes first. */
+  private retry(pending: Pending, ms: number): void {
+    const { ids } = this.pool.links;
+    const left = pending.deadline - performance.now();
+    const next = () => {
+      if (performance.now() >= pending.deadline) return this.finish(pending, undefined);
+      if (left <= ms) return this.retry(pending, ms); // the timer was early
+      this.attempt(pending, ids[(ids.indexOf(this.server) + 1) % ids.length]);
+    };
+    clearTimeout(this.timer);
+    this.timer = setTimeout(next, Math.max(0, Math.min(ms, left)));
+  }
+
+  private finish(pending: Pending, result: string | undefined): void {
+    clearTimeout(this.timer);
+    this.pending = undefined;
+    pending.finish(result);
+  }
+}

@@ -1,0 +1,200 @@
+import * as fs from 'node:fs';
+import { join } from 'node:path';
+import { beforeEach, expect, test, vi } from 'vitest';
+import type { StoredWrite } from '../../engine/simulator/standalone.ts';
+import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
+import { dropUnsynced, noMetadata, positionFileOf, replay, UnusableLog, Wal } from './wal.ts';
+
+/** The calls that write, in order. */
+const calls = vi.hoisted((): string[] => []);
+vi.mock('node:fs', async (original) => {
+  const real = await original<typeof fs>();
+  const recorded =
+    (name: string, call: (...args: never[]) => unknown) =>
+    (...args: never[]) => {
+      calls.push(name);
+      return call(...args);
+    };
+  const writeSync = recorded('write', real.writeSync);
+  const renameSync = recorded('rename', real.renameSync);
+  const [fsyncSync, fdatasyncSync] = [real.fsyncSync, real.fdatasyncSync].map((call) => recorded('sync', call));
+  return { ...real, fsyncSync, fdatasyncSync, writeSync, renameSync };
+});
+
+const path = join(makeTempFolder(), 's1.wal');
+const identity = { node: 's1', owner: 'a cluster' };
+const open = (checkpoint: () => StoredWrite[]) => new Wal(path, identity, noMetadata, checkpoint);
+const set = (key: string, value = 'v'): StoredWrite => ({ kind: 'set', key, value });
+
+function contents(): StoredWrite[] {
+  const restored: StoredWrite[] = [];
+  replay(path, identity, (write) => restored.push(write));
+  return restored;
+}
+
+function unpadded(): Buffer {
+  const bytes = fs.readFileSync(path);
+  return bytes.subarray(0, bytes.findLastIndex((byte) => byte !== 0) + 1);
+}
+
+/** a and b are durable, and c and d are not. Returns the file, and the length of its synced part. */
+function written(): { bytes: Buffer; synced: number } {
+  const wal = open(() => []);
+  for (const key of 'ab') wal.append([set(key)], true);
+  const synced = unpadded().length;
+  for (const key of 'cd') wal.append([set(key)], false);
+  wal.close();
+  return { bytes: unpadded(), synced };
+}
+
+const flipped = (bytes: Buffer, at: number) => bytes.map((byte, place) => (place === at ? byte ^ 4 : byte));
+
+beforeEach(() => {
+  for (const file of [path, positionFileOf(path)]) fs.rmSync(file, { force: true });
+});
+
+test('a new log is synced before and after it gets its name, and a durable write before it is marked', () => {
+  const ofFolder = process.platform === 'win32' ? [] : ['sync'];
+  calls.length = 0;
+  const wal = open(() => []);
+  expect(calls.splice(0)).toEqual(['write', 'write', 'write', 'sync', 'rename', ...ofFolder, 'write']);
+  wal.append([set('a')], false);
+  expect(calls.splice(0)).toEqual(['write']);
+  wal.append([set('b')], true); // it pads the file
+  calls.length = 0;
+  wal.append([set('c')], true);
+  expect(calls.splice(0)).toEqual(['write', 'sync', 'write', 'write']);
+  wal.close();
+});
+
+test('unsynced writes survive kill -9, and a restart syncs them before it uses them', () => {
+  written();
+  expect(contents()).toEqual([...'abcd'].map((key) => set(key)));
+  open(contents).close();
+  dropUnsynced(path);
+  expect(contents()).toHaveLength(4);
+});
+
+test('a power failure loses them and leaves a torn tail, and the log goes on from there', () => {
+  written();
+  dropUnsynced(path);
+  expect(replay(path, identity, () => {}).isTorn).toBe(true);
+  const wal = open(contents);
+  wal.append([set('e')], true);
+  wal.close();
+  expect(contents()).toEqual([set('a'), set('b'), set('e')]);
+});
+
+test('whatever happens to the unsynced tail, a prefix with every synced write remains', () => {
+  const { bytes, synced } = written();
+  for (let at = synced; at < bytes.length; at++) {
+    const wanted = [...(at < (synced + bytes.length) / 2 ? 'ab' : 'abc')].map((key) => set(key));
+    for (const torn of [bytes.subarray(0, at), flipped(bytes, at), Buffer.from(bytes).fill(0, at)]) {
+      fs.writeFileSync(path, torn);
+      expect(contents()).toEqual(wanted);
+    }
+  }
+});
+
+test('a flipped bit in any synced record, even the last, is refused', () => {
+  const { bytes, synced } = written();
+  const lastMarker = synced - 12;
+  for (let at = 0; at < lastMarker; at++) {
+    const damaged = flipped(bytes.subarray(0, synced), at);
+    fs.writeFileSync(path, damaged);
+    expect(contents).toThrow(UnusableLog);
+  }
+});
+
+test.each([0, 100])('a file of %d zeros is not mistaken for a new log', (length) => {
+  fs.writeFileSync(path, Buffer.alloc(length));
+  expect(contents).toThrow(`s1.wal is damaged at byte 0 of ${length}`);
+});
+
+test('compaction bounds the file, and keeps the latest value', () => {
+  let latest = set('k');
+  const wal = open(() => [latest]);
+  for (let n = 0; n < 100; n++) {
+    latest = set('k', `${n}`.padEnd(200_000));
+    wal.append([latest], true);
+    expect(fs.statSync(path).size).toBeLessThan(4.5e6 + (256 << 10)); // with its padding
+    if (n % 11 === 0) expect(fs.readFileSync(path).includes(`"${n} `)).toBe(true);
+  }
+  wal.close();
+  expect(contents().at(-1)).toEqual(latest);
+});
+
+test('a log that is cut anywhere before the end of its last synced record is refused', () => {
+  const { bytes, synced } = written();
+  for (let length = 0; length < synced - 12; length++) {
+    fs.writeFileSync(path, bytes.subarray(0, length));
+    expect(contents).toThrow(UnusableLog);
+  }
+  // A power failure can lose the last marker, which is not synced.
+  fs.writeFileSync(path, bytes.subarray(0, synced - 12));
+  expect(contents()).toEqual([set('a'), set('b')]);
+});
+
+test('a log says whose it is', () => {
+  written();
+  expect(() => replay(path, { ...identity, node: 's2' }, () => {})).toThrow(/is the log of s1/);
+  expect(() => replay(path, { ...identity, owner: 'another' }, () => {})).toThrow(/another cluster: a cluster/);
+});
+
+test('a log contains its earlier positions and those of its peers after restarts, but an older copy does not', () => {
+  const reopen = () =>
+    new Wal(
+      path,
+      identity,
+      replay(path, identity, () => {}),
+      contents,
+    );
+  const first = open(() => []);
+  first.remember('s2', { boot: 'b', nth: 1, records: 7 });
+  first.append([], false);
+  const copy = fs.readFileSync(path);
+  first.append([set('a')], true);
+  first.close();
+  reopen().close();
+  const third = reopen();
+  expect([third.contains(first.synced), third.positionOf('s2')]).toEqual([true, { boot: 'b', nth: 1, records: 7 }]);
+  third.close();
+
+  fs.writeFileSync(path, copy);
+  expect(reopen).toThrow(/lacks writes that s1 had synced/);
+  fs.rmSync(positionFileOf(path));
+  const stale = reopen();
+  // Writing more does not make up for what is missing.
+  for (const key of 'xyz') stale.append([set(key)], true);
+  expect([stale.contains(first.synced), stale.contains(third.synced)]).toEqual([false, false]);
+  stale.require(first.synced);
+  stale.close();
+  expect(reopen).toThrow(/lacks writes/);
+});
+
+test('a replacement stands for the boots up to the last one that was known, and for no later one', () => {
+  const wal = new Wal(path, identity, { ...noMetadata, replaced: 2 }, () => []);
+  expect([1, 2, 3].map((nth) => wal.contains({ boot: 'b', nth, records: 9 }))).toEqual([true, true, false]);
+  wal.close();
+});
+
+test.skipIf(process.platform === 'win32').for([
+  ['deleted', () => fs.rmSync(path)],
+  ['moved', () => fs.renameSync(path, `${path}.bak`)],
+  ['cut', () => fs.truncateSync(path, 20)],
+  ['overwritten by an older copy', () => fs.copyFileSync(`${path}.older`, path)],
+  ['replaced', () => fs.renameSync(copied(), path)],
+] as const)('no write is acknowledged once the log has been %s', ([, slip]) => {
+  const wal = open(() => []);
+  wal.append([set('a')], true);
+  fs.copyFileSync(path, `${path}.older`);
+  wal.append([set('b')], true);
+  slip();
+  expect(() => wal.append([set('a')], true)).toThrow(/while it was in use/);
+  wal.close();
+});
+
+function copied(): string {
+  fs.copyFileSync(path, `${path}.copy`);
+  return `${path}.copy`;
+}

@@ -1,0 +1,130 @@
+/** Lab 08 on real processes, behind real clients with their default options. */
+import { createCluster, createSentinel } from '@redis/client';
+import { Cluster, Redis } from 'ioredis';
+import { expect, onTestFinished, test } from 'vitest';
+import { eventually } from '#dev/real-cluster';
+import { redisCli, redisPipe } from '#dev/redis';
+import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
+import { start } from '../commands.fixture.ts';
+import { callRedis } from './call.ts';
+
+const host = '127.0.0.1';
+const ignore = () => {};
+
+interface Client {
+  set(key: string, value: string): Promise<unknown>;
+  get(key: string): Promise<unknown>;
+}
+
+/** During a failover, a client may report errors. */
+const write = (client: Client, key: string, value: string) =>
+  eventually(async () => (await client.set(key, value).catch(ignore)) === 'OK');
+const read = (client: Client, key: string, value: string) =>
+  eventually(async () => (await client.get(key).catch(ignore)) === value);
+
+/** Resolves once that many replicas have everything that the master on this port has. It must own the key "bar". */
+const replicated = (port: number, replicas: number) =>
+  eventually(async () => (await callRedis(port, ['SET', '{bar}', ''], ['WAIT', `${replicas}`, '100'])) === replicas);
+
+/** `program`: the flags that name it. */
+export function testRedis(program: string): void {
+  const startPart = (part: string) => start(makeTempFolder(), `cluster 08 ${program} --part ${part} --data d`);
+
+  test(`${program}: redis-cli replicates, waits and fails over by hand`, async () => {
+    const cluster = await startPart('A');
+    const a = cluster.port;
+    const b = cluster.port + 1;
+    const c = cluster.port + 2;
+    const commands = Array.from({ length: 10_000 }, (_, n) => `SET key${n} é${n}\r\n`);
+    expect(await redisPipe(a, `${commands.join('')}WAIT 2 0\r\n`)).toMatch('errors: 0, replies: 10001');
+    expect([await redisCli(b, 'GET', 'key9999'), await redisCli(c, 'DBSIZE')]).toEqual(['é9999', '10000']);
+    expect(await redisCli(b, 'SET', 'k', 'v')).toMatch(/^READONLY/);
+    expect(await redisCli(b, 'REPLICAOF', host, '1')).toMatch(/^ERR give NO ONE/);
+    await cluster.ask('kill master', /Killed a/);
+    await cluster.ask('b REPLICAOF NO ONE', /b is now a master/);
+    expect(await redisCli(c, 'REPLICAOF', host, `${b}`)).toBe('OK');
+    await cluster.ask('b SET k v', /"OK"/);
+    await eventually(async () => (await redisCli(c, 'GET', 'k')) === 'v');
+    await cluster.ask('restart a', /Restarted/);
+    expect(await redisCli(a, 'ROLE')).toMatch(/^master/); // nobody has told it about b
+  });
+
+  test(`${program}: Sentinel clients find the master, and follow it through a partition and a kill`, async () => {
+    const cluster = await startPart('B');
+    const name = 'mymaster';
+    const sentinels = [3, 4, 5].map((place) => ({ host, port: cluster.port + place }));
+    const io = new Redis({ name, sentinels }).on('error', ignore);
+    const node = await createSentinel({ name, sentinelRootNodes: sentinels }).on('error', ignore).connect();
+    onTestFinished(async () => {
+      io.disconnect();
+      await node.destroy();
+    });
+    const masterPort = async () =>
+      Number((await redisCli(cluster.port + 3, 'SENTINEL', 'get-master-addr-by-name', name)).split('\n')[1]);
+    const writeEverywhere = async (value: string) => {
+      for (const [key, client] of Object.entries({ io, node }))
+        await eventually(async () => {
+          await write(client, key, value);
+          return (await redisCli(await masterPort(), 'GET', key)) === value;
+        });
+    };
+    expect(await redisCli(cluster.port + 1, 'REPLICAOF', host, `${cluster.port + 3}`)).toMatch(/^ERR/);
+    await io.set('kept', 'yes');
+    expect(await io.wait(2, 0)).toBe(2);
+    await writeEverywhere('first');
+
+    const [, second] = await cluster.ask('partition a', /(\w) is now a master/);
+    await eventually(async () => (await masterPort()) !== cluster.port);
+    await cluster.ask('heal', /a is now a replica/);
+    await writeEverywhere('second');
+    await replicated(await masterPort(), 2);
+    await cluster.ask(`kill ${second}`, /is now a master/);
+    await writeEverywhere('third');
+    for (const client of [io, node]) await read(client, 'kept', 'yes');
+  });
+
+  test(`${program}: Cluster clients follow redirections, and survive a failover`, async () => {
+    const cluster = await startPart('C');
+    const { port } = cluster;
+    const io = new Cluster([{ host, port }]).on('error', ignore);
+    const node = await createCluster({ rootNodes: [{ socket: { host, port } }] })
+      .on('error', ignore)
+      .connect();
+    onTestFinished(() => {
+      io.disconnect();
+      node.destroy();
+    });
+    const cli: Client = {
+      set: (key, value) => redisCli(port + 2, '-c', 'SET', key, value),
+      get: (key) => redisCli(port + 2, '-c', 'GET', key),
+    };
+    // Real Redis gives these keys the slots 5061, 9189, 12182, 10180 and 5061.
+    const keys = ['bar', 'key1', 'foo', 'é', '{bar}x'];
+    const writeAll = async (value: string) => {
+      for (const [writer, reader] of [
+        [io, node],
+        [node, cli],
+        [cli, io],
+      ] as const)
+        for (const key of keys) {
+          await write(writer, key, value);
+          await read(reader, key, value);
+        }
+    };
+    await write(cli, '{bar}kept', 'yes');
+    await writeAll('first');
+    expect(await redisCli(port, 'GET', 'foo')).toBe(`MOVED 12182 ${host}:${port + 4}`);
+    expect(await redisCli(port, 'CLUSTER', 'NODES')).toMatch(
+      /myself,master .* 0-5460\n.* 5461-10922\n.* 10923-16383\n/s,
+    );
+
+    await replicated(port, 1);
+    await cluster.ask('kill a1', /a2 is now a master/);
+    await writeAll('second');
+    await read(io, '{bar}kept', 'yes');
+    await cluster.ask('restart a1', /a1 is now a replica of a2/);
+    await replicated(port + 1, 1);
+    await cluster.ask('a1 CLUSTER FAILOVER TAKEOVER', /a2 is now a replica of a1/);
+    await writeAll('third');
+  });
+}

@@ -1,0 +1,80 @@
+/** The documentation says what the code does. `npx vitest run docs.test -u` rewrites the generated files. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Command } from 'commander';
+import { describe, expect, test } from 'vitest';
+import { fakeContext } from '../../cli/fakes.fixture.ts';
+import { commandsOf } from '../../cli/main.ts';
+import { gradeLocally } from '../../grading/judge/workers/grade-locally.ts';
+import { readProgram } from '../../grading/loader/read-program.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
+import { svgFile } from '../../web/page/pages.ts';
+
+const read = (path: string) => readFileSync(join(courseRoot, path), 'utf8');
+const docs = (name: string) => join(courseRoot, 'grader/docs', name);
+
+test('the command reference is the help of the CLI', async () => {
+  const sectionOf = (command: Command, name = command.name()): string => {
+    const help = command.configureHelp({ helpWidth: 100 }).helpInformation();
+    const inner = command.commands.map((it) => sectionOf(it, `${name} ${it.name()}`));
+    return [`### ${name}\n\n\`\`\`text\n${help}\`\`\`\n`, ...inner].join('\n');
+  };
+  const visibleIn = async (isStudentCopy: boolean) =>
+    (await commandsOf(fakeContext({ isStudentCopy }))).filter((it) =>
+      it.parent?.createHelp().visibleCommands(it.parent).includes(it),
+    );
+  const teachers = await visibleIn(false);
+  const students = await visibleIn(true);
+  const isIn = (commands: readonly Command[]) => (one: Command) =>
+    commands.some((it) => it.name() === one.name() && it.description() === one.description());
+  const chapters = {
+    'For everyone': teachers.filter(isIn(students)),
+    'Only in the student copy': students.filter((it) => !isIn(teachers)(it)),
+    'Only for teachers': teachers.filter((it) => !isIn(students)(it)),
+  };
+  const page = [
+    '# Command reference\n\n<!-- Generated from the CLI by `npx vitest run docs.test -u`. Do not edit. -->\n',
+    'Run each command as `npx lockstep COMMAND`. `npx lockstep help COMMAND` prints the same text.\n',
+    ...Object.entries(chapters).flatMap(([title, commands]) => [
+      `## ${title}\n`,
+      ...commands.map((it) => sectionOf(it)),
+    ]),
+  ];
+  await expect(page.join('\n')).toMatchFileSnapshot(docs('commands.md'));
+});
+
+describe('the README', () => {
+  const readme = read('README.md');
+
+  test('has at most 700 words', () => {
+    expect(readme.trim().split(/\s+/).length).toBeLessThanOrEqual(700);
+  });
+
+  test('shows the counterexample that its node really gets', async () => {
+    const lab = '00-warm-up';
+    const node = `import { Node } from '#contract';\n${/```ts\n(.*?)```/s.exec(readme)?.[1]}`;
+    const solution = readProgram(lab, { kind: 'solution' });
+    const program = { ...solution, files: new Map(solution.files).set('client.ts', node) };
+    const outcome = await gradeLocally({ lab, program, test: 'lossy-storm' });
+    const shown = outcome.kind === 'graded' ? outcome.report.failures[0]?.counterexample : undefined;
+    if (!shown) throw new Error("The README's node gets no counterexample.");
+    expect(readme).toContain(`**Rule:** ${shown.rule}\n>\n> **Violation:** ${shown.because}`);
+    const run = { ...shown, marks: shown.facts.map(({ event }) => event) };
+    await expect(await svgFile(run, shown.because)).toMatchFileSnapshot(docs('counterexample.svg'));
+  });
+
+  test('quotes the totals of the blind trials', () => {
+    const figure = /\*\*\d+ of \d+\*\*/g;
+    const rows = read('solutions/README.md').match(/^\| all \|.*/gm) ?? [];
+    expect(readme.match(figure)).toEqual(rows.flatMap((row) => row.match(figure)));
+  });
+});
+
+test('the architecture page names functions that are in the files it links to', () => {
+  const rows = [...read('grader/docs/architecture.md').matchAll(/\]\(\.\.\/(\S+?)\).* \| `(?:\w+\.)?(\w+)` \|$/gm)];
+  const missing = rows.filter(
+    ([, file, name]) => !new RegExp(`(function\\*?|const|private) ${name}\\b`).test(read(`grader/${file}`)),
+  );
+  expect(missing.map(([row]) => row)).toEqual([]);
+  expect(rows.length).toBeGreaterThan(5);
+});

@@ -1,0 +1,221 @@
+/** A lab's page on the published site, as a student who has only a browser uses it. */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import type { Browser, BrowserContext, Page } from 'playwright-core';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { barriers } from '#dev/axe';
+import { launchChromium } from '#dev/chromium';
+import { started } from '#dev/commands';
+import { chooseInMenu, downloadFromMenu, handInFiles, openFiles, serveFiles } from '#dev/lab-site';
+import { loadSuite } from '../../grading/loader/load-suite.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
+import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
+import { type Edition, Publisher } from '../../teacher/site/publisher.ts';
+
+const LAB = '00-warm-up';
+const labs = [LAB, '05-raft-election', '06-raft-replication', '07-raft-membership'];
+const edition: Edition = { readers: 'students', day: '2027-01-01', labs, editor: 'all-tests' };
+const publisher = new Publisher(courseRoot);
+const built = await publisher.build(edition);
+const files = new Map(built.files);
+const site = await serveFiles(files);
+const solution = handInFiles(LAB, { kind: 'solution' });
+const withLine = (line: string) => solution['client.ts']?.replace('this.waiting.add(', `${line} $&`) ?? '';
+
+let browser: Browser;
+beforeAll(async () => {
+  browser = await launchChromium();
+});
+afterAll(async () => {
+  await browser?.close();
+  site.close();
+});
+
+/** A new browser, unless `context` is given. The test fails if a script throws, or the page asks another host. */
+async function visit(lab = LAB, context?: BrowserContext) {
+  const own =
+    context ?? (await browser.newContext({ viewport: { width: 1366, height: 700 }, reducedMotion: 'reduce' }));
+  own.setDefaultTimeout(0); // the test's own timeout is enough
+  const page = await own.newPage();
+  const loaded: string[] = [];
+  const errors: string[] = [];
+  page.on('request', (request) => /^http/.test(request.url()) && loaded.push(request.url()));
+  page.on('pageerror', ({ message }) => errors.push(message));
+  onTestFinished(async () => {
+    if (context === undefined) await own.close();
+    expect([errors, loaded.filter((url) => !url.startsWith(site.address))]).toEqual([[], []]);
+  });
+  await page.goto(`${site.address}labs/${lab}.html`);
+  await page.locator('.cm-content').waitFor();
+  return { page, loaded, context: own };
+}
+
+const status = (page: Page) => page.locator('.status [role=status]');
+const shows = (page: Page, text: string) => page.locator('.cm-line', { hasText: text }).first().waitFor();
+const ticks = (page: Page) => page.locator('strong:has([data-state=done])').allTextContents();
+
+/** Grades by keyboard, and returns the status line. */
+async function grade(page: Page): Promise<string> {
+  await page.keyboard.press('Control+s');
+  await page.locator('.status [role=status]:not([data-standing=busy])').waitFor();
+  return (await status(page).textContent()) ?? '';
+}
+
+async function typeOver(page: Page, line: string, text: string): Promise<void> {
+  await page.locator('.cm-line', { hasText: line }).click();
+  for (const key of ['End', 'Shift+Home']) await page.keyboard.press(key);
+  await page.keyboard.type(text);
+}
+
+test('a student finishes lab 00, reloading midway, and `class` gives the zip the same points', {
+  timeout: 300_000,
+}, async () => {
+  const { page } = await visit();
+  expect(await barriers(page)).toEqual([]);
+  await typeOver(page, 'todo("A1', 'this.outp');
+  await page.getByRole('option', { name: 'output' }).waitFor();
+  await page.keyboard.type("ut({ type: 'answered', id: message.id, ticket: message.tiket });");
+  expect(await page.locator('.cm-lintRange-error', { hasText: /^tiket$/ }).textContent()).toBe('tiket');
+  expect(await grade(page)).toContain('output.ticket is missing');
+  await page.getByText('Fix this type error first').waitFor();
+  await typeOver(page, 'tiket', "this.output({ type: 'answered', id: message.id, ticket: message.ticket });");
+  expect(await grade(page)).toContain('Next: B1');
+  await page.getByRole('link', { name: 'Open the lesson' }).click();
+  expect(await page.locator('.lesson').isVisible()).toBe(true);
+
+  await page.reload();
+  await shows(page, 'message.ticket');
+  expect([await ticks(page), await status(page).getAttribute('data-standing')]).toEqual([
+    ['Report the answer (A1).'],
+    'todo',
+  ]);
+  await page.getByRole('button', { name: 'npx lockstep grade 00 --test lost-ask' }).click();
+  await page.getByText('cover only the test lost-ask').waitFor();
+
+  await openFiles(page, {
+    'client.ts': solution['client.ts']?.replace('if (!this.waiting.delete(id)) return;', '') ?? '',
+  });
+  expect(await grade(page)).toContain('c1 reported both answers to q1');
+  await page.getByRole('button', { name: 'Step through the run' }).click();
+  await page.locator('#pane-run').getByText('override on').first().waitFor();
+  expect(await barriers(page)).toEqual([]);
+  await page.getByRole('button', { name: 'Continue in the playground' }).click();
+  await page.locator('.playground').getByText('This is the schedule of the test').waitFor();
+  expect(await barriers(page)).toEqual([]);
+
+  await page.getByRole('tab', { name: 'Code' }).click();
+  await page.getByRole('button', { name: 'Add a file' }).click();
+  await page.keyboard.type('util\nexport const one = 1;');
+  await openFiles(page, {
+    ...solution,
+    'client.ts': `import { one } from './util.ts';\n${withLine('if (!one) return;')}`,
+  });
+  expect(await grade(page)).toContain('No test failed. 100 of 100 points, and 20 of 20 bonus points');
+  expect(await ticks(page)).toHaveLength(6);
+
+  const zip = await downloadFromMenu(page, 'Download a zip');
+  const folder = makeTempFolder();
+  mkdirSync(join(folder, 'uploads'));
+  writeFileSync(join(folder, 'uploads/ada.zip'), zip);
+  await started(courseRoot, ['class', '00', 'uploads', '--out', 'results'], [], folder).ended;
+  const report = JSON.parse(readFileSync(join(folder, 'results/feedback/ada/report.json'), 'utf8'));
+  expect(report).toMatchObject({ points: 100, bonus: 20 });
+
+  const { page: elsewhere } = await visit();
+  await openFiles(elsewhere, { 'work.zip': zip });
+  expect(await grade(elsewhere)).toContain('100 of 100 points');
+});
+
+test('the first verdict takes at most 4.5 MB, even in the lab with the most tests', async () => {
+  const { page, loaded } = await visit('07-raft-membership');
+  expect(await grade(page)).toContain('Next:');
+  const sizeOf = (url: string) => {
+    const content = files.get(url.slice(site.address.length).replace(/\?.*/, '')) ?? '';
+    return Math.min(content.length, gzipSync(content).length);
+  };
+  expect(loaded.reduce((sum, url) => sum + sizeOf(url), 0)).toBeLessThanOrEqual(4_500_000);
+});
+
+test('work survives a second tab, a reset and full storage, and goes on to the next lab', async () => {
+  const { page, context } = await visit('05-raft-election');
+  const { page: other } = await visit('05-raft-election', context);
+  await typeOver(page, "'#contract'", '// first tab');
+  await typeOver(other, 'first tab', '// both tabs');
+  await shows(page, 'both tabs');
+  await chooseInMenu(page, 'Reset server.ts');
+  await shows(other, '#contract');
+  await chooseInMenu(other, /From before you reset server.ts/);
+  await shows(page, 'both tabs');
+
+  const { page: next } = await visit('06-raft-replication', context);
+  await next.getByText('starts from your code for lab 05').waitFor();
+  await shows(next, 'both tabs');
+
+  await page.evaluate(() => {
+    for (let size = 2 ** 23, n = 0; size >= 1; n++)
+      try {
+        localStorage.setItem(`filler ${n}`, 'x'.repeat(size));
+      } catch {
+        size /= 2;
+      }
+  });
+  await typeOver(page, 'both tabs', `// ${'no room '.repeat(8)}`);
+  await page.getByText('will be lost when you close this tab').waitFor();
+  expect(await barriers(page)).toEqual([]);
+  page.on('dialog', (dialog) => dialog.accept());
+  await page.reload();
+  await shows(page, 'no room');
+});
+
+test('a program that hangs is terminated, and one that crashes the tab does not run again by itself', async () => {
+  const { page, context } = await visit();
+  await openFiles(page, { 'client.ts': withLine("/^(a+)+$/.test('a'.repeat(60) + '!');") });
+  expect(await grade(page)).toContain('Your program stopped responding');
+
+  await page.keyboard.press('Control+s');
+  await page.locator('.status progress').waitFor();
+  await Promise.all([page.waitForEvent('crash'), page.goto('chrome://crash').catch(() => {})]);
+  const { page: again } = await visit(LAB, context);
+  await again.getByText('The last grading did not finish').waitFor();
+  await shows(again, '(a+)+');
+  expect(await status(again).textContent()).not.toContain('Grading');
+  await openFiles(again, solution);
+  expect(await grade(again)).toContain('No test failed');
+});
+
+test('the page believes nothing malformed from a worker, and runs no script but its own', async () => {
+  const path = `assets/labs/${LAB}/judge.js`;
+  onTestFinished(() => void files.set(path, built.files.get(path) ?? ''));
+  files.set(
+    path,
+    "onmessage = () => postMessage({ kind: 'done', reply: { engineNotes: [], report: { points: '<b>' } } })",
+  );
+  const { page } = await visit();
+  expect(await grade(page)).toContain('malformed');
+  await expect(page.addScriptTag({ content: 'document.title = "changed"' })).rejects.toThrow('Content Security Policy');
+});
+
+test('the site has no solution and no unreleased lab, and hidden tests only if the teacher allows them', async () => {
+  const textOf = (all: typeof built.files) => [...all.values()].filter((it) => typeof it === 'string').join();
+  const [hidden] = (await loadSuite(LAB)).hidden;
+  const siteWith = async (editor: Edition['editor']) =>
+    (await publisher.build({ ...edition, labs: [LAB], editor })).files;
+  const onlyPublic = await siteWith('public-tests');
+  const withoutEditor = await siteWith('none');
+  const hasHidden = (all: typeof built.files) => textOf(all).includes(hidden?.title ?? '');
+  expect([built.files, onlyPublic, withoutEditor].map(hasHidden)).toEqual([true, false, false]);
+  expect(textOf(built.files)).not.toContain('no answer yet'); // what the solution's client prints
+  expect(textOf(built.files)).not.toContain(courseRoot);
+  expect([...built.files.keys()].filter((path) => /^(assets\/)?labs\/0[1-489]/.test(path))).toEqual([]);
+  expect([...withoutEditor.keys()].filter((path) => /assets\/editor|judge\.js/.test(path))).toEqual([]);
+
+  for (const [path, content] of onlyPublic) files.set(path, content);
+  onTestFinished(() => {
+    for (const [path, content] of built.files) files.set(path, content);
+  });
+  const { page } = await visit();
+  await page.getByText('only the public tests').waitFor();
+  await openFiles(page, solution);
+  expect(await grade(page)).toContain('No test failed');
+});

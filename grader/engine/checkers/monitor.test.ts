@@ -1,0 +1,84 @@
+import { expect, test } from 'vitest';
+import { toMicros } from '../base/time.ts';
+import type { JsonTypes } from '../trace/facts.ts';
+import { Folds } from './folds.ts';
+import { type Handler, monitored } from './monitor.ts';
+import { NodeMonitor } from './node-monitor.ts';
+import { contextOf, Violation } from './property.ts';
+
+const about = { class: 'safety', rule: '', source: '', cause: '', goal: '' } as const;
+const at = (ms: number, node = 'a') => ({ ref: ms, at: toMicros(ms), node });
+const handled = (ms: number, node = 'a') => ({
+  ...at(ms, node),
+  place: 0,
+  began: toMicros(0),
+  from: null,
+  message: null,
+  sends: [],
+  before: ms === 0 ? null : 1,
+  after: 1,
+});
+
+test.for([true, false])(
+  'a monitor sees each fact once, and each rule gets its own violation (batches: %s)',
+  (toTheEnd) => {
+    const rules = monitored(
+      (_, findings) => {
+        let count = 0;
+        return {
+          handled({ ref }) {
+            if (++count >= 2500) findings.violated('early', new Violation('', ref, ref));
+            if (count >= 4500) findings.violated('late', new Violation('', ref, ref));
+            findings.violated('unused', new Violation('', ref, ref));
+            findings.exercised('kept');
+          },
+          crashed() {},
+          resumed() {},
+        };
+      },
+      { early: about, late: about, kept: about, idle: about, unused: about },
+    );
+    // The second run must not inherit the first one's monitor.
+    for (let run = 0; run < 2; run++) {
+      const folds = new Folds([rules.early, rules.kept, rules.late, rules.idle], contextOf([]), toTheEnd);
+      for (let ms = 1; ms <= 5000; ms++) if (folds.fact('handled', handled(ms))) break;
+      expect(folds.violated.map((it) => `${it.property.id} ${it.found}`)).toEqual(
+        toTheEnd ? ['early 2500', 'late 4500'] : ['early 2500'],
+      );
+      expect([folds.reached(rules.kept), folds.reached(rules.idle)]).toEqual([true, false]);
+    }
+  },
+);
+
+test('a handler has only its own effects, even if it overlaps with another or is interrupted', () => {
+  const seen: string[] = [];
+  const note = ({ node }: { node: string }, { request, sends }: Handler) =>
+    void seen.push(`${node} ${request} ${sends.length}`);
+  const { rule } = monitored(() => ({ handled: note, crashed: note, resumed() {} }), { rule: about });
+  const folds = new Folds([rule], contextOf([]));
+  folds.fact('request', { ...at(1), request: 'go' });
+  folds.fact('send', { ...at(1), to: 'b', message: 0 });
+  folds.fact('handled', handled(2, 'b'));
+  folds.fact('crash', at(3));
+  folds.fact('handled', handled(4));
+  expect(seen).toEqual(['b null 0', 'a go 1', 'a null 0']);
+});
+
+test('a pause restarts a deadline, and keeps old information valid for one period', () => {
+  class Waiting extends NodeMonitor<JsonTypes & { options: { period: number } }, null, string> {
+    protected judge() {
+      this.deadline('late', true, this.periods(2), 'answer');
+      if (!this.isValid(this.boot, 30)) this.fail('expired', '');
+    }
+  }
+  const found: string[] = [];
+  let now = 0;
+  const violated = (rule: string, { second }: Violation) => void found.push(`${rule} at ${now}, citing ${second}`);
+  const monitor = new Waiting('a', { period: 10 }, null, { violated, exercised() {} });
+  for (const ms of [0, 20, 100, 110, 120, 121]) {
+    now = ms;
+    if (ms === 100) monitor.resumed(at(ms));
+    monitor.handled(handled(ms), { request: null, from: '', message: null, sends: [], outputs: [] });
+  }
+  expect(found).toEqual(['expired at 120, citing 120', 'late at 121, citing 100', 'expired at 121, citing 121']);
+});

@@ -1,0 +1,106 @@
+import { expect, test } from 'vitest';
+import { generatedHistory, runOps } from '#dev/transactions';
+import { cycleLines } from '../trace/cycle.ts';
+import { widthOf } from '../trace/text.ts';
+import { checkStrictlySerializable } from './serializability/check.ts';
+import type { ListOp, Transaction } from './serializability/history.ts';
+
+/** The definition itself: tries every order of the committed transactions and of any of the unanswered ones. */
+function hasSerialOrder(history: readonly Transaction[], lists = new Map<string, readonly string[]>()): boolean {
+  const left = history.filter(({ answer }) => answer?.results !== null);
+  if (left.every(({ answer }) => answer === undefined)) return true;
+  return left.some((next) => {
+    if (left.some(({ answer }) => answer !== undefined && answer.at < next.asked)) return false;
+    const after = new Map(lists);
+    const results = runOps(next.ops, after);
+    if (next.answer !== undefined && JSON.stringify(results) !== JSON.stringify(next.answer.results)) return false;
+    const others = left.filter((other) => other !== next);
+    return hasSerialOrder(others, after);
+  });
+}
+
+test('the checker agrees with exhaustive search on 10,000 small histories', () => {
+  const counts = new Map<string, number>();
+  for (let seed = 1; seed <= 10_000; seed++) {
+    const shape = { transactions: 2 + (seed % 5), keys: 1 + (seed % 3), overlap: seed % 4, hasDeletes: seed % 7 < 2 };
+    const history = generatedHistory(seed, { ...shape, faultRate: 0.7 });
+    const result = checkStrictlySerializable(history);
+    expect(result.kind, `seed ${seed}`).toBe(hasSerialOrder(history) ? 'ok' : 'anomaly');
+    const name = result.kind === 'anomaly' ? result.name : 'ok';
+    counts.set(name, (counts.get(name) ?? 0) + 1);
+  }
+  for (const name of ['ok', 'Stale read', 'Lost update', 'Fractured read', 'Write skew', 'No serial order'])
+    expect(counts.get(name), name).toBeGreaterThan(10);
+});
+
+/** "x+a y x-": append a to x, get y, delete x. "ab _": the results [a, b] and []. Without results, it is unanswered. */
+function historyOf(...rows: readonly [asked: number, at: number, ops: string, results?: string][]): Transaction[] {
+  return rows.map(([asked, at, opsText, resultsText], place) => {
+    const ops = opsText.split(' ').map(([key = '', sign, value = '']): ListOp => {
+      return sign === '+' ? { type: 'append', key, value } : { type: sign === '-' ? 'delete' : 'get', key };
+    });
+    const open = { name: `t${place + 1}`, ops, asked };
+    if (resultsText === undefined) return open;
+    const results = resultsText === 'aborted' ? null : resultsText.split(' ').map((it) => [...it.replace('_', '')]);
+    return { ...open, answer: { at, results } };
+  });
+}
+
+const writeSkew = historyOf([0, 5, 'x y+a', '_ _'], [1, 6, 'y x+b', '_ _']);
+
+test.each([
+  ['Write skew', 2, writeSkew],
+  ['Lost update', 2, historyOf([0, 5, 'x+a', '_'], [1, 6, 'x+b', '_'])],
+  ['Fractured read', 2, historyOf([0, 5, 'x+a y+b', '_ _'], [1, 6, 'x y', 'a _'])],
+  ['Fractured read', 2, historyOf([0, 0, 'x+a y+b'], [8, 9, 'x y', 'a _'])],
+  ['Stale read', 2, historyOf([0, 1, 'x+a', '_'], [2, 3, 'y', '_'], [4, 5, 'x', '_'])],
+  ['Stale read', 3, historyOf([0, 0, 'x+a'], [2, 3, 'x', 'a'], [4, 5, 'x', '_'])],
+  ['Long fork', 4, historyOf([0, 9, 'x+a', '_'], [0, 9, 'y+b', '_'], [1, 8, 'x y', 'a _'], [1, 8, 'x y', '_ b'])],
+  ['Circular information flow', 2, historyOf([0, 5, 'x+a y', '_ b'], [1, 6, 'y+b x', '_ a'])],
+  ['Duplicate write', 0, historyOf([0, 1, 'x+a', '_'], [2, 3, 'x', 'aa'])],
+  ['Duplicate write', 0, historyOf([0, 1, 'x+a', 'a'])],
+  ['Aborted read', 0, historyOf([0, 1, 'x+a', 'aborted'], [2, 3, 'x', 'a'])],
+  ['Garbage read', 0, historyOf([0, 1, 'x', 'a'], [2, 3, 'x+a', '_'])],
+  ['Wrong result', 0, historyOf([0, 1, 'x+a x', '_ _'])],
+  ['Wrong result', 0, historyOf([0, 1, 'x y', '_'])],
+  ['Incompatible order', 0, historyOf([0, 0, 'x+a'], [0, 0, 'x+b'], [1, 2, 'x', 'ab'], [1, 2, 'x', 'ba'])],
+  ['Incompatible order', 0, historyOf([0, 1, 'x+a', '_'], [2, 3, 'x+b', 'a'], [4, 5, 'x-', 'ba'])],
+  ['No serial order', 0, historyOf([0, 1, 'x+a', '_'], [2, 3, 'x-', 'a'], [4, 5, 'x', 'a'])],
+])('%s is named, with a cycle of %i (case %#)', (name, length, history) => {
+  const result = checkStrictlySerializable(history);
+  expect(result).toMatchObject({ name });
+  expect(result.kind === 'anomaly' && (result.cycle?.steps.length ?? 0)).toBe(length);
+});
+
+test('a cycle through a long history is found, and drawn without its detours', () => {
+  const history = generatedHistory(1, { transactions: 2000, keys: 5, overlap: 3 });
+  expect(checkStrictlySerializable(history)).toEqual({ kind: 'ok' });
+  const stale = historyOf([-99, -98, 'x+a', '_'], [1e6, 1e6, 'x', '_']);
+  expect(checkStrictlySerializable([...history, ...stale])).toMatchObject({
+    name: 'Stale read',
+    transactions: { length: 2 },
+  });
+});
+
+test('a search that runs out of steps accuses nobody', () => {
+  const history = generatedHistory(1, { transactions: 30, keys: 2, overlap: 3, hasDeletes: true });
+  expect(checkStrictlySerializable(history, { stepsMax: 5 }).kind).toBe('not-established');
+});
+
+test('a cycle is drawn with the reason for each edge, at any width', () => {
+  const result = checkStrictlySerializable(writeSkew);
+  const cycle = (result.kind === 'anomaly' && result.cycle) || { steps: [] };
+  expect(cycleLines(cycle, { width: 78, unicode: true })).toEqual([
+    'Each transaction must come before the next:',
+    '┌─► t1: get x; append a to y',
+    "│   │ t1 saw x = [], without t2's b",
+    '│   ▼',
+    '│   t2: get y; append b to x',
+    "│   │ t2 saw y = [], without t1's a",
+    '└───┘',
+  ]);
+  for (const line of cycleLines(cycle, { width: 24, unicode: false })) {
+    expect(line).toMatch(/^[ -~]*$/);
+    expect(widthOf(line)).toBeLessThanOrEqual(24);
+  }
+});

@@ -1,0 +1,41 @@
+/** What a build takes and returns. */
+import type { Problem } from '../loader/program.ts';
+
+export type { Problem, Program } from '../loader/program.ts';
+
+/** A place in the student's source at which coverage is measured. */
+export interface Probe {
+  readonly file: string;
+  readonly line: number;
+  /** The outermost function around it, such as "Server.onTimer", with its first and last line. */
+  readonly function: { readonly name: string; readonly from: number; readonly to: number };
+}
+
+export interface BuiltProgram {
+  /** A function expression: see `wrap.ts` for what it takes and returns. */
+  readonly code: string;
+  /** Position number (see `instrument.ts`) → place in the student's source. `file` is an index into `files`. */
+  readonly positions: readonly (readonly [file: number, line: number])[];
+  readonly files: readonly string[];
+  /** The files whose nodes are the student's, and not the test's or the solution's. */
+  readonly own: readonly string[];
+  /** `Prints.offsets` from `prints.ts`. */
+  readonly prints: { readonly [file: string]: readonly number[] };
+  /** File → the files from which it imports values. */
+  readonly imports: { readonly [file: string]: readonly string[] };
+  /** True when nothing outside the program's nodes can change: see `stateless.ts`. */
+  readonly stateless: boolean;
+  /** By number. Empty unless the build measures coverage. */
+  readonly probes?: readonly Probe[];
+}
+
+export type BuildResult =
+  | { readonly kind: 'built'; readonly program: BuiltProgram }
+  | {
+      readonly kind: 'rejected';
+      readonly problems: readonly Problem[];
+      /** The files that cannot run, each with a problem in it or in a file that it imports. */
+      readonly unusable: ReadonlyMap<string, Problem>;
+      /** The program without them. */
+      readonly rest: BuiltProgram;
+    };

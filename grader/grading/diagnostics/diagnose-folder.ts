@@ -1,0 +1,43 @@
+/**
+ * Finds type errors and warnings with one run of the compiler. `diagnoseAll` runs this in a process of its own, because
+ * TypeScript's API blocks and cannot be cancelled.
+ */
+import { join, relative } from 'node:path';
+import type { SourceFile } from 'typescript/unstable/ast';
+import { API, type Project } from 'typescript/unstable/sync';
+import { warningsIn } from './find-warnings.ts';
+import { positionOf } from './syntax.ts';
+import type { Diagnostics, TypeProblem } from './type-checker.ts';
+import { type Dialect, Types } from './types.ts';
+
+const typescript7: Dialect = {
+  partsOf: (type) => (type.isUnionType() || type.isIntersectionType() ? type.getTypes() : []),
+  declarationOf: (symbol) => symbol.valueDeclaration?.resolve(),
+  isDeclaredIn: (symbol, source) => symbol.declarations[0]?.path === source.path,
+  typeArgumentsOf: (type, checker) => (type.isTypeReference() ? checker.getTypeArguments(type) : []),
+};
+
+const typeErrorsIn = (source: SourceFile, file: string, { program }: Project): TypeProblem[] =>
+  [...program.getSyntacticDiagnostics(source.fileName), ...program.getSemanticDiagnostics(source.fileName)].map(
+    ({ pos, text }) => ({ file, ...positionOf(source, pos), text }),
+  );
+
+/** `binary`: the compiler. `folder` has a tsconfig.json; if that is not valid, this throws. */
+export function diagnoseFolder(binary: string, folder: string, warns: boolean): Diagnostics {
+  const api = new API({ tsserverPath: binary, cwd: folder });
+  try {
+    const [project] = api.updateSnapshot({ openProjects: [join(folder, 'tsconfig.json')] }).getProjects();
+    if (project === undefined) throw new Error(`TypeScript found no project in ${folder}.`);
+    const [mistake] = project.program.getConfigFileParsingDiagnostics();
+    if (mistake !== undefined) throw new Error(`tsconfig.json: ${mistake.text}`);
+    const sources = project.rootFiles.toSorted().flatMap((path) => project.program.getSourceFile(path) ?? []);
+    const nameOf = ({ fileName }: SourceFile) => relative(folder, fileName).replaceAll('\\', '/');
+    const types = new Types(project.checker, sources, typescript7);
+    return {
+      typeErrors: sources.flatMap((source) => typeErrorsIn(source, nameOf(source), project)),
+      warnings: warns ? sources.flatMap((source) => warningsIn(source, nameOf(source), types)) : [],
+    };
+  } finally {
+    api.close();
+  }
+}

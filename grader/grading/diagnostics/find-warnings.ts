@@ -1,0 +1,42 @@
+/**
+ * A warning is about code that means something different in Python or Java. To add one, write a `Check` in one of the
+ * files below, and give it a wrong and a right example in `warning-examples.ts`.
+ */
+import type { Node, SourceFile } from 'typescript/unstable/ast';
+import { collectionChecks } from './collections.ts';
+import { numberChecks } from './numbers.ts';
+import { objectChecks } from './objects.ts';
+import { statementChecks } from './statements.ts';
+import { descendantsOf, positionOf } from './syntax.ts';
+import type { Warning } from './type-checker.ts';
+import type { Check, Types } from './types.ts';
+
+const checks = [...collectionChecks, ...objectChecks, ...numberChecks, ...statementChecks];
+
+/** A comment that turns off the warning for its line. */
+const INTENDED = /\/\/ *lockstep-ignore\b/;
+
+/** TypeScript 7.0's API reports an internal error for a few types. That must cost only this warning. */
+function messageOf(check: Check, node: Node, types: Types): string | undefined {
+  try {
+    return check(node, types);
+  } catch (error) {
+    if (error instanceof Error && error.message.startsWith('panic:')) return undefined;
+    throw error;
+  }
+}
+
+/** At most one for each line. */
+export function warningsIn(source: SourceFile, file: string, types: Types): Warning[] {
+  const lines = source.text.split('\n');
+  const byLine = new Map<number, Warning>();
+  for (const node of descendantsOf(source).slice(1)) {
+    for (const check of checks) {
+      const message = messageOf(check, node, types);
+      if (message === undefined) continue;
+      const { line, column } = positionOf(source, node.getStart());
+      if (!byLine.has(line) && !INTENDED.test(lines[line - 1] ?? '')) byLine.set(line, { file, line, column, message });
+    }
+  }
+  return [...byLine.values()];
+}

@@ -1,0 +1,139 @@
+/** Code that is valid, but does not run when or how it appears to. */
+import * as ts from 'typescript/unstable/ast';
+import { nearest } from '../../engine/base/nearest.ts';
+import { asBinary, asCall, descendantsOf, EQUALITY, isCondition, ORDER, positionOf, quote } from './syntax.ts';
+import type { Check } from './types.ts';
+
+const notCalled: Check = (node, types) => {
+  if (!ts.isPropertyAccessExpression(node) && !ts.isIdentifier(node)) return undefined;
+  const { parent } = node;
+  const needsResult =
+    ts.isExpressionStatement(parent) || isCondition(node) || asBinary(parent, [...ORDER, '+', '-', '*', '/']);
+  if (!needsResult || types.kindOf(node) !== 'function' || types.mayBeNullish(node)) return undefined;
+  return `This names the function, but does not call it. Write \`${quote(node, 'f')}()\`.`;
+};
+
+const NEED_RESULTS = ['filter', 'find', 'findIndex', 'findLast', 'some', 'every', 'map', 'flatMap', 'sort', 'toSorted'];
+
+const unboundMethod: Check = (node, types) => {
+  const it = asCall(node, [...NEED_RESULTS, 'forEach']);
+  if (!it?.argument || it.argumentCount > 1) return undefined;
+  const method = types.declarationOf(it.argument);
+  if (!method || !ts.isMethodDeclaration(method)) return undefined;
+  if (!descendantsOf(method).some(({ kind }) => kind === ts.SyntaxKind.ThisKeyword)) return undefined;
+  if (node.getSourceFile().text.includes(`${it.argument.getText()}.bind(`)) return undefined;
+  const parameters = `(${Array.from(method.parameters, ({ name }) => quote(name)).join(', ')})`;
+  return (
+    `A method that is passed as a value loses its \`this\`. ` +
+    `Pass \`${parameters} => ${quote(it.argument, 'this.f')}${parameters}\`.`
+  );
+};
+
+const missingReturn: Check = (node) => {
+  const it = asCall(node, NEED_RESULTS);
+  if (!it?.argument || !ts.isArrowFunction(it.argument) || !ts.isBlock(it.argument.body)) return undefined;
+  const isLoop = it.method === 'map' && ts.isExpressionStatement(node.parent);
+  if (isLoop || descendantsOf(it.argument.body).some(ts.isReturnStatement)) return undefined;
+  return `The function given to \`${it.method}\` returns nothing. After \`=> {\`, you have to write \`return\`.`;
+};
+
+const unusedComparison: Check = (node) => {
+  const it = asBinary(node, ['==', '===']);
+  if (!it || !ts.isExpressionStatement(node.parent)) return undefined;
+  return `\`${it.operator}\` compares, and nothing uses the result. To assign, write \`=\`.`;
+};
+
+const selfAssignment: Check = (node) => {
+  const it = asBinary(node, ['=']);
+  if (!it || !ts.isIdentifier(it.left) || it.left.getText() !== it.right.getText()) return undefined;
+  return `This assigns a variable to itself. To set the field, write \`this.${quote(it.left)} = ${quote(it.left)}\`.`;
+};
+
+const assignmentAsCondition: Check = (node) => {
+  // By convention, an extra pair of parentheses says that the assignment is intended.
+  if (!asBinary(node, ['=']) || !isCondition(node) || ts.isParenthesizedExpression(node.parent)) return undefined;
+  return '`=` assigns, even in a condition. To compare, write `===`.';
+};
+
+const bareAlternative: Check = (node) => {
+  const it = asBinary(node, ['||']);
+  const comparison = it && asBinary(it.left, EQUALITY);
+  if (!it || !comparison || !ts.isStringLiteral(it.right) || !isCondition(node)) return undefined;
+  const instead = `${quote(comparison.left)} ${comparison.operator} ${quote(it.right)}`;
+  const joint = comparison.operator.startsWith('!') ? '&&' : '||';
+  return `A string on its own always counts as true. Repeat the comparison: \`${joint} ${instead}\`.`;
+};
+
+const chainedComparison: Check = (node) => {
+  if (!ts.isBinaryExpression(node) || !asBinary(node, ORDER) || !asBinary(node.left, ORDER)) return undefined;
+  return 'Comparisons do not chain: `a < b < c` compares true or false with c. Write `a < b && b < c`.';
+};
+
+/** The statement that ends an `if` or a loop. */
+function bodyOf(node: ts.Node): ts.Node | undefined {
+  if (ts.isIfStatement(node)) {
+    const last = node.elseStatement ?? node.thenStatement;
+    return ts.isIfStatement(last) ? bodyOf(last) : last;
+  }
+  return ts.isForOfStatement(node) || ts.isForStatement(node) || ts.isWhileStatement(node) ? node.statement : undefined;
+}
+
+const indentedBlock: Check = (node) => {
+  const body = bodyOf(node);
+  const { parent } = node;
+  if (!body || ts.isBlock(body) || !(ts.isBlock(parent) || ts.isCaseClause(parent))) return undefined;
+  const next = Array.from(parent.statements).find(({ pos }) => pos >= node.end);
+  const startOf = (it: ts.Node) => positionOf(it.getSourceFile(), it.getStart());
+  const { column } = startOf(body);
+  if (!next || startOf(next).column !== column || column <= startOf(node).column) return undefined;
+  return (
+    `Indentation does not make a block, so line ${startOf(next).line} is not part of this statement. ` +
+    `Add \`{\` and \`}\`.`
+  );
+};
+
+const placeholderInQuotes: Check = (node) => {
+  if (!ts.isStringLiteral(node) || !/\$\{[^}]+\}/.test(node.text)) return undefined;
+  return 'Values are filled in only between backticks. Replace the quotes around this string with backticks.';
+};
+
+const HANDLERS = ['onStart', 'onRequest', 'onMessage', 'onTimer'];
+
+const misspeltHandler: Check = (node) => {
+  if (!ts.isMethodDeclaration(node)) return undefined;
+  const name = node.name.getText();
+  if (node.getSourceFile().text.includes(`.${name}`)) return undefined;
+  const plain = name.replaceAll('_', '').toLowerCase();
+  const meant = name === '__init__' ? 'constructor' : HANDLERS.find((it) => it.toLowerCase() === plain);
+  return meant === undefined || meant === name ? undefined : `Nothing calls \`${name}\`. Name it \`${meant}\`.`;
+};
+
+const misspeltTimer: Check = (node) => {
+  const name = asCall(node, ['setTimer', 'cancelTimer'])?.argument;
+  if (!name || !ts.isStringLiteral(name)) return undefined;
+  const handler = descendantsOf(node.getSourceFile()).find(
+    (it) => ts.isMethodDeclaration(it) && it.name.getText() === 'onTimer',
+  );
+  const handled = (handler ? descendantsOf(handler) : [])
+    .filter(ts.isStringLiteral)
+    .filter(({ parent }) => ts.isCaseClause(parent) || asBinary(parent, EQUALITY))
+    .map(({ text }) => text);
+  // Names that differ in a digit are numbered, and the last of them may be left to an `else`.
+  const meant = handled.includes(name.text) || /\d/.test(name.text) ? undefined : nearest(name.text, handled);
+  return meant && `This timer is called '${name.text}', but \`onTimer\` looks for '${meant}'.`;
+};
+
+export const statementChecks = [
+  notCalled,
+  unboundMethod,
+  missingReturn,
+  unusedComparison,
+  selfAssignment,
+  assignmentAsCondition,
+  bareAlternative,
+  chainedComparison,
+  indentedBlock,
+  placeholderInQuotes,
+  misspeltHandler,
+  misspeltTimer,
+];

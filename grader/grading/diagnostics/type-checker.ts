@@ -1,0 +1,123 @@
+/**
+ * Runs the TypeScript compiler on programs. Type errors and warnings are shown next to the results, but no verdict
+ * depends on them.
+ */
+import { execFile } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
+import type { Program } from '../loader/program.ts';
+import { kitOf, kitRoot } from '../loader/root.ts';
+import { bundleEntry, specifierOf } from '../sandbox/process/bundle.ts';
+import { makeTempFolder, removeTempFolder } from '../sandbox/process/temp-folder.ts';
+
+export interface TypeProblem {
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+  readonly text: string;
+}
+
+/** Code that probably does not do what its author expects. `line` and `column` count from 1. */
+export interface Warning {
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+  /** What the code does, and what to write instead. */
+  readonly message: string;
+}
+
+/** Both are ordered by file and line. */
+export interface Diagnostics {
+  readonly typeErrors: readonly TypeProblem[];
+  readonly warnings: readonly Warning[];
+}
+
+interface Options {
+  readonly signal: AbortSignal;
+  readonly secondsMax: number;
+  /** Whether to look for warnings too. Default: true. */
+  readonly warns?: boolean;
+}
+
+/** Finds the type errors and warnings in a program's own files. */
+export async function diagnose(lab: string, program: Program, root: string, signal: AbortSignal): Promise<Diagnostics> {
+  // A type checker that is missing or cannot run must not cost anyone a report.
+  const found = await diagnoseAll(lab, new Map([[OWN, program]]), root, { signal, secondsMax: 20 }).catch(
+    () => undefined,
+  );
+  const own = <T extends { readonly file: string }>(all: readonly T[] = []) =>
+    all.map((it) => ({ ...it, file: it.file.slice(OWN.length + 1) }));
+  return { typeErrors: own(found?.typeErrors), warnings: own(found?.warnings) };
+}
+const OWN = 'program';
+
+/**
+ * Checks several programs in one run, with the course's own settings. Each `file` starts with its program's key and a
+ * slash. Rejects if the type checker is missing or does not finish.
+ */
+export async function diagnoseAll(
+  lab: string,
+  programs: ReadonlyMap<string, Program>,
+  root: string,
+  options: Options,
+): Promise<Diagnostics> {
+  if (!existsSync(join(root, 'tsconfig.json'))) throw new Error('The course has no tsconfig.json.');
+  const binary = await compilerIn(kitOf(root));
+  const script = await bundleEntry({
+    entry,
+    resolveDir: dirname(fileURLToPath(import.meta.url)),
+    outFile: 'diagnose.cjs',
+  });
+  const folder = makeTempFolder();
+  try {
+    for (const [id, { files, given }] of programs) {
+      for (const [name, text] of files) {
+        if (given?.includes(name)) continue;
+        mkdirSync(dirname(join(folder, id, name)), { recursive: true });
+        writeFileSync(join(folder, id, name), text);
+      }
+    }
+    const compilerOptions = {
+      // Each program sees the lab's other files as if they were in its folder.
+      rootDirs: [...[...programs.keys()].map((id) => `./${id}`), join(root, 'labs', lab)],
+      paths: { '#contract': [join(kitOf(root), 'grader/contract/index.ts')] },
+      ...nodeTypesFor([...programs.values()]),
+    };
+    const config = { extends: join(root, 'tsconfig.json'), compilerOptions, include: ['./**/*.ts'] };
+    writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
+    writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
+    const result = join(folder, 'diagnostics.json');
+    const args = [script.file, binary, folder, String(options.warns ?? true), result];
+    await promisify(execFile)(process.execPath, args, { signal: options.signal, timeout: options.secondsMax * 1000 });
+    return JSON.parse(readFileSync(result, 'utf8'));
+  } finally {
+    removeTempFolder(folder);
+  }
+}
+
+/** Node's types take longer to load than a program takes to check, so only a program that may need them gets them. */
+function nodeTypesFor(programs: readonly Program[]) {
+  const texts = programs.flatMap(({ files }) => [...files.values()]);
+  if (!texts.some((text) => /\b(assert|console|structuredClone)\b/.test(text))) return { types: [] };
+  const manifest = createRequire(join(kitRoot, 'package.json')).resolve('@types/node/package.json');
+  return { types: ['node'], typeRoots: [join(manifest, '../..')] };
+}
+
+const entry = `
+  import { writeFileSync } from 'node:fs';
+  import { diagnoseFolder } from ${specifierOf(new URL('./diagnose-folder.ts', import.meta.url))};
+  const [binary, folder, warns, result] = process.argv.slice(2);
+  writeFileSync(result, JSON.stringify(diagnoseFolder(binary, folder, warns === 'true')));
+`;
+
+/** The path of the TypeScript binary that is installed in `root`. */
+async function compilerIn(root: string): Promise<string> {
+  const home = dirname(createRequire(join(root, 'package.json')).resolve('typescript/package.json'));
+  const { default: getExePath } = (await import(pathToFileURL(join(home, 'lib', 'getExePath.js')).href)) as {
+    default: () => string;
+  }; // TypeScript 7's own way of locating its binary
+  return getExePath();
+}

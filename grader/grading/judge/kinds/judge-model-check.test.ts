@@ -1,0 +1,225 @@
+/**
+ * From a search to its result: which counterexample is shown, what a corrected program must do, and what does not count
+ * as a failure.
+ */
+
+import { describe, expect, test } from 'vitest';
+import { exploreModel, nodeRunnerOf } from '#dev/model-checking/explored';
+import { bounds, ending, modelCheckOf } from '#dev/model-checking/explored-run';
+import { about, before, nodes, type Part, program } from '#dev/model-checking/parts';
+import type { SmallProgram } from '#dev/model-checking/small-worlds';
+import { type AnyProperty, Overdue, property, Violation } from '../../../engine/checkers/property.ts';
+import type { WorldModel } from '../../../engine/model-checker/model.ts';
+import type { Answer, NodeRunner } from '../../../engine/model-checker/nodes/node-runner.ts';
+import type { PathStep } from '../../../engine/model-checker/paths/path.ts';
+import { notEstablished, passed, violated } from '../verdict.ts';
+import { judgeModelCheck } from './judge-model-check.ts';
+
+/** Eventually some node outputs the word. */
+const said = (word: string): AnyProperty =>
+  property<boolean>({
+    ...about(`${word}-said`),
+    kind: 'eventually',
+    initial: () => false,
+    on: { output: (before, { value }) => before || value === word },
+    missing: (is) =>
+      is ? undefined : new Overdue(`nobody said ${word}`, { nodes: [], duty: `say ${word}`, since: 'start' }),
+  });
+
+const origin = { lab: '', suiteHash: '', sourceHash: '', program: '', manifest: { id: '', parts: [] } };
+function judged(model: WorldModel, it: SmallProgram, answering: NodeRunner = nodeRunnerOf(model, it)) {
+  const found = judgeModelCheck({ test: modelCheckOf(it, model), bounds }, answering, origin, () => {});
+  return { ...found, counterexample: found.failures[0]?.shown?.counterexample ?? null };
+}
+
+const asked = [{ at: 0, node: 'a', request: 'ask' }];
+
+describe('liveness in a resting state', () => {
+  const model: WorldModel = { nodes: nodes('a', 'b'), network: 'set', requests: asked, properties: [said('done')] };
+  const missing = (parts: { readonly [role: string]: Part }, more: Partial<WorldModel> = {}) =>
+    judged({ ...model, ...more }, program(parts));
+
+  test.each<[string, { readonly [role: string]: Part }]>([
+    ['nothing was done', { a: {}, b: {} }],
+    ['a message that nobody heeds', { a: { request: (node) => node.send('b', 'do it') }, b: {} }],
+    [
+      'a timer that changes nothing',
+      { a: { start: (node) => node.setTimer('t', 1), timer: (node) => node.setTimer('t', 1) }, b: {} },
+    ],
+  ])('%s', (_, parts) => {
+    for (const network of ['set', 'multiset', 'fifo'] as const) {
+      const { ruleVerdicts, counterexample } = missing(parts, { network });
+      expect(ruleVerdicts.get('done-said')).toEqual(violated('nobody said done'));
+      expect(counterexample?.property).toBe('done-said');
+    }
+  });
+
+  test('a message that a node sent itself before a crash never arrives', () => {
+    const start: Part['start'] = (node) => {
+      if (node.storage.get('told') === undefined) node.send('a', 'own');
+      node.storage.set('told', true);
+    };
+    const a: Part = { start, message: (node) => node.output('done') };
+    const { counterexample } = missing({ a, b: {} }, { crashes: { most: 1, nodes: ['a'] } });
+    expect(counterexample?.property).toBe('done-said');
+  });
+
+  test('the end is judged as in any run, with the liveness violation last', () => {
+    const kept = property<boolean>({
+      ...about('word-kept'),
+      kind: 'always',
+      goal: 'asked',
+      initial: () => false,
+      on: { request: () => true },
+      exercised: (asked) => asked,
+      atEnd: (asked) => (asked ? new Violation('the word was not kept', 0, 0) : undefined),
+    });
+    const { ruleVerdicts, counterexample } = missing({ a: {}, b: {} }, { properties: [said('done'), kept] });
+    expect([...ruleVerdicts.values()].map(({ verdict }) => verdict)).toEqual(['violated', 'violated']);
+    expect(counterexample?.because).toBe('the word was not kept');
+  });
+});
+
+test('if a search never reaches its goal, rules without a violation are not established', () => {
+  const requests = ['ask', 'ask again'].map((request, at) => ({ at, node: 'a', request }));
+  const goal = { what: 'a asks b twice', reached: (sent: number) => sent === 2 };
+  const on = { send: (sent: number) => sent + 1 };
+  const model: WorldModel = {
+    nodes: nodes('a', 'b'),
+    network: 'fifo',
+    requests,
+    properties: [said('done'), before('x', 'done'), before('done', 'over')],
+    prunes: [{ initial: () => 0, on, when: (sent) => sent > 2, goal }],
+  };
+  const request: Part['request'] = (node) => {
+    node.output('done');
+    node.output('over');
+  };
+  const asking: Part['request'] = (node) => {
+    request(node);
+    node.send('b', 'it');
+  };
+  const open = notEstablished('script-unfinished', 'In 3 states this never happened: a asks b twice');
+  const verdicts = (a: Part) => [...judged(model, program({ a, b: {} })).ruleVerdicts.values()];
+  expect(verdicts({ request })).toEqual([open, violated('done came first'), open]);
+  expect(verdicts({ request: asking })).toEqual([passed, violated('done came first'), passed]);
+});
+
+describe('schedules that repeat forever', () => {
+  const model: WorldModel = { nodes: nodes('a', 'b'), network: 'fifo', requests: asked, properties: [said('done')] };
+  const b: Part = { message: (node) => node.send('a', 'ball') };
+  const a: Part = { request: (node) => node.send('b', 'ball'), message: (node) => node.send('b', 'ball') };
+
+  test('an event that never happens in a fair schedule violates liveness', () => {
+    const { ruleVerdicts, counterexample } = judged(model, program({ a, b }));
+    expect(ruleVerdicts.get('done-said')).toEqual(violated('nobody said done'));
+    expect(counterexample?.because).toBe('nobody said done The last 2 steps can repeat forever.');
+    expect(counterexample).toMatchObject({ facts: [], wait: { cycleFrom: 3, inFlight: [expect.any(Number)] } });
+    // Two boots, the request, and the cycle.
+    expect(counterexample?.events.filter(({ kind }) => kind === 'handler')).toHaveLength(5);
+  });
+
+  test('an event before the cycle satisfies liveness', () => {
+    const { ruleVerdicts } = judged(model, program({ a: { ...a, start: (node) => node.output('done') }, b }));
+    expect(ruleVerdicts.get('done-said')).toEqual(passed);
+  });
+
+  test('a corrected program violates nothing on the path of a wrong one', () => {
+    const [way] = exploreModel(model, program({ a, b })).violated;
+    const fixed = program({ a: { ...a, message: (node) => node.output('done') }, b });
+    const steps = [...(way?.steps ?? []), ...(way?.idle ?? [])];
+    expect(steps.at(-1)).toEqual({ kind: 'again', steps: 2 });
+    for (const many of [steps.length, steps.length - 1])
+      expect(ending(modelCheckOf(fixed, model), fixed, steps.slice(0, many)).kind).toBe('held');
+    expect(ending(modelCheckOf(fixed, model), fixed, [...steps.slice(0, 1), ...steps.slice(-1)]).kind).toBe(
+      'not-established',
+    );
+  });
+});
+
+describe('a corrected program on the path of a wrong one: events still to come are not missing', () => {
+  const model: WorldModel = { nodes: nodes('a', 'b'), network: 'set', requests: asked, properties: [said('done')] };
+  const { violated } = exploreModel(model, program({ a: {}, b: {} }));
+  const [way] = violated;
+  const b: Part = { message: (node) => node.output('done') };
+
+  test.each<[string, Part, readonly PathStep[] | undefined]>([
+    ['a message', { request: (node) => node.send('b', 'do it') }, way?.steps],
+    [
+      'one to itself',
+      { request: (node) => node.send('a', 'do it'), message: (node) => node.output('done') },
+      way?.steps,
+    ],
+    ['a timer', { request: (node) => node.setTimer('t', 1), timer: (node) => node.output('done') }, way?.steps],
+    ['a request', { request: (node) => node.output('done') }, []],
+    [
+      'a restart',
+      {
+        start: (node) => node.storage.get('asked') && node.output('done'),
+        request: (node) => {
+          node.storage.set('asked', true);
+          node.output('done');
+        },
+      },
+      [{ kind: 'request', node: 'a', keep: 1 }],
+    ],
+  ])('%s', (_, a, steps = []) => {
+    const fixed = program({ a, b });
+    expect(exploreModel(model, fixed).violated).toEqual([]);
+    expect(ending(modelCheckOf(fixed, model), fixed, steps).kind).toBe('not-established');
+  });
+
+  test('a wake', () => {
+    const workload: NonNullable<WorldModel['workload']> = {
+      init: () => ({ state: null, wake: [{ after: 1, key: 'now' }] }),
+      onTime: (state) => ({ state, requests: [{ node: 'a', after: 0, request: 'ask' }] }),
+    };
+    const woken: WorldModel = { ...model, requests: [], workload };
+    const fixed = program({ a: { request: (node) => node.output('done') }, b: {} });
+    expect(exploreModel(woken, fixed).violated).toEqual([]);
+    const wake: PathStep = { kind: 'wake', key: 'now' };
+    const kinds = [[], [wake], [wake, { kind: 'request', node: 'a' } as const]].map(
+      (steps) => ending(modelCheckOf(fixed, woken), fixed, steps).kind,
+    );
+    expect(kinds).toEqual(['not-established', 'not-established', 'held']);
+  });
+});
+
+describe('a violation that cannot be reproduced is not a counterexample', () => {
+  const model: WorldModel = { nodes: nodes('a'), network: 'set', requests: asked, properties: [before('x', 'y')] };
+  const wrong = program({ a: { request: (node) => node.output('y') } });
+  const again = (change: (answer: Answer) => Answer) => {
+    const inner = nodeRunnerOf(model, wrong);
+    const known = new Set<string>();
+    return judged(model, wrong, {
+      answer: (questions) =>
+        questions.map((question) => {
+          const { node, kind, state, subject, from } = question;
+          const key = JSON.stringify([node, kind, state, subject, from]);
+          const [answer] = inner.answer([question]) as [Answer];
+          const asked = known.has(key);
+          known.add(key);
+          return asked ? change(answer) : answer;
+        }),
+      audit: () => undefined,
+    });
+  };
+
+  test('with the same answers it fails', () => {
+    expect(again((answer) => answer).counterexample?.property).toBe('x-before-y');
+  });
+
+  test.each<[string, (answer: Answer) => Answer, RegExp]>([
+    [
+      'a state that cannot be written down',
+      (answer) => ({ ...answer, state: -1, unreadable: 'It holds a function.' }),
+      /^It holds a function\.$/,
+    ],
+    ['another answer', (answer) => ({ ...answer, effects: [] }), /keeps state where the model checker cannot see it/],
+  ])('%s', (_, change, words) => {
+    const { ruleVerdicts, counterexample, explored } = again(change);
+    const because = expect.stringMatching(words);
+    expect([...ruleVerdicts.values()]).toEqual([{ verdict: 'not-established', why: 'hidden-state', because }]);
+    expect([counterexample, explored.exhausted]).toEqual([null, false]);
+  });
+});

@@ -1,0 +1,219 @@
+/** From the verdicts of tests to points, in a made-up lab. */
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import type { Manifest } from '../../course/manifest.ts';
+import type { Test } from '../../course/suite.ts';
+import { notEstablished, passed, type RuleVerdict, remark, stopped, violated, withError, worstOf } from '../verdict.ts';
+import { type JudgedTest, scoreParts } from './score.ts';
+
+const parts = [
+  { id: 'A', points: { vote: 6, elect: 20, status: 4, style: 0 } },
+  { id: 'B', points: { commit: 10, progress: 30 } },
+  { id: 'C', buildsOn: [], points: { other: 30 } },
+  { id: 'D', bonus: true, buildsOn: ['B'], points: { extra: 15 } },
+];
+const classes: Record<string, string> = { vote: 'safety', commit: 'safety', status: 'convention', style: 'convention' };
+const ruleOf = (id: string) => ({ id, class: classes[id] ?? 'liveness' });
+const storm = (id: string, part: string, ...rules: string[]) =>
+  ({ id, part, kind: 'storm', properties: rules.map(ruleOf) }) as unknown as Test;
+const ofA = ['vote', 'elect', 'status', 'style'];
+const suite = [
+  storm('a1', 'A', ...ofA),
+  storm('a2', 'A', ...ofA),
+  storm('b', 'B', 'commit', 'progress', ...ofA),
+  storm('c', 'C', 'other'),
+  storm('d', 'D', 'extra', 'commit', ...ofA),
+];
+
+type Findings = { readonly [test: string]: { readonly [rule: string]: RuleVerdict } };
+
+/** Whatever `findings` does not mention has passed. */
+function score(findings: Findings, changes: object = {}, tests = suite) {
+  const judged = tests.map((it) => {
+    const ids = 'properties' in it ? it.properties.map(({ id }) => id) : [];
+    const ruleVerdicts = new Map(ids.map((id) => [id, findings[it.id]?.[id] ?? passed]));
+    const result = { id: it.id, part: it.part, ...worstOf(ruleVerdicts.values()) };
+    return { result, ruleVerdicts } as unknown as JudgedTest;
+  });
+  return scoreParts({ parts, ...changes } as unknown as Manifest, tests, judged);
+}
+const pointsFor = (...args: Parameters<typeof score>) => score(...args).map(({ points }) => points);
+
+const wrong = violated('It is wrong.');
+const threw = withError({ kind: 'threw', text: 'It threw.' });
+const todo = withError({ kind: 'todo', text: 'Still to do.' });
+const everywhere = (found: RuleVerdict) => Object.fromEntries([...ofA, 'commit', 'progress'].map((id) => [id, found]));
+
+test('a correct program gets every point', () => {
+  expect(pointsFor({})).toEqual([30, 40, 30, 15]);
+});
+
+test('a liveness rule or a convention costs only its own points', () => {
+  expect(pointsFor({ a1: { elect: wrong } })).toEqual([10, 40, 30, 15]);
+  expect(pointsFor({ a1: { status: wrong } })).toEqual([26, 40, 30, 15]);
+});
+
+describe('giving up', () => {
+  const duties = [{ does: 'elects a leader', rule: 'elect', scenarios: ['a1', 'a2'] }];
+  const labWith = (points: object) => ({ parts: [{ id: 'A', points, duties }, ...parts.slice(1)] });
+  const lab = labWith({ vote: 20, elect: 6, status: 4, style: 0 });
+  const never = { a1: { elect: wrong }, a2: { elect: wrong } };
+  const unreached = notEstablished('never-happened', 'Nobody voted.');
+
+  test("caps like a safety violation, and the rule's points come off the part's own cap", () => {
+    expect(pointsFor(never, lab)).toEqual([9, 20, 30, 8]);
+    expect(score(never, lab)[1]?.cap).toMatchObject({ cause: 'gives-up', part: 'A', duty: 'elects a leader' });
+  });
+
+  test('needs a failure in every scenario of the duty', () => {
+    expect(pointsFor({ a1: { elect: wrong } }, lab)).toEqual([24, 40, 30, 15]);
+    expect(score(never, lab, suite.slice(0, 1))[0]?.cap).toBeNull();
+  });
+
+  test('does not excuse a rule whose situation never arose', () => {
+    const a1 = { elect: wrong, vote: unreached };
+    expect(pointsFor({ a1 }, lab)[0]).toBe(24);
+    expect(pointsFor({ ...never, a1 }, lab)[0]).toBe(4);
+  });
+
+  test('caps nothing if the teacher turns off the cap or the rule', () => {
+    expect(pointsFor(never, { ...lab, safetyCap: 100 })).toEqual([24, 40, 30, 15]);
+    expect(pointsFor(never, labWith({ vote: 26, elect: 0, status: 4, style: 0 }))).toEqual([30, 40, 30, 15]);
+  });
+
+  test('earns less than violating a safety rule that is worth up to half of the part', () => {
+    const worth = fc.integer({ min: 1, max: 30 });
+    const failure = fc.constantFrom(wrong, threw, unreached, notEstablished('endless', 'It never ended.'));
+    fc.assert(
+      fc.property(worth, worth, failure, failure, (vote, elect, first, second) => {
+        const drawn = labWith({ vote, elect, status: vote, style: 0 });
+        const [unsafe = 0, ...others] = pointsFor({ a1: { vote: wrong } }, drawn);
+        const givesUp = pointsFor({ a1: { elect: first }, a2: { elect: second } }, drawn);
+        expect(givesUp[0]).toBeLessThan(unsafe);
+        expect(givesUp.slice(1)).toEqual(others);
+      }),
+    );
+  });
+});
+
+describe('a safety violation', () => {
+  test('caps its part and those that build on it, also indirectly, at half, rounded up', () => {
+    const scored = score({ a1: { vote: wrong } });
+    expect(scored.map(({ points }) => points)).toEqual([15, 20, 30, 8]);
+    expect(scored[3]?.cap).toEqual({ cause: 'safety', part: 'A', rule: 'vote', percent: 50, points: 8 });
+    expect(scored[0]?.properties.map(({ points }) => points)).toEqual([0, 20, 4, 0]);
+  });
+
+  test('does not raise a part to half', () => {
+    expect(pointsFor({ a1: { vote: wrong, elect: wrong } })[0]).toBe(4);
+  });
+
+  test('is not hidden by a Todo in another test', () => {
+    expect(pointsFor({ a1: everywhere(todo), a2: { vote: wrong } })).toEqual([0, 20, 30, 8]);
+  });
+
+  test("follows the teacher's cap", () => {
+    expect(pointsFor({ a1: { vote: wrong } }, { safetyCap: 10 })).toEqual([3, 4, 30, 2]);
+    expect(pointsFor({ a1: { vote: wrong } }, { safetyCap: 100 })).toEqual([24, 40, 30, 15]);
+  });
+
+  test('costs nothing if the teacher gives its rule 0 points', () => {
+    const changed = [{ id: 'A', points: { vote: 0, elect: 26, status: 4, style: 0 } }, ...parts.slice(1)];
+    const found = { vote: remark('It voted twice.') };
+    expect(pointsFor({ a1: found, b: found }, { parts: changed })).toEqual([30, 40, 30, 15]);
+  });
+});
+
+describe("a violation that only a later part's tests find", () => {
+  test('is charged to that part', () => {
+    const [a, b] = score({ b: { status: wrong } });
+    expect([a?.points, b?.points]).toEqual([30, 36]);
+    expect(b?.charges).toMatchObject([{ id: 'status', of: 4, verdict: 'violated', tests: ['b'] }]);
+  });
+
+  test('caps that part if it is a safety violation', () => {
+    expect(pointsFor({ b: { vote: wrong } })).toEqual([30, 20, 30, 8]);
+    expect(pointsFor({ d: { vote: wrong } })).toEqual([30, 40, 30, 8]);
+  });
+
+  test('never takes a part below zero', () => {
+    expect(pointsFor({ d: { elect: wrong } })).toEqual([30, 40, 30, 0]);
+  });
+
+  test('is charged once', () => {
+    const found = { status: wrong };
+    expect(pointsFor({ a1: found, b: found, d: found })).toEqual([26, 40, 30, 15]);
+    expect(pointsFor({ b: found, d: found })).toEqual([30, 36, 30, 15]);
+  });
+
+  test.each([wrong, threw, stopped('stalled')])('leaves the earlier part as it was ($verdict)', (found) => {
+    expect(pointsFor({ b: everywhere(found) })[0]).toBe(pointsFor({ b: everywhere(todo) })[0]);
+  });
+});
+
+test('a remark is reported with its rule, whichever test finds it', () => {
+  const [a] = score({ b: { style: remark('It is unusual.') } });
+  expect(a).toMatchObject({ points: 30, cap: null });
+  expect(a?.properties.at(-1)).toMatchObject({ id: 'style', verdict: 'remark', because: 'It is unusual.' });
+});
+
+describe.each([
+  ['an exception', threw, 'exception'],
+  ['an endless run', notEstablished('endless', ''), 'endless'],
+  ['a program that had to be stopped', stopped('stalled'), 'endless'],
+] as const)('%s', (_, found, cause) => {
+  test('caps only its own part, whose rules the other tests decide', () => {
+    const scored = score({ a1: everywhere(found) });
+    expect(scored.map(({ points }) => points)).toEqual([15, 40, 30, 15]);
+    expect(scored[0]?.cap?.cause).toBe(cause);
+    expect(scored[0]?.properties.every(({ verdict }) => verdict === 'passed')).toBe(true);
+  });
+
+  test('earns nothing if no run ends', () => {
+    expect(pointsFor({ a1: everywhere(found), a2: everywhere(found) })[0]).toBe(0);
+  });
+});
+
+describe('a rule whose situation never arose in one test', () => {
+  const never = notEstablished('never-happened', '');
+
+  test('is lost if nothing else explains that', () => {
+    expect(pointsFor({ a1: { elect: never } })[0]).toBe(10);
+  });
+
+  test('is left to the other tests if another rule of the part is violated', () => {
+    expect(pointsFor({ a1: { elect: never }, a2: { status: wrong } })[0]).toBe(26);
+  });
+
+  test('is lost if it had no chance in any test', () => {
+    expect(pointsFor({ a1: { elect: never }, a2: { elect: never, status: wrong } })[0]).toBe(6);
+  });
+
+  test('is not lost if the test belongs to a later part', () => {
+    expect(pointsFor({ b: { elect: never } })).toEqual([30, 40, 30, 15]);
+  });
+});
+
+test('a test in which a rule is unscored can lose its points, but cannot earn them', () => {
+  const unscored = { ...storm('a2', 'A'), properties: [{ ...ruleOf('elect'), isUnscored: true }] } as unknown as Test;
+  const tests = [storm('a1', 'A', 'elect'), unscored];
+  expect(pointsFor({}, {}, tests)).toEqual([20]);
+  expect(pointsFor({ a2: { elect: wrong } }, {}, tests)).toEqual([0]);
+  expect(pointsFor({ a1: { elect: notEstablished('other-rule-violated', '') } }, {}, tests)).toEqual([0]);
+});
+
+describe('a test that could not see everything leaves the verdict to the others', () => {
+  test.each([
+    ['other-rule-violated', 'status', 20],
+    ['bound', 'status', 20],
+    ['script-unfinished', 'status', 20],
+    ['script-unfinished', 'elect', 0], // the scenario exists to test this rule
+  ] as const)('%s, in a scenario for the rule "%s"', (why, ownRule, points) => {
+    const scenario = { ...storm('a1', 'A', 'elect'), kind: 'scenario', ownRule: ruleOf(ownRule) } as unknown as Test;
+    const unseen = notEstablished(why, '');
+    const withOther = (found: RuleVerdict) =>
+      score({ a1: { elect: unseen }, a2: { elect: found } }, {}, [scenario, storm('a2', 'A', 'elect')])[0]
+        ?.properties[0]?.points;
+    expect([passed, wrong, unseen].map(withOther)).toEqual([points, 0, 0]);
+  });
+});

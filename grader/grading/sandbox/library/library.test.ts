@@ -1,0 +1,132 @@
+/** The course's own versions of Node's functions agree with Node's. */
+import nodeAssert from 'node:assert';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { makeAssert } from './assert.ts';
+import { makeComparable } from './locale-compare.ts';
+import { numberMethods } from './number-text.ts';
+import { sortMethods } from './sort.ts';
+import { makeStructuredClone } from './structured-clone.ts';
+
+const free = () => {};
+const clone = makeStructuredClone(free);
+const comparable = (text: string) => makeComparable(free)(text) as Pick<string, 'localeCompare'>;
+const collections = { withMap: true, withSet: true };
+
+test('localeCompare orders printable ASCII as English does', () => {
+  const ascii = Array.from({ length: 95 }, (_, i) => String.fromCharCode(32 + i));
+  expect(ascii.toSorted((a, b) => comparable(a).localeCompare(b))).toEqual(ascii.toSorted(Intl.Collator('en').compare));
+  const text = fc.string({ unit: fc.constantFrom(...'aAbB0019-+'), maxLength: 4 });
+  const options = fc.record({
+    numeric: fc.boolean(),
+    ignorePunctuation: fc.boolean(),
+    sensitivity: fc.constantFrom('base', 'accent', 'case', 'variant'),
+    caseFirst: fc.constantFrom('upper', 'lower'),
+  });
+  fc.assert(
+    fc.property(text, text, options, (a, other, chosen) => {
+      for (const b of [other, a.toLowerCase(), a + other])
+        expect(comparable(a).localeCompare(b, 'en', chosen)).toBe(a.localeCompare(b, 'en', chosen));
+    }),
+    { numRuns: 1000 },
+  );
+});
+
+test('structuredClone makes the same copies', () => {
+  fc.assert(
+    fc.property(fc.anything({ ...collections, withBigInt: true, withNullPrototype: true }), (value) => {
+      nodeAssert.deepStrictEqual(clone(value), structuredClone(value));
+    }),
+  );
+  expect(() => clone({ free })).toThrow('cannot copy a function');
+});
+
+const comparisons = [
+  'equal',
+  'notEqual',
+  'strictEqual',
+  'notStrictEqual',
+  'deepEqual',
+  'notDeepEqual',
+  'deepStrictEqual',
+  'notDeepStrictEqual',
+] as const;
+
+test.each(comparisons)('assert.%s accepts the same values', (name) => {
+  const assert = makeAssert(free) as typeof nodeAssert;
+  const failure = new Error(); // saves Node from formatting a difference
+  const values = [fc.constantFrom(1, '1', 2, null, undefined)];
+  const value = fc.anything({ ...collections, values, key: fc.constantFrom('a', 'b'), maxDepth: 2, maxKeys: 2 });
+  fc.assert(
+    fc.property(value, value, fc.boolean(), (a, other, isCopy) => {
+      const passes = (check: (a: unknown, b: unknown, message: Error) => void) => {
+        try {
+          check(a, isCopy ? clone(a) : other, failure);
+          return true;
+        } catch {
+          return false;
+        }
+      };
+      expect(passes(assert[name])).toBe(passes(nodeAssert[name]));
+      expect(passes(assert.strict[name])).toBe(passes(nodeAssert.strict[name]));
+    }),
+    { numRuns: 300 },
+  );
+});
+
+/** Later versions of V8 are free to sort and to round in another way. */
+const isNode20 = process.versions.node.startsWith('20.');
+const sortNames = fc.constantFrom('sort', 'toSorted');
+
+test('sort agrees with the engine for a consistent comparator, with holes, undefined and array-likes', () => {
+  const element = fc.oneof(fc.nat(20), fc.string({ maxLength: 2 }), fc.tuple(fc.nat(3)), fc.constant(undefined));
+  const lists = fc.oneof(
+    fc.sparseArray(element, { maxLength: 300, size: 'max' }),
+    fc.array(fc.string(), { maxLength: 300, size: 'max' }),
+  );
+  const byLength = (a: unknown, b: unknown) => String(a).length - String(b).length;
+  const comparators = fc.constantFrom(undefined, byLength);
+  fc.assert(
+    fc.property(lists, sortNames, comparators, fc.boolean(), (list, name, comparator, isArray) => {
+      const copy = () => (isArray ? list.slice() : { ...list, length: list.length });
+      const ours = copy();
+      const theirs = copy();
+      const expected = Reflect.apply(Array.prototype[name], theirs, [comparator]);
+      expect([sortMethods[name].call(ours, comparator), ours]).toStrictEqual([expected, theirs]);
+    }),
+  );
+});
+
+test.runIf(isNode20)('sort makes the comparisons of Node 20 on a short list, whatever the comparator answers', () => {
+  const answers = fc.array(fc.constantFrom<unknown>(-1, 0, 1, true, false, Number.NaN, undefined, '-1'), {
+    minLength: 1,
+  });
+  fc.assert(
+    fc.property(fc.nat(63), answers, sortNames, (length, given, name) => {
+      const traceOf = (method: (comparator: never) => unknown) => {
+        const calls: unknown[] = [];
+        const comparator = (...pair: unknown[]) => given[calls.push(pair) % given.length];
+        return [Reflect.apply(method, [...Array(length).keys()], [comparator]), calls];
+      };
+      expect(traceOf(sortMethods[name])).toEqual(traceOf(Array.prototype[name]));
+    }),
+  );
+});
+
+test('sort leaves the list as it was if the comparator throws, and refuses what the engine refuses', () => {
+  const list = [3n, 1n, 2n];
+  expect(() => sortMethods.sort.call(list, (a: bigint, b: bigint) => a - b)).toThrow(TypeError);
+  expect(list).toEqual([3n, 1n, 2n]);
+  expect(() => sortMethods.sort.call([], null)).toThrow(TypeError);
+  expect(() => sortMethods.sort.call(Object.freeze([2, 1]), undefined)).toThrow(TypeError);
+});
+
+test.runIf(isNode20)('toString gives the digits of Node 20 in every radix', () => {
+  const numbers = fc.oneof(fc.double(), fc.noBias(fc.double({ min: 0.001, max: 1e20 })));
+  fc.assert(
+    fc.property(numbers, fc.integer({ min: 2, max: 36 }), (value, radix) => {
+      expect(numberMethods.toString.call(value, radix)).toBe(value.toString(radix));
+    }),
+    { numRuns: 2000 },
+  );
+});

@@ -1,7 +1,0 @@
-import { Ajv } from 'ajv';
-import { expect, test } from 'vitest';
-import { Manifest } from '../../course/manifest.ts';
-
-test('the schema of a manifest fits the meta-schema, which commands do not check', () => {
-  expect(new Ajv().validateSchema(Manifest)).toBe(true);
-});

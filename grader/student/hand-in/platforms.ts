@@ -1,0 +1,143 @@
+/**
+ * A report in the formats of autograding platforms. Each of their "tests" is one rule, in the order of the manifest.
+ */
+
+import { isOpen, openPoints } from '../../grading/judge/lab/score.ts';
+import type { GradeReport, PartResult, PropertyResult } from '../../grading/judge/report.ts';
+import { capSentences, chargeSentence, isListed, scoreSentences } from '../../views/reports/deductions.ts';
+import { renderProblems } from '../../views/reports/problems.ts';
+import { shown, verdictWords } from '../../views/reports/style.ts';
+import { renderCounterexample, renderFailure, scoreWords } from '../../views/reports/text.ts';
+
+/** In bytes, for the outputs of all rules: JSON at most doubles them, and PrairieLearn accepts no more than 1 MiB. */
+const OUTPUTS_MAX = 350_000;
+const SENTENCE_MAX = 1000;
+
+/** `choices`: which of several versions in the upload was graded, as sentences. */
+export type Remarked = GradeReport & { readonly choices?: readonly string[] };
+
+function clipped(text: string, bytesMax: number): string {
+  const bytes = Buffer.from(text);
+  return bytes.length <= bytesMax ? text : `${bytes.toString('utf8', 0, bytesMax - 6).replace(/\ufffd+$/, '')}…`;
+}
+
+/**
+ * The part's rules, with its charges and its cap taken off the last ones. The platforms have no negative scores, and
+ * some require that the rules add up to the total.
+ */
+function withDeductions(part: PartResult) {
+  const reasons = [...part.charges.map((it) => chargeSentence(it, part)), ...capSentences([part])].join(' ');
+  let left = part.points;
+  return [...part.properties.filter(isListed), ...part.charges.map((it) => ({ ...it, of: 0 }))].map((rule) => {
+    const points = Math.min(rule.points, left);
+    left -= points;
+    return { part, rule: { ...rule, points, because: points < rule.points ? reasons : rule.because } };
+  });
+}
+
+function rulesOf(report: GradeReport) {
+  const all = report.parts.flatMap(withDeductions);
+  return all.map(({ part, rule }) => ({
+    ...rule,
+    name: `Part ${part.id}${part.bonus ? ' (bonus)' : ''}: ${rule.id}`,
+    rule: `${rule.rule} (${rule.class})`,
+    isBonus: part.bonus,
+    isPassed: rule.verdict === 'passed' || rule.verdict === 'remark',
+    message: clipped(shown([verdictWords[rule.verdict], rule.because ?? []].flat().join(': '), true), SENTENCE_MAX),
+    run: clipped(runOf(report, rule), Math.floor(OUTPUTS_MAX / all.length)),
+  }));
+}
+
+/** The counterexample that shows why the rule has no points; '' if there is none. */
+function runOf({ failures }: GradeReport, rule: PropertyResult): string {
+  const { counterexample } = failures.find(({ id }) => id === rule.id) ?? {};
+  return !counterexample || isOpen(rule) ? '' : renderCounterexample(counterexample);
+}
+
+function summaryOf(report: Remarked): string {
+  const open = openPoints(report);
+  const unsure =
+    `\nNot established: ${open} of the missing points. No test saw a violation of these rules. ` +
+    'If you think that your program obeys them, ask your teacher to review it.';
+  const problems = report.problems.length === 0 ? '' : `\n\n${renderProblems(report.problems)}`;
+  // An exception belongs to no rule, so it is shown once, here.
+  const thrown = report.failures.find(({ verdict }) => verdict === 'threw');
+  const exception = thrown === undefined ? '' : `\n\n${renderFailure(thrown)}`;
+  const lines = [`${scoreWords(report)}.`, ...scoreSentences(report), ...shown(report.choices ?? [], true)];
+  return clipped(`${lines.join('\n')}${open === 0 ? '' : unsure}${problems}${exception}`, 50_000);
+}
+
+/** Gradescope's results.json. Bonus rules are extra credit: they have a score, and a maximum of 0. */
+export const gradescopeResults = (report: Remarked) => ({
+  score: report.points + report.bonus,
+  output: summaryOf(report),
+  output_format: 'text', // the default is HTML, and the text quotes the student's program
+  test_output_format: 'text',
+  test_name_format: 'text',
+  tests: rulesOf(report).map((it) => ({
+    name: it.name,
+    score: it.points,
+    max_score: it.isBonus ? 0 : it.of,
+    status: it.isPassed ? 'passed' : 'failed',
+    output: [it.rule, it.because === null ? '' : it.message, it.run].filter((text) => text !== '').join('\n\n'),
+  })),
+});
+
+/**
+ * PrairieLearn's results.json. `score` is a fraction from 0 to 1, without the bonus. Its page shows the sum of the
+ * rules next to that, so bonus rules score 0 out of 0. A submission that cannot run does not use up an attempt.
+ */
+export const prairieLearnResults = (report: Remarked) =>
+  report.tests.every(({ verdict }) => verdict === 'rejected')
+    ? { gradable: false, format_errors: ['Your program cannot run.'], output: summaryOf(report) }
+    : {
+        gradable: true,
+        score: report.points / report.of,
+        output: summaryOf(report),
+        tests: rulesOf(report).map((it) => ({
+          name: it.name,
+          description: it.rule,
+          points: it.isBonus ? 0 : it.points,
+          max_points: it.isBonus ? 0 : it.of,
+          message: it.isBonus ? `${it.points} of ${it.of} bonus points; ${it.message}` : it.message,
+          output: it.run,
+        })),
+      };
+
+/**
+ * Classroom 50's result.json, version 1. `env` has the variables that its runner passes to an autograder. Scores are
+ * whole numbers that add up and never exceed their maximum, so bonus rules score 0 out of 0. The commit gets a green
+ * tick if all tests have passed, so a test fails exactly if it loses points, and other failures are left out.
+ */
+export const classroom50Result = (report: GradeReport, env: Readonly<Record<string, string | undefined>>) => ({
+  schema: 'classroom50/result/v1',
+  classroom: env.CLASSROOM,
+  assignment: env.ASSIGNMENT,
+  assignment_type: env.ASSIGNMENT_TYPE ?? 'individual',
+  owner: env.OWNER ?? env.USERNAME,
+  submission: env.SUBMISSION_TAG,
+  commit: env.COMMIT_URL,
+  release: env.RELEASE_URL,
+  review: env.REVIEW_URL || env.COMMIT_URL,
+  datetime: env.SUBMISSION_TAG?.replace(/^submit\/(.{13})-(\d\d)-(\d\d)Z.*/, '$1:$2:$3Z'),
+  score: report.points,
+  'max-score': report.of,
+  tests: rulesOf(report)
+    .filter((it) => it.isPassed || (!it.isBonus && it.of > 0))
+    .map((it) => ({
+      'test-name': it.name,
+      passed: it.isBonus || it.points === it.of,
+      score: it.isBonus ? 0 : it.points,
+      'max-score': it.isBonus ? 0 : it.of,
+    })),
+});
+
+/** Markdown for a GitHub release or job page. A release allows 125,000 characters. */
+export function githubSummary(report: Remarked): string {
+  const code = (text: string) => text.replace(/^/gm, '    '); // indented: nothing in it can end the block
+  const rules = rulesOf(report);
+  const rows = rules.map((it) => `| ${it.name} | ${verdictWords[it.verdict]} | ${it.points} of ${it.of} |\n`);
+  const details = rules.flatMap((it) => (it.isPassed ? [] : `\n### ${it.name}\n\n${code(it.run || it.message)}\n`));
+  const head = `## ${report.lab.title}\n\n${code(summaryOf(report))}\n\n| rule | verdict | points |\n| --- | --- | --- |\n`;
+  return clipped([head, ...rows, ...details].join(''), 120_000);
+}

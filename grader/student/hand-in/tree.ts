@@ -1,0 +1,156 @@
+/** Lists the contents of a folder or an archive, including nested archives, and flags what it cannot read. */
+import { statSync } from 'node:fs';
+import { UsageError } from '../../grading/course/errors.ts';
+import { describeFileError } from '../../grading/loader/save.ts';
+import { inArchive, inFolder, type Member, type Needs } from './archives.ts';
+
+export interface Entry {
+  /** Folders and name. An archive counts as a folder, and the path of a folder ends in ''. */
+  readonly path: readonly string[];
+  /** In bytes, unpacked. */
+  readonly size: number;
+  /** Present only if the file is wanted. */
+  readonly bytes?: Buffer;
+  /** Why it was not read. Continues a sentence that starts with its path. */
+  readonly problem?: string;
+}
+
+/** Whether to read the file with this name and size. `path` starts at the innermost archive, if there is one. */
+export type Wants = (name: string, size: number, path: string) => boolean;
+
+export const ARCHIVE = /\.(zip|tar|tar\.gz|tgz)$/i;
+
+/**
+ * Limits for one archive. `unpacked` counts only the bytes that have to be unpacked. A whole course with its
+ * node_modules stays far below them.
+ */
+export const limits = {
+  packed: 200_000_000,
+  unpacked: 1_000_000_000,
+  retained: 20_000_000,
+  files: 200_000,
+  depth: 3,
+  parts: 100,
+};
+
+/** The archives inside an archive may together use this multiple of the limits. */
+const NESTED_FACTOR = 3;
+/** In bytes: what it costs to pass over a member. */
+const HEADER = 512;
+
+const isSkipped = (part: string): boolean =>
+  /^(node_modules|site-packages|__pycache__|\.git|\.lockstep|__MACOSX|\.DS_Store|\._.*)$/.test(part) ||
+  /^(Thumbs\.db|desktop\.ini)$/i.test(part);
+const partsOf = (name: string): string[] =>
+  name
+    .normalize('NFC')
+    .split(/[/\\]/)
+    .filter((part) => part !== '' && part !== '.');
+
+/** `shown`: the path as the user typed it. Throws a UsageError if it cannot be read at all. */
+export async function readTree(path: string, shown: string, wants: Wants): Promise<Entry[]> {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats === undefined) throw new UsageError(`There is no folder or archive ${shown}.`);
+  const needs = needing(wants);
+  try {
+    if (!stats.isDirectory() && !stats.isFile()) throw new Error('a pipe or a device');
+    return await entriesOf(
+      stats.isDirectory() ? inFolder(Buffer.from(path), needs) : inArchive(path, needs),
+      wants,
+      [],
+      undefined,
+    );
+  } catch (error) {
+    throw new UsageError(
+      (error as NodeJS.ErrnoException).syscall === undefined // only system errors have this field
+        ? `${shown} is neither a folder nor a valid zip or tar archive. Was the download interrupted?`
+        : `${shown} cannot be read: ${describeFileError(error)}.`,
+    );
+  }
+}
+
+/** "try2" comes before "try10", and "server.ts" before "server (1).ts". */
+export function inNaturalOrder(entries: readonly Entry[]): Entry[] {
+  const keyOf = (part: string) =>
+    `${part.replace(/\.\w+$/, '').replace(/\d+/g, (it) => it.padStart(12, '0'))}\x01${part}`;
+  const keyed = entries.map((entry) => ({ entry, key: entry.path.map(keyOf).join('\0') }));
+  return keyed.sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0)).map(({ entry }) => entry);
+}
+
+const needing =
+  (wants: Wants): Needs =>
+  ({ name, kind, size }) => {
+    const parts = partsOf(name);
+    if (parts.some(isSkipped)) return false;
+    return (
+      kind === 'folder' ||
+      (ARCHIVE.test(name) ? size <= limits.packed : wants(parts.at(-1) ?? '', size, parts.join('/')))
+    );
+  };
+
+/** How much of each limit an archive has used. */
+type Used = Record<'unpacked' | 'retained' | 'files', number>;
+
+class Bomb extends Error {}
+
+export const tooLarge = `unpacks to more than ${limits.unpacked / 1e9} GB, far too much for a program`;
+export const linked = 'is a link or a special file';
+export const escaping = 'has a path that points outside its folder';
+
+const unused = (): Used => ({ unpacked: 0, retained: 0, files: 0 });
+
+/** Throws a Bomb, and charges nothing, if the cost does not fit. */
+function charge(used: Used, cost: Used, factor: number): void {
+  const keys = ['unpacked', 'retained', 'files'] as const;
+  const over = keys.find((key) => used[key] + cost[key] > factor * limits[key]);
+  if (over !== undefined) throw new Bomb(over === 'unpacked' ? tooLarge : 'contains far too many files');
+  for (const key of keys) used[key] += cost[key];
+}
+
+/** `nested`: what the archives inside the outermost one have used. Undefined for what the teacher passed in. */
+async function entriesOf(
+  members: Iterable<Member> | AsyncIterable<Member>,
+  wants: Wants,
+  above: readonly string[],
+  nested: Used | undefined,
+): Promise<Entry[]> {
+  const entries: Entry[] = [];
+  const used = unused();
+  const depth = above.filter((part) => ARCHIVE.test(part)).length;
+  for await (const { name, kind, size, content, isStreamed } of members) {
+    const parts = partsOf(name);
+    const path = [...above, ...parts.slice(0, limits.parts)];
+    const isArchive = kind === 'file' && ARCHIVE.test(name);
+    const escapes = /^([/\\]|[a-z]:[/\\])/i.test(name) || parts.includes('..');
+    const isListed = escapes || (parts.length > 0 && !parts.some(isSkipped));
+    if (nested !== undefined) {
+      const cost = {
+        unpacked: HEADER + (isStreamed || content !== undefined ? size : 0),
+        retained: isListed ? path.join().length + (content === undefined || isArchive ? 0 : size) : 0,
+        files: isListed ? 1 : 0,
+      };
+      charge(used, cost, 1);
+      if (depth > 1) charge(nested, cost, NESTED_FACTOR);
+    }
+    const refuse = (why: string) => entries.push({ path, size, problem: why });
+    if (!isListed) continue;
+    if (escapes) refuse(escaping);
+    else if (path.length >= limits.parts) refuse('is nested in too many folders');
+    else if (kind === 'special') refuse(linked);
+    else if (kind === 'folder') entries.push({ path: [...path, ''], size });
+    else if (typeof content === 'string') refuse(content);
+    else if (!isArchive) entries.push({ path, size, ...(content && { bytes: content }) });
+    else if (content === undefined) refuse(`is larger than ${limits.packed / 1e6} MB, far too much for a program`);
+    else if (depth >= limits.depth) refuse('is nested in too many archives');
+    else {
+      try {
+        const inner = inArchive(content, needing(wants));
+        for (const entry of await entriesOf(inner, wants, path, nested ?? unused())) entries.push(entry);
+        entries.push({ path: [...path, ''], size: 0 });
+      } catch (error) {
+        refuse(error instanceof Bomb ? error.message : 'is damaged, or is not a zip or tar archive');
+      }
+    }
+  }
+  return entries;
+}

@@ -1,0 +1,62 @@
+/** What `check` demands of a skeleton, and of the tests that a solution passes, in made-up reports. */
+import { expect, test } from 'vitest';
+import { sampleReport } from '#dev/sample-reports';
+import { sampleManifest } from '../../cli/fakes.fixture.ts';
+import type { Asked } from '../../grading/judge/api.ts';
+import type { TestResult } from '../../grading/judge/report.ts';
+import { checkSkeleton, checkSolution } from './check-correct.ts';
+
+const perfect = sampleReport({});
+
+async function problemsOf(resultOf: (asked: Asked) => Partial<TestResult>, isFull = false): Promise<string[]> {
+  const problems: string[] = [];
+  await checkSolution({
+    manifest: sampleManifest,
+    tests: [],
+    isFull,
+    grade: async (_, asked) => ({ ...perfect, tests: [{ ...perfect.tests[0]!, ...resultOf(asked) }] }),
+    say: (ok, text) => void (ok || problems.push(text)),
+  });
+  return problems;
+}
+
+const storm = (intensity: Partial<TestResult['intensity']>, tried = 100): Partial<TestResult> => ({
+  kind: 'storm',
+  runs: { tried, failed: 0 },
+  intensity: { events: 200, deliveries: 200, faults: 2, ...intensity },
+});
+
+test.each([
+  [{}, 0],
+  [{ deliveries: 199 }, 1],
+  [{ faults: 1 }, 1],
+  [{ deliveries: 0 }, 0],
+  [{ deliveries: 0, events: 199 }, 1],
+])('a storm with %j has %i problems', async (intensity, count) => {
+  expect(await problemsOf(() => storm(intensity))).toHaveLength(count);
+});
+
+test('a storm with few seeds is measured on more if it looks weak, and always with --full', async () => {
+  expect(await problemsOf(({ seeds }) => (seeds === 100 ? storm({}) : storm({ faults: 0 }, 5)))).toEqual([]);
+  const lucky = ({ seeds }: Asked) => (seeds === 100 ? storm({ faults: 0 }) : storm({}, 5));
+  expect(await problemsOf(lucky)).toEqual([]);
+  expect(await problemsOf(lucky, true)).toHaveLength(1);
+});
+
+test('a model check must finish in the full run', async () => {
+  const modelCheck = (exhausted: boolean) =>
+    ({ kind: 'model-check', explored: { exhausted, states: 1 } }) as TestResult;
+  expect(await problemsOf(({ quick }) => modelCheck(!quick))).toEqual([]);
+  expect(await problemsOf(() => modelCheck(false))).toEqual([expect.stringContaining('the search did not finish')]);
+});
+
+test.each([
+  [{ points: 0, bonus: 0 }, true],
+  [{ points: 1, bonus: 0 }, false],
+  [{ points: 0, bonus: 1 }, false],
+])('a skeleton with %j is accepted: %s', async (score, isAccepted) => {
+  const oks: boolean[] = [];
+  const grade = async () => ({ ...perfect, ...score, tests: [] });
+  await checkSkeleton({ manifest: sampleManifest, tests: [], isFull: false, grade, say: (ok) => oks.push(ok) });
+  expect(oks).toEqual([isAccepted]);
+});

@@ -1,0 +1,77 @@
+/** Checks a lab's playground: no move makes a correct program fail, and every challenge can be won. */
+import { isDeepStrictEqual } from 'node:util';
+import { decodeTranscript, encodeTranscript } from '../../engine/trace/transcript.ts';
+import type { BuiltProgram } from '../../grading/compiler/program.ts';
+import { replayTranscript } from '../../grading/judge/runs/replay.ts';
+import { loadPlayground } from '../../grading/loader/load-playground.ts';
+import { type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
+import type { Alternative } from '../../grading/loader/variants.ts';
+import { panelsFile } from '../../web/page/panels-file.ts';
+import { buildFor, type LoadedLab, loadLab } from '../../web/playground/load-lab.ts';
+import { followPath, playAtRandom } from '../../web/playground/players.ts';
+import type { LabCheck } from './lab-check.ts';
+
+const RANDOM_MOVES = 150;
+/** Random games in each world, for each correct program. */
+const games = { usual: 1, full: 10 } as const;
+
+/** Returns the picture of the example run, as SVG; undefined if the lab has none. */
+export async function checkPlayground(
+  { manifest, isFull, say }: LabCheck,
+  alternatives: readonly Alternative[],
+): Promise<string | undefined> {
+  const definition = await loadPlayground(manifest.id);
+  if (definition === undefined) return undefined;
+  const lab = await loadLab(manifest);
+  const build = async (source: ProgramSource) => (await buildFor(lab, readProgram(manifest.id, source))).built;
+  const solution = await build({ kind: 'solution' });
+  const correct = new Map([['solution', solution]]);
+  for (const { id } of isFull ? alternatives : [])
+    correct.set(`alternative ${id}`, await build({ kind: 'alternative', id }));
+
+  for (const [label, program] of correct) {
+    for (const world of definition.worlds) {
+      for (let seed = 1; seed <= (isFull ? games.full : games.usual); seed++) {
+        const session = lab.playground.open({ test: `play-${world.id}`, seed, actions: [] }, program);
+        playAtRandom(session, seed, RANDOM_MOVES, world.outsideModel);
+        const { property, because } = session.counterexample() ?? {};
+        if (because !== undefined)
+          say(
+            false,
+            `playground ${world.id}, seed ${seed}: the ${label} violates ${property} after random moves: ${because}`,
+          );
+      }
+    }
+  }
+
+  for (const { id, test, variant } of lab.playground.menu.challenges) {
+    const program = variant ? await build({ kind: 'variant', id: variant }) : solution;
+    const problem = await challengeProblem(lab, id, test, program);
+    say(problem === undefined, `challenge ${id}: ${problem ?? 'it can be won, and needs at least one move'}`);
+  }
+
+  const example = lab.playground.example(solution);
+  if (example === undefined) return undefined;
+  say(example.panels.length > 1, `the example run has ${example.panels.length} panels (it needs 2)`);
+  return panelsFile(example.panels, example.alt);
+}
+
+async function challengeProblem({ manifest, playground }: LoadedLab, id: string, test: string, program: BuiltProgram) {
+  const { answer, graph } = playground.graphOf(id, program);
+  const open = () => playground.open({ test, seed: 1, actions: [] }, graph);
+  const idle = open();
+  idle.play(1e9);
+  if (idle.frame().ending !== undefined) return 'it ends without a single move';
+
+  const session = open();
+  followPath(session, answer);
+  const won = session.counterexample();
+  if (typeof won?.property !== 'string') return `the model checker's moves do not win it: ${JSON.stringify(answer)}`;
+
+  const origin = { lab: manifest.id, suiteHash: '', sourceHash: '', program: 'solution' };
+  const saved = decodeTranscript(encodeTranscript(session.transcript(origin)));
+  const replayed = saved.kind === 'transcript' ? await replayTranscript(saved.transcript, [manifest.id]) : undefined;
+  const again = replayed?.kind === 'fails' ? replayed.counterexample : undefined;
+  const isSame = again?.because === won.because && isDeepStrictEqual(again.events, won.events);
+  return isSame ? undefined : 'the winning run replays differently';
+}

@@ -1,0 +1,146 @@
+/** The part of `check` that runs programs, and so takes nearly all of its time. It is cached at two levels. */
+
+import { CourseError, UsageError } from '../../grading/course/errors.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { allTests } from '../../grading/course/suite.ts';
+import type { Judge } from '../../grading/judge/api.ts';
+import { type Capacity, readCache, readOutcome, writeCache, writeOutcome } from '../../grading/judge/cache.ts';
+import { correctPrograms } from '../../grading/judge/runs/correct-programs.ts';
+import { cacheKeyOf, codeHash, graderSources, testKeysOf } from '../../grading/loader/cache-key.ts';
+import { modulesOf } from '../../grading/loader/hash.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { playgroundEntry } from '../../grading/loader/load-playground.ts';
+import { domainEntry, loadSuite } from '../../grading/loader/load-suite.ts';
+import { loadStepEdits, loadVariants } from '../../grading/loader/load-variants.ts';
+import { knownPrograms, type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
+import { checkAlternative, checkSkeleton, checkSolution } from './check-correct.ts';
+import { checkPlayground } from './check-playground.ts';
+import { checkPoints } from './check-points.ts';
+import { checkEscapes, checkGoals, checkWorlds } from './check-reach.ts';
+import { checkSteps } from './check-steps.ts';
+import { checkVariant } from './check-variant.ts';
+import type { Caught, CheckLine, LabCheck } from './lab-check.ts';
+import { renderVerdicts } from './verdicts.ts';
+
+export interface ProgramsRequest {
+  /** Also grade the alternatives in full, and measure the storms more thoroughly. No generated file depends on it. */
+  readonly isFull: boolean;
+  /** The result of `outcomeKey` when the command started. */
+  readonly key: string | undefined;
+  readonly judge: Pick<Judge, 'grade'>;
+  readonly signal: AbortSignal;
+  /** Called with a program's name before it is graded. */
+  readonly onProgram: (lab: string, label: string) => void;
+}
+
+interface Outcome {
+  readonly lines: readonly CheckLine[];
+  /** The text of verdicts.txt. A program that got the wrong verdict has no line. */
+  readonly verdicts: string;
+  /** The text of run.svg, if the lab has an example run. */
+  readonly example: string | undefined;
+}
+
+/** Enough for two versions of all known programs of the largest lab. */
+const ALL_PROGRAMS: Capacity = { results: 20_000, characters: 100_000_000 };
+
+/**
+ * If no code has changed since the lab last passed, nothing runs. Otherwise a test runs only if it has changed, or a
+ * file of the program that it uses. Throws the signal's reason after Ctrl-C, and keeps the results so far.
+ */
+export async function checkPrograms(
+  manifest: Manifest,
+  { isFull, key, judge, signal, onProgram }: ProgramsRequest,
+): Promise<Outcome & { readonly isCached: boolean }> {
+  const lab = manifest.id;
+  const outcomeName = `check/${lab}${isFull ? '-full' : ''}`;
+  const known = key === undefined ? undefined : readOutcome<Outcome>(courseRoot, outcomeName, key);
+  if (known !== undefined) return { ...known, isCached: true };
+
+  const resultsName = `check/${lab}-results`;
+  const cached = readCache(courseRoot, resultsName);
+  const testKeys = await testKeysOf(manifest);
+  const grade: LabCheck['grade'] = async (source, asked) => {
+    const program = readProgram(lab, source);
+    onProgram(lab, program.label);
+    const outcome = await judge.grade({ lab, program, show: 'none', ...asked, cached, testKeys, signal });
+    signal.throwIfAborted();
+    if (outcome.kind === 'course-bug') return outcome.text;
+    if (outcome.kind === 'interrupted') return 'the judge exited early, perhaps because it ran out of memory';
+    const { report } = outcome;
+    // That depends on the machine, so it must not count as catching a variant.
+    const stopped = report.tests.find(({ verdict }) => verdict === 'stopped');
+    if (stopped !== undefined) return `it had to be stopped in ${stopped.id}. ${stopped.because}`;
+    return report.problems.map(({ file, line, text }) => `${file}:${line} ${text}`).join('; ') || report;
+  };
+  const lines: CheckLine[] = [];
+  const say = (ok: boolean, text: string) => void lines.push({ ok, text });
+  let outcome: Outcome | undefined;
+  try {
+    outcome = { lines, ...(await runSteps({ manifest, tests: allTests(await loadSuite(lab)), isFull, grade, say })) };
+    return { ...outcome, isCached: false };
+  } finally {
+    // After an edit, there is no telling which version of the code gave which result.
+    if (key !== undefined && outcomeKey(lab) === key) {
+      writeCache(courseRoot, resultsName, cached, ALL_PROGRAMS);
+      // A problem is not cached, because it may name a line, which a comment can move.
+      if (outcome?.lines.every(({ ok }) => ok)) writeOutcome(courseRoot, outcomeName, key, outcome);
+    }
+  }
+}
+
+async function runSteps(check: LabCheck): Promise<Omit<Outcome, 'lines'>> {
+  const lab = check.manifest.id;
+  const { variants, alternatives } = loadVariants(lab);
+  await checkWorlds(check);
+  const verdicts = await checkSkeleton(check);
+  const solution = await checkSolution(check);
+  // The other programs are edits of the solution, so they would only repeat its problem.
+  if (solution.length === 0) return { verdicts: renderVerdicts(lab, verdicts), example: undefined };
+  verdicts.push(...solution);
+  await checkSteps(check);
+  for (const alternative of alternatives) verdicts.push(...(await checkAlternative(check, alternative)));
+
+  const correct = await correctPrograms(lab);
+  const caught: Caught[] = [];
+  for (const variant of variants) {
+    const found = await checkVariant(check, variant, correct);
+    if (found === undefined) continue;
+    caught.push(found);
+    verdicts.push(found.line);
+  }
+  await checkPoints({ ...check, caught });
+  checkGoals(check, correct);
+  if (check.isFull) await checkEscapes(variants, check);
+  return { verdicts: renderVerdicts(lab, verdicts), example: await checkPlayground(check, alternatives) };
+}
+
+/** The lab's cache key, extended with everything else that `runSteps` reads. Undefined if that cannot be read. */
+export function outcomeKey(lab: string): string | undefined {
+  try {
+    return codeHash(inputsOf(loadManifest(lab)));
+  } catch (error) {
+    if (error instanceof CourseError || error instanceof UsageError) return undefined; // the check will report it
+    throw error;
+  }
+}
+
+function inputsOf(manifest: Manifest): Map<string, string> {
+  const lab = manifest.id;
+  const { variants, alternatives } = loadVariants(lab);
+  const claims = variants.map(({ title, source, alsoCosts, edits, ...claimed }) => claimed);
+  const files = new Map([
+    ['steps', JSON.stringify(loadStepEdits(lab))],
+    ['key', cacheKeyOf(manifest)],
+    ['claims', JSON.stringify([manifest, claims, alternatives.map(({ id, files }) => [id, files])])],
+    ...graderSources(['teacher/check/check-programs.ts']),
+    ...modulesOf([playgroundEntry(lab), domainEntry(lab)], manifest, courseRoot),
+  ]);
+  const sources: ProgramSource[] = [{ kind: 'handed-in' }, ...knownPrograms(lab)];
+  for (const source of sources) {
+    const program = readProgram(lab, source);
+    for (const [name, text] of program.files) files.set(`${program.label}/${name}`, text);
+  }
+  return files;
+}

@@ -1,0 +1,134 @@
+/**
+ * The result of grading one program, reduced to what this module needs, and the text format in which results are cached
+ * between runs.
+ */
+import { type Static, Type } from '@sinclair/typebox';
+import { Value } from '@sinclair/typebox/value';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import type { GradeOutcome } from '../../../grading/judge/api.ts';
+import { Verdict } from '../../../grading/judge/report.ts';
+import { judgedFields } from '../../../grading/loader/hash.ts';
+
+const Result = Type.Union([
+  Type.Object({
+    kind: Type.Literal('graded'),
+    /** Test id → verdict. A test that did not run is absent. */
+    verdicts: Type.Record(Type.String(), Verdict),
+    /** Test id → its runs. */
+    runs: Type.Record(Type.String(), Type.Object({ tried: Type.Integer(), failed: Type.Integer() })),
+    /** Rule id → the points that it lost in these tests. */
+    lost: Type.Record(Type.String(), Type.Integer()),
+  }),
+  /** The build rejected the program. */
+  Type.Object({ kind: Type.Literal('rejected'), because: Type.String() }),
+  /** The suite threw while judging this program. */
+  Type.Object({ kind: Type.Literal('course-bug'), because: Type.String() }),
+]);
+export type Result = Static<typeof Result>;
+
+/**
+ * Whether the program keeps all its points. An inconclusive test, such as a model check that is too large, does not
+ * always cost points.
+ */
+export const survives = (result: Result): boolean => result.kind === 'graded' && Object.keys(result.lost).length === 0;
+
+export interface Judged {
+  /** "variant no-retry" */
+  readonly label: string;
+  /** Test id → verdict. A test that did not run is absent. */
+  readonly verdicts: { readonly [test: string]: Verdict };
+  /** Rule id → the points that it lost. */
+  readonly lost: { readonly [rule: string]: number };
+}
+
+/**
+ * The tests that kill a program that loses points: those that find an error or, if none does, those that are
+ * inconclusive.
+ */
+export function killersOf({ verdicts, lost }: Judged): string[] {
+  if (Object.keys(lost).length === 0) return [];
+  const failed = Object.keys(verdicts).filter((test) => verdicts[test] !== 'passed');
+  const decided = failed.filter((test) => verdicts[test] !== 'not-established');
+  return decided.length > 0 ? decided : failed;
+}
+
+const Cached = Type.Object({ label: Type.String(), key: Type.String(), result: Result });
+
+/** `keyOf` → the program's name and its result. */
+export type Results = Map<string, { readonly label: string; readonly result: Result }>;
+
+/** `seeds` is per storm, and undefined means each storm's default. `only` is the test's id if just one test ran. */
+export const keyOf = (sourceHash: string, seeds: number | undefined, only?: string): string =>
+  `${sourceHash} ${seeds ?? 'own'}${only === undefined ? '' : ` ${only}`}`;
+
+/**
+ * A test that was cut short counts as not run. With `fewRuns`, so does a storm that established nothing, and a goal
+ * that was never reached loses no points, because even the solution may need more runs.
+ */
+export function resultOf(outcome: Exclude<GradeOutcome, { kind: 'interrupted' }>, fewRuns = false): Result {
+  switch (outcome.kind) {
+    case 'course-bug':
+      return { kind: 'course-bug', because: outcome.text };
+    case 'graded': {
+      const [first] = outcome.report.problems;
+      if (first !== undefined) return { kind: 'rejected', because: `${first.file}:${first.line} ${first.text}` };
+      const run = outcome.report.tests.filter(
+        ({ kind, why }) =>
+          why !== 'not-run' && why !== 'cut-short' && !(fewRuns && kind === 'storm' && why === 'never-happened'),
+      );
+      const rules = outcome.report.parts.flatMap(({ properties, charges }) => [...properties, ...charges]);
+      const failed = rules.filter(
+        ({ points, of, why }) =>
+          points < of && why !== 'not-run' && why !== 'cut-short' && !(fewRuns && why === 'never-happened'),
+      );
+      // A cap is no rule's loss, but a program that throws must count as caught.
+      const errors = outcome.report.parts.flatMap(({ cap }) =>
+        cap === null || cap.rule !== null ? [] : [[cap.cause, 0]],
+      );
+      return {
+        kind: 'graded',
+        verdicts: Object.fromEntries(run.map(({ id, verdict }) => [id, verdict])),
+        runs: Object.fromEntries(run.map(({ id, runs }) => [id, runs])),
+        lost: Object.fromEntries([...failed.map(({ id, of }) => [id, of]), ...errors]),
+      };
+    }
+    default:
+      return outcome satisfies never;
+  }
+}
+
+/** What every result in a cache file depends on. Different tests or a different grader may give different verdicts. */
+interface Header {
+  /** The result of `cacheKeyOf`. */
+  readonly key: string;
+  /** It decides the points that a program loses. */
+  readonly manifest: Manifest;
+}
+
+const headLine = ({ key, manifest }: Header): string =>
+  JSON.stringify({ format: 3, key, manifest: judgedFields(manifest) });
+
+/** The header, then one line of JSON for each result. */
+export const encodeResults = (header: Header, results: Results): string =>
+  `${[headLine(header), ...[...results].map(([key, { label, result }]) => JSON.stringify({ label, key, result }))].join('\n')}` +
+  '\n';
+
+/** Empty if the text has a different header. Lines that cannot be read are skipped. */
+export function decodeResults(text: string, header: Header): Results {
+  const [head, ...lines] = text.split('\n');
+  const results: Results = new Map();
+  if (head !== headLine(header)) return results;
+  for (const line of lines) {
+    const value = parse(line);
+    if (Value.Check(Cached, value)) results.set(value.key, { label: value.label, result: value.result });
+  }
+  return results;
+}
+
+function parse(line: string): unknown {
+  try {
+    return JSON.parse(line);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,209 @@
+/** Turns the points from the tests into a grade, by applying the late policy and the adjustments. */
+import { plural } from '../../../views/reports/style.ts';
+import { formatTime } from '../../course/time.ts';
+import { csvOf } from '../csv.ts';
+import type { Member } from '../roster/roster.ts';
+import { type Adjustment, lastOf, sentence, type When } from './adjustments.ts';
+import { type Lateness, latenessOf, type Terms, type Timed } from './lateness.ts';
+
+/** Everything about a student's work that the grade depends on. JSON data, saved for `gradebook`. */
+export interface Work extends Omit<Member, 'entry' | 'platformId'>, Timed {
+  readonly isEnrolled: boolean;
+  /** `missing`: there is no upload. Undefined: there is one, but it has no points. */
+  readonly score: { readonly points: number; readonly of: number; readonly bonus: number } | 'missing' | undefined;
+  /** The path of the upload that counts. */
+  readonly upload?: string | undefined;
+  /** Present if several programs could be the one that counts, and their points differ: "30", "100 + 20" or "?". */
+  readonly versions?: readonly { readonly path: string; readonly points: string }[] | undefined;
+  /** If there is no upload: the paths of uploads that belong to nobody, and could be this student's. */
+  readonly unclaimed?: readonly string[] | undefined;
+  readonly byHand?: ByHand | undefined;
+}
+
+/** A grade on the platform that did not come from Lockstep. */
+export interface ByHand {
+  /** As the platform shows it, and out of how many. */
+  readonly grade: string;
+  readonly maximum: number;
+  /** The result of `decisionOf` before that grade was seen. Any later decision settles the matter. */
+  readonly decision: string;
+}
+
+export type Doubt =
+  | 'versions'
+  | 'unclaimed'
+  | 'freeDays'
+  | 'absent'
+  | 'missing'
+  | 'draft'
+  | 'byHand'
+  | 'untimed'
+  | 'deadline'
+  | 'overridden'
+  | 'replaced';
+
+export interface Grade {
+  /** `pending`: a person must decide. Only `graded` has points; the term's total counts `missing` as 0. */
+  readonly status: 'graded' | 'excused' | 'missing' | 'pending';
+  /** Out of 100, with at most two decimals, like the bonus. */
+  readonly points: number | undefined;
+  readonly bonus: number;
+  readonly isOverridden: boolean;
+  /** See `Lateness`. */
+  readonly late: string;
+  /** How many free late days it uses. Undefined if that is not known yet. */
+  readonly freeDays: number | undefined;
+  /** What people have set for this student, in ascending order of precedence: marks, and times of submission. */
+  readonly overrides: readonly string[];
+  readonly times: readonly When[];
+  /** Sentences for the student: everything that makes the grade differ from the tests' points, and the comments. */
+  readonly notes: readonly string[];
+  /** For the teacher only. */
+  readonly doubts: readonly { readonly kind: Doubt; readonly text: string; readonly line?: string }[];
+}
+
+/** To two decimals. The small term keeps a half, such as 1.005, from rounding down for lack of an exact binary form. */
+export const rounded = (points: number): number => Math.round(100 * points + 1e-7) / 100;
+
+/** Whether a platform shows this grade like that, given that it may round. */
+export function isShownAs(grade: number, shown: string): boolean {
+  const [whole, decimals = ''] = shown.split(/[.,]/);
+  return Math.abs(grade - Number(`${whole}.${decimals}`)) <= 0.5 / 10 ** Math.min(2, decimals.length) + 1e-7;
+}
+
+/** A string that changes when an override or an excuse is added, or its points change. */
+export const decisionOf = (own: readonly Adjustment[]): string =>
+  own.flatMap((it) => (it.kind === 'override' ? it.points : it.kind === 'excuse' ? it.kind : [])).join();
+
+/** `own`: the student's adjustments, in ascending order of precedence. Throws a UsageError. */
+export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): Grade {
+  const { score, byHand } = work;
+  const doubts: Grade['doubts'][number][] = [];
+  const advise = (kind: Doubt, text: string, ...cells: [kind: Adjustment['kind'], value: string]) =>
+    doubts.push({
+      kind,
+      text: `${text} add this to the adjustments:`,
+      line: csvOf([[terms.name, work.id, ...cells, 'REASON']]).trim(),
+    });
+  const comments = own.flatMap((it) => (it.kind === 'comment' ? `Comment: ${sentence(it.text)}` : []));
+  const timing = latenessOf(score === 'missing' ? { extension: work.extension } : work, terms, own);
+  const tested = typeof score === 'object' ? score : undefined;
+  const scaled = tested && (100 * tested.points) / tested.of;
+  const earned = scaled === undefined ? undefined : rounded(scaled * timing.share);
+  const decision = lastOf(own, 'override', 'excuse');
+  const bonus = rounded(
+    (decision?.kind === 'override' ? decision.bonus : undefined) ?? (tested?.bonus ?? 0) * timing.share,
+  );
+  const scaling =
+    tested && tested.of !== 100 ? [`The ${tested.of} points for the assigned parts are scaled to 100.`] : [];
+  const notes = [...timing.notes, ...(decision === undefined ? [...scaling, ...timing.penalty] : [])];
+  const graded = (status: Grade['status'], points?: number): Grade => {
+    // The tests' own grade is never a surprise, even if this folder has not exported it.
+    const differs =
+      byHand !== undefined &&
+      !(points !== undefined && isShownAs(rounded((points * byHand.maximum) / 100), byHand.grade));
+    const isDisputed = differs && byHand.decision === decisionOf(own);
+    if (differs && !isDisputed && points !== undefined)
+      doubts.push({
+        kind: 'replaced',
+        text: `${decision?.place ?? 'The export'} replaces the platform's ${byHand.grade}.`,
+      });
+    if (differs && isDisputed) {
+      const ours = points === undefined ? 'no grade' : `${points} of 100`;
+      const text = `The platform has ${byHand.grade}, and Lockstep has ${ours}. To keep the platform's,`;
+      if (/\d/.test(byHand.grade))
+        advise('byHand', text, 'override', `${byHand.grade.replace(',', '.')} of ${byHand.maximum}`);
+      else advise('byHand', text, 'excuse', '');
+    }
+    const isFinal = status === 'graded' && !isDisputed;
+    return {
+      status: isDisputed ? 'pending' : status,
+      points: isFinal ? points : undefined,
+      bonus: isFinal ? bonus : 0,
+      isOverridden: decision?.kind === 'override',
+      late: timing.late,
+      freeDays: freeDaysOf(timing, decision?.kind),
+      overrides: own.flatMap((it) => (it.kind === 'override' ? `${it.student} ${it.points} + ${it.bonus}` : [])),
+      times: own.flatMap((it) => (it.kind === 'submitted' ? it.when : [])),
+      notes: [...notes, ...comments],
+      doubts,
+    };
+  };
+
+  if (decision?.kind === 'excuse') {
+    notes.splice(0, notes.length, `Excused from this lab: ${sentence(decision.reason)}`);
+    return graded('excused');
+  }
+  if (decision !== undefined) {
+    const points = rounded(decision.points);
+    notes.push(`Grade set to ${points} of 100: ${sentence(decision.reason)}`);
+    if (timing.freeDays > 0) notes.push(`This lab still uses ${plural(timing.freeDays, 'free late day')}.`);
+    if (earned !== undefined && earned > points)
+      doubts.push({ kind: 'overridden', text: `${decision.place} gives ${points}, but the tests give ${earned}.` });
+    return graded('graded', points);
+  }
+  const claim = lastOf(own, 'upload');
+  if (claim !== undefined) notes.push(`Your teacher chose the upload that counts: ${sentence(claim.reason)}`);
+  if (work.versions !== undefined) {
+    for (const { path, points } of work.versions)
+      advise(
+        'versions',
+        `${path} ${points === '?' ? 'has no result' : `gets ${points}`}. To count it,`,
+        'upload',
+        path,
+      );
+    return graded('pending');
+  }
+  if (work.unclaimed?.[0] !== undefined) {
+    const paths = work.unclaimed.slice(0, 3).join(' or ');
+    advise('unclaimed', `If ${paths} is theirs,`, 'upload', work.unclaimed.length === 1 ? paths : 'PATH');
+    advise('unclaimed', 'If they handed in nothing, move that upload away, or', 'override', '0');
+    return graded('pending');
+  }
+  if (score === 'missing' && (work.submitted === undefined || work.isDraft)) {
+    doubts.push({ kind: 'missing', text: 'Nothing was handed in.' });
+    return graded('missing');
+  }
+  if (score === 'missing') {
+    const text = 'The roster has a time of submission, but there are no files. Was the attempt reopened?';
+    advise('absent', `${text} Add the files, or`, 'override', 'POINTS');
+  }
+  if (earned === undefined) return graded('pending');
+  if (work.isDraft && !terms.acceptsDrafts && lastOf(own, 'submitted') === undefined) {
+    notes.push('Your work is a draft that was never submitted.');
+    const accept = work.submitted ? formatTime(work.submitted.clock) : 'on time';
+    advise('draft', `The tests give it ${rounded(scaled ?? 0)}. To accept it,`, 'submitted', accept);
+    return graded('pending');
+  }
+  if (timing.lacks === 'time') {
+    const cause = work.isAdded || work.hasLater ? `${work.upload} needs its own time of submission` : 'It is late';
+    const why = work.isUnsubmitted
+      ? 'The roster is older than this upload. Download it again, or'
+      : `${cause}. Look up the time, and`;
+    const stale = lastOf(own, 'submitted');
+    if (stale !== undefined)
+      doubts.push({
+        kind: 'untimed',
+        text: `${stale.place} has the time of an earlier upload. This one's must differ.`,
+      });
+    advise('untimed', why, 'submitted', 'TIME');
+    return graded('pending');
+  }
+  if (timing.lacks === 'freeDays') {
+    const earlier = terms.freeDays?.waitsFor.map((name) => `lab ${name}`).join(' and ');
+    const text = `It is ${timing.late}. Finish grading ${earlier} first, without --out.`;
+    doubts.push({ kind: 'freeDays', text });
+    return graded('pending');
+  }
+  doubts.push(...timing.doubts.map((text) => ({ kind: 'deadline' as const, text })));
+  return graded('graded', earned);
+}
+
+/** An override does not return the days, or an appeal in one lab would change the grade in another. */
+function freeDaysOf({ lacks, freeDays }: Lateness, decision: 'override' | 'excuse' | undefined): number | undefined {
+  if (decision === 'excuse' || (decision === 'override' && lacks === 'time')) return 0;
+  return lacks === undefined ? freeDays : undefined;
+}
+
+/** The points, or a word that says why there are none. */
+export const cellOf = (grade: Grade | undefined): string | number => grade?.points ?? grade?.status ?? 'unlisted';

@@ -1,0 +1,66 @@
+/** Reads the marks for a column that is not a lab, such as an exam or a quiz. */
+import { didYouMean } from '../../../engine/base/nearest.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import type { MarkColumn } from '../../course/course-file.ts';
+import { COURSE_FILE } from '../../course/entries.ts';
+import { columnOf, numberIn, readRows, readTable } from '../csv.ts';
+import { finderOf, type Member } from '../roster/roster.ts';
+import { type Grade, rounded } from './grade.ts';
+
+const markOf = (status: Grade['status'], points?: number, typed: string = status): Grade => ({
+  status,
+  points,
+  bonus: 0,
+  isOverridden: status !== 'pending', // a person has typed it
+  late: '',
+  freeDays: 0,
+  overrides: [typed],
+  times: [],
+  notes: [],
+  doubts: [],
+});
+
+/** One grade for each student, out of 100. Without a mark, it is pending. Throws a UsageError. */
+export function readMarks({ name, file, outOf }: MarkColumn, shown: string, students: readonly Member[]): Grade[] {
+  const table = readTable(file, shown);
+  const who = columnOf(table, 'id', 'student', 'email', 'name');
+  const mark = columnOf(table, name.toLowerCase(), 'mark');
+  const ownMaximum = columnOf(table, 'out of');
+  if (who < 0 || mark < 0)
+    throw new UsageError(`${shown}:1: The first line needs a column "id", and a column "mark" or "${name}".`);
+  if (outOf === undefined && ownMaximum < 0)
+    throw new UsageError(`${shown}:1: The maximum mark is unknown. Set "outOf" for "${name}" in ${COURSE_FILE}.`);
+  const find = finderOf(students);
+  const places = new Map<Member, string>();
+  const entries = readRows(table, (cells, place) => {
+    const student = studentNamed(cells[who] ?? '', students, find);
+    if (places.has(student)) throw new UsageError(`${student.name} is also listed at ${places.get(student)}.`);
+    places.set(student, place);
+    return [student, gradeIn(cells[mark] ?? '', cells[ownMaximum] ? numberIn(cells[ownMaximum]) : outOf)] as const;
+  });
+  const grades = new Map(entries);
+  return students.map((it) => grades.get(it) ?? markOf('pending'));
+}
+
+function studentNamed(word: string, students: readonly Member[], find: (word: string) => Member[]): Member {
+  const [student, other] = find(word);
+  if (student === undefined) {
+    const known = students.flatMap(({ id, name }) => [id, name]);
+    throw new UsageError(
+      `No lab has a student "${word}".${didYouMean(word, known)} If they have left, delete the line.`,
+    );
+  }
+  if (other !== undefined) throw new UsageError(`"${word}" could be ${student.id} or ${other.id}. Write the id.`);
+  return student;
+}
+
+function gradeIn(cell: string, maximum: number | undefined): Grade {
+  const word = cell.toLowerCase();
+  if (word === '') return markOf('pending');
+  if (word === 'missing' || word === 'excused') return markOf(word);
+  if (!maximum) throw new UsageError('"out of" must be a number greater than 0.');
+  const mark = numberIn(cell);
+  if (mark === undefined || mark > maximum)
+    throw new UsageError(`"${cell}" is not a mark. Write a number from 0 to ${maximum}, "missing" or "excused".`);
+  return markOf('graded', rounded((100 * mark) / maximum), String(mark));
+}

@@ -1,0 +1,97 @@
+/** What may be handed out: what the course file releases, except solutions that someone is still working on. */
+import { existsSync } from 'node:fs';
+import { dirname, relative, resolve } from 'node:path';
+import type { Selection } from '../../../grading/loader/student-copy.ts';
+import { solvedBy } from '../../course/assignments.ts';
+import { type CourseFile, releasedOn } from '../../course/course-file.ts';
+import { lastDayFor } from '../../course/late-policy.ts';
+import { parseTime } from '../../course/time.ts';
+import { readCache, writeCache } from '../grading/store.ts';
+import type { OpenClass } from '../open-class.ts';
+import { worksheetsIn } from '../roster/read-roster.ts';
+import { ADJUSTMENTS, type When } from './adjustments.ts';
+import { clockOf, termsOf } from './lateness.ts';
+import { readAdjustments } from './read-adjustments.ts';
+
+export interface Released extends Pick<Selection, 'labs' | 'solutions'> {
+  /** Lab id → the last day on which an extension lets someone hand in work that its solution gives away. */
+  readonly withheld: ReadonlyMap<string, string>;
+}
+
+interface Extension {
+  readonly assignment: string;
+  readonly when: When;
+}
+
+/** Every extension that `class` has seen, wherever it wrote its results. */
+interface Seen {
+  /** By the path of the file of adjustments, relative to the course's results. They stay if the file is removed. */
+  readonly files: Record<string, readonly Extension[]>;
+  /** The latest that a roster has shown, by assignment and student. */
+  readonly rosters: Record<string, Extension>;
+  /** By assignment: the path of Moodle's worksheet, and a participant number that is on no other assignment's. */
+  readonly worksheets: Record<string, { readonly path: string; readonly participant: string | undefined }>;
+}
+
+const seenIn = ({ results }: CourseFile): Seen =>
+  readCache(results, 'extensions') ?? { files: {}, rosters: {}, worksheets: {} };
+
+const extensionsIn = (file: string, course: CourseFile): Extension[] =>
+  readAdjustments(file, file, course).flatMap((it) =>
+    it.kind === 'extension' ? { assignment: it.assignment, when: it.when } : [],
+  );
+
+/** Records the extensions of this class for `releasedBy`. Throws an `Unwritten`. */
+export function noteExtensions(opened: OpenClass): void {
+  const { course, adjustmentsFile, submissions, roster, remembered, out } = opened;
+  const { name } = opened.assignment;
+  if (course === undefined) return;
+  const seen = seenIn(course);
+  seen.files[relative(course.results, adjustmentsFile)] = extensionsIn(adjustmentsFile, course);
+  for (const { id, extension } of submissions)
+    if (extension !== undefined) seen.rosters[`${name} ${id}`] = { assignment: name, when: extension };
+  if (roster?.sheet?.platform === 'moodle' && remembered.roster !== undefined) {
+    const path = relative(course.results, resolve(out, remembered.roster));
+    seen.worksheets[name] = { path, participant: roster.members[0]?.platformId };
+  }
+  writeCache(course.results, 'extensions', seen);
+}
+
+function allExtensions(course: CourseFile): Extension[] {
+  const { files, rosters, worksheets } = seenIn(course);
+  const extensions = Object.values(rosters);
+  for (const [path, noted] of Object.entries({ [ADJUSTMENTS]: [], ...files })) {
+    const file = resolve(course.results, path);
+    extensions.push(...(existsSync(file) ? extensionsIn(file, course) : noted));
+  }
+  // A newer worksheet may have been downloaded since `class` ran.
+  for (const [assignment, { path, participant }] of Object.entries(worksheets)) {
+    const folder = dirname(resolve(course.results, path));
+    for (const [, { members }] of existsSync(folder) ? worksheetsIn(folder, String) : [])
+      if (members.some(({ platformId }) => platformId === participant))
+        extensions.push(...members.flatMap(({ extension }) => (extension ? { assignment, when: extension } : [])));
+  }
+  return extensions;
+}
+
+/** `day`: "2027-03-01". Throws a UsageError if the adjustments have a mistake. */
+export function releasedBy(day: string, course: CourseFile): Released {
+  const { labs, solutions } = releasedOn(day, course);
+  const withheld = new Map<string, string>();
+  if (solutions.length === 0) return { labs, solutions, withheld };
+  const extensions = allExtensions(course);
+  for (const lab of solutions) {
+    const solved = solvedBy(lab, course);
+    // The course file need not have the deadline, but that cannot be after the solution's day.
+    const latest = parseTime(solved[0]?.solution ?? day);
+    for (const { assignment: name, when } of extensions) {
+      // The lab may have been split or joined since the extension was noted.
+      const assignment =
+        solved.find((it) => it.name === name) ?? solved.findLast((it) => it.name.startsWith(name.slice(0, 2)));
+      if (assignment === undefined) continue;
+      const lastDay = lastDayFor(clockOf(when, termsOf(assignment, course, latest)), course.late);
+      if (lastDay >= (withheld.get(lab) ?? day)) withheld.set(lab, lastDay);
+    }
+  }
+  return { labs, solutions: solutions.filter((lab) => !withheld.has(lab)), withheld };
+}

@@ -1,0 +1,104 @@
+/** What `class` saves about each student's work, so that the grades can be worked out again without the uploads. */
+import { existsSync, readdirSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { shownFrom } from '../../../student/hand-in/files.ts';
+import { type Assignment, assignmentOf } from '../../course/assignments.ts';
+import type { CourseFile } from '../../course/course-file.ts';
+import { COURSE_FILE } from '../../course/entries.ts';
+import { readCache, writeCache } from '../grading/store.ts';
+import { hashOf } from '../grading/version.ts';
+import { rememberedIn } from '../results/folder.ts';
+import { ADJUSTMENTS, type Adjustment } from './adjustments.ts';
+import type { Grade, Work } from './grade.ts';
+import { type Terms, termsOf } from './lateness.ts';
+import { readAdjustments } from './read-adjustments.ts';
+
+interface Saved {
+  readonly lab: string;
+  readonly parts: readonly string[] | undefined;
+  /** See `Roster`. */
+  readonly hasTermIds: boolean;
+  /** `told`: the result of `toldOf` for the grade in the student's feedback and in the exports. */
+  readonly students: readonly { readonly work: Work; readonly told: string }[];
+}
+
+export const toldOf = ({ status, points, bonus, notes }: Grade): string => hashOf([status, points, bonus, notes]);
+
+/** `out`: the lab's folder of results. Throws an `Unwritten`. */
+export function saveWork(
+  out: string,
+  lab: Omit<Saved, 'students'>,
+  all: readonly { work: Work; grade: Grade }[],
+): void {
+  const students = all.map(({ work, grade }) => ({ work, told: toldOf(grade) }));
+  writeCache(out, 'work', { ...lab, students } satisfies Saved);
+}
+
+/** Where the adjustments are, unless the teacher has chosen another file. `out`: a lab's folder of results. */
+export const adjustmentsIn = (out: string, course: CourseFile | undefined): string =>
+  join(course?.results ?? out, ADJUSTMENTS);
+
+/** Saved work, with the terms and the adjustments as they are now. */
+export interface SavedClass extends Saved {
+  readonly out: string;
+  readonly assignment: Assignment;
+  readonly terms: Terms;
+  readonly adjustments: readonly Adjustment[];
+  /** The paths of its roster and its adjustments. */
+  readonly inputs: readonly string[];
+}
+
+/** The folders of results that are among these absolute paths, or up to two levels below them. */
+export const resultFolders = (folders: readonly string[]): string[] => [
+  ...new Set(folders.flatMap((it) => resultsIn(it, 2))),
+];
+
+function resultsIn(folder: string, depth: number): string[] {
+  if (readCache(folder, 'history') !== undefined) return [folder];
+  try {
+    const inner = depth === 0 ? [] : readdirSync(folder).filter((name) => !/^(\.|node_modules$)/.test(name));
+    return inner.sort().flatMap((name) => resultsIn(join(folder, name), depth - 1));
+  } catch {
+    return []; // not a folder
+  }
+}
+
+/** Undefined if the grading in that folder of results has never finished. */
+export const savedIn = (out: string): Saved | undefined => readCache(out, 'work');
+
+export const isFor = ({ lab, parts }: Assignment, saved: Saved | undefined): boolean =>
+  lab.id === saved?.lab && String(parts) === String(saved.parts);
+
+/** Sorted by name, and without the labs that the course file does not list. Throws a UsageError. */
+export function savedClasses(outs: readonly string[], course: CourseFile | undefined, cwd: string): SavedClass[] {
+  const found: SavedClass[] = [];
+  for (const out of outs) {
+    const shown = shownFrom(cwd, out);
+    const saved = savedIn(out);
+    if (saved === undefined)
+      throw new UsageError(`The grading in ${shown} did not finish. Run \`class\` again to complete it.`);
+    const listed = course?.assignments ?? [assignmentOf(loadManifest(saved.lab), undefined)];
+    if (!listed.some(({ lab }) => lab.id === saved.lab)) continue;
+    const assignment = listed.find((it) => isFor(it, saved));
+    if (assignment === undefined)
+      throw new UsageError(
+        `Lab ${saved.lab.slice(0, 2)} was graded on different parts from those in ${COURSE_FILE}. ` +
+          `Run \`class\` again. If you have split the lab since, move ${shown} away.`,
+      );
+    const other = found.find((it) => it.assignment.name === assignment.name);
+    if (other !== undefined)
+      throw new UsageError(
+        `Lab ${assignment.name} has results in both ${shownFrom(cwd, other.out)} and ${shown}. ` +
+          'Move one away, or name the folders to use.',
+      );
+    const { adjustments: chosen, roster, due } = rememberedIn(out);
+    const file = chosen ? resolve(out, chosen) : adjustmentsIn(out, course);
+    const typed = { [assignment.name]: due };
+    const adjustments = chosen || existsSync(file) ? readAdjustments(file, shownFrom(cwd, file), course, typed) : [];
+    const inputs = roster ? [file, resolve(out, roster)] : [file];
+    found.push({ ...saved, out, assignment, terms: termsOf(assignment, course, due), adjustments, inputs });
+  }
+  return found.sort((a, b) => (a.assignment.name < b.assignment.name ? -1 : 1));
+}

@@ -1,0 +1,163 @@
+/**
+ * Joins the labs and the other marks into one table for the term. It works the grades out again from what `class`
+ * saved, so it follows the current course file and adjustments.
+ */
+import { existsSync } from 'node:fs';
+import { basename, dirname, parse } from 'node:path';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { isWithin, shownFrom } from '../../../student/hand-in/files.ts';
+import type { CourseFile } from '../../course/course-file.ts';
+import { csvOf } from '../csv.ts';
+import { replaceFiles, wasWritten } from '../results/own-files.ts';
+import { idsOf, type Member } from '../roster/roster.ts';
+import { cellOf, type Grade, rounded } from './grade.ts';
+import { readMarks } from './marks.ts';
+import { addGrades, type Person, peopleIn } from './people.ts';
+import { lossesBetween, type Recorded, record, recordedAt, recordOf, refuseLosses } from './record.ts';
+import { resultFolders, type SavedClass, savedClasses, toldOf } from './saved.ts';
+
+export interface TermRow extends Pick<Member, 'name' | 'id' | 'aliases'> {
+  /** One for each column. Undefined: the student was not in that lab's class. */
+  readonly grades: readonly (Grade | undefined)[];
+  /** Weighted means over the columns that count for this student. Undefined until each of those has a grade. */
+  readonly total: number | undefined;
+  readonly bonus: number | undefined;
+  /** How many free late days are left. Undefined if that is not known. */
+  readonly freeDays: number | undefined;
+}
+
+/** A column's title is "lab 05", "lab 09A", or the name of a column of marks. */
+export interface Term {
+  /** The columns that have results. `id`: the lab and its first part, or the title. `percent`: of the total. */
+  readonly columns: readonly { readonly id: string; readonly title: string; readonly percent: number }[];
+  /** Sorted by name. */
+  readonly rows: readonly TermRow[];
+  readonly hasFreeDays: boolean;
+  /** The columns in the course file that have a weight but no results, in words. */
+  readonly ungraded: readonly string[];
+  /** The titles of the labs whose feedback and exports no longer have these grades. */
+  readonly stale: readonly string[];
+  /** A lab's folder of results → the grades of its class. */
+  readonly classes: ReadonlyMap<string, readonly Recorded[]>;
+  /** The files that the grades depend on. */
+  readonly inputs: readonly string[];
+}
+
+const titleOf = ({ assignment }: Pick<SavedClass, 'assignment'>): string => `lab ${assignment.name}`;
+
+/** `folders`: absolute; folders of results, or folders up to two levels above them. Throws a UsageError. */
+export function termOf(folders: readonly string[], course: CourseFile | undefined, cwd: string): Term {
+  const { assignments = [], marks = [], late, roster = [] } = course ?? {};
+  const classes = savedClasses(resultFolders(folders), course, cwd);
+  if (classes.length === 0)
+    throw new UsageError(
+      `There are no results in ${folders.map((it) => shownFrom(cwd, it)).join(', ')}. Grade a lab first: ` +
+        'npx lockstep class 01 SUBMISSIONS',
+    );
+  const keyOf = ({ latest: { name, id } }: Person) => `${name.toLowerCase()}\0${id}`;
+  const people = peopleIn(classes).sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
+  addGrades(people, classes, course);
+  const students = people.map(({ latest: { name, id }, works }) => ({
+    name,
+    id,
+    aliases: [...new Set([...works.values()].flatMap(idsOf))],
+  }));
+
+  const columns = classes.map((it) => ({
+    id: `${it.lab} ${it.parts?.[0] ?? it.assignment.lab.parts[0]?.id}`,
+    title: titleOf(it),
+    weight: it.assignment.weight,
+    grades: people.map(({ grades }) => grades.get(it.assignment.name)),
+  }));
+  const ungraded = assignments
+    .filter((assignment) => assignment.weight > 0 && !classes.some((it) => it.assignment === assignment))
+    .map((assignment) => titleOf({ assignment }));
+  for (const it of marks) {
+    const shown = shownFrom(cwd, it.file);
+    if (existsSync(it.file))
+      columns.push({ id: it.name, title: it.name, weight: it.weight, grades: readMarks(it, shown, students) });
+    else if (it.weight > 0) ungraded.push(`${it.name} (${shown})`);
+  }
+
+  const weights = columns.map(({ weight }) => weight);
+  const sum = weights.reduce((a, b) => a + b) || 1;
+  const isStale = (saved: SavedClass) => {
+    const told = new Map<object, string>(saved.students.map((it) => [it.work, it.told]));
+    return gradesIn(saved, people).some(({ work, grade }) => told.get(work) !== toldOf(grade));
+  };
+  return {
+    columns: columns.map(({ id, title, weight }) => ({ id, title, percent: rounded((100 * weight) / sum) })),
+    rows: students.map((student, nth) => {
+      const grades = columns.map((column) => column.grades[nth]);
+      return { ...student, grades, ...totalOf(grades, weights), freeDays: leftOf(late?.freeDays ?? 0, grades) };
+    }),
+    hasFreeDays: Boolean(late?.freeDays),
+    ungraded,
+    stale: classes.filter(isStale).map(titleOf),
+    classes: new Map(classes.map((it) => [it.out, gradesIn(it, people)])),
+    inputs: [...classes.flatMap((it) => it.inputs), ...marks.map(({ file }) => file), roster].flat(),
+  };
+}
+
+const gradesIn = (saved: SavedClass, people: readonly Person[]): Recorded[] =>
+  people.flatMap(({ works, grades }) => {
+    const work = works.get(saved.assignment.name);
+    const grade = grades.get(saved.assignment.name);
+    return work && grade ? { column: titleOf(saved), work, grade } : [];
+  });
+
+function leftOf(budget: number, grades: TermRow['grades']): number | undefined {
+  if (grades.some((it) => it !== undefined && it.freeDays === undefined)) return undefined;
+  return grades.reduce((left, it) => left - (it?.freeDays ?? 0), budget);
+}
+
+function totalOf(grades: TermRow['grades'], weights: readonly number[]): Pick<TermRow, 'total' | 'bonus'> {
+  const counted = weights.flatMap((weight, place) =>
+    weight === 0 || grades[place]?.status === 'excused' ? [] : { weight, grade: grades[place] },
+  );
+  const isKnown = counted.length > 0 && counted.every(({ grade }) => grade && grade.status !== 'pending');
+  const sumOf = (value: (grade?: Grade) => number) => counted.reduce((sum, it) => sum + it.weight * value(it.grade), 0);
+  const meanOf = (field: 'points' | 'bonus') =>
+    isKnown ? rounded(sumOf((grade) => grade?.[field] ?? 0) / sumOf(() => 1)) : undefined;
+  return { total: meanOf('points'), bonus: meanOf('bonus') };
+}
+
+/**
+ * Records the grades, and writes the table. If the teacher has edited the last one, that moves to edited/. Throws a
+ * UsageError, before it writes anything, if it would replace another file or lower a grade without `allowLower`.
+ */
+export function writeGradebook(path: string, shown: string, term: Term, allowLower = false): void {
+  const folder = dirname(path);
+  const name = basename(path);
+  if (term.inputs.some((it) => isWithin(path, it)) || (existsSync(path) && !wasWritten(folder, name)))
+    throw new UsageError(`${shown} is not a table that \`gradebook\` wrote. Choose another file with --out.`);
+  const place = { folder, file: `${parse(name).name}-history.csv` };
+  const cells = term.rows.flatMap(({ name, id, aliases, grades }) =>
+    term.columns.flatMap(({ id: columnId, title }, nth) => {
+      const grade = grades[nth];
+      return grade === undefined ? [] : { column: title, columnId, work: { name, id, aliases }, grade };
+    }),
+  );
+  if (!allowLower) {
+    // A lab has a record of its own, in which `class` may already have lowered a grade.
+    const labs = term.columns.slice(0, term.classes.size);
+    const others = recordedAt(place).filter(({ columnId }) => !labs.some(({ id }) => id === columnId));
+    const inLabs = [...term.classes].flatMap(([out, grades]) => lossesBetween(recordedAt(recordOf(out)), grades));
+    refuseLosses([...inLabs, ...lossesBetween(others, cells)]);
+  }
+  for (const [out, grades] of term.classes) record(recordOf(out), grades);
+  record(place, cells);
+  replaceFiles(folder, name, new Map([[name, termCsv(term)]]));
+}
+
+function termCsv({ columns, rows, hasFreeDays }: Term): string {
+  const titles = columns.map(({ title, percent }) => `${title} (${percent} %)`);
+  const head = ['name', 'id', ...titles, 'total', 'bonus', ...(hasFreeDays ? ['free late days left'] : []), 'notes'];
+  const lines = rows.map(({ name, id, grades, total, bonus, freeDays }) => {
+    const notes = columns.flatMap(({ title }, nth) =>
+      grades[nth]?.notes.length ? `${title.replace(/^lab/, 'Lab')}: ${grades[nth].notes.join(' ')}` : [],
+    );
+    return [name, id, ...grades.map(cellOf), total, bonus, ...(hasFreeDays ? [freeDays] : []), notes.join(' ')];
+  });
+  return csvOf([head, ...lines], true);
+}

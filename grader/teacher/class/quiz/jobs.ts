@@ -1,0 +1,56 @@
+/** What the main thread asks of a worker for a quiz, and what it gets back. */
+
+import type { BuiltProgram } from '../../../grading/compiler/program.ts';
+import type { Run } from '../../../grading/course/make-world.ts';
+import type { Task } from '../../../grading/judge/api.ts';
+import type { Origin } from '../../../grading/judge/runs/counterexample.ts';
+import type { EventQuestion, MutationQuestion } from './questions.ts';
+
+export type QuizTask = (SurveyJob & { readonly kind: 'survey' }) | (MutantJob & { readonly kind: 'mutant' });
+
+interface Job extends Task {
+  readonly origin: Omit<Origin, 'manifest' | 'picture'>;
+}
+
+export interface SurveyJob extends Job {
+  /** Undefined: all of them. */
+  readonly parts: readonly string[] | undefined;
+  readonly seed: number;
+  /** If the lab continues others: the words in its specification that theirs do not have. */
+  readonly newWords: ReadonlySet<string>;
+  /** By the number of a probe: the text of its line and function, and whether the student wrote that line. */
+  readonly sources: readonly { readonly line: string; readonly function: string; readonly isOwn: boolean }[];
+}
+
+/** The beginning of a run, in which the program violates no rule. */
+export interface Sample {
+  readonly test: string;
+  readonly run: Run;
+  /** How many events it has, and the probes that they reach. */
+  readonly length: number;
+  readonly probes: readonly number[];
+  /** Lower is better: 0 in a required part that works, 1 in a bonus part that works, and 2 in any other part. */
+  readonly tier: number;
+}
+
+export interface Survey {
+  readonly samples: readonly Sample[];
+  /** The ids of the rules that the program violates in other runs. */
+  readonly violated: readonly string[];
+  /** The best come first. */
+  readonly questions: readonly EventQuestion[];
+}
+
+/** `program` is the mutant, and `samples` are those that reach its changed line. */
+export interface MutantJob extends Job, Omit<Survey, 'questions'> {
+  readonly original: BuiltProgram;
+  /** A violation with a higher rank is not shrunk, and gets no question. */
+  readonly rankMax: number;
+}
+
+/** A mutant that violates a rule, and neither throws nor runs forever. */
+export interface Killed {
+  /** Lower is better. 0: it violates one of this lab's safety rules, in at most half of the runs. */
+  readonly rank: number;
+  readonly answer: Pick<MutationQuestion, 'counterexample' | 'otherRules'> | undefined;
+}

@@ -1,0 +1,162 @@
+/** The main thread's side of a quiz: it builds the program and its mutants, and a worker runs them in its guest. */
+import { join } from 'node:path';
+import { drawFrom } from '../../../engine/base/draw.ts';
+import type { BuiltProgram, Probe, Program } from '../../../grading/compiler/program.ts';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import type { GradeRequest, Judge } from '../../../grading/judge/api.ts';
+import type { JudgeOptions } from '../../../grading/judge/workers/open-judge.ts';
+import { sourceHash, suiteHash } from '../../../grading/loader/hash.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { readText } from '../../../grading/loader/read-text.ts';
+import { courseRoot } from '../../../grading/loader/root.ts';
+import { shippedSkeleton } from '../../../grading/loader/skeletons.ts';
+import type { Killed, MutantJob, QuizTask, Sample, Survey, SurveyJob } from './jobs.ts';
+import { linesOf, type Mutation, type MutationQuestion, QUESTIONS, type Question, wordsIn } from './questions.ts';
+
+/** Each pass tries this many mutants, and settles for this rank: first safety, then liveness, then any rule. */
+const passes = [
+  { mutants: 10, rankMax: 0 },
+  { mutants: 20, rankMax: 1 },
+  { mutants: 40, rankMax: 4 },
+  { mutants: 120, rankMax: Number.MAX_SAFE_INTEGER },
+];
+/** In characters: a longer line does not fit on a sheet. */
+const LINE_MAX = 200;
+
+/** Both jobs return undefined if the program has to be stopped. */
+interface QuizWorker {
+  build(program: Program, measuresCoverage: boolean): Promise<BuiltProgram>;
+  survey(job: SurveyJob): Promise<Survey | undefined>;
+  tryMutant(job: MutantJob): Promise<Killed | undefined>;
+}
+
+export interface QuizRequest extends Pick<GradeRequest, 'lab' | 'program' | 'parts' | 'onGuest' | 'signal'> {
+  /** With the other fields, it determines the questions. */
+  readonly seed: number;
+  /** The changes to choose from. */
+  readonly mutations: readonly Mutation[];
+}
+
+/** The judge for `makeQuiz` must be opened with these. */
+export const quizJudgeOptions: JudgeOptions = { workers: 1, workerEntry: new URL('./quiz-worker.ts', import.meta.url) };
+
+/**
+ * Questions about the parts of the program that work, with their answers, in the order of the sheet. Undefined if the
+ * request is aborted, or if the program has to be stopped. Throws a `CourseError` for a bug in the course.
+ */
+export const makeQuiz = (request: QuizRequest, judge: Judge): Promise<Question[] | undefined> =>
+  judge.withWorker(request, ({ build, run }) => {
+    const ask = <Result>(task: QuizTask) => run(task) as Promise<Result | undefined>; // see `quiz-worker.ts`
+    return questionsFrom(request, {
+      build,
+      survey: (job) => ask<Survey>({ ...job, kind: 'survey' }),
+      tryMutant: (job) => ask<Killed>({ ...job, kind: 'mutant' }),
+    });
+  });
+
+async function questionsFrom(request: QuizRequest, worker: QuizWorker): Promise<Question[] | undefined> {
+  const { lab, program, parts, seed } = request;
+  const manifest = loadManifest(lab);
+  const origin = { lab, program: program.label, sourceHash: sourceHash(program), suiteHash: suiteHash(lab) };
+  const built = await worker.build(program, true);
+  const lines = new Map([...program.files].map(([file, text]) => [file, linesOf(text)]));
+  const handedOut = new Set(
+    manifest.handIn.flatMap((file) => linesOf(shippedSkeleton(lab, file)).map((it) => it.trim())),
+  );
+  const sources = (built.probes ?? []).map(({ file, line, function: { from, to } }) => {
+    const all = lines.get(file) ?? [];
+    const text = all[line - 1] ?? '';
+    return { line: text, function: all.slice(from - 1, to).join('\n'), isOwn: !handedOut.has(text.trim()) };
+  });
+  const job = { manifest, origin, program: built, parts, seed, sources, newWords: newWordsOf(manifest) };
+  const survey = await worker.survey(job);
+  if (survey === undefined) return undefined;
+  const wanted = Math.max(1, QUESTIONS - survey.questions.length);
+  const mutations = await mutationQuestions(wanted, request, job, survey, worker);
+  return [...survey.questions.slice(0, QUESTIONS - mutations.length), ...mutations];
+}
+
+function newWordsOf({ id, continues }: Manifest): Set<string> {
+  if (continues === undefined) return new Set();
+  const wordsOf = (lab: string) => {
+    const spec = readText(join(courseRoot, 'labs', lab, 'spec.md'));
+    return wordsIn(spec.kind === 'text' ? spec.text : '');
+  };
+  const words = wordsOf(id);
+  for (let lab: string | undefined = continues.lab; lab !== undefined; lab = loadManifest(lab).continues?.lab)
+    for (const word of wordsOf(lab)) words.delete(word);
+  return words;
+}
+
+interface Candidate {
+  readonly mutation: Mutation;
+  readonly probe: Probe;
+  /** Those that reach its line, the shortest first. */
+  readonly samples: readonly Sample[];
+}
+
+/** The changes to lines that the student wrote and the samples reach, in the order in which to try them. */
+function candidatesOf({ mutations, seed }: QuizRequest, { program, sources }: SurveyJob, survey: Survey): Candidate[] {
+  const draw = drawFrom(seed);
+  const sorted = survey.samples.toSorted((a, b) => a.tier - b.tier || a.length - b.length);
+  const byLine = new Map<string, Omit<Candidate, 'mutation'>>();
+  for (const [number, probe] of (program.probes ?? []).entries()) {
+    const key = `${probe.file}:${probe.line}`;
+    const { isOwn, line = '' } = sources[number] ?? {};
+    if (byLine.has(key) || !isOwn || line.length > LINE_MAX || probe.function.name.endsWith('.status')) continue;
+    byLine.set(key, { probe, samples: sorted.filter(({ probes }) => probes.includes(number)) });
+  }
+  const candidates = mutations.flatMap((mutation) => {
+    const found = byLine.get(`${mutation.file}:${mutation.line}`);
+    return found?.samples.length ? { ...found, mutation } : [];
+  });
+  return draw.shuffle(candidates, 'mutants').sort((a, b) => (a.samples[0]?.tier ?? 0) - (b.samples[0]?.tier ?? 0));
+}
+
+export function withMutation(program: Program, { file, line, text }: Mutation): Program {
+  const changed = linesOf(program.files.get(file))
+    .with(line - 1, text)
+    .join('\n');
+  return { ...program, files: new Map(program.files).set(file, changed) };
+}
+
+async function mutationQuestions(
+  wanted: number,
+  request: QuizRequest,
+  job: SurveyJob,
+  survey: Survey,
+  worker: QuizWorker,
+): Promise<MutationQuestion[]> {
+  const { manifest, program: original } = job;
+  const questions: MutationQuestion[] = [];
+  /** Returns the mutant's rank if that is too high. */
+  const attempt = async ({ mutation, probe, samples }: Candidate, rankMax: number) => {
+    const isTaken = questions.some((it) => it.mutation.file === mutation.file && it.mutation.line === mutation.line);
+    if (questions.length === wanted || isTaken || request.signal?.aborted) return undefined;
+    const mutant = withMutation(request.program, mutation);
+    const program = await worker.build(mutant, false);
+    if (program.files.length < original.files.length) return undefined; // the sandbox refuses it
+    const origin = { ...job.origin, sourceHash: sourceHash(mutant) };
+    const killed = await worker.tryMutant({
+      manifest,
+      origin,
+      program,
+      original,
+      samples,
+      violated: survey.violated,
+      rankMax,
+    });
+    if (killed?.answer === undefined) return killed?.rank;
+    const { because } = killed.answer.counterexample;
+    if (questions.some(({ counterexample }) => counterexample.because === because)) return undefined;
+    questions.push({ kind: 'mutation', mutation, function: probe.function, ...killed.answer });
+    return undefined;
+  };
+  const candidates = candidatesOf(request, job, survey);
+  const ranks = new Map<Candidate, number>();
+  for (const { mutants, rankMax } of passes)
+    for (const candidate of candidates.slice(0, mutants))
+      if ((ranks.get(candidate) ?? 0) <= rankMax)
+        ranks.set(candidate, (await attempt(candidate, rankMax)) ?? Number.POSITIVE_INFINITY);
+  return questions;
+}

@@ -1,0 +1,46 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { contentsOf } from '#dev/commands';
+import { readProgram } from '../../../grading/loader/read-program.ts';
+import { writeFile } from '../../../student/hand-in/files.ts';
+import { classOf, confirm, quizIn } from './quiz.fixture.ts';
+
+test('sheets depend on the key and the student, and a later run loses neither marks nor answers', async () => {
+  const lab = '00-warm-up';
+  const program = readProgram(lab, { kind: 'solution' });
+  const programs = Object.entries({ ada: program, bob: program });
+  const root = classOf(programs);
+  const { sheets, folder } = await quizIn(root, lab);
+  for (const sheet of sheets) {
+    expect(sheet.questions.map(({ kind }) => kind)).toEqual(['handler', 'restart', 'mutation']);
+    await confirm(lab, program, sheet, folder);
+  }
+  expect(sheets[0]?.questions).not.toEqual(sheets[1]?.questions);
+  const first = contentsOf(folder);
+  expect(contentsOf((await quizIn(classOf(programs), lab, { jobs: 2 })).folder)).toEqual(first);
+  expect(first['key.html']).toContain('outputs answered');
+  expect(first['sheets.html']?.split('<body>')[1]).not.toMatch(/outputs answered|Violation|\/\/ /);
+
+  writeFile(join(folder, 'marks.csv'), 'id;mark;out of;room\nada;4,5;6;B2');
+  const { replaced } = await quizIn(root, lab, { key: 'the-key-of-another-course' });
+  expect(replaced).toHaveLength(2);
+  expect(contentsOf(folder)['earlier-key-1.html']).toBe(first['key.html']);
+  expect(readFileSync(join(folder, 'marks.csv'), 'utf8')).toContain('ada,"4,5",6,B2\r\nbob,,6,\r\n');
+  await expect(quizIn(root, lab, { out: '.' })).rejects.toThrow('contains other files');
+});
+
+test('an unfinished program gets questions about the part that works', async () => {
+  const lab = '04-single-decree-paxos';
+  const skeleton = readProgram(lab, { kind: 'skeleton' });
+  const withAcceptor = (text = '') => ({ ...skeleton, files: new Map(skeleton.files).set('acceptor.ts', text) });
+  const started = withAcceptor(readProgram(lab, { kind: 'solution' }).files.get('acceptor.ts'));
+  const root = classOf(Object.entries({ broken: withAcceptor('export class {'), skeleton, started }));
+  const { sheets, skipped } = await quizIn(root, lab);
+  const subjects = sheets[0]?.questions.map((it) => (it.kind === 'mutation' ? it.mutation.file : it.className));
+  expect(subjects).toEqual(['Acceptor', 'Acceptor', 'acceptor.ts']);
+  expect(skipped.map(({ why }) => why)).toEqual([
+    'No part of the program runs well enough to ask about.',
+    'The upload is the untouched skeleton.',
+  ]);
+});

@@ -1,0 +1,144 @@
+/** What each student gets back. It mentions no other student and no path on the teacher's machine. */
+import { readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Manifest } from '../../../grading/course/manifest.ts';
+import type { GradeReport } from '../../../grading/judge/report.ts';
+import { listFolder } from '../../../grading/loader/clutter.ts';
+import type { Program } from '../../../grading/loader/program.ts';
+import { type Content, type Files, inside, type ZipEntry, zipOf } from '../../../student/hand-in/files.ts';
+import { shortLab } from '../../../views/reports/commands.ts';
+import { renderJson } from '../../../views/reports/json.ts';
+import { hang } from '../../../views/reports/layout.ts';
+import { plainPage } from '../../../views/reports/style.ts';
+import { renderText } from '../../../views/reports/text.ts';
+import { escaped } from '../../../views/viewer/svg.ts';
+import { pageOf } from '../../../web/page/pages.ts';
+import { renderHtml } from '../../../web/report/html.ts';
+import type { Grade } from '../gradebook/grade.ts';
+import type { Platform } from '../submissions/layouts.ts';
+import { replaceFiles } from './own-files.ts';
+import type { Result } from './result.ts';
+
+export const FEEDBACK = 'feedback';
+const RUNS = 'runs';
+
+type Source = Pick<Program, 'files' | 'given'>;
+
+/** A student, or without `grade` a group. */
+type Addressee = Pick<Result, 'name' | 'concerns'> & Partial<Pick<Result, 'grade' | 'score'>>;
+
+/** Nothing, if the report says it all. */
+function gradeWords(grade: Grade | undefined, report: GradeReport | undefined): string[] {
+  if (grade === undefined)
+    return ["This is your group's report. Your own grade may differ, because of an extension, for example."];
+  const { status, points, bonus, notes } = grade;
+  if (status === 'missing') return ['We received no upload from you.', ...notes];
+  if (status === 'pending') return ['Your work has not received a grade yet. Please talk to your teacher.', ...notes];
+  if (status === 'excused' || (notes.length === 0 && report !== undefined)) return [...notes];
+  const tests = report === undefined ? [] : ['The report below has the points from the tests alone.'];
+  return [`Your grade is ${points} out of 100${bonus === 0 ? '' : `, with a bonus of ${bonus}`}.`, ...notes, ...tests];
+}
+
+/** In a split lab, the report also has the earlier parts that this assignment builds on. */
+function uncountedWords(score: Result['score'], report: GradeReport | undefined): string[] {
+  if (score === undefined || report === undefined || score.of === report.of) return [];
+  const parts = `${score.parts.length === 1 ? 'part' : 'parts'} ${score.parts.map(({ id }) => id).join(', ')}`;
+  return [
+    `This grade is only for ${parts}, where you have ${score.points} of ${score.of} points. ` +
+      'The report also covers earlier work, because a mistake there can cap these points.',
+  ];
+}
+
+/** `report`: undefined if the tests did not run. `program`: the one that was graded. */
+export async function feedbackOf(
+  lab: Manifest,
+  result: Addressee,
+  report: GradeReport | undefined,
+  program?: Source,
+): Promise<Files> {
+  const title = `Feedback on lab ${shortLab(lab.id)} for ${result.name}`;
+  const grade = [...gradeWords(result.grade, report), ...uncountedWords(result.score, report)];
+  const remarks = result.concerns.flatMap(({ kind, text }) => {
+    // The grader's own error message may contain paths.
+    if (kind === 'failed') return 'The grader failed on your program. This is not your fault.';
+    if (kind === 'slow') return 'Your program took too long to grade. Look for work that it repeats in every handler.';
+    return kind === 'refused' || kind === 'choice' || kind === 'ignored' ? text : [];
+  });
+  const textOf = (paragraphs: readonly string[]) =>
+    paragraphs.map((it) => `${hang('', it, plainPage.width).join('\n')}\n\n`).join('');
+  const htmlOf = (paragraphs: readonly string[]) => paragraphs.map((it) => `<p>${escaped(it)}</p>`).join('');
+  if (report === undefined) {
+    const words = [...grade, ...remarks];
+    return new Map([
+      ['feedback.txt', textOf([title, ...words])],
+      ['feedback.html', await pageOf(title, `<main><h1>${escaped(title)}</h1>${htmlOf(words)}</main>`)],
+    ]);
+  }
+  const transcripts = report.failures.flatMap(({ counterexample }) => counterexample?.transcript ?? []);
+  if (transcripts.length > 0)
+    remarks.push(
+      'feedback.html has a counterexample for each failure, or the command that opens it. ' +
+        `To replay one, copy the folder ${RUNS}/ into your copy of the course. ` +
+        'With --live, the replay uses your current program.',
+    );
+  const replaying = ' feedback.txt explains how to replay the counterexamples with your own program.';
+  const page = await renderHtml(report, {
+    program,
+    runsFolder: RUNS,
+    lead: [
+      `${title}.${transcripts.length === 0 ? '' : replaying}`,
+      ...grade,
+      ...result.concerns.filter(({ kind }) => kind === 'choice' || kind === 'ignored').map(({ text }) => text),
+    ],
+  });
+  const lead = textOf([`${title}.`, ...grade, ...remarks]);
+  const text = renderText(report, { ...plainPage, runsFolder: RUNS, linesAdded: lead.split('\n').length });
+  return new Map<string, Content>([
+    ['feedback.txt', lead + text],
+    ['feedback.html', page],
+    ['report.json', renderJson(report)],
+    ...transcripts.map(({ name, base64 }) => [`${RUNS}/${name}`, Buffer.from(base64, 'base64')] as const),
+  ]);
+}
+
+/** `out`: the folder of results. */
+export async function writeFeedback(
+  out: string,
+  lab: Manifest,
+  result: Result,
+  report?: GradeReport,
+  program?: Source,
+): Promise<void> {
+  const { folder, returned, group = '', concerns, score } = result;
+  const write = async (name: string, to: Addressee) =>
+    replaceFiles(out, `${FEEDBACK}/${name}`, inside(`${FEEDBACK}/${name}`, await feedbackOf(lab, to, report, program)));
+  await write(folder, result);
+  if (returned !== undefined && returned.folder !== folder)
+    await write(returned.folder, { name: group, concerns, score });
+}
+
+/**
+ * The entries that Moodle's "Upload multiple feedback files in a zip" and Canvas's "Re-upload submissions" expect,
+ * built from the feedback folders.
+ */
+export function uploadEntries(out: string, platform: Platform, results: readonly Result[]): ZipEntry[] {
+  // Someone who has a grade by hand must not be told that they have none.
+  const isByHand = ({ group, concerns }: Result) =>
+    group === undefined && concerns.some(({ kind }) => kind === 'byHand');
+  const returned = results.flatMap((result) => (isByHand(result) ? [] : (result.returned ?? [])));
+  return returned.flatMap(({ folder, name }): ZipEntry[] => {
+    const read = (path: string) => readFileSync(join(out, FEEDBACK, folder, path));
+    const text = async () => read('feedback.txt');
+    const all = () => {
+      const paths = listFolder(join(out, FEEDBACK, folder), { recursive: true });
+      const files = paths.filter((path) => statSync(join(out, FEEDBACK, folder, path)).isFile());
+      return zipOf(files.map((path) => [path, read(path)]));
+    };
+    // Canvas names the attachment after the student's file, so it must be of the same type.
+    if (platform === 'canvas') return [[name, /\.zip$/i.test(name) ? all : text]];
+    return [
+      [`${name}feedback.txt`, text],
+      [`${name}feedback.zip`, all],
+    ];
+  });
+}

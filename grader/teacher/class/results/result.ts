@@ -1,0 +1,185 @@
+/** A student's report, reduced to what the class tables need and what a person should review. */
+
+import { harmless } from '../../../engine/trace/text.ts';
+import { GAVE_UP } from '../../../grading/compiler/source-file.ts';
+import { isOpen } from '../../../grading/judge/lab/score.ts';
+import type { GradeReport, PartResult } from '../../../grading/judge/report.ts';
+import { verdictWords } from '../../../views/reports/style.ts';
+import type { Grade, Work } from '../gradebook/grade.ts';
+import type { Submission } from '../submissions/submission.ts';
+
+export type Score = Pick<GradeReport, 'points' | 'of' | 'bonus' | 'bonusOf' | 'parts'>;
+
+/** `missing`: there is no upload. `refused`: it cannot be graded. `failed`: the grader is to blame. */
+export interface NoGrade {
+  readonly kind: 'missing' | 'refused' | 'failed' | 'slow';
+  /** A sentence. */
+  readonly why: string;
+}
+
+/** Kind → its label in a table, and the heading of its section for the teacher. Most urgent first. */
+export const concerns = {
+  stranger: ['not on the roster', 'Not on the roster, so left out of the gradebooks'],
+  refused: ['no grade', 'No grade: the upload cannot be graded'],
+  versions: ['pending', 'No grade: more than one program could be the one that counts'],
+  unclaimed: ['whose upload?', 'No grade: there is no upload in their name, but there is one that belongs to nobody'],
+  failed: ['grader failed', 'No grade: the grader failed. The next run will retry'],
+  slow: ['too slow', 'No grade: the program takes too long, although it may be correct'],
+  absent: ['no files', 'No grade: the files are not in the export'],
+  draft: ['draft', 'No grade: a draft that was never submitted'],
+  untimed: ['time unknown', 'No grade: the late policy needs the time of submission'],
+  freeDays: ['late days unknown', 'No grade: it depends on the free late days that earlier labs have used'],
+  byHand: ['graded by hand', 'No grade: someone entered a different grade on the platform, which is left unchanged'],
+  missing: ['no upload', 'No upload. The exports leave these students out, and the lab counts as 0 in their total'],
+  lookalike: ['same student?', 'Graded separately, but perhaps one student. With a roster, the last attempt counts'],
+  group: ['check the group', 'Graded, but check the group'],
+  deadline: ['check the time', 'Graded, but check the time'],
+  replaced: ['check the platform', 'An adjustment disagrees with the grade on the platform'],
+  overridden: ['override', 'An override is lower than the points from the tests'],
+  copy: ['near-copy', 'Near-copies. Their points are unchanged; similarity.txt says where to look'],
+  stopped: ['stopped', 'The program had to be stopped. This may depend on the machine, so the next run will retry'],
+  open: ['not established', 'Points are missing, but no mistake was found in that part'],
+  rejected: ['cannot run', 'Files that cannot run. Their tests earn no points, even if the mistake is small'],
+  zero: ['no points', 'No points at all. Is this the skeleton, or the wrong version?'],
+  choice: ['several versions', 'More than one version was handed in'],
+  ignored: ['ignored files', 'Graded, but the upload also has links or archives that were not read'],
+  hidden: ['not established', 'Rules that are not established, perhaps because of a mistake in the same part'],
+} as const;
+
+export interface Concern {
+  readonly kind: keyof typeof concerns;
+  readonly text: string;
+  /** A line for the adjustments, which must not be wrapped. */
+  readonly line?: string;
+}
+
+export interface Result extends Omit<Submission, 'found' | 'versions'> {
+  /** The points from the tests. Undefined is not zero: a person must decide. */
+  readonly score: Score | undefined;
+  /** Why there are none. */
+  readonly ungraded?: string | undefined;
+  readonly work: Work;
+  readonly grade: Grade;
+  readonly concerns: readonly Concern[];
+}
+
+/** Applies the late policy and the student's adjustments. */
+export type Policy = (work: Work) => Grade;
+
+/** What the tests say about one program. */
+export type Tested = (Score & Pick<GradeReport, 'problems'>) | NoGrade;
+
+/** `counted`: the ids of the parts that count, if not all do. The others were tested because they can cap these. */
+export function testedOf(report: GradeReport, counted: readonly string[] | undefined): Tested {
+  const { points, of, bonus, bonusOf, problems } = report;
+  const others = report.parts.filter(({ id }) => counted?.includes(id) === false);
+  const sumOf = (field: 'points' | 'of', isBonus: boolean) =>
+    others.reduce((sum, part) => sum + (part.bonus === isBonus ? part[field] : 0), 0);
+  return {
+    points: points - sumOf('points', false),
+    of: of - sumOf('of', false),
+    bonus: bonus - sumOf('points', true),
+    bonusOf: bonusOf - sumOf('of', true),
+    parts: report.parts.filter((it) => !others.includes(it)),
+    problems,
+  };
+}
+
+const wordsOf = (it: Tested | undefined): string =>
+  it === undefined || 'why' in it ? '?' : `${it.points}${it.bonus === 0 ? '' : ` + ${it.bonus}`}`;
+
+/** `ofVersions`: the results for the submission's `versions`, as far as they were tested. */
+export function resultOf(
+  submission: Submission,
+  found: Tested,
+  policy: Policy,
+  ofVersions: readonly Tested[] = [],
+): Result {
+  const { found: upload, versions: programs, ...student } = submission;
+  const { entry, entries, platformId, lookalikes, isDefaultGroup, folder, team, returned, ...facts } = student;
+  const report = 'why' in found ? undefined : found;
+  const tested = report && { points: report.points, of: report.of, bonus: report.bonus };
+  const versions = programs?.map(({ path }, nth) => ({ path, points: wordsOf(ofVersions[nth]) }));
+  const work: Work = {
+    ...facts,
+    score: upload.kind === 'missing' ? 'missing' : tested,
+    versions: versions?.some(({ points }) => points !== wordsOf(found)) ? versions : undefined,
+  };
+  const grade = policy(work);
+  const stranger = 'Download the roster again, or say whose upload it is with an adjustment of the kind "upload".';
+  const ungrouped = `Did the members of "${student.group}" really work together? Moodle cannot give them feedback files.`;
+  const all: Concern[] = [
+    ...grade.doubts,
+    ...(grade.status === 'excused' && /\d/.test(entry?.grade ?? '')
+      ? [
+          {
+            kind: 'replaced' as const,
+            text: `Excused, but it still shows ${entry?.grade}. In Moodle, remove that by hand.`,
+          },
+        ]
+      : []),
+    ...(student.isEnrolled ? [] : [{ kind: 'stranger' as const, text: stranger }]),
+    ...(isDefaultGroup && student.group ? [{ kind: 'group' as const, text: ungrouped }] : []),
+    ...(lookalikes.length === 0 ? [] : [{ kind: 'lookalike' as const, text: `See ${lookalikes.join(', ')}.` }]),
+    ...('why' in found
+      ? found.kind === 'missing' || grade.status !== 'pending'
+        ? []
+        : [{ kind: found.kind, text: found.why }]
+      : concernsIn(found, upload)),
+  ];
+  const inOrder = Object.keys(concerns).flatMap((kind) => all.filter((it) => it.kind === kind));
+  return {
+    ...student,
+    score: report && {
+      points: report.points,
+      of: report.of,
+      bonus: report.bonus,
+      bonusOf: report.bonusOf,
+      parts: report.parts,
+    },
+    ungraded: 'why' in found ? found.why : undefined,
+    work,
+    grade,
+    concerns: inOrder.map((it) => ({ ...it, text: harmless(it.text) })),
+  };
+}
+
+/** Adds a concern where an extension applies to only some members of a group. */
+export const withGroupsChecked = (results: readonly Result[]): Result[] =>
+  results.map((result) => {
+    const { team, grade } = result;
+    const other = results.find((it) => it.team === team && it.grade.status === 'graded' && it.grade.late === '');
+    if (grade.late === '' || grade.isOverridden || result.group === undefined || other === undefined) return result;
+    const text = `The work is ${grade.late}, but on time for ${other.name}. Is that extension meant for the whole group?`;
+    return { ...result, concerns: [...result.concerns, { kind: 'group', text }] };
+  });
+
+function concernsIn(
+  { points, bonus, parts, problems }: Exclude<Tested, NoGrade>,
+  upload: Submission['found'],
+): Concern[] {
+  // The others have concerns of their own.
+  const first = parts.flatMap(({ properties }) => properties).find((it) => it.verdict !== 'rejected' && !isOpen(it));
+  return [
+    ...parts.flatMap(concernsOf),
+    ...(points + bonus === 0 && first
+      ? [{ kind: 'zero' as const, text: `${first.id}, ${verdictWords[first.verdict]}: ${first.because}` }]
+      : []),
+    ...problems
+      .filter((it, place) => problems.findIndex(({ file }) => file === it.file) === place)
+      .map(({ file, line, text }) => ({
+        kind: text === GAVE_UP ? ('stopped' as const) : ('rejected' as const),
+        text: `${file}${line ? `:${line}` : ''}: ${text}.`,
+      })),
+    ...(upload.kind === 'found' ? upload.choices : []).map((text) => ({ kind: 'choice' as const, text })),
+    ...(upload.kind === 'found' ? upload.remarks : []).map((text) => ({ kind: 'ignored' as const, text })),
+  ];
+}
+
+function concernsOf({ id, properties, cap }: PartResult): Concern[] {
+  const hasMistake = cap?.cause === 'exception' || properties.some((it) => it.points < it.of && !isOpen(it));
+  return properties.filter(isOpen).map((it) => ({
+    kind: it.verdict === 'stopped' ? 'stopped' : hasMistake ? 'hidden' : 'open',
+    text: `part ${id}, ${it.id}, ${it.of} ${it.of === 1 ? 'point' : 'points'}: ${it.because}`,
+  }));
+}

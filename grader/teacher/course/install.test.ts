@@ -1,0 +1,166 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test, vi } from 'vitest';
+import { courseOf, manifest } from '#dev/tiny-course';
+import { isInstalledLab } from '../../grading/loader/installed.ts';
+import { labFolders } from '../../grading/loader/labs.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { KIT_PACKAGE } from '../../grading/loader/root.ts';
+import { saveOrThrow } from '../../grading/loader/save.ts';
+import { adopt, installCourse } from './install.ts';
+
+const LAB = 'labs/03-tiny';
+const kit = {
+  [`${LAB}/lab.json`]: JSON.stringify(manifest),
+  [`${LAB}/README.md`]: 'lesson',
+  [`${LAB}/spec.md`]: 'spec',
+  [`${LAB}/one.ts`]: 'skeleton',
+  'solutions/03-tiny/one.ts': 'solution',
+  'lectures/03-tiny/notes.md': 'notes',
+  'lectures/appendix/notes.md': 'appendix',
+  'labs/04-other/lab.json': JSON.stringify({ ...manifest, id: '04-other', lecture: undefined }),
+  'lectures/10-extra/figures.ts': "import { world } from '#lab/04-other';",
+};
+
+/** `more` starts on line 5. */
+const listing = (lab: string, more = '') => `results: out\nlabs:\n  - lab: ${lab}\n    weight: 1\n${more}`;
+const points = (a: string, b = 'B: { live: 30 }') => `    points:\n      ${a}\n      ${b}\n`;
+const otherPoints = listing('03', points('A: { safe: 70 }'));
+
+function course(courseFile = listing('03')) {
+  const inPackage = Object.entries(kit).map(([path, text]) => [`${KIT_PACKAGE}/${path}`, text]);
+  const root = courseOf({ ...Object.fromEntries(inPackage), 'course.yaml': courseFile });
+  const refreshSpec = vi.fn(
+    async (lab: string, spec: string) => `${spec} ${loadManifest(lab, root).parts[0]?.points.safe}`,
+  );
+  return {
+    root,
+    refreshSpec,
+    read: (path: string) => readFileSync(join(root, path), 'utf8'),
+    edit: (path: string, text: string) => saveOrThrow(join(root, path), text),
+    upgrade: (path: string, text: string) => saveOrThrow(join(root, KIT_PACKAGE, path), text),
+    /** Returns the notices. */
+    async install(isAdopting = false) {
+      const notices: string[] = [];
+      await installCourse(root, { refreshSpec, isAdopting, onNotice: (text) => notices.push(text) });
+      return notices;
+    },
+  };
+}
+
+test('a listed lab comes with its solution and chapter, which Git ignores until they are adopted', async () => {
+  const { root, install, upgrade, read } = course();
+  const git = (...words: string[]) => execFileSync('git', words, { cwd: root, encoding: 'utf8' });
+  const untracked = () => git('ls-files', '--others', '--exclude-standard', 'labs', 'solutions', 'lectures');
+  git('init', '--quiet');
+  expect(await install()).toEqual([]);
+  expect(labFolders(root)).toEqual(['03-tiny']);
+  expect(isInstalledLab('03-tiny', root)).toBe(true);
+  expect(untracked()).toBe('');
+
+  expect(adopt('3', root)).toEqual([LAB, 'solutions/03-tiny', 'lectures/03-tiny']);
+  upgrade(`${LAB}/README.md`, 'new lesson');
+  await install();
+  expect(read(`${LAB}/README.md`)).toBe('lesson');
+  expect(isInstalledLab('03-tiny', root)).toBe(false);
+  expect(untracked()).toContain('solutions/03-tiny/one.ts');
+});
+
+test('the appendix is listed and adopted by its name', async () => {
+  const { root, install, read } = course(listing('03', 'chapters:\n  - chapter: appendix'));
+  await install();
+  expect(read('lectures/appendix/notes.md')).toBe('appendix');
+  expect(adopt('lectures/appendix', root)).toEqual(['lectures/appendix']);
+});
+
+test('the copies follow the kit and the course file', async () => {
+  const { root, install, upgrade, edit, read } = course();
+  await install();
+  upgrade(`${LAB}/one.ts`, 'new skeleton');
+  rmSync(join(root, KIT_PACKAGE, LAB, 'README.md'));
+  await install();
+  expect(read(`${LAB}/one.ts`)).toBe('new skeleton');
+  expect(existsSync(join(root, LAB, 'README.md'))).toBe(false);
+  edit('course.yaml', listing('04'));
+  expect(await install()).toEqual([]);
+  expect(['labs', 'solutions', 'lectures'].flatMap((top) => readdirSync(join(root, top)))).toEqual(['04-other']);
+});
+
+test("the teacher's own lab takes the place of the kit's with the same number", async () => {
+  const { root, install, edit } = course();
+  edit('labs/03-mine/lab.json', JSON.stringify({ ...manifest, id: '03-mine' }));
+  await install();
+  expect(labFolders(root)).toEqual(['03-mine']);
+  edit('course.yaml', otherPoints);
+  await expect(install()).rejects.toThrow(/course.yaml:5: .* labs\/03-mine\/lab.json/);
+});
+
+test('points reach the specification, even after an interruption, and can be taken back', async () => {
+  const { install, edit, read, refreshSpec } = course(otherPoints);
+  refreshSpec.mockRejectedValueOnce(new Error('interrupted'));
+  await expect(install()).rejects.toThrow('interrupted');
+  await install();
+  expect(await install()).toEqual([]);
+  expect(read(`${LAB}/spec.md`)).toBe('spec 70');
+  expect(refreshSpec).toHaveBeenCalledTimes(2);
+  edit('course.yaml', listing('03'));
+  await install();
+  for (const path of [`${LAB}/spec.md`, `${LAB}/lab.json`] as const) expect(read(path)).toBe(kit[path]);
+});
+
+test.each([
+  ['3: There is no lab "07". Available labs: 03-tiny, 04-other.', listing('07')],
+  ['5: Lab 03 now has 95 points', listing('03', points('A: { safe: 65 }'))],
+  ['6: Part A has no rule "save". Did you mean', listing('03', points('A: { save: 70 }'))],
+  ['6: "safe" must be a whole number', listing('03', points('A: { safe: 7.5 }'))],
+  ['6: "safe" must be a part with the points of its rules', listing('03', points('safe: 70'))],
+  ['7: Lab 03 has no part "F"', listing('03', points('A: { safe: 70 }', 'F: { live: 30 }'))],
+  ['6: There is no chapter "11"', listing('03', 'chapters:\n  - chapter: 11')],
+  ['6: lectures/10-extra uses lab 04-other', listing('03', 'chapters:\n  - chapter: 10')],
+])('nothing is installed after course.yaml:%s', async (mistake, courseFile) => {
+  const { root, install } = course(courseFile);
+  await expect(install()).rejects.toThrow(`course.yaml:${mistake}`);
+  expect(existsSync(join(root, 'labs'))).toBe(false);
+});
+
+describe('no edit is lost', () => {
+  test('a lab that was solved in place survives an upgrade and its removal', async () => {
+    const { install, edit, upgrade, read } = course();
+    await install();
+    edit(`${LAB}/one.ts`, 'solved');
+    edit(`${LAB}/.notes`, 'hidden');
+    upgrade(`${LAB}/one.ts`, 'new skeleton');
+    expect(await install()).toEqual([]);
+    edit('course.yaml', listing('04'));
+    const backup = /are in (.*)\.$/.exec(String(await install()))?.[1];
+    expect(read(`${backup}/one.ts`)).toBe('solved');
+    expect(read(`${backup}/.notes`)).toBe('hidden');
+  });
+
+  test('any other edit is reported, and holds up a change to the same file until it is deleted', async () => {
+    const { root, install, edit, upgrade, read } = course();
+    await install();
+    edit(`${LAB}/README.md`, 'my lesson');
+    upgrade(`${LAB}/spec.md`, 'new spec');
+    expect(await install()).toEqual([expect.stringMatching(/README.md in labs\/03-tiny.*lockstep adopt 03/)]);
+    upgrade(`${LAB}/README.md`, 'new lesson');
+    upgrade('lectures/03-tiny/notes.md', 'new notes');
+    await expect(install()).rejects.toThrow('You have edited labs/03-tiny/README.md');
+    expect(await install(true)).toEqual([]);
+    expect(read(`${LAB}/README.md`)).toBe('my lesson');
+    expect(read('lectures/03-tiny/notes.md')).toBe('notes');
+    rmSync(join(root, LAB, 'README.md'));
+    expect(await install()).toEqual([]);
+    expect(read(`${LAB}/README.md`)).toBe('new lesson');
+  });
+});
+
+test('an edited file stays when a new version no longer has it', async () => {
+  const { root, install, edit, read } = course();
+  await install();
+  edit(`${LAB}/README.md`, 'mine');
+  rmSync(join(root, KIT_PACKAGE, LAB, 'README.md'));
+  await install();
+  expect(read(`${LAB}/README.md`)).toBe('mine');
+});

@@ -1,0 +1,170 @@
+/**
+ * Keeps a course's copies of the kit's folders up to date. A file is overwritten or deleted only if it is still exactly
+ * as it was installed, so no edit is ever lost. After an interruption, the next command finishes the work.
+ */
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { basename, join, relative } from 'node:path';
+import { UsageError } from '../../grading/course/errors.ts';
+import { INSTALL_RECORD, installRecordText, readInstallRecord } from '../../grading/loader/installed.ts';
+import { kitVersion } from '../../grading/loader/kit.ts';
+import { labAmong } from '../../grading/loader/labs.ts';
+import { kitOf } from '../../grading/loader/root.ts';
+import { removeBelow, saveOrThrow } from '../../grading/loader/save.ts';
+import { shortLab } from '../../views/reports/commands.ts';
+import { loadCourseFile } from './course-file.ts';
+import { COURSE_FILE, readEntries, throwingMistakes } from './entries.ts';
+import { filesIn, namesIn, type PlannedFolder, planFolders } from './plan.ts';
+
+export interface InstallOptions {
+  /** Returns the specification with the points of the lab as it is now installed. This is slow. */
+  readonly refreshSpec: (lab: string, spec: string) => Promise<string>;
+  /** Receives what the teacher should know about their edits. */
+  readonly onNotice: (text: string) => void;
+  /** Edits are neither reported nor an error, because `adopt` is the remedy for them. */
+  readonly isAdopting?: boolean;
+}
+
+const SPEC = 'spec.md';
+
+/** Throws a UsageError if course.yaml has a mistake, or if an edit stands in the way of an update. */
+export async function installCourse(root: string, options: InstallOptions): Promise<void> {
+  const { refreshSpec, onNotice, isAdopting } = options;
+  const planned = throwingMistakes((refuse) => {
+    const entries = readEntries(root, refuse);
+    return entries && planFolders(entries, root, kitOf(root));
+  });
+  if (planned === undefined)
+    throw new UsageError(`There is no ${COURSE_FILE} in ${root}. To start a course, run there: npx lockstep init .`);
+
+  for (const folder of installedFolders(root)) if (!planned.has(folder)) uninstall(root, folder, onNotice);
+
+  const outdated = [...planned].filter(([folder, plan]) => !isCurrent(join(root, folder), plan));
+  // Before anything is written, so that a lab's folders are still of one version if the teacher adopts them.
+  for (const [folder, plan] of outdated) {
+    const conflict = conflictIn(join(root, folder), plan);
+    if (conflict === undefined) continue;
+    if (isAdopting) return;
+    throw new UsageError(
+      `You have edited ${folder}/${conflict}, and now ${COURSE_FILE} or a new version of Lockstep changes it too.\n` +
+        adviceFor(folder),
+    );
+  }
+  for (const [folder, plan] of outdated) {
+    const files = new Map(plan.files);
+    if (plan.hasOtherPoints) files.delete(SPEC);
+    update(root, folder, plan, files, '');
+  }
+  // A specification comes last, because it is generated from the tests, which import other folders.
+  for (const [folder, plan] of outdated) {
+    const files = new Map<string, string>();
+    if (plan.hasOtherPoints) files.set(SPEC, await refreshSpec(basename(folder), String(plan.files.get(SPEC))));
+    update(root, folder, plan, files, sourceOf(plan));
+  }
+
+  if (isAdopting) return;
+  for (const [folder, { lab }] of planned) {
+    const edited = editedFiles(join(root, folder)).filter((path) => !lab?.handIn.includes(path));
+    if (edited.length > 0)
+      onNotice(`Git ignores your changes to ${edited.join(', ')} in ${folder}. ${adviceFor(folder)}`);
+  }
+  loadCourseFile(root); // its other mistakes show only once the labs are there
+}
+
+/**
+ * Makes installed folders the course's own, as they are now, and returns them. `typed`: a lab, which brings its
+ * solution and chapter along, or a folder such as lectures/00-warm-up. Throws a UsageError.
+ */
+export function adopt(typed: string, root: string): string[] {
+  const installed = installedFolders(root);
+  const path = typed.replaceAll('\\', '/').replace(/^\.\/|\/$/g, '');
+  const names = ['labs', 'lectures'].flatMap((top) => namesIn(join(root, top))).filter((it) => !it.includes('.'));
+  const name = labAmong(path, [...new Set(names)]);
+  const folders = installed.filter((folder) =>
+    path.startsWith('lectures/') ? folder === `lectures/${name}` : basename(folder) === name,
+  );
+  if (folders.length === 0) throw new UsageError(`${name} is already part of this course. You can edit and commit it.`);
+  // The file stays, so that `git pull` replaces the record in a colleague's installed copy.
+  for (const folder of folders)
+    saveOrThrow(join(root, folder, INSTALL_RECORD), `# Adopted from Lockstep ${kitVersion()}.\n`);
+  return folders;
+}
+
+function adviceFor(folder: string): string {
+  const name = /^(labs|solutions)\/\d/.test(folder) ? shortLab(basename(folder)) : folder;
+  return `To keep your version, run \`npx lockstep adopt ${name}\`. To get Lockstep's version of a file, delete yours.`;
+}
+
+const installedFolders = (root: string): string[] =>
+  ['labs', 'solutions', 'lectures']
+    .flatMap((top) => namesIn(join(root, top)).map((name) => `${top}/${name}`))
+    .filter((folder) => readInstallRecord(join(root, folder)) !== undefined);
+
+const hashOf = (content: string | Buffer): string => createHash('sha256').update(content).digest('hex').slice(0, 16);
+const hashAt = (path: string): string | undefined => (existsSync(path) ? hashOf(readFileSync(path)) : undefined);
+
+const sourceOf = ({ files }: PlannedFolder): string =>
+  hashOf(JSON.stringify([...files].map(([path, content]) => [path, hashOf(content)])));
+
+const isCurrent = (folder: string, plan: PlannedFolder): boolean =>
+  readInstallRecord(folder)?.source === sourceOf(plan) &&
+  [...plan.files.keys()].every((path) => existsSync(join(folder, path)));
+
+/** Includes the files that the teacher has added. */
+function editedFiles(folder: string): string[] {
+  const record = readInstallRecord(folder);
+  return filesIn(folder).filter((path) => hashAt(join(folder, path)) !== record?.files[path]);
+}
+
+/**
+ * An edited file that the plan changes too. Keeping it would mean grading with a mixture of two versions, or with
+ * points that differ from course.yaml. Hand-in files do not count, because they are there to be edited.
+ */
+function conflictIn(folder: string, plan: PlannedFolder): string | undefined {
+  const record = readInstallRecord(folder);
+  if (record?.source === sourceOf(plan)) return undefined; // only deleted files are being restored
+  return editedFiles(folder).find((path) => {
+    const content = plan.files.get(path);
+    if (content === undefined || plan.lab?.handIn.includes(path)) return false;
+    if (path === SPEC && plan.hasOtherPoints) return true;
+    return hashOf(content) !== record?.files[path] && hashOf(content) !== hashAt(join(folder, path));
+  });
+}
+
+/** Writes these files and removes those that the plan no longer has. `source`: empty while more files are to come. */
+function update(
+  root: string,
+  folder: string,
+  plan: PlannedFolder,
+  files: ReadonlyMap<string, string | Buffer>,
+  source: string,
+): void {
+  const target = join(root, folder);
+  const hashes = { ...readInstallRecord(target)?.files };
+  const edited = editedFiles(target);
+  // Without a record, a half-written folder would pass for the course's own.
+  saveOrThrow(join(target, INSTALL_RECORD), installRecordText({ source: '', files: hashes }));
+  for (const path of Object.keys(hashes).filter((it) => !plan.files.has(it))) {
+    if (hashAt(join(target, path)) === hashes[path]) removeBelow(target, path);
+    delete hashes[path];
+  }
+  for (const [path, content] of files) {
+    hashes[path] = hashOf(content);
+    if (!edited.includes(path) && hashAt(join(target, path)) !== hashes[path]) saveOrThrow(join(target, path), content);
+  }
+  saveOrThrow(join(target, INSTALL_RECORD), installRecordText({ source, files: hashes }));
+}
+
+function uninstall(root: string, folder: string, onNotice: InstallOptions['onNotice']): void {
+  const target = join(root, folder);
+  for (const [path, hash] of Object.entries(readInstallRecord(target)?.files ?? {}))
+    if (hashAt(join(target, path)) === hash) removeBelow(target, path);
+  if (readdirSync(target).every((name) => name === INSTALL_RECORD)) {
+    rmSync(target, { recursive: true });
+    return;
+  }
+  mkdirSync(join(root, '.lockstep'), { recursive: true });
+  const backup = join(mkdtempSync(join(root, '.lockstep/edited-')), basename(folder));
+  renameSync(target, backup);
+  onNotice(`The course no longer uses ${folder}. The files that you changed there are in ${relative(root, backup)}.`);
+}

@@ -1,0 +1,142 @@
+/** Decides which of the kit's folders a course needs, and what their files contain. It writes nothing. */
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { didYouMean } from '../../engine/base/nearest.ts';
+import { UsageError } from '../../grading/course/errors.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { isChapterFolder } from '../../grading/loader/chapters.ts';
+import { listFolder } from '../../grading/loader/clutter.ts';
+import { dependenciesOf } from '../../grading/loader/imports.ts';
+import { readInstallRecord } from '../../grading/loader/installed.ts';
+import { labAmong, labFolders } from '../../grading/loader/labs.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { isDraft } from '../../grading/loader/save.ts';
+import { shortLab } from '../../views/reports/commands.ts';
+import { chapterAmong } from './course-file.ts';
+import type { Entries, Points } from './entries.ts';
+
+export interface PlannedFolder {
+  /** Path within the folder → content. */
+  readonly files: ReadonlyMap<string, Buffer>;
+  /** Set if the folder is labs/NN. */
+  readonly lab?: Manifest;
+  readonly hasOtherPoints?: boolean;
+}
+
+/** The names in a folder, which may be missing. */
+export const namesIn = (folder: string, options?: { recursive: boolean }): string[] =>
+  statSync(folder, { throwIfNoEntry: false })?.isDirectory() ? listFolder(folder, options) : [];
+
+export const filesIn = (folder: string): string[] =>
+  namesIn(folder, { recursive: true }).filter(
+    (path) => !isDraft(path) && statSync(join(folder, path), { throwIfNoEntry: false })?.isFile(),
+  );
+
+/** Maps a folder such as labs/00-warm-up to its contents. Mistakes are reported through `at`. */
+export function planFolders({ given, at }: Entries, root: string, kit: string): Map<string, PlannedFolder> {
+  const isOwn = (folder: string) =>
+    namesIn(join(root, folder)).length > 0 && readInstallRecord(join(root, folder)) === undefined;
+  /** The course's own labs or chapters, and those of the kit whose numbers are still free. */
+  const available = (top: string, isWanted: (name: string) => boolean) => {
+    const foldersIn = (base: string) => namesIn(join(base, top)).filter(isWanted);
+    const own = foldersIn(root).filter((name) => isOwn(`${top}/${name}`));
+    const taken = own.map(shortLab);
+    return [...own, ...foldersIn(kit).filter((name) => !taken.includes(shortLab(name)))].sort();
+  };
+  const labs = available('labs', (name) => /^\d\d-/.test(name));
+  const chapters = available('lectures', isChapterFolder);
+  const listed = given.labs.map(({ lab }, index) => {
+    try {
+      return labAmong(lab, labs);
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      return void at('labs', index)(error.message);
+    }
+  });
+
+  const planned = new Map<string, PlannedFolder>();
+  const add = (folder: string, refuse: (text: string) => void) => {
+    if (isOwn(folder) || !existsSync(join(kit, folder))) return undefined;
+    const files = readKitFolder(join(kit, folder));
+    for (const lab of labsImportedBy(folder, files))
+      if (!listed.includes(lab) && !isOwn(`labs/${lab}`))
+        refuse(`${folder} uses lab ${lab}, so list that under "labs" too. Its weight may be 0.`);
+    planned.set(folder, { files });
+    return files;
+  };
+
+  add('labs/shared', at('labs'));
+  for (const [index, id] of listed.entries()) {
+    if (id === undefined || !labFolders(kit).includes(id)) continue;
+    if (listed.indexOf(id) < index) continue; // a split lab has its points in its first entry
+    const refuse = at('labs', index);
+    const lab = loadManifest(id, kit);
+    if (lab.lecture !== undefined && chapters.includes(lab.lecture)) add(`lectures/${lab.lecture}`, refuse);
+    const files = add(`labs/${id}`, refuse);
+    if (files === undefined) continue;
+    add(`solutions/${id}`, refuse);
+    const points = given.labs[index]?.points;
+    if (points !== undefined) {
+      const changed = withPoints(lab, points, (...path) => at('labs', index, 'points', ...path));
+      files.set('lab.json', Buffer.from(`${JSON.stringify(changed, null, 2)}\n`));
+    }
+    planned.set(`labs/${id}`, { files, lab, hasOtherPoints: points !== undefined });
+  }
+  for (const [index, { chapter }] of (given.chapters ?? []).entries()) {
+    const refuse = at('chapters', index);
+    const name = chapterAmong(chapter, chapters, refuse);
+    if (name !== undefined) add(`lectures/${name}`, refuse);
+  }
+  return planned;
+}
+
+/** Leaves out the Vitest files, which run only in Lockstep's own repository. */
+function readKitFolder(folder: string): Map<string, Buffer> {
+  const paths = filesIn(folder).filter((path) => !path.endsWith('.test.ts'));
+  return new Map(paths.map((path) => [path, readFileSync(join(folder, path))]));
+}
+
+function labsImportedBy(folder: string, files: ReadonlyMap<string, Buffer>): Set<string> {
+  const labs = new Set<string>();
+  const read = (path: string) => {
+    if (path.startsWith(`${folder}/`)) return files.get(path.slice(folder.length + 1))?.toString();
+    const lab = /^(?:labs|solutions)\/(\d\d-[^/]+)\//.exec(path)?.[1];
+    if (lab !== undefined) labs.add(lab);
+    return undefined;
+  };
+  const code = [...files.keys()].filter((path) => path.endsWith('.ts')).map((path) => `${folder}/${path}`);
+  dependenciesOf(code, read, { withTypes: true });
+  return labs;
+}
+
+function withPoints(lab: Manifest, points: Points, at: Entries['at']): Manifest {
+  const changed = structuredClone(lab);
+  const name = `Lab ${shortLab(lab.id)}`;
+  let hasUnknownName = false;
+  for (const [letter, rules] of Object.entries(points)) {
+    const part = changed.parts.find(({ id }) => id === letter.toUpperCase());
+    if (part === undefined) {
+      at(letter)(`${name} has no part "${letter}". Its parts are ${lab.parts.map(({ id }) => id).join(', ')}.`);
+      hasUnknownName = true;
+      continue;
+    }
+    const known = Object.keys(part.points);
+    for (const [rule, amount] of Object.entries(rules)) {
+      if (known.includes(rule)) {
+        part.points[rule] = Number(amount);
+        continue;
+      }
+      const refuse = at(letter, rule);
+      refuse(`Part ${part.id} has no rule "${rule}".${didYouMean(rule, known)} Its rules are ${known.join(', ')}.`);
+      hasUnknownName = true;
+    }
+  }
+  const counted = changed.parts.filter(({ bonus }) => !bonus).flatMap((part) => Object.values(part.points));
+  const total = counted.reduce((sum, amount) => sum + amount, 0);
+  if (total !== 100 && !hasUnknownName)
+    at()(
+      `${name} now has ${total} points without its bonus parts, but must have 100. ` +
+        'When you take points from one rule, give them to another.',
+    );
+  return changed;
+}

@@ -1,0 +1,245 @@
+/** Renders block directives. */
+import { posix } from 'node:path';
+import hljs from 'highlight.js/lib/common';
+import { didYouMean } from '../../engine/base/nearest.ts';
+import { panelsSvg } from '../../views/picture/panels.ts';
+import { shortLab } from '../../views/reports/commands.ts';
+import { escaped, svgOf } from '../../views/viewer/svg.ts';
+import { readYaml } from '../course/yaml.ts';
+import type { SimulatedFigure } from './figures/simulate.ts';
+import { labAssets } from './playgrounds.ts';
+import { quotable } from './quotable.ts';
+import { labNumbered } from './references.ts';
+import { emptyYield, hrefOf, type Rendering } from './rendering.ts';
+import { Facts, inLanguage, readSource } from './sources.ts';
+import { type Directive, tokensIn } from './syntax.ts';
+
+type Render = (token: Directive, it: Rendering) => string;
+
+const containers: { readonly [name: string]: Render } = {
+  figure,
+  definition: numbered,
+  theorem: numbered,
+  exercise: numbered,
+  facts,
+  proof: ({ tokens }, it) => `<div class="proof">${headed(`<i>${it.words.proof}</i>`, it.blocks(tokens))}</div>`,
+  slide: ({ tokens }, it) => `<div class="points">${it.blocks(tokens)}</div>`,
+  answer: (token, it) =>
+    withheld(
+      token,
+      !it.showsAnswers,
+      it,
+      () => `<details><summary>${it.words.answer}</summary>${it.blocks(token.tokens)}</details>`,
+    ),
+  instructor: (token, it) =>
+    withheld(token, !it.isForInstructors, it, () => {
+      const { isPrivate } = it;
+      it.isPrivate = true;
+      const html = headed(`<b>${it.words.instructor}</b>`, it.blocks(token.tokens));
+      it.isPrivate = isPrivate;
+      return `<div class="box instructor">${html}</div>`;
+    }),
+};
+
+export function directive(token: Directive, it: Rendering): string {
+  const { name, body, isClosed } = token;
+  if (name === '') return it.refuse(token, 'This line closes a directive, but none is open.');
+  if (name === 'snippet' && body === undefined) return snippet(token, it);
+  if (name === 'challenge' && body === undefined) return challenge(token, it);
+  const render = Object.hasOwn(containers, name) ? containers[name] : undefined;
+  const names = Object.keys(containers);
+  if (render === undefined)
+    return it.refuse(
+      token,
+      `There is no directive "${name}".${didYouMean(name, names)} ` +
+        `Available: :::${names.join(', :::')}, ::challenge and ::snippet.`,
+    );
+  if (body === undefined)
+    return it.refuse(token, `Write :::${name} with three colons, and close it with a line ":::".`);
+  return isClosed ? render(token, it) : it.refuse(token, `This :::${name} is never closed. End it with a line ":::".`);
+}
+
+/** Content that an edition withholds is still rendered, so that its problems are found. */
+function withheld(token: Directive, isWithheld: boolean, it: Rendering, render: () => string): string {
+  const footnote = tokensIn(token).find(({ type }) => type === 'footnote' || type === 'footnoteRef');
+  if (footnote !== undefined)
+    it.refuse(footnote, `Footnotes are visible to every reader, so they are not allowed in :::${token.name}.`);
+  if (!isWithheld) return render();
+  const { out } = it;
+  it.out = { ...emptyYield(), problems: out.problems, quoted: out.quoted, figures: out.figures };
+  render();
+  it.out = out;
+  return '';
+}
+
+/** The heading runs into the first paragraph. */
+const headed = (head: string, html: string): string =>
+  html.startsWith('<p>') ? `<p>${head} ${html.slice(3)}` : `<p>${head}</p>${html}`;
+
+function numbered(token: Directive, it: Rendering): string {
+  const { name, argument, tokens } = token;
+  const { id, label } = it.numbered.get(`${name} ${argument}`) ?? { id: '', label: '' };
+  if (argument === '') return it.refuse(token, `The ${name} has no title. Write it after :::${name}.`);
+  const term = it.inline(argument, it.lineOf(token));
+  const html = it.blocks(tokens);
+  if (name === 'definition') it.out.terms.push({ term, id, html });
+  return `<div class="box ${name}" id="${id}">${headed(`<b>${label} · ${term}</b><br>`, html)}</div>`;
+}
+
+/** On a slide, a diagram with at most this many rows takes the whole width, above its caption. */
+const FLAT_MAX = 12;
+const circled = '①②③④⑤⑥⑦⑧⑨';
+
+function figure(token: Directive, it: Rendering): string {
+  const { argument: name, tokens } = token;
+  const { simulated, problem } = it.figures;
+  const found = simulated.get(name);
+  it.out.figures.push(name);
+  const paragraphs = tokens.filter(({ type }) => type !== 'space');
+  const alt = /^alt:\s*(\S[\s\S]*)/i.exec(paragraphs.at(-1)?.raw ?? '')?.[1];
+  const caption = it.blocks(alt === undefined ? paragraphs : paragraphs.slice(0, -1));
+  if (alt === undefined)
+    it.refuse(
+      token,
+      `The figure has no text alternative. End it with a paragraph "Alt: …" that describes what happens.`,
+    );
+  if (caption === '') it.refuse(token, 'The figure has no caption.');
+  if (problem !== undefined) return ''; // already reported for the file
+  const file = `${posix.dirname(it.source.file)}/figures.ts`;
+  if (found === undefined)
+    return it.refuse(token, `${file} exports no figure "${name}".${didYouMean(name, simulated.keys())}`);
+  if (typeof found === 'string') return it.refuse(token, `The figure ${name} of ${file} cannot be simulated. ${found}`);
+  checkClaims(token, found, caption, it);
+
+  const { source, words } = it;
+  const { id, label } = it.numbered.get(`figure ${name}`) ?? { id: '', label: '' };
+  const { lab, variant, test, seed } = found.origin;
+  const program = lab && (variant ? words.variant(shortLab(lab), variant) : words.solution(shortLab(lab)));
+  const origin = [program ?? words.model, test && words.test(test), seed !== undefined && words.seed(seed)];
+  const described = (alt ?? '').replace(/\s+/g, ' ').trim();
+  const content = (svg: string, button: string, ...more: string[]) =>
+    `<div class="stage"><div class="picture" tabindex="0">${svg}</div></div>
+<figcaption>${headed(`<b>${label}</b>`, caption.replace(/\s([①-⑨])/g, '\u00a0$1'))}<p class="origin">${button}${escaped([...origin, ...more].filter(Boolean).join(' · '))}</p></figcaption>`;
+  const run = found.rows[source.language];
+  const data = `${posix.dirname(source.page)}/runs/${inLanguage(name, source.language, 'js')}`;
+  // A script, because a page opened from disk cannot use `fetch`. A separate file, because most readers never need it.
+  it.out.files.set(data, `document.currentScript.data=${JSON.stringify(found.panels ?? run)}\n`);
+  if (found.panels !== undefined)
+    return `<figure class="run panels" id="${id}" data-panels="${hrefOf(source.page, data)}">
+${content(panelsSvg(found.panels, described), '')}</figure>`;
+
+  const button = `<button type="button" hidden>${words.step}</button> `;
+  return `<figure class="run${run.rows.length <= FLAT_MAX ? ' flat' : ''}" id="${id}" data-run="${hrefOf(source.page, data)}">
+${content(svgOf(run, described), button, words.drawn(run.rows.length, found.run.events.length))}</figure>`;
+}
+
+function checkClaims(token: Directive, figure: SimulatedFigure, caption: string, it: Rendering): void {
+  const { run, panels, problems } = figure;
+  const chapter = shortLab(posix.dirname(it.source.page));
+  const look = `To list its events: npx lockstep lectures run ${chapter} ${token.argument}`;
+  for (const problem of problems)
+    it.refuse(token, `The run no longer shows what the caption claims: ${problem.replace(/\.$/, '')}. ${look}`);
+  if (problems.length > 0) return;
+  if (panels !== undefined) {
+    const missing = panels.find((panel) => !caption.includes(panel.caption));
+    if (missing !== undefined) it.refuse(token, `The caption does not mention the panel ${missing.caption}.`);
+    return;
+  }
+  const told = [...circled].filter((sign) => caption.includes(sign)).join('');
+  const marked = circled.slice(0, run.marks.length);
+  if (told !== marked || marked === '' || run.marks.length > circled.length)
+    it.refuse(
+      token,
+      `The caption mentions ${told || 'no mark'}, but the figure has ${run.marks.length} in \`marks\`. ` +
+        `It needs 1 to 9, and the caption must mention each: ${circled}.`,
+    );
+}
+
+function facts(token: Directive, it: Rendering): string {
+  const first = it.lineOf(token);
+  const body = token.body ?? '';
+  const starts = body.split('\n').flatMap((line, i) => (line.startsWith('-') ? first + 1 + i : []));
+  const rows = (readYaml(body, Facts, (line, text) => it.refuse(first + line, text)) ?? []).map((fact, i) => {
+    const cell = (text: string) => it.inline(text, starts[i] ?? first);
+    const [, ...heads] = it.words.facts;
+    const cells = [fact.does, fact.textbook, fact.follows].map(
+      (text, j) => `<td data-head="${heads[j]}">${cell(text)}</td>`,
+    );
+    return (
+      `<tr><th scope="row">${cell(fact.system)} ${cell(fact.version)} ` +
+      `<small>${cell(fact.source)}</small></th>${cells.join('')}</tr>`
+    );
+  });
+  const heads = it.words.facts.map((head) => `<th scope="col">${head}</th>`);
+  return `<table class="facts"><thead><tr>${heads.join('')}</tr></thead><tbody>${rows.join('\n')}</tbody></table>`;
+}
+
+/** `::challenge 05 two-leaders`. `challenges.browser.ts` shows its button, and hides the command. */
+function challenge(token: Directive, it: Rendering): string {
+  const [, number = '', id] = /^(\S+) +(\S+)$/.exec(token.argument) ?? [];
+  if (id === undefined) return it.refuse(token, 'Write ::challenge, the number of a lab, and the id of its challenge.');
+  const lab = labNumbered(number, token, it)?.id;
+  if (lab === undefined) return '';
+  const all = it.playgrounds.get(lab)?.challenges ?? [];
+  const found = all.find((each) => each.id === id);
+  if (found === undefined) {
+    const ids = all.map((each) => each.id);
+    return it.refuse(token, `Lab ${number} has no challenge "${id}". Available: ${ids.join(', ') || 'none'}.`);
+  }
+  if (!it.pages.get(`labs/${lab}/README.md`)?.isReleased) return '';
+
+  const { challenge: words, close } = it.words;
+  const text = `<p><b>${words.name} · <span lang="en">${escaped(found.title)}</span></b></p>
+<p class="task" lang="en">${escaped(found.task)}</p>`;
+  const command = `<code class="command">npx lockstep play ${number} --challenge ${escaped(id)}</code>`;
+  const start = `<div class="box challenge" id="challenge-${number}-${escaped(id)}"`;
+  if (!it.runsChallenges) return `${start}>${text}<p class="try">${command}</p></div>`;
+  const files = hrefOf(it.source.page, labAssets(lab));
+  const data = Object.entries({ lab, id, files, close, offline: words.offline, failed: words.failed });
+  const button = `<button type="button" class="primary" aria-expanded="false" hidden>${words.start}</button>`;
+  return `${start}${data.map(([name, value]) => ` data-${name}="${escaped(value)}"`).join('')}>${text}
+<p class="try">${button} <span role="status"></span> ${command}</p>
+<div class="box-for-playground" lang="en" hidden></div></div>`;
+}
+
+export const highlighted = (code: string, language: string): string =>
+  hljs.highlight(code, { language: hljs.getLanguage(language) ? language : 'plaintext' }).value;
+
+/** `::snippet FILE "text"`: the declaration whose first line contains the text, with the comment above it. */
+function snippet(token: Directive, it: Rendering): string {
+  const [, path, wanted = ''] = /^(\S+) +"(.+)"$/.exec(token.argument) ?? [];
+  if (path === undefined) return it.refuse(token, 'Write ::snippet FILE "a part of its first line".');
+  const found = quotable(/^\.[/\\]/.test(path) ? posix.dirname(it.source.file) : '.', path, token, it);
+  if (found === undefined) return '';
+  const { file, isInCourse } = found;
+  it.out.quoted.push(file);
+  const lines = isInCourse ? readSource(it.root, file)?.split('\n') : undefined;
+  if (lines === undefined) return it.refuse(token, `Snippet not found: the course has no file ${file}.`);
+  const places = lines.flatMap((line, place) => (line.includes(wanted) ? place : []));
+  const [at] = places;
+  if (at === undefined) return it.refuse(token, `Snippet not found: no line of ${file} contains "${wanted}".`);
+  if (places.length > 1)
+    return it.refuse(
+      token,
+      `"${wanted}" appears on lines ${places.map((place) => place + 1).join(', ')} of ${file}. ` +
+        'Quote more of the line you mean.',
+    );
+  const depthOf = (line = '') => line.search(/\S/);
+  const depth = depthOf(lines[at]);
+  let from = at;
+  let to = at + 1;
+  while (/^\s*(\/\*|\*|\/\/)/.test(lines[from - 1] ?? '')) from--;
+  const continues = (line: string) =>
+    depthOf(line) < 0 || depthOf(line) > depth || (depthOf(line) === depth && /^\s*[)}\]]/.test(line));
+  while (to < lines.length && continues(lines[to] ?? '')) to++;
+  const code = lines
+    .slice(from, to)
+    .map((line) => line.slice(depth))
+    .join('\n')
+    .trimEnd();
+  const html = highlighted(code, posix.extname(file).slice(1));
+  return (
+    `<figure class="snippet"><pre><code>${html}</code></pre><figcaption><code>${escaped(file)}:${from + 1}` +
+    '</code></figcaption></figure>'
+  );
+}

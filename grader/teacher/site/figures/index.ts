@@ -1,0 +1,16 @@
+/**
+ * Figures: runs that are worth showing. This file is `#figure`, the API that a chapter's `figures.ts` uses. Main type:
+ * `Figure`. `simulate.ts` simulates a figure and checks its run against its claims, and `until.ts` searches for a run
+ * in which something happens. The programs run in this process, so they must be the course's own. `views/viewer/` draws
+ * the runs.
+ */
+import type { NodeConstructor, NodeMembers } from '#contract';
+import { SharedNode } from '../../../engine/simulator/current-node.ts';
+
+export type { Json, NodeId } from '#contract';
+export * as steps from '../../../grading/course/steps.ts';
+export { type Figure, figure, type NodeView } from './figure.ts';
+
+/** The base class of a figure's own nodes: the same as the students' (`grader/contract/index.ts`). */
+export const Node: NodeConstructor = SharedNode;
+export type Node<Message, Request, Output, Options = unknown> = NodeMembers<Message, Request, Output, Options>;

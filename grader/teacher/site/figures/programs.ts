@@ -1,0 +1,105 @@
+/** The programs that figures run, in this process: a lab's program, or a figure's own classes. */
+import type { TSchema } from '@sinclair/typebox';
+import type { Bounds } from '../../../engine/simulator/effects.ts';
+import type { LiveProgram } from '../../../engine/simulator/live-backend.ts';
+import type { TraceEvent } from '../../../engine/trace/events.ts';
+import { decodeTranscript } from '../../../engine/trace/transcript.ts';
+import { type BuildCache, buildProgram } from '../../../grading/compiler/build-program.ts';
+import { CourseError } from '../../../grading/course/errors.ts';
+import { backendOf, boundsOf, type WorldTest } from '../../../grading/course/make-world.ts';
+import { allTests, type Protocol } from '../../../grading/course/suite.ts';
+import { firstCounterexample } from '../../../grading/judge/lab/failures.ts';
+import { entriesIn } from '../../../grading/judge/lab/lab-files.ts';
+import type { Counterexample } from '../../../grading/judge/report.ts';
+import { judgeRun } from '../../../grading/judge/runs/judge-run.ts';
+import { LocalRunner } from '../../../grading/judge/workers/guest-runner.ts';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { loadSuite } from '../../../grading/loader/load-suite.ts';
+import { readProgram } from '../../../grading/loader/read-program.ts';
+import { loadUnsandboxed } from '../../../grading/sandbox/guest/load-unsandboxed.ts';
+import { whereIn } from '../../../grading/sandbox/guest/where.ts';
+import type { Figure } from './figure.ts';
+
+export interface LabProgram {
+  /** The lab's tests that simulate a world. */
+  readonly tests: readonly WorldTest[];
+  readonly bounds: Bounds;
+  live(test: WorldTest): LiveProgram;
+  /** The counterexample that a report would show, shrunk; null if there is none. */
+  counterexample(test: WorldTest, seeds: readonly number[], statesMax?: number): Counterexample | null;
+}
+
+const programs = new Map<string, Promise<LabProgram>>();
+const caches = new Map<string, BuildCache>();
+
+/** `lab`: its folder. Each program is built once per process. */
+export function labProgram(lab: string, variant?: string): Promise<LabProgram> {
+  const key = `${lab} ${variant}`;
+  const program = programs.get(key) ?? build(lab, variant);
+  programs.set(key, program);
+  return program;
+}
+
+async function build(lab: string, variant: string | undefined): Promise<LabProgram> {
+  const manifest = loadManifest(lab);
+  const { label, files } = readProgram(lab, variant ? { kind: 'variant', id: variant } : { kind: 'solution' });
+  const suite = await loadSuite(lab);
+  const cache = caches.get(lab) ?? new Map();
+  caches.set(lab, cache);
+  const built = await buildProgram({ files, entries: entriesIn(suite), cache });
+  if (built.kind === 'rejected')
+    throw new CourseError(`The ${label} of lab ${lab} cannot run: npx lockstep check ${lab}`);
+  const { program } = built;
+  const bounds = boundsOf(manifest);
+  const start = loadUnsandboxed(program.code, program.stateless);
+  const origin = { lab, suiteHash: '', sourceHash: '', program: label, manifest };
+  const job = { manifest, bounds, origin, choices: [], onRun() {} };
+  const live = ({ protocol }: WorldTest) => ({ start, where: whereIn(program), classes: protocol.roles });
+  return {
+    tests: allTests(suite).filter((test) => test.kind !== 'property-test'),
+    bounds,
+    live,
+    counterexample(test, seeds, statesMax) {
+      const runner = new LocalRunner(
+        program,
+        start,
+        bounds,
+        program.stateless ? loadUnsandboxed(program.code) : undefined,
+      );
+      const counterexample = firstCounterexample({ ...job, test, visibility: 'public', seeds, statesMax }, runner);
+      const saved =
+        counterexample?.transcript && decodeTranscript(Buffer.from(counterexample.transcript.base64, 'base64'));
+      if (counterexample === null || saved?.kind !== 'transcript') return counterexample;
+      // A report stops in the middle of the handler that violates the rule. A figure shows all of it, and the status
+      // after it.
+      const events: TraceEvent[] = [];
+      const record = { toTheEnd: true, event: (event: TraceEvent) => events.push(event) };
+      judgeRun(test, saved.transcript, backendOf(test, live(test), bounds), bounds, record);
+      return { ...counterexample, events: events.slice(0, counterexample.events.length) };
+    },
+  };
+}
+
+/** A figure's own classes need no schemas: any JSON data may be sent. */
+export function ownProgram(roles: NonNullable<Figure['roles']>): { protocol: Protocol; live: LiveProgram } {
+  const any = {} as TSchema; // the empty schema
+  const each = <T>(of: (role: string, Class: new () => object) => T) =>
+    Object.fromEntries(Object.entries(roles).map(([role, Class]) => [role, of(role, Class)]));
+  const classes = each((role) => ({ file: 'figure', export: role, request: any, output: any, status: any }));
+  const exports = { figure: each((_, Class) => withStatus(Class)) };
+  return {
+    protocol: { id: 'figure', message: any, roles: classes },
+    live: { start: () => ({ exports, reset() {}, position: () => -1 }), classes, where: () => undefined },
+  };
+}
+
+/** The simulator asks every node for its status, but a figure's client may have nothing to show. */
+const withStatus = (Class: new () => object) =>
+  'status' in Class.prototype
+    ? Class
+    : class extends Class {
+        constructor() {
+          super();
+          if (!('status' in this)) Object.assign(this, { status: {} });
+        }
+      };

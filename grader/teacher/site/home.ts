@@ -1,0 +1,57 @@
+/** The home page: a title, a way into the first lab and a running cluster, and then the chapters. */
+
+import { APPENDIX } from '../../grading/loader/chapters.ts';
+import { shortLab } from '../../views/reports/commands.ts';
+import { escaped } from '../../views/viewer/svg.ts';
+import { dataScript } from '../../web/page/document.ts';
+import { bodyOf, frame, langOf, type Page, type Site, slidesPath } from './pages.ts';
+import type { Note } from './sources.ts';
+import { wordsIn } from './words.ts';
+
+export function homePage(site: Site): string {
+  const { home } = site;
+  const [title = '', ...blocks] = bodyOf(home);
+  const lead = blocks[0]?.startsWith('<p>') ? blocks.shift() : '';
+  const chapters = site.notes.filter(({ language }) => language === 'en').map((note) => chapterCard(site, note));
+  const main = `<div class="hero"><div class="pitch">${title}${lead}${waysIn(site)}</div>${cluster(site)}</div>
+${chapters.length === 0 ? '' : `<h2>Chapters</h2><ol class="chapters">${chapters.join('\n')}</ol>`}
+${blocks.join('\n')}`;
+  return frame(site, home, home.title, main);
+}
+
+/** The first of these buttons stands out. */
+function waysIn({ handouts, notes, editor }: Site): string {
+  const lab = handouts.find(({ kind, isReleased }) => kind === 'lesson' && isReleased);
+  const chapter = notes.find(({ isReleased }) => isReleased);
+  const links = [
+    ...(lab ? [`<a href="${lab.page}">Start lab ${shortLab(lab.lab)}</a>`] : []),
+    ...(chapter ? [`<a href="${chapter.page}">Read the notes</a>`] : []),
+  ];
+  const hasEditor = lab !== undefined && editor !== undefined && editor !== 'none';
+  const promise = hasEditor ? '<p class="promise">It runs in your browser, with nothing to install.</p>' : '';
+  return `<p class="ways-in">${links.join(' ')}</p>${promise}`;
+}
+
+/** `home.browser.ts` draws it. */
+function cluster({ shown }: Site): string {
+  if (shown === undefined) return '';
+  const { lab, animation } = shown;
+  const link = `<a href="labs/${lab.id}.html">Lab ${shortLab(lab.id)} · ${escaped(lab.title)}</a>`;
+  return `<figure class="animation"><figcaption>${link}</figcaption><div></div>${dataScript(animation)}</figure>`;
+}
+
+function chapterCard({ handouts, notes }: Site, note: Page<Note>): string {
+  const { chapter, title, front } = note;
+  const number = chapter === APPENDIX ? '' : `<span class="number">${shortLab(chapter)}</span>`;
+  if (!note.isReleased)
+    return `<li class="later"><h3>${number} ${title}</h3><p>Available from ${front.release}.</p></li>`;
+  const labs = handouts.filter((it) => it.chapter === chapter && it.isReleased && it.kind === 'lesson');
+  const translations = notes.filter((it) => it.chapter === chapter && it !== note);
+  const forms = [
+    ...labs.map((it) => `<a href="${it.page}">Lab ${shortLab(it.lab)}</a>`),
+    `<a href="${slidesPath(note)}">Slides</a>`,
+    ...translations.map((it) => `<a href="${it.page}"${langOf(it.language, 'en')}>${wordsIn[it.language].name}</a>`),
+  ];
+  return `<li><h3>${number} <a href="${note.page}">${title}</a></h3><p>${escaped(front.summary ?? '')}</p>
+<p class="forms">${forms.join(' · ')}</p></li>`;
+}

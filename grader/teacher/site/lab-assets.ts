@@ -1,0 +1,176 @@
+/** Builds what a lab's page needs to edit and grade in a browser. It includes nothing that the student copy lacks. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname, join, posix } from 'node:path';
+import { promisify } from 'node:util';
+import { gzip } from 'node:zlib';
+import { givenPath, type Manifest } from '../../grading/course/manifest.ts';
+import { entriesIn } from '../../grading/judge/lab/lab-files.ts';
+import { hashFiles, modulesOf } from '../../grading/loader/hash.ts';
+import { loadSuite, suiteSource } from '../../grading/loader/load-suite.ts';
+import { testModulesOf } from '../../grading/loader/own-files.ts';
+import { asProgramFile } from '../../grading/loader/program-files.ts';
+import { courseRoot, kitRoot } from '../../grading/loader/root.ts';
+import { skeletonPath } from '../../grading/loader/skeletons.ts';
+import { specifierOf } from '../../grading/sandbox/process/bundle.ts';
+import { cachedBundle } from '../../grading/sandbox/process/bundle-cache.mjs';
+import type { SiteLabData } from '../../web/editor/lab-data.ts';
+import { labPageData } from '../../web/lab/page.ts';
+import type { Files } from '../../web/lab/page-data.ts';
+import { bundle } from '../../web/page/bundle.ts';
+import { loadLab, workerCode } from '../../web/playground/load-lab.ts';
+import { builtSuite, skeletonFiles } from '../handout/contents.ts';
+
+type Assets = ReadonlyMap<string, string | Uint8Array>;
+
+const resolve = createRequire(import.meta.url).resolve;
+/** Not every web server compresses these types, and they make up most of the download. */
+const gzipped = promisify(gzip);
+
+let shared: Promise<Assets> | undefined;
+
+/** Path in the site → content, for the files that all labs use. They are built once per process. */
+function sharedAssets(): Promise<Assets> {
+  shared ??= buildShared();
+  return shared;
+}
+
+async function buildShared(): Promise<Assets> {
+  const building = {
+    'page.js': bundle(new URL('../../web/editor/main.browser.ts', import.meta.url)),
+    'page.css': bundle(new URL('../../web/editor/editor.css', import.meta.url)),
+    'compiler.js': workerBundle(
+      `import ${specifierOf(new URL('../../web/editor/compiler-worker.browser.ts', import.meta.url))};`,
+      {
+        esbuild: 'esbuild-wasm',
+      },
+    ),
+    'esbuild.wasm.gz': gzipped(readFileSync(resolve('esbuild-wasm/esbuild.wasm')), { level: 9 }),
+    'types.js.gz': typesWorker().then((code) => gzipped(code)),
+    'types.json.gz': gzipped(JSON.stringify(declarations())),
+  };
+  const built = Object.entries(building).map(
+    async ([name, content]) => [`assets/editor/${name}`, await content] as const,
+  );
+  return new Map<string, string | Uint8Array>(await Promise.all(built));
+}
+
+/** The script of the type checker's worker. */
+export const typesWorker = (): Promise<string> =>
+  workerBundle(`import ${specifierOf(new URL('../../web/editor/types-worker.browser.ts', import.meta.url))};`, {
+    'typescript/unstable/ast': 'typescript6',
+    'typescript/unstable/sync': 'typescript6',
+  });
+
+async function workerBundle(entry: string, alias = {}): Promise<string> {
+  const { code } = await cachedBundle({ entry, resolveDir: courseRoot, outFile: 'worker.js', alias, forBrowser: true });
+  return `'use strict';${code}`; // SES refuses to start in sloppy mode
+}
+
+/** What a program can use beyond the language. Node's own declarations have 2 MB, and promise far more. */
+const GLOBALS = `
+declare const console: Record<'log' | 'info' | 'warn' | 'error' | 'debug' | 'dir' | 'table' | 'assert', (...values: unknown[]) => void>;
+declare function structuredClone<T>(value: T): T;
+declare module 'node:assert' {
+  function assert(value: unknown, message?: string | Error): asserts value;
+  namespace assert {
+    function ok(value: unknown, message?: string | Error): asserts value;
+    function fail(message?: string | Error): never;
+    function ifError(value: unknown): asserts value is null | undefined;
+    class AssertionError extends Error {}
+    const strict: typeof assert;
+    type Comparison = (actual: unknown, expected: unknown, message?: string | Error) => void;
+    const equal: Comparison, notEqual: Comparison, strictEqual: Comparison, notStrictEqual: Comparison;
+    const deepEqual: Comparison, notDeepEqual: Comparison, deepStrictEqual: Comparison, notDeepStrictEqual: Comparison;
+    const match: Comparison, doesNotMatch: Comparison;
+  }
+  export = assert;
+}
+${['assert', 'assert/strict', 'node:assert/strict'].map((name) => `declare module '${name}' { import assert = require('node:assert'); export = assert; }`).join('\n')}
+`;
+
+/** The type checker's files and settings: the language, the contract, and what `messages.ts` imports. */
+export function declarations() {
+  const files: Record<string, string> = { 'globals.d.ts': GLOBALS };
+  const add = (folder: string, prefix: string, pattern: RegExp) => {
+    const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((it) => it.replaceAll('\\', '/'));
+    for (const name of names.filter((it) => pattern.test(it)).sort())
+      files[prefix + name] = readFileSync(join(folder, name), 'utf8');
+  };
+  add(dirname(resolve('typescript6')), '', /^lib\.(es5|es201\d|es202[0-3]|decorators)(?!.*\.full\.)/);
+  add(join(resolve('@sinclair/typebox'), '../../esm'), 'typebox/', /^(index|type\/.*)\.d\.mts$/);
+  add(join(kitRoot, 'grader/contract'), 'contract/', /^[^/]+\.ts$/);
+  add(join(kitRoot, 'grader/grading/course'), '', /^schemas\.ts$/);
+  const { compilerOptions } = JSON.parse(readFileSync(join(kitRoot, 'tsconfig.json'), 'utf8'));
+  const paths = {
+    '#contract': ['/contract/index.ts'],
+    '#schemas': ['/schemas.ts'],
+    '@sinclair/typebox': ['/typebox/index.d.mts'],
+  };
+  return { files, options: { ...compilerOptions, types: [], rootDirs: [], paths } };
+}
+
+/** The lab's files that are neither handed in nor tests, and those that they import, relative to the lab's folder. */
+export function readOnlyFiles(manifest: Manifest): Files {
+  const folder = `labs/${manifest.id}`;
+  const own = ['messages.ts', ...testModulesOf(manifest)].flatMap((name) =>
+    name.startsWith('tests/') ? [] : `${folder}/${name}`,
+  );
+  return Object.fromEntries(
+    [...modulesOf(own, manifest, courseRoot)].map(([path, it]) => [posix.relative(folder, path), it]),
+  );
+}
+
+export interface BuiltLab {
+  readonly data: Omit<SiteLabData, 'site' | 'hasNotes' | 'parts'>;
+  readonly hasHiddenTests: boolean;
+  /** Path in the site → content, including the files that all labs use. */
+  readonly assets: Assets;
+  /** Path in the course → text, for the source files that `data` contains. */
+  readonly sources: ReadonlyMap<string, string>;
+}
+
+/** Throws a CourseError. */
+export async function buildLab(manifest: Manifest, hasHiddenTests: boolean): Promise<BuiltLab> {
+  const { id } = manifest;
+  const tests = hasHiddenTests ? 'all' : 'public';
+  // This refuses hidden tests that import a solution, which no scan would recognise once it is minified.
+  if (hasHiddenTests) await builtSuite(id, courseRoot);
+  const judgeWorker = new URL('../../web/editor/judge-worker.browser.ts', import.meta.url);
+  const entry = `import { serveJudge } from ${specifierOf(judgeWorker)};
+${suiteSource(id, { hasHiddenTests })}
+serveJudge(suite);`;
+  const [judge, playground, lab, suite, common] = await Promise.all([
+    workerBundle(entry),
+    workerCode(manifest, tests),
+    loadLab(manifest, tests),
+    loadSuite(id),
+    sharedAssets(),
+  ]);
+  const read = (path: string) => readFileSync(join(courseRoot, path), 'utf8').replace(/\r\n?/g, '\n');
+  const skeleton = skeletonFiles(manifest, courseRoot);
+  const given = (manifest.given ?? []).map((name) => [name, read(givenPath(id, name))] as const);
+  const readOnly = readOnlyFiles(manifest);
+  const assets = new Map([
+    [`assets/labs/${id}/judge.js`, judge],
+    [`assets/labs/${id}/playground.js`, playground],
+  ]);
+  const scripts = [...assets, ...common].flatMap(([path, it]) => (typeof it === 'string' ? [[path, it] as const] : []));
+  return {
+    data: {
+      ...labPageData(lab),
+      skeleton: Object.fromEntries(skeleton),
+      given: Object.fromEntries(given.map(([name, text]) => [name, asProgramFile(text)])),
+      readOnly,
+      entries: { judge: entriesIn(hasHiddenTests ? suite : { ...suite, hidden: [] }), playground: lab.entries },
+      version: hashFiles(new Map(scripts)).slice(0, 12),
+    },
+    hasHiddenTests,
+    assets: new Map([...common, ...assets]),
+    sources: new Map([
+      ...[...skeleton].map(([name, text]) => [skeletonPath(id, name), text] as const),
+      ...given.map(([name, text]) => [givenPath(id, name), text] as const),
+      ...Object.entries(readOnly).map(([name, text]) => [posix.join(`labs/${id}`, name), text] as const),
+    ]),
+  };
+}

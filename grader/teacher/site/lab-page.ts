@@ -1,0 +1,49 @@
+/**
+ * A lab's page on the published site: `lab-page/` with an editor, and with the grader in workers. It is static files
+ * only. `assets.ts` builds them, `main.browser.ts` starts the page, `workers.browser.ts` grades, and `work.ts` keeps
+ * the student's files.
+ */
+
+import type { SiteLabData } from '../../web/editor/lab-data.ts';
+import { labShell } from '../../web/lab/page.ts';
+import { dataScript, headOf } from '../../web/page/document.ts';
+import type { BuiltLab } from './lab-assets.ts';
+
+export { type BuiltLab, buildLab } from './lab-assets.ts';
+
+export interface LabPlace {
+  /** HTML. */
+  readonly title: string;
+  readonly course: string;
+  readonly lesson: string;
+  readonly hasNotes: boolean;
+  /** The ids of the parts that the course assigns. Default: all. */
+  readonly parts: readonly string[] | undefined;
+}
+
+const introduction = (hasHiddenTests: boolean): string =>
+  `<p class="card">You can do this lab right here, with nothing to install. Where the lesson says to save or to run
+<code>watch</code>, press <b>Grade</b>. Underlined commands work with a click. Your code stays in this browser, so
+download it from the <b>Files</b> menu to hand it in.${
+    hasHiddenTests ? '' : ' This site has only the public tests. Your teacher also runs hidden tests.'
+  }</p>`;
+
+/** The page at labs/ID.html. */
+export function labPage({ data: built, hasHiddenTests }: BuiltLab, place: LabPlace): string {
+  const { title, course, hasNotes, parts = built.manifest.parts.map(({ id }) => id) } = place;
+  const data: SiteLabData = { ...built, site: '../', hasNotes, parts };
+  const lesson = place.lesson.replace('</h1>', () => `</h1>${introduction(hasHiddenTests)}`);
+  return `<!doctype html>
+<html lang="en">
+<head>
+${headOf(`${title} · ${course}`, { loadsFiles: true, runsPrograms: true })}
+<link rel="stylesheet" href="../assets/editor/page.css?v=${data.version}">
+<script defer src="../assets/editor/page.js?v=${data.version}"></script>
+</head>
+<body>
+${labShell(data, `<a class="home" href="../index.html">${course}</a>`, lesson)}
+${dataScript(data)}
+</body>
+</html>
+`;
+}

@@ -1,0 +1,56 @@
+import { describe, expect, test } from 'vitest';
+import { APPENDIX } from '../../grading/loader/chapters.ts';
+import { listLabs } from '../../grading/loader/labs.ts';
+import { loadPlayground } from '../../grading/loader/load-playground.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
+import { shortLab } from '../../views/reports/commands.ts';
+import { wordsIn } from '../../views/viewer/words.ts';
+import { Publisher } from './publisher.ts';
+import { textOf } from './rendering.ts';
+import { chaptersIn, describeProblem } from './sources.ts';
+
+const site = await new Publisher(courseRoot).build({ readers: 'instructors', day: '2027-01-01' });
+
+describe('the notes', () => {
+  test('have no problems', () => {
+    expect(site.problems.map(describeProblem)).toEqual([]);
+  });
+
+  // An instructor's own chapters, from 11 on, may be as short as they like.
+  const ours = chaptersIn(courseRoot).filter((it) => it === APPENDIX || Number(shortLab(it)) < 11);
+  test.each(ours)('%s is a whole chapter', (chapter) => {
+    const html = String(site.files.get(`${chapter}/index.html`));
+    const words = textOf(/<main[\s\S]*<h2 id="works-cited"/.exec(html)?.[0] ?? '').split(' ').length;
+    expect(words).toBeGreaterThanOrEqual(2500);
+    expect(words).toBeLessThanOrEqual(5000);
+    const ids = ['what-it-does-not-give', 'in-real-systems', 'exercises', 'further-reading'].map((id) => `id="${id}"`);
+    const parts = [...ids, 'class="run', 'class="box definition"', 'class="facts"', '<details>'];
+    expect(parts.filter((part) => !html.includes(part))).toEqual([]);
+  });
+
+  test.each(listLabs().filter(({ lecture }) => lecture))(
+    'every part of lab $id leads back to them',
+    ({ id, parts }) => {
+      expect(String(site.files.get(`labs/${id}.html`)).match(/In the notes:/g)?.length).toBe(parts.length);
+    },
+  );
+
+  test.each(listLabs().filter(({ lecture }) => lecture))('have every challenge of lab $id', async ({ id, lecture }) => {
+    const challenges = (await loadPlayground(id))?.challenges ?? [];
+    const anchors = challenges.map((it) => `id="challenge-${shortLab(id)}-${it.id}"`);
+    const versions = [...site.files].filter(([path]) => path.startsWith(`${lecture}/index`));
+    expect(versions.flatMap(([, html]) => anchors.filter((anchor) => !String(html).includes(anchor)))).toEqual([]);
+  });
+
+  test('Chinese figures have no English words', () => {
+    const { brief, stepper } = wordsIn.en;
+    const phrases = [...Object.values(brief), ...Object.values(stepper), 'receives', 'sends', 'stores'];
+    const english = new RegExp(`(^|[ "])(${phrases.join('|')})[ ",]`);
+    const runs = [...site.files].filter(([path]) => path.endsWith('.zh.js'));
+    const texts = runs.flatMap(
+      ([, script]) => String(script).match(/"(cause|result)":".*?"|"lines":\[".*?"\]|"words":.*/g) ?? [],
+    );
+    expect(texts.map((text) => text.replace(/"\w+":/g, '')).filter((text) => english.test(text))).toEqual([]);
+    expect(runs.length).toBeGreaterThan(12);
+  });
+});

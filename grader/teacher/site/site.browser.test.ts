@@ -1,0 +1,295 @@
+/** The course's own site, in Chromium. */
+import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { Browser, BrowserContextOptions } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { barriers } from '#dev/axe';
+import { launchChromium } from '#dev/chromium';
+import { courseRoot } from '../../grading/loader/root.ts';
+import { listenOnLoopback } from '../../web/page/loopback.ts';
+import { figures, given, notes, smallCourse, withChallenge } from './course.fixture.ts';
+import { type Edition, Publisher } from './publisher.ts';
+import { serve } from './serve.ts';
+
+const edition: Edition = { readers: 'instructors', day: '2027-01-01' };
+const site = await new Publisher(courseRoot).build(edition);
+const paths = [...site.files.keys()].filter((path) => path.endsWith('.html'));
+const folder = mkdtempSync(join(tmpdir(), 'lockstep-site-'));
+let browser: Browser;
+
+/** The file URL, under a path that the site does not know. */
+function write(files: Iterable<readonly [string, string | Uint8Array]>, under = 'a sub/path'): string {
+  for (const [path, content] of files) {
+    mkdirSync(dirname(join(folder, under, path)), { recursive: true });
+    writeFileSync(join(folder, under, path), content);
+  }
+  return pathToFileURL(join(folder, under, '/')).href;
+}
+const base = write(site.files);
+
+beforeAll(async () => {
+  browser = await launchChromium();
+});
+afterAll(async () => {
+  await browser?.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+/** `loaded`: every URL that the page requests. The test fails on an exception, a missing file or a policy violation. */
+async function visit(address: string, options: BrowserContextOptions = {}) {
+  const context = await browser.newContext({ offline: address.startsWith('file:'), ...options });
+  context.setDefaultTimeout(0); // the test's own timeout is enough; Playwright's 30 s fail on a busy machine
+  const page = await context.newPage();
+  const loaded: string[] = [];
+  const errors: string[] = [];
+  page.on('request', (request) => loaded.push(request.url()));
+  page.on('requestfailed', (request) => address.startsWith('file:') && errors.push(request.url()));
+  page.on('pageerror', ({ message }) => errors.push(message));
+  page.on('console', (line) => /Content.Security.Policy/i.test(line.text()) && errors.push(line.text()));
+  onTestFinished(async () => {
+    await context.close();
+    expect(errors).toEqual([]);
+  });
+  await page.goto(address);
+  return { page, loaded };
+}
+
+describe.each(paths)('%s', (path) => {
+  test('works offline from disk, is light and accessible, and nothing in it is cut off', async () => {
+    const isSlides = path.includes('/slides');
+    const { page, loaded } = await visit(base + path, { viewport: { width: 1280, height: 720 } });
+    if (isSlides) await page.waitForSelector('.reveal.ready');
+    expect(
+      loaded.filter((url) => !url.endsWith('.woff2')).reduce((sum, url) => sum + statSync(fileURLToPath(url)).size, 0),
+    ).toBeLessThanOrEqual(300_000);
+    const cutOff = await page.evaluate(() => [
+      ...[...document.querySelectorAll<SVGSVGElement>('svg.space-time')].flatMap((svg) =>
+        svg.getBBox().width > svg.viewBox.baseVal.width + 1 ? (svg.closest('figure')?.id ?? '') : [],
+      ),
+      ...[...document.querySelectorAll('.fitted, section > h2')].flatMap((it) =>
+        it.scrollHeight > it.clientHeight + 1 || it.scrollWidth > it.clientWidth + 1 ? it.textContent.slice(0, 80) : [],
+      ),
+    ]);
+    expect(cutOff).toEqual([]);
+    expect(await barriers(page)).toEqual([]);
+    await page.setViewportSize({ width: 320, height: 600 });
+    if (!isSlides) expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(320);
+  });
+});
+
+const example = async () => write((await new Publisher(smallCourse().root).build(edition)).files, 'example');
+
+test('without scripts the picture stays, and no button promises anything', async () => {
+  const { page } = await visit(`${await example()}11-heartbeats/index.html`, { javaScriptEnabled: false });
+  expect(await page.getByRole('img', { name: /A worker sends heartbeats/ }).isVisible()).toBe(true);
+  expect(await page.getByRole('button').count()).toBe(0);
+});
+
+test('a reader steps through a figure with keys, slider and mouse', async () => {
+  const { page } = await visit(`${await example()}11-heartbeats/index.html`);
+  const event = () => page.locator('.stepper .event b').textContent();
+  const words = (relation: string) => page.locator(`svg .${relation} > text:last-child:not(.label)`).allTextContents();
+  await page.getByRole('button', { name: 'Step through' }).click();
+  expect(await event()).toContain('worker: timer beat fires');
+  for (const key of ['ArrowRight', 'ArrowDown', 'ArrowRight', 'ArrowRight', 'ArrowLeft'])
+    await page.keyboard.press(key);
+  expect(await event()).toContain('monitor: timer silence fires');
+  const changed = await page.locator('.stepper .changed').innerHTML();
+  expect(changed.replace(/<!--.*?-->/g, '')).toBe('<del>false</del> <ins>true</ins>');
+  expect([await words('past'), await words('concurrent'), await words('future')]).toEqual([
+    ['timer beat', 'heartbeat'],
+    ['pauses', 'resumes', 'timer beat'],
+    ['heartbeat ⇒ suspects=false'],
+  ]);
+  expect(await barriers(page)).toEqual([]);
+  await page.getByRole('slider').fill('6');
+  expect(await event()).toContain('monitor receives heartbeat');
+  await page.locator('svg').getByText('pauses').click();
+  expect(await event()).toContain('worker pauses');
+});
+
+test.each([
+  ['split vot', 'Split votes', '05-raft-election/index.html#split-votes'],
+  ['多数派', '多数派', 'index.zh.html#'],
+  ['钟', '钟', 'index.zh.html#'],
+])('the search finds "%s"', async (query, found, address) => {
+  const { page } = await visit(`${base}labs/00-warm-up.html`);
+  await page.keyboard.press('/');
+  await page.keyboard.insertText(query);
+  expect(await page.locator('dialog li').first().textContent()).toContain(found);
+  expect(await barriers(page)).toEqual([]);
+  await page.keyboard.press('Enter');
+  await page.waitForURL(({ href }) => href.includes(address));
+  expect(await page.locator(':target').count()).toBe(1);
+});
+
+test('the search closes with its button', async () => {
+  const { page } = await visit(`${base}labs/index.html`);
+  await page.getByRole('button', { name: 'Search' }).click();
+  await page.getByRole('button', { name: 'Close' }).click();
+  expect(await page.locator('dialog').isVisible()).toBe(false);
+});
+
+test('the chosen theme stays, but paper is white and has the answers', async () => {
+  const { page } = await visit(`${base}02-two-phase-commit/index.html`);
+  const paper = () => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
+  const answer = () => page.evaluate(() => document.querySelector('details > p')?.checkVisibility());
+  await page.getByRole('button', { name: 'Dark theme' }).click();
+  await page.reload();
+  expect([await paper(), await answer()]).toEqual(['rgb(20, 23, 29)', false]);
+  await page.emulateMedia({ media: 'print' });
+  expect([await paper(), await answer(), await page.locator('aside').isVisible()]).toEqual([
+    'rgb(255, 255, 255)',
+    true,
+    false,
+  ]);
+});
+
+test("slides have an overview, the speaker's notes, steps of their own, and one page each on paper", async () => {
+  const address = `${await example()}11-heartbeats/slides.html`;
+  const { page } = await visit(address);
+  await page.waitForSelector('.reveal.ready');
+  await page.keyboard.press('o');
+  await page.waitForSelector('.reveal.overview');
+  for (const key of ['o', 'ArrowRight']) await page.keyboard.press(key);
+  const [speaker] = await Promise.all([page.waitForEvent('popup'), page.keyboard.press('s')]);
+  await speaker.getByText('A monitor cannot tell a dead worker').waitFor();
+  await speaker.close();
+  await page.getByRole('button', { name: 'Step through' }).click();
+  await page.waitForSelector('.stepper');
+  await page.getByRole('button', { name: 'Next →' }).click();
+  for (const key of ['ArrowRight', 'ArrowLeft']) await page.keyboard.press(key);
+  expect(await page.locator('.present .stepper .event b').textContent()).toContain('monitor receives heartbeat');
+  expect(await barriers(page)).toEqual([]);
+  await page.goto(`${address}?print-pdf`);
+  await page.waitForSelector('.pdf-page');
+  expect((await page.pdf({ preferCSSPageSize: true })).toString('latin1').match(/\/Type \/Page\b/g)?.length).toBe(2);
+});
+
+describe('in a site where programs run', () => {
+  const running: Edition = { ...edition, editor: 'none' };
+  // The lab that is asked for is not in this course, so the home page shows the one that is.
+  const files = { ...withChallenge(), 'lectures/index.md': '---\ncluster: 05\n---\n# Course\n\nWelcome.\n' };
+  const onDisk = async () => {
+    const built = await new Publisher(smallCourse(files).root).build(running);
+    return { built, address: write(built.files, 'running') };
+  };
+
+  test('a challenge loads nothing until it is opened, and is then played by keyboard', async () => {
+    const publisher = new Publisher(smallCourse(files).root);
+    const serving = await serve(
+      publisher,
+      () => running,
+      0,
+      () => {},
+    );
+    onTestFinished(() => serving.close());
+    const { page, loaded } = await visit(`${serving.address}11-heartbeats/`);
+    expect(loaded.filter((url) => /playground|assets\/labs/.test(url))).toEqual([]);
+    await page.getByRole('button', { name: 'Try it' }).press('Enter');
+    await page.locator('svg.cluster .node').first().waitFor();
+    for (const key of ['3', 'c']) await page.keyboard.press(key);
+    await page.locator('svg.cluster .node.down').waitFor();
+    expect(await barriers(page)).toEqual([]);
+    await page.getByRole('button', { name: 'Close' }).press('Enter');
+    expect(await page.locator('.playground').isVisible()).toBe(false);
+    await page.keyboard.press('Enter');
+    await page.locator('svg.cluster .node.down').waitFor();
+  });
+
+  test('a challenge in a page from disk gives the command instead', async () => {
+    const { page } = await visit(`${(await onDisk()).address}11-heartbeats/index.html`);
+    await page.getByRole('button', { name: 'Try it' }).click();
+    expect(await page.locator('.try').innerText()).toMatch(/from disk.*lockstep play 04 --challenge two-values/);
+  });
+
+  test('the home page shows a cluster that can be paused, and leads to the first lab', async () => {
+    const { built, address } = await onDisk();
+    expect(built.files.get('index.html')).not.toMatch(/"(fields|events|boxes)"/);
+    const { page, loaded } = await visit(`${address}index.html`);
+    expect(loaded.reduce((sum, url) => sum + statSync(fileURLToPath(url)).size, 0)).toBeLessThanOrEqual(300_000);
+    await page.getByText('a3 misses the accept').waitFor();
+    await page.getByRole('button', { name: 'Pause' }).click();
+    const drawing = await page.locator('svg.cluster').innerHTML();
+    expect(await barriers(page)).toEqual([]);
+    expect(await page.locator('svg.cluster').innerHTML()).toBe(drawing);
+    await page.setViewportSize({ width: 320, height: 600 });
+    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(320);
+    await page.getByRole('link', { name: 'Start lab 04' }).click();
+    await page.waitForURL(/labs\/04-single-decree-paxos.html$/);
+  });
+
+  test('a reader who prefers reduced motion steps through still images', async () => {
+    const { page } = await visit(`${(await onDisk()).address}index.html`, { reducedMotion: 'reduce' });
+    expect(await page.getByRole('button', { name: 'Play' }).count()).toBe(1);
+    await page.getByRole('button', { name: 'Step 4' }).click();
+    expect(await page.locator('.caption').textContent()).toContain('the choice stands');
+  });
+});
+
+test("another site cannot load the instructors' scripts, even if it knows their address", async () => {
+  const publisher = new Publisher(smallCourse().root);
+  const serving = await serve(
+    publisher,
+    () => edition,
+    0,
+    () => {},
+  );
+  const other = await listenOnLoopback(0, '', (_, response) => response.end('<!doctype html>'));
+  onTestFinished(async () => void (await Promise.all([serving.close(), other.close()])));
+  const scripts = [...(await publisher.build(edition)).files.keys()].filter((path) => path.endsWith('.js'));
+  expect(scripts.join()).toContain('search');
+  const { page } = await visit(other.address);
+  for (const url of scripts.map((path) => serving.address + path)) {
+    expect((await fetch(url)).status).toBe(200);
+    await expect(page.addScriptTag({ url })).rejects.toThrow();
+  }
+});
+
+test('a save shows at the same scroll position, and a broken one leaves the last good page', async () => {
+  const long = `${given[notes]}\n${'A paragraph.\n\n'.repeat(200)}`;
+  const course = smallCourse({ [notes]: long });
+  const serving = await serve(
+    new Publisher(course.root),
+    () => edition,
+    0,
+    () => {},
+  );
+  onTestFinished(() => serving.close());
+  const { page } = await visit(`${serving.address}11-heartbeats`);
+  await page.evaluate(() => scrollTo(0, 2000));
+  course.write(notes, `${long}First.`);
+  await page.getByText('First.').waitFor();
+  expect(await page.evaluate(() => scrollY)).toBe(2000);
+  course.write(notes, `${long}[Second.](gone.md)`);
+  expect(await page.getByRole('alert').textContent()).toContain(`${notes}:417: The link "gone.md" is broken`);
+  await page.reload();
+  await page.getByRole('alert').waitFor();
+  expect(await page.getByText('First.').count()).toBe(1);
+  course.write(notes, long);
+  await page.getByRole('alert').waitFor({ state: 'detached' });
+  course.write(figures, given[figures].replaceAll('suspects', 'doubts'));
+  await page.getByText('doubts=true').waitFor();
+  await page.getByRole('button', { name: 'Step through' }).click();
+  await page.getByRole('columnheader', { name: 'doubts' }).waitFor();
+});
+
+test.each(paths.filter((path) => /^(\d\d-[^/]+|appendix)\/index\.html$/.test(path)))(
+  'on a phone, every figure of %s is in sight and large enough to read',
+  async (path) => {
+    const { page } = await visit(base + path, { viewport: { width: 390, height: 800 } });
+    await page.locator('figure.run:not(.fits)').first().waitFor({ state: 'detached' });
+    const misfits = await page.evaluate(() =>
+      [...document.querySelectorAll<SVGSVGElement>('figure.run .picture svg')].flatMap((svg) => {
+        const { width, right } = svg.getBoundingClientRect();
+        const drawn = svg.getBBox();
+        const whole = svg.viewBox.baseVal.width;
+        const fits = right <= 390 && drawn.x + drawn.width <= whole + 1 && width >= 0.75 * whole;
+        return fits ? [] : `${svg.closest('figure')?.id}: ${drawn.x + drawn.width} of ${whole} in ${width}`;
+      }),
+    );
+    expect(misfits).toEqual([]);
+  },
+);

@@ -1,9 +1,0 @@
-/** What `html.ts` writes into a page, for `page.browser.ts`. */
-import type { Run } from './event-filter.ts';
-import type { ShownReport } from './report-host.ts';
-import type { TopicEntries } from './topic-entries.ts';
-
-export type PageData =
-  /** `chosen`: the id of the topic to start with. */
-  | { readonly kind: 'report'; readonly shown: ShownReport; readonly chosen: string | undefined }
-  | { readonly kind: 'run'; readonly run: Run; readonly entries: TopicEntries; readonly files: ShownReport['files'] };

@@ -1,0 +1,113 @@
+/** What a lab's page on the site knows, and what passes between the page and its workers. */
+import { type Static, Type } from '@sinclair/typebox';
+import { givenFiles, type Manifest } from '../../grading/course/manifest.ts';
+import type { Asked } from '../../grading/judge/api.ts';
+import * as checked from '../../grading/judge/checked.ts';
+import type { Program } from '../../grading/loader/program.ts';
+import { handInOf, mayBeOwnPath, programFiles, withStandIns } from '../../grading/loader/program-files.ts';
+import type { Files, LabPageData } from '../lab/page-data.ts';
+
+/** A class or function that the program must export. */
+export interface Entry {
+  readonly file: string;
+  readonly export: string;
+}
+
+export interface SiteLabData extends LabPageData {
+  /** The ids of the parts that the course assigns. */
+  readonly parts: readonly string[];
+  readonly skeleton: Files;
+  /** The test's own nodes, which are part of every program. */
+  readonly given: Files;
+  /** The lab's other files, such as messages.ts, which a program may import types from. */
+  readonly readOnly: Files;
+  readonly entries: { readonly judge: readonly Entry[]; readonly playground: readonly Entry[] };
+  /** Changes with the page's assets, so that a browser's cache cannot mix two versions of the site. */
+  readonly version: string;
+}
+
+/** Whether a student's own file can have this path. */
+export const isOwnPath = ({ manifest, readOnly }: Pick<SiteLabData, 'manifest' | 'readOnly'>, path: string): boolean =>
+  mayBeOwnPath(path) && ![...manifest.handIn, ...givenFiles(manifest), ...Object.keys(readOnly)].includes(path);
+
+/** The program that a student copy would read if these files were in the lab's folder. */
+export function programOf(data: Pick<SiteLabData, 'manifest' | 'readOnly' | 'given'>, files: Files): Program {
+  const { manifest } = data;
+  const textOf = (path: string) => {
+    const text = files[path];
+    return text === undefined ? ({ kind: 'missing' } as const) : ({ kind: 'text', text } as const);
+  };
+  const found = programFiles(manifest, textOf, (path) => isOwnPath(data, path));
+  const own = { label: 'handed in', ...handInOf(found, () => undefined) };
+  const given = givenFiles(manifest);
+  if (given.length === 0) return own;
+  const program = { ...own, files: new Map([...own.files, ...Object.entries(data.given)]), given };
+  return manifest.reference === undefined ? program : withStandIns(program, manifest);
+}
+
+export type CompilerCommand =
+  | { readonly kind: 'load'; readonly wasm: WebAssembly.Module }
+  | { readonly kind: 'build'; readonly program: Program; readonly entries: readonly Entry[] };
+
+export interface JudgeCommand {
+  readonly manifest: Manifest;
+  readonly suiteHash: string;
+  readonly asked: Asked;
+  readonly program: Program;
+  readonly edited: readonly string[];
+  readonly built: Built;
+}
+
+const Names = Type.Array(Type.String());
+const Numbers = Type.Array(Type.Number());
+
+/** A `BuildResult` that a schema can describe, because it has no Map. */
+export const Built = Type.Object({
+  sourceHash: Type.String(),
+  program: Type.Object({
+    code: Type.String(),
+    positions: Type.Array(Type.Tuple([Type.Number(), Type.Number()])),
+    files: Names,
+    own: Names,
+    prints: Type.Record(Type.String(), Numbers),
+    imports: Type.Record(Type.String(), Names),
+    stateless: Type.Boolean(),
+  }),
+  problems: Type.Array(checked.Problem),
+  unusable: Type.Array(Type.Tuple([Type.String(), checked.Problem])),
+});
+export type Built = Static<typeof Built>;
+
+export type TypesCommand =
+  /** `files`: the declarations, by their path from the course's root. */
+  | { readonly kind: 'load'; readonly files: Files; readonly options: object }
+  /** `files` and `readOnly` are in `folder`. */
+  | {
+      readonly kind: 'ask';
+      readonly folder: string;
+      readonly files: Files;
+      readonly readOnly: Files;
+      readonly question: TypesQuestion;
+    };
+
+/** `at`: an offset in `file`. */
+export type TypesQuestion =
+  | { readonly kind: 'diagnose' }
+  | { readonly kind: 'completions' | 'type'; readonly file: string; readonly at: number };
+
+const place = { file: Type.String(), line: Type.Integer(), column: Type.Integer() };
+
+/** `Diagnostics`, with the number of characters that each type error is about. */
+export const Found = Type.Object({
+  typeErrors: Type.Array(Type.Object({ ...place, length: Type.Integer(), text: Type.String() })),
+  warnings: Type.Array(Type.Object({ ...place, message: Type.String() })),
+});
+export type Found = Static<typeof Found>;
+
+/** Offsets in a file, and what TypeScript says about the text between them. */
+export const Spans = Type.Array(Type.Object({ from: Type.Integer(), to: Type.Integer(), text: Type.String() }));
+export type Spans = Static<typeof Spans>;
+
+/** `type`: as CodeMirror names them. `boost`: a higher one is listed first. */
+export const Completions = Type.Array(Type.Object({ label: Type.String(), type: Type.String(), boost: Type.Number() }));
+export type Completions = Static<typeof Completions>;

@@ -1,0 +1,64 @@
+/** The editor's type checker, which is another version of TypeScript than the terminal's. */
+import { runInNewContext } from 'node:vm';
+import { expect, test } from 'vitest';
+import { handInFiles } from '#dev/lab-site';
+import { exampleFiles } from '#dev/warning-examples';
+import { diagnose } from '../../grading/diagnostics/type-checker.ts';
+import { labFolders } from '../../grading/loader/labs.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
+import { declarations, readOnlyFiles, typesWorker } from '../../teacher/site/lab-assets.ts';
+import type { TypesCommand } from './lab-data.ts';
+
+let receive: (event: { data: TypesCommand }) => void;
+let answer: (message: unknown) => void;
+runInNewContext(await typesWorker(), {
+  URL,
+  addEventListener(_: string, listener: typeof receive) {
+    receive = listener;
+  },
+  postMessage: (message: unknown) => answer(structuredClone(message)),
+});
+
+const send = (data: TypesCommand) =>
+  new Promise((resolve) => {
+    answer = resolve;
+    receive({ data });
+  });
+await send({ kind: 'load', ...declarations() });
+
+const diagnoseInWorker = (lab: string, files: Record<string, string>) =>
+  send({
+    kind: 'ask',
+    folder: `labs/${lab}/`,
+    files,
+    readOnly: readOnlyFiles(loadManifest(lab)),
+    question: { kind: 'diagnose' },
+  });
+const nothing = { kind: 'done', reply: { typeErrors: [], warnings: [] } };
+
+test('it gives the same warnings', async () => {
+  // Version 7's API fails on one type, and so misses a warning that version 6 gives.
+  const files = new Map([...exampleFiles()].filter(([, text]) => !text.includes('Set<[]>')));
+  const { warnings } = await diagnose('00-warm-up', { label: '', files }, courseRoot, new AbortController().signal);
+  expect(warnings.length).toBeGreaterThan(50);
+  expect(await diagnoseInWorker('00-warm-up', Object.fromEntries(files))).toMatchObject({ reply: { warnings } });
+});
+
+test.each(labFolders())('%s: it accepts the skeleton and the solution', async (lab) => {
+  for (const kind of ['skeleton', 'solution'] as const)
+    expect(await diagnoseInWorker(lab, handInFiles(lab, { kind }))).toEqual(nothing);
+});
+
+test('it knows what a program can use besides the language', async () => {
+  const text = `import assert, { ok } from 'node:assert';
+    import strict from 'assert/strict';
+    export function f(it?: { n: number }) {
+      assert(it);
+      ok(it.n > 0, 'positive');
+      strict.deepEqual(structuredClone(it), it);
+      console.log(it.n);
+    }`;
+  expect(await diagnoseInWorker('00-warm-up', { 'a.ts': text })).toEqual(nothing);
+  expect(await diagnoseInWorker('00-warm-up', { 'a.ts': 'setTimeout(() => {});' })).not.toEqual(nothing);
+});

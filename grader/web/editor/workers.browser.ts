@@ -1,0 +1,117 @@
+/** Downloads and drives the page's workers: the compiler, the judge and the type checker. */
+import { type Static, type TSchema, Type } from '@sinclair/typebox';
+import type { Asked } from '../../grading/judge/api.ts';
+import * as checked from '../../grading/judge/checked.ts';
+import { matches } from '../../grading/judge/checked.ts';
+import { isEdited } from '../../grading/loader/program-files.ts';
+import type { Files, TestsDone } from '../lab/page-data.ts';
+import {
+  Built,
+  type CompilerCommand,
+  type Entry,
+  type JudgeCommand,
+  programOf,
+  type SiteLabData,
+  type TypesCommand,
+  type TypesQuestion,
+} from './lab-data.ts';
+import { Hung, WorkerClient, type Working } from './worker-client.browser.ts';
+
+const matching = <Schema extends TSchema>(schema: Schema) => ({
+  isReply: (reply: unknown): reply is Static<Schema> => matches(schema, reply),
+});
+
+const Judged = Type.Object({
+  report: checked.GradeReport,
+  engineNotes: Type.Array(Type.Object({ failure: Type.String(), text: Type.String() })),
+});
+
+const hungText = (test: string) =>
+  `Your program stopped responding${test && ` in the test ${test}`}, so it was terminated. The usual cause is a ` +
+  'built-in function with too much to do, such as a regular expression that backtracks. Your code is safe: fix it ' +
+  'and grade again.';
+
+export class Workers {
+  private readonly data: SiteLabData;
+  private readonly downloads = new Map<string, Promise<Blob>>();
+  private readonly compiler = new WorkerClient<CompilerCommand>(async () => {
+    const [script, wasm] = await Promise.all([this.shared('compiler.js'), this.shared('esbuild.wasm.gz')]);
+    return { script, first: { kind: 'load', wasm: await WebAssembly.compile(await wasm.arrayBuffer()) } };
+  });
+  private readonly judge = new WorkerClient<JudgeCommand>(async () => ({ script: await this.own('judge.js') }));
+  private readonly types = new WorkerClient<TypesCommand>(async () => {
+    await this.download('editor/esbuild.wasm.gz'); // a verdict matters more
+    const [script, json] = await Promise.all([this.shared('types.js.gz'), this.shared('types.json.gz')]);
+    return { script, first: { kind: 'load', ...JSON.parse(await json.text()) } };
+  });
+
+  constructor(data: SiteLabData) {
+    this.data = data;
+  }
+
+  /** Loads what the first verdict needs, while the visitor reads. */
+  warmUp(): void {
+    this.compiler.warmUp();
+    this.judge.warmUp();
+  }
+
+  /** One of this lab's assets, as it is stored. */
+  own(name: string): Promise<Blob> {
+    return this.download(`labs/${this.data.manifest.id}/${name}`);
+  }
+
+  build(files: Files, entries: readonly Entry[]): Promise<Built> {
+    return this.compiler.ask({ kind: 'build', program: programOf(this.data, files), entries }, matching(Built));
+  }
+
+  async grade(files: Files, given: Asked, signal: AbortSignal, onProgress: (tests: TestsDone) => void) {
+    const { manifest, suiteHash, skeleton, parts, entries } = this.data;
+    const built = await this.build(files, entries.judge);
+    signal.throwIfAborted();
+    const asked = { ...given, parts };
+    const edited = manifest.handIn.filter((name) => isEdited(skeleton[name] ?? '', files[name]));
+    const command = { manifest, suiteHash, asked, program: programOf(this.data, files), edited, built };
+    let running = '';
+    const onWorking = ({ test, done, of }: Working) => {
+      running = test;
+      onProgress({ done, of });
+    };
+    return this.judge.ask(command, { ...matching(Judged), onWorking, signal }).catch((error) => {
+      throw error instanceof Hung ? new Error(hungText(running)) : error;
+    });
+  }
+
+  askTypes<Schema extends TSchema>(files: Files, question: TypesQuestion, schema: Schema): Promise<Static<Schema>> {
+    const { manifest, readOnly } = this.data;
+    return this.types.ask({ kind: 'ask', folder: `labs/${manifest.id}/`, files, readOnly, question }, matching(schema));
+  }
+
+  /** An asset of all labs, unpacked. A server may already have done that, by labelling a .gz file as compressed. */
+  private async shared(name: string): Promise<Blob> {
+    const blob = await this.download(`editor/${name}`);
+    const [first, second] = new Uint8Array(await blob.slice(0, 2).arrayBuffer());
+    const isPacked = first === 0x1f && second === 0x8b;
+    const content = isPacked
+      ? await new Response(blob.stream().pipeThrough(new DecompressionStream('gzip'))).blob()
+      : blob;
+    return content.slice(0, content.size, 'text/javascript');
+  }
+
+  private download(path: string): Promise<Blob> {
+    const { site, version } = this.data;
+    const blob =
+      this.downloads.get(path) ??
+      fetch(`${site}assets/${path}?v=${version}`)
+        .then((response) => (response.ok ? response.blob() : Promise.reject()))
+        .catch(() => {
+          this.downloads.delete(path); // so that the next attempt tries again
+          throw new Error(
+            location.protocol === 'file:'
+              ? 'A page that is opened from disk cannot run programs. Put the site on a web server, or run: npx lockstep lectures'
+              : `The page could not download ${path}. Check your connection, and try again. Your code is safe.`,
+          );
+        });
+    this.downloads.set(path, blob);
+    return blob;
+  }
+}

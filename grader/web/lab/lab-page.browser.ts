@@ -1,0 +1,297 @@
+/** Connects the panes of a lab's page: a grading ticks off the lesson, a failure leads to its run, and so on. */
+import { html, nothing, render } from 'lit-html';
+import { decodeTranscript } from '../../engine/trace/transcript.ts';
+import { hintsOf } from '../../grading/course/hints.ts';
+import type { Diagnostics } from '../../grading/diagnostics/type-checker.ts';
+import type { GradeReport } from '../../grading/judge/report.ts';
+import { withWarnings } from '../../views/reports/diagnostics.ts';
+import { headlineOf } from '../../views/reports/headline.ts';
+import { scoreWords } from '../../views/reports/text.ts';
+import type { Topic } from '../../views/reports/topics.ts';
+import { Panes } from '../page/panes.browser.ts';
+import { runIn } from '../playground/inputs.ts';
+import { type PlaygroundOptions, PlaygroundView } from '../playground/page/playground.browser.ts';
+import { ReportView } from '../report/report-view.browser.ts';
+import type { LessonCommand } from './commands.ts';
+import { Lesson } from './lesson.browser.ts';
+import type { Files, LabPageData, Outcome, Request, TestsDone } from './page-data.ts';
+import { failedBeforeIn, type LessonProgress, progressAfter } from './progress.ts';
+
+export interface Place {
+  readonly file: string;
+  readonly line: number;
+}
+
+/** Where the program lives, and who grades it. */
+export interface Workspace extends Pick<PlaygroundOptions, 'code' | 'graphOf' | 'hasFiles'> {
+  /** A request with `show` is about the program of the last report. Once `signal` is aborted, the result is ignored. */
+  grade(request: Request, signal: AbortSignal, onProgress: (tests: TestsDone) => void): Promise<Outcome>;
+  /** The type errors and warnings of files that were graded, unless they come with the report. */
+  diagnose?(files: Files): Promise<Diagnostics>;
+  /** Scrolls the Code pane to this line. */
+  reveal(place: Place): void;
+  /** The playground has come into view, so it needs the current program. */
+  onPlayground?(): void;
+  onProgress?(progress: LessonProgress): void;
+  /** What to say until there is a report. */
+  readonly welcome: string;
+}
+
+/** The target of links to the lesson, which is a pane of this page. */
+const LESSON = '#pane-lesson';
+
+export class LabPage {
+  readonly panes = new Panes(() => this.onPanes());
+  /** Undefined if the lab runs no nodes. */
+  readonly playground: PlaygroundView | undefined;
+  private readonly data: LabPageData;
+  private readonly workspace: Workspace;
+  private readonly reportView: ReportView;
+  private readonly lead = document.createElement('div');
+  private readonly footer = document.createElement('footer');
+  private lesson: Lesson | undefined;
+  private progress: LessonProgress = { done: [] };
+  /** The parts that the last report has finished. */
+  private finished: readonly string[] = [];
+  private grading: { readonly abort: AbortController; readonly request: Request; tests?: TestsDone } | undefined;
+  /** The failure or test to show once the grading in progress has ended. */
+  private queued: string | undefined;
+  private request: Request = {};
+  private failedBefore: Request['failedBefore'];
+  private report: GradeReport | undefined;
+  /** Why the last grading gave no report. */
+  private failure: string | undefined;
+  /** How often the program has changed: by now, and by the time that the last report was asked for. */
+  private edits = 0;
+  private editsGraded = 0;
+  private hasPlayed = false;
+
+  constructor(data: LabPageData, workspace: Workspace) {
+    this.data = data;
+    this.workspace = workspace;
+    const { panes } = this;
+    const results = document.createElement('div');
+    this.lead.className = 'lead';
+    this.footer.className = 'status';
+    panes.element('results').append(this.lead, results);
+    results.addEventListener('click', ({ target }) => {
+      if (target instanceof Element && target.matches(`a[href="${LESSON}"]`)) panes.show('lesson');
+    });
+    document.querySelector('.shell')?.append(this.footer);
+    const links = { openSource: (place: Place) => this.openSource(place), hrefOf: (path: string) => this.hrefOf(path) };
+    const hasPlayground = data.menu.worlds.length > 0;
+    const { code, graphOf, hasFiles } = workspace;
+    const lab = { id: data.manifest.id, suiteHash: data.suiteHash };
+    const options = { ...links, lab, menu: data.menu, code, graphOf, hasFiles };
+    this.playground = hasPlayground ? new PlaygroundView(panes.element('playground'), options) : undefined;
+    this.playground?.setVisible(false);
+    this.reportView = new ReportView(results, panes.element('run'), {
+      ...links,
+      revealRun: () => panes.show('run'),
+      showFailure: (failure) => this.showRun(failure),
+      openTest: (test) => this.showRun(test),
+      hintsFor: (topic) => this.hintsFor(topic),
+      ...(hasPlayground && { continueFrom: ({ base64 }, event) => this.continueFrom(base64, event) }),
+    });
+    this.draw();
+  }
+
+  /** Call it once the Lesson pane has its text. */
+  openLesson(progress = this.progress): void {
+    const article = this.panes.element('lesson').querySelector('article') as HTMLElement; // `labShell` wrote it
+    this.lesson = new Lesson(article, this.data.manifest.id, (command) => void this.obey(command));
+    this.progress = this.report ? progressAfter(progress, this.report, this.lesson.steps) : progress;
+    this.lesson.show(this.progress);
+  }
+
+  /** Replaces any grading in progress. Resolves to the report, if this grading gave one. */
+  async grade(request: Request = {}): Promise<GradeReport | undefined> {
+    this.grading?.abort.abort();
+    const grading: LabPage['grading'] = { abort: new AbortController(), request };
+    const { signal } = grading.abort;
+    const asked = { failedBefore: this.failedBefore, ...request };
+    this.grading = grading;
+    const edits = request.show === undefined ? this.edits : this.editsGraded;
+    this.draw();
+    const outcome = await this.workspace
+      .grade(asked, signal, (tests) => {
+        grading.tests = tests;
+        this.draw();
+      })
+      .catch((error: Error): Outcome => ({ kind: 'failed', text: error.message }));
+    if (signal.aborted) return undefined;
+    if (outcome.kind === 'failed') {
+      this.failure = outcome.text;
+      this.endWithoutReport();
+      return undefined;
+    }
+    const { queued } = this;
+    this.grading = undefined;
+    this.queued = undefined;
+    this.failure = undefined;
+    this.editsGraded = edits;
+    this.accept(outcome, asked);
+    this.draw();
+    if (request.show === undefined && this.finished.length > 0) this.panes.element('results').scrollTo(0, 0);
+    if (queued !== undefined) this.showRun(queued);
+    return outcome.report;
+  }
+
+  /** Grades, and turns to the results unless they only say to go on with the lesson. */
+  async gradeAndShow(request: Request = {}): Promise<void> {
+    const graded = this.grade(request);
+    const signal = this.grading?.abort.signal;
+    const report = await graded;
+    if (signal?.aborted) return;
+    const isOnTrack = report !== undefined && headlineOf(report).standing === 'todo' && request.test === undefined;
+    if (!isOnTrack) this.panes.prepare('results');
+  }
+
+  /** Says why the page cannot grade. */
+  fail(text: string): void {
+    this.failure = text;
+    this.draw();
+  }
+
+  /** Shows this topic of the report with its run. */
+  choose(topic: string): void {
+    this.panes.show('results');
+    this.reportView.choose(topic);
+  }
+
+  /** The program has changed since it was last graded. */
+  markStale(): void {
+    this.edits++;
+    this.draw();
+  }
+
+  /** `start` opens something in the playground. Default: the world for the part that the student is working on. */
+  play(start?: (playground: PlaygroundView) => void): void {
+    if (this.playground === undefined) return;
+    this.hasPlayed ||= start !== undefined;
+    this.panes.show('playground');
+    start?.(this.playground);
+  }
+
+  /** Looking at a run must not cancel a grading that the student has asked for, so it waits for that. */
+  private showRun(show: string): void {
+    if (this.grading !== undefined && this.grading.request.show === undefined) this.queued = show;
+    else void this.grade({ ...this.request, show });
+  }
+
+  private endWithoutReport(): void {
+    this.grading = undefined;
+    this.queued = undefined;
+    this.reportView.cancel();
+    this.draw();
+  }
+
+  private accept(outcome: Extract<Outcome, { kind: 'graded' }>, request: Request): void {
+    const { report } = outcome;
+    const before = this.progress;
+    this.report = report;
+    this.request = request;
+    if (request.isFull) this.failedBefore = failedBeforeIn(report);
+    this.progress = progressAfter(before, report, this.lesson?.steps ?? []);
+    if (request.show === undefined) this.finished = this.progress.done.filter((id) => !before.done.includes(id));
+    this.lesson?.show(this.progress);
+    this.workspace.onProgress?.(this.progress);
+    this.reportView.show(outcome);
+    void this.workspace.diagnose?.(outcome.files).then(({ typeErrors, warnings }) => {
+      if (this.report === report && typeErrors.length + warnings.length > 0)
+        this.reportView.show({ ...outcome, report: withWarnings(report, warnings), typeErrors });
+    });
+  }
+
+  private async obey(command: LessonCommand): Promise<void> {
+    if (command.kind === 'play') return this.play((playground) => playground.start(command));
+    const report = await this.grade(command.request);
+    if (report !== undefined && command.request.test !== undefined) this.panes.prepare('run');
+    this.panes.show('results');
+  }
+
+  private onPanes(): void {
+    const isVisible = this.playground !== undefined && this.panes.isVisible('playground');
+    this.playground?.setVisible(isVisible);
+    if (!isVisible) return;
+    this.workspace.onPlayground?.();
+    if (!this.hasPlayed) this.playground?.start({ part: this.progress.next?.charAt(0) });
+    this.hasPlayed = true;
+  }
+
+  private continueFrom(transcript: string, event: number): void {
+    const decoded = decodeTranscript(Uint8Array.from(atob(transcript), (it) => it.charCodeAt(0)));
+    if (decoded.kind !== 'transcript') return this.fail('This run was not saved properly. Grade again.');
+    this.play((playground) => playground.openRun(runIn(decoded.transcript), event));
+  }
+
+  private openSource(place: Place): void {
+    this.panes.show('code');
+    this.workspace.reveal(place);
+  }
+
+  /** The page on the site for a Markdown file of the course. */
+  private hrefOf(path: string): string | undefined {
+    const { manifest, site, hasNotes } = this.data;
+    if (path === `labs/${manifest.id}/README.md`) return LESSON;
+    const [, lab, rule = ''] = /^labs\/([\w-]+)\/spec\.md(#[\w-]*)?$/.exec(path) ?? [];
+    if (lab !== undefined) return `${site}labs/${lab}-spec.html${rule}`;
+    const [, chapter, section = ''] = /^lectures\/([\w-]+)\/notes\.md(#[\w-]*)?$/.exec(path) ?? [];
+    return chapter !== undefined && hasNotes ? `${site}${chapter}/index.html${section}` : undefined;
+  }
+
+  private hintsFor(topic: Topic): readonly string[] {
+    const { manifest } = this.data;
+    const part = manifest.parts.find(({ id }) => id === topic.part?.id);
+    const rule = topic.kind === 'next-step' ? topic.step.rule : topic.kind === 'failure' ? topic.id : undefined;
+    return part === undefined ? [] : hintsOf(manifest, part, rule).texts;
+  }
+
+  private draw(): void {
+    render(this.leadOf(), this.lead);
+    render(this.statusOf(), this.footer);
+  }
+
+  /** What the Results pane says above the report. */
+  private leadOf() {
+    const { report, failure, request } = this;
+    // Opening a zip can finish several parts at once. The scores list them all.
+    const achieved = this.data.manifest.parts.filter(({ id }) => this.finished.includes(id)).slice(-1);
+    const isLimited = request.part !== undefined || request.test !== undefined;
+    const only = request.test === undefined ? `part ${request.part}` : `the test ${request.test}`;
+    return html`${failure === undefined ? nothing : html`<p class="card failed">${failure}</p>`}
+      ${report === undefined && failure === undefined ? html`<p class="card">${this.workspace.welcome}</p>` : nothing}
+      ${achieved.map(({ id, achievement }) => html`<p class="card won"><b>Part ${id} is done.</b> ${achievement}</p>`)}
+      ${
+        isLimited
+          ? html`<p class="card">These results cover only ${only}.
+              <button type="button" @click=${() => this.grade()}>Grade everything</button></p>`
+          : nothing
+      }`;
+  }
+
+  private statusOf() {
+    const { grading, report, failure } = this;
+    const headline = report && headlineOf(report);
+    const [standing, text] = grading
+      ? ['busy', grading.request.isFull ? 'Running all tests …' : 'Grading …']
+      : failure !== undefined
+        ? ['failed', failure]
+        : [headline?.standing ?? 'todo', headline?.text ?? this.workspace.welcome];
+    const stop = () => {
+      grading?.abort.abort();
+      this.endWithoutReport();
+    };
+    const { done = 0, of = 1 } = grading?.tests ?? {};
+    const actions = grading
+      ? html`<progress aria-label="Tests" value=${done} max=${of}></progress>
+          <button type="button" @click=${stop}>Stop</button>`
+      : report &&
+        html`<b>${this.edits > this.editsGraded ? 'Before your last edit: ' : ''}${scoreWords(report)}</b>
+          <button type="button" @click=${() => this.panes.show('results')}>Details</button>
+          <button type="button" title="Use every seed and schedule, as your teacher's grading does"
+            @click=${() => this.gradeAndShow({ isFull: true })}>Full run</button>`;
+    return html`<p role="status" data-standing=${standing} title=${text}>${text}</p>${actions}
+      <small>Points here are feedback, not your grade.</small>`;
+  }
+}

@@ -1,0 +1,55 @@
+/** What a lab's page makes of the lesson: its ticks and its commands. */
+import { expect, test } from 'vitest';
+import type { Asked } from '../../grading/judge/api.ts';
+import { gradeLocally } from '../../grading/judge/workers/grade-locally.ts';
+import { type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
+import { commandIn } from './commands.ts';
+import { failedBeforeIn, type LessonProgress, progressAfter } from './progress.ts';
+
+const lab = '00-warm-up';
+const steps = ['A1', 'B1', 'B2', 'C1', 'D1', 'D2'];
+const everything = { done: [...steps, 'A', 'B', 'C', 'D'] };
+
+async function reportOn(source: ProgramSource, asked: Asked = {}, client?: string) {
+  const program = readProgram(lab, source);
+  const files = client === undefined ? program.files : new Map(program.files).set('client.ts', client);
+  const outcome = await gradeLocally({ lab, program: { ...program, files }, quick: true, failFast: true, ...asked });
+  if (outcome.kind !== 'graded') throw new Error(outcome.kind);
+  return outcome.report;
+}
+
+const after = async (before: LessonProgress, ...what: Parameters<typeof reportOn>) => {
+  const { done, next } = progressAfter(before, await reportOn(...what), steps);
+  return `${done.toSorted().join(' ')} → ${next}`;
+};
+
+test('the steps that work are ticked off, and so are the parts with all their points', async () => {
+  expect(await after(everything, { kind: 'skeleton' })).toBe(' → A1');
+  expect(await after({ done: [] }, { kind: 'before-step', id: 'B2' })).toBe('A A1 B1 → B2');
+  expect(await after({ done: [] }, { kind: 'solution' })).toBe('A A1 B B1 B2 C C1 D D1 D2 → undefined');
+});
+
+test('a part that was not graded, or does not compile, keeps its ticks', async () => {
+  expect(await after(everything, { kind: 'skeleton' }, { part: 'C' })).toBe('A A1 B B1 B2 D D1 D2 → C1');
+  expect(await after(everything, { kind: 'skeleton' }, { test: 'hello' })).toContain('A A1 B');
+  expect(await after({ done: ['A1', 'A'] }, { kind: 'skeleton' }, {}, '(')).toMatch(/^A A1 →/);
+});
+
+test('quick runs retry the seeds that have failed', async () => {
+  const report = await reportOn({ kind: 'before-step', id: 'B2' }, { test: 'lossy-storm' });
+  expect(failedBeforeIn(report)).toEqual([{ test: 'lossy-storm', seed: expect.any(Number) }]);
+  expect(failedBeforeIn(await reportOn({ kind: 'solution' }, { part: 'A' }))).toEqual([]);
+});
+
+test.each([
+  ['npx lockstep watch 00    grades on every save --full\n', { kind: 'grade', request: { isFull: false } }],
+  ['npx lockstep grade 00 --full', { kind: 'grade', request: { isFull: true } }],
+  ['npx lockstep grade 00 --test a-b --seed 3', { kind: 'grade', request: { test: 'a-b', seed: 3, isFull: false } }],
+  ['npx lockstep play 00 --challenge twice', { kind: 'play', challenge: 'twice' }],
+  ['npx lockstep play 00 --solution', undefined],
+  ['npx lockstep grade 01', undefined],
+  ['npx lockstep cluster 00', undefined],
+  ['this.output', undefined],
+])('the page can do what %j does, or offers nothing', (line, command) => {
+  expect(commandIn(line, lab)).toEqual(command);
+});

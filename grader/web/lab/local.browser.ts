@@ -1,0 +1,118 @@
+/** The script of a lab's page on the student's own machine. */
+import { html, render } from 'lit-html';
+import { pageData } from '../page/panes.browser.ts';
+import { listing } from '../report/listing.browser.ts';
+import { LabPage, type Place } from './lab-page.browser.ts';
+import type { Fragment, LocalData, ServerEvent } from './local-data.ts';
+import type { Files, TestsDone } from './page-data.ts';
+
+const data = pageData<LocalData>();
+const wanted: Fragment = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
+let files: Files = {};
+let shown: Partial<Place> = {};
+let onProgress = (_tests: TestsDone) => {};
+
+async function ask(path: string, options?: RequestInit): Promise<Response> {
+  const response = await fetch(path, options).catch(() => {
+    throw new Error('The command that serves this page has exited. Run it again, and use the page that it opens.');
+  });
+  if (!response.ok) throw new Error(await response.text());
+  return response;
+}
+
+const page = new LabPage(data, {
+  hasFiles: true,
+  welcome: 'Whenever you save a file, this page grades it.',
+  code: async () => (await ask('playground.js')).text(),
+  graphOf: async (challenge) => (await ask(`graphs/${challenge}.json.gz`)).blob(),
+  async grade(request, signal, listener) {
+    onProgress = listener;
+    return (await ask('grade', { method: 'POST', body: JSON.stringify(request), signal })).json();
+  },
+  reveal(place) {
+    showCode(place);
+    page.panes.element('code').querySelector(`[data-line="${place.line}"]`)?.scrollIntoView({ block: 'center' });
+  },
+});
+
+function showCode(place: Partial<Place>): void {
+  shown = place;
+  const names = Object.keys(files);
+  const file = names.find((name) => name === place.file) ?? names[0] ?? '';
+  const button = (name: string) =>
+    html`<button type="button" aria-pressed=${name === file} @click=${() => showCode({ file: name })}>${name}</button>`;
+  render(
+    html`<div class="code-pane">
+      <div class="files" role="group" aria-label="Files">${names.map(button)}
+        <small>Edit these files in your own editor.</small></div>
+      <div class="source" tabindex="0" role="group" aria-label=${file}
+        >${listing(files[file] ?? '', { marked: place.line === undefined ? [] : [place.line] })}</div>
+    </div>`,
+    page.panes.element('code'),
+  );
+}
+
+/** Takes the lesson from the course site's page. It is fetched separately, because the kit has to render it first. */
+async function loadLesson(): Promise<void> {
+  const article = page.panes.element('lesson').querySelector('article') as HTMLElement; // `labShell` wrote it
+  const url = new URL(`${data.site}labs/${data.manifest.id}.html`, location.href);
+  try {
+    const handout = new DOMParser().parseFromString(await (await ask(url.href)).text(), 'text/html');
+    for (const name of ['href', 'src'])
+      for (const element of handout.querySelectorAll(`#text [${name}]:not([href^="#"])`))
+        element.setAttribute(name, new URL(element.getAttribute(name) ?? '', url).href);
+    article.replaceChildren(...(handout.querySelector('#text')?.childNodes ?? []));
+    page.openLesson();
+  } catch {
+    article.replaceChildren(`The lesson cannot be shown here. Read it in labs/${data.manifest.id}/README.md.`);
+  }
+}
+
+/** Only for the first grading. */
+let topic = wanted.topic;
+
+async function onEvent(event: ServerEvent): Promise<void> {
+  if (event.kind === 'progress') return onProgress(event);
+  if (event.kind === 'unreadable') return page.fail(event.text);
+  const isEdit = Object.keys(files).length > 0; // the first event only delivers the files
+  if (isEdit) page.markStale();
+  files = event.files;
+  showCode(shown.file === undefined ? {} : { file: shown.file });
+  page.playground?.setProgram(event.program);
+  const show = topic;
+  topic = undefined;
+  const report = await page.grade(show === undefined ? {} : { part: wanted.part, test: wanted.test, show });
+  if (report !== undefined && show !== undefined) page.choose(show);
+}
+
+let server: EventSource | undefined;
+/** The last event that was about the files. */
+let state = '';
+
+/** A browser allows only six connections to a server, so a hidden tab gives up its own. */
+function followWhileVisible(): void {
+  server?.close();
+  if (document.hidden) return;
+  server = new EventSource('events');
+  let isFirst = true;
+  server.addEventListener('message', ({ data }) => {
+    const event: ServerEvent = JSON.parse(data);
+    // A connection starts with the files as they are now, which this page may have graded already.
+    const isKnown = isFirst && data === state;
+    isFirst = false;
+    if (event.kind !== 'progress') state = data;
+    if (!isKnown) void onEvent(event);
+  });
+  server.addEventListener('error', () => {
+    server?.close(); // a new server has a new address
+    page.fail('The lockstep command has exited, so this page no longer updates when you save.');
+  });
+}
+document.addEventListener('visibilitychange', followWhileVisible);
+followWhileVisible();
+
+const { run } = data;
+if (run !== undefined) page.play((playground) => playground.openRun(run));
+else if (topic !== undefined) page.panes.show('results');
+else page.play((playground) => playground.start(wanted));
+void loadLesson();

@@ -1,0 +1,129 @@
+/** Loads a lab's playground, and builds the programs and state graphs that run in it. */
+import { existsSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { type BuildCache, buildProgram } from '../../grading/compiler/build-program.ts';
+import type { BuiltProgram } from '../../grading/compiler/program.ts';
+import { CourseError } from '../../grading/course/errors.ts';
+import { boundsOf } from '../../grading/course/make-world.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import { hashFiles } from '../../grading/loader/hash.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { playgroundEntry } from '../../grading/loader/load-playground.ts';
+import { hiddenEntry, pictureEntry, publicEntry, stepsEntry } from '../../grading/loader/load-suite.ts';
+import type { Problem, Program } from '../../grading/loader/program.ts';
+import { readProgram } from '../../grading/loader/read-program.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
+import { save } from '../../grading/loader/save.ts';
+import { builtGraph } from '../../grading/loader/student-copy.ts';
+import { bundleEntry, specifierOf } from '../../grading/sandbox/process/bundle.ts';
+import { cachedBundle } from '../../grading/sandbox/process/bundle-cache.mjs';
+import type { PlaygroundLab } from './lab.ts';
+
+/** The tests whose counterexamples the playground can open. 'public' includes the checks of the lesson's steps. */
+export type IncludedTests = 'none' | 'public' | 'all';
+
+export interface LoadedLab {
+  readonly manifest: Manifest;
+  readonly tests: IncludedTests;
+  readonly playground: PlaygroundLab;
+  /** The classes that a program must export, for the worlds and for `tests`. */
+  readonly entries: ReturnType<PlaygroundLab['entriesFor']>;
+  /** The bundle that `playground` was loaded from. */
+  readonly code: string;
+}
+
+/** Throws a CourseError. */
+export async function loadLab(manifest: Manifest, tests: IncludedTests = 'none'): Promise<LoadedLab> {
+  const entry = `${definitionsSource(manifest, tests)}
+import { PlaygroundLab } from ${specifierOf(new URL('./lab.ts', import.meta.url))};
+export default new PlaygroundLab(definitions);`;
+  try {
+    // A cached bundle loads a second faster than the lab's sources.
+    const { file, code } = await bundleEntry({ entry, resolveDir: courseRoot, outFile: 'playground.cjs' });
+    const playground: PlaygroundLab = createRequire(import.meta.url)(file).default;
+    const entries = tests === 'none' ? playground.entriesFor() : playground.entriesFor(...playground.testIds);
+    return { manifest, tests, code, playground, entries };
+  } catch (error) {
+    throw new CourseError(`The playground of lab ${manifest.id} cannot be loaded: ${messageOf(error)}`);
+  }
+}
+
+/** The whole script of the playground's worker, minified. */
+export async function workerCode(manifest: Manifest, tests: IncludedTests): Promise<string> {
+  const entry = `import { serveLab } from ${specifierOf(new URL('./page/worker.browser.ts', import.meta.url))};
+${definitionsSource(manifest, tests)}
+serveLab(definitions);`;
+  const { code } = await cachedBundle({ entry, resolveDir: courseRoot, outFile: 'playground.js', forBrowser: true });
+  return `'use strict';${code}`; // SES refuses to start in sloppy mode
+}
+
+/** Source code that declares `definitions`, the lab's `LabDefinitions`. */
+function definitionsSource(manifest: Manifest, tests: IncludedTests): string {
+  const { id, lecture } = manifest;
+  // Only what a report needs: a page may be published, and hints are for those who ask.
+  const parts = manifest.parts.map(({ points }) => ({ points }));
+  const settings = JSON.stringify({ bounds: boundsOf(manifest), manifest: { id, lecture, parts } });
+  const own = existsSync(join(courseRoot, playgroundEntry(id))) ? playgroundEntry(id) : undefined;
+  const imports = {
+    playground: own,
+    picture: pictureEntry(id, courseRoot),
+    publicTests: tests !== 'none' || own === undefined ? publicEntry(id) : undefined,
+    stepChecks: tests !== 'none' ? stepsEntry(id, courseRoot) : undefined,
+    hiddenTests: tests === 'all' ? hiddenEntry(id, courseRoot) : undefined,
+  };
+  const lines = Object.entries(imports).map(([name, path]) =>
+    path === undefined ? `const ${name} = undefined;` : `import { ${name} } from './${path}';`,
+  );
+  return `${lines.join('\n')}
+const tests = [...(publicTests ?? []), ...(hiddenTests ?? []), ...(stepChecks ?? [])];
+const definitions = { playground, picture, tests, ...${settings} };`;
+}
+
+/** With problems, `built` is the part of the program that still runs. */
+export async function buildFor(
+  { entries }: LoadedLab,
+  program: Program,
+  cache?: BuildCache,
+): Promise<{ readonly built: BuiltProgram; readonly problems: readonly Problem[] }> {
+  const result = await buildProgram({ ...program, entries, cache });
+  return result.kind === 'built'
+    ? { built: result.program, problems: [] }
+    : { built: result.rest, problems: result.problems };
+}
+
+/**
+ * The state graph of a challenge, as gzipped JSON. The student copy ships it; here it is computed once and cached.
+ * Throws a CourseError.
+ */
+export async function graphFile(lab: LoadedLab, id: string): Promise<Buffer> {
+  const shipped = join(courseRoot, builtGraph(lab.manifest.id, id));
+  if (existsSync(shipped)) return readFileSync(shipped);
+  const variant = lab.playground.menu.challenges.find((it) => it.id === id)?.variant;
+  const program = readProgram(lab.manifest.id, variant ? { kind: 'variant', id: variant } : { kind: 'solution' });
+  const key = hashFiles(new Map([...program.files, ['lab', lab.code], ['challenge', id]]));
+  const cached = join(courseRoot, `node_modules/.cache/lockstep/${key.slice(0, 24)}-graph.json.gz`);
+  if (existsSync(cached)) return readFileSync(cached);
+  const { built } = await buildFor(lab, program);
+  try {
+    const bytes = gzipSync(JSON.stringify(lab.playground.graphOf(id, built).graph));
+    save(cached, bytes, { makeFolder: true });
+    return bytes;
+  } catch (error) {
+    throw new CourseError(messageOf(error)); // the bundle has a `CourseError` class of its own
+  }
+}
+
+/** Path → content, for the student copy: the state graphs of all challenges of these labs. Throws a CourseError. */
+export async function graphFiles(labs: readonly string[]): Promise<Map<string, Buffer>> {
+  const files = new Map<string, Buffer>();
+  for (const id of labs.filter((it) => existsSync(join(courseRoot, playgroundEntry(it))))) {
+    const lab = await loadLab(loadManifest(id));
+    for (const challenge of lab.playground.menu.challenges)
+      files.set(builtGraph(id, challenge.id), await graphFile(lab, challenge.id));
+  }
+  return files;
+}
+
+export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

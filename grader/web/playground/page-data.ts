@@ -1,0 +1,57 @@
+/** What passes from the command to the page, and between the page and its worker. */
+import { type Static, Type } from '@sinclair/typebox';
+import type { Move } from '../../engine/simulator/actions.ts';
+import type { Transcript } from '../../engine/trace/transcript.ts';
+import type { BuiltProgram } from '../../grading/compiler/program.ts';
+import type { EventFilter } from './event-log.ts';
+import { Frame, type Moment, object, optional, type PlayedRun, Saved } from './frame.ts';
+import type { PageProgram } from './inputs.ts';
+import type { Menu } from './lab.ts';
+import type { Press } from './move-names.ts';
+
+export interface PageData {
+  readonly lab: { readonly id: string; readonly suiteHash: string };
+  readonly menu: Menu;
+  readonly workerCode: string;
+  readonly program: PageProgram;
+  /** The run from a file, if the page was opened with one. */
+  readonly saved?: PlayedRun | undefined;
+  /** What a self-contained page opens with, as a URL fragment: "part=B" or "challenge=ID". */
+  readonly start?: string | undefined;
+  /** Challenge → its state graph, gzipped, in base64. */
+  readonly graphs: { readonly [challenge: string]: string };
+}
+
+export type Command =
+  /** Without `moment`, the run is simulated to its end, and then rewound to `event`. */
+  | {
+      readonly kind: 'open';
+      readonly run: PlayedRun;
+      /** A state graph is gzipped. */
+      readonly program: BuiltProgram | Blob;
+      readonly moment?: Moment | undefined;
+      readonly event?: number | undefined;
+    }
+  | { readonly kind: 'play'; readonly to: number }
+  | { readonly kind: 'seek'; readonly step: number }
+  | { readonly kind: 'forward' | 'back' }
+  /** Only asks for a frame. */
+  | { readonly kind: 'look' }
+  | { readonly kind: 'act'; readonly moves: readonly (Move | Press)[]; readonly at: number }
+  | { readonly kind: 'save'; readonly origin: Pick<Transcript, 'lab' | 'suiteHash' | 'sourceHash' | 'program'> };
+
+/** What the page posts. The filter applies to the frame of the reply. */
+export interface Order {
+  readonly command: Command;
+  readonly filter: EventFilter;
+}
+
+/** During a long command, the worker says at most this often that it is still working. */
+export const WORKING_EVERY_MS = 500;
+
+export const Reply = Type.Union([
+  object({ kind: Type.Literal('working') }),
+  object({ kind: Type.Literal('done'), frame: Frame, saved: optional(Saved) }),
+  object({ kind: Type.Literal('error'), text: Type.String() }),
+]);
+export type Reply = Static<typeof Reply>;

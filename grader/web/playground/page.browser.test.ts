@@ -1,0 +1,280 @@
+/** The playground in Chromium, through the real command. */
+import { spawnSync } from 'node:child_process';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { get } from 'node:http';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { barriers } from '#dev/axe';
+import { launchChromium } from '#dev/chromium';
+import { started } from '#dev/commands';
+import { copyCourse, solve } from '#dev/course-copy';
+import { gradingOf } from '#dev/edited-solution';
+import { labFolders } from '../../grading/loader/labs.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
+import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
+import { figure } from '../../teacher/site/figures/figure.ts';
+import { simulate } from '../../teacher/site/figures/simulate.ts';
+import { loadLab } from './load-lab.ts';
+import { pageProgram, standalonePage } from './page.ts';
+
+const folder = makeTempFolder();
+let browser: Browser;
+beforeAll(async () => {
+  browser = await launchChromium();
+});
+afterAll(async () => {
+  await browser?.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+/** With reduced motion the page starts paused, so that a test decides when time passes. */
+async function visit(address: string): Promise<Page> {
+  const context = await browser.newContext({ offline: address.startsWith('file:'), reducedMotion: 'reduce' });
+  context.setDefaultTimeout(0); // the test's own timeout is enough
+  const page = await context.newPage();
+  const errors: string[] = [];
+  page.on('pageerror', ({ message }) => errors.push(message));
+  onTestFinished(async () => {
+    await context.close();
+    expect(errors).toEqual([]);
+  });
+  await page.goto(address);
+  await page.waitForSelector('svg.cluster, .card.failed');
+  return page;
+}
+
+interface Changes {
+  /** Replaces the built program. */
+  readonly code?: string;
+  /** Edits of the solution's files. */
+  readonly edits?: { readonly [file: string]: [string, string][] };
+  /** Runs first in the worker, and stands for a program that has escaped from the sandbox. */
+  readonly intruder?: string;
+}
+
+/** A self-contained page with the solution. */
+async function visitSolution(id: string, { code, edits = {}, intruder = '' }: Changes = {}): Promise<Page> {
+  const lab = await loadLab(loadManifest(id));
+  const program = await pageProgram(lab, gradingOf(id).programOf({ kind: 'solution' }, edits));
+  const built = { ...program.built, ...(code && { code }) };
+  const file = join(folder, `${id}.html`);
+  const page = await standalonePage(lab, { program: { ...program, built } });
+  writeFileSync(file, page.replace(`"workerCode":"'use strict';`, `$&${intruder}`));
+  return visit(pathToFileURL(file).href);
+}
+
+async function lockstep(...words: string[]) {
+  const running = started(courseRoot, words, [], folder);
+  return { code: await running.ended, printed: running.printed() };
+}
+
+async function served(...words: string[]): Promise<string> {
+  const running = started(courseRoot, ['play', ...words, '--no-open'], [], folder);
+  onTestFinished(async () => void (await running.kill('SIGINT')));
+  await expect.poll(running.printed, { timeout: 100_000 }).toContain('Ctrl-C');
+  return /http\S+/.exec(running.printed())?.[0] ?? '';
+}
+
+/** Presses a key, and waits until the newest event matches. */
+async function press(page: Page, key: string, event: RegExp): Promise<void> {
+  await page.keyboard.press(key);
+  await page.locator('.events .current', { hasText: event }).waitFor();
+}
+
+async function selectMessage(page: Page, title: string): Promise<void> {
+  await page.keyboard.press('m');
+  await page.getByRole('heading', { name: title }).waitFor();
+}
+
+async function download(page: Page, name: string): Promise<string> {
+  if (!(await page.getByRole('button', { name }).isVisible())) await page.getByText('Save', { exact: true }).click();
+  const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name }).click()]);
+  await file.saveAs(join(folder, file.suggestedFilename()));
+  return join(folder, file.suggestedFilename());
+}
+
+test("the playground and the viewer show a node's fields as a tree, and what it printed", async () => {
+  const page = await visitSolution('00-warm-up');
+  await page.getByRole('button', { name: 'Step' }).click();
+  await press(page, 'r', /changes waiting/);
+  await page.getByRole('button', { name: 'Fields of c1' }).click();
+  const changed = page.locator('.fields summary .changed');
+  await changed.click();
+  expect(await page.locator('.fields ul ins').textContent()).toMatch(/^"\w+"$/);
+  await press(page, 't', /client.ts:\d+ prints: no answer yet/);
+  expect(await changed.count()).toBe(0);
+  expect(await page.locator('.fields ul').isVisible()).toBe(true);
+
+  await lockstep('grade', '00', '--solution', '--test', 'lost-ask', '--format', 'html', '--out', 'passes.html');
+  await page.goto(pathToFileURL(join(folder, 'passes.html')).href);
+  expect(await page.locator('.event').textContent()).toContain('prints no answer yet');
+  await page.locator('svg').getByText('outputs answered').first().click({ force: true });
+  await expect.poll(() => page.locator('.fields .changed').textContent()).toBe('waiting: Set{"q1"} → Set{}');
+  expect(await barriers(page)).toEqual([]);
+});
+
+test.for(labFolders())('%s: every world and challenge opens offline, and is accessible in both themes', async (id) => {
+  const page = await visitSolution(id);
+  await page.getByLabel('Speed').selectOption('16');
+  await page.getByRole('button', { name: 'Play', exact: true }).click();
+  await page
+    .locator('.events li', { hasText: /receives|is asked/ })
+    .first()
+    .waitFor();
+  await page.getByRole('button', { name: 'Pause', exact: true }).click();
+  expect(await barriers(page)).toEqual([]);
+  const menu = page.getByLabel('World or challenge');
+  for (let index = 1; index < (await menu.locator('option').count()); index++) {
+    await menu.selectOption({ index });
+    await page.locator('.stage[aria-busy=false]').waitFor();
+    expect(await page.locator('.card.failed').allTextContents()).toEqual([]);
+  }
+  await page.getByRole('heading', { name: 'Challenge:' }).waitFor();
+  expect(await barriers(page)).toEqual([]);
+});
+
+test('a student finds a bug by keyboard, saves the run, and fixes the bug', async () => {
+  const lab = '00-warm-up';
+  const mine = join(folder, 'mine');
+  cpSync(join(courseRoot, 'solutions', lab), mine, {
+    recursive: true,
+    filter: (path) => !/tests|evidence/.test(path),
+  });
+  const correct = readFileSync(join(mine, 'client.ts'), 'utf8');
+  const write = (line: string) =>
+    writeFileSync(join(mine, 'client.ts'), correct.replace('if (!this.waiting.delete(id)) return;', line));
+  write('this.waiting.delete(id);');
+  const address = await served('00', '--path', mine);
+  const page = await visit(address);
+
+  await press(page, 'ArrowRight', /is asked/);
+  await page.getByLabel('World or challenge').focus(); // a letter must not search the menu
+  await selectMessage(page, 'Message from c1 to s');
+  await page.getByLabel('World or challenge').blur();
+  await press(page, 'd', /s receives ask/);
+  await selectMessage(page, 'Message from s to c1');
+  await page.keyboard.press('u');
+  await page.getByRole('button', { name: 'In flight (2)' }).waitFor();
+  await press(page, 'd', /c1 receives answer.*outputs/);
+  await page.keyboard.press('Space');
+  const card = page.locator('.card.failed');
+  await card.getByText(/c1 reported the answer to \w+ twice/).waitFor();
+  expect(await card.textContent()).toContain(`labs/${lab}/spec.md#`);
+  expect(await barriers(page)).toEqual([]);
+
+  const course = copyCourse();
+  onTestFinished(() => rmSync(course, { recursive: true, force: true }));
+  solve(course, lab);
+  cpSync(await download(page, 'Scenario'), join(course, 'labs', lab, 'tests/saved.test.ts'));
+  const runScenario = () => {
+    cpSync(join(mine, 'client.ts'), join(course, 'labs', lab, 'client.ts'));
+    const words = [join(courseRoot, 'node_modules/vitest/vitest.mjs'), 'run', `labs/${lab}/tests/saved`];
+    return spawnSync(process.execPath, words, { cwd: course, encoding: 'utf8' });
+  };
+  expect(runScenario()).toMatchObject({ status: 1, stderr: expect.stringContaining('reported the answer') });
+
+  const file = await download(page, 'Replay');
+  const { code, printed } = await lockstep('replay', file, '--format', 'json');
+  expect(code).toBe(1);
+  expect(await card.textContent()).toContain(JSON.parse(printed).outcome.counterexample.because);
+  const reopened = await visit(await served(file));
+  expect(await reopened.locator('.card.failed').textContent()).toBe(await card.textContent());
+
+  for (const [line, message] of [
+    ['oops(;', /client\.ts:\d+:\d+/],
+    ["throw new Error('oops');", /oops[\s\S]*client\.ts:\d+/],
+    ['for (;;) this.waiting.delete(id);', /took more than/],
+  ] as const) {
+    write(line);
+    await card.filter({ hasText: message }).waitFor();
+  }
+  write('if (!this.waiting.delete(id)) return;');
+  await card.waitFor({ state: 'detached' });
+  await page.getByLabel('Filter the events', { exact: true }).fill('c1 receives'); // its letters are not shortcuts
+  await page.locator('.events li', { hasText: 'starts' }).first().waitFor({ state: 'detached' });
+  expect(await page.locator('.events li', { hasText: 'c1 receives answer' }).count()).toBeGreaterThan(1);
+  await page.getByLabel('Filter the events', { exact: true }).clear();
+  await page.getByLabel('Filter the events', { exact: true }).blur();
+  await press(page, 'ArrowLeft', /./);
+  expect(await lockstep('replay', await download(page, 'Replay'))).toMatchObject({ code: 0 });
+
+  expect(runScenario()).toMatchObject({ status: 0 });
+
+  const source = readFileSync(await download(page, 'Figure'), 'utf8').replace(/^import .*/m, '');
+  const { problems, run } = await simulate(
+    new Function('figure', source.replace(/export const \w+ =/, 'return'))(figure),
+  );
+  expect([problems, run.marks.length]).toEqual([[], 1]);
+
+  const statusOf = (url: string, host?: string) =>
+    new Promise((resolve) =>
+      get(url.replace('localhost', '127.0.0.1'), { headers: host ? { host } : {} }, (it) =>
+        resolve(it.resume().statusCode),
+      ),
+    );
+  expect([
+    await statusOf(address),
+    await statusOf(new URL('/', address).href),
+    await statusOf(address, 'example.org'),
+  ]).toEqual([200, 404, 403]);
+});
+
+test('a program that never returns is stopped, and the page stays usable', async () => {
+  const page = await visitSolution('00-warm-up', { code: '() => () => { for (;;); }' });
+  await page.getByText('did not return').waitFor();
+  await page
+    .getByLabel('World or challenge')
+    .selectOption({ index: (await page.locator('.toolbar option').count()) - 1 });
+  await page.locator('.events li', { hasText: 'starts' }).first().waitFor();
+  expect(await page.locator('.card.failed').count()).toBe(0);
+});
+
+test('a move that the world rules out is disabled, and a program has only the built-ins of the course', async () => {
+  const edits: Changes['edits'] = { 'client.ts': [['this.ask(id);', "Object(new Set())['union'](new Set());"]] };
+  const page = await visitSolution('00-warm-up', { edits });
+  expect(await page.getByRole('button', { name: 'Crash' }).isDisabled()).toBe(true);
+  await page.keyboard.press('c');
+  await page.getByText('This world assumes that no node crashes.').waitFor();
+  await page.getByRole('button', { name: 'Do it anyway' }).click();
+  await page.locator('.card.warning').waitFor();
+  await page.keyboard.press('2');
+  await page.getByRole('heading', { name: 'Node c2' }).waitFor();
+  await press(page, 'r', /c2 is asked/);
+  await page.keyboard.press('t');
+  expect(await page.locator('.card.failed').textContent()).toMatch(/threw a TypeError.*is not a function/s);
+});
+
+test('a worker that forges a frame, floods the page or dies is replaced', async () => {
+  // It misbehaves in one way for each of three commands.
+  const intruder = `const post = postMessage; let kind;
+    addEventListener('message', ({ data }) => { kind = data.command.kind; });
+    self.postMessage = (reply) => {
+      if (kind === 'forward') post({ ...reply, frame: { ...reply.frame, step: { markup: true } } });
+      else if (kind === 'back') for (;;) post({ kind: 'working' });
+      else if (kind === 'act') setTimeout(() => { throw new Error('dead'); });
+      else post(reply);
+    };`.replaceAll('\n', ' ');
+  const page = await visitSolution('00-warm-up', { intruder });
+  for (const [key, text] of [
+    ['ArrowRight', 'sent something unexpected'],
+    ['ArrowLeft', 'did not return'],
+    ['r', 'crashed'],
+  ] as const) {
+    await page.keyboard.press(key);
+    expect(await page.locator('.card.failed').textContent()).toContain(text);
+    await page.getByRole('button', { name: 'Start again' }).click();
+    await page.locator('.stage[aria-busy=false]:not(:has(.card.failed))').waitFor();
+  }
+});
+
+test('--out names no path of this machine, and mistakes in the command are explained', async () => {
+  expect(await lockstep('play', '00', '--solution', '--out', 'page.html')).toMatchObject({ code: 0 });
+  expect(readFileSync(join(folder, 'page.html'), 'utf8')).not.toContain(courseRoot);
+  expect(await lockstep('play', '00', '--challenge', 'x')).toEqual({
+    code: 2,
+    printed: expect.stringContaining('Its challenges:'),
+  });
+});

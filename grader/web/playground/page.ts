@@ -1,0 +1,51 @@
+/** Writes a page that has only the playground. It is one file, and loads nothing. */
+
+import { type BuildCache, buildProgram } from '../../grading/compiler/build-program.ts';
+import { sourceHash, suiteHash } from '../../grading/loader/hash.ts';
+import type { Program } from '../../grading/loader/program.ts';
+import { shortLab, sourceFolder } from '../../views/reports/commands.ts';
+import { escaped } from '../../views/viewer/svg.ts';
+import { bundle } from '../page/bundle.ts';
+import { singleFilePage } from '../page/document.ts';
+import { shellOf } from '../page/shell.ts';
+import { type PageProgram, pageProgramOf } from './inputs.ts';
+import { graphFile, type LoadedLab, workerCode } from './load-lab.ts';
+import type { PageData } from './page-data.ts';
+
+/** The page includes the state graphs of the challenges. Throws a CourseError. */
+export async function standalonePage(
+  lab: LoadedLab,
+  content: Pick<PageData, 'program' | 'saved' | 'start'>,
+): Promise<string> {
+  const { manifest, playground, tests } = lab;
+  const graphs: { [challenge: string]: string } = {};
+  for (const { id } of playground.menu.challenges) graphs[id] = (await graphFile(lab, id)).toString('base64');
+  const [style, script, worker] = await Promise.all([
+    bundle(new URL('./page/main.css', import.meta.url)),
+    bundle(new URL('./page/main.browser.ts', import.meta.url)),
+    workerCode(manifest, tests),
+  ]);
+  const { id } = manifest;
+  const title = `Lab ${shortLab(id)} · ${manifest.title}`;
+  const data: PageData = {
+    ...content,
+    graphs,
+    lab: { id, suiteHash: suiteHash(id) },
+    menu: playground.menu,
+    workerCode: worker,
+  };
+  const body = shellOf(`<h1>${escaped(title)}</h1>`, [
+    {
+      id: 'playground',
+      title: 'Playground',
+      side: 'right',
+      content: '<noscript>The playground needs JavaScript.</noscript>',
+    },
+  ]);
+  return singleFilePage({ title: `${title} · Playground`, body, style, script, data, runsPrograms: true });
+}
+
+export async function pageProgram(lab: LoadedLab, program: Program, cache?: BuildCache): Promise<PageProgram> {
+  const result = await buildProgram({ ...program, entries: lab.entries, cache });
+  return pageProgramOf(result, program.label, sourceFolder(lab.manifest.id, program.label), sourceHash(program));
+}

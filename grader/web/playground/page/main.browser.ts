@@ -1,0 +1,22 @@
+/** The script of a page that has only the playground. */
+import { Panes, pageData } from '../../page/panes.browser.ts';
+import type { PageData } from '../page-data.ts';
+import { PlaygroundView } from './playground.browser.ts';
+
+const data = pageData<PageData>();
+
+const graphOf = async (challenge: string): Promise<Blob> =>
+  new Blob([Uint8Array.from(atob(data.graphs[challenge] ?? ''), (it) => it.charCodeAt(0))]);
+
+const panes = new Panes();
+const view = new PlaygroundView(panes.element('playground'), {
+  lab: data.lab,
+  menu: data.menu,
+  code: async () => data.workerCode,
+  graphOf,
+  hasFiles: true,
+});
+
+view.setProgram(data.program);
+if (data.saved !== undefined) view.openRun(data.saved);
+else view.start(Object.fromEntries(new URLSearchParams(location.hash.slice(1) || data.start)));

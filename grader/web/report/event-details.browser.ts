@@ -1,0 +1,131 @@
+/** What the Run pane says about the chosen event: what it did, the state after it, and the handler that ran. */
+import { html, nothing } from 'lit-html';
+import { describeCut, describeEffect, describeFact, describeNodeError } from '../../engine/trace/describe.ts';
+import type { HandlerEvent, Note, TraceEvent } from '../../engine/trace/events.ts';
+import type { Picture } from '../../engine/trace/picture.ts';
+import { noFields, withChanges } from '../../engine/trace/values.ts';
+import { nodeErrorOf, stateCaption } from '../../views/reports/counterexample.ts';
+import { factsOf, type Run } from '../../views/reports/event-filter.ts';
+import { branchOf, filesOfNodes, handlerNames, type Method, methodsOf } from '../../views/reports/handlers.ts';
+import { plural } from '../../views/reports/style.ts';
+import { type SpaceTime, statesAt } from '../../views/viewer/rows.ts';
+import { fieldTree } from '../page/fields.browser.ts';
+import { pictureElement } from '../page/markup.browser.ts';
+import { statusRows } from '../page/stepper.browser.ts';
+import { excerptListing } from './listing.browser.ts';
+import { clickable, placeLink, prose, type Surroundings, sourceOf } from './words.browser.ts';
+
+/** A handler can do thousands of things. */
+const EFFECTS_MAX = 140;
+
+/** The numbers of the events that are marked ① and ②. */
+export const marksOf = (run: Run): number[] => [...new Set(factsOf(run).map(({ event }) => event))];
+
+export const markBadge = (run: Run, event: number) =>
+  html`<span class="badge">${marksOf(run).indexOf(event) + 1}</span>`;
+
+export function eventAccount(run: Run, event: TraceEvent, ms: string, around: Surroundings) {
+  const isMarked = marksOf(run).includes(event.n);
+  return html`<div class="event" aria-live="polite">
+    <h2>${isMarked ? markBadge(run, event.n) : nothing}<span class="when">#${event.n} · ${ms} ms</span>
+      ${describeFact(event, 0)}</h2>
+    ${event.kind === 'handler' ? effectList(event, around) : nothing}
+  </div>`;
+}
+
+function effectList(event: HandlerEvent, around: Surroundings) {
+  const { effects, notes = [], changes = [], nodeError, cut } = event;
+  const items = effects.map((effect) => html`<li>${describeEffect(effect)}</li>`);
+  for (const note of notes.toReversed())
+    items.splice(Math.min(note.after, effects.length), 0, html`<li>${printedLine(note, around)}</li>`);
+  const changed = changes.flatMap(({ text }) =>
+    text ? html`<li>changes <code class="changed">${text}</code></li>` : [],
+  );
+  const all = [...changed, ...items];
+  const more = all.length - EFFECTS_MAX;
+  if (all.length === 0 && !nodeError && !cut) return html`<p class="quiet">The handler does nothing.</p>`;
+  return html`<ul>
+    ${nodeError && html`<li class="is-failed">${prose(describeNodeError(nodeError))}</li>`}
+    ${all.slice(0, EFFECTS_MAX)}${more > 0 ? html`<li>and ${plural(more, 'more line')}</li>` : nothing}
+    ${cut && html`<li class="is-failed">${describeCut(event)}</li>`}
+  </ul>`;
+}
+
+function printedLine({ at, text }: Note, around: Surroundings) {
+  if (at === undefined) return html`<i>${text}</i>`;
+  return html`${placeLink(at, { ...around, folder: '' })} prints <samp>${text}</samp>`;
+}
+
+/** Only the last events of a run have pictures. An earlier one gets each node's status, or else the last picture. */
+export function stateAfter(run: Run, event: TraceEvent, spaceTime: SpaceTime, row: number, room: number) {
+  const drawn = (title: string, picture: Picture) =>
+    html`<h3>${title}</h3><div class="state">${pictureElement(picture, room)}</div>`;
+  const title = event.n === run.events.at(-1)?.n ? stateCaption(run) : `State after #${event.n}`;
+  const current = run.pictures?.findLast((it) => it.event <= event.n);
+  if (current !== undefined) return drawn(title, current.picture);
+  if (statesAt(spaceTime, row).some((state) => state.size > 0))
+    return html`<h3>${title}</h3><table class="statuses">${statusRows(spaceTime, row)}</table>`;
+  const last = run.pictures?.at(-1);
+  return last === undefined ? nothing : drawn(stateCaption(run), last.picture);
+}
+
+/** The fields of the event's node. The test's own nodes have none to show. `expanded`: see `fieldTree`. */
+export function fieldsAfter({ events }: Run, event: TraceEvent, expanded: Set<string>) {
+  if (!('node' in event)) return nothing;
+  const changesOf = (it: TraceEvent) => (it.kind === 'handler' && it.node === event.node && it.changes) || [];
+  const before = withChanges(noFields, events.filter(({ n }) => n < event.n).flatMap(changesOf));
+  const after = withChanges(before, changesOf(event));
+  if (after.entries.length === 0) return nothing;
+  return html`<h3>Fields of ${event.node} after #${event.n}</h3>${fieldTree(after, before, expanded)}`;
+}
+
+export interface HandlerSource {
+  readonly content: unknown;
+  /** The line to scroll to. */
+  readonly line?: number | undefined;
+}
+
+/**
+ * The handler, the method to which it passes this kind of event, and any other in which it threw or printed.
+ * Undefined if the page has no source, or if the run does not say which file belongs to which node.
+ */
+export function handlerSource(run: Run, event: TraceEvent, around: Surroundings): HandlerSource | undefined {
+  const files = filesOfNodes(run.events);
+  const threwIn = nodeErrorOf(run)?.at?.file;
+  if (around.files === undefined || (files.size === 0 && threwIn === undefined)) return undefined;
+  const remark = (text: string) => ({ content: html`<p class="quiet">${prose(text)}</p>` });
+  if (event.kind !== 'handler') return remark('No handler runs in this event.');
+  const file = files.get(event.node) ?? event.nodeError?.at?.file;
+  if (file === undefined && (run.played?.includes(event.node) || (files.size > 0 && run.events[0]?.n === 0)))
+    return remark(`${event.node} is part of the test, so none of your code runs in this event.`);
+  const source = file && sourceOf(file, around);
+  if (file === undefined || source === undefined) return remark(`The source of ${event.node} is not available.`);
+
+  const has = (wanted: string) => methodsOf(source).some((method) => method.name === wanted);
+  // A hosted state machine has no timers. It gets those of its host as ticks.
+  const isTick = event.cause.kind === 'timer' && !has('onTimer') && has('onTick');
+  const name = isTick ? 'onTick' : handlerNames[event.cause.kind];
+  const places = [event.nodeError?.at, ...(event.notes ?? []).map(({ at }) => at)].filter((it) => it !== undefined);
+  const excerpts: (Method & { file: string })[] = [];
+  const isShown = (place: { file: string; line: number }) =>
+    excerpts.some((it) => it.file === place.file && it.first <= place.line && place.line <= it.last);
+  for (const method of methodsOf(source)) if (method.name === name) excerpts.push({ ...method, file });
+  const [handler] = excerpts;
+  const branch = handler && branchOf(source, handler, event);
+  if (branch?.callee) excerpts.push({ ...branch.callee, file });
+  for (const place of places) {
+    const text = isShown(place) ? undefined : sourceOf(place.file, around);
+    if (text === undefined) continue;
+    const method = methodsOf(text).find(({ first, last }) => first <= place.line && place.line <= last);
+    excerpts.push({ name: '', first: place.line, last: place.line, ...method, file: place.file });
+  }
+  if (excerpts.length === 0) return remark(`${file} has no \`${name}\` of its own.`);
+
+  const content = excerpts.map((it) => {
+    const marked = places.filter((place) => place.file === it.file).map(({ line }) => line);
+    const code = excerptListing(sourceOf(it.file, around) ?? '', it.first, it.last, marked);
+    const link = placeLink({ file: it.file, line: it.first }, { ...around, folder: '' });
+    return html`<div><h3><code>${it.name}</code> ${link}</h3>${clickable(code, it.file, around)}</div>`;
+  });
+  return { content, line: places[0]?.line ?? branch?.callee?.first ?? branch?.line };
+}

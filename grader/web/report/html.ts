@@ -1,0 +1,116 @@
+/**
+ * Self-contained pages: a report with its runs, and a single run. Each holds its data as JSON, which `page.browser.ts`
+ * shows. Without JavaScript, it shows the same text as a terminal.
+ */
+import type { Counterexample, GradeReport, OpenedRun, Verdict } from '../../grading/judge/report.ts';
+import type { Program } from '../../grading/loader/program.ts';
+import { programName, shortLab } from '../../views/reports/commands.ts';
+import { causeEntries, claimEntries, readEntries } from '../../views/reports/counterexample.ts';
+import { type Entry, entry } from '../../views/reports/entries.ts';
+import { plainPage, shown } from '../../views/reports/style.ts';
+import { renderCounterexample, renderOpenedRun, renderText, verdictOf } from '../../views/reports/text.ts';
+import { noEntries, openedEntries, type ReportNotes } from '../../views/reports/topic-entries.ts';
+import { failureOf, topicsOf } from '../../views/reports/topics.ts';
+import { escaped } from '../../views/viewer/svg.ts';
+import { bundle } from '../page/bundle.ts';
+import { singleFilePage } from '../page/document.ts';
+import { shellOf } from '../page/shell.ts';
+import type { PageData } from './page-data.ts';
+
+/** `text`: what a reader without JavaScript gets. `lead`: paragraphs to put above the results. All are plain text. */
+async function pageOf(title: string, text: string, data: PageData, lead: readonly string[] = []): Promise<string> {
+  const paragraphs = lead.map((it) => `<p>${escaped(it)}</p>`).join('');
+  const content =
+    `${paragraphs && `<div class="report-view"><div class="card lead">${paragraphs}</div></div>`}` +
+    `<div id="results"></div><noscript><pre class="text-report">${escaped(text)}</pre></noscript>`;
+  const body = shellOf(`<h1>${escaped(title)}</h1>`, [
+    { id: 'results', title: data.kind === 'report' ? 'Results' : 'Result', side: 'left', content },
+    { id: 'run', title: 'Run', side: 'right' },
+  ]);
+  const [style, script] = await Promise.all([
+    bundle(new URL('./report.css', import.meta.url)),
+    bundle(new URL('./page.browser.ts', import.meta.url)),
+  ]);
+  return singleFilePage({ title, body, style, script, data: withoutTranscripts(data) });
+}
+
+/** These pages have no playground, and a transcript can be the largest part of a report. */
+const withoutTranscripts = (data: PageData): PageData =>
+  JSON.parse(
+    JSON.stringify(data, (key, value) =>
+      key === 'transcript' && typeof value?.base64 === 'string' ? { ...value, base64: '' } : value,
+    ),
+  );
+
+/** In characters of JSON. */
+const RUN_MAX = 1_000_000;
+
+/** A huge run that was saved is left to the command that replays it, unless the page starts with it. */
+function withoutHugeRuns(report: GradeReport, first: string | undefined): GradeReport {
+  const failures = report.failures.map((failure) => {
+    const run = failure.counterexample;
+    if (failure.id === first || !run?.transcript || JSON.stringify(run.events).length <= RUN_MAX) return failure;
+    return { ...failure, counterexample: { ...run, events: [], pictures: [] } };
+  });
+  return { ...report, failures };
+}
+
+type Source = Pick<Program, 'files' | 'given'>;
+
+/** The files that the lab gives to a program may be the solution's, and a page may be passed on. */
+const ownFiles = (program: Source | undefined) =>
+  program && Object.fromEntries([...program.files].filter(([name]) => !program.given?.includes(name)));
+
+export interface HtmlOptions extends ReportNotes {
+  /** Without it, the page cannot show the handlers. */
+  readonly program?: Source | undefined;
+  /** Paragraphs of plain text, to go above the results. */
+  readonly lead?: readonly string[];
+  /** Where the counterexamples were saved. Default: they were not saved. */
+  readonly runsFolder?: string | undefined;
+  /** The id of the failure to start with. Default: the most important one. */
+  readonly show?: string | undefined;
+}
+
+export function renderHtml(report: GradeReport, options: HtmlOptions = {}): Promise<string> {
+  const { program, lead, runsFolder, show, engineNotes, typeErrors } = options;
+  const title = `Lab ${shortLab(report.lab.id)} · ${report.lab.title} · ${programName(report.program)}`;
+  const saving = runsFolder === undefined ? { saved: false } : { runsFolder };
+  const text = renderText(report, { ...plainPage, ...saving, show, engineNotes, typeErrors, verbose: true });
+  const topics = topicsOf(report);
+  const chosen = topics.find((it) => it.id === show && failureOf(it) !== undefined)?.id;
+  const smaller = runsFolder === undefined ? report : withoutHugeRuns(report, chosen ?? topics[0]?.id);
+  const data = { report: smaller, engineNotes, typeErrors, runsFolder, files: ownFiles(program) };
+  return pageOf(shown(title, true), text, { kind: 'report', shown: data, chosen }, lead);
+}
+
+/** The context of a run, such as the header of its transcript. */
+export interface RunContext {
+  readonly title: string;
+  readonly verdict?: Verdict;
+  /** The command that reproduces it. */
+  readonly again?: string;
+  /** Only if it is the program that made the run. */
+  readonly program?: Source | undefined;
+}
+
+const rerunEntries = ({ again }: RunContext): Entry[] => (again ? entry.command('Rerun', shown(again, true)) : []);
+
+export function renderCounterexamplePage(given: Counterexample, context: RunContext): Promise<string> {
+  const run = shown(given, true);
+  const entries = {
+    ...noEntries,
+    claim: claimEntries(run, context.verdict ?? verdictOf(run)),
+    advice: causeEntries(run),
+    about: [...readEntries(run), ...rerunEntries(context)],
+  };
+  const data = { kind: 'run', run, entries, files: ownFiles(context.program) } as const;
+  return pageOf(shown(context.title, true), renderCounterexample(run), data);
+}
+
+export function renderOpenedRunPage(given: OpenedRun, context: RunContext): Promise<string> {
+  const run = shown(given, true);
+  const entries = { ...openedEntries(run), about: rerunEntries(context) };
+  const data = { kind: 'run', run, entries, files: ownFiles(context.program) } as const;
+  return pageOf(shown(context.title, true), renderOpenedRun(run, plainPage), data);
+}

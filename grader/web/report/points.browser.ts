@@ -1,0 +1,123 @@
+/** The parts of the Results pane that are about points: the score, the parts, every rule and every test. */
+import { html, nothing } from 'lit-html';
+import { groupBy } from '../../engine/base/groups.ts';
+import type { GradeReport, PartResult, PropertyResult, TestResult } from '../../grading/judge/report.ts';
+import { cappedPoints, capWords, chargeSentence, isListed, scoreSentences } from '../../views/reports/deductions.ts';
+import { cell, columns } from '../../views/reports/distributions.ts';
+import { metricWords } from '../../views/reports/metrics.ts';
+import { hasRules, partNote, standingIn, standingOfPart, testWords } from '../../views/reports/overview.ts';
+import { type Standing, standingOf } from '../../views/reports/style.ts';
+import { exploredWords, testRunWords } from '../../views/reports/summary.ts';
+import { requestSentences, scoreSentence } from '../../views/reports/text.ts';
+import { isUnstarted, testsOfPart } from '../../views/reports/unstarted.ts';
+import { markOf, prose, type Surroundings, showsCommands, toneOf } from './words.browser.ts';
+
+const partName = ({ id, bonus }: PartResult): string => `Part ${id}${bonus ? ' ★' : ''}`;
+
+export function scoreBoard(report: GradeReport) {
+  const [, points = '', rest = ''] = /^(\d*)(.*?)\.?$/s.exec(scoreSentence(report)) ?? [];
+  const parts = report.parts.filter(hasRules).map((part) => {
+    const standing = standingOfPart(report, part);
+    const share = Math.round((100 * part.points) / part.of) || 0;
+    return html`<li class=${toneOf(standing)}>
+      ${markOf(standing)}
+      <span class="title" title=${part.title}><b>${partName(part)}</b> ${part.title}</span>
+      <small>${partNote(report, part)}</small>
+      <span class="meter" style="--share:${share}%"></span>
+      <span class="points">${part.points} of ${part.of}</span>
+    </li>`;
+  });
+  return html`<h2 class="score"><b>${points}</b>${rest}</h2><ul class="parts">${parts}</ul>`;
+}
+
+/** Caps, and how this grading differs from the one that counts. */
+export function scoreNotes(report: GradeReport, around: Surroundings) {
+  const sentences = [...scoreSentences(report), ...requestSentences(report, showsCommands(around))];
+  return sentences.length === 0 ? nothing : html`<p class="quiet">${sentences.join(' ')}</p>`;
+}
+
+/** `more`: templates or sentences to go below the title. */
+const resultRow = (standing: Standing, id: string, aside: unknown, title: string, ...more: unknown[]) =>
+  html`<li>
+    ${markOf(standing)}<b>${id}</b><span class="aside">${aside}</span>
+    <p class="quiet">${prose(title)}</p>${more}
+  </li>`;
+
+const reason = (standing: Standing, text: string | null) =>
+  text ? html`<p class="verdict ${toneOf(standing)}">${prose(text)}</p>` : nothing;
+
+export function ruleList(report: GradeReport) {
+  const sections = report.parts.filter(hasRules).map((part) => {
+    const rowOf = (rule: PropertyResult, points: string, more?: string) => {
+      // A part that has not been started has made no mistakes.
+      const standing = isUnstarted(report, part) ? 'todo' : standingOf(rule);
+      const because = standing === 'todo' ? null : rule.because;
+      const remark = more && html`<p>${more}</p>`;
+      return resultRow(standing, rule.id, `${rule.class} · ${points}`, rule.rule, reason(standing, because), remark);
+    };
+    const rows = [
+      ...part.properties.filter(isListed).map((it) => rowOf(it, `${it.points} of ${it.of}`)),
+      ...part.charges.map((it) => rowOf(it, `−${it.of}`, chargeSentence(it, part))),
+    ];
+    if (part.cap !== null && cappedPoints(part) > 0)
+      rows.push(resultRow('violated', 'capped', `−${cappedPoints(part)}`, capWords(part.cap, part.id)));
+    return html`<h3>${partName(part)} · ${part.title}</h3><ul class="result-list">${rows}</ul>`;
+  });
+  if (sections.length === 0) return nothing;
+  return html`<details class="section"><summary>Points for each rule</summary>${sections}</details>`;
+}
+
+/** `open`: shows a run of the test. */
+export function testList(report: GradeReport, open: ((id: string) => void) | undefined) {
+  const rowOf = (test: TestResult) => {
+    const standing = standingIn(report, test);
+    const { id, verdict, why, explored, measured } = test;
+    // Metrics with percentiles go in a table.
+    const metrics = (measured ?? []).filter(({ row }) => row === undefined).map(metricWords);
+    const sentences = [...(explored ? [exploredWords(explored)] : []), ...metrics].map((it) => html`<p>${it}</p>`);
+    const canRun = open !== undefined && verdict !== 'rejected' && verdict !== 'stopped' && why !== 'endless';
+    const button = html` · <button type="button" class="link" aria-label="Show a run of ${id}"
+      @click=${() => open?.(String(id))}>Show a run</button>`;
+    const aside = html`${testRunWords(report, test)}${canRun ? button : nothing}`;
+    return resultRow(standing, id, aside, test.title, sentences, reason(standing, test.because));
+  };
+  const sections = report.parts.map((part) => {
+    const tests = testsOfPart(report, part);
+    if (tests.length === 0) return nothing;
+    return html`<h3>${partName(part)} · ${part.title}</h3><ul class="result-list">${tests.map(rowOf)}</ul>`;
+  });
+  return html`<details class="section">
+    <summary>Tests <small>${testWords(report)}</small></summary>${sections}
+  </details>`;
+}
+
+/** The tables of the experiments, and the percentiles next to the published ones. */
+export function experimentTables({ tests }: GradeReport) {
+  const measured = tests.flatMap((test) => (test.measured ?? []).flatMap(({ row }) => row ?? []));
+  const percentiles = [...groupBy(measured, ({ table }) => table)].map(([caption, rows]) => {
+    const lines = rows.flatMap(({ name, found, published, cutOff }) => [
+      [`${name}, here`, ...columns.map((column) => cell({ values: found, cutOff }, column))],
+      ['in the paper', ...columns.map((column) => cell({ values: published, cutOff: Infinity }, column))],
+    ]);
+    return { title: 'Measurements', caption, rows: [['', ...columns], ...lines] };
+  });
+  return [...tests.flatMap(({ table }) => table ?? []), ...percentiles].map(tableOf);
+}
+
+function tableOf({ title, caption, rows }: NonNullable<TestResult['table']>) {
+  const [corner, ...heads] = rows[0] ?? [];
+  const body = rows
+    .slice(1)
+    .map(([label, ...cells]) =>
+      cells.length === 0
+        ? html`<tr><td class="group" colspan=${heads.length + 1}>${label}</td></tr>`
+        : html`<tr><th scope="row">${label}</th>${cells.map((it) => html`<td>${it}</td>`)}</tr>`,
+    );
+  return html`<details class="section"><summary>${title}</summary>
+    <div class="table" tabindex="0" role="group" aria-label=${title}><table>
+      <caption>${caption}</caption>
+      <tr><td>${corner}</td>${heads.map((it) => html`<th scope="col">${it}</th>`)}</tr>
+      ${body}
+    </table></div>
+  </details>`;
+}

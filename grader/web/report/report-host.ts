@@ -1,0 +1,32 @@
+/** What a `ReportView` is given, and what it may ask of the page around it. */
+import type { GradeReport } from '../../grading/judge/report.ts';
+import type { ReportNotes } from '../../views/reports/topic-entries.ts';
+import type { Topic } from '../../views/reports/topics.ts';
+
+export interface ShownReport extends ReportNotes {
+  readonly report: GradeReport;
+  /** The program's source. */
+  readonly files?: { readonly [path: string]: string } | undefined;
+  /** Where the counterexamples were saved, for the commands that replay them. Default: they were not saved. */
+  readonly runsFolder?: string | undefined;
+}
+
+/** What a host cannot do is left out, or is shown as a command or a path. */
+export interface ReportHost {
+  /** Brings the Run pane to the front. */
+  revealRun(): void;
+  /**
+   * The chosen failure has no counterexample yet. The host grades again with `show`, and passes on the new report. A
+   * view whose host can do this shows no commands.
+   */
+  showFailure?(id: string): void;
+  /** Asks for a report whose `run` is a run of this test, with `isNamed` set. */
+  openTest?(id: string): void;
+  openSource?(place: { file: string; line: number }): void;
+  /** The URL of a document such as `labs/01-lamport-clock/spec.md#one-holder`. */
+  hrefOf?(path: string): string | undefined;
+  /** They are revealed one at a time. */
+  hintsFor?(topic: Topic): readonly string[];
+  /** Continues in the playground, after the event with this number. */
+  continueFrom?(transcript: { name: string; base64: string }, event: number): void;
+}

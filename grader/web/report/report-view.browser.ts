@@ -1,0 +1,290 @@
+/** A report in a page. It fills the Results pane, and shows the run of the chosen item in the Run pane. */
+import { html, nothing } from 'lit-html';
+import { repeat } from 'lit-html/directives/repeat.js';
+import type { Failure, GradeReport } from '../../grading/judge/report.ts';
+import { sourceFolder } from '../../views/reports/commands.ts';
+import { WARNINGS } from '../../views/reports/diagnostics.ts';
+import { entry } from '../../views/reports/entries.ts';
+import type { Run } from '../../views/reports/event-filter.ts';
+import { DEMONSTRATIONS, NOT_SHOWN } from '../../views/reports/experiments.ts';
+import { isDone, summaryOf, type TopicSummary } from '../../views/reports/headline.ts';
+import { isExpected } from '../../views/reports/next-step.ts';
+import { runOfTopic } from '../../views/reports/opened-run.ts';
+import { shown as harmless, plural } from '../../views/reports/style.ts';
+import { demonstrationEntries, openedEntries, type TopicEntries } from '../../views/reports/topic-entries.ts';
+import { type Topic, topicsOf } from '../../views/reports/topics.ts';
+import { isUntouched } from '../../views/reports/unstarted.ts';
+import { experimentTables, ruleList, scoreBoard, scoreNotes, testList } from './points.browser.ts';
+import type { ReportHost, ShownReport } from './report-host.ts';
+import { printedList } from './run-summary.browser.ts';
+import { RunView } from './run-view.browser.ts';
+import { explanation, topicDetails } from './topic-details.browser.ts';
+import { entryList, markOf, prose, Surface, type Surroundings, toneOf } from './words.browser.ts';
+
+/** Something that the reader can choose: a topic, the run that was asked for, or a demonstration. */
+interface Item extends TopicSummary {
+  readonly id: string;
+  readonly run: Run | undefined;
+  readonly topic?: Topic;
+  /** What is said about an item that is not a topic. */
+  readonly entries?: TopicEntries;
+}
+
+/** The id of the item for `report.run`. No topic's id has a space. */
+const OPENED = 'opened run';
+
+export class ReportView {
+  private readonly surface: Surface;
+  private readonly runView: RunView;
+  private readonly host: ReportHost;
+  private shown: ShownReport | undefined;
+  /** Identifies the last grading. The same one may be shown again, with its type errors and warnings. */
+  private grading: GradeReport['tests'] | undefined;
+  /** The id of the item that is expanded. Default: the first. */
+  private chosen: string | undefined;
+  /** The item that the reader chose. It stays chosen for as long as the program compiles and the reports have it. */
+  private wanted: string | undefined;
+  /** The failure whose run the host was asked for. `isAnswered`: the host has graded again, and found none. */
+  private request: { id: string; isAnswered: boolean } | undefined;
+  /** The test whose run the host was asked for. */
+  private opening: string | undefined;
+  /** How many hints the reader has seen, by topic. */
+  private readonly hintsSeen = new Map<string, number>();
+
+  /** Takes over the children of both elements. */
+  constructor(results: HTMLElement, run: HTMLElement, host: ReportHost) {
+    this.host = host;
+    this.surface = new Surface(results, 'report-view');
+    this.runView = new RunView(run, this.surroundings());
+    this.runView.clear('There is no run yet. Once your program has been graded, you can step through one here.');
+  }
+
+  show(given: ShownReport): void {
+    this.attempt(() => {
+      const before = this.shown?.report;
+      this.shown = undefined;
+      // A worker's message can hold more than JSON can, such as something that lit-html would take for a template.
+      const { files, ...data }: ShownReport = JSON.parse(JSON.stringify(given));
+      this.shown = { ...harmless(data, true), files };
+      const { report } = this.shown;
+      const isAwaited = this.opening !== undefined && this.opening === openedTest(report);
+      if (given.report.tests !== this.grading) this.follow(report, before, isAwaited);
+      this.grading = given.report.tests;
+      this.draw();
+      if (isAwaited) this.revealChosen();
+      if (isAwaited && report.run?.events.length) this.host.revealRun();
+    });
+  }
+
+  choose(topicId: string): void {
+    this.wanted = topicId;
+    this.chosen = topicId;
+    if (this.request?.id !== topicId) this.request = undefined;
+    this.attempt(() => {
+      this.draw();
+      this.revealChosen();
+    });
+  }
+
+  /** The host will not deliver the run that it was asked for. */
+  cancel(): void {
+    this.opening = undefined;
+    if (this.request) this.request.isAnswered = true;
+    this.attempt(() => this.draw());
+  }
+
+  /** Carries the reader's choice over to a new grading. `isAwaited`: it has the run that they asked for. */
+  private follow(report: GradeReport, before: GradeReport | undefined, isAwaited: boolean): void {
+    const isUnanswered = report.failures.some((it) => it.id === this.request?.id && lacksRun(report, it));
+    if (this.request && isUnanswered && report.sourceHash === before?.sourceHash) this.request.isAnswered = true;
+    else this.request = undefined;
+
+    this.opening = undefined;
+    const opened = openedTest(report);
+    if (isAwaited || (opened !== undefined && opened !== (before && openedTest(before)))) this.wanted = OPENED;
+    const isListed = itemsOf(report, this.wanted).some(({ id }) => id === this.wanted);
+    if (!isListed && report.problems.length === 0) this.wanted = undefined;
+    const isBroken = report.problems.length > 0 && report.sourceHash !== before?.sourceHash;
+    this.chosen = isBroken && !isAwaited ? undefined : this.wanted;
+  }
+
+  private attempt(work: () => void): void {
+    if (!this.surface.attempt(work)) this.runView.clear('There is no run, because the result cannot be shown.');
+  }
+
+  private surroundings(): Surroundings {
+    const { host, shown } = this;
+    const hasPaths = shown !== undefined && host.openSource === undefined && host.showFailure === undefined;
+    return {
+      host,
+      files: shown?.files,
+      folder: hasPaths ? sourceFolder(shown.report.lab.id, shown.report.program) : '',
+    };
+  }
+
+  private revealChosen(): void {
+    this.surface.element.querySelector('.item.chosen > h3')?.scrollIntoView({ block: 'nearest' });
+  }
+
+  private draw(): void {
+    const { shown, chosen: id } = this;
+    if (shown === undefined) return;
+    const { report } = shown;
+    const around = this.surroundings();
+    const items = itemsOf(report, id);
+    const demonstrations = items.filter((it) => it.topic === undefined && it.id !== OPENED);
+    const topics = items.filter((it) => !demonstrations.includes(it));
+    const chosen = items.find((it) => it.id === id) ?? topics[0];
+    const isLooking = this.lookFor(report, chosen?.topic);
+    // Lines that were printed in another run could be confused with those of the chosen one.
+    const other = chosen?.run === undefined && !isLooking ? report.run : undefined;
+    const run = chosen?.run ?? other;
+    const listOf = (some: readonly Item[]) =>
+      repeat(
+        some,
+        (it) => it.id,
+        (it) => this.itemOf(it, it === chosen ? this.bodyOf(shown, it, isLooking) : undefined),
+      );
+    const openTest = (test: string) => {
+      this.opening = test;
+      this.attempt(() => this.draw());
+      this.host.openTest?.(test);
+    };
+    this.surface.draw(html`${scoreBoard(report)}${greeting(report)}
+      ${other && printedList(other, `Printed in the test ${other.test}`, (event) => this.goTo(event))}
+      ${listOf(topics)}
+      ${isUntouched(report) ? nothing : scoreNotes(report, around)}
+      ${demonstrations.length === 0 ? nothing : html`<h2>${DEMONSTRATIONS}</h2>${listOf(demonstrations)}`}
+      ${diagnosticList(shown, chosen === undefined, around)}
+      ${experimentTables(report)}${ruleList(report)}${testList(report, this.host.openTest && openTest)}
+      <p class="opening" role="status">${this.opening === undefined ? nothing : `Running ${this.opening} …`}</p>`);
+    if (run?.events.length) this.runView.show(run, around);
+    else this.runView.clear(isLooking ? LOOKING : whyNoRun(report, chosen, this.host));
+  }
+
+  /** Asks the host for a failure's run, once. Returns whether it is being looked for. */
+  private lookFor(report: GradeReport, topic: Topic | undefined): boolean {
+    if (topic?.kind !== 'failure' || !lacksRun(report, topic.failure) || !this.host.showFailure) return false;
+    if (this.request?.id !== topic.id) {
+      this.request = { id: topic.id, isAnswered: false };
+      // Later, because the host may answer at once, in the middle of this drawing.
+      queueMicrotask(() => this.host.showFailure?.(String(topic.id)));
+    }
+    return !this.request.isAnswered;
+  }
+
+  /** Default: the event that is chosen already. */
+  private goTo(event?: number): void {
+    this.host.revealRun();
+    this.runView.goTo(event);
+  }
+
+  private itemOf({ id, standing, title, text, topic }: Item, body: unknown) {
+    const isChosen = body !== undefined;
+    // The body of a failure starts by saying the same.
+    const isRepeated = isChosen && topic !== undefined && topic.kind !== 'next-step';
+    return html`<section class="item ${toneOf(standing)} ${isChosen ? 'chosen' : ''}">
+      <h3><button type="button" aria-expanded=${isChosen} @click=${() => this.choose(id)}>
+        ${markOf(standing)}<b>${title}</b><small>${topic?.part && `Part ${topic.part.id}`}</small>
+        ${isRepeated ? nothing : html`<span class="gist">${prose(text)}</span>`}
+      </button></h3>
+      ${isChosen ? html`<div class="body">${body}</div>` : nothing}
+    </section>`;
+  }
+
+  private bodyOf(shown: ShownReport, { id, run, topic, entries }: Item, isLooking: boolean) {
+    const around = this.surroundings();
+    const goTo = (event: number) => this.goTo(event);
+    const hints = (topic && this.host.hintsFor?.(topic)) ?? [];
+    const seen = Math.min(hints.length, this.hintsSeen.get(id) ?? 0);
+    const hint = () => {
+      this.hintsSeen.set(id, seen + 1);
+      this.attempt(() => this.draw());
+    };
+    const hintCards = hints
+      .slice(0, seen)
+      .map((text, i) => html`<p class="card warning"><b>Hint ${i + 1} of ${hints.length}.</b> ${prose(text)}</p>`);
+    const hintButton = html`<button type="button" aria-disabled=${seen === hints.length} @click=${hint}>
+      ${seen === 0 ? 'Show a hint' : seen < hints.length ? 'Show the next hint' : 'No more hints'}
+    </button>`;
+    const runButton = html`<button type="button" class="primary" @click=${() => this.goTo()}>
+      Step through the run
+    </button>`;
+    const actions = html`<div class="hints" aria-live="polite">${hintCards}</div>
+      <div class="actions">
+        ${run?.events.length ? runButton : nothing}${hints.length > 0 ? hintButton : nothing}
+        ${isLooking ? html`<span class="quiet" role="status">${LOOKING}</span>` : nothing}
+      </div>`;
+    if (topic !== undefined) return topicDetails(shown, topic, actions, goTo, around);
+    return entries ? explanation(entries, run, actions, goTo, around) : nothing;
+  }
+}
+
+const LOOKING = 'Looking for a short run …';
+
+/** Whether asking for the failure by name would show more. A run that another failure shows already is left out too. */
+function lacksRun({ tests }: GradeReport, { test, counterexample }: Failure): boolean {
+  if (counterexample === null) return true;
+  const kind = tests.find(({ id }) => id === test)?.kind;
+  return counterexample.events.length === 0 && kind !== 'property-test' && kind !== 'statistical-test';
+}
+
+const openedTest = ({ run }: GradeReport): string | undefined => (run?.isNamed ? run.test : undefined);
+
+/**
+ * The failures that an unfinished part is expected to have are left out, unless one is `wanted`. A skeleton has only
+ * its first step.
+ */
+function itemsOf(report: GradeReport, wanted: string | undefined): Item[] {
+  const isListed = (it: Topic) => !isUntouched(report) && (it.kind !== 'failure' || !isExpected(report, it.failure));
+  const items: Item[] = topicsOf(report)
+    .filter((it, place) => place === 0 || it.id === wanted || isListed(it))
+    .map((topic) => ({ ...summaryOf(report, topic), id: topic.id, topic, run: runOfTopic(report, topic) }));
+  const { run } = report;
+  if (run?.isNamed) {
+    const text = report.tests.find(({ id }) => id === run.test)?.title ?? '';
+    const title = `Test ${run.test} · seed ${run.seed}`;
+    items.unshift({ id: OPENED, standing: 'remark', title, text, run, entries: openedEntries(run) });
+  }
+  for (const { id, title, demonstration } of report.tests) {
+    if (demonstration === undefined) continue;
+    const item = { id: `test ${id}`, standing: 'remark', title: id } as const;
+    if (demonstration === null) items.push({ ...item, text: `${title}. ${NOT_SHOWN}`, run: undefined });
+    else items.push({ ...item, text: title, run: demonstration, entries: demonstrationEntries(demonstration) });
+  }
+  return items;
+}
+
+function greeting(report: GradeReport) {
+  if (isUntouched(report))
+    return html`<p class="card"><b>Welcome!</b> You have not written anything yet, so nothing is wrong.
+      Read the lesson, and write the first step.</p>`;
+  if (!isDone(report)) return nothing;
+  const isComplete = report.points === report.of && report.asked.test === null && report.asked.part === null;
+  return html`<p class="card won"><b>No test failed.</b> ${isComplete ? 'Well done!' : nothing}</p>`;
+}
+
+/** Every warning and type error. A topic has only the most relevant ones. */
+function diagnosticList({ report, typeErrors = [] }: ShownReport, isOpen: boolean, around: Surroundings) {
+  const entries = [
+    ...(report.warnings ?? []).flatMap((it) => entry.source('Warning', it, it.message)),
+    ...typeErrors.flatMap((it) => entry.source('Type error', it, it.text)),
+  ];
+  if (entries.length === 0) return nothing;
+  return html`<details class="section" ?open=${isOpen}>
+    <summary>${WARNINGS} <small>${plural(entries.length, 'place')}</small></summary>${entryList(entries, around)}
+  </details>`;
+}
+
+function whyNoRun(report: GradeReport, chosen: Item | undefined, host: ReportHost): string {
+  const topic = chosen?.topic;
+  const offer = host.openTest ? ' To see a run of any test, choose it under Tests in the results.' : '';
+  if (topic?.kind === 'problems') return 'There is no run, because the program cannot run yet.';
+  if (chosen?.run?.call) return 'This test calls a function and starts no nodes, so there is no run to draw.';
+  if (isUntouched(report)) return 'There is no run yet. Write the first step, and its run will appear here.';
+  if (chosen === undefined || isDone(report)) return `No test failed, so there is no counterexample.${offer}`;
+  if (topic?.kind !== 'failure') return `There is no run for “${chosen.title}”.${offer}`;
+  if (host.showFailure === undefined && lacksRun(report, topic.failure))
+    return `This page has no run for ${topic.id}. The results give the command that shows it.`;
+  return `No single run shows the failure ${topic.id}.${offer}`;
+}

@@ -1,0 +1,242 @@
+/** The Results pane and the Run pane in Chromium: in a self-contained file, and in a page whose host can act. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { build } from 'esbuild';
+import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { barriers } from '#dev/axe';
+import { launchChromium } from '#dev/chromium';
+import { longRun } from '#dev/long-run';
+import { halfWay, skeleton } from '#dev/sample-endings';
+import { sampleReport } from '#dev/sample-reports';
+import type { Counterexample, GradeReport, OpenedRun } from '../../grading/judge/report.ts';
+import { renderHtml, renderOpenedRunPage } from './html.ts';
+import type { ShownReport } from './report-host.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'lockstep-report-'));
+let browser: Browser;
+
+beforeAll(async () => {
+  browser = await launchChromium();
+});
+afterAll(async () => {
+  await browser?.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+/** The test fails if a script throws, or if the page asks for any other file. */
+async function visit(html: string, options: BrowserContextOptions = {}): Promise<Page> {
+  const file = join(folder, 'page.html');
+  writeFileSync(file, html);
+  const context = await browser.newContext({ offline: true, viewport: { width: 1366, height: 700 }, ...options });
+  context.setDefaultTimeout(0); // the test's own timeout is enough
+  const page = await context.newPage();
+  const errors: string[] = [];
+  page.on('request', (request) => request.isNavigationRequest() || errors.push(request.url()));
+  page.on('pageerror', ({ message }) => errors.push(message));
+  onTestFinished(async () => {
+    await context.close();
+    expect(errors).toEqual([]);
+  });
+  await page.goto(pathToFileURL(file).href);
+  return page;
+}
+
+/** `view` is a `ReportView` whose host can do everything, and lists in `calls` what it was asked to do. */
+const hostScript = `
+  import { ReportView } from './report-view.browser.ts';
+  window.calls = [];
+  const actions = ['revealRun', 'showFailure', 'openTest', 'openSource', 'continueFrom'];
+  const host = Object.fromEntries(actions.map((name) => [name, (...args) => calls.push([name, ...args])]));
+  host.hrefOf = (path) => 'https://course.invalid/' + path;
+  host.hintsFor = () => ['First hint.', 'Second hint.'];
+  window.view = new ReportView(document.getElementById('results'), document.getElementById('pane-run'), host);`;
+
+/** It has no content security policy, so only the view itself keeps a report from running a script. */
+async function visitHost(): Promise<Page> {
+  const stdin = { contents: hostScript, resolveDir: import.meta.dirname };
+  const { outputFiles } = await build({ stdin, bundle: true, write: false });
+  const frame = await renderHtml(sampleReport({}));
+  const page = await visit(frame, { bypassCSP: true });
+  await page.evaluate(outputFiles[0]?.text ?? '');
+  return page;
+}
+
+const show = (page: Page, shown: ShownReport) => page.evaluate(`view.show(${JSON.stringify(shown)})`);
+const callsIn = (page: Page) => page.evaluate('calls.splice(0)');
+const chosenEvent = (page: Page) => page.locator('.run-view .event h2').textContent();
+const chosenItem = (page: Page) => page.locator('.item.chosen h3 b').textContent();
+
+const source = `export default class Lock {
+  onRequest() {
+    this.grant();
+  }
+  grant() {
+    console.log('granting');
+  }
+}`;
+const files = { 'lock.ts': source };
+
+/** `halfWay`, in which the nodes are the student's, and the last handler prints and changes a field. */
+function tracedReport(): GradeReport {
+  const report = structuredClone(sampleReport(halfWay));
+  const run = report.failures[0]?.counterexample as Counterexample; // the sample has one
+  const details = {
+    notes: [{ text: 'granting', at: { file: 'lock.ts', line: 6 }, after: 0 }],
+    changes: [{ path: ['holds'], value: 'true', text: 'holds false → true' }],
+  };
+  run.events = run.events.map((it) => ({ ...it, ...(it.n < 2 && { file: 'lock.ts' }), ...(it.n === 5 && details) }));
+  return report;
+}
+
+test('a report is one file, opens at the contradiction, and works by keyboard', async () => {
+  const page = await visit(await renderHtml(tracedReport(), { program: { files: new Map(Object.entries(files)) } }));
+  expect(await page.locator('.report-view').textContent()).toMatch(/p2 was granted.*granting.*npx lockstep grade/s);
+  expect(await chosenEvent(page)).toContain('#5 ');
+  expect(await page.locator('.account').textContent()).toMatch(/holds false → true.*prints granting.*Fields of p2/s);
+  expect(await page.locator('.handler h3 > :first-child').allTextContents()).toEqual(['onRequest', 'grant']);
+  expect(await page.locator('.handler .marked').getAttribute('data-line')).toBe('6');
+  await page.locator('.fact').first().press('Enter');
+  expect(await chosenEvent(page)).toContain('#4 ');
+  await page.keyboard.press('ArrowUp');
+  expect(await chosenEvent(page)).toContain('#3 ');
+  await page.getByRole('searchbox').fill('granting');
+  expect([await chosenEvent(page), await page.locator('svg.rows .dot').count()]).toEqual([
+    expect.stringContaining('#5 '),
+    1,
+  ]);
+  await page.locator('.fact').first().click();
+  expect([await chosenEvent(page), await page.getByRole('searchbox').inputValue()]).toEqual([
+    expect.stringContaining('#4 '),
+    '',
+  ]);
+  for (const summary of await page.locator('.section > summary').all()) await summary.click();
+  expect(await barriers(page)).toEqual([]);
+
+  await page.setViewportSize({ width: 390, height: 800 });
+  await page.getByRole('tab', { name: 'Run' }).click();
+  const drawnWidth = async () => Number(await page.locator('svg.rows').getAttribute('width'));
+  await expect.poll(drawnWidth, { timeout: 60_000 }).toBeLessThan(390);
+  expect(await page.locator('#pane-run').evaluate((it) => it.scrollWidth - it.clientWidth)).toBe(0);
+});
+
+test('without scripts, a report is the text of a terminal', async () => {
+  const page = await visit(await renderHtml(sampleReport(halfWay)), { javaScriptEnabled: false });
+  expect(await page.locator('pre.text-report').innerText()).toContain('p2 was granted while p1 still held');
+});
+
+test("a report has the experiments' tables, and draws what a scenario demonstrates", async () => {
+  const report = structuredClone(sampleReport({}));
+  const table = { title: 'Times', caption: 'In ms.', rows: [['', 'ours'], ['Sentinel'], ['failover', '12']] };
+  Object.assign(report.tests[0] ?? {}, { table, demonstration: tracedReport().failures[0]?.counterexample });
+  const page = await visit(await renderHtml(report));
+  expect(await page.locator('.run-view').textContent()).toContain('No test failed');
+  await page.getByText('Times').click();
+  expect(await page.getByRole('table', { name: 'In ms.' }).innerText()).toMatch(/failover\s+12/);
+  await page.locator('.item h3 button').click();
+  expect(await chosenEvent(page)).toContain('#5 ');
+});
+
+test('of 10,000 events, only those in view are drawn', async () => {
+  const { nodes, events } = longRun(10_000);
+  const run = { test: 'long', seed: 1, isNamed: true, ending: 'It ends.', nodes, events, transcript: null };
+  const page = await visit(await renderOpenedRunPage(run as OpenedRun, { title: 'Long' }));
+  await page.getByRole('slider').press('End');
+  await page.locator('svg').getByText('seen=9999').waitFor();
+  await page.locator('.scroller').evaluate((it) => it.scrollTo(0, it.scrollHeight / 2));
+  await page.locator('svg').getByText('seen=5005').waitFor();
+  expect(await page.locator('svg .dot').count()).toBeLessThan(100);
+});
+
+test('a host that can act gets requests instead of commands', async () => {
+  const page = await visitHost();
+  await show(page, { report: sampleReport(skeleton) });
+  expect(await page.locator('.report-view').textContent()).toContain('Welcome');
+  expect(await page.locator('.item.is-failed').count()).toBe(0);
+
+  const report = tracedReport();
+  await show(page, { report, files });
+  expect(await page.locator('.report-view').textContent()).not.toMatch(/npx|--full|--verbose|labs\//);
+  await page.getByRole('button', { name: 'Show a hint' }).click();
+  expect(await page.locator('.hints').textContent()).toMatch(/^(?!.*Second).*First hint/s);
+  await page.locator('.handler [data-line="6"]').click();
+  await page.getByRole('button', { name: 'Previous event' }).click();
+  await page.getByRole('button', { name: 'Continue in the playground' }).click();
+  expect(await callsIn(page)).toEqual([
+    ['openSource', { file: 'lock.ts', line: 6 }],
+    ['continueFrom', report.failures[0]?.counterexample?.transcript, 4],
+  ]);
+  await show(page, { report, files, typeErrors: [{ file: 'lock.ts', line: 3, column: 1, text: 'A type error.' }] });
+  expect(await chosenEvent(page), 'the reader keeps their place').toContain('#4 ');
+
+  // The host is asked for a missing run once, even if it finds none.
+  const [first] = report.failures;
+  const other = { ...first, id: 'other', counterexample: null };
+  const both = { ...report, failures: [first, other] } as GradeReport;
+  await show(page, { report: both });
+  await page.getByRole('button', { name: /other/ }).click();
+  expect(await page.locator('.run-view').textContent()).toContain('Looking for a short run');
+  await show(page, { report: both });
+  expect([await chosenItem(page), await callsIn(page)]).toEqual(['other', [['showFailure', 'other']]]);
+  expect(await page.locator('.run-view').textContent()).toContain('No single run');
+  await show(page, { report });
+  expect(await chosenItem(page)).toBe(first?.id);
+
+  await page.getByText('Tests').last().click();
+  await page.getByRole('button', { name: 'Show a run of clock-storm' }).click();
+  const { nodes, events } = longRun(5);
+  const run = { test: 'clock-storm', seed: 1, isNamed: true, ending: 'It ends.', nodes, events, transcript: null };
+  await show(page, { report: { ...report, run: run as OpenedRun } });
+  expect(await callsIn(page)).toEqual([['openTest', 'clock-storm'], ['revealRun']]);
+  expect([await chosenItem(page), await chosenEvent(page)]).toEqual([
+    'Test clock-storm · seed 1',
+    expect.stringContaining('p1 starts'),
+  ]);
+});
+
+test('a forged report adds no element, and at worst gets an error card', async () => {
+  const page = await visitHost();
+  const outcomes = await page.evaluate(
+    ([report, sources]) => {
+      const { view } = window as unknown as { view: { show(shown: unknown): void } };
+      const markup = '"><img class="forged" src="x" onerror="window.isHacked = true"></svg>';
+      const template = { _$litType$: 1, strings: Object.assign([markup], { raw: [markup] }), values: [] };
+      const shape = { tag: 'image', attributes: [['class', 'forged']], children: [] };
+      // These fields select what is drawn, so forging them would hide the others.
+      const selecting = ['kind', 'verdict', 'id', 'part', 'test'];
+      const forge = (value: unknown, replace: (leaf: unknown) => unknown): unknown => {
+        if (Array.isArray(value)) return value.map((it) => forge(it, replace));
+        if (typeof value !== 'object' || value === null) return replace(value);
+        const entries = Object.entries(value).map(([key, it]) => [
+          key,
+          selecting.includes(key) ? it : forge(it, replace),
+        ]);
+        return Object.fromEntries(entries);
+      };
+      const forgeries = [
+        ...[markup, template, shape].flatMap((fake) =>
+          ['string', 'number'].map((type) => forge(report, (leaf) => (typeof leaf === type ? fake : leaf))),
+        ),
+        { ...(report as object), failures: null },
+        report,
+      ];
+      return forgeries.map((forged) => {
+        view.show({ report: forged, files: sources });
+        return {
+          isInjected: document.querySelector('.forged, [onerror]') !== null,
+          isDrawn: document.querySelector('svg.rows text') !== null,
+          hasCard: document.querySelector('[role=alert]') !== null,
+        };
+      });
+    },
+    [tracedReport(), files] as unknown[],
+  );
+  expect(outcomes.filter(({ isInjected, isDrawn, hasCard }) => isInjected || !(isDrawn || hasCard))).toEqual([]);
+  expect([outcomes[0]?.isDrawn, outcomes.at(-2)?.hasCard, outcomes.at(-1)]).toEqual([
+    true,
+    true,
+    { isInjected: false, isDrawn: true, hasCard: false },
+  ]);
+});

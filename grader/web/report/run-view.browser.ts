@@ -1,0 +1,256 @@
+/** The Run pane: filters, the space-time diagram, and the details of the chosen event. */
+import { html, nothing } from 'lit-html';
+import { live } from 'lit-html/directives/live.js';
+import type { TraceEvent } from '../../engine/trace/events.ts';
+import { EventFilter, type Filter, type Run, type Scope } from '../../views/reports/event-filter.ts';
+import { count, plural } from '../../views/reports/style.ts';
+import { spaceTimeOf } from '../../views/viewer/space-time.ts';
+import { DiagramView } from '../page/diagram.browser.ts';
+import { arrowSteps, legendOf } from '../page/stepper.browser.ts';
+import { eventAccount, fieldsAfter, handlerSource, marksOf, stateAfter } from './event-details.browser.ts';
+import { Surface, type Surroundings } from './words.browser.ts';
+
+const scopeWords: Record<Scope, readonly [name: string, meaning: string]> = {
+  key: ['Key events', 'The events that explain the failure, and the faults'],
+  busy: ['Hide idle', 'Hides heartbeats and other routine events that change nothing'],
+  all: ['All', 'Every event of the run'],
+};
+
+/** As in `report.css`, in pixels: the margins of the diagram, and its width in a narrow pane. */
+const MARGINS = 12;
+const NARROW = 550;
+
+/** A run, and where the reader is in it. */
+interface Reading {
+  readonly run: Run;
+  readonly filters: EventFilter;
+  filter: Filter;
+  /** The events that pass the filter, one for each row of the diagram. */
+  events: readonly TraceEvent[];
+  row: number;
+  diagram?: DiagramView;
+}
+
+export class RunView {
+  private readonly surface: Surface;
+  private readonly sizes = new ResizeObserver(() => this.attempt(() => this.fit()));
+  /** The branches of the tree of fields that the reader has opened. */
+  private readonly expanded = new Set<string>();
+  private around: Surroundings;
+  private reading: Reading | undefined;
+  /** The line of the handler to scroll to. */
+  private line: number | undefined;
+
+  constructor(pane: HTMLElement, around: Surroundings) {
+    this.surface = new Surface(pane, 'run-view');
+    this.around = around;
+    this.sizes.observe(pane);
+  }
+
+  /** `why`: the reason that there is no run. */
+  clear(why: string): void {
+    this.reading = undefined;
+    this.attempt(() => this.surface.draw(html`<p class="empty">${why}</p>`));
+  }
+
+  /** The run must have events. If it is the same as before, the reader keeps their place. */
+  show(run: Run, around: Surroundings): void {
+    this.around = around;
+    this.attempt(() => {
+      if (this.reading && isSame(this.reading.run, run)) return this.draw(this.reading);
+      const filters = new EventFilter(run);
+      this.reading = { run, filters, filter: filters.initial, events: [], row: 0 };
+      // A wait is marked where it began, and what went wrong comes after that.
+      const isWait = 'wait' in run && run.wait !== undefined;
+      const start = isWait ? marksOf(run)[0] : marksOf(run).at(-1);
+      this.refilter(this.reading, {}, start ?? ('ending' in run ? firstPrinted(run) : Number.POSITIVE_INFINITY));
+    });
+  }
+
+  /** Goes to an event, and widens the filter if that hides it. The arrow keys then step on from there. */
+  goTo(event?: number): void {
+    const { reading } = this;
+    if (reading === undefined) return;
+    this.attempt(() => {
+      this.part('.scroller').focus({ preventScroll: true });
+      if (event === undefined) return;
+      // The pane may have appeared just now, before the observer has noticed.
+      this.fit();
+      const has = (events: readonly TraceEvent[]) => events.some(({ n }) => n === event);
+      if (has(reading.events)) return this.go(reading, nearest(reading.events, event));
+      const [scope = 'all'] = [...reading.filters.scopes].find(([, events]) => has(events)) ?? [];
+      this.refilter(reading, { scope, node: '', text: '' }, event);
+    });
+  }
+
+  private attempt(work: () => void): void {
+    if (!this.surface.attempt(work)) this.reading = undefined;
+  }
+
+  private part<T extends Element = HTMLElement>(selector: string): T {
+    return this.surface.element.querySelector(selector) as T; // `draw` has made it
+  }
+
+  /** `event`: the number of the event to choose, or to get close to. */
+  private refilter(reading: Reading, change: Partial<Filter>, event = reading.events[reading.row]?.n ?? 0): void {
+    const { run } = reading;
+    reading.filter = { ...reading.filter, ...change };
+    reading.events = reading.filters.apply(reading.filter);
+    const shown = reading.events.length < run.events.length ? new Set(reading.events.map(({ n }) => n)) : undefined;
+    const spaceTime = spaceTimeOf({ nodes: run.nodes, events: run.events, marks: marksOf(run), shown });
+    // The diagram needs its element, and the details need the diagram's rows.
+    delete reading.diagram;
+    if (!this.surface.element.querySelector('.scroller')) this.draw(reading);
+    reading.diagram = new DiagramView(spaceTime, this.part<SVGSVGElement>('svg.rows'), this.room());
+    reading.diagram.drawNames(this.part<SVGSVGElement>('svg.names'));
+    this.go(reading, nearest(reading.events, event));
+  }
+
+  private go(reading: Reading, row: number): void {
+    reading.row = Math.max(0, Math.min(reading.events.length - 1, row));
+    this.draw(reading);
+    this.reveal(reading);
+    reading.diagram?.choose(reading.row);
+  }
+
+  /** A hidden pane has no width. It is fitted when it appears. */
+  private room(): number {
+    const { clientWidth } = this.part('.scroller');
+    return clientWidth === 0 ? Number.POSITIVE_INFINITY : clientWidth - MARGINS;
+  }
+
+  /** The room for a picture. As in `report.css`, a handler takes half of a pane that is not narrow. */
+  private accountWidth(hasHandler: boolean): number {
+    const room = this.room();
+    return (hasHandler && room >= NARROW ? room / 2 : room) - 2 * MARGINS;
+  }
+
+  private fit(): void {
+    const { reading } = this;
+    if (reading?.diagram === undefined || this.surface.element.offsetWidth === 0) return;
+    this.draw(reading);
+    reading.diagram.fit(this.room());
+    reading.diagram.drawNames(this.part<SVGSVGElement>('svg.names'));
+    this.reveal(reading);
+    reading.diagram.draw();
+  }
+
+  /** Scrolls to the chosen row, and to the line of the handler that matters. */
+  private reveal({ diagram, row, events }: Reading): void {
+    if (diagram === undefined || events.length === 0) return;
+    const scroller = this.part('.scroller');
+    const top = this.part('svg.names').getBoundingClientRect().bottom;
+    const { bottom } = scroller.getBoundingClientRect();
+    const above = diagram.topOf(Math.max(0, row - 1)) - top;
+    const below = diagram.topOf(Math.min(events.length, row + 2)) + 8 - bottom;
+    scroller.scrollTop += above < 0 ? above : Math.max(0, below);
+
+    this.part('.account').scrollTop = 0;
+    const code = this.surface.element.querySelector('.handler');
+    if (code === null) return;
+    code.scrollTop = 0;
+    const line = code.querySelector('.line.marked') ?? code.querySelector(`[data-line="${Number(this.line)}"]`);
+    const offset = (line?.getBoundingClientRect().top ?? 0) - code.getBoundingClientRect().top;
+    // The first line of a method goes right below its heading, and any other line has a few more above it.
+    const lead = line?.previousElementSibling ? code.clientHeight / 3 : (code.querySelector('h3')?.offsetHeight ?? 0);
+    if (line !== null && offset > code.clientHeight / 2) code.scrollTop = offset - lead;
+  }
+
+  private draw(reading: Reading): void {
+    const { diagram, events } = reading;
+    const onKey = (event: KeyboardEvent) => {
+      const step = arrowSteps[event.key];
+      if (step === undefined || event.altKey) return;
+      event.preventDefault();
+      event.stopPropagation(); // the playground has a use for the arrow keys too
+      this.attempt(() => this.go(reading, reading.row + step));
+    };
+    const onClick = ({ clientY }: MouseEvent) => this.attempt(() => this.go(reading, diagram?.rowAt(clientY) ?? 0));
+    this.surface.draw(html`${this.filterBar(reading)}
+      <div class="scroller" tabindex="0" role="group" aria-label="Diagram. The arrow keys choose an event."
+        @keydown=${onKey} @scroll=${() => this.attempt(() => reading.diagram?.draw())}>
+        <svg class="space-time names" aria-hidden="true"></svg>
+        <svg class="space-time rows" role="img" aria-label="Space-time diagram of ${events.length} events"
+          @click=${onClick}></svg>
+      </div>
+      ${events.length === 0 ? this.noMatch(reading) : this.details(reading, onKey)}`);
+  }
+
+  private filterBar(reading: Reading) {
+    const { run, filters, filter } = reading;
+    const change = (to: Partial<Filter>) => this.attempt(() => this.refilter(reading, to));
+    const typed = ({ target }: Event) => (target as HTMLInputElement).value; // or a select, which has one too
+    const scopes = [...filters.scopes].map(([scope, events]) => {
+      const [name, meaning] = scopeWords[scope];
+      return html`<button type="button" aria-pressed=${scope === filter.scope} title=${meaning}
+        @click=${() => change({ scope })}>${name} <small>${count(events.length)}</small></button>`;
+    });
+    const choice = html`<div class="scopes" role="group" aria-label="Events to show">${scopes}</div>`;
+    const option = (node: string, text: string) =>
+      html`<option value=${node} .selected=${live(node === filter.node)}>${text}</option>`;
+    return html`<div class="filters">
+      ${scopes.length > 1 ? choice : html`<p class="quiet">${plural(run.events.length, 'event')}</p>`}
+      <select aria-label="Node" @change=${(event: Event) => change({ node: typed(event) })}>
+        ${option('', 'All nodes')}${run.nodes.map((node) => option(node, node))}
+      </select>
+      <input type="search" aria-label="Filter the events by text" placeholder="Filter by text"
+        .value=${live(filter.text)} @input=${(event: Event) => change({ text: typed(event) })}>
+    </div>`;
+  }
+
+  private noMatch(reading: Reading) {
+    const matches = reading.filters.apply({ ...reading.filter, scope: 'all' }).length;
+    const widen = () => this.attempt(() => this.refilter(reading, { scope: 'all' }));
+    const offer = html`<button type="button" @click=${widen}>Search all events</button>`;
+    return html`<p class="empty" role="status">None of these events matches. ${matches > 0 ? offer : nothing}</p>`;
+  }
+
+  private details(reading: Reading, onKey: (event: KeyboardEvent) => void) {
+    const { run, diagram, events, row } = reading;
+    const event = events[row];
+    if (diagram === undefined || event === undefined) return nothing;
+    const { around } = this;
+    const go = (to: number) => this.attempt(() => this.go(reading, to));
+    const handler = handlerSource(run, event, around);
+    this.line = handler?.line;
+    const { transcript } = run;
+    const play = () =>
+      around.host.continueFrom?.(
+        { name: String(transcript?.name), base64: String(transcript?.base64) },
+        Number(event.n),
+      );
+    const canPlay = around.host.continueFrom !== undefined && Boolean(transcript?.base64);
+    return html`<div class="steps" @keydown=${onKey}>
+        <button type="button" aria-label="Previous event" aria-disabled=${row === 0}
+          @click=${() => go(row - 1)}>←</button>
+        <input type="range" min="0" max=${events.length - 1} .value=${live(String(row))} aria-label="Event"
+          aria-valuetext="${row + 1} of ${events.length}"
+          @input=${({ target }: Event) => go(Number((target as HTMLInputElement).value))}>
+        <button type="button" aria-label="Next event" aria-disabled=${row === events.length - 1}
+          @click=${() => go(row + 1)}>→</button>
+        ${legendOf(diagram.run)}
+        ${canPlay ? html`<button type="button" @click=${play}>Continue in the playground</button>` : nothing}
+      </div>
+      <div class="details">
+        <section class="account" tabindex="0" aria-label="The chosen event">
+          ${eventAccount(run, event, diagram.run.rows[row]?.ms ?? '', around)}
+          <div class="states">
+            <div>${stateAfter(run, event, diagram.run, row, this.accountWidth(handler !== undefined))}</div>
+            <div>${fieldsAfter(run, event, this.expanded)}</div>
+          </div>
+        </section>
+        ${handler && html`<section class="handler" tabindex="0" aria-label="Handler">${handler.content}</section>`}
+      </div>`;
+  }
+}
+
+const isSame = (a: Run, b: Run): boolean => a === b || JSON.stringify(a) === JSON.stringify(b);
+
+/** A run that does not fail starts at its first printed line, which is usually why it was opened. */
+const firstPrinted = ({ events }: Run): number => events.find((it) => it.kind === 'handler' && it.notes)?.n ?? 0;
+
+/** The place of the first event that has at least this number, or else of the last. */
+function nearest(events: readonly TraceEvent[], event: number): number {
+  const place = events.findIndex(({ n }) => n >= event);
+  return place < 0 ? events.length - 1 : place;
+}

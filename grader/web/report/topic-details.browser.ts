@@ -1,0 +1,80 @@
+/** The body of the chosen item in the Results pane: a topic, an opened run or a demonstration. */
+import { html, nothing } from 'lit-html';
+import type { Failure } from '../../grading/judge/report.ts';
+import type { Problem } from '../../grading/loader/program.ts';
+import { failureCommand, quoted, transcriptPath } from '../../views/reports/commands.ts';
+import { failedTestOf, rerunCommand } from '../../views/reports/counterexample.ts';
+import { type Entry, entry } from '../../views/reports/entries.ts';
+import type { Run } from '../../views/reports/event-filter.ts';
+import { runOfTopic } from '../../views/reports/opened-run.ts';
+import { inSourceOrder } from '../../views/reports/problems.ts';
+import { plainPage, plural, styleOf } from '../../views/reports/style.ts';
+import { type TopicEntries, topicEntries } from '../../views/reports/topic-entries.ts';
+import type { Topic } from '../../views/reports/topics.ts';
+import { listing } from './listing.browser.ts';
+import type { ShownReport } from './report-host.ts';
+import { drawingOf, factList, type GoTo, printedList, waitSummary } from './run-summary.browser.ts';
+import { clickable, entryList, placeLink, prose, type Surroundings } from './words.browser.ts';
+
+/** Later problems are often caused by the first ones. */
+const PROBLEMS_MAX = 10;
+
+/** `actions`: the buttons, which go between the advice and the small print. */
+export function topicDetails(shown: ShownReport, topic: Topic, actions: unknown, goTo: GoTo, around: Surroundings) {
+  const { report } = shown;
+  if (topic.kind === 'problems') return problemList(report.problems, around);
+  const entries = topicEntries(report, topic, shown, styleOf(plainPage), 'JavaScript');
+  const commands = topic.kind === 'failure' ? commandEntries(shown, topic.failure) : [];
+  const all = { ...entries, about: [...entries.about, ...commands] };
+  // A failure without a run may still have a drawing.
+  const run =
+    runOfTopic(report, topic) ?? (topic.kind === 'failure' ? topic.failure.counterexample : null) ?? undefined;
+  // A step's check that stops at a todo contradicts nothing.
+  const hasFacts = topic.kind === 'failure';
+  return explanation(all, run, actions, goTo, around, hasFacts);
+}
+
+export function explanation(
+  { typeError, claim, advice, about }: TopicEntries,
+  run: Run | undefined,
+  actions: unknown,
+  goTo: GoTo,
+  around: Surroundings,
+  hasFacts = true,
+) {
+  const failed = run && 'facts' in run ? run : undefined;
+  const first = html`<div class="card failed"><b>Fix this type error first</b>${entryList(typeError, around)}</div>`;
+  return html`${typeError.length === 0 ? nothing : first}
+    ${entryList(claim, around, typeError.length === 0)}
+    ${failed && hasFacts ? factList(failed, goTo) : nothing}
+    ${failed && drawingOf(failed)}
+    ${run && printedList(run, 'Printed', goTo)}
+    ${entryList(advice, around)}
+    ${failed && waitSummary(failed, goTo, around)}
+    ${actions}
+    <div class="small-print">${entryList(about, around)}</div>`;
+}
+
+function commandEntries({ report, runsFolder }: ShownReport, failure: Failure): Entry[] {
+  const test = failedTestOf(report, failure);
+  const transcript = runsFolder === undefined ? undefined : test?.counterexample.transcript;
+  const replay = transcript && `npx lockstep replay ${quoted(transcriptPath(transcript.name, runsFolder))}`;
+  if (!test?.counterexample.events.length)
+    return entry.command('To see it', replay ? `${replay} --open` : failureCommand(report, failure));
+  return [...(replay ? entry.command('Replay', replay) : []), ...entry.command('Rerun', rerunCommand(report, test))];
+}
+
+function problemList(problems: readonly Problem[], around: Surroundings) {
+  const items = inSourceOrder(problems)
+    .slice(0, PROBLEMS_MAX)
+    .map((it) => {
+      const code = listing(it.source.trim(), { firstLine: it.line });
+      return html`<div class="problem">
+        <div>${placeLink(it, around)}<p class="verdict is-failed">${prose(it.text)}</p></div>
+        ${it.source === '' ? nothing : clickable(code, it.file, around)}
+        <p><b>Fix:</b> ${prose(it.fix)}</p>
+      </div>`;
+    });
+  const more = problems.length - PROBLEMS_MAX;
+  return html`${items}${more > 0 ? html`<p>Fix these first. They hide ${plural(more, 'more problem')}.</p>` : nothing}`;
+}

@@ -1,0 +1,144 @@
+/** The small pieces that a report's page is made of: sentences, links, entries and marks. */
+import { html, nothing, render, type TemplateResult } from 'lit-html';
+import { sentenceMax } from '../../views/reports/counterexample.ts';
+import { type Entry, type Place, placeText } from '../../views/reports/entries.ts';
+import { clip, countRepeats } from '../../views/reports/layout.ts';
+import { plainPage, type Standing, styleOf, verdictWords } from '../../views/reports/style.ts';
+import { excerptListing } from './listing.browser.ts';
+import type { ReportHost, ShownReport } from './report-host.ts';
+
+/** What a template needs to link to the program and to the course. */
+export interface Surroundings {
+  readonly host: ReportHost;
+  readonly files: ShownReport['files'];
+  /** The prefix for the program's files; '' for none. */
+  readonly folder: string;
+}
+
+export const showsCommands = ({ host }: Surroundings): boolean => host.showFailure === undefined;
+
+/** A sentence, in which `backticks` mark code. */
+export function prose(text: string): (TemplateResult | string)[] {
+  const pieces = clip(countRepeats(text), sentenceMax, '…').split(/`([^`]+)`/);
+  return pieces.map((piece, i) => (i % 2 === 0 ? piece : html`<code>${piece}</code>`));
+}
+
+/** The CSS class that gives a standing its colour. */
+export function toneOf(standing: Standing): string {
+  if (standing === 'passed') return 'is-passed';
+  if (standing === 'todo' || standing === 'remark') return 'is-todo';
+  if (standing === 'not-established') return 'is-open';
+  return standing === 'not-yet' ? 'is-waiting' : 'is-failed';
+}
+
+export const markOf = (standing: Standing) =>
+  html`<span class="standing ${toneOf(standing)}" role="img" aria-label=${verdictWords[standing]}
+    title=${verdictWords[standing]}>${styleOf(plainPage).mark(standing)}</span>`;
+
+export const sourceOf = (file: string, { files = {} }: Surroundings): string | undefined =>
+  Object.hasOwn(files, file) ? files[file] : undefined;
+
+export function placeLink(place: Place, { host, folder }: Surroundings) {
+  if (host.openSource === undefined) return html`<code>${placeText(place, folder)}</code>`;
+  const open = () => openSource(host, place.file, place.line);
+  const text = placeText({ file: place.file, line: place.line ?? 0 }, '');
+  return html`<button type="button" class="link" @click=${open}><code>${text}</code></button>`;
+}
+
+/** A forged report may have anything in place of a file or a line. */
+const openSource = (host: ReportHost, file: string, line: number | undefined) =>
+  host.openSource?.({ file: String(file), line: Math.max(1, Math.trunc(Number(line)) || 1) });
+
+/** Makes a click on a line of a listing open it. The keyboard has the `placeLink` that goes with it. */
+export function clickable(code: TemplateResult, file: string, { host }: Surroundings) {
+  if (host.openSource === undefined) return code;
+  const open = ({ target }: Event) => {
+    const line = target instanceof Element ? target.closest('[data-line]')?.getAttribute('data-line') : undefined;
+    if (line && getSelection()?.isCollapsed !== false) openSource(host, file, Number(line));
+  };
+  return html`<div class="clickable" @click=${open}>${code}</div>`;
+}
+
+function documentLink(path: string, { host }: Surroundings) {
+  const isInCourse = /^(labs|lectures)(\/\w[\w.-]*)+(#[^\s/]*)?$/.test(path);
+  const href = isInCourse ? host.hrefOf?.(path) : undefined;
+  if (href === undefined) return html`<code>${path}</code>`;
+  const [file = '', section] = path.split('#');
+  const name = file.startsWith('lectures/')
+    ? 'Lecture notes'
+    : file.endsWith('/spec.md')
+      ? 'Specification'
+      : 'Open the lesson';
+  const target = href.startsWith('#') ? nothing : '_blank';
+  return html`<a href=${href} target=${target} rel="noopener">${name}${section && `: ${section}`}</a>`;
+}
+
+/** `hasSource`: a place comes with its line of the program. */
+export function entryList(entries: readonly Entry[], around: Surroundings, hasSource = true) {
+  const items = entries
+    .filter(({ kind }) => kind !== 'command' || showsCommands(around))
+    .map((it) => html`${it.label === '' ? nothing : html`<dt>${it.label}</dt>`}${valueOfEntry(it, around, hasSource)}`);
+  return items.length === 0 ? nothing : html`<dl class="entries">${items}</dl>`;
+}
+
+function valueOfEntry(it: Entry, around: Surroundings, hasSource: boolean) {
+  switch (it.kind) {
+    case 'sentence':
+      return html`<dd class=${it.verdict ? `verdict ${toneOf(it.verdict)}` : nothing}>${prose(it.text)}</dd>`;
+    case 'source': {
+      const { file, line } = it.place;
+      const source = hasSource ? sourceOf(file, around) : undefined;
+      // A todo's line says the same as its text.
+      const code = source && line && it.label !== 'Write' ? excerptListing(source, line, line) : undefined;
+      return html`<dd>${placeLink(it.place, around)}<p>${prose(it.text ?? '')}</p></dd>
+        ${code ? html`<dd class="wide">${clickable(code, file, around)}</dd>` : nothing}`;
+    }
+    case 'document':
+      return html`<dd>${documentLink(it.path, around)}</dd>`;
+    case 'command':
+      return html`<dd><code class="command">${it.text}</code></dd>`;
+    default:
+      return it satisfies never;
+  }
+}
+
+/** An element whose content is drawn from data that may be forged. */
+export class Surface {
+  private readonly parent: HTMLElement;
+  private readonly kind: string;
+  element: HTMLElement;
+
+  /** Replaces the children of `parent` with an element of the CSS class `kind`. */
+  constructor(parent: HTMLElement, kind: string) {
+    this.parent = parent;
+    this.kind = kind;
+    this.element = this.fresh();
+  }
+
+  draw(content: unknown): void {
+    render(content, this.element);
+  }
+
+  /** If `work` throws, an error card takes the place of the content. Returns whether it succeeded. */
+  attempt(work: () => void): boolean {
+    try {
+      work();
+      return true;
+    } catch (error) {
+      // A template that was interrupted cannot be updated.
+      this.element = this.fresh();
+      this.draw(html`<div class="card failed" role="alert">
+        <b>This result cannot be shown.</b> Its data is damaged, or this is a bug in Lockstep.
+        <p><code>${String(error).slice(0, 300)}</code></p>
+      </div>`);
+      return false;
+    }
+  }
+
+  private fresh(): HTMLElement {
+    const element = document.createElement('div');
+    element.className = this.kind;
+    this.parent.replaceChildren(element);
+    return element;
+  }
+}
