@@ -9,10 +9,11 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { contentsOf, type Running, started } from '#dev/commands';
 import { copyCourse } from '#dev/course-copy';
 import { startRedis } from '#dev/redis';
-import { writeFile, writeFiles, writeZip, zipOf } from '../../student/hand-in/files.ts';
+import { writeFile, writeFiles } from '../../student/hand-in/files.ts';
 import { readTree } from '../../student/hand-in/tree.ts';
 import { courseFiles } from '../../teacher/handout/contents.ts';
 import { linkPackages } from '../../teacher/handout/trial.ts';
+import { writeZip, zipOf } from '../../teacher/handout/zip.ts';
 
 const root = copyCourse();
 const running: Running[] = [];

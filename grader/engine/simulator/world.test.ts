@@ -1,8 +1,8 @@
 import { Type } from '@sinclair/typebox';
 import { describe, expect, test } from 'vitest';
 import type { Json, NodeConstructor } from '#contract';
-import { symmetric } from '#course';
 import { anyJson, compileCodec } from '../../grading/codec/codec.ts';
+import { symmetric } from '../../grading/course/symmetric.ts';
 import { Reader, Writer } from '../base/bytes.ts';
 import { describeEvent } from '../trace/describe.ts';
 import { refOf, type TraceEvent } from '../trace/events.ts';

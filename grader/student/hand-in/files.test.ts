@@ -4,7 +4,8 @@ import { expect, test } from 'vitest';
 import { contentsOf } from '#dev/commands';
 import { failingEveryWrite } from '#dev/failing-writes';
 import { courseOf } from '#dev/tiny-course';
-import { remove, Unwritten, writeFile, writeZip } from './files.ts';
+import { writeZip } from '../../teacher/handout/zip.ts';
+import { remove, Unwritten, writeFile } from './files.ts';
 
 const prepare = () => courseOf({ 'a.txt': 'old', 'gone/1': '1', 'gone/2': '2' });
 

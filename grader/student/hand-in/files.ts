@@ -1,23 +1,10 @@
-/** Sets of files, as a folder or a zip archive. Every function that writes throws an `Unwritten` on failure. */
+/** Sets of files, and writing them to a folder. Every function that writes throws an `Unwritten` on failure. */
 import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
-import {
-  createWriteStream,
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-} from 'node:fs';
+import { existsSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path';
-import { Readable } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
-import { pipeline } from 'node:stream/promises';
-import { ZipFile } from 'yazl';
 import { UsageError } from '../../grading/course/errors.ts';
-import { describeFileError, discard, draftFor, removeBelow, save } from '../../grading/loader/save.ts';
+import { describeFileError, removeBelow, save } from '../../grading/loader/save.ts';
 
 export type Content = string | Buffer;
 /** Path, with `/` as the separator → content. */
@@ -79,7 +66,7 @@ function realPathOf(path: string): string {
   return dirname(path) === path ? path : join(realPathOf(dirname(path)), basename(path));
 }
 
-const isScript = (content: Content): boolean => String(content.slice(0, 2)) === '#!';
+export const isScript = (content: Content): boolean => String(content.slice(0, 2)) === '#!';
 
 export function writeFile(path: string, content: Content): void {
   const saved = save(path, content, { makeFolder: true, mode: isScript(content) ? 0o777 : 0o666 });
@@ -110,38 +97,3 @@ export function removeFile(folder: string, path: string): void {
 
 export const inside = (folder: string, files: Files): Files =>
   new Map([...files].map(([path, content]) => [`${folder}/${path}`, content]));
-
-/** Content given as a function is produced on demand, so that a large archive is never all in memory. */
-export type ZipEntry = readonly [path: string, content: Content | (() => Promise<Content>)];
-
-function zipStream(entries: Iterable<ZipEntry>): NodeJS.ReadableStream {
-  const zip = new ZipFile();
-  zip.on('error', (error) => zip.outputStream.emit('error', error));
-  // An archive stores local time, so this is the same in every time zone.
-  const undated = { mtime: new Date(2000, 0, 1), forceDosTimestamp: true };
-  for (const [path, content] of entries) {
-    if (typeof content === 'function')
-      zip.addReadStreamLazy(path, undated, (give) =>
-        content().then((made) => give(null, Readable.from([Buffer.from(made)])), zip.emit.bind(zip, 'error')),
-      );
-    else zip.addBuffer(Buffer.from(content), path, { ...undated, mode: isScript(content) ? 0o100755 : 0o100644 });
-  }
-  zip.end();
-  return zip.outputStream;
-}
-
-export const zipOf = (entries: Iterable<ZipEntry>): Promise<Buffer> => buffer(zipStream(entries));
-
-/** Writes the archive atomically. */
-export async function writeZip(path: string, entries: Iterable<ZipEntry>): Promise<void> {
-  let draft: string | undefined;
-  try {
-    mkdirSync(dirname(path), { recursive: true });
-    draft = draftFor(path);
-    await pipeline(zipStream(entries), createWriteStream(draft));
-    renameSync(draft, path);
-  } catch (error) {
-    if (draft !== undefined) discard(draft);
-    throw new Unwritten(path, describeFileError(error));
-  }
-}

@@ -7,7 +7,8 @@ import { courseOf } from '#dev/tiny-course';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { readProgram } from '../../grading/loader/read-program.ts';
 import { readEarlier } from '../../teacher/class/similarity/earlier-terms.ts';
-import { type Content, zipOf } from './files.ts';
+import { zipOf } from '../../teacher/handout/zip.ts';
+import type { Content } from './files.ts';
 import { findHandIn, wantsOf } from './hand-in.ts';
 import { readTree } from './tree.ts';
 

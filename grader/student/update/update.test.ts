@@ -7,7 +7,8 @@ import { failingEveryWrite } from '#dev/failing-writes';
 import { courseRoot } from '../../grading/loader/root.ts';
 import { pendingUpdatePath } from '../../grading/loader/student-copy.ts';
 import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
-import { inside, writeFile, writeFiles, writeZip } from '../hand-in/files.ts';
+import { writeZip } from '../../teacher/handout/zip.ts';
+import { inside, writeFile, writeFiles } from '../hand-in/files.ts';
 import { attemptsPath, withRecord } from './record.ts';
 import { type Change, carryOut, type Plan, planUndo, planUpdate } from './update.ts';
 

@@ -5,12 +5,13 @@ import { CourseError } from '../../grading/course/errors.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import { KEY_FILE, readCourseKey } from '../../grading/loader/course-key.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
-import { type Content, type Files, inside, zipOf } from '../../student/hand-in/files.ts';
+import { type Content, type Files, inside } from '../../student/hand-in/files.ts';
 import { json, ourNodes, type Platform } from '../../student/hand-in/hosted.ts';
 import { withRecord } from '../../student/update/record.ts';
 import { hashOf } from '../class/grading/version.ts';
 import { scan } from './canaries.ts';
 import { courseFiles } from './contents.ts';
+import { zipOf } from './zip.ts';
 
 const NODE = 'v22.23.3';
 const INSTALL = 'npm ci --omit=dev --no-audit --no-fund';

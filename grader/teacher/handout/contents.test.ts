@@ -20,7 +20,7 @@ const only = (lab: string, more: Partial<Selection> = {}): Selection => ({ ...wh
 
 test('it contains no solution, no hidden test source, and nothing that gives away most of a lab', () => {
   const secret =
-    /^(solutions|lectures|findings|\.git)\/|^grader\/(dev|\w+\/tests|tools\/classroom\/example)\/|STRENGTH|rules\.txt/;
+    /^(solutions|lectures|findings|\.git)\/|^grader\/(dev\/|(cli\/)?teacher\/|.*\.(test|fixture)\.ts$)|STRENGTH|rules\.txt/;
   expect([...files.keys()].filter((path) => secret.test(path))).toEqual([]);
   expect(scan(files, whole, 'the-course-key', courseRoot).leaks).toEqual([]);
   expect([...leftOut(files, whole.labs, courseRoot).values()].flat()).toContain('grader/dev/support/models/paxos.ts');

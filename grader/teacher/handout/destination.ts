@@ -16,9 +16,9 @@ import {
   removeFile,
   writeFile,
   writeFiles,
-  writeZip,
 } from '../../student/hand-in/files.ts';
 import { attemptsPath, type Copy } from '../../student/update/record.ts';
+import { writeZip } from './zip.ts';
 
 export const isZip = (path: string): boolean => /\.zip$/i.test(path);
 

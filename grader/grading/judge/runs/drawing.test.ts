@@ -2,11 +2,13 @@
 import { Type } from '@sinclair/typebox';
 import { expect, test } from 'vitest';
 import type { NodeConstructor } from '#contract';
-import { keyValue, linearizable, testsOf } from '#course';
+import { keyValue } from '../../../engine/checkers/consistency/models.ts';
+import { linearizable } from '../../../engine/checkers/consistent.ts';
 import { LiveBackend } from '../../../engine/simulator/live-backend.ts';
 import type { TraceEvent } from '../../../engine/trace/events.ts';
 import type { Facts } from '../../../engine/trace/facts.ts';
 import { renderCounterexample } from '../../../views/reports/text.ts';
+import { testsOf } from '../../course/index.ts';
 import { counterexampleOf } from './counterexample.ts';
 import { judgeRun } from './judge-run.ts';
 

@@ -1,7 +1,8 @@
 /** Generates a class, and writes its uploads and its roster as each platform does. */
 import fc from 'fast-check';
 import { stringify } from 'yaml';
-import { type Content, zipOf } from '../../../student/hand-in/files.ts';
+import type { Content } from '../../../student/hand-in/files.ts';
+import { zipOf } from '../../handout/zip.ts';
 import type { Platform } from '../submissions/layouts.ts';
 import { worksheet } from './fake-class.fixture.ts';
 

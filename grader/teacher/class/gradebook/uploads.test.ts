@@ -2,7 +2,8 @@ import { renameSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { type Content, zipOf } from '../../../student/hand-in/files.ts';
+import type { Content } from '../../../student/hand-in/files.ts';
+import { zipOf } from '../../handout/zip.ts';
 import { adjustments, courseWith, graded, uploads, worksheet, write } from './fake-class.fixture.ts';
 import { courseFor, type GeneratedClass, generatedClass, plainNames } from './generated-class.fixture.ts';
 

@@ -1,0 +1,59 @@
+/** Writes zip archives. The same entries give the same bytes on every machine. */
+import { createWriteStream, mkdirSync, renameSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import { Zip, ZipDeflate } from 'fflate';
+import { describeFileError, discard, draftFor } from '../../grading/loader/save.ts';
+import { type Content, isScript, Unwritten } from '../../student/hand-in/files.ts';
+
+/** Content given as a function is produced on demand, so that a large archive is never all in memory. */
+export type ZipEntry = readonly [path: string, content: Content | (() => Promise<Content>)];
+
+/** Larger archives need ZIP64, which fflate does not write. */
+const ENTRIES_MAX = 0xfffe;
+const BYTES_MAX = 0xfffffffe;
+
+const UNIX = 3;
+
+async function* chunksOf(entries: Iterable<ZipEntry>): AsyncGenerator<Uint8Array> {
+  const chunks: Uint8Array[] = [];
+  let count = 0;
+  let size = 0;
+  const zip = new Zip((error, chunk) => {
+    if (error) throw error;
+    size += chunk.length;
+    chunks.push(chunk);
+  });
+  for (const [path, given] of entries) {
+    if (/^([a-z]:|[/\\])|(^|[/\\])\.\.([/\\]|$)/i.test(path)) throw new Error(`${path} would be outside the archive`);
+    const content = typeof given === 'function' ? await given() : given;
+    const file = new ZipDeflate(path);
+    file.mtime = new Date(2000, 0, 1); // an archive stores local time, so this is the same in every time zone
+    file.os = UNIX;
+    file.attrs = (isScript(content) ? 0o100755 : 0o100644) << 16;
+    zip.add(file);
+    file.push(Buffer.from(content), true);
+    count++;
+    if (count > ENTRIES_MAX || size > BYTES_MAX) throw new Error('an archive can hold only 65,534 files and 4 GB');
+    yield* chunks.splice(0);
+  }
+  zip.end();
+  yield* chunks;
+}
+
+export const zipOf = (entries: Iterable<ZipEntry>): Promise<Buffer> => buffer(chunksOf(entries));
+
+/** Writes the archive atomically. Throws an `Unwritten`. */
+export async function writeZip(path: string, entries: Iterable<ZipEntry>): Promise<void> {
+  let draft: string | undefined;
+  try {
+    mkdirSync(dirname(path), { recursive: true });
+    draft = draftFor(path);
+    await pipeline(chunksOf(entries), createWriteStream(draft));
+    renameSync(draft, path);
+  } catch (error) {
+    if (draft !== undefined) discard(draft);
+    throw new Unwritten(path, describeFileError(error));
+  }
+}
