@@ -2,7 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defineConfig, type ViteUserConfig } from 'vitest/config';
 
-const timeouts = { testTimeout: 120_000, hookTimeout: 120_000 };
+// These only end a test that hangs. The longest takes under a minute, and a machine may be many times slower.
+const timeouts = { testTimeout: 600_000, hookTimeout: 600_000 };
 
 const root = import.meta.dirname;
 const testsIn = (folder: string): string[] =>

@@ -1,10 +1,10 @@
 /**
- * One small case of each command, as a real process. They follow a teacher through a new course folder, whose only lab
- * is the example that `new` writes, so each test builds on those before it.
+ * One small case of each command, as a real process. Most run in a new course folder, whose only lab is the example
+ * that `new` writes. Each test starts by putting that folder into the state that it needs, so any test can run alone.
  */
-import { appendFileSync, cpSync, existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { appendFileSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { type Running, started } from '#dev/commands';
 import { eventually } from '#dev/real-cluster';
 import { freePort } from '#dev/redis';
@@ -16,20 +16,18 @@ import { fakeContext } from './fakes.fixture.ts';
 import { commandsOf } from './main.ts';
 
 const course = makeTempFolder();
-const at = (path: string) => join(course, path);
+const at = (path: string) => resolve(course, path);
 const read = (path: string) => readFileSync(at(path), 'utf8');
 
 /** Whose copy of Lockstep runs, and in which folder. */
 const teacher = { kit: kitRoot, cwd: course };
-const student = { kit: at('own'), cwd: at('own') };
+const handedOut = makeTempFolder();
+const own = makeTempFolder();
+const student = { kit: own, cwd: own };
 const visitor = { kit: kitRoot, cwd: makeTempFolder() };
 
-const tried = new Set<string | undefined>();
-
 function start(command: string, { kit, cwd } = teacher): Running {
-  const words = command.split(' ');
-  tried.add(words[0]);
-  const running = started(kit, words, [], cwd);
+  const running = started(kit, command.split(' '), [], cwd);
   onTestFinished(async () => void (await running.kill('SIGKILL')));
   return running;
 }
@@ -42,20 +40,75 @@ async function run(command: string, user = teacher): Promise<string> {
 
 const see = ({ printed }: Running, pattern: RegExp) => eventually(() => pattern.test(printed()), printed);
 
-/** Edits a file until the test ends. */
 function edit(path: string, from: string | RegExp, to: string): void {
   const before = read(path);
   expect(before).toMatch(from);
   writeFile(at(path), before.replace(from, to));
-  onTestFinished(() => writeFile(at(path), before));
 }
 
 const startScriptIn = (root: string): string =>
   JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).scripts.start.replace('lockstep ', '');
 
+const clusterCommands = ['cluster 06 --servers 1', 'node cluster.json s1'];
+
 const SOLUTION = 'solutions/20-ring/election.ts';
 const SUITE = 'labs/20-ring/tests/public.suite.ts';
 const VERDICTS = 'solutions/20-ring/evidence/verdicts.txt';
+
+/** Leaves node_modules, with its cached bundles. */
+function copyCourse(from: string, to: string): void {
+  const isCopied = (path: string) => basename(path) !== 'node_modules';
+  for (const name of readdirSync(to).filter(isCopied)) rmSync(join(to, name), { recursive: true });
+  cpSync(from, to, { recursive: true, filter: isCopied });
+}
+
+/** Returns a function that puts the course into the state that `reach` leaves it in. `reach` runs only once. */
+function state(reach: () => Promise<string>): () => Promise<string> {
+  const snapshot = makeTempFolder();
+  let printed: string | undefined;
+  return async () => {
+    if (printed === undefined) {
+      printed = await reach();
+      copyCourse(course, snapshot);
+    } else copyCourse(snapshot, course);
+    return printed;
+  };
+}
+
+const created = state(async () => {
+  expect(await run('init .')).toMatch(/^0 /);
+  // This is what `npm install` does with a path.
+  mkdirSync(at('node_modules'));
+  symlinkSync(kitRoot, at(KIT_PACKAGE), 'junction');
+  const printed = await run('new 20-ring');
+  writeFile(at('course.yaml'), 'results: results\nlabs:\n  - lab: 20\n    weight: 1\n');
+  return printed;
+});
+
+const checked = state(async () => {
+  await created();
+  return run('check --update');
+});
+
+const measured = state(async () => {
+  await checked();
+  return run('strength 20 --seeds 3 --jobs 1');
+});
+
+const released = state(async () => {
+  await checked();
+  const printed = await run(`handout ../${basename(handedOut)}`);
+  cpSync(handedOut, own, { recursive: true });
+  linkPackages(own);
+  return printed;
+});
+
+/** Also gives the student an untouched copy. */
+async function startTerm(): Promise<void> {
+  await released();
+  rmSync(join(own, '.lockstep'), { recursive: true, force: true });
+  copyCourse(join(handedOut, 'labs'), join(own, 'labs'));
+}
 
 describe('a visitor', () => {
   test('npm start', async () => {
@@ -64,7 +117,7 @@ describe('a visitor', () => {
     );
   });
 
-  test.each(['cluster 06 --servers 1', 'node cluster.json s1'])('%s', async (command) => {
+  test.each(clusterCommands)('%s', async (command) => {
     const addresses = { s1: `127.0.0.1:${await freePort()}` };
     writeFile(join(visitor.cwd, 'cluster.json'), JSON.stringify({ name: 'one', lab: '06', servers: 1, addresses }));
     const running = start(`${command} --solution --port 0`, visitor);
@@ -78,44 +131,42 @@ describe('a visitor', () => {
 
 describe('an author', () => {
   test('init and new', async () => {
-    expect(await run('init .')).toMatch(/^0 /);
-    // This is what `npm install` does with a path.
-    mkdirSync(at('node_modules'));
-    symlinkSync(kitRoot, at(KIT_PACKAGE), 'junction');
-    expect(await run('new 20-ring')).toMatch(/^0 Lab 20 is a working ring election/);
-    writeFile(at('course.yaml'), 'results: results\nlabs:\n  - lab: 20\n    weight: 1\n');
+    expect(await created()).toMatch(/^0 Lab 20 is a working ring election/);
   });
 
   test('adopt', async () => {
+    await created();
     expect(await run('adopt labs/shared')).toMatch(/^0 .*labs\/shared/);
   });
 
   test('check --update records every known program', async () => {
-    expect(await run('check --update')).toMatch(/^0 .*Caught: 2 variants. \S+ Updated .*verdicts.txt/);
+    expect(await checked()).toMatch(/^0 .*Caught: 2 variants. \S+ Updated .*verdicts.txt/);
     expect(read(VERDICTS)).toMatch(/^solution +accepted.*^variant passes-all +at most \d+ points +greatest-wins/ms);
   });
 
   test('strength', async () => {
-    expect(await run('strength 20 --seeds 3 --jobs 1')).toMatch(/ mutants: [1-9]\d* killed/);
+    expect(await measured()).toMatch(/ mutants: [1-9]\d* killed/);
     expect(read('solutions/20-ring/evidence/STRENGTH.md')).toMatch(/^Measured on \d{4}-\d\d-\d\d /m);
   });
 
   test('after edited comments, check runs nothing, and nothing is stale', async () => {
+    await measured();
     for (const path of [SUITE, SOLUTION]) edit(path, /^/, '// A comment.\n');
     expect(await run('check')).toMatch(/^0 .*\(cached\) No problems found/);
   });
 
   test('check shows a changed result as a diff, and the strength page as stale', async () => {
+    await measured();
     edit(SUITE, /seeds: \d+/, 'seeds: 40');
     expect(await run('check')).toMatch(/^3 .*verdicts.txt is out of date.* - solution .* \+ solution .* is stale/);
   });
 
   test('check --update does not accept an escaped variant or a rejected alternative', async () => {
+    await checked();
     const before = read(VERDICTS);
     const variants = 'solutions/20-ring/evidence/variants.diff';
     const alternatives = at('solutions/20-ring/evidence/alternatives.diff');
     writeFile(alternatives, read(variants).replace(/ breaks .*/g, ', part A'));
-    onTestFinished(() => writeFile(alternatives, ''));
     edit(variants, 'number !== own', 'own < number');
     expect(await run('check --update')).toMatch(
       /^3 .*alternative passes-all: a quick run gives no points.*variant passes-all: NOT caught.*was not updated/,
@@ -124,67 +175,77 @@ describe('an author', () => {
   });
 
   test('play', async () => {
+    await created();
     expect(await run('play 20 --solution --out play.html')).toMatch(/^0 /);
     expect(read('play.html')).toContain('20-ring');
   });
 
   test('show', async () => {
+    await created();
     expect(await run('show 20 --until greatest-wins --test four-nodes')).toMatch(/^0 .*outputs/);
   });
 
   test('lectures', async () => {
+    await checked();
     expect(await run('lectures build --out site')).toMatch(/^0 /);
     expect(read('site/labs/20-ring.html')).toContain('election.ts');
   });
 
   test('handout', async () => {
-    expect(await run('handout students')).toMatch(/^0 students contains lab 20, no solution/);
-    cpSync(at('students'), student.cwd, { recursive: true });
-    linkPackages(student.cwd);
+    expect(await released()).toMatch(/^0 \S+ contains lab 20, no solution/);
   });
 });
 
 describe('a student', () => {
-  const OWN = 'own/labs/20-ring/election.ts';
+  const OWN = join(own, 'labs/20-ring/election.ts');
+  const writeBug = () => writeFile(OWN, read(SOLUTION).replace('number > own', 'number !== own'));
+  beforeEach(startTerm);
 
   test('npm start, list, hint and doctor', async () => {
-    expect(await run(startScriptIn(student.cwd), student)).toMatch(/^0 Your current lab is 20 .*lockstep watch 20/);
+    expect(startScriptIn(own)).toBe('start');
+    expect(await run('start', student)).toMatch(/^0 Your current lab is 20 .*lockstep watch 20/);
     expect(await run('list', student)).toMatch(/^0 20 .*100 points/);
     expect(await run('hint A', student)).toMatch(/^0 .*Can a number smaller/);
     expect(await run('doctor', student)).toMatch(/^0 /);
   });
 
   test('grade and replay', async () => {
-    writeFile(at(OWN), read(SOLUTION).replace('number > own', 'number !== own'));
+    writeBug();
     const graded = await run('grade', student);
     expect(graded).toMatch(/^1 .*greatest-wins/);
-    expect(await run(/replay \S+/.exec(graded)?.[0] ?? '', student)).toMatch(/^1 .*Violation/);
+    expect(await run(`replay ${/replay (\S+)/.exec(graded)?.[1]}`, student)).toMatch(/^1 .*Violation/);
   });
 
   test('hint --where', async () => {
+    writeBug();
     const [command = ''] =
       /hint .*--where/.exec((await run('hint A', student)).split('Where to look').at(-1) ?? '') ?? [];
     expect(await run(command, student)).toMatch(/^0 Where to look: .*onMessage +labs\/20-ring\/election.ts:\d+/s);
   });
 
   test('debug', async () => {
+    writeBug();
     expect(await run('debug --event 9999', student)).toMatch(/^2 This run has no event 9999. Try --event \d+/);
     const debugging = start('debug --port 0', student);
     await see(debugging, /will stop at:\s+#\d+ .*Waiting for a debugger/s);
-    expect(existsSync(at('own/.vscode/launch.json'))).toBe(true);
+    expect(existsSync(join(own, '.vscode/launch.json'))).toBe(true);
   });
 
   test('watch', async () => {
+    writeBug();
     const watching = start('watch --plain', student);
     await see(watching, /greatest-wins/);
-    writeFile(at(OWN), read(SOLUTION));
+    writeFile(OWN, read(SOLUTION));
     expect(await see(watching, /100 of 100/)).toBe(true);
   });
 
   test('update and reset', async () => {
-    appendFileSync(at('students/labs/20-ring/README.md'), 'A correction.\n');
-    expect(await run('update ../students', student)).toMatch(/^0 /);
-    expect(read('own/labs/20-ring/README.md')).toContain('A correction.');
+    writeFile(OWN, read(SOLUTION));
+    const newer = makeTempFolder();
+    cpSync(handedOut, newer, { recursive: true });
+    appendFileSync(join(newer, 'labs/20-ring/README.md'), 'A correction.\n');
+    expect(await run(`update ../${basename(newer)}`, student)).toMatch(/^0 /);
+    expect(read(join(own, 'labs/20-ring/README.md'))).toContain('A correction.');
     expect(read(OWN)).toBe(read(SOLUTION));
     expect(await run('reset --yes', student)).toMatch(/^0 /);
     expect(read(OWN)).toContain('todo(');
@@ -192,8 +253,12 @@ describe('a student', () => {
 });
 
 describe('a teacher', () => {
-  test('class and gradebook', async () => {
+  beforeEach(async () => {
+    await startTerm();
     writeFile(at('uploads/ada/election.ts'), read(SOLUTION));
+  });
+
+  test('class and gradebook', async () => {
     expect(await run('class 20 uploads')).toMatch(/^0 .* ada 100 /);
     expect(await run('gradebook')).toMatch(/^0 /);
     expect(read('results/gradebook.csv')).toMatch(/^ada,.*100/m);
@@ -207,7 +272,7 @@ describe('a teacher', () => {
   test('autograder and autograde', async () => {
     expect(await run('autograder 20 classroom50 --out hosted')).toMatch(/^0 /);
     expect(existsSync(at('hosted/autograder.py'))).toBe(true);
-    expect(await run('autograde 20 classroom50 ../uploads/ada', student)).toMatch(/^0 /);
+    expect(await run(`autograde 20 classroom50 ../${basename(course)}/uploads/ada`, student)).toMatch(/^0 /);
     expect(JSON.parse(read('uploads/ada/result.json'))).toMatchObject({ score: 100 });
   });
 
@@ -219,6 +284,8 @@ describe('a teacher', () => {
 });
 
 test('every command has a case here', async () => {
+  const written = readFileSync(import.meta.filename, 'utf8').match(/(?<=\b(run|start)\(['`])[a-z]+/g) ?? [];
+  const tried = new Set([...written, ...clusterCommands, startScriptIn(kitRoot)].map((it) => it.split(' ')[0]));
   const kinds = [{}, { isStudentCopy: true }, { isCourseFolder: true }];
   const commands = await Promise.all(kinds.map((kind) => commandsOf(fakeContext(kind))));
   const names = commands.flat().map((command) => command.name());
