@@ -9,6 +9,7 @@ import { gradeLocally } from '../../grading/judge/workers/grade-locally.ts';
 import { readProgram } from '../../grading/loader/read-program.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
 import { svgFile } from '../../web/page/pages.ts';
+import { groups } from '../conventions/rules.ts';
 
 const read = (path: string) => readFileSync(join(courseRoot, path), 'utf8');
 const docs = (name: string) => join(courseRoot, 'grader/docs', name);
@@ -70,11 +71,17 @@ describe('the README', () => {
   });
 });
 
-test('the architecture page names functions that are in the files it links to', () => {
-  const rows = [...read('grader/docs/architecture.md').matchAll(/\]\(\.\.\/(\S+?)\).* \| `(?:\w+\.)?(\w+)` \|$/gm)];
+test("the groups' introductions name functions that are in the files they link to", () => {
+  const rows = groups
+    .slice(1)
+    .flatMap((group) =>
+      [...read(`grader/${group}/README.md`).matchAll(/\]\((\S+?)\).* \| `(?:\w+\.)?(\w+)` \|$/gm)].map(
+        ([, file, name]) => ({ file: `grader/${group}/${file}`, name }),
+      ),
+    );
   const missing = rows.filter(
-    ([, file, name]) => !new RegExp(`(function\\*?|const|private) ${name}\\b`).test(read(`grader/${file}`)),
+    ({ file, name }) => !new RegExp(`(function\\*?|const|private) ${name}\\b`).test(read(file)),
   );
-  expect(missing.map(([row]) => row)).toEqual([]);
+  expect(missing).toEqual([]);
   expect(rows.length).toBeGreaterThan(5);
 });
