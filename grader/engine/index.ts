@@ -1,9 +1,5 @@
-/**
- * The engine: deterministic simulation and model checking. Import it as `#engine`.
- *
- * This is the pure core. It has no clock, no randomness except from a seed, and nothing from Node.js, so it also runs
- * in a browser. It knows nothing of labs or points. The `index.ts` of each module says what the module is for.
- */
+/** `#engine`: the engine's public entry point. See README.md. The kit itself imports the file that defines a name. */
+
 export { fromBase64, toBase64 } from './base/base64.ts';
 export { Malformed, Reader, Writer } from './base/bytes.ts';
 export { type Codec, REFUSED } from './base/codec.ts';

@@ -1,10 +1,4 @@
-/**
- * Grading: turns a lab and a program into a report. Import it as `#grading`.
- *
- * `course/` defines what a lab is, `loader/` reads labs and programs from disk, `codec/` checks values against their
- * schemas, `sandbox/` runs student code, and `judge/` derives verdicts and points. Rules and tests use the smaller
- * entry `#course`.
- */
+/** `#grading`: grading's public entry point. See README.md. The kit itself imports the file that defines a name. */
 
 export { anyJson, compileCodec } from './codec/codec.ts';
 export { type BuildCache, buildProgram } from './compiler/build-program.ts';

@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { solutionPath } from '../../grading/course/manifest.ts';
 import { listLabs } from '../../grading/loader/labs.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
-import { ImportGraph, isCode, isProduct, isTest, withoutComments } from './import-graph.ts';
+import { ImportGraph, importsIn, isCode, isProduct, withoutComments } from './import-graph.ts';
 import { bans, columnsMax, groups, markupSinks, wideLinesMax } from './rules.ts';
 import { shellMistakes } from './shell-advice.ts';
 
@@ -23,33 +23,36 @@ const text = (file: string) => tree.get(file) ?? '';
 const code = files.filter(isCode);
 const product = code.filter(isProduct);
 const markdown = files.filter((file) => file.endsWith('.md'));
-const graph = new ImportGraph(tree);
+const graph = new ImportGraph(tree, await importsIn(tree));
 
 /** The graph after these lines are appended to these files, which may be new. */
-const planted = (lines: { readonly [file: string]: string }) =>
-  new ImportGraph(
-    new Map([...tree, ...Object.entries(lines).map(([file, line]) => [file, `${text(file)}${line}\n`] as const)]),
-  );
+async function planted(lines: { readonly [file: string]: string }): Promise<ImportGraph> {
+  const added = new Map(Object.entries(lines));
+  return new ImportGraph(new Map([...added, ...tree]), [...graph.imports, ...(await importsIn(added))]);
+}
 
 describe('imports', () => {
-  test('go through entries, and only point down', () => expect(graph.forbiddenImports()).toEqual([]));
+  test('only point down, to the file that defines the name', () => expect(graph.forbiddenImports()).toEqual([]));
 
   test.each([
-    ['grader/cli/say.ts', "import { World } from '../../engine/simulator/world.ts';", 'use the entry #engine'],
-    ['grader/cli/say.ts', "import('../../grading/judge/api.ts');", 'use the entry #grading'],
-    ['grader/views/a.test.ts', "import '../../engine/base/draw.ts';", 'use the entry #engine'],
+    ['grader/cli/say.ts', "import { World } from '#engine';", 'the file that defines the name'],
+    ['grader/cli/say.ts', "import('../teacher/course/time.ts');", 'the student copy does not have'],
+    ['grader/cli/say.ts', "import './teacher/quiz.ts';", 'the student copy does not have'],
+    ['grader/student/watch/keys.ts', "import type { Time } from '../../teacher/course/time.ts';", 'teacher is above'],
+    ['grader/views/reports/text.ts', "import '../../grading/judge/api.ts';", 'only types from grading'],
+    ['labs/00-warm-up/messages.ts', "import '../../grader/engine/base/draw.ts';", 'may import only'],
     ['grader/engine/base/draw.ts', "import { loadSuite } from '#grading';", 'grading is above engine'],
-    ['grader/engine/base/draw.ts', "import '../simulator/world.ts';", 'base may not import simulator'],
+    ['grader/engine/base/draw.ts', "import '../simulator/world.ts';", 'may not import engine/simulator'],
     ['grader/cli/say.ts', "import '#lab/00-warm-up';", 'the grader knows no lab'],
-    ['grader/cli/say.ts', "import '../tests/cli/fakes.ts';", 'must not use test code'],
+    ['grader/cli/say.ts', "import './fakes.fixture.ts';", 'must not use test code'],
     ['labs/00-warm-up/messages.ts', "import '../../solutions/00-warm-up/client.ts';", 'may import only'],
-  ])('%s: %s is refused', (file, line, why) => {
-    expect(planted({ [file]: line }).forbiddenImports()).toEqual([expect.stringContaining(why)]);
+  ])('%s: %s is refused', async (file, line, why) => {
+    expect((await planted({ [file]: line })).forbiddenImports()).toEqual([expect.stringContaining(why)]);
   });
 
-  test('form no cycle', () => {
+  test('form no cycle', async () => {
     expect(graph.cycle()).toEqual([]);
-    expect(planted({ 'grader/engine/base/bytes.ts': "import './index.ts';" }).cycle()).not.toEqual([]);
+    expect((await planted({ 'grader/engine/base/bytes.ts': "import '../index.ts';" })).cycle()).not.toEqual([]);
   });
 
   test('of a hand-in file are only #contract, other hand-in files, and types', () => {
@@ -66,29 +69,25 @@ describe('imports', () => {
 describe('dead code', () => {
   test('every file is used, and the product contains no file that only tests use', () => {
     expect(graph.deadFiles()).toEqual([]);
-    expect(product.filter(isTest)).toEqual([]);
   });
 
-  test('is found even if it imports itself, has a common name, is in an entry, or has a test', () => {
+  test('is found even if it imports itself, has a common name, or has a test', async () => {
     const dead = {
       'grader/engine/base/a.ts': "import './b.ts';",
       'grader/engine/base/b.ts': "import './a.ts';",
       'grader/engine/base/more/index.ts': '',
       'grader/views/viewer/text.ts': 'export const dead = 1;',
       'grader/dev/support/unused.ts': '',
+      'grader/views/unused.fixture.ts': '',
       'solutions/00-warm-up/tests/forgotten.ts': '',
     };
-    const users = {
-      'grader/views/viewer/index.ts': "export { dead } from './text.ts';",
-      'grader/tools/tests/a.test.ts': "import { dead } from '#views';",
-    };
-    expect(planted({ ...dead, ...users }).deadFiles()).toEqual(Object.keys(dead));
+    const users = { 'grader/views/viewer/text.test.ts': "import { dead } from './text.ts';" };
+    expect((await planted({ ...dead, ...users })).deadFiles()).toEqual(Object.keys(dead));
   });
 
-  test('every name in an entry is imported somewhere', () => {
-    expect(graph.unusedExports()).toEqual([]);
-    const line = "export { unused } from './draw.ts';";
-    expect(planted({ 'grader/engine/base/index.ts': line }).unusedExports()).toEqual(['#engine: unused']);
+  test('only the public entry points are indexes', () => {
+    const entries = Object.values(JSON.parse(text('package.json')).exports);
+    expect(product.filter((file) => /\/index\b.*\.ts$/.test(file) && !entries.includes(`./${file}`))).toEqual([]);
   });
 });
 
@@ -101,10 +100,15 @@ describe('layout', () => {
       ...new Set(files.flatMap((file) => (file.startsWith(folder) ? file.slice(folder.length).split('/', 1) : []))),
     ].sort();
 
-  test('grader/ contains the groups and the documentation, and each entry says what its group is for', () => {
+  test('grader/ contains the groups and the documentation, and each group has an introduction', () => {
     expect(entriesOf('grader/')).toEqual([...groups, 'docs'].sort());
-    // See its README.
-    expect(groups.filter((group) => !text(`grader/${group}/index.ts`).startsWith('/**\n * '))).toEqual(['dev']);
+    // The contract is one file, which starts with its introduction.
+    expect(groups.filter((group) => !tree.has(`grader/${group}/README.md`))).toEqual(['contract']);
+  });
+
+  test("code for the browser is in web/, except for the lecture site's own", () => {
+    const isForBrowser = (file: string) => file.endsWith('.browser.ts');
+    expect(product.filter((file) => isForBrowser(file) && !/^grader\/(web|teacher\/site)\//.test(file))).toEqual([]);
   });
 
   test.each(listLabs())('$id shows a student only the handout, the message types and their own files', (lab) => {
@@ -207,11 +211,13 @@ describe('documentation', () => {
 
   test('source files that comments and guides name exist', () => {
     const exists = (name: string) => files.some((file) => `/${file}`.endsWith(`/${name}`));
-    const missing = [...product, ...markdown.filter((file) => /^(grader\/docs|\.github)\//.test(file))].flatMap(
-      (file) =>
-        [...text(file).matchAll(/`((?:[a-z][\w-]*\/)+[\w.-]+\.ts)`/g)].flatMap(([, name = '']) =>
-          exists(name) || /NN-|20-name/.test(name) ? [] : `${file}: ${name}`,
-        ),
+    const missing = [
+      ...product,
+      ...markdown.filter((file) => /^(grader\/(docs\/|\w+\/README)|\.github\/)/.test(file)),
+    ].flatMap((file) =>
+      [...text(file).matchAll(/`((?:[a-z][\w-]*\/)+[\w.-]+\.ts)`/g)].flatMap(([, name = '']) =>
+        exists(name) || /NN-|20-name/.test(name) ? [] : `${file}: ${name}`,
+      ),
     );
     expect(missing).toEqual([]);
   });

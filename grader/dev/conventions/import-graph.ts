@@ -1,6 +1,9 @@
 /** Reads the imports of a source tree, and finds the files and imports that break the rules of `rules.ts`. */
-import { posix } from 'node:path';
-import { groups, loadedFromSource, mayImport, outside, startedByName } from './rules.ts';
+import { join, posix } from 'node:path';
+import { build, type PluginBuild } from 'esbuild';
+import { type ImportOptions, resolveImport, withPlainImports } from '../../grading/loader/imports.ts';
+import { kitRoot } from '../../grading/loader/root.ts';
+import { BUNDLE_CACHE, groups, mayImport, outside, startedByName } from './rules.ts';
 
 /** Path from the project root → text. */
 export type Tree = ReadonlyMap<string, string>;
@@ -9,44 +12,80 @@ interface Import {
   readonly file: string;
   readonly specifier: string;
   readonly target: string;
-  /** Undefined for `import *`, `export *` and `import()`. */
-  readonly names: readonly string[] | undefined;
+  /** A file that is named by its URL counts as `dynamic`. */
   readonly kind: 'value' | 'type' | 'dynamic';
 }
 
 export const isCode = (file: string): boolean => /\.(ts|mjs)$/.test(file);
-export const isTest = (file: string): boolean => file.endsWith('.test.ts');
-const isTestCode = (file: string): boolean => /^grader\/(dev|\w+\/tests)\//.test(file);
+const isTest = (file: string): boolean => file.endsWith('.test.ts');
+const isTestCode = (file: string): boolean => /^grader\/(dev\/|.*\.(test|fixture)\.ts$)/.test(file);
 const isTemplate = (file: string): boolean => file.startsWith('grader/teacher/course/example/');
 export const isProduct = (file: string): boolean =>
   file.startsWith('grader/') && !isTestCode(file) && !isTemplate(file);
+
+/** The public entry points that re-export. The contract and `#schemas` define their names. */
+const isBarrel = (file: string): boolean => /^grader\/(?!contract\/).*\/index\.ts$/.test(file);
 
 export const withoutComments = (text: string): string =>
   text.replace(/^\s*\/\*[\s\S]*?\*\/|^\s*\/\/.*$|(?<=\s)\/\/ .*$/gm, '');
 
 const groupOf = (file: string): string => file.split('/')[file.startsWith('grader/') ? 1 : 0] ?? '';
-const moduleOf = (file: string): string => file.split('/')[2] ?? '';
+const moduleOf = (file: string): string => file.split('/').slice(1, 3).join('/');
 const rankOf = (file: string): number => (groups as readonly string[]).indexOf(groupOf(file));
 
-const STATIC = /^(?:import|export)\s+(type\s+)?(?:(?:\w+,\s*)?(?:\{([^}]*)\}|[\w*\s]+?)\s+from\s+)?'([^']+)'/gm;
+/** All files go through one run of the bundler, which is much faster than one run for each. */
+async function askBundler(tree: Tree, options: ImportOptions): Promise<Import[]> {
+  const setup = ({ onResolve, onLoad }: PluginBuild) => {
+    onResolve({ filter: /./ }, ({ path }) => ({ path, namespace: 'tree' }));
+    onLoad({ filter: /./ }, ({ path }) => ({
+      contents: withPlainImports(tree.get(path) ?? '', options),
+      loader: 'ts',
+    }));
+  };
+  const { metafile } = await build({
+    entryPoints: [...tree.keys()].filter(isCode).map((path) => ({ in: path, out: path })),
+    absWorkingDir: join(kitRoot, 'grader/dev'), // where no such paths exist, so that they reach the plugin as they are
+    plugins: [{ name: 'tree', setup }],
+    tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: true } },
+    format: 'esm',
+    outdir: 'unused',
+    metafile: true,
+    write: false,
+    logLevel: 'silent',
+  });
+  return Object.values(metafile.outputs).flatMap(({ entryPoint = '', imports }) =>
+    imports.flatMap(({ path: specifier, kind }): Import | [] => {
+      const file = entryPoint.slice('tree:'.length);
+      const target = resolveImport(specifier, file);
+      return target === undefined
+        ? []
+        : { file, specifier, target, kind: kind === 'dynamic-import' ? 'dynamic' : 'value' };
+    }),
+  );
+}
+
+/** The imports of these files, except those of packages. */
+export async function importsIn(tree: Tree): Promise<Import[]> {
+  const atRunTime = new Set((await askBundler(tree, {})).map((it) => JSON.stringify(it)));
+  const all = await askBundler(tree, { withTypes: true });
+  return all.map((it) => (atRunTime.has(JSON.stringify(it)) ? it : { ...it, kind: 'type' }));
+}
 
 export class ImportGraph {
   readonly imports: readonly Import[];
   private readonly tree: Tree;
   private readonly code: readonly string[];
-  private readonly aliases: { readonly [alias: string]: string };
-  private readonly byFile = new Map<string, readonly Import[]>();
-  private readonly exports = new Map<string, Map<string, string[]>>();
+  private readonly byFile = new Map<string, Import[]>();
 
-  constructor(tree: Tree) {
+  constructor(tree: Tree, imports: readonly Import[]) {
     this.tree = tree;
     this.code = [...tree.keys()].filter(isCode);
-    this.aliases = JSON.parse(tree.get('package.json') ?? '{}').imports;
-    for (const file of this.code) this.byFile.set(file, this.parse(file));
-    this.imports = [...this.byFile.values()].flat();
+    this.imports = imports.filter(({ target }) => tree.has(target));
+    for (const file of this.code) this.byFile.set(file, []);
+    for (const it of this.imports) this.byFile.get(it.file)?.push(it);
   }
 
-  /** Imports that bypass an entry or point in the wrong direction. */
+  /** Imports that point in the wrong direction, or take the wrong way. */
   forbiddenImports(): string[] {
     return this.imports.flatMap((it) => {
       const why = whyForbidden(it);
@@ -60,7 +99,7 @@ export class ImportGraph {
     const product = this.reachable([...startedByName, ...ofCourse]);
     const tests = this.reachable([
       ...this.code.filter(isTest),
-      'vitest.config.ts',
+      ...this.code.filter((file) => this.tree.get('vitest.config.ts')?.includes(`'${file}'`)),
       'grader/dev/bench/main.ts',
       'grader/dev/tiers/main.ts',
     ]);
@@ -77,22 +116,9 @@ export class ImportGraph {
     const isGiven = (file: string) =>
       this.tree.get(posix.join(file, '../../lab.json'))?.includes(`"${posix.basename(file)}"`);
     return this.code.filter((file) => {
-      if (isProduct(file)) return !product.has(file) && !/\.d\.ts$|^grader\/\w+\/index\.ts$/.test(file);
+      if (isProduct(file)) return !product.has(file) && !file.endsWith('.d.ts');
       return isTestCode(file) ? !tests.has(file) : isOfLab(file) && !labs.has(file) && !isGiven(file);
     });
-  }
-
-  /** Names that a group's entry offers and nothing imports. */
-  unusedExports(): string[] {
-    const used = new Set(this.imports.flatMap(({ specifier, names = [] }) => names.map((it) => `${specifier} ${it}`)));
-    const internal = new Set(this.imports.flatMap(({ target, names = [] }) => names.map((it) => `${target} ${it}`)));
-    return groups
-      .slice(1)
-      .flatMap((group) =>
-        [...this.exportsOf(`grader/${group}/index.ts`)].flatMap(([name, via]) =>
-          used.has(`#${group} ${name}`) || internal.has(`${via.at(-2)} ${name}`) ? [] : `#${group}: ${name}`,
-        ),
-      );
   }
 
   /** Files that import each other in a cycle, types included; empty if there is none. */
@@ -110,95 +136,42 @@ export class ImportGraph {
     return path.slice(path.indexOf(file ?? ''));
   }
 
-  private resolve(specifier: string, file: string): string | undefined {
-    const prefix = /^#(lab|dev)\//.exec(specifier)?.[0];
-    const alias = prefix
-      ? this.aliases[`${prefix}*`]?.replace('*', specifier.slice(prefix.length))
-      : specifier.startsWith('#') && this.aliases[specifier];
-    const target = alias ? posix.normalize(alias) : posix.join(posix.dirname(file), specifier);
-    return this.tree.has(target) ? target : undefined;
-  }
-
-  private parse(file: string): Import[] {
-    const code = withoutComments(this.tree.get(file) ?? '');
-    const namesIn = (list: string | undefined) =>
-      list && [...list.matchAll(/(?:^|,)\s*(?:type )?(\w+)/g)].map((it) => it[1] ?? '');
-    const found = [
-      ...[...code.matchAll(STATIC)].map(([, type, list, specifier = '']) => ({
-        specifier,
-        names: namesIn(list) || undefined,
-        kind: type === undefined ? ('value' as const) : ('type' as const),
-      })),
-      ...[...code.matchAll(/(?<!")\bimport(?:Source|Bundle)?\(\s*'([^']+)'/g)].map(([, specifier = '']) => ({
-        specifier,
-        names: undefined,
-        kind: 'dynamic' as const,
-      })),
-    ];
-    return found.flatMap((it) => {
-      const target = this.resolve(it.specifier, file);
-      return target === undefined ? [] : { ...it, file, target };
-    });
-  }
-
-  /** Name → the files that it passes through, from this index to the file that defines it. */
-  private exportsOf(index: string): Map<string, string[]> {
-    const known = this.exports.get(index);
-    if (known !== undefined) return known;
-    const exports = new Map<string, string[]>();
-    this.exports.set(index, exports);
-    const text = this.tree.get(index) ?? '';
-    for (const { specifier, target, names } of this.byFile.get(index) ?? []) {
-      const namespace = /export \* as (\w+) $/.exec(text.split(`from '${specifier}'`)[0] ?? '')?.[1];
-      for (const name of names ?? (namespace ? [namespace] : [])) exports.set(name, [index, target]);
-      if (names !== undefined || namespace) continue;
-      for (const [name, via] of this.exportsOf(target)) exports.set(name, [index, ...via]);
-    }
-    return exports;
-  }
-
-  /** An import from an index reaches only the files that define the imported names. */
   private reachable(roots: readonly string[]): Set<string> {
     const found = new Set(roots);
-    const indexes = new Set<string>();
     for (const file of found) {
-      for (const { target, names } of this.byFile.get(file) ?? []) {
-        const exports = target.endsWith('/index.ts') ? this.exportsOf(target) : undefined;
-        for (const via of names?.map((name) => exports?.get(name) ?? [target]) ?? [[target]])
-          for (const step of via) (step === via.at(-1) ? found : indexes).add(step);
-      }
-      // Files that are bundled or started by their path.
-      for (const [, path = ''] of withoutComments(this.tree.get(file) ?? '')
-        .replace(STATIC, '')
-        .matchAll(/'([\w./-]+\.(?:ts|mjs))'/g)) {
-        const target = this.resolve(path, file === 'vitest.config.ts' ? '.' : file);
-        if (target !== undefined) found.add(target);
-      }
+      for (const { target } of this.byFile.get(file) ?? []) found.add(target);
+      // A page's scripts and a test's guests are listed by their paths, and bundled later.
+      for (const [, path = ''] of withoutComments(this.tree.get(file) ?? '').matchAll(/'(\.[\w./-]+\.ts)'/g))
+        found.add(posix.join(file, '..', path));
     }
-    return new Set([...found, ...indexes]);
+    return found;
   }
 }
 
 function whyForbidden({ file, specifier, target, kind }: Import): string | undefined {
-  const isAlias = specifier.startsWith('#');
-  if (target.startsWith('grader/') && groupOf(file) !== groupOf(target) && !isAlias)
-    return `use the entry #${groupOf(target)}`;
   if (!file.startsWith('grader/')) {
     const allowed = outside.find(([files]) => files.test(file))?.[1] ?? [];
-    const what = target.startsWith('grader/') ? (specifier.split('/')[0] ?? '') : groupOf(target);
-    return allowed.includes(what) ? undefined : `it may import only ${allowed.join(', ')}`;
+    const isAllowed = target.startsWith('grader/')
+      ? allowed.includes(specifier) || allowed.includes('grader')
+      : allowed.includes(groupOf(target));
+    return isAllowed ? undefined : `it may import only ${allowed.join(', ')}`;
   }
   if (!isProduct(file)) return undefined;
   if (!target.startsWith('grader/')) return 'the grader knows no lab';
   if (isTestCode(target)) return 'the product must not use test code';
   if (rankOf(target) > rankOf(file)) return `${groupOf(target)} is above ${groupOf(file)}`;
-  if (groupOf(file) === 'views' && groupOf(target) === 'grading' && kind !== 'type' && specifier !== '#bundle-cache')
+  // A dynamic import hands an entry point to the course's own code.
+  if (isBarrel(target) && kind !== 'dynamic') return 'import the file that defines the name';
+  if (groupOf(file) === 'views' && groupOf(target) === 'grading' && kind !== 'type')
     return 'views only present results, so they import only types from grading';
   const from = moduleOf(file);
   const to = moduleOf(target);
-  if (groupOf(file) !== groupOf(target) || from === to || from.startsWith('index.')) return undefined;
-  if (!mayImport[from]?.includes(to)) return `${from} may not import ${to}`;
-  return from === 'cli' && kind === 'value' && loadedFromSource.includes(to)
-    ? 'load it through the Context'
-    : undefined;
+  if (groupOf(file) === 'cli' && from !== 'cli/teacher') {
+    const isMissing = groupOf(target) === 'teacher' || (to === 'cli/teacher' && kind !== 'dynamic');
+    if (isMissing) return 'the student copy does not have that file';
+  }
+  if (target === BUNDLE_CACHE) return undefined;
+  const modules = mayImport[groupOf(file)];
+  if (modules === undefined || groupOf(file) !== groupOf(target) || from === to || isBarrel(file)) return undefined;
+  return modules[posix.basename(from)]?.includes(posix.basename(to)) ? undefined : `${from} may not import ${to}`;
 }

@@ -1,7 +1,18 @@
 /** The conventions of the code base, as tables. `conventions.test.ts` enforces them. */
 
-/** The groups of `grader/`, lowest first. A group may import only the groups before it, and only through an entry. */
-export const groups = ['contract', 'engine', 'grading', 'views', 'tools', 'dev'] as const;
+/** The groups of `grader/`, lowest first. A group may import only the groups before it. */
+export const groups = [
+  'contract',
+  'engine',
+  'grading',
+  'views',
+  'web',
+  'cluster',
+  'student',
+  'teacher',
+  'cli',
+  'dev',
+] as const;
 
 /** What the code outside `grader/` may import, besides its own files. The first pattern that matches decides. */
 export const outside: readonly (readonly [files: RegExp, mayImport: readonly string[]])[] = [
@@ -10,84 +21,64 @@ export const outside: readonly (readonly [files: RegExp, mayImport: readonly str
   [/^labs\/.*\/messages\.ts$/, ['#contract', '#schemas', 'labs']],
   [/^labs\//, ['#contract', '#course', 'labs']],
   [/^solutions\/[^/]+\/tests\//, ['#contract', '#course', 'labs', 'solutions']],
-  [/^solutions\/.*\.test\.ts$/, [...groups.map((it) => `#${it}`), '#course', 'labs', 'solutions']],
+  [/^solutions\/.*\.test\.ts$/, ['grader', 'labs', 'solutions']],
   [/^solutions\//, ['#contract', 'solutions']],
   [/^lectures\//, ['#contract', '#course', '#figure', 'labs', 'lectures']],
 ];
 
-/** Within a group: module → the modules that it may import. */
-export const mayImport: { readonly [module: string]: readonly string[] } = {
-  base: [],
-  trace: ['base'],
-  simulator: ['base', 'trace'],
-  checkers: ['base', 'trace'],
-  'model-checker': ['base', 'trace', 'simulator', 'checkers'],
-  shrinker: ['base', 'trace', 'simulator'],
-  tracer: ['base', 'simulator', 'trace'],
-
-  course: ['codec'],
-  codec: ['course'],
-  loader: ['course'],
-  sandbox: ['course', 'codec', 'loader'],
-  judge: ['course', 'codec', 'loader', 'sandbox'],
-
-  diagram: [],
-  picture: [],
-  page: ['picture'],
-  viewer: ['page', 'picture'],
-  reports: ['diagram', 'page', 'picture', 'viewer'],
-
-  cache: [],
-  check: ['cache', 'playground'],
-  classroom: ['cache', 'course-file', 'mutants', 'playground'],
-  cluster: [],
-  'course-file': [],
-  'course-folder': ['course-file'],
-  editor: [],
-  etcd: [],
-  figures: ['playground'],
-  loopback: [],
-  'lab-page': ['loopback', 'playground', 'watch'],
-  mutants: [],
-  playground: [],
-  site: ['classroom', 'course-file', 'figures', 'lab-page', 'loopback', 'playground'],
-  strength: ['check', 'mutants'],
-  testing: ['playground'],
-  watch: [],
-  cli: [
-    'cache',
-    'check',
-    'classroom',
-    'cluster',
-    'course-file',
-    'course-folder',
-    'etcd',
-    'figures',
-    'lab-page',
-    'playground',
-    'site',
-    'strength',
-    'watch',
-  ],
+/** Group → module → the modules of that group that it may import. The other groups are one module each. */
+export const mayImport: { readonly [group: string]: { readonly [module: string]: readonly string[] } } = {
+  engine: {
+    base: [],
+    trace: ['base'],
+    simulator: ['base', 'trace'],
+    checkers: ['base', 'trace'],
+    'model-checker': ['base', 'trace', 'simulator', 'checkers'],
+    shrinker: ['base', 'trace', 'simulator'],
+    tracer: ['base', 'simulator', 'trace'],
+  },
+  grading: {
+    course: ['codec'],
+    codec: ['course'],
+    loader: ['course'],
+    compiler: ['course', 'loader'],
+    sandbox: ['course', 'codec', 'loader', 'compiler'],
+    diagnostics: ['course', 'loader', 'compiler', 'sandbox'],
+    judge: ['course', 'codec', 'loader', 'compiler', 'sandbox'],
+  },
+  views: {
+    diagram: [],
+    picture: [],
+    viewer: ['picture'],
+    reports: ['diagram', 'picture', 'viewer'],
+  },
+  web: {
+    page: [],
+    report: ['page'],
+    playground: ['page', 'report'],
+    lab: ['page', 'report', 'playground'],
+    editor: ['page', 'report', 'playground', 'lab'],
+  },
+  student: {
+    watch: [],
+    testing: [],
+    'hand-in': [],
+    update: ['hand-in'],
+  },
+  teacher: {
+    course: [],
+    check: [],
+    handout: ['course'],
+    class: ['course', 'check', 'handout'],
+    site: ['course', 'handout'],
+  },
 };
 
-/**
- * Modules that the CLI may import only types from. They load a lab's tests into the main thread, so they must come from
- * source and not from the CLI's bundle, or there would be two `Violation` classes.
- */
-export const loadedFromSource = [] as string[];
+/** Any module may use this file, which imports only Node and esbuild. Course folders name it, so it cannot move. */
+export const BUNDLE_CACHE = 'grader/grading/sandbox/process/bundle-cache.mjs';
 
-/**
- * Files that are started or bundled by name. Every other product file must be reachable from one of them or from a lab.
- */
-export const startedByName = [
-  'grader/student/testing/index.ts',
-  'grader/cli/command/index.mjs',
-  'grader/grading/judge/workers/worker-main.ts',
-  'grader/grading/sandbox/guest/serve.ts',
-  'grader/cluster/gateway/main.ts',
-  'grader/cluster/node/main.ts',
-];
+/** Every other product file must be reachable from one of these, or from a lab. */
+export const startedByName = ['grader/student/testing/index.ts', 'grader/cli/command/index.mjs'];
 
 /** What the pure core (`contract/` and `engine/`) must not use, and what to use instead. */
 export const bans: readonly { readonly pattern: RegExp; readonly instead: string }[] = [

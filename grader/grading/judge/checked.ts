@@ -6,7 +6,19 @@
 import { type Static, type TProperties, type TSchema, Type } from '@sinclair/typebox';
 import { Check } from '@sinclair/typebox/value';
 import type * as contract from '#contract';
-import type * as engine from '#engine';
+import type { Action as EngineAction } from '../../engine/simulator/actions.ts';
+import type {
+  NodeError as EngineNodeError,
+  Note as EngineNote,
+  TraceEvent as EngineTraceEvent,
+} from '../../engine/trace/events.ts';
+import type { Picture as EnginePicture } from '../../engine/trace/picture.ts';
+import type { Choice as EngineChoice } from '../../engine/trace/transcript.ts';
+import type {
+  Composite as EngineComposite,
+  FieldChange as EngineFieldChange,
+  Value as EngineValue,
+} from '../../engine/trace/values.ts';
 import type * as loader from '../loader/program.ts';
 import * as published from './report.ts';
 import { closed, Ids, nullable, oneOf, Where } from './report-schemas.ts';
@@ -54,21 +66,21 @@ const compositeOf = <T extends TSchema>(value: T) =>
     entries: Type.Array(Type.Tuple([Type.String(), value])),
   });
 
-export const Value = Type.Unsafe<engine.Value>(
+export const Value = Type.Unsafe<EngineValue>(
   Type.Recursive((Self) => Type.Union([Type.String(), compositeOf(Self)]), { $id: 'Value' }),
 );
 
-export const Composite = schemaOf<engine.Composite>()(compositeOf(Value));
+export const Composite = schemaOf<EngineComposite>()(compositeOf(Value));
 
-export const FieldChange = schemaOf<engine.FieldChange>()(
+export const FieldChange = schemaOf<EngineFieldChange>()(
   object({ path: Type.Array(Type.String()), value: Type.Optional(Value), text: Type.Optional(Type.String()) }),
 );
 
-export const Note = schemaOf<engine.Note>()(
+export const Note = schemaOf<EngineNote>()(
   object({ text: Type.String(), at: Type.Optional(Where), after: Type.Integer() }),
 );
 
-export const NodeError = schemaOf<engine.NodeError>()(
+export const NodeError = schemaOf<EngineNodeError>()(
   object({
     kind: oneOf('threw', 'refused', 'overrun', 'thenable', 'todo', 'missing'),
     text: Type.String(),
@@ -109,7 +121,7 @@ const Cause = Type.Union([
 
 const moment = { n: Type.Integer(), at: Type.Number() };
 
-export const TraceEvent = schemaOf<engine.TraceEvent>()(
+export const TraceEvent = schemaOf<EngineTraceEvent>()(
   Type.Union([
     object({
       ...moment,
@@ -178,14 +190,14 @@ const PictureRow = object({
   boxes: Type.Array(Box),
 });
 
-export const Picture = schemaOf<engine.Picture>()(
+export const Picture = schemaOf<EnginePicture>()(
   object({ legend: Type.String(), columns: Type.Array(Type.String()), rows: Type.Array(PictureRow) }),
 );
 
 const when = { at: Type.Number(), after: Type.Optional(Type.Integer()) };
 const messageName = { from: NodeId, to: NodeId, type: Type.String(), nth: Type.Optional(Type.Integer()) };
 
-export const Action = schemaOf<engine.Action>()(
+export const Action = schemaOf<EngineAction>()(
   Type.Union([
     object({ ...when, kind: oneOf('crash', 'restart', 'pause', 'resume'), node: NodeId }),
     object({ ...when, kind: oneOf('request'), node: NodeId, request: Json }),
@@ -198,7 +210,7 @@ export const Action = schemaOf<engine.Action>()(
   ]),
 );
 
-export const Choice = schemaOf<engine.Choice>()(object({ identity: Type.String(), deviation: Json }));
+export const Choice = schemaOf<EngineChoice>()(object({ identity: Type.String(), deviation: Json }));
 
 export const Problem = schemaOf<loader.Problem>()(published.GradeReport.properties.problems.items);
 

@@ -7,14 +7,14 @@ import { readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { join, posix } from 'node:path';
 import { type BuildFailure, buildSync, version } from 'esbuild';
-import { courseRoot, kitRoot } from './root.ts';
+import { kitRoot } from './root.ts';
 import { save } from './save.ts';
 
 /** What the bundler makes of one file. */
 interface Compiled {
   /** A hash of its code, without comments, layout or types. */
   readonly code: string;
-  /** The specifiers of its imports, as they are written. */
+  /** The specifiers of its imports, as they are written. None after a syntax error, which loading it will report. */
   readonly imports: readonly string[];
 }
 
@@ -47,7 +47,7 @@ export function dependenciesOf(
     const text = read(path);
     if (text === undefined) continue;
     files.set(path, text);
-    for (const specifier of importsOf(path, text, options)) {
+    for (const specifier of compile(path, withPlainImports(text, options)).imports) {
       const target = resolveImport(specifier, path);
       if (target !== undefined) found.add(target);
       else if (!isBuiltin(specifier)) packages.add(specifier.split('/', specifier.startsWith('@') ? 2 : 1).join('/'));
@@ -57,11 +57,10 @@ export function dependenciesOf(
   return { files, packages };
 }
 
-/** The specifiers that one file imports. Empty if it has a syntax error, which whatever loads it will report. */
-export function importsOf(path: string, text: string, { withTypes }: ImportOptions = {}): readonly string[] {
-  // The bundler ignores these two kinds of dependency, so it gets them as ordinary imports.
+/** The bundler ignores URLs and imports of types, so this turns them into ordinary imports. */
+export function withPlainImports(text: string, { withTypes }: ImportOptions): string {
   const withUrls = text.replace(/\bnew URL\(('\.[^'\n]*\.\w+'), import\.meta\.url\)/g, 'import($1)');
-  return compile(path, withTypes ? withUrls.replace(/\b(import|export)\s+type\s*(?=[{*])/g, '$1 ') : withUrls).imports;
+  return withTypes ? withUrls.replace(/\b(import|export)\s+type\s*(?=[{*])/g, '$1 ') : withUrls;
 }
 
 let aliases: { readonly [alias: string]: string } | undefined;
@@ -121,7 +120,7 @@ function askBundler(contents: string, loader: 'ts' | 'css'): Compiled {
 }
 
 /** Compiling the grader takes a second, so this file maps the hash of each source to its `Compiled`. */
-const cacheFile = join(courseRoot, `node_modules/.cache/lockstep/compiled-${version}.json`);
+const cacheFile = join(kitRoot, `node_modules/.cache/lockstep/compiled-${version}.json`);
 const CACHED_MAX = 5000;
 let cache: Map<string, Compiled> | undefined;
 let isCacheSaved = true;

@@ -9,7 +9,7 @@ import type { Instrumenter } from '@stryker-mutator/instrumenter';
 import { transform } from 'esbuild';
 import { CourseError } from '../../grading/course/errors.ts';
 import type { Program } from '../../grading/loader/program.ts';
-import { linesOf, type Mutation } from '../class/quiz/questions.ts';
+import { linesOf, type Mutation } from './mutation.ts';
 
 export interface Mutant {
   /** Eight hexadecimal digits: a hash of file, place, mutator and replacement. */

@@ -1,4 +1,6 @@
 /** Builds the files that a teacher uploads to Gradescope, PrairieLearn or Classroom 50. */
+
+import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CourseError } from '../../grading/course/errors.ts';
@@ -8,7 +10,6 @@ import { courseRoot } from '../../grading/loader/root.ts';
 import { type Content, type Files, inside } from '../../student/hand-in/files.ts';
 import { json, ourNodes, type Platform } from '../../student/hand-in/hosted.ts';
 import { withRecord } from '../../student/update/record.ts';
-import { hashOf } from '../class/grading/version.ts';
 import { scan } from './canaries.ts';
 import { courseFiles } from './contents.ts';
 import { zipOf } from './zip.ts';
@@ -25,6 +26,12 @@ const commitEverything: Files = new Map([
   ['.gitattributes', '* -text -filter\n'],
 ]);
 
+/** Changing this would change every student's seeds. */
+const derivedKey = (key: string): string =>
+  createHash('sha256')
+    .update(JSON.stringify(['autograder', key]))
+    .digest('hex');
+
 /**
  * The files to upload: the student copy of this lab and the scripts that start it. Students see counterexamples on
  * every upload, so the seeds come from a derived key that does not reveal `key`. Classroom 50 publishes the files, so
@@ -37,7 +44,7 @@ export async function autograderFiles(platform: Platform, lab: Manifest, key: ()
   if (leaks.length > 0) throw new CourseError(`The autograder would leak secret material:\n  ${leaks.join('\n  ')}`);
   const open = withRecord(gathered, selection, courseRoot);
   const secret = ourNodes(lab).map((path) => [path, readFileSync(join(courseRoot, path))] as const);
-  const withKey = () => new Map([...open, ...secret]).set(KEY_FILE, `${hashOf(['autograder', key()])}\n`);
+  const withKey = () => new Map([...open, ...secret]).set(KEY_FILE, `${derivedKey(key())}\n`);
   const command = `grader/cli/bin.mjs autograde ${lab.id} ${platform}`;
   switch (platform) {
     case 'gradescope':

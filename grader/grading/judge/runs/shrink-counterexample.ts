@@ -1,6 +1,6 @@
 /**
  * Shrinks a failing run that is to be shown, to get the same failure with fewer events, faults and requests (step 4 in
- * `views/reports/index.ts`).
+ * `views/README.md`).
  */
 
 import { Malformed, Reader } from '../../../engine/base/bytes.ts';

@@ -1,4 +1,4 @@
-/** Boots a loaded program and passes it the loader's hooks. `grading/compiler/wrap.ts` generates the program's side. */
+/** Boots a loaded program and passes it the loader's hooks. `compiler/wrap.ts` generates the program's side. */
 import type { BootedProgram, LoadHooks, StartBoot } from '../../../engine/simulator/live-backend.ts';
 import { isListening, programConsole, runSkippedCode } from '../../../engine/simulator/printing.ts';
 import { makeAssert } from '../library/assert.ts';
@@ -26,7 +26,7 @@ const unprintable = (isOverrun: boolean) =>
   );
 
 /**
- * `stateless` (see `grading/compiler/stateless.ts`): nothing outside the nodes can change, so the program is evaluated once and
+ * `stateless` (see `compiler/stateless.ts`): nothing outside the nodes can change, so the program is evaluated once and
  * serves all boots. The engine then keeps what it has learned about the program's classes (measured: runs take half the
  * time).
  */

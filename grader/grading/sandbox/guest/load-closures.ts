@@ -1,4 +1,4 @@
-/** Records what a program's functions capture, for the model checker. `grading/compiler/closures.ts` generates the calls. */
+/** Records what a program's functions capture, for the model checker. `compiler/closures.ts` generates the calls. */
 import type { CapturedVariable, Closure, Closures } from '../../../engine/simulator/closures.ts';
 
 /** False while nothing is recorded, which saves the program from listing them. */

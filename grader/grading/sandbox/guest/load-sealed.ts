@@ -117,7 +117,7 @@ declare global {
 export function loadSealed(code: string, stateless = false): StartBoot {
   sealRealm();
   const { compartment, language } = seal!; // `sealRealm` has set it
-  // What `grading/compiler/wrap.ts` writes.
+  // What `compiler/wrap.ts` writes.
   const program = compartment.evaluate(code, { __rejectSomeDirectEvalExpressions__: false }) as EvaluatedProgram;
   return makeStart(program, language, guard, stateless);
 }

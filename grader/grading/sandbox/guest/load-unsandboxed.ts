@@ -7,6 +7,6 @@ import { languageOf } from './load-language.ts';
 
 export function loadUnsandboxed(code: string, stateless = false): StartBoot {
   // biome-ignore lint/security/noGlobalEval: unlike `node:vm`, it also works in a browser
-  const program: EvaluatedProgram = globalThis.eval(code); // what `grading/compiler/wrap.ts` writes
+  const program: EvaluatedProgram = globalThis.eval(code); // what `compiler/wrap.ts` writes
   return makeStart(program, languageOf(globalThis), (hook) => hook, stateless);
 }

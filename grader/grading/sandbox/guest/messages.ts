@@ -47,8 +47,8 @@ export type CallAnswer = { readonly engineNote?: string; readonly notes?: readon
 );
 
 /**
- * The probes (`grading/compiler/probes.ts`) that a run reaches, in that order, each with the first event that does so. A probe is
- * listed again for each of the command's `events` that reaches it.
+ * The probes (`compiler/probes.ts`) that a run reaches, in that order, each with the first event that does so. A probe
+ * is listed again for each of the command's `events` that reaches it.
  */
 export type Coverage = readonly (readonly [probe: number, event: number])[];
 

@@ -15,7 +15,7 @@ const ranks: ReadonlyMap<string, number> = new Map(
 
 type Options = Pick<Intl.CollatorOptions, 'caseFirst' | 'ignorePunctuation' | 'numeric' | 'sensitivity'>;
 
-/** Returns the function that stands in for `text` in `text.localeCompare(…)`; see `grading/compiler/replaced-methods.ts`. */
+/** Returns the function that stands in for `text` in `text.localeCompare(…)`; see `compiler/replaced-methods.ts`. */
 export const makeComparable =
   (spend: Spend) =>
   (text: unknown): unknown => {

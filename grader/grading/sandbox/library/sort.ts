@@ -38,7 +38,7 @@ export const sortMethods = {
   },
 };
 
-/** Stands in for `list` in `list.sort(…)` where the realm is not sealed; see `grading/compiler/replaced-methods.ts`. */
+/** Stands in for `list` in `list.sort(…)` where the realm is not sealed; see `compiler/replaced-methods.ts`. */
 export function sortable(list: unknown): unknown {
   if (!Array.isArray(list) || list.sort !== native.sort || list.toSorted !== native.toSorted) return list;
   return { sort: sortMethods.sort.bind(list), toSorted: sortMethods.toSorted.bind(list) };

@@ -15,7 +15,7 @@ interface Step {
 
 const idle = (): Pick<Facts['handled'], 'from' | 'message' | 'sends'> => ({ from: null, message: null, sends: [] });
 
-/** Reads steps as `index.ts` describes them, and returns the facts that a run would have. */
+/** Reads steps as `check-histories.ts` describes them, and returns the facts that a run would have. */
 export class StepReader {
   private readonly protocol: Protocol;
   private readonly nodes: readonly string[];

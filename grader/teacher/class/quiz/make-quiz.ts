@@ -10,8 +10,9 @@ import { loadManifest } from '../../../grading/loader/load-manifest.ts';
 import { readText } from '../../../grading/loader/read-text.ts';
 import { courseRoot } from '../../../grading/loader/root.ts';
 import { shippedSkeleton } from '../../../grading/loader/skeletons.ts';
+import { linesOf, type Mutation } from '../../check/mutation.ts';
 import type { Killed, MutantJob, QuizTask, Sample, Survey, SurveyJob } from './jobs.ts';
-import { linesOf, type Mutation, type MutationQuestion, QUESTIONS, type Question, wordsIn } from './questions.ts';
+import { type MutationQuestion, QUESTIONS, type Question, wordsIn } from './questions.ts';
 
 /** Each pass tries this many mutants, and settles for this rank: first safety, then liveness, then any rule. */
 const passes = [

@@ -6,8 +6,9 @@ import { counterexampleFigures } from '../../../views/reports/figures.ts';
 import { escaped } from '../../../views/viewer/svg.ts';
 import { bundle } from '../../../web/page/bundle.ts';
 import { headOf } from '../../../web/page/document.ts';
+import { linesOf } from '../../check/mutation.ts';
 import type { Submission } from '../submissions/submission.ts';
-import { type Binding, type EventQuestion, linesOf, type MutationQuestion, type Question } from './questions.ts';
+import type { Binding, EventQuestion, MutationQuestion, Question } from './questions.ts';
 
 export const MARKS_PER_QUESTION = 2;
 

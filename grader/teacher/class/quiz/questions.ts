@@ -1,6 +1,7 @@
 /** Questions about a program, with their answers. All of it is JSON data, and its strings come from the program. */
 import type { Probe } from '../../../grading/compiler/program.ts';
 import type { Counterexample } from '../../../grading/judge/report.ts';
+import type { Mutation } from '../../check/mutation.ts';
 
 /** How many questions a sheet has, if the program offers that many. */
 export const QUESTIONS = 3;
@@ -44,15 +45,6 @@ export interface RestartQuestion extends AboutEvent {
   readonly after: readonly Binding[];
 }
 
-/** A change to one line of a program. */
-export interface Mutation {
-  readonly file: string;
-  /** From 1. */
-  readonly line: number;
-  /** The new line. A statement that is removed becomes `{}`. */
-  readonly text: string;
-}
-
 /** Which rule does this change break? */
 export interface MutationQuestion {
   readonly kind: 'mutation';
@@ -66,9 +58,6 @@ export interface MutationQuestion {
 
 export type EventQuestion = HandlerQuestion | RestartQuestion;
 export type Question = EventQuestion | MutationQuestion;
-
-/** As the compiler counts them. */
-export const linesOf = (text = ''): string[] => text.split(/\r\n|[\n\r\u2028\u2029]/);
 
 /** The identifiers and other words in code or prose. */
 export const wordsIn = (text: string): Set<string> => new Set(text.match(/[\p{L}_$][\p{L}\p{N}_$]*/gu));
