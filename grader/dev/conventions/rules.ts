@@ -26,7 +26,7 @@ export const outside: readonly (readonly [files: RegExp, mayImport: readonly str
   [/^lectures\//, ['#contract', '#course', '#figure', 'labs', 'lectures']],
 ];
 
-/** Group → module → the modules of that group that it may import. The other groups are one module each. */
+/** Group → module → the modules of that group that it may import. Other groups have no such order. */
 export const mayImport: { readonly [group: string]: { readonly [module: string]: readonly string[] } } = {
   engine: {
     base: [],

@@ -43,6 +43,19 @@ test("a lab's key follows the code of its tests and its picture", () => {
   expect(keyWith(`labs/${LAB}/tests/picture.ts`, 'export const picture = 1;')).not.toBe(key);
 });
 
+test("a lab's key follows the versions of the packages that its tests import", () => {
+  const keyWith = (dependencies: object) => {
+    const root = courseOf({
+      ...split,
+      [`${suite}/helper.ts`]: "import 'used';",
+      'package.json': JSON.stringify({ dependencies }),
+    });
+    return cacheKeyOf(loadManifest(LAB, root), root);
+  };
+  expect(keyWith({ used: '1', unused: '1' })).toBe(keyWith({ used: '1', unused: '2' }));
+  expect(keyWith({ used: '1' })).not.toBe(keyWith({ used: '2' }));
+});
+
 const hashOf = (text: string, name = 'a.ts') => codeHash(new Map([[name, text]]));
 
 test('comments and layout never count, wherever they are', () => {

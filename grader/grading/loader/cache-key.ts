@@ -6,7 +6,7 @@ import { importFromCourse } from './course-modules.ts';
 import { hashFiles, modulesOf } from './hash.ts';
 import { codeHashesOf, dependenciesOf } from './imports.ts';
 import { loadSuite, pictureEntry, suiteEntries } from './load-suite.ts';
-import { courseRoot, kitRoot } from './root.ts';
+import { courseRoot, kitOf, kitRoot } from './root.ts';
 
 /** Whatever can affect a verdict is one of these files of `grader/`, or is imported by one. */
 export const JUDGING = [
@@ -51,7 +51,9 @@ export async function testKeysOf(lab: Manifest, root = courseRoot): Promise<Reco
 
 function keyOf(grader: string, entries: readonly string[], lab: Manifest, root: string): string {
   const picture = pictureEntry(lab.id, root) ?? []; // counterexamples contain pictures
-  return codeHash(modulesOf(entries.concat(picture), lab, root).set('grader', grader));
+  const modules = modulesOf(entries.concat(picture), lab, root);
+  const { packages } = dependenciesOf(modules.keys(), (path) => modules.get(path));
+  return codeHash(new Map([...modules, ...versionsOf(packages, kitOf(root)), ['grader', grader]]));
 }
 
 const graderHash = (): string => codeHash(graderSources(JUDGING));
@@ -66,9 +68,13 @@ export function graderSources(entries: readonly string[], kit = kitRoot): Map<st
     entries.map((it) => `grader/${it}`),
     read,
   );
-  const { dependencies } = JSON.parse(read('package.json'));
-  for (const name of packages) files.set(`${name} version`, dependencies[name] ?? '');
-  return files;
+  return new Map([...files, ...versionsOf(packages, kit)]);
+}
+
+function versionsOf(packages: ReadonlySet<string>, kit: string): [name: string, version: string][] {
+  if (packages.size === 0) return [];
+  const { dependencies } = JSON.parse(readFileSync(join(kit, 'package.json'), 'utf8'));
+  return [...packages].map((name) => [`${name} version`, dependencies[name] ?? '']);
 }
 
 /** Like `hashFiles`, but ignores the comments, layout and types of code. */

@@ -47,7 +47,7 @@ export function dependenciesOf(
     const text = read(path);
     if (text === undefined) continue;
     files.set(path, text);
-    for (const specifier of compile(path, withPlainImports(text, options)).imports) {
+    for (const specifier of importsOf(path, text, options)) {
       const target = resolveImport(specifier, path);
       if (target !== undefined) found.add(target);
       else if (!isBuiltin(specifier)) packages.add(specifier.split('/', specifier.startsWith('@') ? 2 : 1).join('/'));
@@ -57,10 +57,24 @@ export function dependenciesOf(
   return { files, packages };
 }
 
+const FILE_URL = /\bnew URL\(\s*(['"]\.[^'"\n]*\.\w+['"]),\s*import\.meta\.url,?\s*\)/g;
+/** `import type … from` and `export type … from`, up to the specifier. */
+const TYPE_IMPORT = /\b(?:import|export)\s+type\b\s*(?:\{[^}]*\}|\*(?:\s*as\s+\w+)?|\w+)\s*from(?=\s*['"])/g;
+/** An `import()` of a file, followed by the name of a type. */
+const INLINE_TYPE = /\bimport\((['"])\.[\w./-]+\1\)(?=\.[A-Z])/g;
+
 /** The bundler ignores URLs and imports of types, so this turns them into ordinary imports. */
 export function withPlainImports(text: string, { withTypes }: ImportOptions): string {
-  const withUrls = text.replace(/\bnew URL\(('\.[^'\n]*\.\w+'), import\.meta\.url\)/g, 'import($1)');
-  return withTypes ? withUrls.replace(/\b(import|export)\s+type\s*(?=[{*])/g, '$1 ') : withUrls;
+  const withUrls = text.replace(FILE_URL, 'import($1)');
+  return withTypes
+    ? [withUrls.replace(TYPE_IMPORT, 'import'), ...(text.match(INLINE_TYPE) ?? [])].join('\n;')
+    : withUrls;
+}
+
+function importsOf(path: string, text: string, options: ImportOptions): readonly string[] {
+  const { imports } = compile(path, withPlainImports(text, options));
+  // If the rewriting has broken the file, the imports that run must still count.
+  return imports.length > 0 ? imports : compile(path, text).imports;
 }
 
 let aliases: { readonly [alias: string]: string } | undefined;
@@ -119,8 +133,10 @@ function askBundler(contents: string, loader: 'ts' | 'css'): Compiled {
   }
 }
 
+/** Raise this when `askBundler` changes. */
+const FORMAT = 1;
 /** Compiling the grader takes a second, so this file maps the hash of each source to its `Compiled`. */
-const cacheFile = join(kitRoot, `node_modules/.cache/lockstep/compiled-${version}.json`);
+const cacheFile = join(kitRoot, `node_modules/.cache/lockstep/compiled-${FORMAT}-${version}.json`);
 const CACHED_MAX = 5000;
 let cache: Map<string, Compiled> | undefined;
 let isCacheSaved = true;

@@ -10,7 +10,7 @@ import type { Features } from '../course/features.ts';
 import { givenFiles, type Manifest } from '../course/manifest.ts';
 import { establishes, rulesOf } from '../course/rules-of.ts';
 import { allTests, filesOf, type Rule, type StepCheck, type Suite, type Test } from '../course/suite.ts';
-import { type Exports, importFromCourse, importModule } from './course-modules.ts';
+import { type Exports, importFromCourse } from './course-modules.ts';
 import { loadManifest } from './load-manifest.ts';
 import { courseRoot } from './root.ts';
 import { builtTests } from './student-copy.ts';
@@ -53,17 +53,25 @@ function listIn<T>(module: Exports | undefined, path: string, name: string): rea
   return list;
 }
 
+/** Path → exports. They are in one bundle, because the domain inspects the objects that the tests make. */
+async function importTests(lab: string, root: string): Promise<Map<string, Exports | undefined>> {
+  const paths = [...suiteEntries(lab, root), pictureEntry(lab, root) ?? [], domainEntry(lab)]
+    .flat()
+    .filter((path) => existsSync(join(root, path)));
+  const modules = await importFromCourse(paths, root);
+  return new Map(paths.map((path, place) => [path, modules[place]]));
+}
+
 /** Throws a CourseError. */
 export async function loadSuite(lab: string, root: string = courseRoot): Promise<Suite> {
   const manifest = loadManifest(lab, root);
   if (!existsSync(join(root, publicEntry(lab))))
     throw new CourseError(`${publicEntry(lab)} is missing: it must export \`publicTests\`.`);
   const picturePath = pictureEntry(lab, root);
-  const paths = suiteEntries(lab, root).concat(picturePath ?? []);
-  const modules = await importFromCourse(paths, root);
+  const modules = await importTests(lab, root);
   const list = <T>(path: string | undefined, name: string) =>
-    path === undefined ? [] : listIn<T>(modules[paths.indexOf(path)], path, name);
-  const picture = picturePath && modules[paths.indexOf(picturePath)]?.picture;
+    path === undefined ? [] : listIn<T>(modules.get(path), path, name);
+  const picture = picturePath && modules.get(picturePath)?.picture;
   if (picturePath !== undefined && typeof picture !== 'function')
     throw new CourseError(`${picturePath} must export a function \`picture\`.`);
   const suite: Suite = {
@@ -92,7 +100,8 @@ export async function loadDomain(
 ): Promise<{ readonly promises: Domain; readonly features: Features } | undefined> {
   const shown = domainEntry(lab);
   if (!existsSync(join(root, shown))) return undefined;
-  const { promises, features = {} } = await importModule<{ promises?: Domain; features?: Features }>(shown, root);
+  const { promises, features = {} }: { promises?: Domain; features?: Features } =
+    (await importTests(lab, root)).get(shown) ?? {};
   if (promises === undefined) throw new CourseError(`${shown} must export \`promises\`.`);
   return { promises, features };
 }

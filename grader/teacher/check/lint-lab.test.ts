@@ -28,7 +28,7 @@ interface Planted {
 async function problemsWith(planted: Planted): Promise<string> {
   const hidden = [...suite.hidden, { ...scenario, id: 'planted', ...planted.scenario }];
   const variants = [...known.variants, { ...known.variants[0]!, ...planted.variant }];
-  vi.mocked(loadManifest).mockReturnValue({ ...manifest, ...planted.manifest });
+  vi.mocked(loadManifest).mockReturnValueOnce({ ...manifest, ...planted.manifest });
   vi.mocked(loadSuite).mockResolvedValue({ ...suite, hidden });
   vi.mocked(loadVariants).mockReturnValue({ ...known, variants });
   return (await lintLab(lab)).join('\n');

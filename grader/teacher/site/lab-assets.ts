@@ -99,7 +99,7 @@ export function declarations() {
   };
   add(dirname(resolve('typescript6')), '', /^lib\.(es5|es201\d|es202[0-3]|decorators)(?!.*\.full\.)/);
   add(join(resolve('@sinclair/typebox'), '../../esm'), 'typebox/', /^(index|type\/.*)\.d\.mts$/);
-  add(join(kitRoot, 'grader/contract'), 'contract/', /^[^/]+\.ts$/);
+  add(join(kitRoot, 'grader/contract'), 'contract/', /^index\.ts$/);
   add(join(kitRoot, 'grader/grading/course'), '', /^schemas\.ts$/);
   const { compilerOptions } = JSON.parse(readFileSync(join(kitRoot, 'tsconfig.json'), 'utf8'));
   const paths = {

@@ -1,7 +1,6 @@
 /**
- * A lab's page on the published site: `lab-page/` with an editor, and with the grader in workers. It is static files
- * only. `assets.ts` builds them, `main.browser.ts` starts the page, `workers.browser.ts` grades, and `work.ts` keeps
- * the student's files.
+ * A lab's page on the published site: `web/lab/` with `web/editor/`, which grades in workers. It is static files only,
+ * and `lab-assets.ts` builds them.
  */
 
 import type { SiteLabData } from '../../web/editor/lab-data.ts';
