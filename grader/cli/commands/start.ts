@@ -5,8 +5,8 @@
  */
 import { join } from 'node:path';
 import { UsageError } from '../../grading/course/errors.ts';
-import { carryOver, editedAmong } from '../../grading/loader/carry-over.ts';
 import { saveOrThrow } from '../../grading/loader/save.ts';
+import { carryOver, editedAmong } from '../../grading/start/carry-over.ts';
 import { lessonPath, shortLab } from '../../views/reports/commands.ts';
 import { hang } from '../../views/reports/layout.ts';
 import { styleOf } from '../../views/reports/style.ts';

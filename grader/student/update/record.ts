@@ -6,8 +6,8 @@ import { UsageError } from '../../grading/course/errors.ts';
 import { suiteHash } from '../../grading/loader/hash.ts';
 import { recordIn, recordPath, type Selection, type StudentCopyRecord } from '../../grading/loader/student-copy.ts';
 import { makeTempFolder, removeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
+import { readTree } from '../../grading/work/entries.ts';
 import { type Files, hashOfFile, textOf, writeFiles } from '../hand-in/files.ts';
-import { readTree } from '../hand-in/tree.ts';
 
 const originalsPath = 'grader/originals.json.gz';
 

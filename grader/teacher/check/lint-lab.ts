@@ -8,12 +8,12 @@ import { join } from 'node:path';
 import { solutionPath } from '../../grading/course/manifest.ts';
 import { rulesOf } from '../../grading/course/rules-of.ts';
 import { allTests, type Scenario } from '../../grading/course/suite.ts';
-import { skeletonProblems } from '../../grading/loader/carry-over.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { loadSuite, suiteEntries } from '../../grading/loader/load-suite.ts';
 import { loadVariants, variantProblems } from '../../grading/loader/load-variants.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
 import { staleSkeletons } from '../../grading/loader/skeletons.ts';
+import { skeletonProblems } from '../../grading/start/carry-over.ts';
 import { weightProblems } from './check-points.ts';
 import { stepProblems } from './check-steps.ts';
 

@@ -1,9 +1,9 @@
 /** A student's files in the browser's storage. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { carryOver } from '../../grading/loader/carry-over.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { readProgram } from '../../grading/loader/read-program.ts';
+import { carryOver } from '../../grading/start/carry-over.ts';
 import { type Area, Store } from './store.ts';
 import { type Lab, Work } from './work.ts';
 

@@ -6,7 +6,7 @@ import { type Static, Type } from '@sinclair/typebox';
 import { merge } from 'node-diff3';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import { matches } from '../../grading/judge/checked.ts';
-import { carriedFile } from '../../grading/loader/carried-file.ts';
+import { carriedFile } from '../../grading/work/carried-file.ts';
 import type { Files } from '../lab/page-data.ts';
 import type { LessonProgress } from '../lab/progress.ts';
 import type { Lifetime, Store } from './store.ts';

@@ -7,7 +7,7 @@ import type { GradeReport } from '../../../grading/judge/report.ts';
 import type { JudgeOptions } from '../../../grading/judge/workers/open-judge.ts';
 import { loadManifest } from '../../../grading/loader/load-manifest.ts';
 import { withGiven } from '../../../grading/loader/read-program.ts';
-import type { HandIn } from '../../../student/hand-in/hand-in.ts';
+import type { HandIn } from '../../../grading/work/versions.ts';
 import { overLimit, type Slow, silenceLimitOf, stalledIn, watchCpu } from './cpu-limit.ts';
 import { versionOf } from './version.ts';
 

@@ -1,6 +1,6 @@
 /** The sheets and the key, as HTML for printing. A sheet has exactly two pages, so it can be printed double-sided. */
 import { harmless, shorten, widthOf } from '../../../engine/trace/text.ts';
-import { blankComments } from '../../../student/hand-in/skeleton.ts';
+import { blankComments } from '../../../grading/work/skeleton.ts';
 import { quoted } from '../../../views/reports/commands.ts';
 import { counterexampleFigures } from '../../../views/reports/figures.ts';
 import { escaped } from '../../../views/viewer/svg.ts';

@@ -3,9 +3,9 @@
 import type { Manifest } from '../../../grading/course/manifest.ts';
 import { labFolders } from '../../../grading/loader/labs.ts';
 import { decodeText } from '../../../grading/loader/text-file.ts';
-import { isCourseFile, unnumbered, wantsOf } from '../../../student/hand-in/hand-in.ts';
-import { type Entry, inNaturalOrder, linked, readTree } from '../../../student/hand-in/tree.ts';
-import { UploadedFiles } from '../../../student/hand-in/uploaded-files.ts';
+import { type Entry, inNaturalOrder, linked, readTree } from '../../../grading/work/entries.ts';
+import { UploadedFiles } from '../../../grading/work/uploaded-files.ts';
+import { isCourseFile, unnumbered, wantsOf } from '../../../grading/work/versions.ts';
 import type { Program } from './fingerprints.ts';
 
 export interface EarlierTerms {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { courseOf } from '#dev/tiny-course';
 import type { Manifest } from '../../../grading/course/manifest.ts';
-import { carryOver } from '../../../grading/loader/carry-over.ts';
 import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import { carryOver } from '../../../grading/start/carry-over.ts';
 import { parseTime } from '../../course/time.ts';
 import { zipOf } from '../../handout/zip.ts';
 import type { Match } from './compare.ts';

@@ -1,8 +1,8 @@
 /** Reads the programs in an attempt, and chooses the attempt that counts. */
 import { harmless } from '../../../engine/trace/text.ts';
 import type { Manifest } from '../../../grading/course/manifest.ts';
-import { type Found, isSameProgram, versionsIn } from '../../../student/hand-in/hand-in.ts';
-import { ARCHIVE, type Entry } from '../../../student/hand-in/tree.ts';
+import { ARCHIVE, type Entry } from '../../../grading/work/entries.ts';
+import { type Found, isSameProgram, versionsIn } from '../../../grading/work/versions.ts';
 import { spaced } from '../csv.ts';
 import type { Member } from '../roster/roster.ts';
 import type { Attempt, Upload } from './layouts.ts';

@@ -6,7 +6,7 @@ import { type Static, Type } from '@sinclair/typebox';
 import { Value } from '@sinclair/typebox/value';
 import { parseAllDocuments } from 'yaml';
 import { UsageError } from '../../../grading/course/errors.ts';
-import { ARCHIVE, type Entry } from '../../../student/hand-in/tree.ts';
+import { ARCHIVE, type Entry } from '../../../grading/work/entries.ts';
 import { parseTime } from '../../course/time.ts';
 import { canvasKeys } from '../roster/canvas.ts';
 import { moodleKeys } from '../roster/moodle.ts';

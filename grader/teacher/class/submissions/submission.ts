@@ -2,7 +2,7 @@
 import { didYouMean } from '../../../engine/base/nearest.ts';
 import { harmless } from '../../../engine/trace/text.ts';
 import { UsageError } from '../../../grading/course/errors.ts';
-import type { Found } from '../../../student/hand-in/hand-in.ts';
+import type { Found } from '../../../grading/work/versions.ts';
 import { teamOf } from '../../../student/hand-in/team.ts';
 import type { Member, Student, Timing } from '../roster/roster.ts';
 import {

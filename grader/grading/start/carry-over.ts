@@ -2,14 +2,14 @@
 import { join } from 'node:path';
 import { UsageError } from '../course/errors.ts';
 import type { Manifest } from '../course/manifest.ts';
-import { type CarriedFile, carriedFile, stepsIn } from './carried-file.ts';
-import { loadManifest } from './load-manifest.ts';
-import { ownPathsOf } from './own-files.ts';
-import type { Program } from './program.ts';
-import { readProgram } from './read-program.ts';
-import { readText } from './read-text.ts';
-import { courseRoot } from './root.ts';
-import { readSkeleton } from './skeletons.ts';
+import { loadManifest } from '../loader/load-manifest.ts';
+import { ownPathsOf } from '../loader/own-files.ts';
+import type { Program } from '../loader/program.ts';
+import { readProgram } from '../loader/read-program.ts';
+import { readText } from '../loader/read-text.ts';
+import { courseRoot } from '../loader/root.ts';
+import { readSkeleton } from '../loader/skeletons.ts';
+import { type CarriedFile, carriedFile, stepsIn } from '../work/carried-file.ts';
 
 /**
  * The files that the lab starts with; none if it does not continue another lab. Throws a UsageError if the earlier

@@ -2,13 +2,13 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { nearest } from '../../engine/base/nearest.ts';
-import type { Manifest } from '../../grading/course/manifest.ts';
-import { LAB_FOLDER, labFolders } from '../../grading/loader/labs.ts';
-import type { Problem } from '../../grading/loader/program.ts';
-import { handInOf } from '../../grading/loader/program-files.ts';
-import { SIZE_MAX, type TextFile } from '../../grading/loader/text-file.ts';
+import type { Manifest } from '../course/manifest.ts';
+import { LAB_FOLDER, labFolders } from '../loader/labs.ts';
+import type { Problem } from '../loader/program.ts';
+import { handInOf } from '../loader/program-files.ts';
+import { SIZE_MAX, type TextFile } from '../loader/text-file.ts';
+import { ARCHIVE, type Entry, escaping, inNaturalOrder, limits, linked, tooLarge, type Wants } from './entries.ts';
 import { codeOf, skeletonOf, todosIn } from './skeleton.ts';
-import { ARCHIVE, type Entry, escaping, inNaturalOrder, limits, linked, tooLarge, type Wants } from './tree.ts';
 import { UploadedFiles, withoutNumber } from './uploaded-files.ts';
 
 /** JSON data that can be sent to other machines. */

@@ -1,9 +1,9 @@
 /** Tells a student's own work from the skeleton, even if an editor or a later version of the course has changed it. */
 import { join } from 'node:path';
-import type { Manifest } from '../../grading/course/manifest.ts';
-import { readText } from '../../grading/loader/read-text.ts';
-import { courseRoot } from '../../grading/loader/root.ts';
-import { skeletonPath } from '../../grading/loader/skeletons.ts';
+import type { Manifest } from '../course/manifest.ts';
+import { readText } from '../loader/read-text.ts';
+import { courseRoot } from '../loader/root.ts';
+import { skeletonPath } from '../loader/skeletons.ts';
 
 /** Hand-in file → the result of `codeOf` for its skeleton. */
 export const skeletonOf = ({ id, handIn }: Manifest): ReadonlyMap<string, string> =>

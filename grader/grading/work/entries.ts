@@ -1,8 +1,8 @@
 /** Lists the contents of a folder or an archive, including nested archives, and flags what it cannot read. */
 import { statSync } from 'node:fs';
-import { UsageError } from '../../grading/course/errors.ts';
-import { describeFileError } from '../../grading/loader/save.ts';
-import { inArchive, inFolder, type Member, type Needs } from './archives.ts';
+import { inArchive, inFolder, type Member, type Needs } from '../../student/hand-in/archives.ts';
+import { UsageError } from '../course/errors.ts';
+import { describeFileError } from '../loader/save.ts';
 
 export interface Entry {
   /** Folders and name. An archive counts as a folder, and the path of a folder ends in ''. */

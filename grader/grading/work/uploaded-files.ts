@@ -1,10 +1,10 @@
 /** Finds a student's own files in an upload, where a platform may have renamed them or dropped their folders. */
 import { posix } from 'node:path';
-import type { Manifest } from '../../grading/course/manifest.ts';
-import { ownPathsOf } from '../../grading/loader/own-files.ts';
-import { programFiles } from '../../grading/loader/program-files.ts';
-import { decodeText, type TextFile, tooLargeFile } from '../../grading/loader/text-file.ts';
-import type { Entry } from './tree.ts';
+import type { Manifest } from '../course/manifest.ts';
+import { ownPathsOf } from '../loader/own-files.ts';
+import { programFiles } from '../loader/program-files.ts';
+import { decodeText, type TextFile, tooLargeFile } from '../loader/text-file.ts';
+import type { Entry } from './entries.ts';
 
 /** Browsers and Canvas number a file that they receive twice: "server (1).ts", "server-1.ts", "server 2.ts". */
 export const withoutNumber = (name: string): string => name.replace(/([- ]\d+| ?\(\d+\))(?=\.ts$)/, '');
