@@ -32,7 +32,15 @@ export {
   type WorldTest,
   worldOf,
 } from './course/make-world.ts';
-export { type Duty, givenFiles, givenPath, Manifest, referenceName, solutionPath } from './course/manifest.ts';
+export {
+  type Duty,
+  givenFiles,
+  givenPath,
+  LAB_FOLDER,
+  Manifest,
+  referenceName,
+  solutionPath,
+} from './course/manifest.ts';
 export { isPlayed, isPlayTest } from './course/playground.ts';
 export type {
   RedisCall,
@@ -121,7 +129,7 @@ export { isDay } from './loader/day.ts';
 export { hashFiles, judgedFields, modulesOf, sourceHash, suiteHash } from './loader/hash.ts';
 export { INSTALL_RECORD, installRecordText, isInstalledLab, readInstallRecord } from './loader/installed.ts';
 export { dotFiles, kitVersion } from './loader/kit.ts';
-export { LAB_FOLDER, labAmong, labFolders, listLabs, resolveLab } from './loader/labs.ts';
+export { labAmong, labFolders, listLabs, resolveLab } from './loader/labs.ts';
 export { loadManifest } from './loader/load-manifest.ts';
 export { loadPlayground, loadSavedTest, playgroundEntry } from './loader/load-playground.ts';
 export {
@@ -197,4 +205,4 @@ export { bundleEntry } from './sandbox/process/bundle.ts';
 export { guardOrphan } from './sandbox/process/orphan-guard.ts';
 export { cpuSeconds } from './sandbox/process/proc.ts';
 export { isAlive, makeTempFolder, removeTempFolder } from './sandbox/process/temp-folder.ts';
-export { carryOver, editedAmong, skeletonProblems } from './start/carry-over.ts';
+export { carryOver, skeletonProblems } from './start/carry-over.ts';

@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import { UsageError } from '../../grading/course/errors.ts';
 import { saveOrThrow } from '../../grading/loader/save.ts';
-import { carryOver, editedAmong } from '../../grading/start/carry-over.ts';
+import { carryOver } from '../../grading/start/carry-over.ts';
 import { lessonPath, shortLab } from '../../views/reports/commands.ts';
 import { hang } from '../../views/reports/layout.ts';
 import { styleOf } from '../../views/reports/style.ts';
@@ -39,7 +39,7 @@ export async function startLab(args: StartArguments, { terminal, course }: Conte
   }
   const files = carryOver(lab, args.from === 'own' ? 'handed-in' : 'solution', known.root);
   const isUnchanged = lab.continues?.unchanged === true;
-  const replaced = editedAmong(files, lab, known.root);
+  const replaced = files.filter((it) => it.replacesWork).map(({ name }) => name);
   if (replaced.length > 0) say(resetFiles(known.root, lab, replaced));
   for (const { name, text, steps } of files) {
     const path = `labs/${lab.id}/${name}`;

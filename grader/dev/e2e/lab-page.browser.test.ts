@@ -12,6 +12,7 @@ import { loadSuite } from '../../grading/loader/load-suite.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
 import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
 import { type Edition, Publisher } from '../../teacher/site/publisher.ts';
+import { zipOf } from '../../web/editor/archive.ts';
 
 const LAB = '00-warm-up';
 const labs = [LAB, '05-raft-election', '06-raft-replication', '07-raft-membership'];
@@ -166,6 +167,31 @@ test('work survives a second tab, a reset and full storage, and goes on to the n
   page.on('dialog', (dialog) => dialog.accept());
   await page.reload();
   await shows(page, 'no room');
+});
+
+test('the page asks which version in a zip to open, and explains why a program is not carried over', async () => {
+  const { page, context } = await visit('05-raft-election');
+  const versions = { 'old/server.ts': '// first try', 'final/server.ts': "import './log.ts';", 'final/log.ts': '' };
+  const choose = async (name: string) => {
+    await openFiles(page, { 'work.zip': Buffer.from(zipOf('05-raft', versions)) });
+    expect(await barriers(page)).toEqual([]);
+    await page.locator('.versions').getByRole('button', { name }).click();
+  };
+  await choose('Cancel');
+  await shows(page, '#contract');
+  await choose('final/server.ts');
+  await shows(page, './log.ts');
+
+  const { page: next } = await visit('06-raft-replication', context);
+  await next.getByText('comes with a file called log.ts').waitFor();
+  await typeOver(next, "'#contract'", '// too early');
+  await choose('old/server.ts');
+  await shows(page, 'first try');
+  await next.waitForFunction(() => localStorage.getItem('lockstep /course/ 05-raft-election')?.includes('first try'));
+  await chooseInMenu(next, 'Carry over your code from lab 05');
+  await shows(next, 'first try');
+  await chooseInMenu(next, /From before you carried over/);
+  await shows(next, 'too early');
 });
 
 test('a program that hangs is terminated, and one that crashes the tab does not run again by itself', async () => {

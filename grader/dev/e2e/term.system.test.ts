@@ -9,8 +9,8 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { contentsOf, type Running, started } from '#dev/commands';
 import { copyCourse } from '#dev/course-copy';
 import { startRedis } from '#dev/redis';
-import { readTree } from '../../grading/work/entries.ts';
 import { writeFile, writeFiles } from '../../student/hand-in/files.ts';
+import { readTree } from '../../student/hand-in/tree.ts';
 import { courseFiles } from '../../teacher/handout/contents.ts';
 import { linkPackages } from '../../teacher/handout/trial.ts';
 import { writeZip, zipOf } from '../../teacher/handout/zip.ts';
@@ -200,7 +200,7 @@ describe('an autograder runs as its platform starts it', () => {
   test('Gradescope', async () => {
     expect(await run('autograder 20 gradescope')).toMatch(/^0 /);
     const entries = await readTree(at('.lockstep/gradescope-20.zip'), '', () => true);
-    writeFiles(at('gs/source'), new Map(entries.map(({ path, bytes }) => [path.join('/'), bytes ?? ''])));
+    writeFiles(at('gs/source'), new Map(entries.map(({ path, bytes }) => [path.join('/'), Buffer.from(bytes ?? [])])));
     expect(entries.filter(({ path }) => path.includes('solutions'))).toEqual([]);
     writeFile(at('gs/submission/lab.zip'), await zipOf([['lab/election.ts', wrong]]));
     writeFile(at('gs/submission_metadata.json'), '{"users":[{"email":"2"}]}');

@@ -52,7 +52,14 @@ export async function serveFiles(files: SiteFiles) {
 /** The page of one lab without its lesson, and its assets. This takes much less time than the whole site. */
 export async function labFiles(lab: string): Promise<SiteFiles> {
   const built = await buildLab(loadManifest(lab), true);
-  const page = labPage(built, { title: lab, course: 'Course', lesson: '', hasNotes: false, parts: undefined });
+  const page = labPage(built, {
+    title: lab,
+    course: 'Course',
+    lesson: '',
+    hasNotes: false,
+    labs: [lab],
+    parts: undefined,
+  });
   return new Map(built.assets).set(`labs/${lab}.html`, page);
 }
 

@@ -70,7 +70,7 @@ export const Manifest = Type.Object(
     reference: Type.Optional(
       Type.Array(Type.String({ pattern: '^[a-z0-9-]+\\.ts$' }), { minItems: 1, uniqueItems: true }),
     ),
-    /** The lab that this one continues, and the files that are carried over (`grading/loader/carry-over.ts`). */
+    /** The lab that this one continues, and the files that are carried over (`grading/work/carry-plan.ts`). */
     continues: Type.Optional(
       Type.Object(
         {
@@ -141,3 +141,6 @@ export const givenFiles = ({ given = [], reference = [] }: Manifest): readonly s
   ...given,
   ...reference.map(referenceName),
 ];
+
+/** The name of a lab's folder, which is also its id. */
+export const LAB_FOLDER = /^\d\d-[a-z0-9-]+$/;

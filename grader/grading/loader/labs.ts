@@ -3,11 +3,9 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { nearest } from '../../engine/base/nearest.ts';
 import { CourseError, UsageError } from '../course/errors.ts';
-import type { Manifest } from '../course/manifest.ts';
+import { LAB_FOLDER, type Manifest } from '../course/manifest.ts';
 import { loadManifest } from './load-manifest.ts';
 import { courseRoot } from './root.ts';
-
-export const LAB_FOLDER = /^\d\d-[a-z0-9-]+$/;
 
 /** The folder names of all labs, in order. */
 export function labFolders(root: string = courseRoot): string[] {

@@ -31,7 +31,7 @@ export function importTargets(specifier: string, from: string): string[] {
 }
 
 /** Like `posix.normalize` for a relative path, which a browser does not have. */
-function normalized(path: string): string {
+export function normalized(path: string): string {
   const parts: string[] = [];
   for (const part of path.split('/')) {
     if (part === '..' && (parts.at(-1) ?? '..') !== '..') parts.pop();
@@ -70,7 +70,7 @@ const specifiersIn = (text: string): Set<string> =>
  * exist adds nothing; the build reports it at its line. `textOf` is only asked for paths inside the lab's folder.
  */
 export function programFiles(
-  { handIn }: Manifest,
+  { handIn }: Pick<Manifest, 'handIn'>,
   textOf: (path: string) => TextFile,
   isOwnPath: (path: string) => boolean,
 ): Map<string, TextFile> {

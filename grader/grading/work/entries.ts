@@ -1,8 +1,23 @@
 /** Lists the contents of a folder or an archive, including nested archives, and flags what it cannot read. */
-import { statSync } from 'node:fs';
-import { inArchive, inFolder, type Member, type Needs } from '../../student/hand-in/archives.ts';
-import { UsageError } from '../course/errors.ts';
-import { describeFileError } from '../loader/save.ts';
+
+/** What a folder or an archive contains, before it is checked. */
+export interface Member {
+  /** Its path according to the archive. Do not trust it. */
+  readonly name: string;
+  /** `special`: a link, a device or a pipe. */
+  readonly kind: 'file' | 'folder' | 'special';
+  /** In bytes, unpacked. */
+  readonly size: number;
+  /** Present only if it is needed. A string says why it cannot be read: "is encrypted". */
+  readonly content?: Uint8Array | string;
+  /** It has to be unpacked even if it is not needed, to reach the next member. */
+  readonly isStreamed?: boolean;
+}
+
+/** Whether to read a file, or to enter a folder. */
+export type Needs = (member: Member) => boolean;
+
+type Members = Iterable<Member> | AsyncIterable<Member>;
 
 export interface Entry {
   /** Folders and name. An archive counts as a folder, and the path of a folder ends in ''. */
@@ -10,10 +25,15 @@ export interface Entry {
   /** In bytes, unpacked. */
   readonly size: number;
   /** Present only if the file is wanted. */
-  readonly bytes?: Buffer;
+  readonly bytes?: Uint8Array;
   /** Why it was not read. Continues a sentence that starts with its path. */
   readonly problem?: string;
 }
+
+const lenient = new TextDecoder('utf-8', { ignoreBOM: true });
+
+/** Only for comparing: bytes that are not UTF-8 are replaced. Undefined if the file was not read. */
+export const roughTextOf = ({ bytes }: Entry): string | undefined => bytes && lenient.decode(bytes);
 
 /** Whether to read the file with this name and size. `path` starts at the innermost archive, if there is one. */
 export type Wants = (name: string, size: number, path: string) => boolean;
@@ -47,28 +67,6 @@ const partsOf = (name: string): string[] =>
     .split(/[/\\]/)
     .filter((part) => part !== '' && part !== '.');
 
-/** `shown`: the path as the user typed it. Throws a UsageError if it cannot be read at all. */
-export async function readTree(path: string, shown: string, wants: Wants): Promise<Entry[]> {
-  const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats === undefined) throw new UsageError(`There is no folder or archive ${shown}.`);
-  const needs = needing(wants);
-  try {
-    if (!stats.isDirectory() && !stats.isFile()) throw new Error('a pipe or a device');
-    return await entriesOf(
-      stats.isDirectory() ? inFolder(Buffer.from(path), needs) : inArchive(path, needs),
-      wants,
-      [],
-      undefined,
-    );
-  } catch (error) {
-    throw new UsageError(
-      (error as NodeJS.ErrnoException).syscall === undefined // only system errors have this field
-        ? `${shown} is neither a folder nor a valid zip or tar archive. Was the download interrupted?`
-        : `${shown} cannot be read: ${describeFileError(error)}.`,
-    );
-  }
-}
-
 /** "try2" comes before "try10", and "server.ts" before "server (1).ts". */
 export function inNaturalOrder(entries: readonly Entry[]): Entry[] {
   const keyOf = (part: string) =>
@@ -77,7 +75,7 @@ export function inNaturalOrder(entries: readonly Entry[]): Entry[] {
   return keyed.sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0)).map(({ entry }) => entry);
 }
 
-const needing =
+export const needing =
   (wants: Wants): Needs =>
   ({ name, kind, size }) => {
     const parts = partsOf(name);
@@ -107,12 +105,15 @@ function charge(used: Used, cost: Used, factor: number): void {
   for (const key of keys) used[key] += cost[key];
 }
 
-/** `nested`: what the archives inside the outermost one have used. Undefined for what the teacher passed in. */
-async function entriesOf(
-  members: Iterable<Member> | AsyncIterable<Member>,
-  wants: Wants,
-  above: readonly string[],
-  nested: Used | undefined,
+/**
+ * `open` lists an archive among the members, and throws if it is damaged. `nested`: what the archives inside the
+ * outermost one have used. Undefined for what the user passed in.
+ */
+export async function entriesOf(
+  members: Members,
+  open: (archive: Uint8Array) => Members,
+  above: readonly string[] = [],
+  nested?: Used,
 ): Promise<Entry[]> {
   const entries: Entry[] = [];
   const used = unused();
@@ -144,8 +145,7 @@ async function entriesOf(
     else if (depth >= limits.depth) refuse('is nested in too many archives');
     else {
       try {
-        const inner = inArchive(content, needing(wants));
-        for (const entry of await entriesOf(inner, wants, path, nested ?? unused())) entries.push(entry);
+        for (const entry of await entriesOf(open(content), open, path, nested ?? unused())) entries.push(entry);
         entries.push({ path: [...path, ''], size: 0 });
       } catch (error) {
         refuse(error instanceof Bomb ? error.message : 'is damaged, or is not a zip or tar archive');

@@ -1,18 +1,16 @@
 /** Finds a student's own files in an upload, where a platform may have renamed them or dropped their folders. */
-import { posix } from 'node:path';
-import type { Manifest } from '../course/manifest.ts';
-import { ownPathsOf } from '../loader/own-files.ts';
-import { programFiles } from '../loader/program-files.ts';
+import { normalized, programFiles } from '../loader/program-files.ts';
 import { decodeText, type TextFile, tooLargeFile } from '../loader/text-file.ts';
-import type { Entry } from './entries.ts';
+import { type Entry, roughTextOf } from './entries.ts';
+import type { SoughtLab } from './lab.ts';
 
 /** Browsers and Canvas number a file that they receive twice: "server (1).ts", "server-1.ts", "server 2.ts". */
 export const withoutNumber = (name: string): string => name.replace(/([- ]\d+| ?\(\d+\))(?=\.ts$)/, '');
 
-interface UploadedProgram {
+export interface UploadedProgram {
   /** Path in the lab's folder → contents. */
   readonly files: ReadonlyMap<string, TextFile>;
-  /** The entries that they come from. */
+  /** The entries that they come from, starting with the hand-in files. */
   readonly entries: readonly Entry[];
   /** A sentence for each own file that was found under another name, or in several versions. */
   readonly choices: readonly string[];
@@ -20,22 +18,25 @@ interface UploadedProgram {
 
 const pathOf = ({ path }: Entry): string => path.join('/');
 
+// A browser does not have `node:path`. The top folder is ''.
+const dirname = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));
+const basename = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
+const join = (folder: string, path: string): string => normalized(`${folder}/${path}`);
+
 export class UploadedFiles {
   private readonly all: readonly Entry[];
-  private readonly lab: Manifest;
-  private readonly isOwnPath: (path: string) => boolean;
-  private readonly folders = new Set(['.']);
+  private readonly lab: SoughtLab;
+  private readonly folders = new Set(['']);
   private readonly byPath: ReadonlyMap<string, Entry>;
   /** Path without a number → the last version of that file. */
   private readonly latest: ReadonlyMap<string, Entry>;
 
   /** `all`: in natural order. */
-  constructor(all: readonly Entry[], lab: Manifest) {
+  constructor(all: readonly Entry[], lab: SoughtLab) {
     this.all = all;
     this.lab = lab;
-    this.isOwnPath = ownPathsOf(lab);
     for (const entry of all)
-      for (let up = posix.dirname(pathOf(entry)); !this.folders.has(up); up = posix.dirname(up)) this.folders.add(up);
+      for (let up = dirname(pathOf(entry)); !this.folders.has(up); up = dirname(up)) this.folders.add(up);
     this.byPath = new Map(all.map((entry) => [pathOf(entry), entry]));
     this.latest = new Map(all.map((entry) => [withoutNumber(pathOf(entry)), entry]));
   }
@@ -52,7 +53,7 @@ export class UploadedFiles {
 
   /** The program that has these hand-in files. Its own files are looked for in their folders. */
   programOf(handIn: readonly { readonly name: string; readonly entry: Entry }[]): UploadedProgram {
-    const folders = [...new Set(handIn.map(({ entry }) => posix.dirname(pathOf(entry))))];
+    const folders = [...new Set(handIn.map(({ entry }) => dirname(pathOf(entry))))];
     const entries = new Map(handIn.map(({ name, entry }) => [name, entry]));
     const textOf = (path: string): TextFile => {
       const entry = this.lab.handIn.includes(path) ? entries.get(path) : this.find(path, folders);
@@ -60,23 +61,23 @@ export class UploadedFiles {
       entries.set(path, entry);
       return entry.bytes ? decodeText(entry.bytes) : tooLargeFile;
     };
-    const files = programFiles(this.lab, textOf, this.isOwnPath);
+    const files = programFiles(this.lab, textOf, this.lab.isOwnPath);
     const used = [...entries.values()];
     const choices = [...entries].flatMap(([path, entry]) => {
       if (this.lab.handIn.includes(path)) return [];
-      if (!`/${pathOf(entry)}`.endsWith(`/${path}`)) return `${pathOf(entry)} was graded as ${path}.`;
+      if (!`/${pathOf(entry)}`.endsWith(`/${path}`)) return `${pathOf(entry)} was ${this.lab.verb} as ${path}.`;
       const other = this.latest.get(pathOf(entry)) ?? entry;
-      if (used.includes(other) || String(other.bytes) === String(entry.bytes)) return [];
-      return `${pathOf(entry)} was graded instead of ${pathOf(other)}, which has different contents.`;
+      if (used.includes(other) || roughTextOf(other) === roughTextOf(entry)) return [];
+      return `${pathOf(entry)} was ${this.lab.verb} instead of ${pathOf(other)}, which has different contents.`;
     });
     return { files, entries: used, choices };
   }
 
   private find(path: string, folders: readonly string[]): Entry | undefined {
     // Most platforms take single files, without their folders.
-    const hasFolder = folders.some((folder) => this.folders.has(posix.join(folder, posix.dirname(path))));
-    const names = hasFolder ? [path] : [posix.basename(path)].filter(this.isOwnPath);
-    const places = names.flatMap((name) => folders.map((folder) => posix.join(folder, name)));
+    const hasFolder = folders.some((folder) => this.folders.has(join(folder, dirname(path))));
+    const names = hasFolder ? [path] : [basename(path)].filter(this.lab.isOwnPath);
+    const places = names.flatMap((name) => folders.map((folder) => join(folder, name)));
     return places.flatMap((place) => this.byPath.get(place) ?? this.latest.get(place) ?? [])[0];
   }
 }

@@ -1,15 +1,24 @@
 /** Finds the hand-in files among everything that a student has uploaded. */
 
-import { isDeepStrictEqual } from 'node:util';
 import { nearest } from '../../engine/base/nearest.ts';
-import type { Manifest } from '../course/manifest.ts';
-import { LAB_FOLDER, labFolders } from '../loader/labs.ts';
+import { LAB_FOLDER } from '../course/manifest.ts';
 import type { Problem } from '../loader/program.ts';
 import { handInOf } from '../loader/program-files.ts';
 import { SIZE_MAX, type TextFile } from '../loader/text-file.ts';
-import { ARCHIVE, type Entry, escaping, inNaturalOrder, limits, linked, tooLarge, type Wants } from './entries.ts';
-import { codeOf, skeletonOf, todosIn } from './skeleton.ts';
-import { UploadedFiles, withoutNumber } from './uploaded-files.ts';
+import {
+  ARCHIVE,
+  type Entry,
+  escaping,
+  inNaturalOrder,
+  limits,
+  linked,
+  roughTextOf,
+  tooLarge,
+  type Wants,
+} from './entries.ts';
+import type { SoughtLab } from './lab.ts';
+import { codeOf, todosIn } from './skeleton.ts';
+import { UploadedFiles, type UploadedProgram, withoutNumber } from './uploaded-files.ts';
 
 /** JSON data that can be sent to other machines. */
 export interface HandIn {
@@ -33,15 +42,16 @@ export type Found =
 export const unnumbered = (name: string): string => withoutNumber(name.toLowerCase());
 
 /** A platform may put the student's name in front. A copy of the course has its skeletons in NAME.ts.txt. */
-export const isHandInName = (name: string, { handIn }: Manifest): boolean =>
+export const isHandInName = (name: string, { handIn }: Pick<SoughtLab, 'handIn'>): boolean =>
   handIn.some((file) => name === `${file}.txt` || [name, unnumbered(name)].some((it) => it.endsWith(file)));
 
 /** A copy of the course has megabytes of TypeScript in these folders, and a class has hundreds of copies. */
-const COURSE_CODE = /(^|\/)(grader\/(dev|engine|grading|tools|views)|(labs|solutions)\/\d\d-[^/]+\/(tests|evidence))\//;
+const COURSE_CODE =
+  /(^|\/)(grader\/(cli|cluster|dev|engine|grading|student|teacher|tools|views|web)|(labs|solutions)\/\d\d-[^/]+\/(tests|evidence))\//;
 
 /** Any TypeScript file may turn out to be one that the program imports. */
 export const wantsOf =
-  (lab: Manifest): Wants =>
+  (lab: Pick<SoughtLab, 'handIn'>): Wants =>
   (name, size, path) =>
     size <= SIZE_MAX && (isHandInName(name, lab) || (name.endsWith('.ts') && !COURSE_CODE.test(path)));
 
@@ -66,43 +76,57 @@ export const UNOPENED = /\.(rar|7z|xz|bz2|zst)$/i;
 /** How many files are tried as the start of a version. */
 const CANDIDATES_MAX = 200;
 
-/** The likeliest version. The paths of `entries` are relative to the upload. */
-export const findHandIn = (entries: readonly Entry[], lab: Manifest): Found => foundIn(searched(entries, lab), lab);
+/** The paths of `entries` are relative to the upload. */
+export function likeliestIn(entries: readonly Entry[], lab: SoughtLab): Found {
+  return versionOf(searched(entries, lab), lab).found;
+}
 
 export interface Version {
   readonly found: Found;
+  readonly program: UploadedProgram;
   /** The files that lead to this version, and to no other. Empty if the upload has no work in it. */
   readonly entries: readonly Entry[];
 }
 
-/** Every different program that the student may have meant, as in final/ and old/. The likeliest comes first. */
-export function versionsIn(entries: readonly Entry[], lab: Manifest): Version[] {
+/**
+ * Every different program that the student may have meant, as in final/ and old/. The likeliest comes first. If the
+ * upload has only notes and beginnings, they count as one unless `listsUnstarted`.
+ */
+export function versionsIn(entries: readonly Entry[], lab: SoughtLab, { listsUnstarted = false } = {}): Version[] {
   const search = searched(entries, lab);
-  const likeliest = foundIn(search, lab);
-  const own = search.folders.flat().filter(({ rank, entry }) => rank === ranks.own && entry.problem === undefined);
-  const versions = [{ found: likeliest, entries: [] as Entry[] }];
+  const likeliest = versionOf(search, lab);
+  const readable = search.folders.flat().filter(({ entry }) => entry.problem === undefined);
+  const started = readable.filter(({ rank }) => rank === ranks.own);
+  const own = started.length === 0 && listsUnstarted ? readable : started;
+  const versions = [{ ...likeliest, entries: [] as Entry[] }];
   const hasRivals = new Set(own.map(({ name }) => name)).size < own.length;
   for (const candidate of own.slice(0, CANDIDATES_MAX)) {
-    const found = hasRivals ? foundIn(search, lab, candidate) : likeliest;
+    const { found, program } = hasRivals ? versionOf(search, lab, candidate) : likeliest;
     const same = versions.find((it) => isSameProgram(it.found, found));
-    if (same === undefined) versions.push({ found, entries: [candidate.entry] });
+    if (same === undefined) versions.push({ found, program, entries: [candidate.entry] });
     else same.entries.push(candidate.entry);
   }
   return versions.filter((it) => it.entries.length > 0 || it.found.kind === 'refused' || own.length === 0);
 }
 
 export const isSameProgram = (a: Found, b: Found): boolean =>
-  a.kind === 'found' && b.kind === 'found' ? isDeepStrictEqual(a.handIn, b.handIn) : a.kind === b.kind;
+  a.kind === 'found' && b.kind === 'found' ? JSON.stringify(a.handIn) === JSON.stringify(b.handIn) : a.kind === b.kind;
 
-function searched(entries: readonly Entry[], lab: Manifest) {
+function searched(entries: readonly Entry[], lab: SoughtLab) {
   const files = inNaturalOrder(entries).filter(({ path }) => path.at(-1) !== '');
   const uploaded = new UploadedFiles(files, lab);
   return { entries, files, uploaded, folders: foldersOf(uploaded.withoutOwnFiles(), lab) };
 }
 
+type Search = ReturnType<typeof searched>;
+
+function versionOf(search: Search, lab: SoughtLab, preferred?: Candidate): Omit<Version, 'entries'> {
+  const selection = selected(search, lab, preferred);
+  return { found: foundIn(search, selection, lab), program: selection.program };
+}
+
 /** `preferred`: a file to use, together with those that seem to belong to it. */
-function foundIn(search: ReturnType<typeof searched>, lab: Manifest, preferred?: Candidate): Found {
-  const { entries, files, uploaded, folders } = search;
+function selected({ uploaded, folders }: Search, lab: SoughtLab, preferred?: Candidate) {
   const best = folders.find((it) => preferred === undefined || it.includes(preferred)) ?? [];
   const numberOf = ({ name, entry }: Candidate) => nameOf(entry).slice(name.length - '.ts'.length);
   const alike = preferred ? [preferred, ...best.filter((it) => numberOf(it) === numberOf(preferred))] : [];
@@ -112,7 +136,11 @@ function foundIn(search: ReturnType<typeof searched>, lab: Manifest, preferred?:
   const chosen = lab.handIn.flatMap(
     (name) => usable.filter((it) => it.name === name).sort((a, b) => b.rank - a.rank)[0] ?? [],
   );
-  const program = uploaded.programOf(chosen);
+  return { best, candidates, usable, chosen, program: uploaded.programOf(chosen) };
+}
+
+function foundIn({ entries, files }: Search, selection: ReturnType<typeof selected>, lab: SoughtLab): Found {
+  const { best, candidates, usable, chosen, program } = selection;
   const unread = files.filter(({ problem }) => problem !== undefined);
   const isHuge = entries.reduce((sum, { size }) => sum + size, 0) > limits.unpacked;
   const fatal = unread.find((it) => program.entries.some((entry) => it === entry || taints(it, entry)));
@@ -133,7 +161,7 @@ function foundIn(search: ReturnType<typeof searched>, lab: Manifest, preferred?:
     ...problems.map((it) => `${it} It was ignored.`),
     ...(unread.length > REMARKS_MAX ? [`${unread.length - REMARKS_MAX} more such files were ignored.`] : []),
   ];
-  const choices = [...choicesOf(chosen, usable, best), ...program.choices];
+  const choices = [...choicesOf(chosen, usable, best, lab), ...program.choices];
   return { kind: 'found', handIn: handInFrom(program.files, chosen, files, lab), choices, remarks, isSkeleton };
 }
 
@@ -141,17 +169,16 @@ function foundIn(search: ReturnType<typeof searched>, lab: Manifest, preferred?:
  * The candidates of each folder, best first: the folder with the student's own work, then the one with more of the
  * files, then the shallower one, and then the later one. Within a folder, the later file comes first.
  */
-function foldersOf(files: readonly Entry[], lab: Manifest): Candidate[][] {
-  const labs = labFolders();
-  const skeleton = skeletonOf(lab);
+function foldersOf(files: readonly Entry[], lab: SoughtLab): Candidate[][] {
+  const skeleton = new Map(Object.entries(lab.skeleton).map(([name, text]) => [name, codeOf(text)]));
   const copies = files.filter((it) => it.bytes && folderOf(it).endsWith('tests/skeleton'));
-  const shipped = new Set([...skeleton.values(), ...copies.map(({ bytes }) => codeOf(String(bytes)))]);
+  const shipped = new Set([...skeleton.values(), ...copies.map(codeIn)]);
   const folders = new Map<string, { name: string; entry: Entry; code: string | undefined }[]>();
   for (const entry of files.toReversed()) {
     const name = lab.handIn.find((it) => [nameOf(entry), unnumbered(nameOf(entry))].includes(it));
-    if (name === undefined || isCourseFile(entry.path, lab, labs)) continue;
+    if (name === undefined || isCourseFile(entry.path, lab)) continue;
     if (!folders.has(folderOf(entry))) folders.set(folderOf(entry), []);
-    folders.get(folderOf(entry))?.push({ name, entry, code: entry.bytes && codeOf(String(entry.bytes)) });
+    folders.get(folderOf(entry))?.push({ name, entry, code: codeIn(entry) });
   }
   const ranked = [...folders].map(([folder, all]) => {
     const keepsTodos = ({ name, code }: (typeof all)[number]) => todosIn(code) >= todosIn(skeleton.get(name));
@@ -159,7 +186,7 @@ function foldersOf(files: readonly Entry[], lab: Manifest): Candidate[][] {
     const rankOf = (it: (typeof all)[number]) => {
       // A link counts as the student's file, so that it is refused instead of an older version being graded.
       if (it.entry.problem !== undefined) return it.entry.problem === linked ? ranks.own : ranks.unreadable;
-      if (it.entry.bytes?.toString().trim() === '') return ranks.empty;
+      if (roughTextOf(it.entry)?.trim() === '') return ranks.empty;
       if (it.code !== undefined && shipped.has(it.code)) return ranks.skeleton;
       return isUnstarted || (todosIn(skeleton.get(it.name)) > 0 && keepsTodos(it)) ? ranks.unstarted : ranks.own;
     };
@@ -184,7 +211,7 @@ function handInFrom(
   found: ReadonlyMap<string, TextFile>,
   chosen: readonly Candidate[],
   files: readonly Entry[],
-  lab: Manifest,
+  lab: SoughtLab,
 ): HandIn {
   const fixOf = (name: string) => {
     const folders = chosen.map(({ entry }) => folderOf(entry));
@@ -198,16 +225,21 @@ function handInFrom(
   return { files: [...texts], problems };
 }
 
-function choicesOf(chosen: readonly Candidate[], all: readonly Candidate[], best: readonly Candidate[]): string[] {
+function choicesOf(
+  chosen: readonly Candidate[],
+  all: readonly Candidate[],
+  best: readonly Candidate[],
+  { verb }: SoughtLab,
+): string[] {
   const pathOf = ({ entry }: Candidate) => shown(entry.path);
   const [instead] = chosen.flatMap((taken) => {
     const differs = ({ name, entry, rank }: Candidate) =>
-      name === taken.name && rank > ranks.skeleton && String(entry.bytes) !== String(taken.entry.bytes);
+      name === taken.name && rank > ranks.skeleton && roughTextOf(entry) !== roughTextOf(taken.entry);
     const other = all.find(differs);
-    return other ? `${pathOf(taken)} was graded instead of ${pathOf(other)}, which has different contents.` : [];
+    return other ? `${pathOf(taken)} was ${verb} instead of ${pathOf(other)}, which has different contents.` : [];
   });
   const isSpread = chosen.some((it) => !best.includes(it));
-  const spread = `The files that were graded are in different folders: ${chosen.map(pathOf).join(', ')}.`;
+  const spread = `The files that were ${verb} are in different folders: ${chosen.map(pathOf).join(', ')}.`;
   // These could be several students' folders, so even identical copies are mentioned.
   const work = chosen.find(({ rank }) => rank === ranks.own);
   const copies = all.filter(({ name, rank }) => name === work?.name && rank === ranks.own).map(pathOf);
@@ -215,6 +247,7 @@ function choicesOf(chosen: readonly Candidate[], all: readonly Candidate[], best
   return [instead ?? (copies.length > 1 ? repeated : []), isSpread ? spread : []].flat();
 }
 
+const codeIn = (entry: Entry): string | undefined => entry.bytes && codeOf(roughTextOf(entry) ?? '');
 const problemOf = ({ path, problem }: Entry): string => `${shown(path) || 'The upload'} ${problem}.`;
 const refused = (why: string): Found => ({ kind: 'refused', why });
 const shown = (path: readonly string[]): string => path.join('/').slice(-200);
@@ -222,7 +255,7 @@ const nameOf = ({ path }: Entry): string => path.at(-1) ?? '';
 const folderOf = ({ path }: Entry): string => path.slice(0, -1).join('/');
 
 /** Students hand in their whole copy of the course, where several labs have a server.ts. */
-export const isCourseFile = (path: readonly string[], { id }: Manifest, labs: readonly string[]): boolean =>
+export const isCourseFile = (path: readonly string[], { id, labs }: SoughtLab): boolean =>
   path.some(
     (part, place) =>
       (part !== id && (labs.includes(part) || (path[place - 1] === 'labs' && LAB_FOLDER.test(part)))) ||
@@ -231,7 +264,7 @@ export const isCourseFile = (path: readonly string[], { id }: Manifest, labs: re
       (part === 'grader' && place < path.length - 2),
   );
 
-function noFiles(files: readonly Entry[], { id, handIn }: Manifest): string {
+function noFiles(files: readonly Entry[], { id, handIn }: SoughtLab): string {
   if (files.length === 0) return 'The upload is empty.';
   const likely = files.filter((it) => nameOf(it).endsWith('.ts') && !it.path.includes('grader'));
   const listed = (likely.length > 0 ? likely : files).slice(0, 3).map(({ path }) => shown(path));

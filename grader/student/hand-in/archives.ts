@@ -11,22 +11,7 @@ import { createGunzip } from 'node:zlib';
 import { Parser } from 'tar';
 import * as yauzl from 'yauzl';
 import { describeFileError } from '../../grading/loader/save.ts';
-
-export interface Member {
-  /** Its path according to the archive. Do not trust it. */
-  readonly name: string;
-  /** `special`: a link, a device or a pipe. */
-  readonly kind: 'file' | 'folder' | 'special';
-  /** In bytes, unpacked. */
-  readonly size: number;
-  /** Present only if it is needed. A string says why it cannot be read: "is encrypted". */
-  readonly content?: Buffer | string;
-  /** It has to be unpacked even if it is not needed, to reach the next member. */
-  readonly isStreamed?: boolean;
-}
-
-/** Whether to read a file, or to enter a folder. */
-export type Needs = (member: Member) => boolean;
+import type { Member, Needs } from '../../grading/work/entries.ts';
 
 /** Paths are bytes here, since an old tool may have unpacked names in an encoding other than UTF-8. */
 export function* inFolder(folder: Buffer, needs: Needs, above = ''): Generator<Member> {
@@ -45,8 +30,9 @@ export function* inFolder(folder: Buffer, needs: Needs, above = ''): Generator<M
   }
 }
 
-/** `archive`: its bytes, or its path. Its first bytes determine the format. Throws if it is damaged. */
-export function inArchive(archive: Buffer | string, needs: Needs): AsyncIterable<Member> {
+/** `source`: the archive's bytes, or its path. Its first bytes determine the format. Throws if it is damaged. */
+export function inArchive(source: Uint8Array | string, needs: Needs): AsyncIterable<Member> {
+  const archive = typeof source === 'string' ? source : Buffer.from(source.buffer, source.byteOffset, source.length);
   const magic = (typeof archive === 'string' ? headOf(archive) : archive).toString('latin1', 0, 2);
   if (magic === 'PK') return inZip(archive, needs);
   const stream = typeof archive === 'string' ? createReadStream(archive) : Readable.from([archive]);

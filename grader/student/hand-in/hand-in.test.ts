@@ -6,11 +6,12 @@ import { describe, expect, test } from 'vitest';
 import { courseOf } from '#dev/tiny-course';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { readProgram } from '../../grading/loader/read-program.ts';
-import { readTree } from '../../grading/work/entries.ts';
-import { findHandIn, wantsOf } from '../../grading/work/versions.ts';
+import { wantsOf } from '../../grading/work/versions.ts';
 import { readEarlier } from '../../teacher/class/similarity/earlier-terms.ts';
 import { zipOf } from '../../teacher/handout/zip.ts';
 import type { Content } from './files.ts';
+import { findHandIn } from './hand-in.ts';
+import { readTree } from './tree.ts';
 
 type Tree = Record<string, Content>;
 

@@ -10,9 +10,9 @@ import { wholeFile } from '../../grading/loader/program.ts';
 import { withGiven } from '../../grading/loader/read-program.ts';
 import { readText } from '../../grading/loader/read-text.ts';
 import { readRecord } from '../../grading/loader/student-copy.ts';
-import { readTree } from '../../grading/work/entries.ts';
-import { findHandIn, wantsOf } from '../../grading/work/versions.ts';
+import { wantsOf } from '../../grading/work/versions.ts';
 import type { Files } from './files.ts';
+import { findHandIn } from './hand-in.ts';
 import {
   classroom50Result,
   githubSummary,
@@ -21,6 +21,7 @@ import {
   type Remarked,
 } from './platforms.ts';
 import { teamOf } from './team.ts';
+import { readTree } from './tree.ts';
 
 export type Platform = 'gradescope' | 'prairielearn' | 'classroom50';
 

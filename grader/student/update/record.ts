@@ -6,8 +6,8 @@ import { UsageError } from '../../grading/course/errors.ts';
 import { suiteHash } from '../../grading/loader/hash.ts';
 import { recordIn, recordPath, type Selection, type StudentCopyRecord } from '../../grading/loader/student-copy.ts';
 import { makeTempFolder, removeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
-import { readTree } from '../../grading/work/entries.ts';
 import { type Files, hashOfFile, textOf, writeFiles } from '../hand-in/files.ts';
+import { readTree } from '../hand-in/tree.ts';
 
 const originalsPath = 'grader/originals.json.gz';
 
@@ -64,7 +64,9 @@ const FILE_MAX = 50_000_000;
  */
 export async function readCopy(path: string, shown: string): Promise<Copy | undefined> {
   const entries = await readTree(path, shown, (_, size) => size <= FILE_MAX);
-  const all = new Map(entries.flatMap(({ path, bytes }) => (bytes ? [[path.join('/'), bytes] as const] : [])));
+  const all = new Map(
+    entries.flatMap(({ path, bytes }) => (bytes ? [[path.join('/'), Buffer.from(bytes)] as const] : [])),
+  );
   const top = ['', `${entries[0]?.path[0]}/`].find((it) => all.has(it + recordPath));
   if (top === undefined) return undefined;
   const record = recordIn(String(all.get(top + recordPath)));

@@ -8,10 +8,10 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { merge } from 'node-diff3';
 import { UsageError } from '../../grading/course/errors.ts';
 import { describeFileError } from '../../grading/loader/save.ts';
 import { pendingUpdatePath, readRecord, recordPath } from '../../grading/loader/student-copy.ts';
+import { mergeFile, type Revision } from '../../grading/work/merge.ts';
 import { type Content, contentAt, hashOfFile, textOf, writeFile } from '../hand-in/files.ts';
 import { type Breakage, breakagesOf, type CheckOptions } from './breakage.ts';
 import { isGraderFile, readCopy, readOriginals } from './record.ts';
@@ -43,19 +43,24 @@ interface Versions {
   readonly theirs: Content | undefined;
 }
 
+const revisionOf = (content: Content | undefined): Revision => ({
+  id: hashOfFile(content),
+  text: content === undefined ? undefined : textOf(content),
+});
+
 /** `ending` is the extension of the file that is written next to the student's in a conflict. */
 function changeOf(root: string, path: string, { baseHash, base, theirs }: Versions, ending: string): Change | [] {
   const mine = contentAt(root, path);
-  const [ownHash, newHash] = [mine, theirs].map(hashOfFile);
-  if (ownHash === newHash) return [];
-  if (ownHash === baseHash || mine === undefined) return { path, kind: 'taken', content: theirs };
-  if (isGraderFile(path) && theirs !== undefined) return { path, kind: 'replaced', content: theirs };
-  if (newHash === baseHash || theirs === undefined) return [];
-  const [a, o, b] = [mine, base, theirs].map((it) => (it === undefined ? undefined : textOf(it)?.split('\n')));
-  const merged = a && o && b && merge(a, o, b, { excludeFalseConflicts: true });
-  if (!merged || merged.conflict) return { path: `${path}.${ending}`, kind: 'conflict', content: theirs };
-  const content = merged.result.join(mine.includes('\r\n') ? '\r\n' : '\n');
-  return hashOfFile(content) === ownHash ? [] : { path, kind: 'merged', content };
+  const own = revisionOf(mine);
+  const next = revisionOf(theirs);
+  const outcome = mergeFile(own, { ...revisionOf(base), id: baseHash }, next);
+  if (outcome.kind === 'taken') return { path, kind: 'taken', content: theirs };
+  if (isGraderFile(path) && theirs !== undefined && own.id !== next.id)
+    return { path, kind: 'replaced', content: theirs };
+  if (outcome.kind === 'conflict') return { path: `${path}.${ending}`, kind: 'conflict', content: theirs };
+  if (outcome.kind !== 'merged') return [];
+  const content = mine?.includes('\r\n') ? outcome.text.replaceAll('\n', '\r\n') : outcome.text;
+  return { path, kind: 'merged', content };
 }
 
 const JOURNAL = '.lockstep/updates';

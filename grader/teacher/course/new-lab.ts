@@ -2,8 +2,9 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../grading/course/errors.ts';
+import { LAB_FOLDER } from '../../grading/course/manifest.ts';
 import { listFolder } from '../../grading/loader/clutter.ts';
-import { LAB_FOLDER, labFolders } from '../../grading/loader/labs.ts';
+import { labFolders } from '../../grading/loader/labs.ts';
 import { courseRoot, kitRoot } from '../../grading/loader/root.ts';
 import { isDraft } from '../../grading/loader/save.ts';
 import { writeFiles } from '../../student/hand-in/files.ts';

@@ -122,7 +122,7 @@ export function readOnlyFiles(manifest: Manifest): Files {
 }
 
 export interface BuiltLab {
-  readonly data: Omit<SiteLabData, 'site' | 'hasNotes' | 'parts'>;
+  readonly data: Omit<SiteLabData, 'site' | 'hasNotes' | 'parts' | 'labs'>;
   readonly hasHiddenTests: boolean;
   /** Path in the site → content, including the files that all labs use. */
   readonly assets: Assets;

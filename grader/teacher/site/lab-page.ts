@@ -16,6 +16,8 @@ export interface LabPlace {
   readonly course: string;
   readonly lesson: string;
   readonly hasNotes: boolean;
+  /** The ids of the labs on the site. */
+  readonly labs: readonly string[];
   /** The ids of the parts that the course assigns. Default: all. */
   readonly parts: readonly string[] | undefined;
 }
@@ -29,8 +31,8 @@ download it from the <b>Files</b> menu to hand it in.${
 
 /** The page at labs/ID.html. */
 export function labPage({ data: built, hasHiddenTests }: BuiltLab, place: LabPlace): string {
-  const { title, course, hasNotes, parts = built.manifest.parts.map(({ id }) => id) } = place;
-  const data: SiteLabData = { ...built, site: '../', hasNotes, parts };
+  const { title, course, hasNotes, labs, parts = built.manifest.parts.map(({ id }) => id) } = place;
+  const data: SiteLabData = { ...built, site: '../', hasNotes, labs, parts };
   const lesson = place.lesson.replace('</h1>', () => `</h1>${introduction(hasHiddenTests)}`);
   return `<!doctype html>
 <html lang="en">

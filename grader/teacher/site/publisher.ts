@@ -191,7 +191,8 @@ export class Publisher {
     const lessons = site.handouts.filter(
       ({ kind, isReleased }) => kind === 'lesson' && isReleased && editor !== 'none',
     );
-    const labs = await Promise.all(lessons.map(({ lab }) => this.builtLab(lab, editor === 'all-tests')));
+    const ids = lessons.map(({ lab }) => lab);
+    const labs = await Promise.all(ids.map((id) => this.builtLab(id, editor === 'all-tests')));
     for (const [place, lesson] of lessons.entries()) {
       const lab = labs[place] as BuiltLab | string; // one for each lesson
       if (typeof lab === 'string') {
@@ -199,7 +200,7 @@ export class Publisher {
         continue;
       }
       const hasNotes = site.notes.some(({ chapter, isReleased }) => chapter === lesson.chapter && isReleased);
-      const around = { title: lesson.title, course: site.home.title, parts: lesson.parts, hasNotes };
+      const around = { title: lesson.title, course: site.home.title, parts: lesson.parts, hasNotes, labs: ids };
       files.set(lesson.page, labPage(lab, { ...around, lesson: pages.handoutText(site, lesson) }));
       for (const [path, content] of lab.assets) files.set(path, content);
       for (const [path, text] of lab.sources) code.set(path, text);

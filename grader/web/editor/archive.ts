@@ -1,71 +1,102 @@
-/** Packs a lab's files into a zip archive that `lockstep class` accepts, and finds them in one. */
+/** Packs a lab's files into a zip archive that `lockstep class` accepts, and finds them in one as `class` does. */
 import { strToU8, unzipSync, zipSync } from 'fflate';
-import { decodeText, reasonOf, SIZE_MAX } from '../../grading/loader/text-file.ts';
+import { decodeText, reasonOf, SIZE_MAX, type TextFile } from '../../grading/loader/text-file.ts';
+import {
+  ARCHIVE,
+  type Entry,
+  entriesOf,
+  limits,
+  type Member,
+  type Needs,
+  needing,
+} from '../../grading/work/entries.ts';
+import type { SoughtLab } from '../../grading/work/lab.ts';
+import { isCourseFile, type Version, versionsIn, wantsOf } from '../../grading/work/versions.ts';
 import type { Files } from '../lab/page-data.ts';
-import type { Lab } from './work.ts';
 
 export const zipOf = (lab: string, files: Files): Uint8Array<ArrayBuffer> =>
   zipSync(Object.fromEntries(Object.entries(files).map(([name, text]) => [`${lab}/${name}`, strToU8(text)]))).slice();
 
-/** The folders of a whole course that hold the teacher's files, and not the student's. */
-const NOT_WORK = /(^|\/)(node_modules|solutions|grader|tests|__MACOSX|\.lockstep)\//;
-
-/**
- * The lab's files in an archive, which may hold just those, their folder, or a whole copy of the course. Throws an
- * Error whose message is for the student.
- */
-export function filesInZip(zip: Uint8Array, { manifest, isOwnPath }: Pick<Lab, 'manifest' | 'isOwnPath'>): Files {
-  const { id, handIn } = manifest;
-  const sizes = new Map<string, number>();
-  unpacked(zip, (path, size) => {
-    sizes.set(path, size);
-    return false;
-  });
-  const candidates = [...sizes.keys()].filter((path) => !NOT_WORK.test(path));
-  const folder = folderAmong(candidates, id, handIn);
-  const wanted = [...sizes].filter(([path]) => {
-    const name = path.slice(folder.length);
-    return path.startsWith(folder) && (handIn.includes(name) || isOwnPath(name));
-  });
-  if (wanted.reduce((sum, [, size]) => sum + size, 0) > SIZE_MAX)
-    throw new Error(`Its TypeScript files add up to more than ${SIZE_MAX / 1_000_000} MB. Zip only the lab's folder.`);
-  const entries = unpacked(zip, (path) => wanted.some(([it]) => it === path));
-  return Object.fromEntries([...entries].map(([path, bytes]) => [path.slice(folder.length), textOf(path, bytes)]));
+export interface ZippedVersion {
+  /** The path of a file that sets it apart from the other versions. */
+  readonly label: string;
+  /** `notes`: sentences about what was guessed or ignored. Throws an Error whose message is for the student. */
+  open(): { readonly files: Files; readonly notes: readonly string[] };
 }
 
-export function textOf(name: string, bytes: Uint8Array): string {
-  const file = decodeText(bytes);
+/**
+ * The different programs in an archive, which may hold just a lab's files, their folder, or a whole copy of the course.
+ * There is at least one, and the likeliest comes first. Throws an Error whose message is for the student.
+ */
+export async function versionsInZip(zip: Uint8Array, lab: SoughtLab): Promise<ZippedVersion[]> {
+  const needs = needing(wantsOf(lab));
+  const entries = await entriesOf(inZip(zip, needs), (inner) => inZip(inner, needs));
+  return versionsIn(entries, lab, { listsUnstarted: true }).map((version) => ({
+    label: (version.entries[0] ?? version.program.entries[0])?.path.join('/') ?? '',
+    open: () => opened(version, entries, lab),
+  }));
+}
+
+function opened({ found, program }: Version, entries: readonly Entry[], lab: SoughtLab) {
+  if (found.kind === 'refused') {
+    const other = program.entries.length === 0 ? otherLabIn(entries, lab) : undefined;
+    throw new Error(other === undefined ? found.why : `It contains lab ${other}. Open it on that lab's page.`);
+  }
+  const texts = [...draftsBeside(program.entries, entries, lab), ...program.files]
+    .filter(([, file]) => file.kind !== 'missing')
+    .map(([name, file]) => [name, textOf(name, file)] as const);
+  if (texts.reduce((sum, [, text]) => sum + text.length, 0) > SIZE_MAX)
+    throw new Error(`Its TypeScript files add up to more than ${SIZE_MAX / 1_000_000} MB. Zip only the lab's folder.`);
+  return { files: Object.fromEntries(texts), notes: [...found.choices, ...found.remarks] };
+}
+
+/** The student's files in the program's folder that nothing imports yet. They are not graded, but they are work. */
+function draftsBeside(used: readonly Entry[], entries: readonly Entry[], lab: SoughtLab): Map<string, TextFile> {
+  const folder = used[0]?.path.slice(0, -1) ?? [];
+  const drafts = new Map<string, TextFile>();
+  for (const entry of entries) {
+    const { path, bytes } = entry;
+    if (bytes === undefined || used.includes(entry) || isCourseFile(path, lab)) continue;
+    const rest = path.slice(folder.length);
+    const isInFolder = folder.every((part, place) => path[place] === part) && !rest.some((it) => ARCHIVE.test(it));
+    if (isInFolder && lab.isOwnPath(rest.join('/'))) drafts.set(rest.join('/'), decodeText(bytes));
+  }
+  return drafts;
+}
+
+const otherLabIn = (entries: readonly Entry[], { id, labs }: SoughtLab): string | undefined =>
+  labs.find((other) => other !== id && entries.some(({ path }) => path.includes(other)));
+
+/** Throws an Error whose message is for the student. */
+export function textOf(name: string, file: TextFile): string {
   if (file.kind === 'unusable') throw new Error(`${name} ${reasonOf(file)}.`);
   return file.kind === 'text' ? file.text : '';
 }
 
-/** The folder with the most hand-in files, and of those the shallowest. It is empty, or ends with a slash. */
-function folderAmong(paths: readonly string[], lab: string, handIn: readonly string[]): string {
-  const folders = paths.flatMap((path) => {
-    const folder = path.replace(/[^/]*$/, '');
-    return handIn.includes(path.slice(folder.length)) ? folder : [];
-  });
-  const labOf = (folder: string) => /(?:^|\/)(\d\d-[a-z][a-z0-9-]*)\/$/.exec(folder)?.[1] ?? lab;
-  const countOf = (folder: string) => folders.filter((it) => it === folder).length;
-  const [best] = folders
-    .filter((it) => labOf(it) === lab)
-    .sort((a, b) => countOf(b) - countOf(a) || a.length - b.length);
-  if (best !== undefined) return best;
-  const [other] = folders;
-  throw new Error(
-    other === undefined
-      ? `It contains none of this lab's files: ${handIn.join(', ')}.`
-      : `It contains lab ${labOf(other)}. Open it on that lab's page.`,
-  );
-}
-
-/** Windows PowerShell writes paths with backslashes. */
-function unpacked(zip: Uint8Array, isWanted: (path: string, size: number) => boolean): Map<string, Uint8Array> {
-  const slashed = (path: string) => path.replaceAll('\\', '/');
+/** Unpacks only what is needed, and never enough to exhaust the tab's memory. */
+function inZip(zip: Uint8Array, needs: Needs): Member[] {
+  const members: Member[] = [];
+  let unpacked = 0;
+  const filter = ({ name, originalSize: size }: { name: string; originalSize: number }) => {
+    const member: Member = { name, size, kind: /[/\\]$/.test(name) ? 'folder' : 'file' };
+    if (ARCHIVE.test(name) && !/\.zip$/i.test(name)) {
+      members.push({ ...member, content: 'is a tar archive, which this page cannot open' });
+      return false;
+    }
+    members.push(member);
+    if (member.kind !== 'file' || !needs(member)) return false;
+    unpacked += size;
+    return unpacked <= limits.packed;
+  };
+  let contents: Map<string, Uint8Array>;
   try {
-    const entries = unzipSync(zip, { filter: ({ name, originalSize }) => isWanted(slashed(name), originalSize) });
-    return new Map(Object.entries(entries).map(([path, bytes]) => [slashed(path), bytes]));
+    contents = new Map(Object.entries(unzipSync(zip, { filter })));
   } catch {
     throw new Error('It is not a zip archive, or it is damaged or encrypted.');
   }
+  if (unpacked > limits.packed) throw new Error("It is far too large for a program. Zip only the lab's folder.");
+  return members.map((member) => {
+    const content = contents.get(member.name);
+    return content === undefined ? member : { ...member, content };
+  });
 }

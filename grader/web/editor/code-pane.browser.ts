@@ -1,17 +1,26 @@
 /** The Code pane on the site: the files, the editor, and everything that saves, opens or replaces files. */
 import { html, nothing, render } from 'lit-html';
+import { decodeText } from '../../grading/loader/text-file.ts';
 import type { Place } from '../lab/lab-page.browser.ts';
 import type { Files } from '../lab/page-data.ts';
 import { download } from '../page/download.browser.ts';
-import { filesInZip, textOf, zipOf } from './archive.ts';
+import { textOf, versionsInZip, type ZippedVersion, zipOf } from './archive.ts';
 import { Editor, type Types } from './editor.browser.ts';
-import { isOwnPath, type SiteLabData } from './lab-data.ts';
+import { isOwnPath, labOf, type SiteLabData } from './lab-data.ts';
+import { RESTORE_NOTICE } from './notices.ts';
 import type { Backup, Work } from './work.ts';
 
 const storageWarnings = {
   tab: "This browser's storage is full or switched off, so your work will be lost when you close this tab.",
   page: "This browser's storage is full or switched off, so your work will be lost when you reload or leave this page.",
 };
+
+/** Which of the programs in an archive to open. Undefined cancels. */
+interface Question {
+  readonly archive: string;
+  readonly versions: readonly ZippedVersion[];
+  readonly answer: (version: ZippedVersion | undefined) => void;
+}
 
 export class CodePane {
   private readonly data: SiteLabData;
@@ -21,6 +30,7 @@ export class CodePane {
   private readonly picker = document.createElement('input');
   private readonly editor: Editor;
   private notices: readonly string[];
+  private question: Question | undefined;
   private isAdding = false;
 
   /** `onChange` is called when the files have changed, for whatever reason. */
@@ -33,8 +43,8 @@ export class CodePane {
     root.append(this.top);
     pane.append(root, this.picker);
     Object.assign(this.picker, { type: 'file', accept: '.zip,.ts', multiple: true, hidden: true });
-    this.picker.addEventListener('change', async () => {
-      await this.openFiles([...(this.picker.files ?? [])]);
+    this.picker.addEventListener('change', () => {
+      void this.openFiles([...(this.picker.files ?? [])]);
       this.picker.value = ''; // or choosing the same file again would not count as a change
     });
     this.editor = new Editor(root, types, (file, text) => {
@@ -43,7 +53,7 @@ export class CodePane {
       onChange();
     });
     this.open('');
-    const refresh = () => work.refresh() && this.changed();
+    const refresh = () => this.refresh();
     addEventListener('storage', refresh);
     addEventListener('focus', refresh); // a tab in the background may have been frozen
     addEventListener('beforeunload', (event) => work.lifetime !== 'browser' && event.preventDefault());
@@ -77,7 +87,10 @@ export class CodePane {
     const start = this.work.start[file];
     const done = start === undefined ? 'deleted' : 'reset';
     this.replace(start === undefined ? others : { ...this.work.files, [file]: start }, `you ${done} ${file}`);
-    this.say(`${file} was ${done}. To get your version back, restore a backup from the Files menu.`);
+    this.say(
+      `${file} was ${done}. To get your version back, restore a backup from the Files menu.`,
+      ...this.work.notices,
+    );
   }
 
   get resetLabel(): string {
@@ -85,31 +98,69 @@ export class CodePane {
     return `${file in this.work.start || !(file in this.work.files) ? 'Reset' : 'Delete'} ${file}`;
   }
 
-  restore({ files }: Backup): void {
-    this.replace({ ...this.data.skeleton, ...files }, 'you restored a backup');
-    this.say('The backup was restored. The files it replaced were saved as a new backup.');
+  restore(backup: Backup): void {
+    this.work.restore(backup);
+    this.changed();
+    this.say('The backup was restored. The files it replaced were saved as a new backup.', ...this.work.notices);
+  }
+
+  carryOver(): void {
+    const before = this.work.files;
+    this.say(this.work.carryOver());
+    if (this.work.files !== before) this.changed();
+  }
+
+  /** A notice that the student has dismissed does not come back with every change of focus. */
+  private refresh(): void {
+    const known = this.work.notices;
+    if (this.work.refresh()) this.changed();
+    if (this.work.notices.some((it) => !known.includes(it))) this.say(...this.work.notices);
   }
 
   private async openFiles(chosen: readonly File[]): Promise<void> {
-    const { manifest } = this.data;
-    const lab = { manifest, isOwnPath: (path: string) => isOwnPath(this.data, path) };
+    if (chosen.length === 0) return;
+    this.question?.answer(undefined);
     let opened: Files = {};
+    const notes: string[] = [];
     for (const file of chosen) {
-      const { name } = file;
       try {
-        const bytes = new Uint8Array(await file.arrayBuffer());
-        if (!name.endsWith('.ts')) opened = { ...opened, ...filesInZip(bytes, lab) };
-        else if (manifest.handIn.includes(name) || lab.isOwnPath(name))
-          opened = { ...opened, [name]: textOf('It', bytes) };
-        else throw new Error(`Rename it to one of this lab's files: ${manifest.handIn.join(', ')}.`);
+        const read = await this.read(file);
+        if (read === undefined) return;
+        opened = { ...opened, ...read.files };
+        notes.push(...read.notes);
       } catch (error) {
-        return this.say(`${name} cannot be opened, so nothing was changed. ${(error as Error).message}`); // all are
+        const { message } = error as Error; // nothing else is thrown
+        return this.say(`${file.name} cannot be opened, so nothing was changed. ${message}`);
       }
     }
-    if (chosen.length === 0) return;
     this.replace({ ...this.work.files, ...opened }, `you opened ${chosen[0]?.name}`);
-    const names = Object.keys(opened).join(', ');
-    this.say(`Opened ${names}. If this replaced any of your work, you can restore it from the Files menu.`);
+    this.say(`Opened ${Object.keys(opened).join(', ')}.`, ...notes, RESTORE_NOTICE, ...this.work.notices);
+  }
+
+  /** Undefined if the student cancels. Throws an Error whose message is for the student. */
+  private async read(file: File) {
+    const { name } = file;
+    const lab = labOf(this.data);
+    const bytes = new Uint8Array(await file.arrayBuffer());
+    if (!name.endsWith('.ts')) {
+      const versions = await versionsInZip(bytes, lab);
+      const version = versions.length > 1 ? await this.ask(name, versions) : versions[0];
+      return version?.open();
+    }
+    if (!lab.handIn.includes(name) && !lab.isOwnPath(name))
+      throw new Error(`Rename it to one of this lab's files: ${lab.handIn.join(', ')}.`);
+    return { files: { [name]: textOf('It', decodeText(bytes)) }, notes: [] };
+  }
+
+  private async ask(archive: string, versions: readonly ZippedVersion[]): Promise<ZippedVersion | undefined> {
+    const version = await new Promise<ZippedVersion | undefined>((answer) => {
+      this.question = { archive, versions, answer };
+      this.say();
+      this.top.querySelector<HTMLElement>('.versions')?.focus();
+    });
+    this.question = undefined;
+    this.draw();
+    return version;
   }
 
   private replace(files: Files, reason: string): void {
@@ -177,8 +228,17 @@ export class CodePane {
     const state = !(this.editor.file in files) ? 'Read only' : lifetime === 'browser' ? 'Saved in this browser' : '';
     render(
       html`<div class="files" role="group" aria-label="Files">${this.names.map(fileButton)}${adding}<small>${state}</small></div>
-        <div role="alert">${warning}${notice}</div>`,
+        <div role="alert">${warning}${notice}${this.question ? questionCard(this.question) : nothing}</div>`,
       this.top,
     );
   }
+}
+
+function questionCard({ archive, versions, answer }: Question) {
+  const button = (label: string, version?: ZippedVersion) =>
+    html`<button type="button" @click=${() => answer(version)}>${label}</button>`;
+  return html`<p class="card warning versions" tabindex="-1">
+    <span>${archive} contains ${versions.length} versions of your program. Which one do you want to open?
+      The files that belong with it are opened too.</span>
+    ${versions.map((it) => button(it.label, it))}${button('Cancel')}</p>`;
 }

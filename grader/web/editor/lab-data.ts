@@ -5,6 +5,7 @@ import type { Asked } from '../../grading/judge/api.ts';
 import * as checked from '../../grading/judge/checked.ts';
 import type { Program } from '../../grading/loader/program.ts';
 import { handInOf, mayBeOwnPath, programFiles, withStandIns } from '../../grading/loader/program-files.ts';
+import { readerOf, type SoughtLab } from '../../grading/work/lab.ts';
 import type { Files, LabPageData } from '../lab/page-data.ts';
 
 /** A class or function that the program must export. */
@@ -16,6 +17,8 @@ export interface Entry {
 export interface SiteLabData extends LabPageData {
   /** The ids of the parts that the course assigns. */
   readonly parts: readonly string[];
+  /** The ids of the labs on the site. */
+  readonly labs: readonly string[];
   readonly skeleton: Files;
   /** The test's own nodes, which are part of every program. */
   readonly given: Files;
@@ -30,14 +33,15 @@ export interface SiteLabData extends LabPageData {
 export const isOwnPath = ({ manifest, readOnly }: Pick<SiteLabData, 'manifest' | 'readOnly'>, path: string): boolean =>
   mayBeOwnPath(path) && ![...manifest.handIn, ...givenFiles(manifest), ...Object.keys(readOnly)].includes(path);
 
+export function labOf(data: Pick<SiteLabData, 'manifest' | 'readOnly' | 'skeleton' | 'labs'>): SoughtLab {
+  const { manifest, skeleton, labs } = data;
+  return { ...manifest, skeleton, labs, isOwnPath: (path) => isOwnPath(data, path), verb: 'opened' };
+}
+
 /** The program that a student copy would read if these files were in the lab's folder. */
 export function programOf(data: Pick<SiteLabData, 'manifest' | 'readOnly' | 'given'>, files: Files): Program {
   const { manifest } = data;
-  const textOf = (path: string) => {
-    const text = files[path];
-    return text === undefined ? ({ kind: 'missing' } as const) : ({ kind: 'text', text } as const);
-  };
-  const found = programFiles(manifest, textOf, (path) => isOwnPath(data, path));
+  const found = programFiles(manifest, readerOf(files), (path) => isOwnPath(data, path));
   const own = { label: 'handed in', ...handInOf(found, () => undefined) };
   const given = givenFiles(manifest);
   if (given.length === 0) return own;

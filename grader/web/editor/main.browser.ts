@@ -13,7 +13,8 @@ import { askedOf, type Files, type TestsDone } from '../lab/page-data.ts';
 import { download } from '../page/download.browser.ts';
 import { pageData } from '../page/panes.browser.ts';
 import { CodePane } from './code-pane.browser.ts';
-import { Completions, Found, isOwnPath, programOf, type SiteLabData, Spans, type TypesQuestion } from './lab-data.ts';
+import { Completions, Found, labOf, programOf, type SiteLabData, Spans, type TypesQuestion } from './lab-data.ts';
+import { carryOverLabel } from './notices.ts';
 import { Store } from './store.ts';
 import { type Backup, Work } from './work.ts';
 import { Workers } from './workers.browser.ts';
@@ -26,7 +27,7 @@ const store = new Store(
   () => sessionStorage,
 );
 const course = new URL(data.site, location.href).pathname;
-const work = new Work({ manifest, skeleton, course, isOwnPath: (path) => isOwnPath(data, path) }, store);
+const work = new Work({ ...labOf(data), course }, store);
 const GRADE_KEY = /Mac|iPhone|iPad/.test(navigator.userAgent) ? '⌘S' : 'Ctrl+S';
 
 /** The files of the last report, and those that the playground has. */
@@ -159,6 +160,7 @@ function drawTools(): void {
         ${item('Download a zip to hand in', () => code.downloadZip())}
         ${item('Open a zip or a file …', () => code.chooseFiles())}
         ${item(code.resetLabel, () => code.reset())}
+        ${manifest.continues ? item(carryOverLabel(manifest.continues.lab), () => code.carryOver()) : nothing}
         ${item('Download the report as JSON', downloadReport)}
         ${backups.length === 0 ? nothing : html`<p>Restore a backup</p>${backups.map(backupItem)}`}
       </div>`,

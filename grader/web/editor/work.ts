@@ -1,30 +1,48 @@
 /**
  * A student's files for one lab, saved after every change. The invariant: text is only ever replaced by an edit of that
  * very text. Whatever else replaces it (another tab, a zip, a reset, a new skeleton) first keeps it as a backup.
+ *
+ * Files are always stored with the skeleton that they are based on. What a tab shows is derived from what is stored, by
+ * merging the newest skeleton and carrying over the earlier lab. Hearing from another tab never causes a write, so two
+ * tabs cannot keep correcting each other.
  */
-import { type Static, Type } from '@sinclair/typebox';
-import { merge } from 'node-diff3';
-import type { Manifest } from '../../grading/course/manifest.ts';
+import { type Static, type TSchema, Type } from '@sinclair/typebox';
 import { matches } from '../../grading/judge/checked.ts';
-import { carriedFile } from '../../grading/work/carried-file.ts';
+import { handInOf, programFiles } from '../../grading/loader/program-files.ts';
+import { type Carried, type Obstacle, planCarryOver } from '../../grading/work/carry-plan.ts';
+import { type LabLayout, readerOf } from '../../grading/work/lab.ts';
+import { type BasedFiles, mergeSkeleton } from '../../grading/work/merge.ts';
 import type { Files } from '../lab/page-data.ts';
 import type { LessonProgress } from '../lab/progress.ts';
+import {
+  carriedNotice,
+  conflictNotice,
+  mergedNotice,
+  nothingToCarryNotice,
+  OUTDATED_NOTICE,
+  obstacleNotice,
+  RESTORE_NOTICE,
+} from './notices.ts';
 import type { Lifetime, Store } from './store.ts';
 
 const Texts = Type.Record(Type.String(), Type.String());
-/** `skeleton`: the one that the files are based on. */
-const Saved = Type.Object({ files: Texts, skeleton: Texts });
+/**
+ * `skeleton`: the one that the files are based on. `copies`: what was last carried over, if the lab uses that program
+ * unchanged. Visitors have values from earlier versions of this page, so a new field must be optional.
+ */
+const Saved = Type.Object({ files: Texts, skeleton: Texts, copies: Type.Optional(Texts) });
+type Saved = Static<typeof Saved>;
 /** `at`: ms since 1970. `reason` completes "The files from before …". */
-const Backups = Type.Array(Type.Object({ at: Type.Number(), reason: Type.String(), files: Texts }));
+const Backups = Type.Array(
+  Type.Object({ at: Type.Number(), reason: Type.String(), files: Texts, skeleton: Type.Optional(Texts) }),
+);
 export type Backup = Static<typeof Backups>[number];
 const Progress = Type.Object({ done: Type.Array(Type.String()), next: Type.Optional(Type.String()) });
 
 const BACKUPS_MAX = 20;
+const NEW_SKELETON = 'the skeleton changed';
 
-function parsed<Schema extends typeof Saved | typeof Backups | typeof Progress>(
-  schema: Schema,
-  json = 'null',
-): Static<Schema> | undefined {
+function parsed<Schema extends TSchema>(schema: Schema, json = 'null'): Static<Schema> | undefined {
   try {
     const value: unknown = JSON.parse(json);
     return matches(schema, value) ? value : undefined;
@@ -35,47 +53,53 @@ function parsed<Schema extends typeof Saved | typeof Backups | typeof Progress>(
 
 const areEqual = (a: Files, b: Files): boolean => Object.keys({ ...a, ...b }).every((name) => a[name] === b[name]);
 
-export interface Lab {
-  readonly manifest: Pick<Manifest, 'id' | 'handIn' | 'continues'>;
-  readonly skeleton: Files;
+const textsOf = ({ files }: Carried): Files => Object.fromEntries(files.map(({ name, text }) => [name, text]));
+
+export interface Lab extends LabLayout {
   /** Tells this course from others on the same host: the path of its site. */
   readonly course: string;
-  /** Whether a student's own file can have this path. */
-  readonly isOwnPath: (path: string) => boolean;
 }
 
 export class Work {
-  files: Files;
   /** What the student should know about how the files came to be as they are. */
-  readonly notices: string[] = [];
+  notices: readonly string[] = [];
   private readonly lab: Lab;
   private readonly store: Store;
   private readonly key: string;
-  /** The shared value that `files` come from. If it has changed unnoticed, another tab has written it. */
+  /** What this tab last read or wrote. Until the first edit, it is the skeleton. */
+  private saved: Saved;
+  private shown: Saved;
+  /** The shared value that `saved` comes from. If it has changed unnoticed, another tab has written it. */
   private seen: string | undefined;
+  /** Each page announces its skeleton when it loads. If this shared value changes, a later page has another one. */
+  private readonly announced: string | undefined;
 
   constructor(lab: Lab, store: Store) {
+    const { id, skeleton } = lab;
     this.lab = lab;
     this.store = store;
-    this.key = this.keyOf(lab.manifest.id);
+    this.key = this.keyOf(id);
+    store.set(`${this.key} skeleton`, JSON.stringify(skeleton));
+    this.announced = store.shared(`${this.key} skeleton`);
     this.seen = store.lifetimeOf(this.key) === 'browser' ? store.shared(this.key) : undefined;
     const saved = parsed(Saved, store.get(this.key));
-    this.files = saved?.files ?? this.start;
-    if (saved !== undefined) this.adopt(saved.skeleton);
-    else if (!areEqual(this.files, lab.skeleton))
-      this.notices.push(`This lab starts from your code for lab ${lab.manifest.continues?.lab.slice(0, 2)}.`);
+    this.saved = saved ?? { files: skeleton, skeleton };
+    this.shown = this.saved;
+    this.show(this.saved);
+    if (saved === undefined) return;
+    if (!areEqual(saved.skeleton, skeleton) || !areEqual(saved.copies ?? {}, this.shown.copies ?? {})) this.save();
+  }
+
+  /** The same object for as long as no file changes. */
+  get files(): Files {
+    return this.shown.files;
   }
 
   /** What the lab starts with: the skeleton, combined with the program of the lab that it continues. */
   get start(): Files {
-    const { manifest, skeleton, isOwnPath } = this.lab;
-    const { continues } = manifest;
-    const earlier = continues && parsed(Saved, this.store.get(this.keyOf(continues.lab)));
-    if (continues === undefined || earlier === undefined) return skeleton;
-    const carried = Object.entries(earlier.files)
-      .filter(([name]) => continues.files.includes(name) || (!(name in earlier.skeleton) && isOwnPath(name)))
-      .map(([name, own]) => [name, carriedFile(continues.lab, name, own, skeleton[name]).text]);
-    return { ...skeleton, ...Object.fromEntries(carried) };
+    const { skeleton } = this.shown;
+    const plan = this.carryPlan({ files: skeleton, skeleton });
+    return plan?.kind === 'carried' ? { ...skeleton, ...textsOf(plan) } : skeleton;
   }
 
   /** How long the files and their backups will last. */
@@ -102,72 +126,112 @@ export class Work {
   }
 
   edit(name: string, text: string): void {
-    this.save({ ...this.files, [name]: text });
+    this.shown = { ...this.shown, files: { ...this.files, [name]: text } };
+    this.save();
   }
 
-  /** `reason` completes "The files from before …". */
-  replace(files: Files, reason: string): void {
-    if (!areEqual(files, this.files)) this.backUp(this.files, reason);
-    this.save(files);
+  /** `reason` completes "The files from before …". `skeleton`: the one that `files` are based on, if it is known. */
+  replace(files: Files, reason: string, skeleton = this.shown.skeleton): void {
+    const before = this.shown;
+    this.show({ ...before, files, skeleton });
+    if (this.files !== before.files) this.backUp(before, reason);
+    this.save();
   }
 
-  /** Loads what another tab has saved. Returns whether the files have changed. */
+  /** Merges what the teacher has changed since, unless that is the very merge that the student wants to undo. */
+  restore({ files, skeleton, reason }: Backup): void {
+    this.replace(files, 'you restored a backup', reason === NEW_SKELETON ? undefined : skeleton);
+  }
+
+  /** Like `lockstep start` after a reset of the files in its way. Returns what to tell the student. */
+  carryOver(): string {
+    const earlier = this.lab.continues?.lab ?? '';
+    const { skeleton } = this.shown;
+    const plan = this.carryPlan({ files: skeleton, skeleton });
+    if (plan === undefined) return nothingToCarryNotice(earlier);
+    if (plan.kind !== 'carried') return obstacleNotice(plan, earlier);
+    this.replace({ ...this.files, ...textsOf(plan) }, 'you carried over your code');
+    return `Carried over ${plan.files.map(({ name }) => name).join(', ')}. ${RESTORE_NOTICE}`;
+  }
+
+  /** Loads what other tabs have saved. Returns whether the files have changed. */
   refresh(): boolean {
     const shared = this.store.shared(this.key);
     const saved = parsed(Saved, shared);
     // Unless this tab's files were shared, the other tab has not seen them. `save` then keeps both.
-    if (this.store.lifetimeOf(this.key) !== 'browser') return false;
-    const before = this.files;
-    // Until the first edit, the lab follows the one that it continues.
-    if (shared === undefined && this.seen === undefined) this.files = this.start;
-    if (shared !== this.seen && saved !== undefined) {
+    if (saved !== undefined && this.store.lifetimeOf(this.key) === 'browser') {
       this.seen = shared;
-      this.files = saved.files;
+      this.saved = saved;
     }
-    return !areEqual(before, this.files);
+    const before = this.files;
+    this.show(this.saved);
+    return this.files !== before;
   }
 
   private keyOf(lab: string): string {
     return `lockstep ${this.lab.course} ${lab}`;
   }
 
-  private save(files: Files): void {
+  private get newestSkeleton(): Files {
+    const announced = this.store.shared(`${this.key} skeleton`);
+    return (announced === this.announced ? undefined : parsed(Texts, announced)) ?? this.lab.skeleton;
+  }
+
+  /** Brings the files up to date, as `lockstep update` and `lockstep start` do, without saving them. */
+  private show(saved: Saved): void {
+    const skeleton = this.newestSkeleton;
+    const { files, merged, conflicts } = mergeSkeleton(saved, skeleton);
+    const { work, notice } = this.withEarlierLab({ ...saved, files, skeleton });
+    this.shown = areEqual(work.files, this.files) ? { ...work, files: this.files } : work;
+    this.notices = [
+      ...(areEqual(skeleton, this.lab.skeleton) ? [] : [OUTDATED_NOTICE]),
+      ...merged.map(mergedNotice),
+      ...conflicts.map(conflictNotice),
+      ...(notice === undefined ? [] : [notice]),
+    ];
+  }
+
+  /** Nobody has asked for this, so it replaces only skeletons, and `copies` that the student has left alone. */
+  private withEarlierLab(work: Saved): { readonly work: Saved; readonly notice?: string } {
+    const { continues } = this.lab;
+    const withoutCopies = Object.entries(work.files).filter(([name, text]) => text !== work.copies?.[name]);
+    const plan = this.carryPlan({ ...work, files: Object.fromEntries(withoutCopies) });
+    // Editing the carried files is the point of most labs, so that needs no notice.
+    if (continues === undefined || plan === undefined || plan.kind === 'edited') return { work };
+    if (plan.kind !== 'carried') return { work, notice: obstacleNotice(plan, continues.lab) };
+    const name = plan.files.find((it) => it.replacesWork)?.name;
+    if (name !== undefined) return { work, notice: obstacleNotice({ kind: 'differs', name }, continues.lab) };
+    const copies = textsOf(plan);
+    const next = { ...work, files: { ...work.files, ...copies }, ...(continues.unchanged && { copies }) };
+    return areEqual(next.files, work.files) ? { work: next } : { work: next, notice: carriedNotice(continues.lab) };
+  }
+
+  /** Undefined if there is no earlier work in this browser. */
+  private carryPlan({ files, skeleton }: BasedFiles): Carried | Obstacle | undefined {
+    const { continues } = this.lab;
+    const earlier = continues && parsed(Saved, this.store.get(this.keyOf(continues.lab)));
+    if (earlier === undefined) return undefined;
+    const handIn = Object.keys(earlier.skeleton);
+    const isOwnPath = (path: string) => !handIn.includes(path);
+    const program = handInOf(programFiles({ handIn }, readerOf(earlier.files), isOwnPath), () => undefined);
+    return planCarryOver({ ...this.lab, skeleton }, { ...program, isOwnPath }, readerOf(files));
+  }
+
+  private save(): void {
     const shared = this.store.shared(this.key);
     const unseen = shared === this.seen ? undefined : parsed(Saved, shared);
-    if (unseen !== undefined && !areEqual(unseen.files, files)) this.backUp(unseen.files, 'an edit in another tab');
-    this.files = files;
-    this.store.set(this.key, JSON.stringify({ files, skeleton: this.lab.skeleton }));
+    if (unseen !== undefined && !areEqual(unseen.files, this.files)) this.backUp(unseen, 'an edit in another tab');
+    if (!areEqual(this.saved.skeleton, this.shown.skeleton) && !areEqual(this.saved.files, this.files))
+      this.backUp(this.saved, NEW_SKELETON);
+    this.saved = this.shown;
+    this.store.set(this.key, JSON.stringify(this.saved));
     this.seen = this.store.shared(this.key);
   }
 
-  private backUp(files: Files, reason: string): void {
-    if (areEqual(files, this.lab.skeleton)) return;
-    const backups = [{ at: Date.now(), reason, files }, ...this.backups.filter((it) => !areEqual(it.files, files))];
+  private backUp({ files, skeleton }: BasedFiles, reason: string): void {
+    if (areEqual(files, skeleton)) return;
+    const others = this.backups.filter((it) => !areEqual(it.files, files));
+    const backups = [{ at: Date.now(), reason, files, skeleton }, ...others];
     this.store.set(`${this.key} backups`, JSON.stringify(backups.slice(0, BACKUPS_MAX)));
-  }
-
-  /** Merges the teacher's changes since the `old` skeleton into the files, as `lockstep update` does. */
-  private adopt(old: Files): void {
-    const { skeleton } = this.lab;
-    if (areEqual(old, skeleton)) return;
-    const files = { ...this.files };
-    for (const [name, theirs] of Object.entries(skeleton)) {
-      const mine = files[name];
-      const base = old[name] ?? '';
-      if (mine === undefined || mine === base) {
-        files[name] = theirs;
-        continue;
-      }
-      if (theirs === base) continue;
-      const { conflict, result } = merge(mine.split('\n'), base.split('\n'), theirs.split('\n'));
-      if (!conflict) files[name] = result.join('\n');
-      this.notices.push(
-        conflict
-          ? `Your teacher has changed a part of ${name} that you also edited, so your file was left as it is. ` +
-              'To see the new skeleton, reset the file: your version will be kept as a backup.'
-          : `Your teacher has changed the skeleton of ${name}. The changes were merged into your file.`,
-      );
-    }
-    this.replace(files, 'the skeleton changed');
   }
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { contentsOf } from '#dev/commands';
 import { failingEveryWrite } from '#dev/failing-writes';
-import { readTree } from '../../../grading/work/entries.ts';
+import { readTree } from '../../../student/hand-in/tree.ts';
 import { parseTime } from '../../course/time.ts';
 import { adjustments, courseWith, graded, type Participant, uploads, worksheet, write } from './fake-class.fixture.ts';
 

@@ -1,11 +1,12 @@
 /** Reads the programs of earlier terms. Nobody is graded, so every version counts, wherever it is. */
 
 import type { Manifest } from '../../../grading/course/manifest.ts';
-import { labFolders } from '../../../grading/loader/labs.ts';
 import { decodeText } from '../../../grading/loader/text-file.ts';
-import { type Entry, inNaturalOrder, linked, readTree } from '../../../grading/work/entries.ts';
+import { type Entry, inNaturalOrder, linked } from '../../../grading/work/entries.ts';
 import { UploadedFiles } from '../../../grading/work/uploaded-files.ts';
 import { isCourseFile, unnumbered, wantsOf } from '../../../grading/work/versions.ts';
+import { soughtLab } from '../../../student/hand-in/hand-in.ts';
+import { readTree } from '../../../student/hand-in/tree.ts';
 import type { Program } from './fingerprints.ts';
 
 export interface EarlierTerms {
@@ -17,15 +18,15 @@ export interface EarlierTerms {
 /** `path`: a folder or an export, or a folder of these. `shown`: as the user typed it. Throws a UsageError. */
 export async function readEarlier(path: string, shown: string, lab: Manifest): Promise<EarlierTerms> {
   const entries = inNaturalOrder(await readTree(path, shown, wantsOf(lab)));
-  const labs = labFolders();
+  const sought = soughtLab(lab);
   const longestFirst = lab.handIn.toSorted((a, b) => b.length - a.length);
-  const uploaded = new UploadedFiles(entries.map(inOwnFolder), lab);
+  const uploaded = new UploadedFiles(entries.map(inOwnFolder), sought);
   const byOwner = new Map<string, { name: string; entry: Entry }[]>();
   for (const entry of uploaded.withoutOwnFiles()) {
     const { path, bytes } = entry;
     const given = unnumbered(path.at(-1) ?? '');
     const name = longestFirst.find((it) => given.endsWith(it));
-    if (name === undefined || bytes === undefined || isCourseFile(path, lab, labs)) continue;
+    if (name === undefined || bytes === undefined || isCourseFile(path, sought)) continue;
     // In other flat folders too, the student's name may precede the file's.
     const student = path
       .at(-1)

@@ -3,6 +3,7 @@ import { harmless } from '../../../engine/trace/text.ts';
 import type { Manifest } from '../../../grading/course/manifest.ts';
 import { ARCHIVE, type Entry } from '../../../grading/work/entries.ts';
 import { type Found, isSameProgram, versionsIn } from '../../../grading/work/versions.ts';
+import { soughtLab } from '../../../student/hand-in/hand-in.ts';
 import { spaced } from '../csv.ts';
 import type { Member } from '../roster/roster.ts';
 import type { Attempt, Upload } from './layouts.ts';
@@ -46,7 +47,7 @@ export function readAttempt(attempt: Attempt, lab: Manifest): ReadAttempt {
       paths.set({ ...entry, path: [head, rest].flat() }, [label, ...rest].join('/'));
     }
   }
-  const all = versionsIn([...paths.keys()], lab).map(({ found, entries }) => ({
+  const all = versionsIn([...paths.keys()], soughtLab(lab)).map(({ found, entries }) => ({
     found,
     files: entries.flatMap((it) => paths.get(it) ?? []),
   }));

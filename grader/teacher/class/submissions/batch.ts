@@ -3,8 +3,9 @@ import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { UsageError } from '../../../grading/course/errors.ts';
 import type { Manifest } from '../../../grading/course/manifest.ts';
-import { ARCHIVE, type Entry, inNaturalOrder, limits, readTree } from '../../../grading/work/entries.ts';
+import { ARCHIVE, type Entry, inNaturalOrder, limits } from '../../../grading/work/entries.ts';
 import { isHandInName, UNOPENED, wantsOf } from '../../../grading/work/versions.ts';
+import { readTree } from '../../../student/hand-in/tree.ts';
 import { quoted } from '../../../views/reports/commands.ts';
 import type { Roster } from '../roster/roster.ts';
 import {

@@ -93,7 +93,7 @@ export function platformOf(entries: readonly Entry[], isUser: IsUser): Platform 
 export function layoutOf(platform: Platform, entries: readonly Entry[], isUser: IsUser): Layout {
   switch (platform) {
     case 'gradescope':
-      return gradescope(String(metadataOf(entries) ?? ''));
+      return gradescope(new TextDecoder().decode(metadataOf(entries)));
     case 'moodle':
       return moodle;
     case 'canvas':

@@ -1,0 +1,24 @@
+/** Lists the contents of a folder or an archive on disk. */
+import { statSync } from 'node:fs';
+import { UsageError } from '../../grading/course/errors.ts';
+import { describeFileError } from '../../grading/loader/save.ts';
+import { type Entry, entriesOf, needing, type Wants } from '../../grading/work/entries.ts';
+import { inArchive, inFolder } from './archives.ts';
+
+/** `shown`: the path as the user typed it. Throws a UsageError if it cannot be read at all. */
+export async function readTree(path: string, shown: string, wants: Wants): Promise<Entry[]> {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats === undefined) throw new UsageError(`There is no folder or archive ${shown}.`);
+  const needs = needing(wants);
+  try {
+    if (!stats.isDirectory() && !stats.isFile()) throw new Error('a pipe or a device');
+    const members = stats.isDirectory() ? inFolder(Buffer.from(path), needs) : inArchive(path, needs);
+    return await entriesOf(members, (archive) => inArchive(archive, needs));
+  } catch (error) {
+    throw new UsageError(
+      (error as NodeJS.ErrnoException).syscall === undefined // only system errors have this field
+        ? `${shown} is neither a folder nor a valid zip or tar archive. Was the download interrupted?`
+        : `${shown} cannot be read: ${describeFileError(error)}.`,
+    );
+  }
+}

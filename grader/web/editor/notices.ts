@@ -1,0 +1,46 @@
+/** What the page tells a student when their files have changed without an edit, or could not. */
+import type { Obstacle } from '../../grading/work/carry-plan.ts';
+
+/** `earlier`, here and below: the id of the lab that this one continues. */
+const labName = (earlier: string): string => `lab ${earlier.slice(0, 2)}`;
+
+export const carryOverLabel = (earlier: string): string => `Carry over your code from ${labName(earlier)}`;
+
+export const carriedNotice = (earlier: string): string => `This lab starts from your code for ${labName(earlier)}.`;
+
+export const nothingToCarryNotice = (earlier: string): string =>
+  `This browser has none of your code for ${labName(earlier)}. If you have a zip, open it on that lab's page first.`;
+
+export function obstacleNotice(obstacle: Obstacle, earlier: string): string {
+  const { name } = obstacle;
+  const lab = labName(earlier);
+  const start = `Your code for ${lab} was not carried over`;
+  const choose = `choose "${carryOverLabel(earlier)}" in the Files menu`;
+  switch (obstacle.kind) {
+    case 'missing':
+      return `${start}, because it has no ${name}. Open the page of ${lab}, and then ${choose} here.`;
+    case 'unreadable':
+      return `${start}. ${name}: ${obstacle.problem.text}. ${obstacle.problem.fix}`;
+    case 'reserved':
+      return (
+        `${start}, because this lab comes with a file called ${name}. In ${lab}, move the code in your ${name} to a ` +
+        `file with another name, and update your imports. Then ${choose} here.`
+      );
+    case 'edited':
+    case 'differs':
+      return `${name} differs from your file in ${lab}. To replace it and keep a backup, ${choose}.`;
+    default:
+      return obstacle satisfies never;
+  }
+}
+
+export const mergedNotice = (name: string): string =>
+  `Your teacher has changed the skeleton of ${name}. The changes were merged into your file.`;
+
+export const conflictNotice = (name: string): string =>
+  `Your teacher has changed a part of ${name} that you also edited, so your file was left as it is. ` +
+  'To see the new skeleton, reset the file: your version will be kept as a backup.';
+
+export const OUTDATED_NOTICE = 'Your teacher has changed this lab since you opened this tab. Reload the page.';
+
+export const RESTORE_NOTICE = 'If this replaced any of your work, you can restore it from the Files menu.';
