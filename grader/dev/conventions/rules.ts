@@ -41,6 +41,8 @@ export const mayImport: { readonly [group: string]: { readonly [module: string]:
     course: ['codec'],
     codec: ['course'],
     loader: ['course'],
+    work: ['course', 'loader'],
+    start: ['course', 'loader', 'work'],
     compiler: ['course', 'loader'],
     sandbox: ['course', 'codec', 'loader', 'compiler'],
     diagnostics: ['course', 'loader', 'compiler', 'sandbox'],
