@@ -43,6 +43,11 @@ test('it offers both old/ and final/, each with its own files', async () => {
   });
 });
 
+test('it never names a version after a file that all versions share', async () => {
+  const versions = await versionsInZip(zipped({ 'server.ts': 'shared', 'log.ts': 'one', 'log (1).ts': 'two' }), lab);
+  expect(versions.map(({ label }) => label)).toEqual(['log (1).ts', 'log.ts']);
+});
+
 test('it offers versions that differ from the skeleton only in comments', async () => {
   const zip = zipped({ 'old/server.ts': 'todo(); // old', 'final/server.ts': 'todo(); // final' });
   expect(await versionsInZip(zip, { ...lab, skeleton: { 'server.ts': 'todo();' } })).toHaveLength(2);

@@ -31,10 +31,14 @@ export interface ZippedVersion {
 export async function versionsInZip(zip: Uint8Array, lab: SoughtLab): Promise<ZippedVersion[]> {
   const needs = needing(wantsOf(lab));
   const entries = await entriesOf(inZip(zip, needs), (inner) => inZip(inner, needs));
-  return versionsIn(entries, lab, { listsUnstarted: true }).map((version) => ({
-    label: (version.entries[0] ?? version.program.entries[0])?.path.join('/') ?? '',
-    open: () => opened(version, entries, lab),
-  }));
+  const versions = versionsIn(entries, lab, { listsUnstarted: true });
+  return versions.map((version) => ({ label: labelOf(version, versions), open: () => opened(version, entries, lab) }));
+}
+
+function labelOf({ entries, program }: Version, all: readonly Version[]): string {
+  const isShared = (entry: Entry) => all.every((it) => it.program.entries.includes(entry));
+  const entry = entries.find((it) => !isShared(it)) ?? entries[0] ?? program.entries[0];
+  return entry?.path.join('/') ?? '';
 }
 
 function opened({ found, program }: Version, entries: readonly Entry[], lab: SoughtLab) {

@@ -18,7 +18,7 @@ export function obstacleNotice(obstacle: Obstacle, earlier: string): string {
   const choose = `choose "${carryOverLabel(earlier)}" in the Files menu`;
   switch (obstacle.kind) {
     case 'missing':
-      return `${start}, because it has no ${name}. Open the page of ${lab}, and then ${choose} here.`;
+      return `${start}, because it has no ${name}. Open the page for ${lab}, and then ${choose} here.`;
     case 'unreadable':
       return `${start}. ${name}: ${obstacle.problem.text}. ${obstacle.problem.fix}`;
     case 'reserved':
@@ -28,7 +28,10 @@ export function obstacleNotice(obstacle: Obstacle, earlier: string): string {
       );
     case 'edited':
     case 'differs':
-      return `${name} differs from your file in ${lab}. To replace it and keep a backup, ${choose}.`;
+      return (
+        `Your latest code for ${lab} was not carried over, because ${name} is different in this lab. ` +
+        `To replace the files here and keep a backup, ${choose}.`
+      );
     default:
       return obstacle satisfies never;
   }

@@ -211,6 +211,29 @@ describe('a lab that continues another', () => {
     }
   });
 
+  test.each(['one\ntwo\nthree\nFOUR\n', 'ONE\n'])('keeps following it when the skeleton becomes %j', (republished) => {
+    const { load } = tabOf(new FakeArea(), lab);
+    const open = (text: string) => load({ ...nextLab(true), skeleton: { 'a.ts': text, 'log.ts': 'skeleton' } });
+    load().edit('a.ts', 'first\ntwo\nthree\nfour\n');
+    open(skeleton['a.ts']).edit('log.ts', 'mine');
+    load().edit('a.ts', 'second');
+    const { files, notices } = open(republished);
+    expect(files).toEqual({ 'a.ts': 'second', 'log.ts': 'mine' });
+    expect(notices).toEqual([expect.stringContaining('starts from your code')]);
+  });
+
+  test.each([
+    { isCarried: true, notices: [] },
+    { isCarried: false, notices: [expect.stringContaining('not carried over, because util.ts')] },
+  ])('mentions an edited helper file only if it is in the way (carried: $isCarried)', ({ isCarried, notices }) => {
+    const { load } = tabOf(new FakeArea(), lab);
+    const next = load(nextLab(false));
+    load().replace({ 'a.ts': "import './util.ts';", 'util.ts': 'earlier' }, '');
+    if (isCarried) next.refresh();
+    next.edit('util.ts', 'later');
+    expect(load(nextLab(false)).notices).toEqual(notices);
+  });
+
   test('keeps every word that was typed in it: in its files, or in a backup if the student has carried over', () => {
     const step = fc.record({
       kind: fc.constantFrom('type', 'type earlier', 'reload', 'hear', 'carry over'),

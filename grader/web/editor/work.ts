@@ -55,6 +55,10 @@ const areEqual = (a: Files, b: Files): boolean => Object.keys({ ...a, ...b }).ev
 
 const textsOf = ({ files }: Carried): Files => Object.fromEntries(files.map(({ name, text }) => [name, text]));
 
+/** The files, apart from `copies` that the student has left alone. */
+const withoutCopies = ({ files, copies }: Saved): Files =>
+  Object.fromEntries(Object.entries(files).filter(([name, text]) => text !== copies?.[name]));
+
 export interface Lab extends LabLayout {
   /** Tells this course from others on the same host: the path of its site. */
   readonly course: string;
@@ -180,8 +184,11 @@ export class Work {
   /** Brings the files up to date, as `lockstep update` and `lockstep start` do, without saving them. */
   private show(saved: Saved): void {
     const skeleton = this.newestSkeleton;
-    const { files, merged, conflicts } = mergeSkeleton(saved, skeleton);
-    const { work, notice } = this.withEarlierLab({ ...saved, files, skeleton });
+    // Merging into a copy would make it look edited, and it would stop following the earlier lab.
+    const own = withoutCopies(saved);
+    const copies = Object.fromEntries(Object.entries(saved.files).filter(([name]) => !(name in own)));
+    const { files, merged, conflicts } = mergeSkeleton({ ...saved, files: own }, skeleton);
+    const { work, notice } = this.withEarlierLab({ ...saved, files: { ...files, ...copies }, skeleton });
     this.shown = areEqual(work.files, this.files) ? { ...work, files: this.files } : work;
     this.notices = [
       ...(areEqual(skeleton, this.lab.skeleton) ? [] : [OUTDATED_NOTICE]),
@@ -194,10 +201,11 @@ export class Work {
   /** Nobody has asked for this, so it replaces only skeletons, and `copies` that the student has left alone. */
   private withEarlierLab(work: Saved): { readonly work: Saved; readonly notice?: string } {
     const { continues } = this.lab;
-    const withoutCopies = Object.entries(work.files).filter(([name, text]) => text !== work.copies?.[name]);
-    const plan = this.carryPlan({ ...work, files: Object.fromEntries(withoutCopies) });
+    const plan = this.carryPlan({ ...work, files: withoutCopies(work) });
+    if (continues === undefined || plan === undefined) return { work };
+    const hasStarted = !continues.unchanged && continues.files.some((it) => work.files[it] !== work.skeleton[it]);
     // Editing the carried files is the point of most labs, so that needs no notice.
-    if (continues === undefined || plan === undefined || plan.kind === 'edited') return { work };
+    if (plan.kind === 'edited' || (plan.kind === 'differs' && hasStarted)) return { work };
     if (plan.kind !== 'carried') return { work, notice: obstacleNotice(plan, continues.lab) };
     const name = plan.files.find((it) => it.replacesWork)?.name;
     if (name !== undefined) return { work, notice: obstacleNotice({ kind: 'differs', name }, continues.lab) };
