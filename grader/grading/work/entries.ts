@@ -61,11 +61,7 @@ const HEADER = 512;
 const isSkipped = (part: string): boolean =>
   /^(node_modules|site-packages|__pycache__|\.git|\.lockstep|__MACOSX|\.DS_Store|\._.*)$/.test(part) ||
   /^(Thumbs\.db|desktop\.ini)$/i.test(part);
-const partsOf = (name: string): string[] =>
-  name
-    .normalize('NFC')
-    .split(/[/\\]/)
-    .filter((part) => part !== '' && part !== '.');
+const partsOf = (name: string): string[] => name.split(/[/\\]/).filter((part) => part !== '' && part !== '.');
 
 /** "try2" comes before "try10", and "server.ts" before "server (1).ts". */
 export function inNaturalOrder(entries: readonly Entry[]): Entry[] {
@@ -74,6 +70,9 @@ export function inNaturalOrder(entries: readonly Entry[]): Entry[] {
   const keyed = entries.map((entry) => ({ entry, key: entry.path.map(keyOf).join('\0') }));
   return keyed.sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0)).map(({ entry }) => entry);
 }
+
+/** Some systems write ë as one character, and others as two. */
+export const normalized = (entry: Entry): Entry => ({ ...entry, path: entry.path.map((it) => it.normalize('NFC')) });
 
 export const needing =
   (wants: Wants): Needs =>

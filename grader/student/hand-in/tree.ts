@@ -2,11 +2,16 @@
 import { statSync } from 'node:fs';
 import { UsageError } from '../../grading/course/errors.ts';
 import { describeFileError } from '../../grading/loader/save.ts';
-import { type Entry, entriesOf, needing, type Wants } from '../../grading/work/entries.ts';
+import { type Entry, entriesOf, needing, normalized, type Wants } from '../../grading/work/entries.ts';
 import { inArchive, inFolder } from './archives.ts';
 
 /** `shown`: the path as the user typed it. Throws a UsageError if it cannot be read at all. */
 export async function readTree(path: string, shown: string, wants: Wants): Promise<Entry[]> {
+  return (await readRawTree(path, shown, wants)).map(normalized);
+}
+
+/** Like `readTree`, but keeps apart the names that differ only in their Unicode normalisation. */
+export async function readRawTree(path: string, shown: string, wants: Wants): Promise<Entry[]> {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) throw new UsageError(`There is no folder or archive ${shown}.`);
   const needs = needing(wants);

@@ -90,6 +90,7 @@ const MISTAKES_MAX = 20;
 /** With single spaces, and without the ' that `csvOf` puts in front of a formula. For comparing what a person typed. */
 export const spaced = (text: string): string =>
   text
+    .normalize('NFC')
     .replace(/^'(?=[=+\-@])/, '')
     .replace(/\s+/g, ' ')
     .trim();

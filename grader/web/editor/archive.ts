@@ -9,6 +9,7 @@ import {
   type Member,
   type Needs,
   needing,
+  normalized,
 } from '../../grading/work/entries.ts';
 import type { SoughtLab } from '../../grading/work/lab.ts';
 import { isCourseFile, type Version, versionsIn, wantsOf } from '../../grading/work/versions.ts';
@@ -30,7 +31,7 @@ export interface ZippedVersion {
  */
 export async function versionsInZip(zip: Uint8Array, lab: SoughtLab): Promise<ZippedVersion[]> {
   const needs = needing(wantsOf(lab));
-  const entries = await entriesOf(inZip(zip, needs), (inner) => inZip(inner, needs));
+  const entries = (await entriesOf(inZip(zip, needs), (inner) => inZip(inner, needs))).map(normalized);
   const versions = versionsIn(entries, lab, { listsUnstarted: true });
   return versions.map((version) => ({ label: labelOf(version, versions), open: () => opened(version, entries, lab) }));
 }

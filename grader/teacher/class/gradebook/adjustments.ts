@@ -36,7 +36,7 @@ export type Adjustment = Decision & {
   readonly reason: string;
 };
 
-type Named = Pick<Member, 'name' | 'id' | 'aliases' | 'group'>;
+type Named = Pick<Member, 'name' | 'id' | 'aliases' | 'group'> & { readonly isEnrolled?: boolean };
 
 /**
  * Student id → that student's adjustments for this assignment, in ascending order of precedence: everyone's, the
@@ -45,15 +45,18 @@ type Named = Pick<Member, 'name' | 'id' | 'aliases' | 'group'>;
  */
 export function adjustmentsFor(assignment: string, students: readonly Named[], all: readonly Adjustment[]) {
   const found = new Map(students.map(({ id }) => [id, [[], [], []] as Adjustment[][]]));
-  const find = finderOf(students);
+  const findEnrolled = finderOf(students.filter(({ isEnrolled = true }) => isEnrolled));
+  const findAnybody = finderOf(students);
   const byGroup = indexOf(students, ({ group = '' }) => [group], [(it) => spaced(it).toLowerCase()]);
   const known = students.flatMap(({ name, id, group }) => [id, name, group ?? []].flat());
   const mistakes: string[] = [];
   for (const adjustment of all.filter((it) => it.assignment === assignment)) {
     const { place, student } = adjustment;
     const word = student.toLowerCase();
-    const named = find(student);
     const group = word === '*' ? students : byGroup(word);
+    // An upload that is only named like a student or a group must not take their adjustments.
+    const enrolled = findEnrolled(student);
+    const named = enrolled.length + group.length > 0 ? enrolled : findAnybody(student);
     if (named.length > 1)
       mistakes.push(`${place}: "${student}" could be ${named.map(({ id }) => id).join(' or ')}. Write the id.`);
     else if (named.length > 0 && group.some((it) => !named.includes(it)))

@@ -4,7 +4,7 @@ import { formatTime } from '../../course/time.ts';
 import { csvOf } from '../csv.ts';
 import type { Member } from '../roster/roster.ts';
 import { type Adjustment, lastOf, sentence, type When } from './adjustments.ts';
-import { type Lateness, latenessOf, type Terms, type Timed } from './lateness.ts';
+import { type Lateness, latenessOf, PERHAPS_LATE, type Terms, type Timed } from './lateness.ts';
 
 /** Everything about a student's work that the grade depends on. JSON data, saved for `gradebook`. */
 export interface Work extends Omit<Member, 'entry' | 'platformId'>, Timed {
@@ -17,6 +17,10 @@ export interface Work extends Omit<Member, 'entry' | 'platformId'>, Timed {
   readonly versions?: readonly { readonly path: string; readonly points: string }[] | undefined;
   /** If there is no upload: the paths of uploads that belong to nobody, and could be this student's. */
   readonly unclaimed?: readonly string[] | undefined;
+  /** Uploads that seem to be this student's, but do not count until a person confirms that. `why`: the doubt. */
+  readonly guesses?: readonly { readonly path: string; readonly why: string }[] | undefined;
+  /** Present if this is such an upload, listed under its own name. A sentence that says whose it may be. */
+  readonly unconfirmed?: string | undefined;
   readonly byHand?: ByHand | undefined;
 }
 
@@ -31,6 +35,8 @@ export interface ByHand {
 
 export type Doubt =
   | 'versions'
+  | 'guessed'
+  | 'unconfirmed'
   | 'unclaimed'
   | 'freeDays'
   | 'absent'
@@ -130,6 +136,10 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
     };
   };
 
+  if (work.unconfirmed !== undefined) {
+    doubts.push({ kind: 'unconfirmed', text: work.unconfirmed });
+    return graded('pending');
+  }
   if (decision?.kind === 'excuse') {
     notes.splice(0, notes.length, `Excused from this lab: ${sentence(decision.reason)}`);
     return graded('excused');
@@ -144,6 +154,19 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
   }
   const claim = lastOf(own, 'upload');
   if (claim !== undefined) notes.push(`Your teacher chose the upload that counts: ${sentence(claim.reason)}`);
+  for (const { path, why } of work.guesses ?? []) {
+    const instead = work.upload === undefined ? '' : ` instead of ${work.upload}`;
+    advise('guessed', `${path} may be theirs. ${why} To count it${instead},`, 'upload', path);
+  }
+  if (work.guesses !== undefined && score === 'missing') {
+    advise(
+      'guessed',
+      "If it is another student's, write their id instead. If it is from nobody in the class,",
+      'override',
+      '0',
+    );
+    return graded('pending');
+  }
   if (work.versions !== undefined) {
     for (const { path, points } of work.versions)
       advise(
@@ -174,6 +197,11 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
     const accept = work.submitted ? formatTime(work.submitted.clock) : 'on time';
     advise('draft', `The tests give it ${rounded(scaled ?? 0)}. To accept it,`, 'submitted', accept);
     return graded('pending');
+  }
+  if (timing.late === PERHAPS_LATE) {
+    const text = `The word "late" in ${work.upload} may be part of a name. Look up the time (or write "on time"), and`;
+    advise(timing.lacks === 'time' ? 'untimed' : 'deadline', text, 'submitted', 'TIME');
+    if (timing.lacks === 'time') return graded('pending');
   }
   if (timing.lacks === 'time') {
     const cause = work.isAdded || work.hasLater ? `${work.upload} needs its own time of submission` : 'It is late';

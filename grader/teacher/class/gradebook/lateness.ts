@@ -73,10 +73,12 @@ export interface Timed extends Timing {
   readonly staleTimes?: readonly When[] | undefined;
 }
 
+export const PERHAPS_LATE = 'perhaps late';
+
 export interface Lateness {
   /** The fraction of the points that is left. */
   readonly share: number;
-  /** "2 days late", "late" if it is not known by how much, or '' if the work was on time. */
+  /** "2 days late", "late" if it is not known by how much, `PERHAPS_LATE`, or '' if the work was on time. */
   readonly late: string;
   /** What the late policy needs but does not have: the time of submission, or the number of free late days left. */
   readonly lacks?: 'time' | 'freeDays' | undefined;
@@ -110,12 +112,13 @@ export function latenessOf(work: Timed, terms: Terms, own: readonly Adjustment[]
   const isInDoubt = work.hasLater && work.submitted !== undefined && clockOf(work.submitted, terms) > deadline;
   const when = corrected?.when ?? (isInDoubt || isStale(work.submitted) ? undefined : work.submitted);
   if (due === undefined || when === undefined) {
-    const isLate = work.isLate === true && corrected === undefined;
-    const mayBeLate = isLate || work.isUnsubmitted || work.isAdded || isInDoubt;
-    const isUnknown = due !== undefined && policy !== undefined && mayBeLate;
+    const isMarked = (work.isLate || work.mayBeLate) && corrected === undefined;
+    const needsTime = isMarked || work.isUnsubmitted || work.isAdded || isInDoubt;
+    const isUnknown = due !== undefined && policy !== undefined && needsTime;
+    const mark = work.isLate ? 'late' : PERHAPS_LATE;
     return {
       share: 1,
-      late: isLate && (isUnknown || !isDecided) ? 'late' : '',
+      late: isMarked && (isUnknown || !isDecided) ? mark : '',
       lacks: isUnknown ? 'time' : undefined,
       freeDays: 0,
       notes,
@@ -144,6 +147,8 @@ export function latenessOf(work: Timed, terms: Terms, own: readonly Adjustment[]
       `${handedIn} and due at ${formatTime(deadline)}, but the platform calls it ` +
         `${work.isLate ? 'late' : 'on time'}. Does it have another deadline or time zone?`,
     );
+  if (!isDecided && work.mayBeLate && at <= deadline)
+    doubts.push(`${handedIn}, which is on time, but the upload's name has the word "late". Is that the right time?`);
   if (formatTime(at) < release) doubts.push(`${handedIn}, before the lab was released. Is this the right roster?`);
   if (solution !== undefined && formatTime(at) > solution && percent < 100)
     doubts.push(`${handedIn}, when the solution was already out.`);

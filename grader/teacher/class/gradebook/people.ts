@@ -2,7 +2,7 @@
 import { UsageError } from '../../../grading/course/errors.ts';
 import type { Assignment } from '../../course/assignments.ts';
 import type { CourseFile } from '../../course/course-file.ts';
-import { idsOf } from '../roster/roster.ts';
+import { idsOf, indexOf } from '../roster/roster.ts';
 import { adjustmentsFor } from './adjustments.ts';
 import { type Grade, gradeOf, type Work } from './grade.ts';
 import type { FreeDays } from './lateness.ts';
@@ -17,7 +17,10 @@ export interface Person {
 
 type Class = Pick<SavedClass, 'assignment' | 'hasTermIds'> & { readonly students: readonly { readonly work: Work }[] };
 
-/** An email address can change, so aliases count too, but only after all ids. Throws a UsageError. */
+/**
+ * An email address can change, so aliases count too, but only after all ids. If a match could go either way, the rows
+ * stay apart, and so have no total. Throws a UsageError.
+ */
 export function peopleIn(classes: readonly Class[]): Person[] {
   const people: Person[] = [];
   for (const { assignment, students, hasTermIds } of classes) {
@@ -29,14 +32,15 @@ export function peopleIn(classes: readonly Class[]): Person[] {
       );
     const waiting = new Set(students.flatMap(({ work }) => (work.isEnrolled ? work : [])));
     for (const keysOf of [({ id }: Work) => [id], ({ id }: Work) => [id.toLowerCase()], idsOf]) {
-      const byKey = new Map<string, Person>();
-      for (const person of people.filter(({ works }) => !works.has(name)))
-        for (const key of [...person.works.values()].flatMap(keysOf)) byKey.set(key, person);
-      for (const work of waiting) {
-        const person = keysOf(work)
-          .map((key) => byKey.get(key))
-          .find((it) => it?.works.has(name) === false);
-        if (person === undefined) continue;
+      const free = people.filter(({ works }) => !works.has(name));
+      const byKey = indexOf(free, ({ works }) => [...works.values()].flatMap(keysOf), [(it) => it.normalize('NFC')]);
+      const matches = [...waiting].map((work) => ({ work, fitting: new Set(keysOf(work).flatMap(byKey)) }));
+      const claims = new Map<Person, number>();
+      for (const person of matches.flatMap(({ fitting }) => [...fitting]))
+        claims.set(person, (claims.get(person) ?? 0) + 1);
+      for (const { work, fitting } of matches) {
+        const [person] = fitting;
+        if (person === undefined || fitting.size > 1 || claims.get(person) !== 1) continue;
         person.latest = work;
         person.works.set(name, work);
         waiting.delete(work);

@@ -104,7 +104,8 @@ function causeOf({ before, after }: Change): string {
   if (after === undefined) return '';
   const { score, upload } = after.work;
   const sentences: string[] = [];
-  if (before?.work.upload !== undefined && before.work.upload !== upload)
+  if (after.work.guesses !== undefined) sentences.push('An upload that may be theirs has not been confirmed.');
+  else if (before?.work.upload !== undefined && before.work.upload !== upload)
     sentences.push(upload === undefined ? `The upload ${before.work.upload} is gone.` : `The upload is now ${upload}.`);
   if (after.work.versions !== undefined) sentences.push('There are several versions.');
   else if (
@@ -128,7 +129,8 @@ export function refuseLosses(losses: readonly Change[], advice: readonly string[
     const { column, work } = it.before as Recorded; // only a recorded grade can be lost
     const change = `  ${work.name}, ${column}: from ${wordsOf(it.before)} to ${wordsOf(it.after)}. ${causeOf(it)}`;
     // review.txt is not written, so this must say what a pending grade needs.
-    const doubts = it.after?.grade.status === 'pending' && it.after.work.upload ? it.after.grade.doubts : [];
+    const isWaiting = it.after?.grade.status === 'pending' && it.after.work.upload !== undefined;
+    const doubts = it.after?.grade.doubts.filter(({ kind }) => isWaiting || kind === 'guessed') ?? [];
     return [change.trimEnd(), ...doubts.map(({ text, line }) => `    ${text}${line ? `\n      ${line}` : ''}`)];
   });
   throw new UsageError(

@@ -6,6 +6,7 @@ import type { Content } from '../../../student/hand-in/files.ts';
 import { zipOf } from '../../handout/zip.ts';
 import { adjustments, courseWith, graded, uploads, worksheet, write } from './fake-class.fixture.ts';
 import { courseFor, type GeneratedClass, generatedClass, plainNames } from './generated-class.fixture.ts';
+import { PERHAPS_LATE } from './lateness.ts';
 
 const lab = { submissions: 'lab' };
 const withRoster = { ...lab, roster: 'roster.csv' };
@@ -33,15 +34,18 @@ test('every entry of an export is accounted for exactly once, and every program 
   await fc.assert(property, { numRuns: 60 });
 });
 
-test("renaming changes nobody's points or lateness, unless `class` asks whose upload it is", async () => {
+test("renaming changes nobody's points or lateness, unless `class` asks about the owner or the time", async () => {
   const property = fc.asyncProperty(generatedClass, async (given) => {
     const { results: renamed } = await run(given);
     const { results: plain } = await run({ ...given, names: plainNames });
     const asked = renamed.filter(({ work }) => work.unclaimed !== undefined);
+    const untimed = renamed.filter(({ grade }) => grade.late === PERHAPS_LATE);
+    for (const { upload, grade } of untimed) expect(`${upload} ${grade.status}`).toMatch(/late.* pending$/i);
     const hasIds = given.hasRoster || given.platform !== 'folders';
     const gradesOf = (results: typeof plain) =>
       results
         .filter(({ id, isEnrolled }) => isEnrolled && !asked.some((it) => it.id === id))
+        .filter(({ score }) => !untimed.some((it) => it.score?.points === score?.points))
         .map(({ id, grade }) => `${hasIds ? id : ''} ${grade.status} ${grade.points} ${grade.late}`)
         .sort();
     expect(gradesOf(renamed)).toEqual(gradesOf(plain));
@@ -84,11 +88,12 @@ describe('a guess never becomes a grade', () => {
     ['ada/client.ts', 'Ada Lovelace/client.ts'],
     ['ada_7_1_client.ts', 'ada_7_2_client-1.ts'],
   ])('between %s and %s', async (one, other) => {
-    const files = { [`lab/${one}`]: '100', [`lab/${other}`]: '30', 'roster.csv': 'id,name\nada,Ada Lovelace' };
+    const [id, head] = one.includes('/') ? ['ada', 'id,name'] : ['7', 'ID,Student,Section'];
+    const files = { [`lab/${one}`]: '100', [`lab/${other}`]: '30', 'roster.csv': `${head}\n${id},Ada Lovelace` };
     const root = courseWith(files);
     const { results, read } = await graded(root, withRoster);
     expect(results[0]?.grade.status).toBe('pending');
-    const advice = [...read('review.txt').matchAll(/gets (\d+)\..*?(00,ada,upload,[^\n]*)/gs)];
+    const advice = [...read('review.txt').matchAll(/gets (\d+)\..*?(00,(?:ada|7),upload,[^\n]*)/gs)];
     expect(advice.map(([, points]) => points).sort()).toEqual(['100', '30']);
     for (const [, points, line = ''] of advice) {
       write(root, deciding(line));

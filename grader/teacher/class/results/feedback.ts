@@ -26,7 +26,7 @@ const RUNS = 'runs';
 type Source = Pick<Program, 'files' | 'given'>;
 
 /** A student, or without `grade` a group. */
-type Addressee = Pick<Result, 'name' | 'concerns'> & Partial<Pick<Result, 'grade' | 'score'>>;
+type Addressee = Pick<Result, 'name' | 'concerns'> & Partial<Pick<Result, 'grade' | 'score' | 'unconfirmed'>>;
 
 /** Nothing, if the report says it all. */
 function gradeWords(grade: Grade | undefined, report: GradeReport | undefined): string[] {
@@ -57,6 +57,8 @@ export async function feedbackOf(
   report: GradeReport | undefined,
   program?: Source,
 ): Promise<Files> {
+  // Its folder would be named much like that of a student who may not be the author.
+  if (result.unconfirmed !== undefined) return new Map();
   const title = `Feedback on lab ${shortLab(lab.id)} for ${result.name}`;
   const grade = [...gradeWords(result.grade, report), ...uncountedWords(result.score, report)];
   const remarks = result.concerns.flatMap(({ kind, text }) => {

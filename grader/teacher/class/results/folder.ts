@@ -10,7 +10,7 @@ import { UsageError } from '../../../grading/course/errors.ts';
 import type { Manifest } from '../../../grading/course/manifest.ts';
 import { listFolder } from '../../../grading/loader/clutter.ts';
 import { KEY_FILE } from '../../../grading/loader/course-key.ts';
-import type { Files } from '../../../student/hand-in/files.ts';
+import { type Files, remove } from '../../../student/hand-in/files.ts';
 import { renderJunit } from '../../../views/reports/junit.ts';
 import { plainPage, styleOf } from '../../../views/reports/style.ts';
 import type { Time } from '../../course/time.ts';
@@ -152,4 +152,5 @@ export async function writeResults(out: string, all: ClassResults): Promise<void
   replaceFiles(out, 'tables', new Map([...files, ...exports]));
   if (results.some(({ returned }) => returned !== undefined))
     await writeZip(join(out, `${platform}-feedback.zip`), uploadEntries(out, platform, results));
+  else remove(join(out, `${platform}-feedback.zip`)); // it has grades that no longer hold
 }

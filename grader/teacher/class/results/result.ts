@@ -19,6 +19,8 @@ export interface NoGrade {
 
 /** Kind → its label in a table, and the heading of its section for the teacher. Most urgent first. */
 export const concerns = {
+  guessed: ['their upload?', 'An upload may be theirs, but does not count until you confirm that'],
+  unconfirmed: ['owner guessed', 'No grade and no feedback: the owner of the upload is only a guess'],
   stranger: ['not on the roster', 'Not on the roster, so left out of the gradebooks'],
   refused: ['no grade', 'No grade: the upload cannot be graded'],
   versions: ['pending', 'No grade: more than one program could be the one that counts'],
@@ -118,7 +120,7 @@ export function resultOf(
           },
         ]
       : []),
-    ...(student.isEnrolled ? [] : [{ kind: 'stranger' as const, text: stranger }]),
+    ...(student.isEnrolled || student.unconfirmed ? [] : [{ kind: 'stranger' as const, text: stranger }]),
     ...(isDefaultGroup && student.group ? [{ kind: 'group' as const, text: ungrouped }] : []),
     ...(lookalikes.length === 0 ? [] : [{ kind: 'lookalike' as const, text: `See ${lookalikes.join(', ')}.` }]),
     ...('why' in found

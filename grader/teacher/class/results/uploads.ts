@@ -34,7 +34,7 @@ export function accountsOf({ labels, strays }: Collected, results: readonly Resu
         label,
         outcome: 'set aside',
         students,
-        why: 'Its name fits nobody on the roster, or more than one student or group.',
+        why: users[0]?.unconfirmed ?? 'It belongs to nobody on the roster.',
       };
     if (first.ungraded !== undefined) return { label, outcome: 'set aside', students, why: first.ungraded };
     return { label, outcome: 'graded', students, why: first.grade.status === 'pending' ? 'The grade is pending.' : '' };

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { UsageError } from '../../../grading/course/errors.ts';
 import type { Assignment } from '../../course/assignments.ts';
 import { parseTime } from '../../course/time.ts';
-import { columnOf, readRows, readTable, type Table } from '../csv.ts';
+import { columnOf, readRows, readTable, spaced, type Table } from '../csv.ts';
 import { mistakeIn, type Terms } from '../gradebook/lateness.ts';
 import { canvasRoster } from './canvas.ts';
 import { moodleRoster } from './moodle.ts';
@@ -17,12 +17,13 @@ export function readRoster(path: string, shown: string, assignment: Assignment, 
   if (roster.members.length === 0) throw new UsageError(`${shown} lists no students.`);
   const owners = new Map<string, Member>();
   for (const member of roster.members) {
-    const other = owners.get(member.id.toLowerCase());
+    const typed = spaced(member.id).toLowerCase();
+    const other = owners.get(typed);
     if (other !== undefined)
       throw new UsageError(`In ${shown}, ${other.name} and ${member.name} have the same id, ${member.id}.`);
     if (isRounded(member.id))
       throw new UsageError(`In ${shown}, a spreadsheet has rounded the id ${member.id}. Format that column as text.`);
-    owners.set(member.id.toLowerCase(), member);
+    owners.set(typed, member);
   }
   // An alias that two students share would move grades between them.
   const all = roster.members.flatMap((it) => [...new Set(idsOf(it))]);

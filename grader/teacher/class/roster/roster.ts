@@ -16,6 +16,8 @@ export interface Timing {
   readonly submitted?: Time | undefined;
   /** Whether the platform calls it late. Undefined if it does not say. */
   readonly isLate?: boolean | undefined;
+  /** Whether the upload's name has the word "late", which may or may not be part of the student's name. */
+  readonly mayBeLate?: boolean | undefined;
   readonly isDraft?: boolean | undefined;
   /** Whether the platform said that nothing had been handed in, when the roster was downloaded. */
   readonly isUnsubmitted?: boolean | undefined;

@@ -3,10 +3,11 @@ import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { UsageError } from '../../../grading/course/errors.ts';
 import type { Manifest } from '../../../grading/course/manifest.ts';
-import { ARCHIVE, type Entry, inNaturalOrder, limits } from '../../../grading/work/entries.ts';
+import { ARCHIVE, type Entry, inNaturalOrder, limits, normalized } from '../../../grading/work/entries.ts';
 import { isHandInName, UNOPENED, wantsOf } from '../../../grading/work/versions.ts';
-import { readTree } from '../../../student/hand-in/tree.ts';
+import { readRawTree } from '../../../student/hand-in/tree.ts';
 import { quoted } from '../../../views/reports/commands.ts';
+import { spaced } from '../csv.ts';
 import type { Roster } from '../roster/roster.ts';
 import {
   type Attempt,
@@ -55,7 +56,7 @@ interface Setting {
 export async function readBatch(source: Source, batch: number, setting: Setting): Promise<Batch> {
   const { lab } = setting;
   const wants = wantsOf(lab);
-  const all = await readTree(
+  const all = await readRawTree(
     source.path,
     source.shown,
     (name, size, path) => (name === METADATA && size <= limits.packed) || wants(name, size, path),
@@ -80,21 +81,42 @@ export async function readBatch(source: Source, batch: number, setting: Setting)
   const tops = byTop(entries);
   for (const top of layout.listed ?? []) if (!tops.has(top)) tops.set(top, []);
   const attempts = new Map<string, Attempt>();
-  for (const [top, own] of tops) {
+  const suffixes = suffixesOf([...tops.keys()]);
+  for (const [raw, inside] of tops) {
+    const top = raw.normalize('NFC');
+    const own = inside.map(normalized);
+    const suffix = suffixes.get(raw) ?? '';
     const exported = layout.uploadOf(top);
     if (exported === undefined && !isFolder(top, own, lab)) {
       setAside(top);
       continue;
     }
-    const upload = exported ?? folderUpload(top);
+    const upload = exported ?? folderUpload(top, suffix);
     // Moodle and Canvas export an attempt's files separately.
-    const key = exported === undefined || platform === 'gradescope' ? top : `/${JSON.stringify(upload.students)}`;
-    const parts: [Part, ...Part[]] = [{ top, label: labelOf(top), upload, entries: own }];
+    const key = exported === undefined || platform === 'gradescope' ? raw : `/${JSON.stringify(upload.students)}`;
+    const parts: [Part, ...Part[]] = [{ top, label: labelOf(top + suffix), upload, entries: own }];
     parts.push(...(attempts.get(key)?.parts ?? []));
     parts.sort((a, b) => b.upload.number - a.upload.number);
     attempts.set(key, { batch, platform: exported === undefined ? 'folders' : platform, parts });
   }
   return { ...source, platform, wrappers, attempts: [...attempts.values()], strays };
+}
+
+/** Twins are entries whose names a teacher would type in the same way. All but the first get " #2", " #3" and so on. */
+function suffixesOf(tops: readonly string[]): Map<string, string> {
+  const taken = new Set(tops.map(spaced));
+  const seen = new Set<string>();
+  const suffixes = new Map<string, string>();
+  for (const top of tops) {
+    if (seen.has(spaced(top))) {
+      let nth = 2;
+      while (taken.has(`${spaced(top)} #${nth}`)) nth++;
+      taken.add(`${spaced(top)} #${nth}`);
+      suffixes.set(top, ` #${nth}`);
+    }
+    seen.add(spaced(top));
+  }
+  return suffixes;
 }
 
 function usersIn({ roster }: Setting): IsUser {
@@ -144,7 +166,7 @@ function wrappersIn(entries: readonly Entry[], above: readonly string[], source:
   const roster = setting.roster();
   const paths = inner.filter((it) => isProgramFile(it, lab)).map(({ path }) => path);
   const isKnown = (top: string) => {
-    const upload = folderUpload(top);
+    const upload = folderUpload(top.normalize('NFC'));
     return roster ? isOnRoster(roster, upload) : upload.students.some(({ id }) => setting.earlier.includes(id));
   };
   if (isKnown(only)) return [];
@@ -160,7 +182,9 @@ function wrappersIn(entries: readonly Entry[], above: readonly string[], source:
   const isPacked = statSync(source.path).isFile();
   if (owners.length < 2) {
     const deeper = wrappersIn(inner, wrappers, source, setting);
-    return deeper.length === 0 && isPacked && basename(source.path).replace(ARCHIVE, '') === only ? wrappers : deeper;
+    return deeper.length === 0 && isPacked && spaced(basename(source.path).replace(ARCHIVE, '')) === spaced(only)
+      ? wrappers
+      : deeper;
   }
   if (isPacked) return wrappers;
   const folder = join(source.shown, ...wrappers);

@@ -172,8 +172,8 @@ describe('folders and archives', () => {
       '? Student A (20265678): 2 2',
       '? student_V00987654: 4 4',
       'Vee [v00123456]: 3 3',
-      'Wei [5]: Nothing was handed in.',
-      'Wei [6]: Nothing was handed in.',
+      'Wei [5]: If wei is theirs, confirm that with an adjustment of the kind "upload".',
+      'Wei [6]: If wei is theirs, confirm that with an adjustment of the kind "upload".',
       '? wei: 8 8',
       "Zoe O'Neill [2]: 6 6",
     ]);

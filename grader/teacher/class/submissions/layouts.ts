@@ -18,6 +18,8 @@ export type Platform = 'moodle' | 'canvas' | 'gradescope' | 'folders';
 export interface Uploader extends Student {
   /** The cells by which the platform's gradebook recognises this student. */
   readonly keys?: readonly string[] | undefined;
+  /** Gradescope's "student ID", which students may have typed themselves. */
+  readonly studentNumber?: string | undefined;
 }
 
 /** What the name of a top-level entry tells us. */
@@ -35,7 +37,7 @@ export interface Upload extends Timing {
 /** A top-level entry that belongs to an upload. */
 export interface Part {
   readonly top: string;
-  /** Its name in uploads.csv and in the adjustments: `top`, or "batch 2/" and `top`. */
+  /** Its name in uploads.csv and in the adjustments: `top`, or "batch 2/" and `top`. Twins get " #2". */
   readonly label: string;
   readonly upload: Upload;
   readonly entries: readonly Entry[];
@@ -105,10 +107,10 @@ export function layoutOf(platform: Platform, entries: readonly Entry[], isUser: 
   }
 }
 
-/** "ada/" or "ada.zip", which a teacher may also have added to an export. */
-export function folderUpload(top: string): Upload {
+/** "ada/" or "ada.zip", which a teacher may also have added to an export. `suffix` tells twins apart. */
+export function folderUpload(top: string, suffix = ''): Upload {
   const name = top.replace(ARCHIVE, '') || top;
-  return { students: [{ name, id: name }], number: 0 };
+  return { students: [{ name, id: name + suffix }], number: 0 };
 }
 
 /**
@@ -170,7 +172,7 @@ const canvas = (isUser: IsUser): Layout => ({
 
 const Text = Type.Optional(Type.String());
 const Known = Type.Object({
-  ':submitters': Type.Array(Type.Object({ ':name': Text, ':email': Text }), { minItems: 1 }),
+  ':submitters': Type.Array(Type.Object({ ':name': Text, ':email': Text, ':sid': Text }), { minItems: 1 }),
   ':created_at': Text,
 });
 
@@ -203,6 +205,7 @@ function gradescope(metadata: string): Layout {
       const students = submitters.map((it, nth) => ({
         name: it[':name'] || top,
         id: it[':email'] || (nth === 0 ? top : `${top} #${nth + 1}`),
+        studentNumber: it[':sid'],
       }));
       return { students, number: Number(number), submitted: parseTime(at) };
     },

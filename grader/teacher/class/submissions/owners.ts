@@ -1,19 +1,33 @@
-/** Decides whose work an upload is. If in doubt, it is nobody's: that gets noticed, and a wrong guess does not. */
+/**
+ * Decides whose work an upload is. Only a certain owner gets it. A guess is just a question for the teacher, so nothing
+ * that grades a student's work or returns it needs to know about guesses.
+ */
 import { UsageError } from '../../../grading/course/errors.ts';
-import { idsOf, indexOf, lettersOf, type Member, type Roster } from '../roster/roster.ts';
+import { idsOf, indexOf, type Member, type Roster } from '../roster/roster.ts';
 import type { Attempt, Platform, Upload, Uploader } from './layouts.ts';
+import {
+  allNamesOf,
+  folded,
+  fullNamesOf,
+  handlesOf,
+  hasSameLetters,
+  loginOf,
+  mentions,
+  type Reading,
+  readingsOf,
+  resembles,
+  wordsOf,
+} from './names.ts';
 
-export interface Match {
-  /** The students on the roster whom the uploader stands for, including the rest of their group. */
-  readonly members: readonly Member[];
-  /** If there are none: whether the name fits several students or groups. */
-  readonly isAmbiguous?: boolean;
-  /** If there are none: whether the platform's ids prove that, so that it is not just a misspelled name. */
-  readonly isCertain?: boolean;
-  readonly reading?: Reading;
-}
+export type Ownership =
+  /** `members`: one student, or a whole group. `reading`: how a folder's name was understood. */
+  | { readonly kind: 'certain'; readonly members: readonly Member[]; readonly reading?: Reading | undefined }
+  /** `candidates`: everyone whose upload it seems to be. `why`: sentences that say why that is not certain. */
+  | { readonly kind: 'guessed'; readonly candidates: readonly Member[]; readonly why: string }
+  /** `isUnlisted`: the platform's ids prove that the uploader is not on the roster under another name. */
+  | { readonly kind: 'unknown'; readonly isUnlisted: boolean };
 
-export type Owners = (uploader: Uploader, platform: Platform) => Match;
+export type Owners = (uploader: Uploader, platform: Platform) => Ownership;
 
 /** Throws a UsageError if the roster seems to belong to another class or assignment. */
 export function ownersOn(roster: Roster, attempts: readonly Attempt[]): Owners {
@@ -21,9 +35,9 @@ export function ownersOn(roster: Roster, attempts: readonly Attempt[]): Owners {
   const platforms = [...new Set(all.map(({ platform }) => platform))];
   const uploadersOn = (platform: Platform) => all.filter((it) => it.platform === platform);
   const grouped = withRealGroups(roster, platforms.includes('moodle') ? uploadersOn('moodle') : all);
-  const matchers = new Map(platforms.map((it) => [it, matcherFor(grouped, it, uploadersOn(it))]));
-  const owners: Owners = (uploader, platform) => matchers.get(platform)?.(uploader) ?? { members: [] };
-  const unknown = all.filter((it) => !isKnown(owners(it, it.platform)));
+  const matchers = new Map(platforms.map((it) => [it, ownershipOn(grouped, it, uploadersOn(it))]));
+  const owners: Owners = (uploader, platform) => matchers.get(platform)?.(uploader) ?? NOBODY;
+  const unknown = all.filter((it) => owners(it, it.platform).kind === 'unknown');
   if (unknown.length <= all.length / 2) return owners;
   const advice =
     unknown[0]?.platform === 'moodle'
@@ -56,118 +70,203 @@ function withRealGroups(roster: Roster, uploaders: readonly Uploader[]): Roster 
 const participantsOf = ({ id, name }: Uploader, members: readonly Member[]): Member[] =>
   members.filter((it) => it.platformId === id && (it.name === it.entry?.keys[0] || resembles(it.name, name)));
 
-const groupIndexOf = (members: readonly Member[]) =>
-  indexOf(members, ({ group }) => (group === undefined ? [] : [group]), spellings);
+/** Moodle escapes a group's name for HTML and then drops the &, so "R&D" becomes "Ramp;D". */
+const asMoodleWrites = (name: string): string =>
+  name
+    .normalize('NFC')
+    .replace(/(amp|lt|gt|quot);|[&<>"`|':\\/]/g, '')
+    .replace(/[_\s]+/g, ' ')
+    .trim();
 
-const isKnown = ({ members, isAmbiguous = false }: Match): boolean => members.length > 0 || isAmbiguous;
+const groupIndexOf = (members: readonly Member[]) =>
+  indexOf(members, ({ group }) => (group === undefined ? [] : [group]), [
+    asMoodleWrites,
+    (it) => folded(asMoodleWrites(it)),
+  ]);
 
 /** Whether the roster knows the name of this folder. */
 export const isOnRoster = (roster: Roster, { students }: Upload): boolean =>
-  students.map(matcherFor(roster, 'folders', students)).some(isKnown);
+  students.map(ownershipOn(roster, 'folders', students)).some(({ kind }) => kind !== 'unknown');
 
-/** A folder's name, split into a stem and an ending such as "-try2", " (2)" or "_late". */
-export interface Reading {
-  readonly stem: string;
-  /** Later attempts have higher numbers. */
-  readonly number: number;
-  readonly isLate: boolean;
+const NOBODY: Ownership = { kind: 'unknown', isUnlisted: false };
+
+/** The students whom an uploader's name or id points to. `doubt`: why that proves nothing, if it does not. */
+interface Evidence {
+  readonly found: readonly Member[];
+  readonly doubt?: string | undefined;
+  readonly reading?: Reading | undefined;
+  /** Whether the roster has the platform's own id of every student. */
+  readonly isConclusive?: boolean;
 }
 
-/** From the longest stem to the shortest. Only a roster can say which is right: someone may be called Tom Late. */
-export function readingsOf(name: string): Reading[] {
-  // A longer number is a student number.
-  const ending = /^(.+?)(?:([-_ ]late)| ?\((\d\d?)\)|[-_ ](?:try|attempt|v)[-_ ]?(\d\d?))$/is;
-  const readings = [{ stem: name, number: 0, isLate: false }];
-  // The loop also visits what it adds.
-  for (const { stem, number, isLate } of readings) {
-    const [, shorter, late, copy, attempt] = ending.exec(stem) ?? [];
-    if (shorter === undefined) break;
-    const step = late === undefined ? Number(copy ?? attempt) : 100;
-    readings.push({ stem: shorter, number: number + step, isLate: isLate || late !== undefined });
-  }
-  return readings;
-}
+type Search = (uploader: Uploader) => Evidence;
 
-/** What may be left of a name in a file name, from the most to the least. */
-const spellings: readonly ((name: string) => string)[] = [
-  (name) => name,
-  (name) => name.toLowerCase(),
-  // Moodle escapes a group's name for HTML and then drops the &, so "R&D" becomes "Ramp;D".
-  (name) => name.replace(/(amp|lt|gt|quot);|[&<>"`|':\\/]/g, '').replaceAll('_', ' '),
-  (name) => lettersOf(name.replace(/(amp|lt|gt|quot);/g, '')),
-];
+const doubts = {
+  several: 'The name fits more than one student or group.',
+  namesake: 'Another upload has the same name, or nearly the same.',
+  spelling: 'The roster spells the name differently.',
+  part: 'Only part of the name fits the roster.',
+  surname: '"Late" could be the surname of somebody else.',
+  email: 'The name fits, but the roster has a different email address.',
+  gradescope: 'Only the name fits. A column "email" in the roster would settle it.',
+  moodle: "Only the name fits. Moodle's grading worksheet, passed with --roster, would settle it.",
+  canvas: "Only the name fits. Canvas's gradebook, passed with --roster, would settle it.",
+};
 
-function matcherFor(roster: Roster, platform: Platform, uploaders: readonly Uploader[]): (it: Uploader) => Match {
-  const { members, sheet } = roster;
+/** The one place that calls an owner certain, guessed or unknown. `uploaders`: all of those on this platform. */
+function ownershipOn(roster: Roster, platform: Platform, uploaders: readonly Uploader[]): (it: Uploader) => Ownership {
+  const search = searchFor(roster, platform, uploaders);
   const teamOf = (it: Member) => it.group ?? it;
-  const matchOf = (found: readonly Member[]): Match => {
-    const teams = new Set(found.map(teamOf));
-    return teams.size > 1
-      ? { members: [], isAmbiguous: true }
-      : { members: members.filter((it) => teams.has(teamOf(it))) };
-  };
-  const byGroup = groupIndexOf(members);
-
-  if (sheet?.platform === 'moodle' && platform === 'moodle') {
-    if (members.some(({ group }) => group !== undefined))
-      return (it) => (hasNamesake(it, uploaders) ? { members: [], isAmbiguous: true } : matchOf(byGroup(it.name)));
-    return (it) => ({ members: participantsOf(it, members), isCertain: true });
-  }
-  if (sheet?.platform === 'canvas' && platform === 'canvas')
-    return ({ id }) => ({ ...matchOf(members.filter((it) => it.platformId === id)), isCertain: true });
-
-  const anyCase = spellings.slice(1, 2);
-  const byId = indexOf(members, idsOf, anyCase);
-  const byLogin = indexOf(members, (it) => idsOf(it).flatMap((id) => /^.+(?=@)/.exec(id) ?? []), anyCase);
-  const ways = [byId, byLogin, indexOf(members, ({ name }) => [name], spellings), byGroup];
-  const readingsFor = (name: string) => readingsOf(name).slice(0, platform === 'folders' ? undefined : 1);
-  const fits = (way: typeof byId, { name }: Uploader) => readingsFor(name).some(({ stem }) => way(stem).length > 0);
-  // One word can be an id, a name and a group. If all uploads are named in one way, that settles it.
-  const named = uploaders.filter((it) => ways.some((way) => fits(way, it)));
-  const common = ways.filter((way) => named.every((it) => fits(way, it)));
-
   return (uploader) => {
-    const { id, name } = uploader;
-    // Moodle's and Canvas's own numbers mean nothing on another roster.
-    if (platform === 'gradescope' && byId(id).length > 0) return matchOf(byId(id));
-    // The roster may list only one of two students with this name.
-    if (hasNamesake(uploader, uploaders)) return { members: [] };
-    const readings = readingsFor(name);
-    for (const reading of readings) {
-      const preferred = common.flatMap((way) => way(reading.stem));
-      const found = preferred.length > 0 ? preferred : ways.flatMap((way) => way(reading.stem));
-      if (found.length > 0) return { ...matchOf(found), reading };
-    }
-    // A short id could be part of anything: "lab 1", "try 2".
-    const contains = (text: string, part: string) => ` ${wordsOf(text)} `.includes(` ${wordsOf(part)} `);
-    const found = members.filter((it) => idsOf(it).some((id) => wordsOf(id).length > 3 && contains(name, id)));
-    // The id "martin" is also in the name "Martin Schmidt".
-    const mentioned = members.filter((it) => contains(name, it.name));
-    const isInName = (id: string) => mentioned.some((it) => !found.includes(it) && contains(it.name, id));
-    if (found.flatMap(idsOf).some(isInName)) return { members: [], isAmbiguous: true };
-    const own = found.flatMap((it) => [it.name, it.group ?? [], idsOf(it)].flat()).filter((it) => contains(name, it));
-    const reading = readings.findLast(({ stem }) => own.every((it) => contains(stem, it)));
-    return { ...matchOf(found), ...(reading && { reading }) };
+    const { found, doubt, reading, isConclusive = false } = search(uploader);
+    if (found.length === 0) return { kind: 'unknown', isUnlisted: isConclusive };
+    const teams = new Set(found.map(teamOf));
+    const members = roster.members.filter((it) => teams.has(teamOf(it)));
+    const why = teams.size > 1 ? doubts.several : doubt;
+    return why === undefined ? { kind: 'certain', members, reading } : { kind: 'guessed', candidates: members, why };
   };
 }
 
-const hasNamesake = ({ name, id }: Uploader, all: readonly Uploader[]): boolean =>
-  all.some((it) => it.name === name && it.id !== id);
+function searchFor({ members, sheet }: Roster, platform: Platform, uploaders: readonly Uploader[]): Search {
+  if (platform === 'folders') return byFolderName(members, uploaders);
+  if (platform !== sheet?.platform) return byAccount(members, platform, uploaders);
+  if (platform === 'canvas')
+    return ({ id }) => ({ found: members.filter((it) => it.platformId === id), isConclusive: true });
+  if (members.some(({ group }) => group !== undefined)) return byMoodleGroup(members, uploaders);
+  return (it) => ({ found: participantsOf(it, members), isConclusive: true });
+}
 
-const wordsOf = (text: string): string =>
-  text
+/** The worksheet has only the groups' names, not their ids. */
+function byMoodleGroup(members: readonly Member[], uploaders: readonly Uploader[]): Search {
+  const byGroup = groupIndexOf(members);
+  const hasNamesake = namesakesAmong(uploaders, asMoodleWrites);
+  return (uploader) => {
+    const found = byGroup(uploader.name);
+    if (hasNamesake(uploader)) return { found, doubt: doubts.namesake };
+    const isExact = found.every(({ group = '' }) => asMoodleWrites(group) === asMoodleWrites(uploader.name));
+    return { found, doubt: isExact ? undefined : doubts.spelling };
+  };
+}
+
+/** For a roster that the platform did not write. An account has an identity, so its name alone proves nothing. */
+function byAccount(
+  members: readonly Member[],
+  platform: Exclude<Platform, 'folders'>,
+  uploaders: readonly Uploader[],
+): Search {
+  const byId = indexOf(members, idsOf, [(it) => it.toLowerCase()]);
+  const byName = indexOf(members, allNamesOf, [(it) => folded(asMoodleWrites(it))]);
+  const hasNamesake = namesakesAmong(uploaders, folded);
+  const hasEmail = (it: Member) => idsOf(it).some((id) => id.includes('@'));
+  return (uploader) => {
+    const { id, name, studentNumber = '' } = uploader;
+    const isEmail = platform === 'gradescope';
+    if (isEmail && byId(id).length > 0) return { found: byId(id) };
+    // A login or a number may be somebody else's id by chance, but hardly together with their name.
+    const numbered = [loginOf(id), studentNumber].flatMap(byId);
+    const agreeing = numbered.filter((it) => hasSameLetters(it.name, name));
+    const found = agreeing.length > 0 ? agreeing : [...byName(name), ...(isEmail ? numbered : [])];
+    if (isEmail && found.some(hasEmail)) return { found, doubt: doubts.email };
+    if (hasNamesake(uploader)) return { found, doubt: doubts.namesake };
+    return { found, doubt: agreeing.length > 0 ? undefined : doubts[platform] };
+  };
+}
+
+/** A folder has no identity but its name. */
+function byFolderName(members: readonly Member[], uploaders: readonly Uploader[]): Search {
+  const exactly = exactIndexOf(members, uploaders);
+  const byHandle = indexOf(members, handlesOf, [(it) => it.normalize('NFC').toLowerCase()]);
+  const byFullName = indexOf(members, fullNamesOf, [asFileName]);
+  const roughly = indexOf(members, allNamesOf, [folded]);
+  const stems = new Set(uploaders.flatMap(({ name }) => readingsOf(name).map(({ stem }) => stem)));
+  const spellingsOf = indexOf([...stems], (it) => [it], [folded]);
+  const hasNamesake = namesakesAmong(uploaders, (it) => it);
+  const byPart = byIdInName(members, uploaders);
+
+  const byStem = (stem: string): Evidence => {
+    if (exactly(stem).length > 0) return { found: exactly(stem) };
+    const found = [...byHandle(stem), ...byFullName(stem)];
+    if (found.length === 0) return { found: roughly(stem), doubt: doubts.spelling };
+    return { found, doubt: spellingsOf(stem).length > 1 ? doubts.namesake : undefined };
+  };
+  const byWholeName = ({ name }: Uploader): Evidence | undefined => {
+    const all = readingsOf(name).map((reading) => ({ ...byStem(reading.stem), reading }));
+    const best = all.find(({ doubt }) => doubt === undefined) ?? all.find(({ found }) => found.length > 0);
+    if (best === undefined) return undefined;
+    // "Tom v2" may be one student's name, and another's second attempt.
+    const found = all.flatMap((it) => it.found);
+    const hasSurname = name.slice(best.reading.stem.length).includes('Late');
+    return { ...best, found, doubt: hasSurname ? doubts.surname : best.doubt };
+  };
+  return (uploader) => {
+    const evidence = byWholeName(uploader) ?? byPart(uploader);
+    return hasNamesake(uploader) ? { ...evidence, doubt: doubts.namesake } : evidence;
+  };
+}
+
+/** People write "Zoe O'Neill" as zoe_o_neill. */
+const asFileName = (name: string): string =>
+  name
+    .normalize('NFC')
     .toLowerCase()
-    .replace(/[^\p{L}\p{M}\p{N}]+/gu, ' ')
+    .replace(/[\s_.,'’-]+/g, ' ')
     .trim();
 
-/** Moodle may leave out a middle name, and orders the parts of a name by language. */
-function resembles(one: string, other: string): boolean {
-  const sorted = (name: string) => [...lettersOf(name)].sort().join('');
-  const words = wordsOf(other).split(' ');
-  return (
-    sorted(one) === sorted(other) ||
-    wordsOf(one)
-      .split(' ')
-      .some((it) => it.length > 1 && words.includes(it))
+/** How many students' folders must be named alike, as in lab-1-ID, for that to be a convention. */
+const CONVENTION_MIN = 3;
+
+/** "2" can be one student's id and another's group. If all folders are named in one of these ways, that settles it. */
+function exactIndexOf(members: readonly Member[], uploaders: readonly Uploader[]): (stem: string) => Member[] {
+  const kinds = [handlesOf, ({ name }: Member) => [name], ({ group = '' }: Member) => [group]];
+  const ways = kinds.map((namesOf) => indexOf(members, namesOf, [(it) => it.normalize('NFC')]));
+  const fitting = uploaders
+    .map(({ name }) => ways.filter((way) => readingsOf(name).some(({ stem }) => way(stem).length > 0)))
+    .filter((it) => it.length > 0);
+  const common = ways.filter((way) => fitting.every((it) => it.includes(way)));
+  const chosen = fitting.length >= CONVENTION_MIN && common.length > 0 ? common : ways;
+  return (stem) => chosen.flatMap((way) => way(stem));
+}
+
+/** An id that is only part of a folder's name needs support: "martin" is also in "Martin Field". */
+function byIdInName(members: readonly Member[], uploaders: readonly Uploader[]): Search {
+  const ids = members.flatMap((member) => idsOf(member).map((id) => ({ member, words: wordsOf(id) })));
+  // A short id could be part of anything: "lab 1", "try 2".
+  const long = ids.filter(({ words }) => words.trim().length > 3);
+  const names = members.map((member) => ({ member, words: wordsOf(member.name) })).filter((it) => it.words !== ' ');
+  const hitsIn = (name: string, among: typeof ids) => {
+    const whole = wordsOf(name);
+    const stem = wordsOf(readingsOf(name).at(-1)?.stem ?? name);
+    return among
+      .filter(({ words }) => whole.includes(words))
+      .map((it) => ({ ...it, pattern: stem.replace(it.words, '*') }));
+  };
+  const byPattern = indexOf(
+    uploaders.flatMap(({ name }) => hitsIn(name, ids)),
+    ({ pattern }) => [pattern],
+    [(it) => it],
   );
+  const isConvention = (pattern: string) =>
+    pattern !== '*' && new Set(byPattern(pattern).map(({ member }) => member)).size >= CONVENTION_MIN;
+
+  return ({ name }) => {
+    const hits = hitsIn(name, long);
+    const named = hitsIn(name, names);
+    const isSupported = ({ member, words, pattern }: (typeof hits)[number]) => {
+      const isStudentNumber = /\d{5}/.test(words);
+      const hasNameToo = named.some((it) => it.member === member && it.pattern.replace('*', ' ').includes(words));
+      return isStudentNumber || hasNameToo || isConvention(pattern);
+    };
+    if (!hits.some(isSupported)) return { found: [...hits, ...named].map(({ member }) => member), doubt: doubts.part };
+    // A namesake is no rival, but somebody else's name next to the id is.
+    const rivals = named.filter(({ words }) => !hits.some(({ member }) => wordsOf(member.name).includes(words)));
+    const found = [...hits, ...rivals].map(({ member }) => member);
+    const own = found.flatMap(allNamesOf).filter((it) => mentions(name, it));
+    return { found, reading: readingsOf(name).findLast(({ stem }) => own.every((it) => mentions(stem, it))) };
+  };
+}
+
+/** The roster may list only one of two uploaders whose names are the same in this form. */
+function namesakesAmong(uploaders: readonly Uploader[], form: (name: string) => string): (it: Uploader) => boolean {
+  const byName = indexOf(uploaders, ({ name }) => [name], [form]);
+  return ({ name, id }) => byName(name).some((it) => it.id !== id);
 }

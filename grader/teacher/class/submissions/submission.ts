@@ -4,6 +4,7 @@ import { harmless } from '../../../engine/trace/text.ts';
 import { UsageError } from '../../../grading/course/errors.ts';
 import type { Found } from '../../../grading/work/versions.ts';
 import { teamOf } from '../../../student/hand-in/team.ts';
+import type { Work } from '../gradebook/grade.ts';
 import type { Member, Student, Timing } from '../roster/roster.ts';
 import {
   byAge,
@@ -16,10 +17,11 @@ import {
   type ReadAttempt,
 } from './attempts.ts';
 import type { Stray } from './batch.ts';
-import { type Owners, readingsOf } from './owners.ts';
+import { caseless, folded, lateMarkIn, readingsOf } from './names.ts';
+import type { Owners } from './owners.ts';
 
-export interface Submission extends Member {
-  /** False if there is a roster, and this student is not on it. */
+export interface Submission extends Member, Pick<Work, 'unclaimed' | 'guesses' | 'unconfirmed'> {
+  /** False if there is a roster, and this student is not known to be on it. */
   readonly isEnrolled: boolean;
   /** Without a roster: the other uploads whose names suggest the same student. */
   readonly lookalikes: readonly string[];
@@ -41,8 +43,6 @@ export interface Submission extends Member {
   readonly entries?: { readonly used: readonly string[]; readonly superseded: readonly string[] };
   /** Present if more than one program could count. Unless `found` is refused, it is the first of them. */
   readonly versions?: readonly NamedVersion[] | undefined;
-  /** See `Work`. */
-  readonly unclaimed?: readonly string[] | undefined;
 }
 
 /** Student id → the path that an adjustment names as that student's upload, and the place of its line. */
@@ -59,8 +59,15 @@ interface Owner {
   readonly member: Member;
   /** `roster`: on it, or there is none. `maybe`: perhaps on it under another name. */
   readonly enrolment: 'roster' | 'maybe' | 'no';
+  /** Only the attempts that are certainly theirs. */
   readonly own: readonly OwnedAttempt[];
+  /** The attempts that seem to be theirs. Each is among the `own` of a stand-in, who is not on the roster. */
+  readonly guessed?: readonly { readonly attempt: OwnedAttempt; readonly why: string }[] | undefined;
+  /** For such a stand-in. See `Work`. */
+  readonly unconfirmed?: string | undefined;
   readonly claimed?: OwnedAttempt;
+  /** Whether `claimed` is another student's own upload. */
+  readonly isBorrowed?: boolean;
 }
 
 /** Sorted by name. Throws a UsageError if a claim names no upload. */
@@ -71,9 +78,12 @@ export function submissionsOf(attempts: readonly ReadAttempt[], options: Options
     ...all.flatMap(({ enrolment, own }) => (enrolment === 'maybe' ? own : [])),
     ...options.strays.filter(({ kind }) => kind === 'work'),
   ].map(({ label }) => harmless(label));
-  const stems = all.map(({ member }) => readingsOf(member.name).at(-1)?.stem.toLowerCase());
+  const stems = all.map(({ member }) => folded(readingsOf(member.name).at(-1)?.stem ?? ''));
   const isFolder = ({ own }: Owner) => own[0]?.platform === 'folders';
   const taken = new Set<string>();
+  // The folder that has a student's name must not go to a stranger with a similar one.
+  const enrolledOwners = all.filter(({ enrolment }) => enrolment === 'roster');
+  const folders = new Map(enrolledOwners.map((it) => [it, folderOf(it.member, taken)]));
   const answered = new Set<string>();
   return all.map((owner, place): Submission => {
     const { member, own, claimed } = owner;
@@ -86,30 +96,38 @@ export function submissionsOf(attempts: readonly ReadAttempt[], options: Options
       group: member.group && harmless(member.group),
       isEnrolled,
       lookalikes: options.owners ? [] : alike.map((it) => harmless(it.own[0]?.label ?? '')),
-      folder: folderOf(member, taken),
+      folder: folders.get(owner) ?? folderOf(member, taken),
+      guesses: guessesOf(owner),
+      unconfirmed: owner.unconfirmed,
     };
     const chosen = claimed ? chooseClaimed(claimed, own) : choose(own, member.group);
     if (chosen === undefined) {
-      const found = { kind: 'missing', why: 'Nothing was handed in.' } as const;
+      const paths = student.guesses?.map(({ path }) => path).join(' or ');
+      const why = paths
+        ? `If ${paths} is theirs, confirm that with an adjustment of the kind "upload".`
+        : 'Nothing was handed in.';
+      const found = { kind: 'missing', why } as const;
       const doubts = unclaimed.length === 0 ? {} : { unclaimed };
       return { ...student, ...doubts, team: teamOf([member.id]), returned: undefined, found };
     }
     const { attempt, found, versions, contenders } = chosen;
-    const { students } = attempt;
+    // Once a co-author has been confirmed, the whole group has the same seeds.
+    const confirmed = all.find((it) => it.isBorrowed && it.claimed?.label === attempt.label)?.claimed;
+    const { students } = options.owners && confirmed && attempt.upload.students.length > 1 ? confirmed : attempt;
     // Work that came by email is still answered through the platform, if there is an earlier upload there.
-    const { upload } = [attempt, ...own].find((it) => it.platform !== 'folders') ?? attempt;
-    const name = upload.feedbackName;
+    const { upload } = (owner.isBorrowed ? own : [attempt, ...own]).find((it) => it.platform !== 'folders') ?? {};
+    const name = upload?.feedbackName;
     const group = students.length > 1 ? member.group : undefined;
     const returned =
       name && isEnrolled && !answered.has(name)
         ? { name, folder: group === undefined ? student.folder : folderOf({ name: 'group', id: group }, taken) }
         : undefined;
     answered.add(name ?? '');
-    const keys = students.length === 1 && isEnrolled ? upload.students[0]?.keys : undefined;
+    const keys = students.length === 1 && isEnrolled ? upload?.students[0]?.keys : undefined;
     const used = labelsOf(contenders);
     return {
       ...student,
-      ...timingOf(chosen, owner),
+      ...timingOf(chosen, owner, options),
       entry: member.entry ?? (keys && { keys }),
       team: teamOf(students.map(({ id }) => id)),
       isDefaultGroup: name === '' && group !== undefined,
@@ -125,39 +143,58 @@ export function submissionsOf(attempts: readonly ReadAttempt[], options: Options
 const labelsOf = (attempts: readonly ReadAttempt[]): string[] =>
   attempts.flatMap(({ parts }) => parts.map(({ label }) => label));
 
-function timingOf({ attempt }: Choice, { member, own, claimed }: Owner): Timing {
+/** Each version has a path of its own, so that confirming the owner does not choose one unnoticed. */
+function guessesOf({ guessed = [] }: Owner): Work['guesses'] {
+  const guesses = guessed.flatMap(({ attempt: { label, versions }, why }) =>
+    versions.map(({ path }) => ({ path: versions.length > 1 ? path : harmless(label), why })),
+  );
+  return guesses.length === 0 ? undefined : guesses;
+}
+
+function timingOf({ attempt }: Choice, { member, own, claimed, enrolment }: Owner, { owners }: Options): Timing {
   const { upload, students, batch, platform } = attempt;
+  // Otherwise the student's name was taken from this upload, and cannot explain anything in it.
+  const isNameKnown = owners ? enrolment === 'roster' : !labelsOf(own).includes(attempt.label);
+  const mark = lateMarkIn(upload.students[0]?.name ?? '', platform, isNameKnown ? students : []);
+  const isLate = mark.isLate ?? upload.isLate ?? member.isLate;
   return {
     submitted: upload.submitted ?? member.submitted ?? students.find((it) => it.submitted)?.submitted,
-    isLate: upload.isLate ?? member.isLate,
-    isAdded: batch > 0 && (platform !== 'canvas' || upload.isLate),
+    isLate,
+    mayBeLate: isLate ? undefined : mark.mayBeLate,
+    isAdded: batch > 0 && (platform !== 'canvas' || isLate),
     hasLater: claimed !== undefined && upload.submitted === undefined && own.some((it) => byAge(it, claimed) > 0),
   };
 }
 
-/** Everyone on the roster, and a student for each upload that is nobody's. */
+/** Everyone on the roster, and a student for each uploader who is not certainly one of them. */
 function ownersOf(attempts: readonly ReadAttempt[], { members = [], owners }: Options): Owner[] {
   const byId = new Map<string, Owner>(members.map((member) => [member.id, { member, enrolment: 'roster', own: [] }]));
+  const guesses = new Map<Member, Owner['guessed']>();
   for (const attempt of attempts) {
-    const { platform, batch } = attempt;
+    const { platform } = attempt;
     let { upload } = attempt;
     let author = upload.students[0]?.id ?? '';
     const students = new Map<string, Omit<Owner, 'own'>>();
+    const candidates = new Map<Member, string>();
     for (const uploader of upload.students) {
-      const { members: known = [], isCertain, reading } = owners?.(uploader, platform) ?? {};
-      for (const member of known) students.set(member.id, { member, enrolment: 'roster' });
-      if (known.length > 0 && reading !== undefined && platform === 'folders') {
-        upload = { ...upload, number: reading.number, isLate: reading.isLate || undefined };
-        author = reading.stem;
+      const ownership = owners?.(uploader, platform);
+      if (ownership?.kind === 'certain') {
+        for (const member of ownership.members) students.set(member.id, { member, enrolment: 'roster' });
+        upload = { ...upload, number: ownership.reading?.number ?? upload.number };
+        author = ownership.reading?.stem ?? author;
+        continue;
       }
-      if (known.length > 0) continue;
-      // "ada/" and "ada.zip" may be two people, and an id from an export may be somebody else's on the roster.
-      let { id } = uploader;
-      const isAnother = (it: OwnedAttempt) => it.batch === batch && platform !== 'gradescope';
-      const isTaken = () => members.some((it) => it.id === id) || byId.get(id)?.own.some(isAnother);
-      for (let nth = 2; isTaken(); nth++) id = `${uploader.id} #${nth}`;
-      const enrolment = owners === undefined ? 'roster' : isCertain ? 'no' : 'maybe';
-      students.set(id, { member: byId.get(id)?.member ?? { name: uploader.name, id, aliases: [] }, enrolment });
+      const id = freeIdOf(uploader, attempt, byId, members);
+      const member = byId.get(id)?.member ?? { name: uploader.name, id, aliases: [] };
+      if (ownership === undefined) students.set(id, { member, enrolment: 'roster' });
+      else if (ownership.kind === 'unknown')
+        students.set(id, { member, enrolment: ownership.isUnlisted ? 'no' : 'maybe' });
+      else {
+        const names = ownership.candidates.map((it) => it.name).join(' or ');
+        students.set(id, { member, enrolment: 'maybe', unconfirmed: harmless(`It may belong to ${names}.`) });
+        const from = platform === 'gradescope' ? `It is from ${uploader.name}, ${uploader.id}. ` : '';
+        for (const it of ownership.candidates) candidates.set(it, harmless(from + ownership.why));
+      }
     }
     const owned = {
       ...attempt,
@@ -166,8 +203,29 @@ function ownersOf(attempts: readonly ReadAttempt[], { members = [], owners }: Op
       students: [...students.values()].map((it) => it.member),
     };
     for (const [id, it] of students) byId.set(id, { ...it, own: [...(byId.get(id)?.own ?? []), owned] });
+    for (const [member, why] of candidates)
+      if (!students.has(member.id)) guesses.set(member, [...(guesses.get(member) ?? []), { attempt: owned, why }]);
   }
-  return [...byId.values()];
+  return [...byId.values()].map((it) => ({ ...it, guessed: guesses.get(it.member) }));
+}
+
+/** The uploader's id, with " #2" if the student who already has it may be somebody else. */
+function freeIdOf(
+  uploader: Student,
+  { platform, batch }: ReadAttempt,
+  byId: ReadonlyMap<string, Owner>,
+  members: readonly Member[],
+): string {
+  // "ada/" and "ada.zip" may be two people. A later "ada/" could then be from either.
+  const hasTwins = platform === 'folders' && byId.has(`${uploader.id} #2`);
+  const isAnother = (it: OwnedAttempt) => {
+    if (it.batch === batch) return platform !== 'gradescope';
+    return hasTwins || (platform !== it.platform && ![platform, it.platform].includes('folders'));
+  };
+  const isTaken = (id: string) => members.some((it) => it.id === id) || byId.get(id)?.own.some(isAnother);
+  let { id } = uploader;
+  for (let nth = 2; isTaken(id); nth++) id = `${uploader.id} #${nth}`;
+  return id;
 }
 
 function withClaims(all: readonly Owner[], { claims, owners }: Options): Owner[] {
@@ -195,29 +253,41 @@ function withClaims(all: readonly Owner[], { claims, owners }: Options): Owner[]
     // The time belongs to the upload, whoever gets its grade.
     const upload = { ...attempt.upload };
     upload.submitted ??= attempt.students.find((it) => it.submitted)?.submitted;
-    if (attempt.platform === 'folders' && readingsOf(attempt.author).at(-1)?.isLate) upload.isLate = true;
     const partners = all.filter(({ own, enrolment }) => owners && enrolment === 'roster' && own.includes(attempt));
     const students = [...partners, ...all.filter((it) => claimOf(it)?.path === path)].map((it) => it.member);
-    return { ...owner, claimed: { ...claimed, upload, students } };
+    return {
+      ...owner,
+      claimed: { ...claimed, upload, students },
+      isBorrowed: owners === undefined || partners.length > 0,
+    };
   });
   // Such a student was only the name of an upload, which has turned out to be someone else's.
   const isOnlyAName = ({ enrolment, own, claimed }: Owner) =>
     (owners === undefined ? own[0]?.platform === 'folders' : enrolment !== 'roster') &&
     claimed === undefined &&
     own.every((it) => adopted.has(it));
-  return updated.filter((it) => !isOnlyAName(it));
+  // Giving an upload to one student says nothing about those who may have worked on it with them.
+  const isSettled = (attempt: OwnedAttempt, { member: { group }, claimed }: Owner) => {
+    if (claimed !== undefined) return true;
+    const takers = updated.filter((it) => it.claimed?.label === attempt.label);
+    const isTeammate = takers.some(({ member }) => group !== undefined && member.group === group);
+    return takers.length > 0 && attempt.upload.students.length === 1 && !isTeammate;
+  };
+  return updated
+    .filter((it) => !isOnlyAName(it))
+    .map((it) => ({ ...it, guessed: it.guessed?.filter(({ attempt }) => !isSettled(attempt, it)) }));
 }
 
 function folderOf({ name, id }: Student, taken: Set<string>): string {
   const safe = (text: string) =>
-    [...text.replace(/[^\p{L}\p{M}\p{N}@._-]+/gu, '-')]
+    [...text.normalize('NFC').replace(/[^\p{L}\p{M}\p{N}@._-]+/gu, '-')]
       .slice(0, 30)
       .join('')
       .replace(/^[.-]+|[.-]+$/g, '');
   const base = [...new Set([safe(name), safe(id)])].filter((it) => it !== '').join('-') || 'student';
   // Windows reserves these for devices.
   let folder = /^(con|prn|aux|nul|com\d|lpt\d)(\.|$)/i.test(base) ? `_${base}` : base;
-  for (let nth = 2; taken.has(folder.toLowerCase()); nth++) folder = `${base}-${nth}`;
-  taken.add(folder.toLowerCase());
+  for (let nth = 2; taken.has(caseless(folder)); nth++) folder = `${base}-${nth}`;
+  taken.add(caseless(folder));
   return folder;
 }

@@ -1,0 +1,188 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { zipOf } from '../../handout/zip.ts';
+import { adjustments, courseWith, graded, termIn, uploads, write } from '../gradebook/fake-class.fixture.ts';
+import { peopleIn } from '../gradebook/people.ts';
+import type { Member } from '../roster/roster.ts';
+import { folderUpload, type Platform, type Uploader } from './layouts.ts';
+import { lateMarkIn } from './names.ts';
+import { metadataOf, ownWorkOnly, platforms } from './owners.fixture.ts';
+import { ownersOn } from './owners.ts';
+
+const lab = { submissions: 'lab', out: 'out' };
+const withRoster = { ...lab, roster: 'roster.csv' };
+const deciding = (...lines: string[]) => ({ 'out/adjustments.csv': adjustments(...lines) });
+const member = (id: string, name: string, ...aliases: string[]): Member => ({ id, name, aliases });
+
+/** "ada: 90", for those on the roster. */
+const gradesIn = async (root: string) =>
+  (await graded(root, withRoster)).results.flatMap(({ id, grade, isEnrolled }) =>
+    isEnrolled ? `${id}: ${grade.points ?? grade.status}` : [],
+  );
+
+test.each(platforms)('in a class from %s, students get only their own work', async (platform) => {
+  const student = { name: 'Zoë Li', number: 1, email: 's1@x', points: 90, isListed: true, hasUpload: false };
+  const stranger = { name: 'Zoëli', number: 2, email: 's2@x', points: 80, isListed: false, hasUpload: true };
+  await fc.assert(ownWorkOnly(platform), { numRuns: 4, examples: [[[student, stranger], false]] });
+});
+
+describe('the owner', () => {
+  const members = [
+    member('martin', 'Paul Martin', 'pm@uni.invalid'),
+    member('20261234', 'Zoë Li'),
+    member('tom', 'Tom Ash'),
+    member('t2', 'Tom v2'),
+    member('grace', 'Grace Hopper'),
+  ];
+  function ownerOf(platform: Platform, first: Uploader, ...others: Uploader[]): string {
+    const known = ['Tom Ash', 'Tom v2'].map((name) => ({ name, id: name }));
+    const upload = { students: [first, ...others, ...known], number: 0 };
+    const attempt = { batch: 0, platform, parts: [{ top: '', label: '', upload, entries: [] }] } as const;
+    const owner = ownersOn({ shown: 'roster.csv', members, hasTermIds: true }, [attempt])(first, platform);
+    if (owner.kind === 'unknown') return owner.kind;
+    return `${owner.kind} ${(owner.kind === 'certain' ? owner.members : owner.candidates).map(({ id }) => id)}`;
+  }
+
+  test.each<[string, string[], string]>([
+    ['martin_late (2)', [], 'certain martin'],
+    ['paul_martin', [], 'certain martin'],
+    ['paul_martin', ['Paul Martin'], 'guessed martin'],
+    ['Martin Field', [], 'guessed martin'],
+    ['Martin Late', [], 'guessed martin'],
+    ['Paul Martin Jr', [], 'guessed martin'],
+    ['Paul Martin (martin)', [], 'certain martin'],
+    ['lab-1-martin', ['lab-1-grace', 'lab-1-20261234'], 'certain martin'],
+    ['lab-1-martin-field', ['lab-1-grace', 'lab-1-20261234'], 'guessed martin'],
+    ['lab 20261234', [], 'certain 20261234'],
+    ['Tom Ash 20261234', [], 'guessed 20261234,tom'],
+    ['Zoe Li', [], 'guessed 20261234'],
+    ['Tom v2', [], 'guessed tom,t2'],
+    ['Ada', [], 'unknown'],
+  ])('of the folder %s, next to %j, is %s', (name, others, expected) => {
+    expect(ownerOf('folders', { name, id: name }, ...others.flatMap((it) => folderUpload(it).students))).toBe(expected);
+  });
+
+  test.each<[Platform, Uploader, string]>([
+    ['gradescope', { name: 'Grace Hopper', id: 'PM@uni.invalid' }, 'certain martin'],
+    ['gradescope', { name: 'Martin Field', id: 'mf@uni.invalid' }, 'unknown'],
+    ['gradescope', { name: 'Paul Martin', id: 'martin@other.invalid' }, 'guessed martin'],
+    ['gradescope', { name: 'Grace Hopper', id: 'gh@uni.invalid' }, 'guessed grace'],
+    ['gradescope', { name: 'Grace Kelly', id: 'grace@uni.invalid' }, 'guessed grace'],
+    ['gradescope', { name: 'Grace Hopper', id: 'grace@uni.invalid' }, 'certain grace'],
+    ['gradescope', { name: 'Zoë Li', id: 'z@uni.invalid', studentNumber: '20261234' }, 'certain 20261234'],
+    ['moodle', { name: 'Grace Hopper', id: '7' }, 'guessed grace'],
+    ['canvas', { name: 'martin', id: '7' }, 'guessed martin'],
+  ])('of an upload to %s by %j is %s', (platform, uploader, expected) => {
+    expect(ownerOf(platform, uploader)).toBe(expected);
+  });
+});
+
+describe('a guess', () => {
+  test.each(['Martin Field', 'Paul Martin'])('does not let an unlisted %s supersede martin', async (name) => {
+    const root = courseWith({
+      'roster.csv': 'id,name,email\nmartin,Paul Martin,pm@uni.invalid',
+      'lab/submission_metadata.yml': metadataOf({
+        1: ['Paul Martin <pm@uni.invalid>'],
+        2: [`${name} <x@uni.invalid>`],
+      }),
+      ...uploads('lab', { submission_1: 40, submission_2: 90 }),
+    });
+    const { read } = await graded(root, withRoster);
+    expect(termIn(root, 'out').lines).toEqual(['Paul Martin: 40 = 40 + 0']);
+    expect(read('feedback/Paul-Martin-martin/feedback.txt')).toMatch(/^(?!.*submission_2).*40 of 100/s);
+  });
+
+  test('can be corrected, and takes no adjustment that is meant for the student', async () => {
+    const root = courseWith({
+      'roster.csv': 'id,name\na,Ann Lee\nb,Bob\nc,Cy',
+      ...uploads('lab', { 'Ann Lee': 40, 'Ann  Lee': 90 }),
+      ...deciding('0,Ann Lee,override,55,Oral exam'),
+    });
+    expect(await gradesIn(root)).toEqual(['a: 55', 'b: pending', 'c: pending']);
+    write(root, deciding('0,a,upload,Ann Lee,Hers', '0,b,upload,Ann Lee #2,His'));
+    expect(await gradesIn(root)).toEqual(['a: 90', 'b: 40', 'c: missing']);
+  });
+
+  test('stays open for the rest of a group when it is confirmed for one member', async () => {
+    const root = courseWith({
+      'roster.csv': 'id,name\na,Ann\nb,Bob\ncy@x,Cy',
+      'lab/submission_metadata.yml': metadataOf({ 1: ['Ann <1@x>', 'Bob <2@x>', 'Cy <cy@x>'] }),
+      ...uploads('lab', { submission_1: 90 }),
+      ...deciding('0,a,upload,submission_1,Hers'),
+    });
+    const { results } = await graded(root, withRoster);
+    expect(results.map(({ team, grade }) => `${team} ${grade.status}`)).toEqual(['a graded', 'b pending', 'a graded']);
+  });
+
+  test('does not remove a recorded grade unasked, and the refusal has the line that keeps it', async () => {
+    const line = '00,ada,upload,Ada_1_assignsubmission_file,REASON';
+    const root = courseWith({
+      'roster.csv': 'id,name\nada,Ada',
+      ...uploads('lab', { Ada_1_assignsubmission_file: 90 }),
+      ...deciding(line),
+    });
+    await graded(root, withRoster);
+    write(root, deciding());
+    await expect(graded(root, lab)).rejects.toThrow(new RegExp(`from 90 to pending.*${line}`, 's'));
+    expect((await graded(root, { ...lab, allowLower: true })).read('history.csv')).toContain('90,pending');
+    for (const path of ['moodle-all.csv', 'moodle-feedback.zip', 'feedback/Ada-ada/report.json'])
+      expect(existsSync(join(root, 'out', path)), path).toBe(false);
+  });
+});
+
+describe('without a roster', () => {
+  test('similar names stay apart, and a later batch does not choose between twins', async () => {
+    const names = ['Zoë', 'Zoe\u0308', 'zoe'];
+    const root = courseWith({
+      'lab.zip': await zipOf(names.map((it, nth) => [`${it}/client.ts`, `${nth + 1}`])),
+      ...uploads('more', { Zoë: 4 }),
+    });
+    await graded(root, { ...lab, submissions: 'lab.zip' });
+    const { lines } = await graded(root, { ...lab, submissions: 'more', add: true });
+    expect(lines).toEqual(['zoe: 3, lookalike', 'Zoë: 2, lookalike', 'Zoë: 1, lookalike', 'Zoë: 4, lookalike']);
+  });
+
+  test("the term's table joins two labs only if the match is unique", () => {
+    const rowsFor = (...labs: string[][]) =>
+      peopleIn(
+        labs.map((ids, nth) => ({
+          assignment: { name: `0${nth}` } as never,
+          hasTermIds: true,
+          students: ids.map((id) => ({ work: { ...member(id, id), isEnrolled: true, score: undefined } })),
+        })),
+      );
+    expect(rowsFor(['Ada'], ['ADA'])).toHaveLength(1);
+    expect(rowsFor(['Ada', 'ada'], ['ADA'])).toHaveLength(3);
+    expect(rowsFor(['ADA'], ['Ada', 'ada'])).toHaveLength(3);
+  });
+});
+
+describe('the word "late"', () => {
+  test.each<[string, Platform, Member[], string]>([
+    ['ada_late', 'folders', [member('ada', 'Ada')], 'isLate'],
+    ['Tom Late_late', 'folders', [member('s1', 'Tom Late')], 'isLate'],
+    ['ada_late', 'folders', [], 'mayBeLate'],
+    ['LATE-20261234', 'folders', [member('20261234', 'Ada')], 'mayBeLate'],
+    ['tom_late', 'folders', [member('tom', 'Tom Late')], 'mayBeLate'],
+    ['quillada_late', 'canvas', [member('7', 'Quill, Ada')], 'mayBeLate'],
+    ['always_late', 'canvas', [{ ...member('7', 'Ada'), group: 'Always Late' }], ''],
+    ['Tom Late', 'folders', [member('s1', 'Tom Late')], ''],
+    ['Tom Late', 'moodle', [], ''],
+    ['slater', 'folders', [], ''],
+  ])('in %s from %s', (name, platform, students, expected) => {
+    expect(Object.keys(lateMarkIn(name, platform, students)).join()).toBe(expected);
+  });
+
+  test.each(['tom_late', 'tom_late_7_1_'])('in %s is a question until the teacher answers it', async (name) => {
+    const root = courseWith({
+      'course.yaml':
+        'results: out\nlate: { percentPerDay: 10, days: 3 }\nlabs: [{ lab: 0, weight: 1, due: 2026-12-23 }]',
+      ...uploads('lab', { [name]: 90 }),
+    });
+    expect((await graded(root, lab)).lines).toEqual(['tom_late: pending, perhaps late, untimed']);
+    write(root, deciding('0,tom_late,submitted,on time,That is his name'));
+    expect(termIn(root, 'out').lines).toEqual(['tom_late: 90 = 90 + 0']);
+  });
+});
