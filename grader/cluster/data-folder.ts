@@ -5,9 +5,9 @@ import { dirname, join } from 'node:path';
 import type { NodeId } from '#contract';
 import { UsageError } from '../grading/course/errors.ts';
 import { listFolder } from '../grading/loader/clutter.ts';
-import { describeFileError } from '../grading/loader/save.ts';
+import { describeFileError, syncFolder } from '../grading/loader/save.ts';
 import { isAlive } from '../grading/sandbox/process/temp-folder.ts';
-import { noMetadata, positionFileOf, syncFolder, Wal } from './node/wal.ts';
+import { noMetadata, positionFileOf, Wal } from './node/wal.ts';
 
 const OWNER = 'owner.txt';
 const LOCK = /^lock-(\d+)$/;

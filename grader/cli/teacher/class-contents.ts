@@ -2,12 +2,13 @@
 
 import type { GradedClass } from '../../teacher/class/class.ts';
 import type { OpenClass } from '../../teacher/class/open-class.ts';
+import { RECORDS } from '../../teacher/class/records/store.ts';
 import { plural } from '../../views/reports/style.ts';
 
 type Line = readonly [name: string, words: string];
 
 export function contentsOf(graded: GradedClass, opened: OpenClass): Line[] {
-  const { results, similarity, hasEdited } = graded;
+  const { results, similarity, hasEdited, hasEarlier } = graded;
   const concerned = results.filter(({ concerns }) => concerns.length > 0).length;
   const { pairs, published, earlier } = similarity;
   const alike =
@@ -26,6 +27,8 @@ export function contentsOf(graded: GradedClass, opened: OpenClass): Line[] {
     ['feedback/', 'a folder for each student, ready to return'],
     ...exportLines(graded, opened),
     ...feedbackLines(graded, opened),
+    [RECORDS, 'the recorded grades. Back it up, and do not edit it'],
+    ...(hasEarlier ? [['earlier/', 'the feedback for students who are no longer in the class'] as const] : []),
     ...(hasEdited ? [['edited/', 'files you edited that were replaced by newer results'] as const] : []),
   ];
 }
@@ -49,7 +52,7 @@ function exportLines({ results, exported }: GradedClass, { sheet, platform }: Op
   if (sheet === undefined && platform === 'canvas') return [['no canvas.csv', anonymous]];
   if (sheet === undefined && platform === 'moodle')
     return [['no moodle.csv', 'pass the grading worksheet with --roster']];
-  if (sheet === undefined || exported === undefined) return [];
+  if (sheet === undefined) return [];
   const { changed, isRepeated } = exported;
   const omitted = results.filter(({ grade, entry }) => !entry || !['graded', 'excused'].includes(grade.status)).length;
   const sentences = [

@@ -18,6 +18,7 @@ import { type ExitCode, exit } from '../exit.ts';
 import { progressBar } from '../progress.ts';
 import { listing, paragraph } from '../say.ts';
 import { contentsOf } from './class-contents.ts';
+import { mentionEdited } from './edited-files.ts';
 import { courseKey } from './official-key.ts';
 
 export interface ClassArguments extends ClassOptions {
@@ -135,6 +136,7 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
   terminal.out(
     `\n${paragraph(terminal, `For overrides, extensions and comments, edit ${adjustments} and run this again.`)}`,
   );
+  mentionEdited(out, context);
   return results.some(({ concerns }) => concerns.some(({ kind }) => kind === 'failed')) ? exit.course : exit.ok;
 }
 

@@ -75,6 +75,8 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .addOption(roster())
     .addOption(adjustments())
     .addOption(layout())
+    .option('--add', 'add these uploads to those that already have sheets, as for a batch of late work')
+    .option('--replace', 'go ahead even if students lose their sheets, or the course key has changed')
     .option('--round <n>', 'choose other questions, as for a resit (default: 1)', positive)
     .option('--out <folder>', "where to write the sheets (default: quiz-NN, next to the lab's results)")
     .addOption(jobs())
@@ -85,6 +87,7 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .argument('[folders...]', 'folders with results from `class` (default: the one in course.yaml)')
     .option('--out <file>', 'where to write the table (default: gradebook.csv, with the results)')
     .addOption(allowLower())
+    .option('--recover <folder>', 'instead of writing the table, recover the damaged or missing records of a folder')
     .action(async (folders: string[], flags: Omit<GradebookArguments, 'folders'>) =>
       end(await (await import('./gradebook.ts')).gradebook({ ...flags, folders }, context)),
     );

@@ -5,6 +5,7 @@ import { UsageError } from '../../grading/course/errors.ts';
 import { shownFrom } from '../../student/hand-in/files.ts';
 import { cellOf } from '../../teacher/class/gradebook/grade.ts';
 import { termOf, writeGradebook } from '../../teacher/class/gradebook/term.ts';
+import { recoverRecords } from '../../teacher/class/records/store.ts';
 import { namesOf } from '../../teacher/class/results/tables.ts';
 import { loadCourseFile } from '../../teacher/course/course-file.ts';
 import { clip, padEnd, padStart } from '../../views/reports/layout.ts';
@@ -12,16 +13,20 @@ import { plural, shown, styleOf } from '../../views/reports/style.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { paragraph } from '../say.ts';
+import { mentionEdited } from './edited-files.ts';
 
 export interface GradebookArguments {
   readonly folders: readonly string[];
   readonly out?: string;
   readonly allowLower?: boolean;
+  /** A folder whose records are damaged or missing. */
+  readonly recover?: string;
 }
 
 const NAME_MAX = 28;
 
 export async function gradebook(args: GradebookArguments, context: Context): Promise<ExitCode> {
+  if (args.recover !== undefined) return recover(args.recover, context);
   const { terminal, cwd } = context;
   const course = loadCourseFile((await context.course()).root);
   const folders = args.folders.length > 0 ? args.folders.map((it) => resolve(cwd, it)) : [course?.results ?? []].flat();
@@ -82,5 +87,23 @@ export async function gradebook(args: GradebookArguments, context: Context): Pro
   ];
   for (const text of sentences) terminal.out(paragraph(terminal, text));
   terminal.out(paragraph(terminal, `The table is in ${shownFrom(cwd, out)}, with the reason for every adjustment.`));
+  mentionEdited(dirname(out), context);
+  return exit.ok;
+}
+
+function recover(folder: string, { terminal, cwd }: Context): ExitCode {
+  const outcome = recoverRecords(resolve(cwd, folder));
+  if (outcome === 'none')
+    throw new UsageError(`${folder} has no records. Pass the folder that the error message named.`);
+  const words = {
+    intact: `The records in ${folder} are intact, so nothing was changed.`,
+    restored: `The records in ${folder} have been restored from their spare copy. Run your command again.`,
+    lost:
+      `The lost records in ${folder} have been given up. Repeat the commands that wrote there, with all their ` +
+      "options and batches. For the course's results, that includes `class` for each lab, so that `handout` knows " +
+      'the extensions. These runs may lower grades without asking. Every file that they replace moves to edited/, ' +
+      'so compare the new grades with those.',
+  };
+  terminal.out(paragraph(terminal, words[outcome]));
   return exit.ok;
 }

@@ -10,6 +10,7 @@ import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { progressBar } from '../progress.ts';
 import { listing, paragraph } from '../say.ts';
+import { mentionEdited } from './edited-files.ts';
 import { courseKey } from './official-key.ts';
 
 export interface QuizArguments extends QuizOptions {
@@ -28,7 +29,7 @@ export async function quiz(args: QuizArguments, context: Context): Promise<ExitC
   const all = submissions.length;
   const onProgress = (done: number) =>
     terminal.status(`${progressBar(done / all, terminal.unicode)} ${done} of ${all}`);
-  const key = courseKey(course.root, context);
+  const key = courseKey(course.root, context, [folder, opened.out]);
   onProgress(0);
   const made = await writeQuiz({
     ...opened,
@@ -55,7 +56,7 @@ export async function quiz(args: QuizArguments, context: Context): Promise<ExitC
   if (replaced.length > 0)
     say(
       `These sheets have changed, because the program, the lab or the course key has: ${namesIn(replaced)}. ` +
-        'If you have printed the old ones, their answers are in the files named earlier-key.',
+        'If you have printed the old ones, their answers are in the files named earlier-key, and their runs in earlier/.',
     );
   const contents = [
     ['sheets.html', 'all sheets, to print double-sided from a browser; sheets/ has one file per student'],
@@ -70,5 +71,6 @@ export async function quiz(args: QuizArguments, context: Context): Promise<ExitC
     say('To count the marks, add this under "marks:" in course.yaml, with a weight of your choice:');
     terminal.out(`  - { name: ${name}, weight: 5, file: ${path} }\n`);
   }
+  mentionEdited(folder, context);
   return exit.ok;
 }

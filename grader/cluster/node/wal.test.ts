@@ -1,27 +1,14 @@
 import * as fs from 'node:fs';
 import { join } from 'node:path';
-import { beforeEach, expect, test, vi } from 'vitest';
+import fc from 'fast-check';
+import { beforeEach, expect, test } from 'vitest';
+import { losingPowerAtEveryWrite, writesOf } from '#dev/failing-writes';
 import type { StoredWrite } from '../../engine/simulator/standalone.ts';
 import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
 import { dropUnsynced, noMetadata, positionFileOf, replay, UnusableLog, Wal } from './wal.ts';
 
-/** The calls that write, in order. */
-const calls = vi.hoisted((): string[] => []);
-vi.mock('node:fs', async (original) => {
-  const real = await original<typeof fs>();
-  const recorded =
-    (name: string, call: (...args: never[]) => unknown) =>
-    (...args: never[]) => {
-      calls.push(name);
-      return call(...args);
-    };
-  const writeSync = recorded('write', real.writeSync);
-  const renameSync = recorded('rename', real.renameSync);
-  const [fsyncSync, fdatasyncSync] = [real.fsyncSync, real.fdatasyncSync].map((call) => recorded('sync', call));
-  return { ...real, fsyncSync, fdatasyncSync, writeSync, renameSync };
-});
-
-const path = join(makeTempFolder(), 's1.wal');
+const folder = makeTempFolder();
+const path = join(folder, 's1.wal');
 const identity = { node: 's1', owner: 'a cluster' };
 const open = (checkpoint: () => StoredWrite[]) => new Wal(path, identity, noMetadata, checkpoint);
 const set = (key: string, value = 'v'): StoredWrite => ({ kind: 'set', key, value });
@@ -54,17 +41,54 @@ beforeEach(() => {
 });
 
 test('a new log is synced before and after it gets its name, and a durable write before it is marked', () => {
+  const callsFor = (...durabilities: boolean[]) =>
+    writesOf(folder, () => {
+      const wal = open(() => []);
+      for (const isDurable of durabilities) wal.append([set('a')], isDurable);
+      wal.close();
+    }).flatMap((name) => /write|rename|sync/.exec(name)?.[0] ?? []);
   const ofFolder = process.platform === 'win32' ? [] : ['sync'];
-  calls.length = 0;
-  const wal = open(() => []);
-  expect(calls.splice(0)).toEqual(['write', 'write', 'write', 'sync', 'rename', ...ofFolder, 'write']);
-  wal.append([set('a')], false);
-  expect(calls.splice(0)).toEqual(['write']);
-  wal.append([set('b')], true); // it pads the file
-  calls.length = 0;
-  wal.append([set('c')], true);
-  expect(calls.splice(0)).toEqual(['write', 'sync', 'write', 'write']);
-  wal.close();
+  expect(callsFor()).toEqual(['write', 'write', 'write', 'sync', 'rename', ...ofFolder, 'write']);
+  expect(callsFor(false)).toEqual([...callsFor(), 'write']);
+  // The first durable write also pads the file.
+  expect(callsFor(false, true, true)).toEqual([...callsFor(false, true), 'write', 'sync', 'write', 'write']);
+});
+
+test('whenever the power fails, the log has a prefix of the writes that includes every acknowledged one', async () => {
+  const histories = fc.array(fc.constantFrom('durable', 'unsynced', 'restart'), { minLength: 2, maxLength: 5 });
+  const reopen = () =>
+    new Wal(
+      path,
+      identity,
+      replay(path, identity, () => {}),
+      contents,
+    );
+  const property = fc.asyncProperty(histories, async (steps) => {
+    open(() => []).close();
+    const writes: StoredWrite[] = [];
+    let acknowledged = 0;
+    const run = () => {
+      let wal = reopen();
+      for (const step of steps) {
+        if (step === 'restart') {
+          wal.close();
+          wal = reopen();
+        } else {
+          writes.push(set(`k${writes.length}`));
+          wal.append(writes.slice(-1), step === 'durable');
+        }
+        if (step !== 'unsynced') acknowledged = writes.length;
+      }
+      wal.close();
+    };
+    for await (const { where, progress = 0 } of losingPowerAtEveryWrite(folder, run, {
+      progress: () => acknowledged,
+    })) {
+      const restored = contents();
+      expect(restored, where).toEqual(writes.slice(0, Math.max(progress, restored.length)));
+    }
+  });
+  await fc.assert(property, { numRuns: 4, examples: [[['durable', 'unsynced', 'restart', 'durable']]] });
 });
 
 test('unsynced writes survive kill -9, and a restart syncs them before it uses them', () => {

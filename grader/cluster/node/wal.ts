@@ -31,6 +31,7 @@ import { basename, dirname, join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import type { NodeId } from '#contract';
 import type { StoredWrite } from '../../engine/simulator/standalone.ts';
+import { syncFolder } from '../../grading/loader/save.ts';
 
 const HEADER = 12;
 /** In bytes. The log is compacted once it is this long, and twice as long as after its last compaction. */
@@ -319,17 +320,6 @@ function batchesOf(writes: readonly StoredWrite[]): StoredWrite[][] {
   for (let from = 0; from === 0 || from < writes.length; from += WRITES_PER_RECORD)
     batches.push(writes.slice(from, from + WRITES_PER_RECORD));
   return batches;
-}
-
-/** Makes the names in a folder durable. Windows cannot do that. */
-export function syncFolder(folder: string): void {
-  if (process.platform === 'win32') return;
-  const fd = openSync(folder, 'r');
-  try {
-    fsyncSync(fd);
-  } finally {
-    closeSync(fd);
-  }
 }
 
 /**

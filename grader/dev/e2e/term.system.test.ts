@@ -88,10 +88,11 @@ describe('a class', () => {
     expect(seedsIn(await run('grade 20 --path bob --official --student 2 --format json'))).toEqual(
       seedsIn(read(out, 'feedback/Bob-Wrong-2/report.json')),
     );
-    const cached = () => (existsSync(at('pieces/.kept')) ? readdirSync(at('pieces/.kept')).length : 0);
+    const cached = () =>
+      existsSync(at('pieces/.lockstep/cache')) ? readdirSync(at('pieces/.lockstep/cache')).length : 0;
     for (const signal of ['SIGINT', 'SIGKILL', 'SIGKILL'] as const) {
       const one = start('class 20 class.zip --out pieces --jobs 1');
-      const before = Math.max(1, cached());
+      const before = cached();
       await until(() => cached() > before);
       expect(await one.kill(signal)).toBe(signal === 'SIGINT' ? 130 : null);
       expect(one.printed().includes('Nothing is lost')).toBe(signal === 'SIGINT');

@@ -62,9 +62,10 @@ export function started(root: string, words: readonly string[], before: readonly
   return { pid, printed: () => printed, type: (line) => void child.stdin.write(`${line}\n`), ended, kill };
 }
 
-/** Path → content, for a folder of results, without its cache. */
+/** Path → content, for a folder of results, without its cache and its records. */
 export function contentsOf(folder: string): Record<string, string> {
   const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort();
-  const files = paths.filter((path) => !path.startsWith('.kept') && statSync(join(folder, path)).isFile());
+  const internal = /^(\.kept|\.lockstep[/\\]cache|lockstep-records\.json$)/;
+  const files = paths.filter((path) => !internal.test(path) && statSync(join(folder, path)).isFile());
   return Object.fromEntries(files.map((path) => [path, readFileSync(join(folder, path), 'latin1')]));
 }

@@ -1,10 +1,13 @@
 /**
  * Fails every write of a command in turn, in this process, for tests of crash safety. It intercepts the synchronous
- * functions of `node:fs` that take a path, and `createWriteStream`.
+ * functions of `node:fs`, and `createWriteStream`.
  */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { join, relative, resolve, sep } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import fc from 'fast-check';
+import { Disk, type Fate, restore, type Snapshot } from './disk.ts';
 
 /**
  * `full disk`: this write and all later ones fail with ENOSPC, but files can still be removed.
@@ -39,9 +42,18 @@ export async function* failingEveryWrite<T>(
   for (const fault of faults)
     for (let nth = 1; ; nth++) {
       const root = await prepare();
-      const stop = intercept(root, fault, nth);
+      let count = 0;
+      let struck: string | undefined;
+      const stop = intercept(root, (name, path, begin) => {
+        if (syncs.includes(name) || ++count < nth) return undefined;
+        if (count === nth) {
+          struck = `${name} ${path}`;
+          begin?.();
+        } else if (fault === 'full disk' && removals.includes(name)) return undefined;
+        return Object.assign(new Error(`${fault}: ${name} ${path}`), { code: fault === 'kill' ? 'EKILLED' : 'ENOSPC' });
+      });
       const [outcome] = await Promise.allSettled([(async () => command(root))()]);
-      const struck = stop();
+      stop();
       if (struck !== undefined) yield { root, fault, where: `${fault} at write ${nth} (${struck})`, outcome };
       else if (outcome.status === 'rejected') throw outcome.reason;
       else if (nth === 1) throw new Error(`The command wrote nothing below ${root}.`);
@@ -49,6 +61,80 @@ export async function* failingEveryWrite<T>(
     }
 }
 
+export interface PowerFailure<Progress> {
+  /** For the message of an assertion: "before write 3 (renameSync a.csv), everything survives". */
+  readonly where: string;
+  /** Whether the command had returned. */
+  readonly isFinished: boolean;
+  readonly progress: Progress | undefined;
+}
+
+interface PowerOptions<Progress> {
+  /** What the command has acknowledged so far. */
+  readonly progress?: () => Progress;
+  /** Yields only every nth failure during the command, and all of those after it. Default: 1. */
+  readonly stride?: number;
+}
+
+/**
+ * Runs `command` once on a `Disk`. Then puts into `root`, one after the other, what a power failure might have left
+ * before each write or sync and after the end. That includes the case in which all survives, as after a kill.
+ */
+export async function* losingPowerAtEveryWrite<Progress>(
+  root: string,
+  command: (root: string) => unknown,
+  { progress, stride = 1 }: PowerOptions<Progress> = {},
+): AsyncGenerator<PowerFailure<Progress>> {
+  const disk = new Disk(root);
+  const fates = Object.entries(makeFates());
+  const failures: { where: string; state: Omit<PowerFailure<Progress>, 'where'>; remains: Snapshot }[] = [];
+  const fail = (when: string, isFinished: boolean) => {
+    const state = { isFinished, progress: progress?.() };
+    for (const [words, fate] of fates) {
+      const remains = disk.afterPowerFailure(fate);
+      const recent = failures.slice(-2 * fates.length);
+      if (!recent.some((it) => isDeepStrictEqual([it.state, it.remains], [state, remains])))
+        failures.push({ where: `${when}, ${words}`, state, remains });
+    }
+  };
+  let count = 0;
+  const stop = intercept(root, (name, path) => void fail(`before write ${++count} (${name} ${path})`, false), disk);
+  try {
+    await command(root);
+  } finally {
+    stop();
+  }
+  if (count === 0) throw new Error(`The command wrote nothing below ${root}.`);
+  fail('after the end', true);
+  for (const [nth, { where, state, remains }] of failures.entries()) {
+    if (!state.isFinished && (nth + 1) % stride !== 0) continue;
+    restore(root, remains);
+    yield { where, ...state };
+  }
+}
+
+function makeFates(): Record<string, Fate> {
+  const coins = fc.sample(fc.boolean(), { seed: 1, numRuns: 1009 });
+  let tosses = 0;
+  return {
+    'nothing unsynced survives': { keepsName: () => false, contentsOf: (synced) => synced },
+    'everything survives': { keepsName: () => true, contentsOf: (_, current) => current },
+    'only the names survive': { keepsName: () => true, contentsOf: (synced) => synced },
+    'some names survive, and writes are torn': {
+      keepsName: () => coins[tosses++ % coins.length] === true,
+      contentsOf: torn,
+    },
+  };
+}
+
+/** Only the first half of what has changed reaches the disk. */
+function torn(synced: Buffer, current: Buffer): Buffer {
+  const differs = (byte: number, at: number) => byte !== (synced[at] ?? 0);
+  const middle = Math.max(0, current.findIndex(differs) + current.findLastIndex(differs)) >> 1;
+  return Buffer.concat([current.subarray(0, middle), synced.subarray(middle)]);
+}
+
+const syncs = ['fsyncSync', 'fdatasyncSync'];
 const removals = ['rmSync', 'rmdirSync', 'unlinkSync'];
 /** The second argument of these is the path that they change. */
 const transfers = ['renameSync', 'linkSync', 'symlinkSync', 'copyFileSync', 'cpSync'];
@@ -56,13 +142,19 @@ const writes = ['writeFileSync', 'appendFileSync'];
 
 type Call = (...args: unknown[]) => unknown;
 
-/** Returns a function that restores `node:fs`, and describes the write that was struck, if any. */
-function intercept(root: string, fault: WriteFault, nth: number): () => string | undefined {
+/**
+ * Called before each write or sync, with a path relative to the root. Returns the error that the call fails with, if
+ * any. `begin` does the part of its work that precedes a fault.
+ */
+type OnWrite = (name: string, path: string, begin?: () => void) => Error | undefined;
+
+/** Keeps `disk` up to date. Returns a function that restores `node:fs`. */
+function intercept(root: string, onWrite: OnWrite, disk?: Disk): () => void {
   const real = { ...fs };
   const tops = [root, real.realpathSync(root)];
-  let count = 0;
+  const openFiles = new Map<number, string>();
   let isOn = true;
-  let struck: string | undefined;
+  let hasFailed = false;
 
   /** Node's functions call each other, and those calls are not writes of their own. */
   const unobserved = <T>(act: () => T): T => {
@@ -74,15 +166,22 @@ function intercept(root: string, fault: WriteFault, nth: number): () => string |
       isOn = wasOn;
     }
   };
-  /** The error that this call fails with, if any. `begin` does the part of its work that precedes the fault. */
-  const failureOf = (name: string, path: unknown, begin?: () => void): Error | undefined => {
-    const top = typeof path === 'string' ? tops.find((it) => (resolve(path) + sep).startsWith(it + sep)) : undefined;
-    if (!isOn || top === undefined || ++count < nth) return undefined;
-    if (count === nth) {
-      struck = `${name} ${relative(top, String(path))}`;
-      if (begin) unobserved(begin);
-    } else if (fault === 'full disk' && removals.includes(name)) return undefined;
-    return Object.assign(new Error(`${fault}: ${name} ${path}`), { code: fault === 'kill' ? 'EKILLED' : 'ENOSPC' });
+  /** For a path or a file descriptor. Undefined if it is not being observed. */
+  const pathOf = (target: unknown): string | undefined => {
+    const path = typeof target === 'number' ? openFiles.get(target) : target;
+    if (!isOn || typeof path !== 'string') return undefined;
+    const top = tops.find((it) => (resolve(path) + sep).startsWith(it + sep));
+    return top && (relative(top, path) || '.');
+  };
+  const failureOf = (name: string, target: unknown, begin?: () => void): Error | undefined => {
+    const path = pathOf(target);
+    const failure = path === undefined ? undefined : unobserved(() => onWrite(name, path, begin));
+    hasFailed ||= failure !== undefined;
+    return failure;
+  };
+  const tellDisk = (target: unknown, tell: (disk: Disk, path: string) => void): void => {
+    const path = pathOf(target);
+    if (disk !== undefined && path !== undefined) unobserved(() => tell(disk, path));
   };
   const halfOf = (data: unknown) => Buffer.from(data as string).subarray(0, Buffer.byteLength(data as string) >> 1);
   const removeHalf = (folder: string) => {
@@ -91,7 +190,7 @@ function intercept(root: string, fault: WriteFault, nth: number): () => string |
   };
 
   const patches: Record<string, unknown> = {};
-  for (const name of [...removals, ...transfers, ...writes, 'mkdirSync', 'chmodSync']) {
+  for (const name of [...removals, ...transfers, ...writes, 'writeSync', 'truncateSync', 'mkdirSync', 'chmodSync']) {
     const call = real[name as keyof typeof real] as Call;
     patches[name] = (...args: unknown[]) => {
       const [path, data, options] = args;
@@ -99,13 +198,40 @@ function intercept(root: string, fault: WriteFault, nth: number): () => string |
         if (writes.includes(name)) call(path, halfOf(data), options);
         if (name === 'rmSync' && (data as fs.RmOptions | undefined)?.recursive) removeHalf(String(path));
       };
-      const exists = real.existsSync(path as string);
+      const exists = typeof path !== 'number' && real.existsSync(path as string);
       const changesNothing = name === 'mkdirSync' ? exists : removals.includes(name) && !exists;
       const failure = changesNothing ? undefined : failureOf(name, transfers.includes(name) ? data : path, begin);
       if (failure !== undefined) throw failure;
-      return unobserved(() => call(...args));
+      const result = unobserved(() => call(...args));
+      const from = name === 'renameSync' ? pathOf(path) : undefined;
+      if (from !== undefined) tellDisk(data, (it, to) => it.renamed(from, to));
+      else if (!changesNothing) tellDisk(transfers.includes(name) ? data : path, (it, at) => it.changed(at));
+      return result;
     };
   }
+  patches.openSync = (path: string, flags: fs.OpenMode, mode?: fs.Mode) => {
+    const isWrite = /^[wa]/.test(String(flags));
+    const failure = isWrite ? failureOf('openSync', path) : undefined;
+    if (failure !== undefined) throw failure;
+    const fd = real.openSync(path, flags, mode);
+    openFiles.set(fd, path);
+    if (isWrite) tellDisk(path, (it, at) => it.changed(at));
+    return fd;
+  };
+  patches.closeSync = (fd: number) => {
+    openFiles.delete(fd);
+    real.closeSync(fd);
+  };
+  // The real disk need not sync, since only the model loses power.
+  for (const name of syncs)
+    patches[name] = (fd: number) => {
+      const failure = failureOf(name, fd);
+      if (failure !== undefined) throw failure;
+      tellDisk(fd, (it, at) => {
+        if (real.fstatSync(fd).isFile()) it.changed(at); // a stream may have written it
+        it.synced(at);
+      });
+    };
   // A stream counts as two writes however its data is chunked: opening it, and its first chunk.
   patches.createWriteStream = (path: string, options: object = {}) => {
     let isFirst = true;
@@ -115,7 +241,7 @@ function intercept(root: string, fault: WriteFault, nth: number): () => string |
     };
     const write = (fd: number, data: Buffer, ...rest: unknown[]) => {
       const begin = () => void real.writeSync(fd, halfOf(data));
-      const failure = isFirst || struck !== undefined ? failureOf('write', path, begin) : undefined;
+      const failure = isFirst || hasFailed ? failureOf('write', path, begin) : undefined;
       isFirst = false;
       return failure ? (rest.at(-1) as Call)(failure) : (real.write as Call)(fd, data, ...rest);
     };
@@ -130,6 +256,17 @@ function intercept(root: string, fault: WriteFault, nth: number): () => string |
   return () => {
     isOn = false; // Node's own modules may have kept a patched function
     install(real);
-    return struck;
   };
+}
+
+/** The names of the calls with which a synchronous command writes or syncs below `root`, in order. */
+export function writesOf(root: string, command: () => void): string[] {
+  const names: string[] = [];
+  const stop = intercept(root, (name) => void names.push(name));
+  try {
+    command();
+  } finally {
+    stop();
+  }
+  return names;
 }

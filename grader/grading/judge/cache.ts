@@ -1,11 +1,12 @@
 /**
- * The files in .lockstep/cache/: test results (`grading/judge/lab/cached-results.ts`), and the outcomes of whole steps
- * of `check` and `handout`. They are safe to delete. Write errors are ignored, since they only cost time.
+ * The files in .lockstep/cache/: test results (`grading/judge/lab/cached-results.ts`), the outcomes of whole steps of
+ * `check` and `handout`, and the reports and quiz questions of a class. They are safe to delete, and are never synced.
+ * Whatever cannot be computed again belongs in the records (`teacher/class/records/`).
  */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { save } from '../loader/save.ts';
+import { type Saved, save } from '../loader/save.ts';
 import type { CachedResults } from './api.ts';
 
 export interface Capacity {
@@ -23,7 +24,7 @@ const fileOf = (folder: string, name: string): string => join(folder, '.lockstep
 const checksumOf = (text: string): string => createHash('sha256').update(text).digest('hex');
 
 /** Undefined if the file is missing or damaged. */
-function read<T>(folder: string, name: string): T | undefined {
+export function readCached<T>(folder: string, name: string): T | undefined {
   try {
     const [checksum, json = ''] = readFileSync(fileOf(folder, name), 'utf8').split('\n');
     return checksum === checksumOf(json) ? JSON.parse(json) : undefined;
@@ -32,12 +33,16 @@ function read<T>(folder: string, name: string): T | undefined {
   }
 }
 
-function write(folder: string, name: string, json: string): void {
-  save(fileOf(folder, name), `${checksumOf(json)}\n${json}\n`, { makeFolder: true });
+function write(folder: string, name: string, json: string): Saved {
+  return save(fileOf(folder, name), `${checksumOf(json)}\n${json}\n`, { makeFolder: true });
 }
 
+/** `value`: JSON data. Most callers ignore a write error, since it only costs time. */
+export const writeCached = (folder: string, name: string, value: unknown): Saved =>
+  write(folder, name, JSON.stringify(value));
+
 /** Empty if the file is missing or damaged. */
-export const readCache = (folder: string, name: string): CachedResults => new Map(read(folder, name) ?? []);
+export const readCache = (folder: string, name: string): CachedResults => new Map(readCached(folder, name) ?? []);
 
 /** Evicts the least recently used results. */
 export function writeCache(folder: string, name: string, cached: CachedResults, capacity = ONE_PROGRAM): void {
@@ -54,11 +59,11 @@ export function writeCache(folder: string, name: string, cached: CachedResults, 
 
 /** The outcome that was last written under this name, if it was written with this key. */
 export function readOutcome<T>(folder: string, name: string, key: string): T | undefined {
-  const stored = read<{ key: string; outcome: T }>(folder, name);
+  const stored = readCached<{ key: string; outcome: T }>(folder, name);
   return stored?.key === key ? stored.outcome : undefined;
 }
 
 /** `key`: a hash of everything that the outcome depends on. `outcome`: JSON data. */
 export function writeOutcome(folder: string, name: string, key: string, outcome: unknown): void {
-  write(folder, name, JSON.stringify({ key, outcome }));
+  writeCached(folder, name, { key, outcome });
 }

@@ -1,7 +1,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { failingEveryWrite } from '#dev/failing-writes';
+import { failingEveryWrite, losingPowerAtEveryWrite } from '#dev/failing-writes';
 import { courseOf } from '#dev/tiny-course';
 import { KEY_FILE, makeCourseKey, readCourseKey } from './course-key.ts';
 
@@ -14,6 +14,16 @@ test('whichever write fails, no part of a key is left, and the next attempt make
     expect(makeCourseKey(root), where).toBe(readCourseKey(root, {}));
     expect(readdirSync(root), where).toEqual([KEY_FILE]);
   }
+});
+
+test('a power failure leaves the whole key, or none if it has not been used yet', async () => {
+  const root = courseOf({});
+  let key: string | undefined;
+  const make = () => {
+    key = makeCourseKey(root);
+  };
+  for await (const { where, isFinished } of losingPowerAtEveryWrite(root, make))
+    expect(isFinished ? [key] : [key, undefined], where).toContain(readCourseKey(root, {}));
 });
 
 test.each(['', ' \r\n'])('the blank key %j counts as none', (blank) => {

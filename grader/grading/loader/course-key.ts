@@ -29,7 +29,7 @@ export function readCourseKey(root: string, env: Env): string | undefined {
 /** For a course that has no key yet. Throws a UsageError, and then leaves no file behind. */
 export function makeCourseKey(root: string): string {
   const key = randomBytes(16).toString('hex');
-  const saved = save(join(root, KEY_FILE), `${key}\n`, { mode: 0o600 });
+  const saved = save(join(root, KEY_FILE), `${key}\n`, { mode: 0o600, isDurable: true });
   if (saved.kind === 'refused')
     throw new UsageError(
       `${KEY_FILE} cannot be written: ${saved.why}. Fix this and run the command again, or set the variable ` +
@@ -38,7 +38,7 @@ export function makeCourseKey(root: string): string {
   return key;
 }
 
-const howToMakeOne = 'This command prints a good key: node -p "crypto.randomUUID()"';
+export const howToMakeOne = 'This command prints a good key: node -p "crypto.randomUUID()"';
 const LENGTH_MIN = 20;
 const UNPREDICTABLE_MIN = 10;
 

@@ -6,6 +6,7 @@ import {
   closeSync,
   constants,
   existsSync,
+  fsyncSync,
   lstatSync,
   mkdirSync,
   openSync,
@@ -26,19 +27,25 @@ interface SaveOptions {
   readonly makeFolder?: boolean;
   /** The file's permissions, before the umask is applied. */
   readonly mode?: number;
+  /** Whether the file and its name must survive a power failure. Otherwise, that may leave it empty. */
+  readonly isDurable?: boolean;
 }
 
 /** Synchronous, so that Ctrl-C cannot interrupt it. */
 export function save(path: string, data: string | Uint8Array, options: SaveOptions = {}): Saved {
   let temporary: string | undefined;
   try {
-    if (options.makeFolder) mkdirSync(dirname(path), { recursive: true });
+    if (options.makeFolder) {
+      if (options.isDurable) makeFolderDurably(dirname(path));
+      else mkdirSync(dirname(path), { recursive: true });
+    }
     const file = replaceable(path);
     if (file === undefined) writeThrough(path, data);
     else {
       temporary = draftFor(file);
       writeFileSync(temporary, data, { flag: 'wx', mode: options.mode ?? 0o666 });
-      renameSync(temporary, file);
+      if (options.isDurable) renameDurably(temporary, file);
+      else renameSync(temporary, file);
     }
     return { kind: 'saved' };
   } catch (error) {
@@ -46,6 +53,41 @@ export function save(path: string, data: string | Uint8Array, options: SaveOptio
     // Leave another process's file alone.
     if (temporary !== undefined && why !== exists) discard(temporary);
     return { kind: 'refused', why };
+  }
+}
+
+function makeFolderDurably(folder: string): void {
+  const parent = dirname(folder);
+  if (existsSync(folder) || parent === folder) return;
+  makeFolderDurably(parent);
+  mkdirSync(folder, { recursive: true }); // another process may have been faster
+  syncFolder(parent);
+}
+
+/** After a power failure, `file` has either its old contents or all of the draft. Throws what the file system throws. */
+export function renameDurably(draft: string, file: string): void {
+  sync(draft, 'r+');
+  renameSync(draft, file);
+  syncFolder(dirname(file));
+}
+
+/** Makes the names in a folder durable. Windows cannot do that, and neither can some network drives. */
+export function syncFolder(folder: string): void {
+  if (process.platform === 'win32') return;
+  try {
+    sync(folder, 'r');
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code !== 'EINVAL' && code !== 'ENOTSUP') throw error;
+  }
+}
+
+function sync(path: string, flags: string): void {
+  const fd = openSync(path, flags);
+  try {
+    fsyncSync(fd);
+  } finally {
+    closeSync(fd);
   }
 }
 

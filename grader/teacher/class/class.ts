@@ -1,27 +1,22 @@
 /** Turns the submissions of a class into a folder of results. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { tryWriting, type Unwritten, writeFile } from '../../student/hand-in/files.ts';
+import { tryWriting, Unwritten } from '../../student/hand-in/files.ts';
 import { noAdjustments } from './gradebook/adjustments.ts';
 import { decisionOf, gradeOf, type Work } from './gradebook/grade.ts';
-import {
-  type Change,
-  lossesBetween,
-  type Recorded,
-  record,
-  recordedAt,
-  recordOf,
-  refuseLosses,
-} from './gradebook/record.ts';
+import { type Change, lossesBetween, record, recordedAt, recordOf, refuseLosses } from './gradebook/record.ts';
 import { noteExtensions } from './gradebook/released.ts';
-import { saveWork } from './gradebook/saved.ts';
+import { savedOf } from './gradebook/saved.ts';
 import { type ClassRequest, cachedReport, gradeClass } from './grading/grade-class.ts';
 import type { OpenClass } from './open-class.ts';
+import { writeDurably } from './records/durable.ts';
+import type { Recorded } from './records/records.ts';
+import { readRecords } from './records/store.ts';
 import { classPage } from './results/class-page.ts';
 import { type Exported, exportOf, gradesByHand } from './results/exports.ts';
 import { writeFeedback } from './results/feedback.ts';
-import { type Changed, notePoints, writeResults } from './results/folder.ts';
-import { EDITED, replaceFiles } from './results/own-files.ts';
+import { type Changed, withPoints, writeResults } from './results/folder.ts';
+import { EARLIER, EDITED } from './results/own-files.ts';
 import { type Policy, type Result, withGroupsChecked } from './results/result.ts';
 import { type Account, accountsOf } from './results/uploads.ts';
 import type { Similarity } from './similarity/compare.ts';
@@ -31,10 +26,11 @@ export interface GradedClass extends Changed {
   readonly results: readonly Result[];
   readonly accounts: readonly Account[];
   readonly similarity: Similarity;
-  /** Undefined if it could not be written. */
-  readonly exported: Exported | undefined;
+  readonly exported: Exported;
   /** Whether files that the teacher edited have been moved to edited/, in this run or an earlier one. */
   readonly hasEdited: boolean;
+  /** The same for earlier/, and the feedback for students who have left the class. */
+  readonly hasEarlier: boolean;
 }
 
 export interface RunRequest extends Omit<ClassRequest, 'policy'>, OpenClass {
@@ -57,10 +53,10 @@ export async function runClass(request: RunRequest): Promise<GradedClass | undef
   };
   const writing = <T>(write: () => T) => tryWriting(write, request.onUnwritten);
   await writing(() => {
-    if (!existsSync(adjustmentsFile)) writeFile(adjustmentsFile, noAdjustments);
+    if (!existsSync(adjustmentsFile)) writeDurably(adjustmentsFile, noAdjustments);
     noteExtensions(request);
   });
-  const byHand = gradesByHand(out, request);
+  const byHand = gradesByHand(readRecords(out)?.exports, request);
   const recorded = recordedAt(recordOf(out));
   const completed = (work: Work): Work => ({
     ...work,
@@ -75,38 +71,44 @@ export async function runClass(request: RunRequest): Promise<GradedClass | undef
   const grades = works.flatMap((it) => (it.work.isEnrolled ? { ...it, column: `lab ${assignment.name}` } : []));
   if (!request.allowLower) refuseLossesIn(request, lossesBetween(recorded, grades));
 
-  // After a failed write, the cache may still have the report of an earlier program.
-  for (const [nth, result] of isCacheComplete ? graded.entries() : []) {
-    request.onFeedback?.(nth);
-    const { found } = request.submissions[nth] ?? {};
-    const program = found?.kind === 'found' ? { files: new Map(found.handIn.files) } : undefined;
-    await writing(() => writeFeedback(out, lab, result, result.score && cachedReport(out, result), program));
-  }
   const { results, similarity, text } = await compareClass(request, withGroupsChecked(graded));
   if (signal.aborted) return undefined;
-  await writing(() => record(recordOf(out), grades));
-  const changed = await writing(() => notePoints(out, results, request.remembered));
-  await writing(() => saveWork(out, { lab: lab.id, parts: assignment.parts, hasTermIds }, works));
   const accounts = accountsOf(request, results);
   const decisions = new Map([...adjustments].map(([id, own]) => [id, decisionOf(own)]));
-  const exported = await writing(() => exportOf(out, { ...request, results, byHand, decisions }));
-  if (exported) {
-    const all = { ...request, lab: request.counted, results, accounts, exports: exported.files };
-    await writing(() => writeResults(out, all));
+  const records = readRecords(out);
+  const exported = exportOf(records?.exports, { ...request, results, byHand, decisions });
+  const { grading, ...changed } = withPoints(records?.grading, results, request.remembered);
+  const work = savedOf({ lab: lab.id, parts: assignment.parts, hasTermIds }, works);
+
+  // No file may show a grade that has not been recorded.
+  const history = await writing(() => record(recordOf(out), grades, { grading, work, exports: exported.history }));
+  if (history !== undefined) {
+    // After a failed write, the cache may still have the report of an earlier program.
+    if (isCacheComplete) await writing(() => writeFeedbackFromCache(request, graded));
+    const page = await classPage(lab, results, (student) => cachedReport(out, student));
+    const others = new Map([...history, ...exported.files, ['class.html', page], ['similarity.txt', text]]);
+    await writing(() => writeResults(out, { ...request, lab: request.counted, results, accounts, others }));
   }
-  const page = await classPage(lab, results, (student) => cachedReport(out, student));
-  await writing(() => replaceFiles(out, 'page', new Map([['class.html', page]])));
-  await writing(() => replaceFiles(out, 'similarity', new Map([['similarity.txt', text]])));
   return {
     results,
     accounts,
     similarity,
     exported,
-    before: undefined,
-    isNew: false,
     ...changed,
     hasEdited: existsSync(join(out, EDITED)),
+    hasEarlier: existsSync(join(out, EARLIER)),
   };
+}
+
+function writeFeedbackFromCache(request: RunRequest, graded: readonly Result[]): Promise<void> {
+  const { out, lab, submissions, onFeedback } = request;
+  return writeFeedback(out, lab, graded, (result, nth) => {
+    onFeedback?.(nth);
+    const report = result.score && cachedReport(out, result);
+    if (result.score && !report) throw new Unwritten(out, 'its cache was deleted while it was in use');
+    const { found } = submissions[nth] ?? {};
+    return { report, program: found?.kind === 'found' ? { files: new Map(found.handIn.files) } : undefined };
+  });
 }
 
 function refuseLossesIn({ isReplacing }: OpenClass, losses: readonly Change[]): void {

@@ -13,7 +13,8 @@ import { type Terms, termsOf } from './gradebook/lateness.ts';
 import { readAdjustments } from './gradebook/read-adjustments.ts';
 import { adjustmentsIn, isFor, savedIn } from './gradebook/saved.ts';
 import { hashOf } from './grading/version.ts';
-import { type Remembered, rememberedIn } from './results/folder.ts';
+import type { Remembered } from './records/records.ts';
+import { rememberedIn } from './results/folder.ts';
 import { readRoster, worksheetsIn } from './roster/read-roster.ts';
 import type { Roster } from './roster/roster.ts';
 import type { Source } from './submissions/batch.ts';
@@ -60,15 +61,23 @@ export interface OpenUploads extends Collected {
   readonly inputs: readonly string[];
 }
 
-/** Writes nothing. Options that are omitted are those of the last run of `class`. Throws a UsageError. */
-export async function openUploads(lab: Manifest, options: UploadOptions, { root, cwd }: Where): Promise<OpenUploads> {
+/**
+ * Writes nothing. Options that are omitted come from `recall`, and by default are those of the last run of `class`.
+ * Throws a UsageError.
+ */
+export async function openUploads(
+  lab: Manifest,
+  options: UploadOptions,
+  { root, cwd }: Where,
+  recall: (out: string, assignment: Assignment) => Remembered = rememberedIn,
+): Promise<OpenUploads> {
   const shown = (path: string) => shownFrom(cwd, path);
   const course = loadCourseFile(root);
   const assignment = assignmentOf(lab, course, options.part);
   const source = resolve(cwd, options.submissions);
   const results = course?.results ?? join(dirname(source), `${basename(source).replace(ARCHIVE, '')}-results`);
   const out = resolve(cwd, options.out ?? folderFor(assignment, results));
-  const before = rememberedIn(out);
+  const before = recall(out, assignment);
   const sources = sourcesOf(options, before, out, cwd);
   const due = assignment.due === undefined ? (options.due ?? before.due) : undefined;
   const terms = termsOf(assignment, course, due);

@@ -1,10 +1,10 @@
 /** Writes zip archives. The same entries give the same bytes on every machine. */
-import { createWriteStream, mkdirSync, renameSync } from 'node:fs';
+import { createWriteStream, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { Zip, ZipDeflate } from 'fflate';
-import { describeFileError, discard, draftFor } from '../../grading/loader/save.ts';
+import { describeFileError, discard, draftFor, renameDurably } from '../../grading/loader/save.ts';
 import { type Content, isScript, Unwritten } from '../../student/hand-in/files.ts';
 
 /** Content given as a function is produced on demand, so that a large archive is never all in memory. */
@@ -51,7 +51,7 @@ export async function writeZip(path: string, entries: Iterable<ZipEntry>): Promi
     mkdirSync(dirname(path), { recursive: true });
     draft = draftFor(path);
     await pipeline(chunksOf(entries), createWriteStream(draft));
-    renameSync(draft, path);
+    renameDurably(draft, path);
   } catch (error) {
     if (draft !== undefined) discard(draft);
     throw new Unwritten(path, describeFileError(error));

@@ -20,9 +20,9 @@ const rosterOf = (ids = students) => ['id,submitted', ...ids.map((id) => `${id},
 const base = { 'course.yaml': courseOf(), 'roster.csv': rosterOf(), ...uploads('lab', { ada: 90, bob: '80+5' }) };
 const lab = { submissions: 'lab' };
 
-/** Without the cache, which even a refused run fills. */
+/** Without the cache and the course's records, in which even a refused run notes the extensions. */
 const resultsIn = (root: string) =>
-  Object.entries(contentsOf(join(root, 'results'))).filter(([path]) => !path.includes('.kept'));
+  Object.entries(contentsOf(join(root, 'results'))).filter(([path]) => !/\.lockstep[/\\]/.test(path));
 
 describe('recorded grades', () => {
   const student = fc.constantFrom(...students);

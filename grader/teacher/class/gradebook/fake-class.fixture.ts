@@ -1,5 +1,6 @@
 /** Runs `class` and `gradebook` in this process. Each program is just the number of points that it is to get. */
-import { readFileSync, symlinkSync } from 'node:fs';
+import fs, { readFileSync, symlinkSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { vi } from 'vitest';
@@ -25,11 +26,15 @@ vi.mock(import('../grading/version.ts'), async (original) => ({
 vi.mock(import('../../../grading/loader/cache-key.ts'), async (original) => ({
   ...(await original()),
   testKeysOf: async () => ({}),
+  graderSources: () => new Map(),
 }));
 vi.mock(import('../similarity/compare-class.ts'), async (original) => ({
   ...(await original()),
   compareClass: async (_, results) => ({ results, text: 'similarity', similarity: {} as never }),
 }));
+// So would waiting for the real disk. The tests of durability use a model of one.
+Object.assign(fs, { fsyncSync() {} });
+syncBuiltinESMExports();
 
 const report = sampleReport({});
 

@@ -4,23 +4,14 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../../grading/course/errors.ts';
+import type { Files } from '../../../student/hand-in/files.ts';
 import { plural } from '../../../views/reports/style.ts';
-import { type Cell, csvOf } from '../csv.ts';
-import { readCache, writeCache } from '../grading/store.ts';
-import { hashOf } from '../grading/version.ts';
-import { replaceFiles } from '../results/own-files.ts';
+import { csvOf } from '../csv.ts';
+import type { Ledger, Recorded, Records } from '../records/records.ts';
+import { readRecords, writeRecords } from '../records/store.ts';
+import { HISTORY_COLUMNS } from '../records/traces.ts';
 import { idsOf } from '../roster/roster.ts';
-import { cellOf, type Grade, type Work } from './grade.ts';
-
-/** JSON data. */
-export interface Recorded {
-  /** "lab 05", "exam" */
-  readonly column: string;
-  /** For a record with several columns. It outlasts the title, which changes when a lab is split. */
-  readonly columnId?: string;
-  readonly work: Pick<Work, 'name' | 'id' | 'aliases'> & Partial<Work>;
-  readonly grade: Grade;
-}
+import { cellOf } from './grade.ts';
 
 /** Where a record is kept: its folder, and the name of the CSV file with its history. */
 export type RecordPlace = { readonly folder: string; readonly file: string };
@@ -28,14 +19,8 @@ export type RecordPlace = { readonly folder: string; readonly file: string };
 /** That of one assignment. `out`: its folder of results. */
 export const recordOf = (out: string): RecordPlace => ({ folder: out, file: 'history.csv' });
 
-interface Stored {
-  readonly grades: readonly Recorded[];
-  /** The rows for each run that changed a grade. */
-  readonly history: readonly (readonly Cell[][])[];
-}
-
-const nameOf = ({ file }: RecordPlace) => `record-${hashOf(file).slice(0, 32)}`;
-const storedAt = (place: RecordPlace): Stored => readCache(place.folder, nameOf(place)) ?? { grades: [], history: [] };
+const storedAt = ({ folder, file }: RecordPlace): Ledger =>
+  readRecords(folder)?.ledgers?.[file] ?? { grades: [], history: [] };
 
 export const recordedAt = (place: RecordPlace): readonly Recorded[] => storedAt(place).grades;
 
@@ -143,16 +128,19 @@ export function refuseLosses(losses: readonly Change[], advice: readonly string[
   );
 }
 
-/** Replaces the recorded grades, and adds every change to the history. Throws an `Unwritten`. */
-export function record(place: RecordPlace, grades: readonly Recorded[]): void {
+/**
+ * Replaces the recorded grades, and adds every change to the history. `others` are recorded in the same atomic step.
+ * Returns the history as a CSV file, for the caller to write. Throws an `Unwritten`.
+ */
+export function record(place: RecordPlace, grades: readonly Recorded[], others: Records = {}): Files {
   const stored = storedAt(place);
   const rows = changesBetween(stored.grades, grades).map((it) => {
     const { column, work } = (it.after ?? it.before) as Recorded; // see `Change`
     return [work.name, work.id, column, it.before ? wordsOf(it.before) : '', wordsOf(it.after), causeOf(it)];
   });
   const history = rows.length === 0 ? stored.history : [...stored.history, rows];
-  writeCache(place.folder, nameOf(place), { grades, history } satisfies Stored);
-  const head = ['revision', 'name', 'id', 'column', 'before', 'after', 'why'];
+  const ledgers = { ...readRecords(place.folder)?.ledgers, [place.file]: { grades, history } };
+  writeRecords(place.folder, { ledgers, ...others });
   const all = history.flatMap((revision, nth) => revision.map((row) => [nth + 1, ...row]));
-  replaceFiles(place.folder, nameOf(place), new Map([[place.file, csvOf([head, ...all], true)]]));
+  return new Map([[place.file, csvOf([HISTORY_COLUMNS, ...all], true)]]);
 }

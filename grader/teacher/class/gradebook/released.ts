@@ -6,10 +6,11 @@ import { solvedBy } from '../../course/assignments.ts';
 import { type CourseFile, releasedOn } from '../../course/course-file.ts';
 import { lastDayFor } from '../../course/late-policy.ts';
 import { parseTime } from '../../course/time.ts';
-import { readCache, writeCache } from '../grading/store.ts';
 import type { OpenClass } from '../open-class.ts';
+import type { Extension, SeenExtensions } from '../records/records.ts';
+import { readRecords, writeRecords } from '../records/store.ts';
 import { worksheetsIn } from '../roster/read-roster.ts';
-import { ADJUSTMENTS, type When } from './adjustments.ts';
+import { ADJUSTMENTS } from './adjustments.ts';
 import { clockOf, termsOf } from './lateness.ts';
 import { readAdjustments } from './read-adjustments.ts';
 
@@ -18,23 +19,8 @@ export interface Released extends Pick<Selection, 'labs' | 'solutions'> {
   readonly withheld: ReadonlyMap<string, string>;
 }
 
-interface Extension {
-  readonly assignment: string;
-  readonly when: When;
-}
-
-/** Every extension that `class` has seen, wherever it wrote its results. */
-interface Seen {
-  /** By the path of the file of adjustments, relative to the course's results. They stay if the file is removed. */
-  readonly files: Record<string, readonly Extension[]>;
-  /** The latest that a roster has shown, by assignment and student. */
-  readonly rosters: Record<string, Extension>;
-  /** By assignment: the path of Moodle's worksheet, and a participant number that is on no other assignment's. */
-  readonly worksheets: Record<string, { readonly path: string; readonly participant: string | undefined }>;
-}
-
-const seenIn = ({ results }: CourseFile): Seen =>
-  readCache(results, 'extensions') ?? { files: {}, rosters: {}, worksheets: {} };
+const seenIn = ({ results }: CourseFile): SeenExtensions =>
+  readRecords(results)?.extensions ?? { files: {}, rosters: {}, worksheets: {} };
 
 const extensionsIn = (file: string, course: CourseFile): Extension[] =>
   readAdjustments(file, file, course).flatMap((it) =>
@@ -46,7 +32,7 @@ export function noteExtensions(opened: OpenClass): void {
   const { course, adjustmentsFile, submissions, roster, remembered, out } = opened;
   const { name } = opened.assignment;
   if (course === undefined) return;
-  const seen = seenIn(course);
+  const seen = structuredClone(seenIn(course));
   seen.files[relative(course.results, adjustmentsFile)] = extensionsIn(adjustmentsFile, course);
   for (const { id, extension } of submissions)
     if (extension !== undefined) seen.rosters[`${name} ${id}`] = { assignment: name, when: extension };
@@ -54,7 +40,7 @@ export function noteExtensions(opened: OpenClass): void {
     const path = relative(course.results, resolve(out, remembered.roster));
     seen.worksheets[name] = { path, participant: roster.members[0]?.platformId };
   }
-  writeCache(course.results, 'extensions', seen);
+  writeRecords(course.results, { extensions: seen });
 }
 
 function allExtensions(course: CourseFile): Extension[] {
@@ -74,7 +60,7 @@ function allExtensions(course: CourseFile): Extension[] {
   return extensions;
 }
 
-/** `day`: "2027-03-01". Throws a UsageError if the adjustments have a mistake. */
+/** `day`: "2027-03-01". Throws a UsageError if the adjustments have a mistake, or the records are damaged. */
 export function releasedBy(day: string, course: CourseFile): Released {
   const { labs, solutions } = releasedOn(day, course);
   const withheld = new Map<string, string>();

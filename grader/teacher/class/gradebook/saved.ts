@@ -1,5 +1,5 @@
 /** What `class` saves about each student's work, so that the grades can be worked out again without the uploads. */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { UsageError } from '../../../grading/course/errors.ts';
 import { loadManifest } from '../../../grading/loader/load-manifest.ts';
@@ -7,34 +7,23 @@ import { shownFrom } from '../../../student/hand-in/files.ts';
 import { type Assignment, assignmentOf } from '../../course/assignments.ts';
 import type { CourseFile } from '../../course/course-file.ts';
 import { COURSE_FILE } from '../../course/entries.ts';
-import { readCache, writeCache } from '../grading/store.ts';
 import { hashOf } from '../grading/version.ts';
+import type { Saved } from '../records/records.ts';
+import { readRecords } from '../records/store.ts';
+import { namesIn } from '../records/traces.ts';
 import { rememberedIn } from '../results/folder.ts';
+import { EDITED } from '../results/own-files.ts';
 import { ADJUSTMENTS, type Adjustment } from './adjustments.ts';
 import type { Grade, Work } from './grade.ts';
 import { type Terms, termsOf } from './lateness.ts';
 import { readAdjustments } from './read-adjustments.ts';
 
-interface Saved {
-  readonly lab: string;
-  readonly parts: readonly string[] | undefined;
-  /** See `Roster`. */
-  readonly hasTermIds: boolean;
-  /** `told`: the result of `toldOf` for the grade in the student's feedback and in the exports. */
-  readonly students: readonly { readonly work: Work; readonly told: string }[];
-}
-
 export const toldOf = ({ status, points, bonus, notes }: Grade): string => hashOf([status, points, bonus, notes]);
 
-/** `out`: the lab's folder of results. Throws an `Unwritten`. */
-export function saveWork(
-  out: string,
-  lab: Omit<Saved, 'students'>,
-  all: readonly { work: Work; grade: Grade }[],
-): void {
-  const students = all.map(({ work, grade }) => ({ work, told: toldOf(grade) }));
-  writeCache(out, 'work', { ...lab, students } satisfies Saved);
-}
+export const savedOf = (lab: Omit<Saved, 'students'>, all: readonly { work: Work; grade: Grade }[]): Saved => ({
+  ...lab,
+  students: all.map(({ work, grade }) => ({ work, told: toldOf(grade) })),
+});
 
 /** Where the adjustments are, unless the teacher has chosen another file. `out`: a lab's folder of results. */
 export const adjustmentsIn = (out: string, course: CourseFile | undefined): string =>
@@ -56,17 +45,14 @@ export const resultFolders = (folders: readonly string[]): string[] => [
 ];
 
 function resultsIn(folder: string, depth: number): string[] {
-  if (readCache(folder, 'history') !== undefined) return [folder];
-  try {
-    const inner = depth === 0 ? [] : readdirSync(folder).filter((name) => !/^(\.|node_modules$)/.test(name));
-    return inner.sort().flatMap((name) => resultsIn(join(folder, name), depth - 1));
-  } catch {
-    return []; // not a folder
-  }
+  if (readRecords(folder)?.grading !== undefined) return [folder];
+  const inner =
+    depth === 0 ? [] : namesIn(folder).filter((name) => name !== EDITED && !/^(\.|node_modules$)/.test(name));
+  return inner.flatMap((name) => resultsIn(join(folder, name), depth - 1));
 }
 
 /** Undefined if the grading in that folder of results has never finished. */
-export const savedIn = (out: string): Saved | undefined => readCache(out, 'work');
+export const savedIn = (out: string): Saved | undefined => readRecords(out)?.work;
 
 export const isFor = ({ lab, parts }: Assignment, saved: Saved | undefined): boolean =>
   lab.id === saved?.lab && String(parts) === String(saved.parts);

@@ -3,17 +3,20 @@
  * saved, so it follows the current course file and adjustments.
  */
 import { existsSync } from 'node:fs';
-import { basename, dirname, parse } from 'node:path';
+import { basename, dirname, join, parse } from 'node:path';
 import { UsageError } from '../../../grading/course/errors.ts';
 import { isWithin, shownFrom } from '../../../student/hand-in/files.ts';
 import type { CourseFile } from '../../course/course-file.ts';
 import { csvOf } from '../csv.ts';
-import { replaceFiles, wasWritten } from '../results/own-files.ts';
+import type { Recorded } from '../records/records.ts';
+import { RECORDS, readRecords } from '../records/store.ts';
+import { historiesIn } from '../records/traces.ts';
+import { replaceFiles } from '../results/own-files.ts';
 import { idsOf, type Member } from '../roster/roster.ts';
 import { cellOf, type Grade, rounded } from './grade.ts';
 import { readMarks } from './marks.ts';
 import { addGrades, type Person, peopleIn } from './people.ts';
-import { lossesBetween, type Recorded, record, recordedAt, recordOf, refuseLosses } from './record.ts';
+import { lossesBetween, type RecordPlace, record, recordedAt, recordOf, refuseLosses } from './record.ts';
 import { resultFolders, type SavedClass, savedClasses, toldOf } from './saved.ts';
 
 export interface TermRow extends Pick<Member, 'name' | 'id' | 'aliases'> {
@@ -129,9 +132,9 @@ function totalOf(grades: TermRow['grades'], weights: readonly number[]): Pick<Te
 export function writeGradebook(path: string, shown: string, term: Term, allowLower = false): void {
   const folder = dirname(path);
   const name = basename(path);
-  if (term.inputs.some((it) => isWithin(path, it)) || (existsSync(path) && !wasWritten(folder, name)))
-    throw new UsageError(`${shown} is not a table that \`gradebook\` wrote. Choose another file with --out.`);
   const place = { folder, file: `${parse(name).name}-history.csv` };
+  if (term.inputs.some((it) => isWithin(path, it)) || !mayWriteTable(name, place))
+    throw new UsageError(`${shown} is not a table that \`gradebook\` wrote. Choose another file with --out.`);
   const cells = term.rows.flatMap(({ name, id, aliases, grades }) =>
     term.columns.flatMap(({ id: columnId, title }, nth) => {
       const grade = grades[nth];
@@ -145,9 +148,17 @@ export function writeGradebook(path: string, shown: string, term: Term, allowLow
     const inLabs = [...term.classes].flatMap(([out, grades]) => lossesBetween(recordedAt(recordOf(out)), grades));
     refuseLosses([...inLabs, ...lossesBetween(others, cells)]);
   }
-  for (const [out, grades] of term.classes) record(recordOf(out), grades);
-  record(place, cells);
-  replaceFiles(folder, name, new Map([[name, termCsv(term)]]));
+  for (const [out, grades] of term.classes) replaceFiles(out, record(recordOf(out), grades));
+  const history = record(place, cells);
+  replaceFiles(folder, new Map([...history, [name, termCsv(term)]]));
+}
+
+function mayWriteTable(name: string, { folder, file }: RecordPlace): boolean {
+  const { ledgers, written } = readRecords(folder) ?? {};
+  if (!existsSync(join(folder, name))) return name !== RECORDS;
+  if (ledgers?.[file] !== undefined && written?.[name] !== undefined) return true;
+  // After records were given up, only the history next to it shows whose table it is.
+  return name.endsWith('.csv') && historiesIn(folder).includes(file);
 }
 
 function termCsv({ columns, rows, hasFreeDays }: Term): string {

@@ -1,16 +1,16 @@
 /** Grades all submissions that have no valid report yet. Only the reports in progress are held in memory. */
 import { setMaxListeners } from 'node:events';
 import { GAVE_UP } from '../../../grading/compiler/source-file.ts';
+import { readCached, writeCached } from '../../../grading/judge/cache.ts';
 import { officialKeyOf } from '../../../grading/judge/lab/official.ts';
 import type { GradeReport } from '../../../grading/judge/report.ts';
 import { testKeysOf } from '../../../grading/loader/cache-key.ts';
-import { tryWriting, type Unwritten } from '../../../student/hand-in/files.ts';
+import { Unwritten } from '../../../student/hand-in/files.ts';
 import { type Assignment, testedParts } from '../../course/assignments.ts';
 import { type NoGrade, type Policy, type Result, resultOf, type Tested, testedOf } from '../results/result.ts';
 import type { Submission } from '../submissions/submission.ts';
 import { defaultCpuLimit, type Slow } from './cpu-limit.ts';
 import type { Graders, Task, TestResults } from './graders.ts';
-import { readCache, writeCache } from './store.ts';
 import { hashOf, versionOf } from './version.ts';
 
 export interface ClassProgress {
@@ -65,7 +65,7 @@ const nameOf = ({ id }: Pick<Submission, 'id'>): string => hashOf(id).slice(0, 3
 
 /** The report that `gradeClass` last cached for the student in the folder of results `out`, if any. */
 export function cachedReport(out: string, student: Pick<Submission, 'id'>): GradeReport | undefined {
-  const cached = readCache<Cached>(out, nameOf(student));
+  const cached = readCached<Cached>(out, nameOf(student));
   return cached !== undefined && 'report' in cached ? cached.report : undefined;
 }
 
@@ -103,7 +103,10 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
   let reused = 0;
   const showProgress = () =>
     onProgress({ done: results.size, all: jobs.size, graded, reused, waitingFor: [...running].map((it) => it.name) });
-  const writing = (write: () => unknown) => tryWriting(write, request.onUnwritten);
+  const cache = (job: Job, cached: Cached) => {
+    const saved = writeCached(out, nameOf(job), cached);
+    if (saved.kind === 'refused') request.onUnwritten(new Unwritten(out, saved.why));
+  };
   const conclude = (job: Job, found: GradeReport | NoGrade) => {
     results.set(job, 'why' in found ? found : testedOf(found, assignment.parts));
     running.delete(job);
@@ -120,7 +123,7 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
     const { handIn } = found;
     const official = officialKeyOf(key, request.sameSeeds ? 'everybody' : team);
     const id = hashOf([version, parts, handIn, official]);
-    const cached = reusable(readCache<Cached>(out, nameOf(job)), id, cpuLimit);
+    const cached = reusable(readCached<Cached>(out, nameOf(job)), id, cpuLimit);
     if (cached !== undefined) {
       reused++;
       conclude(job, cached);
@@ -135,15 +138,14 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
   const lane = async () => {
     for (const { task, owners } of next) {
       if (signal.aborted) return;
-      const before = readCache<Cached>(out, nameOf(owners[0] as Job))?.results ?? []; // every task has an owner
+      const before = readCached<Cached>(out, nameOf(owners[0] as Job))?.results ?? []; // every task has an owner
       for (const owner of owners) running.add(owner);
       showProgress();
       const outcome = await graders.grade({ ...task, cpuLimit, testKeys, results: before }, signal);
       if (outcome.kind === 'interrupted') return;
       for (const owner of owners) {
         graded++;
-        if (outcome.kind !== 'failed')
-          await writing(() => writeCache(out, nameOf(owner), { results: before, ...outcome, id: task.id }));
+        if (outcome.kind !== 'failed') cache(owner, { results: before, ...outcome, id: task.id });
         conclude(owner, outcome.kind === 'graded' ? outcome.report : outcome);
       }
     }

@@ -1,7 +1,7 @@
 /** The file in which the examiner enters the marks, in the format that `gradebook/marks.ts` reads. */
 import { existsSync } from 'node:fs';
-import { writeFile } from '../../../student/hand-in/files.ts';
 import { columnOf, csvOf, readTable, spaced } from '../csv.ts';
+import { writeDurably } from '../records/durable.ts';
 import type { Student } from '../roster/roster.ts';
 import { MARKS_PER_QUESTION, type Sheet } from './pages.ts';
 import { QUESTIONS } from './questions.ts';
@@ -29,5 +29,5 @@ export function writeMarksFile(path: string, students: readonly Student[], sheet
     else if (old[mark] === '') rows[place] = row;
   }
   const text = csvOf([table.head, ...rows], true);
-  if (text !== csvOf([table.head, ...table.rows.map(({ cells }) => cells)], true)) writeFile(path, text);
+  if (text !== csvOf([table.head, ...table.rows.map(({ cells }) => cells)], true)) writeDurably(path, text);
 }

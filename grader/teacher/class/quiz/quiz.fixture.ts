@@ -31,8 +31,12 @@ export function classOf(programs: Iterable<readonly [string, Program]>): string 
   return root;
 }
 
-export async function quizIn(root: string, lab: string, { key = testKey, out = 'quiz', jobs = 1 } = {}) {
-  const opened = await openQuiz(loadManifest(lab), { submissions: 'class', out }, { root, cwd: root });
+export async function quizIn(
+  root: string,
+  lab: string,
+  { key = testKey, out = 'quiz', jobs = 1, replace = false } = {},
+) {
+  const opened = await openQuiz(loadManifest(lab), { submissions: 'class', out, replace }, { root, cwd: root });
   const { signal } = new AbortController();
   const made = await writeQuiz({
     ...opened,

@@ -23,7 +23,7 @@ test('sheets depend on the key and the student, and a later run loses neither ma
   expect(first['sheets.html']?.split('<body>')[1]).not.toMatch(/outputs answered|Violation|\/\/ /);
 
   writeFile(join(folder, 'marks.csv'), 'id;mark;out of;room\nada;4,5;6;B2');
-  const { replaced } = await quizIn(root, lab, { key: 'the-key-of-another-course' });
+  const { replaced } = await quizIn(root, lab, { key: 'the-key-of-another-course', replace: true });
   expect(replaced).toHaveLength(2);
   expect(contentsOf(folder)['earlier-key-1.html']).toBe(first['key.html']);
   expect(readFileSync(join(folder, 'marks.csv'), 'utf8')).toContain('ada,"4,5",6,B2\r\nbob,,6,\r\n');

@@ -1,35 +1,41 @@
 /** Writes a sheet of questions for each student, a key for the examiner, and a file for the marks. */
 import { setMaxListeners } from 'node:events';
-import { existsSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { UsageError } from '../../../grading/course/errors.ts';
 import type { Manifest } from '../../../grading/course/manifest.ts';
 import type { Judge } from '../../../grading/judge/api.ts';
+import { readOutcome, writeOutcome } from '../../../grading/judge/cache.ts';
 import { officialKeyOf, officialSeed } from '../../../grading/judge/lab/official.ts';
 import type { JudgeOptions } from '../../../grading/judge/workers/open-judge.ts';
-import { listFolder } from '../../../grading/loader/clutter.ts';
+import { codeHash, graderSources } from '../../../grading/loader/cache-key.ts';
+import { KEY_FILE } from '../../../grading/loader/course-key.ts';
 import { withGiven } from '../../../grading/loader/read-program.ts';
-import { type Content, contentAt, shownFrom, writeFile } from '../../../student/hand-in/files.ts';
+import { type Content, contentAt, shownFrom } from '../../../student/hand-in/files.ts';
 import { teamOf } from '../../../student/hand-in/team.ts';
 import { mutationsOf } from '../../check/mutants.ts';
+import type { Assignment } from '../../course/assignments.ts';
 import { defaultCpuLimit, watchCpu } from '../grading/cpu-limit.ts';
-import { readCache, writeCache } from '../grading/store.ts';
 import { hashOf, versionOf } from '../grading/version.ts';
 import { assertSparesInputs, type OpenUploads, openUploads, type UploadOptions, type Where } from '../open-uploads.ts';
+import { keepCopy } from '../records/durable.ts';
+import { readRecords, writeRecords } from '../records/store.ts';
 import { replaceFiles } from '../results/own-files.ts';
 import type { Submission } from '../submissions/submission.ts';
 import { makeQuiz, quizJudgeOptions } from './make-quiz.ts';
 import { writeMarksFile } from './marks-file.ts';
 import { quizPage, runPath, type Sheet, transcriptOf } from './pages.ts';
 import type { Question } from './questions.ts';
+import { isFolderFor, optionsFor, rebased, refuseLostSheets } from './quiz-record.ts';
 
 export interface QuizOptions
-  extends Pick<UploadOptions, 'submissions' | 'part' | 'roster' | 'adjustments' | 'layout' | 'out'> {
+  extends Pick<UploadOptions, 'submissions' | 'add' | 'part' | 'roster' | 'adjustments' | 'layout' | 'out'> {
   /** Each round has different questions. Default: 1. */
   readonly round?: number | undefined;
+  /** Whether sheets of an earlier run may be removed, or made again with another course key. */
+  readonly replace?: boolean | undefined;
 }
 
-export interface OpenQuiz extends OpenUploads {
+export interface OpenQuiz extends OpenUploads, Pick<QuizOptions, 'replace'> {
   /** "quiz 06", "quiz 06 round 2" */
   readonly name: string;
   /** Where its files go. */
@@ -41,18 +47,30 @@ export interface OpenQuiz extends OpenUploads {
 /** Finds the programs as `class` last did, with the same roster, batches and adjustments. Throws a UsageError. */
 export async function openQuiz(
   lab: Manifest,
-  { out, round = 1, ...options }: QuizOptions,
+  { out, round = 1, replace, ...options }: QuizOptions,
   where: Where,
 ): Promise<OpenQuiz> {
   const { cwd } = where;
-  const opened = await openUploads(lab, options, where);
-  const name = `quiz ${opened.assignment.name}${round === 1 ? '' : ` round ${round}`}`;
-  const folder = resolve(cwd, out ?? join(dirname(opened.out), name.replaceAll(' ', '-')));
+  const placeOf = (results: string, assignment: Assignment) => {
+    const name = `quiz ${assignment.name}${round === 1 ? '' : ` round ${round}`}`;
+    return { name, folder: resolve(cwd, out ?? join(dirname(results), name.replaceAll(' ', '-'))) };
+  };
+  const typed = options.add ? undefined : resolve(cwd, options.submissions);
+  const opened = await openUploads(lab, options, where, (results, assignment) => {
+    const { folder } = placeOf(results, assignment);
+    const earlier = optionsFor(folder, results, typed);
+    if (options.add && !earlier.batches?.length)
+      throw new UsageError(
+        `${shownFrom(cwd, folder)} has no record of earlier uploads to add these to. Name the quiz's folder with ` +
+          '--out, or run `quiz` on the earlier uploads first.',
+      );
+    return earlier;
+  });
+  const { name, folder } = placeOf(opened.out, opened.assignment);
   assertSparesInputs(opened.inputs, folder, ['sheets', 'runs'], cwd);
-  const isEmpty = !existsSync(folder) || (statSync(folder).isDirectory() && listFolder(folder).length === 0);
-  if (!isEmpty && readCache(folder, 'quiz') !== name)
+  if (!isFolderFor(name, folder))
     throw new UsageError(`${shownFrom(cwd, folder)} contains other files. Choose a new or empty folder with --out.`);
-  return { ...opened, name, folder, fromCourse: relative(where.root, folder).replaceAll('\\', '/') };
+  return { ...opened, name, folder, replace, fromCourse: relative(where.root, folder).replaceAll('\\', '/') };
 }
 
 export interface QuizRequest extends OpenQuiz {
@@ -72,10 +90,20 @@ export interface Quiz {
   readonly replaced: readonly Sheet[];
 }
 
-/** Undefined if it was interrupted; the next run then resumes. Throws an `Unwritten`. */
+/**
+ * Undefined if it was interrupted; the next run then resumes. Throws an `Unwritten`. Throws a UsageError, and changes no
+ * sheet, if it needs `replace`.
+ */
 export async function writeQuiz(request: QuizRequest): Promise<Quiz | undefined> {
-  const { submissions, folder, name, assignment, signal } = request;
-  writeCache(folder, 'quiz', name);
+  const { submissions, folder, name, assignment, replace, signal } = request;
+  const before = readRecords(folder)?.quiz ?? { name, codes: [] };
+  const key = hashOf(request.key);
+  if (!replace && (before.key ?? key) !== key)
+    throw new UsageError(
+      `The sheets in ${folder} were made with a different course key, so all of them would change. ` +
+        `Put that key in ${KEY_FILE} or LOCKSTEP_KEY, or run the command again with --replace.`,
+    );
+  writeRecords(folder, { quiz: before }); // this claims a new folder, or fails before the slow part
   const outcomes = await outcomesOf(request);
   if (signal.aborted) return undefined;
   const sheets: Sheet[] = [];
@@ -85,6 +113,7 @@ export async function writeQuiz(request: QuizRequest): Promise<Quiz | undefined>
     if (typeof outcome === 'string') skipped.push({ student, why: outcome });
     else sheets.push(outcome);
   }
+  if (!replace) refuseLostSheets(before, sheets, new Map(skipped.map(({ student, why }) => [student.id, why])));
 
   const title = `Lab ${assignment.name}: ${assignment.lab.title}`;
   const files = new Map<string, Content>([
@@ -96,17 +125,18 @@ export async function writeQuiz(request: QuizRequest): Promise<Quiz | undefined>
     for (const [nth, question] of sheet.questions.entries())
       files.set(runPath(sheet, nth), Buffer.from(transcriptOf(question)?.base64 ?? '', 'base64'));
   }
+
+  const codes = sheets.map(({ student, code }) => [student.id, code] as const);
+  const outdated = before.codes.filter(([, code]) => !sheets.some((it) => it.code === code));
+  const replaced = sheets.filter(({ student }) => outdated.some(([id]) => id === student.id));
   // A sheet that was printed must not lose its key.
-  const codes = new Map(readCache<[string, string][]>(folder, 'codes'));
-  const replaced = sheets.filter(({ student, code }) => (codes.get(student.id) ?? code) !== code);
-  const kept = new Set(sheets.map(({ code }) => code));
-  if ([...codes.values()].some((code) => !kept.has(code))) keepEarlierKey(folder);
-  replaceFiles(folder, 'quiz', files);
-  writeCache(
-    folder,
-    'codes',
-    sheets.map(({ student, code }) => [student.id, code]),
-  );
+  const answers = contentAt(folder, 'key.html');
+  if (answers !== undefined && outdated.length > 0 && answers.toString() !== files.get('key.html'))
+    keepCopy(folder, (nth) => `earlier-key-${nth}.html`, answers);
+  const after = { name, codes, key, options: rebased(request.remembered, request.out, folder) };
+  writeRecords(folder, { quiz: { ...after, codes: [...outdated, ...codes] } });
+  replaceFiles(folder, files, { removes: isForOneStudent, keeps: isForOneStudent });
+  writeRecords(folder, { quiz: after });
   writeMarksFile(
     join(folder, 'marks.csv'),
     submissions.filter(({ isEnrolled }) => isEnrolled),
@@ -115,17 +145,15 @@ export async function writeQuiz(request: QuizRequest): Promise<Quiz | undefined>
   return { sheets, skipped, replaced };
 }
 
-function keepEarlierKey(folder: string): void {
-  const key = contentAt(folder, 'key.html');
-  let nth = 1;
-  while (existsSync(join(folder, `earlier-key-${nth}.html`))) nth++;
-  if (key !== undefined) writeFile(join(folder, `earlier-key-${nth}.html`), key);
-}
+const isForOneStudent = (path: string): boolean => /^(sheets|runs)\//.test(path);
+
+/** With what they import, these decide the questions. The version of a lab does not cover them. */
+const QUESTION_MAKERS = ['teacher/class/quiz/make-quiz.ts', 'teacher/check/mutants.ts'];
 
 async function outcomesOf(request: QuizRequest): Promise<Map<Submission, Sheet | string>> {
   const { submissions, jobs, signal } = request;
   setMaxListeners(0, signal);
-  const version = versionOf(request.assignment.lab);
+  const version = hashOf([versionOf(request.assignment.lab), codeHash(graderSources(QUESTION_MAKERS))]);
   const outcomes = new Map<Submission, Sheet | string>();
   const waiting = [...submissions];
   const lane = async () => {
@@ -167,7 +195,8 @@ async function sheetFor(
   // The members of a group share a program, but not a sheet.
   const seed = officialSeed(officialKeyOf(key, teamOf([student.id])), lab.id, name, 0);
   const id = hashOf([version, parts, found.handIn, seed]);
-  let questions = readCache<readonly Question[]>(folder, id);
+  const cacheName = hashOf(student.id).slice(0, 32);
+  let questions = readOutcome<readonly Question[]>(folder, cacheName, id);
   if (questions === undefined) {
     const program = withGiven({ label: 'handed in', files, problems: found.handIn.problems }, lab);
     const mutations = await mutationsOf(files);
@@ -182,7 +211,7 @@ async function sheetFor(
       cpu.end();
     }
     if (questions === undefined) return 'The program had to be stopped, because it takes too long or too much memory.';
-    writeCache(folder, id, questions);
+    writeOutcome(folder, cacheName, id, questions);
   }
   if (questions.length === 0) return 'No part of the program runs well enough to ask about.';
   const printed = JSON.stringify(questions, (field, value) => (field === 'transcript' ? undefined : value));

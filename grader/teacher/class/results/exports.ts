@@ -10,44 +10,27 @@ import { harmless } from '../../../engine/trace/text.ts';
 import type { Files } from '../../../student/hand-in/files.ts';
 import { scoreWords } from '../../../views/reports/text.ts';
 import { type ByHand, decisionOf, isShownAs, rounded } from '../gradebook/grade.ts';
-import { readCache, writeCache } from '../grading/store.ts';
 import { hashOf } from '../grading/version.ts';
+import type { ExportHistory } from '../records/records.ts';
 import type { Entry, Mark, Sheet } from '../roster/roster.ts';
 import type { Collected } from '../submissions/collect.ts';
 import type { Result } from './result.ts';
-
-interface Row {
-  /** Every mark that an export has held, oldest first. */
-  readonly sent: readonly Mark[];
-  /** The places in `sent` of the marks that the platform may have now. -1: none, or another one. */
-  readonly possible: readonly number[];
-  readonly byHand?: ByHand | undefined;
-  /** The result of `decisionOf` at the last export. */
-  readonly decision: string;
-}
-
-interface History {
-  /** A hash of the roster's grades and comments, to tell when a fresh one has been downloaded. */
-  readonly roster: string;
-  /** By student id. */
-  readonly rows: readonly (readonly [string, Row])[];
-}
-
-const historyOf = (out: string) => readCache<History>(out, 'exports');
 
 const isRecorded = ({ grade }: Mark, entry: Entry | undefined): boolean =>
   entry?.grade !== undefined && (grade === undefined ? entry.grade === 'EX' : isShownAs(grade, entry.grade));
 
 /** `isFresh`: the roster has grades, and is not the one that the last export saw. */
-function rosterIn(students: readonly Pick<Result, 'id' | 'entry'>[], history: History | undefined) {
+function rosterIn(students: readonly Pick<Result, 'id' | 'entry'>[], history: ExportHistory | undefined) {
   const graded = students.flatMap(({ id, entry }) => (entry?.grade ? [[id, entry.grade, entry.comment]] : []));
   const hash = graded.length === 0 ? (history?.roster ?? '') : hashOf(graded);
   return { hash, hasGrades: graded.length > 0, isFresh: hash !== (history?.roster ?? '') };
 }
 
-/** Student id → the grade that somebody gave on the platform. `out`: the folder of results. */
-export function gradesByHand(out: string, { submissions, sheet }: Collected): ReadonlyMap<string, ByHand> {
-  const history = historyOf(out);
+/** Student id → the grade that somebody gave on the platform. */
+export function gradesByHand(
+  history: ExportHistory | undefined,
+  { submissions, sheet }: Collected,
+): ReadonlyMap<string, ByHand> {
   const rows = new Map(history?.rows);
   const { isFresh } = rosterIn(submissions, history);
   const found = new Map<string, ByHand>();
@@ -81,6 +64,8 @@ export interface Exported {
   readonly changed: number | undefined;
   /** Whether it has all rows, just as an earlier run's did. */
   readonly isRepeated: boolean;
+  /** What to record before the files are written. */
+  readonly history: ExportHistory | undefined;
 }
 
 export interface ExportRequest extends Pick<Collected, 'sheet'> {
@@ -90,10 +75,11 @@ export interface ExportRequest extends Pick<Collected, 'sheet'> {
   readonly decisions: ReadonlyMap<string, string>;
 }
 
-/** Also notes in the folder of results what has been exported. Throws an `Unwritten`. */
-export function exportOf(out: string, { sheet, results, byHand, decisions }: ExportRequest): Exported {
-  if (sheet === undefined) return { files: new Map(), changed: undefined, isRepeated: false };
-  const history = historyOf(out);
+export function exportOf(
+  history: ExportHistory | undefined,
+  { sheet, results, byHand, decisions }: ExportRequest,
+): Exported {
+  if (sheet === undefined) return { files: new Map(), changed: undefined, isRepeated: false, history };
   const rows = new Map(history?.rows);
   const { hash, hasGrades, isFresh } = rosterIn(results, history);
   const lines = results.flatMap((result) => {
@@ -114,7 +100,6 @@ export function exportOf(out: string, { sheet, results, byHand, decisions }: Exp
     const line = { ...mark, keys: entry.keys, comment: withAdditions(mark.comment, entry, sent) };
     return [{ line, isChanged: possible.some((it) => it !== place) }];
   });
-  writeCache(out, 'exports', { roster: hash, rows: [...rows] } satisfies History);
   const changed = lines.filter(({ isChanged }) => isChanged);
   const isWhole = changed.length === lines.length || (changed.length === 0 && !hasGrades);
   const csvOf = (chosen: typeof lines) => sheet.csvOf(chosen.map(({ line }) => line));
@@ -125,6 +110,7 @@ export function exportOf(out: string, { sheet, results, byHand, decisions }: Exp
     ]),
     changed: isWhole ? undefined : changed.length,
     isRepeated: history !== undefined && isWhole && changed.length === 0,
+    history: { roster: hash, rows: [...rows] },
   };
 }
 

@@ -104,20 +104,51 @@ export async function feedbackOf(
   ]);
 }
 
-/** `out`: the folder of results. */
+/** Each batch is held in memory, and costs two writes of the records. */
+const STUDENTS_PER_BATCH = 50;
+
+/**
+ * Also moves the feedback for students who are no longer in the class to earlier/. `out`: the folder of results.
+ * `gradedFor` is called once for each result, in order. Throws an `Unwritten`.
+ */
 export async function writeFeedback(
   out: string,
   lab: Manifest,
-  result: Result,
-  report?: GradeReport,
-  program?: Source,
+  results: readonly Result[],
+  gradedFor: (result: Result, nth: number) => { report: GradeReport | undefined; program: Source | undefined },
 ): Promise<void> {
+  // This comes first, because feedback/ada and feedback/Ada are one folder on a disk that ignores case.
+  const isCurrent = isFeedbackFor(results);
+  const isForAbsent = (path: string) => path.startsWith(`${FEEDBACK}/`) && !isCurrent(path);
+  replaceFiles(out, new Map(), { removes: isForAbsent, keeps: isForAbsent });
+
+  for (let from = 0; from < results.length; from += STUDENTS_PER_BATCH) {
+    const batch = results.slice(from, from + STUDENTS_PER_BATCH);
+    const files: [string, Content][] = [];
+    for (const [nth, result] of batch.entries()) {
+      const { report, program } = gradedFor(result, from + nth);
+      for (const [folder, addressee] of addresseesOf(result))
+        files.push(...inside(`${FEEDBACK}/${folder}`, await feedbackOf(lab, addressee, report, program)));
+    }
+    replaceFiles(out, new Map(files), { removes: isFeedbackFor(batch) });
+  }
+}
+
+/** By the name of their folder: the student, and perhaps their group. */
+function addresseesOf(result: Result): Map<string, Addressee> {
   const { folder, returned, group = '', concerns, score } = result;
-  const write = async (name: string, to: Addressee) =>
-    replaceFiles(out, `${FEEDBACK}/${name}`, inside(`${FEEDBACK}/${name}`, await feedbackOf(lab, to, report, program)));
-  await write(folder, result);
+  const addressees = new Map<string, Addressee>([[folder, result]]);
   if (returned !== undefined && returned.folder !== folder)
-    await write(returned.folder, { name: group, concerns, score });
+    addressees.set(returned.folder, { name: group, concerns, score });
+  return addressees;
+}
+
+function isFeedbackFor(results: readonly Result[]): (path: string) => boolean {
+  const folders = new Set(results.flatMap((it) => [...addresseesOf(it).keys()]));
+  return (path) => {
+    const [top, folder = ''] = path.split('/');
+    return top === FEEDBACK && folders.has(folder);
+  };
 }
 
 /**

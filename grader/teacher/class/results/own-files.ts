@@ -1,55 +1,74 @@
 /**
  * Writes results without losing the teacher's edits, such as a remark in a feedback file or a changed score in a table.
  */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { listFolder } from '../../../grading/loader/clutter.ts';
+import { isDraft } from '../../../grading/loader/save.ts';
 import { isAlive } from '../../../grading/sandbox/process/temp-folder.ts';
-import { contentAt, type Files, hashOfFile, remove, removeFile, writeFile } from '../../../student/hand-in/files.ts';
-import { readCache, writeCache } from '../grading/store.ts';
-import { hashOf } from '../grading/version.ts';
+import { contentAt, type Files, hashOfFile, remove } from '../../../student/hand-in/files.ts';
+import { removeDurably, setAside, writeDurably } from '../records/durable.ts';
+import type { Written } from '../records/records.ts';
+import { readRecords, writeRecords } from '../records/store.ts';
 
 export const EDITED = 'edited';
+export const EARLIER = 'earlier';
+
+export const writtenIn = (out: string): Written => readRecords(out)?.written ?? {};
+
+interface Replacing {
+  /** Which other files of earlier runs to remove. Default: none. */
+  readonly removes?: (path: string) => boolean;
+  /** Which files go to earlier/ when they are replaced or removed. Default: none. */
+  readonly keeps?: (path: string) => boolean;
+}
 
 /**
- * Path → the hashes that a file may have if it is unchanged since Lockstep wrote it. There are two while it is being
- * replaced.
+ * An edited file stays as long as its results are unchanged. When they change, it moves to edited/. Every file is
+ * synced, because one that a power failure has torn would look edited. `out`: the folder of results. Throws an
+ * `Unwritten`.
  */
-type Written = Record<string, readonly (string | undefined)[]>;
-
-const recordFor = (name: string): string => `written-${hashOf(name).slice(0, 32)}`;
-
-/** Whether `replaceFiles` has written anything under this `name`. */
-export const wasWritten = (out: string, name: string): boolean => readCache(out, recordFor(name)) !== undefined;
-
-/**
- * Replaces the files that were written under this `name` before. An edited file stays as long as its results are
- * unchanged. When they change, it moves to edited/. `out`: the folder of results. Throws an `Unwritten`.
- */
-export function replaceFiles(out: string, name: string, files: Files): void {
-  const record = recordFor(name);
-  const before = readCache<Written>(out, record) ?? {};
-  const after: Written = Object.fromEntries([...files].map(([path, content]) => [path, [hashOfFile(content)]]));
-  const paths = Object.keys({ ...before, ...after });
-  const both = Object.fromEntries(paths.map((path) => [path, [...(before[path] ?? []), ...(after[path] ?? [])]]));
+export function replaceFiles(out: string, files: Files, { removes, keeps }: Replacing = {}): void {
+  const before = writtenIn(out);
+  const paths = new Set([...Object.keys(before).filter((path) => removes?.(path)), ...files.keys()]);
+  const during = { ...before };
+  const after = { ...before };
+  for (const path of paths) {
+    const hash = hashOfFile(files.get(path));
+    if (hash === undefined) delete after[path];
+    else after[path] = [hash];
+    if (!isDeepStrictEqual(before[path], after[path])) during[path] = [...(before[path] ?? [null]), hash ?? null];
+  }
   const isSame = isDeepStrictEqual(before, after);
-  if (!isSame) writeCache(out, record, both);
+  if (!isSame) writeRecords(out, { written: during });
   for (const path of paths) {
     const present = contentAt(out, path);
     const content = files.get(path);
     const hash = hashOfFile(present);
-    if (hash === hashOfFile(content)) continue;
-    if (present !== undefined && !both[path]?.includes(hash)) {
-      if (isDeepStrictEqual(before[path], after[path])) continue;
-      let place = join(out, EDITED, path);
-      for (let nth = 2; existsSync(place); nth++) place = join(out, EDITED, `${nth}`, path);
-      writeFile(place, present);
+    if (hash === after[path]?.[0]) continue;
+    if (present !== undefined) {
+      const isEdited = !during[path]?.includes(hash ?? null);
+      if (isEdited && isDeepStrictEqual(before[path], after[path])) continue;
+      if (isEdited || keeps?.(path)) setAside(join(out, isEdited ? EDITED : EARLIER), path, present);
     }
-    if (content === undefined) removeFile(out, path);
-    else writeFile(join(out, path), content);
+    if (content === undefined) removeDurably(out, path);
+    else writeDurably(join(out, path), content);
   }
-  if (!isSame) writeCache(out, record, after);
+  if (!isSame) writeRecords(out, { written: after });
 }
+
+/** The files that differ from what Lockstep wrote. Only the teacher can tell an edit from damage. */
+export const editedIn = (out: string): string[] =>
+  Object.entries(writtenIn(out)).flatMap(([path, hashes]) => {
+    const hash = hashOfFile(contentAt(out, path));
+    return hash === undefined || hashes.includes(hash) ? [] : path;
+  });
+
+/** Whether there is no such folder, or it has nothing but these files and what an interrupted write has left. */
+export const isUnused = (folder: string, allowed: readonly string[] = []): boolean =>
+  !existsSync(folder) ||
+  (statSync(folder).isDirectory() && listFolder(folder).every((name) => allowed.includes(name) || isDraft(name)));
 
 /** Removes the temporary files left by a process that was killed while writing. */
 export function removeDrafts(out: string): void {

@@ -18,5 +18,5 @@ export function noteReleases(root: string, labs: readonly string[], day: string)
   const fresh = labs.filter((lab) => day < (known.get(lab) ?? '9999')).map((lab) => [lab, day] as const);
   if (fresh.length === 0) return { kind: 'saved' };
   const text = [...new Map([...known, ...fresh])].map((line) => `${line.join(' ')}\n`).join('');
-  return save(join(root, NOTE), text, { makeFolder: true });
+  return save(join(root, NOTE), text, { makeFolder: true, isDurable: true });
 }

@@ -1,0 +1,117 @@
+/** What the records of a folder contain. Files from earlier runs have these shapes too: see `VERSION` in `format.ts`. */
+import type { Time } from '../../course/time.ts';
+import type { Cell } from '../csv.ts';
+import type { When } from '../gradebook/adjustments.ts';
+import type { ByHand, Grade, Work } from '../gradebook/grade.ts';
+import type { Points } from '../results/tables.ts';
+import type { Mark } from '../roster/roster.ts';
+import type { Source } from '../submissions/batch.ts';
+
+/** JSON data. A folder has only the parts that its commands have written. */
+export interface Records {
+  /** The grades and their history, by the name of the CSV file that shows that history. */
+  readonly ledgers?: Readonly<Record<string, Ledger>> | undefined;
+  /** These three are in a lab's folder of results. */
+  readonly grading?: Grading | undefined;
+  readonly work?: Saved | undefined;
+  readonly exports?: ExportHistory | undefined;
+  /** In the course's folder of results. */
+  readonly extensions?: SeenExtensions | undefined;
+  readonly quiz?: QuizRecord | undefined;
+  readonly written?: Written | undefined;
+}
+
+export interface Recorded {
+  /** "lab 05", "exam" */
+  readonly column: string;
+  /** For a record with several columns. It outlasts the title, which changes when a lab is split. */
+  readonly columnId?: string;
+  readonly work: Pick<Work, 'name' | 'id' | 'aliases'> & Partial<Work>;
+  readonly grade: Grade;
+}
+
+export interface Ledger {
+  readonly grades: readonly Recorded[];
+  /** The rows for each run that changed a grade. */
+  readonly history: readonly (readonly Cell[][])[];
+}
+
+/** The options of `class` that a later run must not lose by omitting them. Paths are relative to the results. */
+export interface Remembered {
+  /** Oldest first. */
+  readonly batches?: readonly Omit<Source, 'shown'>[] | undefined;
+  readonly roster?: string | undefined;
+  /** The hashes of the worksheets that were next to the export. Only a new one can compete with `roster`. */
+  readonly seen?: readonly string[] | undefined;
+  readonly adjustments?: string | undefined;
+  readonly due?: Time | undefined;
+}
+
+/** How a lab's class was graded. */
+export interface Grading extends Remembered {
+  readonly lab: string;
+  /** The hash of the course key. */
+  readonly key: string;
+  readonly sameSeeds: boolean;
+  /** The points from the last run, and from the most recent run before it whose points differed. */
+  readonly last?: Points;
+  readonly before?: Points | undefined;
+}
+
+/** Each student's work, from which `gradebook` works the grades out again. */
+export interface Saved {
+  readonly lab: string;
+  readonly parts: readonly string[] | undefined;
+  /** See `Roster`. */
+  readonly hasTermIds: boolean;
+  /** `told`: the result of `toldOf` for the grade in the student's feedback and in the exports. */
+  readonly students: readonly { readonly work: Work; readonly told: string }[];
+}
+
+export interface ExportedRow {
+  /** Every mark that an export has held, oldest first. */
+  readonly sent: readonly Mark[];
+  /** The places in `sent` of the marks that the platform may have now. -1: none, or another one. */
+  readonly possible: readonly number[];
+  readonly byHand?: ByHand | undefined;
+  /** The result of `decisionOf` at the last export. */
+  readonly decision: string;
+}
+
+export interface ExportHistory {
+  /** A hash of the roster's grades and comments, to tell when a fresh one has been downloaded. */
+  readonly roster: string;
+  /** By student id. */
+  readonly rows: readonly (readonly [string, ExportedRow])[];
+}
+
+export interface Extension {
+  readonly assignment: string;
+  readonly when: When;
+}
+
+/** Every extension that `class` has seen, wherever it wrote its results. */
+export interface SeenExtensions {
+  /** By the path of the file of adjustments, relative to the course's results. They stay if the file is removed. */
+  readonly files: Record<string, readonly Extension[]>;
+  /** The latest that a roster has shown, by assignment and student. */
+  readonly rosters: Record<string, Extension>;
+  /** By assignment: the path of Moodle's worksheet, and a participant number that is on no other assignment's. */
+  readonly worksheets: Record<string, { readonly path: string; readonly participant: string | undefined }>;
+}
+
+export interface QuizRecord {
+  readonly name: string;
+  /** The sheets in the folder. While they are being replaced, it has both the old and the new ones. */
+  readonly codes: readonly (readonly [student: string, code: string])[];
+  /** The hash of the course key. */
+  readonly key?: string;
+  /** Paths are relative to the quiz's folder. */
+  readonly options?: Remembered;
+}
+
+/**
+ * Path → the hashes that a file may have if it is unchanged since Lockstep wrote it. There are two while it is being
+ * replaced, and null stands for no file.
+ */
+export type Written = Readonly<Record<string, readonly (string | null)[]>>;
