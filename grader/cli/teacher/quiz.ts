@@ -56,7 +56,8 @@ export async function quiz(args: QuizArguments, context: Context): Promise<ExitC
   if (replaced.length > 0)
     say(
       `These sheets have changed, because the program, the lab or the course key has: ${namesIn(replaced)}. ` +
-        'If you have printed the old ones, their answers are in the files named earlier-key, and their runs in earlier/.',
+        'If you have printed the old ones, their answers are in the files named earlier-key, and their runs ' +
+        'in earlier/.',
     );
   const contents = [
     ['sheets.html', 'all sheets, to print double-sided from a browser; sheets/ has one file per student'],

@@ -1,6 +1,6 @@
 /**
  * A model of a disk that forgets what has not been synced. It follows a real folder, and promises only what POSIX does:
- * syncing a file makes its contents durable but not its name, and syncing a folder makes the names in it durable but not
+ * syncing a file makes its contents durable but not its name, and syncing a folder makes its names durable but not
  * their contents. It knows files and folders, and leaves symbolic links alone. `failing-writes.ts` drives it.
  */
 import { lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -64,7 +64,7 @@ function makeFolderDurably(folder: string): void {
   syncFolder(parent);
 }
 
-/** After a power failure, `file` has either its old contents or all of the draft. Throws what the file system throws. */
+/** After a power failure, `file` has its old contents or all of the draft. Throws what the file system throws. */
 export function renameDurably(draft: string, file: string): void {
   sync(draft, 'r+');
   renameSync(draft, file);

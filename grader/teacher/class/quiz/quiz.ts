@@ -91,8 +91,8 @@ export interface Quiz {
 }
 
 /**
- * Undefined if it was interrupted; the next run then resumes. Throws an `Unwritten`. Throws a UsageError, and changes no
- * sheet, if it needs `replace`.
+ * Undefined if it was interrupted; the next run then resumes. Throws an `Unwritten`. Throws a UsageError, and changes
+ * no sheet, if it needs `replace`.
  */
 export async function writeQuiz(request: QuizRequest): Promise<Quiz | undefined> {
   const { submissions, folder, name, assignment, replace, signal } = request;

@@ -22,7 +22,7 @@ export function removeDurably(folder: string, path: string): void {
 }
 
 /**
- * Writes to the first free one of `pathOf(1)`, `pathOf(2)`, … in the folder. It does nothing if one of them already has
+ * Writes to the first free one of `pathOf(1)`, `pathOf(2)`, … in the folder. Does nothing if one of them already has
  * this content, as it may after an interrupted run.
  */
 export function keepCopy(folder: string, pathOf: (nth: number) => string, content: Buffer): void {

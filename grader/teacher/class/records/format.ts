@@ -5,7 +5,7 @@ import type { Records } from './records.ts';
 /** Increase it when an older Lockstep would misread the records, and convert the older versions in `decode`. */
 const VERSION = 1;
 
-/** It ignores layout, because Git and editors may change line endings. Later versions must compute it in this way too. */
+/** It ignores layout, because Git and editors may change line endings. Later versions must not change it. */
 const checksumOf = (version: unknown, records: unknown): string =>
   createHash('sha256')
     .update(JSON.stringify([version, records]))

@@ -18,7 +18,7 @@ const fileOf = (folder: string, name: string): string => join(folder, KEPT, name
 const ledgerNameOf = (file: string): string =>
   `record-${createHash('sha256').update(JSON.stringify(file)).digest('hex').slice(0, 32)}`;
 
-/** The records that are intact, and a sentence for each of the others. Undefined if the folder has none of this kind. */
+/** The intact records, and a sentence for each of the others. Undefined if the folder has none of this kind. */
 export function readOldRecords(folder: string): { records: Records; problems: string[] } | undefined {
   const names = oldNamesIn(folder).filter((name) => !isCache(name));
   if (names.length === 0) return undefined;

@@ -1,4 +1,4 @@
-/** What the records of a folder contain. Files from earlier runs have these shapes too: see `VERSION` in `format.ts`. */
+/** What the records of a folder contain. Before you change a shape, see `VERSION` in `format.ts`. */
 import type { Time } from '../../course/time.ts';
 import type { Cell } from '../csv.ts';
 import type { When } from '../gradebook/adjustments.ts';

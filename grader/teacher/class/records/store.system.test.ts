@@ -1,6 +1,6 @@
 /**
- * Whenever `class`, `gradebook` or `quiz` is interrupted, and whichever of their files is damaged, the outcome is the old
- * grades, the new grades or a refusal that says how to recover.
+ * Whenever `class`, `gradebook` or `quiz` is interrupted, and whichever of their files is damaged, the outcome is the
+ * old grades, the new grades or a refusal that says how to recover.
  */
 import '../quiz/fake-quiz.fixture.ts';
 import { rmSync } from 'node:fs';
@@ -28,6 +28,9 @@ import { RECORDS, recoverRecords } from './store.ts';
 // The pages would take most of the time.
 vi.mock(import('../../../web/report/html.ts'), () => ({ renderHtml: async ({ points }) => `${points} points` }));
 vi.mock(import('../results/class-page.ts'), () => ({ classPage: async () => 'the class page' }));
+
+// Each test runs its command up to 200 times.
+vi.setConfig({ testTimeout: 600_000 });
 
 const situations: [string, keyof typeof commands, (root: string) => unknown][] = [
   ['the first', 'class', () => {}],

@@ -137,7 +137,8 @@ describe('what an earlier run made for somebody else', () => {
   });
 });
 
-// That commit ran `class`, `class` again after an extension for Bob, `gradebook` and `quiz`. The largest files are omitted.
+// That commit ran `class`, `class` again after an extension for Bob, `gradebook` and `quiz`.
+// The largest files are omitted.
 describe('results from commit abab82fd', () => {
   const entries = Object.entries(unzipSync(readFileSync(join(import.meta.dirname, 'golden/abab82fd.zip'))));
   const files = Object.fromEntries(entries.map(([path, bytes]) => [path, Buffer.from(bytes)]));
@@ -160,7 +161,7 @@ describe('results from commit abab82fd', () => {
     expect(Object.keys(after).filter((path) => /edited\/|\.kept\/[^/]*\.gz/.test(path))).toEqual([]);
   });
 
-  test('withhold a solution for an extension that only they know, even if the power fails during the upgrade', async () => {
+  test('withhold a solution for their extensions, even if the power fails during the upgrade', async () => {
     const root = courseWith(
       Object.fromEntries(Object.entries(files).filter(([path]) => /yaml$|^results\/\.kept/.test(path))),
     );
