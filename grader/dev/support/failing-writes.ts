@@ -202,6 +202,7 @@ function intercept(root: string, onWrite: OnWrite, disk?: Disk): () => void {
       const changesNothing = name === 'mkdirSync' ? exists : removals.includes(name) && !exists;
       const failure = changesNothing ? undefined : failureOf(name, transfers.includes(name) ? data : path, begin);
       if (failure !== undefined) throw failure;
+      if (name === 'renameSync') tellDisk(path, (it, at) => it.changed(at)); // a stream may have written it
       const result = unobserved(() => call(...args));
       const from = name === 'renameSync' ? pathOf(path) : undefined;
       if (from !== undefined) tellDisk(data, (it, to) => it.renamed(from, to));
