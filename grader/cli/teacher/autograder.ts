@@ -1,10 +1,10 @@
 /** `lockstep autograder <lab> <platform>` builds the package that a teacher uploads. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { UsageError } from '../../grading/course/errors.ts';
 import { listFolder } from '../../grading/loader/clutter.ts';
 import { withParts } from '../../grading/loader/student-copy.ts';
-import { remove, writeFiles } from '../../student/hand-in/files.ts';
+import { contentAt, remove, writeFiles } from '../../student/hand-in/files.ts';
 import type { Platform } from '../../student/hand-in/hosted.ts';
 import { assignmentOf, testedParts } from '../../teacher/course/assignments.ts';
 import { loadCourseFile, partsIn } from '../../teacher/course/course-file.ts';
@@ -49,6 +49,20 @@ const steps: Record<Platform, { readonly mark?: string; readonly words: string }
 /** Written first and removed last, so that the next attempt recognises a folder that is only partly written. */
 const UNFINISHED = '.unfinished';
 
+/** Whether `path` is unused, or has an earlier autograder for the same lab. `mark`: undefined for a zip archive. */
+function isFreeFor(lab: string, path: string, mark: string | undefined): boolean {
+  if (!existsSync(path)) return true;
+  if (mark === undefined) {
+    // A zip archive has the names of its files in plain text.
+    const archive = contentAt(path, '');
+    return ['run_autograder', `labs/${lab}/lab.json`].every((name) => archive?.includes(name));
+  }
+  if (!statSync(path).isDirectory()) return false;
+  const script = contentAt(path, mark);
+  if (script !== undefined) return script.includes(` autograde ${lab} `);
+  return existsSync(join(path, UNFINISHED)) || listFolder(path).length === 0;
+}
+
 export async function autograder(args: Arguments, context: Context): Promise<ExitCode> {
   const { terminal, cwd } = context;
   const course = await context.course();
@@ -64,16 +78,11 @@ export async function autograder(args: Arguments, context: Context): Promise<Exi
     throw new UsageError(
       `For ${args.platform}, --out must be ${mark === undefined ? 'a file that ends in .zip' : 'a folder'}.`,
     );
-  // A zip archive has the names of its files in plain text.
-  if (
-    mark === undefined &&
-    statSync(path, { throwIfNoEntry: false })?.isFile() &&
-    !readFileSync(path).includes('run_autograder')
-  )
-    throw new UsageError(`${out} already exists and is not an autograder. Use --out to choose another file.`);
-  const isOurs = mark === undefined || [mark, UNFINISHED].some((name) => existsSync(join(path, name)));
-  if (!isOurs && existsSync(path) && listFolder(path).length > 0)
-    throw new UsageError(`${out} contains other files. Use --out to choose a new or empty folder.`);
+  if (!isFreeFor(lab.id, path, mark))
+    throw new UsageError(
+      `${out} already exists and is not an autograder for lab ${shortLab(lab.id)}. ` +
+        `Use --out to choose ${mark === undefined ? 'another file' : 'a new or empty folder'}.`,
+    );
   const files = new Map(await autograderFiles(args.platform, lab, () => courseKey(course.root, context)));
   // The teacher may have edited the question, and PrairieLearn identifies it by the id it contains.
   for (const name of ['info.json', 'question.html']) if (existsSync(join(path, name))) files.delete(name);

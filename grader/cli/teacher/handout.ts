@@ -128,6 +128,13 @@ async function selectionOf(
       `As of ${planned?.day}, course.yaml releases no lab. To make the copy ahead of time, add --date ` +
         `${planned?.assignments[0]?.release}.`,
     );
+  const dropped = earlier?.labs.find((id) => !labs.includes(id));
+  if (dropped !== undefined && last === undefined)
+    throw new UsageError(
+      `${args.folder} contains lab ${dropped}, which is not in this course, so nothing was written. ` +
+        'If that copy is for another class, choose a new folder. ' +
+        `To remove the lab from it, add --up-to ${shortLab(labs.at(-1) ?? '')}.`,
+    );
   const named =
     args.solutions && (await Promise.all(args.solutions.filter((it) => it !== 'none').map((it) => course.lab(it))));
   const early = named?.find(({ id }) => !labs.includes(id));

@@ -9,6 +9,7 @@ import { given, notes, smallCourse } from '../../teacher/site/course.fixture.ts'
 import { fakeContext, fakeJudge, graded } from '../fakes.fixture.ts';
 import { main } from '../main.ts';
 import { thisCourse } from '../this-course.ts';
+import { assertSiteFolder } from './site-folder.ts';
 
 async function run(root: string, line: string) {
   const context = fakeContext({
@@ -24,12 +25,14 @@ test("a build leaves nothing of the instructors' edition behind, and keeps the f
   const { root, write } = smallCourse({ ...later, 'www/.htaccess': '' });
   expect(await run(root, 'lectures build --edition instructors --out www')).toEqual([0, says('1 of 1 chapter')]);
   expect(existsSync(join(root, 'www/11-heartbeats/slides.html'))).toBe(true);
+  expect(() => assertSiteFolder(join(root, 'www'), 'www', 'instructors')).not.toThrow();
   write('www/exams/a.pdf', '');
   expect(await run(root, 'lectures build --out www')).toEqual([0, says('0 of 1 chapter')]);
   expect(readdirSync(join(root, 'www')).sort().join(' ')).toBe(
     '.htaccess .lockstep-site assets exams glossary.html index.html references.html',
   );
   expect(await run(root, 'lectures build --out www --date 2999-01-01')).toEqual([0, says('1 of 1 chapter')]);
+  expect(await run(root, 'lectures build --edition instructors --out www')).toEqual([2, says("the students' edition")]);
 });
 
 test('a note with an error leaves the last site as it was', async () => {

@@ -87,7 +87,7 @@ export async function buildLectures(
   const { terminal } = context;
   const { out = flags.edition === 'students' ? '.lockstep/site' : '.lockstep/site-for-instructors' } = flags;
   const folder = resolve(context.cwd, out);
-  assertSiteFolder(folder, out);
+  assertSiteFolder(folder, out, flags.edition);
   const built = await builtSite(flags, context);
   if (built === undefined) return exit.course;
   if (context.signal.aborted) return exit.interrupted;

@@ -7,6 +7,9 @@ import { dirname, join, sep } from 'node:path';
 import { UsageError } from '../../grading/course/errors.ts';
 import { isClutter } from '../../grading/loader/clutter.ts';
 import { describeFileError, removeBelow } from '../../grading/loader/save.ts';
+import { contentAt } from '../../student/hand-in/files.ts';
+import { HOME_PAGE, INSTRUCTORS_LABEL } from '../../teacher/site/pages.ts';
+import type { Edition } from '../../teacher/site/publisher.ts';
 
 /** Lists the files of the last build: only these are ours to remove. */
 const list = '.lockstep-site';
@@ -17,7 +20,7 @@ const unwritable = (shownAs: string, error: unknown) =>
   );
 
 /** The first build requires its own folder, so it cannot overwrite someone's index.html. */
-export function assertSiteFolder(folder: string, shownAs: string): void {
+export function assertSiteFolder(folder: string, shownAs: string, readers: Edition['readers']): void {
   let names: string[] = [];
   try {
     names = readdirSync(folder);
@@ -27,6 +30,12 @@ export function assertSiteFolder(folder: string, shownAs: string): void {
   if (names.some((name) => !isClutter(name) && name !== 'CNAME') && !names.includes(list))
     throw new UsageError(
       `${shownAs} contains files that are not part of a Lockstep site. Use --out to choose a new or empty folder.`,
+    );
+  const home = contentAt(folder, HOME_PAGE);
+  if (readers === 'instructors' && home !== undefined && !home.includes(INSTRUCTORS_LABEL))
+    throw new UsageError(
+      `${shownAs} contains the students' edition. Replacing it with the instructors' could publish every answer. ` +
+        'Use --out to choose another folder.',
     );
 }
 

@@ -13,24 +13,26 @@ import { allTests, filesOf, type Rule, type StepCheck, type Suite, type Test } f
 import { type Exports, importFromCourse } from './course-modules.ts';
 import { loadManifest } from './load-manifest.ts';
 import { courseRoot } from './root.ts';
-import { builtTests } from './student-copy.ts';
+import { builtTests, isInCourse, isStudentCopy } from './student-copy.ts';
+
+const optional = (path: string, root: string): string | undefined => (isInCourse(path, root) ? path : undefined);
 
 /** The entry of the hidden tests: their source, or the built file in a student copy. Undefined if the lab has none. */
 export const hiddenEntry = (lab: string, root: string): string | undefined =>
-  [`solutions/${lab}/tests/index.ts`, builtTests(lab)].find((path) => existsSync(join(root, path)));
+  isStudentCopy(root) ? builtTests(lab) : optional(`solutions/${lab}/tests/index.ts`, root);
 
 export const publicEntry = (lab: string): string => `labs/${lab}/tests/public.suite.ts`;
 
 /** The module with the checks of the lesson's steps. Undefined if the lab has none. */
 export const stepsEntry = (lab: string, root: string): string | undefined =>
-  [`labs/${lab}/tests/steps.ts`].find((path) => existsSync(join(root, path)));
+  optional(`labs/${lab}/tests/steps.ts`, root);
 
 export const suiteEntries = (lab: string, root: string): string[] =>
   [publicEntry(lab), hiddenEntry(lab, root) ?? [], stepsEntry(lab, root) ?? []].flat();
 
 /** The module that draws the lab's picture of state. Undefined if the lab has none. */
 export const pictureEntry = (lab: string, root: string): string | undefined =>
-  [`labs/${lab}/tests/picture.ts`].find((path) => existsSync(join(root, path)));
+  optional(`labs/${lab}/tests/picture.ts`, root);
 
 /** Source code that declares the lab's `suite`, for a bundle whose imports are resolved from the course's root. */
 export function suiteSource(lab: string, { hasHiddenTests = true, hasPicture = true } = {}): string {
@@ -55,7 +57,7 @@ function listIn<T>(module: Exports | undefined, path: string, name: string): rea
 
 /** Path → exports. They are in one bundle, because the domain inspects the objects that the tests make. */
 async function importTests(lab: string, root: string): Promise<Map<string, Exports | undefined>> {
-  const paths = [...suiteEntries(lab, root), pictureEntry(lab, root) ?? [], domainEntry(lab)]
+  const paths = [...suiteEntries(lab, root), pictureEntry(lab, root) ?? [], optional(domainEntry(lab), root) ?? []]
     .flat()
     .filter((path) => existsSync(join(root, path)));
   const modules = await importFromCourse(paths, root);
@@ -68,6 +70,13 @@ export async function loadSuite(lab: string, root: string = courseRoot): Promise
   if (!existsSync(join(root, publicEntry(lab))))
     throw new CourseError(`${publicEntry(lab)} is missing: it must export \`publicTests\`.`);
   const picturePath = pictureEntry(lab, root);
+  const paths = suiteEntries(lab, root).concat(picturePath ?? []);
+  const missing = paths.find((path) => !existsSync(join(root, path)));
+  if (missing !== undefined)
+    throw new CourseError(
+      `${missing} is missing from your copy of the course. To get it back, run \`npx lockstep update PATH\` with the ` +
+        `zip archive or folder from your teacher, or \`git restore ${missing}\`.`,
+    );
   const modules = await importTests(lab, root);
   const list = <T>(path: string | undefined, name: string) =>
     path === undefined ? [] : listIn<T>(modules.get(path), path, name);

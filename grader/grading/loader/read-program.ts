@@ -14,7 +14,7 @@ import { asProgramFile, handInOf, programFiles, withStandIns } from './program-f
 import { readText } from './read-text.ts';
 import { courseRoot } from './root.ts';
 import { shippedSkeleton } from './skeletons.ts';
-import { isStudentCopy } from './student-copy.ts';
+import { isInCourse, isStudentCopy } from './student-copy.ts';
 import { reasonOf, type TextFile } from './text-file.ts';
 
 /** Which program of a lab to read. */
@@ -59,7 +59,8 @@ export function withGiven(program: Program, manifest: Manifest, root: string = c
   for (const name of manifest.given ?? []) files.set(name, asProgramFile(read(givenPath(manifest.id, name))));
   const { id, reference = [] } = manifest;
   const sourceOf = (name: string) => `solutions/${id}/${name}`;
-  if (isStudentCopy(root) && reference.some((name) => !existsSync(join(root, sourceOf(name)))))
+  const isHandedOut = (path: string) => isInCourse(path, root) && existsSync(join(root, path));
+  if (isStudentCopy(root) && !reference.map(sourceOf).every(isHandedOut))
     return withStandIns({ ...program, files, given }, manifest);
   for (const name of reference) files.set(referenceName(name), withReferenceImports(read(sourceOf(name)), manifest));
   return { ...program, files, given };

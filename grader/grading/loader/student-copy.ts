@@ -45,6 +45,15 @@ export function readRecord(root: string): StudentCopyRecord | undefined {
   return file.kind === 'text' ? recordIn(file.text) : undefined;
 }
 
+/**
+ * Whether the course has this optional file. A student copy goes by its record, so that no file that a student adds or
+ * deletes can change which tests run.
+ */
+export function isInCourse(path: string, root: string): boolean {
+  const record = readRecord(root);
+  return record === undefined ? existsSync(join(root, path)) : path in record.files;
+}
+
 /** The lab with only these parts. Default: those that the student copy assigns, or else all of them. */
 export const withParts = (lab: Manifest, parts = readRecord(courseRoot)?.parts?.[lab.id]): Manifest =>
   parts === undefined ? lab : { ...lab, parts: lab.parts.filter(({ id }) => parts.includes(id)) };

@@ -6,7 +6,7 @@ import { UsageError } from '../../grading/course/errors.ts';
 import { suiteHash } from '../../grading/loader/hash.ts';
 import { recordIn, recordPath, type Selection, type StudentCopyRecord } from '../../grading/loader/student-copy.ts';
 import { makeTempFolder, removeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
-import { type Files, hashOfFile, textOf, writeFiles } from '../hand-in/files.ts';
+import { type Files, hashOfFile, textOf, writeFile, writeFiles } from '../hand-in/files.ts';
 import { readTree } from '../hand-in/tree.ts';
 
 const originalsPath = 'grader/originals.json.gz';
@@ -26,11 +26,11 @@ export function withRecord(given: Files, selection: Selection, root: string): Fi
   const draft = makeTempFolder();
   try {
     writeFiles(draft, new Map([...files].filter(([path]) => !path.startsWith('lectures/'))));
-    const record: StudentCopyRecord = {
-      ...selection,
-      suites: Object.fromEntries(selection.labs.map((lab) => [suiteHash(lab, draft), suiteHash(lab, root)])),
-      files: Object.fromEntries([...files].map(([path, content]) => [path, hashOfFile(content) ?? ''])),
-    };
+    const hashes = Object.fromEntries([...files].map(([path, content]) => [path, hashOfFile(content) ?? '']));
+    const unfinished: StudentCopyRecord = { ...selection, suites: {}, files: hashes };
+    writeFile(join(draft, recordPath), JSON.stringify(unfinished)); // the record decides which files a suite has
+    const suites = Object.fromEntries(selection.labs.map((lab) => [suiteHash(lab, draft), suiteHash(lab, root)]));
+    const record: StudentCopyRecord = { ...unfinished, suites };
     return files.set(recordPath, `${JSON.stringify(record, null, 2)}\n`);
   } finally {
     removeTempFolder(draft);
@@ -50,6 +50,8 @@ export function readOriginals(root: string): { readonly [path: string]: string }
 
 export interface Copy {
   readonly record: StudentCopyRecord;
+  /** Where the copy is within the folder or archive: '', or a name followed by `/`. */
+  readonly top: string;
   /** The files in the record that exist, followed by the record itself. */
   readonly files: Files;
   /** `handout` was interrupted, so the files may be a mixture of two versions. */
@@ -75,5 +77,5 @@ export async function readCopy(path: string, shown: string): Promise<Copy | unde
     const bytes = all.get(top + name); // a path outside the folder never has any content
     return bytes === undefined ? [] : [[name, bytes] as const];
   });
-  return { record, files: new Map(files), isUnfinished: all.has(top + attemptsPath) };
+  return { record, top, files: new Map(files), isUnfinished: all.has(top + attemptsPath) };
 }

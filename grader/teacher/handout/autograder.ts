@@ -42,9 +42,11 @@ export async function autograderFiles(platform: Platform, lab: Manifest, key: ()
   const gathered = await courseFiles(selection, courseRoot);
   const { leaks } = scan(gathered, selection, readCourseKey(courseRoot, {}), courseRoot);
   if (leaks.length > 0) throw new CourseError(`The autograder would leak secret material:\n  ${leaks.join('\n  ')}`);
-  const open = withRecord(gathered, selection, courseRoot);
   const secret = ourNodes(lab).map((path) => [path, readFileSync(join(courseRoot, path))] as const);
-  const withKey = () => new Map([...open, ...secret]).set(KEY_FILE, `${derivedKey(key())}\n`);
+  const withKey = () => {
+    const copy = withRecord(new Map([...gathered, ...secret]), selection, courseRoot);
+    return new Map(copy).set(KEY_FILE, `${derivedKey(key())}\n`);
+  };
   const command = `grader/cli/bin.mjs autograde ${lab.id} ${platform}`;
   switch (platform) {
     case 'gradescope':
@@ -91,7 +93,7 @@ ${INSTALL}
     case 'classroom50':
       return new Map<string, Content>([
         ...commitEverything,
-        ['course.zip', await zipOf(open)],
+        ['course.zip', await zipOf(withRecord(gathered, selection, courseRoot))],
         [
           'autograder.py',
           `"""Grades the student's checkout with this copy of Lockstep, not with the one that the student could change."""

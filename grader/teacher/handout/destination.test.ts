@@ -4,10 +4,11 @@ import { describe, expect, test } from 'vitest';
 import { contentsOf } from '#dev/commands';
 import { failingEveryWrite } from '#dev/failing-writes';
 import { courseOf } from '#dev/tiny-course';
-import { writeFile } from '../../student/hand-in/files.ts';
+import { inside, writeFile, writeFiles } from '../../student/hand-in/files.ts';
 import { withRecord } from '../../student/update/record.ts';
 import { assertUntouched, attemptsAt, writeCopy } from './destination.ts';
 import { earlierCopy } from './make.ts';
+import { writeZip } from './zip.ts';
 
 const selection = { labs: [], solutions: [] };
 const versionOf = (tree: Record<string, string>) => withRecord(new Map(Object.entries(tree)), selection, '');
@@ -52,4 +53,12 @@ describe.each(['students', 'students.zip'])('%s', (name) => {
     writeFile(join(path, 'changed'), 'by hand');
     await expect(handout(root, 'second')).rejects.toThrow('have been edited, so nothing was written:\n  changed\n');
   });
+});
+
+test("neither an autograder nor the folder around another class's copy is taken for an earlier copy", async () => {
+  const root = courseOf({});
+  await writeZip(join(root, 'gradescope.zip'), inside('course', versions.first));
+  writeFiles(root, inside('classes/monday', versions.first));
+  for (const name of ['gradescope.zip', 'classes'])
+    await expect(earlierCopy(join(root, name), name)).rejects.toThrow('is not a student copy');
 });

@@ -22,6 +22,9 @@ import { writeZip } from './zip.ts';
 
 export const isZip = (path: string): boolean => /\.zip$/i.test(path);
 
+/** The one folder in the archive. */
+export const ZIP_FOLDER = 'lockstep';
+
 interface Attempts {
   /** Of the latest attempt. */
   readonly selection: Selection;
@@ -73,7 +76,7 @@ export async function writeCopy({ path, earlier, selection }: Destination, files
   const changed = new Map(
     [...files].filter(([name, it]) => inDoubt.has(name) || hashOfFile(it) !== hashOfFile(earlier?.files.get(name))),
   );
-  if (isZip(path)) await writeZip(path, inside('lockstep', files));
+  if (isZip(path)) await writeZip(path, inside(ZIP_FOLDER, files));
   else {
     // The new record will not list the files that are gone, so the next attempt has to find them here.
     const listed = [...gone.map((name) => [name, earlier?.files.get(name)] as const), ...changed];

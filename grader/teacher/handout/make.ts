@@ -10,7 +10,7 @@ import { type Copy, readCopy, withRecord } from '../../student/update/record.ts'
 import { graphFiles } from '../../web/playground/load-lab.ts';
 import { scan } from './canaries.ts';
 import { courseFiles, leftOut } from './contents.ts';
-import { assertUntouched, attemptsAt, type Destination, isZip, writeCopy } from './destination.ts';
+import { assertUntouched, attemptsAt, type Destination, isZip, writeCopy, ZIP_FOLDER } from './destination.ts';
 import { type TrialOptions, tryCopy } from './trial.ts';
 
 /** The copy that an earlier command made there, if any. Throws a UsageError if anything else would be overwritten. */
@@ -19,7 +19,9 @@ export async function earlierCopy(path: string, shown: string): Promise<Copy | u
     throw new UsageError(`${shown} is part of the course itself. Choose a folder outside it, such as ../students.`);
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined || (stats.isDirectory() && listFolder(path).length === 0)) return undefined;
-  const copy = stats.isDirectory() !== isZip(path) ? await readCopy(path, shown) : undefined;
+  const found = stats.isDirectory() !== isZip(path) ? await readCopy(path, shown) : undefined;
+  // An autograder contains a copy too, and so does the folder around another class's copy.
+  const copy = found?.top === (isZip(path) ? `${ZIP_FOLDER}/` : '') ? found : undefined;
   if (copy === undefined && attemptsAt(path) === undefined)
     throw new UsageError(
       `${shown} already exists and is not a student copy. Choose a new or empty folder, or a new .zip.`,

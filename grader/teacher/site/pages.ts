@@ -27,6 +27,9 @@ export type Editor = 'all-tests' | 'public-tests' | 'none';
 
 export const HOME_PAGE = 'index.html';
 
+/** Opens the label that only the pages of the instructors' edition have. */
+export const INSTRUCTORS_LABEL = '<span class="edition">';
+
 /** One edition of the site. */
 export interface Site {
   readonly home: Page;
@@ -109,7 +112,7 @@ export function frame(
     : [list(words.contents, sections), list(words.chapters, [...chapters, ...backMatter]), list(words.guides, guides)];
   const body = `<a class="skip" href="#text">${words.skip}</a>
 <header><a class="home" href="${hrefOf(page, HOME_PAGE)}"${langOf('en', language)}>${site.home.title}</a>
-${site.isForInstructors ? `<span class="edition">${words.edition}</span>` : ''}
+${site.isForInstructors ? `${INSTRUCTORS_LABEL}${words.edition}</span>` : ''}
 <button type="button" id="search" hidden>${words.search}</button><button type="button" id="theme" hidden>${words.theme}</button></header>
 <div class="columns">
 <main id="text">${main}</main>
