@@ -10,8 +10,8 @@ if (major < 20 || (major === 20 && minor < 19)) {
   console.error('Install Node.js 24 from https://nodejs.org (or `nvm install 24`), then run the same command again.');
   process.exitCode = 2;
 } else if (await finishUpdate()) {
-  const { loadStart } = await import('./load.mjs');
-  const cli = await loadStart().catch((error) => {
+  const loading = import('./load.mjs').then(({ loadStart }) => loadStart());
+  const cli = await loading.catch((error) => {
     if (process.env.LOCKSTEP_DEBUG) throw error;
     console.error(`Lockstep cannot start: ${error.message.trim().split('\n').slice(0, 2).join(' ')}`);
     console.error('Usually the packages it needs are missing, or were installed on another system.');

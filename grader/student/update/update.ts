@@ -147,7 +147,10 @@ export async function planUndo(root: string, options: CheckOptions): Promise<Pla
  * `report`: what to tell the student if a later command has to finish the work. Returns what `writeSteps` returns.
  * Throws a UsageError.
  */
-export function carryOut(root: string, { isUndo, steps }: Plan, report: string): string[] {
+export function carryOut(root: string, { isUndo, steps: planned }: Plan, report: string): string[] {
+  // The other version may have its command elsewhere. This one goes last, so that it can finish the work.
+  const removesCommand = ({ path, after }: Step) => after === null && /^grader\/cli\/(bin\.mjs$|command\/)/.test(path);
+  const steps = [...planned.filter((it) => !removesCommand(it)), ...planned.filter(removesCommand)];
   const script = join(root, pendingUpdatePath);
   const code = readFileSync(new URL('./write-steps.mjs', import.meta.url), 'utf8');
   writeFile(script, `${code}\nexport const plan = ${JSON.stringify({ isUndo, report, steps })};\n`);

@@ -16,6 +16,7 @@ import { rootFor } from '../../grading/loader/root.ts';
 import { shippedSkeleton, skeletonPath, staleSkeletons } from '../../grading/loader/skeletons.ts';
 import { builtTests, type Selection } from '../../grading/loader/student-copy.ts';
 import type { Content } from '../../student/hand-in/files.ts';
+import { forwarders } from './forwarders.ts';
 import { packageFiles } from './packages.ts';
 import { topFiles } from './top-files.ts';
 
@@ -53,7 +54,7 @@ export async function courseFiles(selection: Selection, root: string): Promise<M
     !path.includes('/tests/') && existsSync(join(root, path.replace(/^labs/, 'solutions')));
   const sources = [...files.keys()].filter((path) => /^labs\/.*\.[jt]s$/.test(path));
   follow(sources, (path) => path.startsWith('labs/') && !isHandIn(path));
-  return new Map([...files, ...packageFiles(files, root)]);
+  return new Map([...files, ...forwarders, ...packageFiles(files, root)]);
 }
 
 async function labFiles(lab: Manifest, selection: Selection, root: string): Promise<Map<string, Content>> {

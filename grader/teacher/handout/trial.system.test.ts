@@ -1,5 +1,5 @@
 /** Runs our own labs in a student copy. */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { started } from '#dev/commands';
@@ -30,6 +30,8 @@ test('a copy with only lab 06 runs a real cluster, and the playground with its c
   expect([await running.ended, running.printed()]).toEqual([0, expect.stringContaining('Ready.')]);
   writeFiles(folder, await graphFiles([lab]));
   expect(await started(folder, 'play 06 --out page.html'.split(' ')).ended).toBe(0);
+  // If the command cannot be bundled, it falls back to its sources, and is merely slow.
+  expect(readdirSync(join(folder, 'node_modules/.cache/lockstep'))).toContainEqual(expect.stringMatching(/-cli\.cjs$/));
 });
 
 describe('in the copy', () => {
