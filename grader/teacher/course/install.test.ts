@@ -1,22 +1,28 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { courseOf, manifest } from '#dev/tiny-course';
+import { UsageError } from '../../grading/course/errors.ts';
+import { suiteHash } from '../../grading/loader/hash.ts';
 import { isInstalledLab } from '../../grading/loader/installed.ts';
 import { labFolders } from '../../grading/loader/labs.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { KIT_PACKAGE } from '../../grading/loader/root.ts';
 import { saveOrThrow } from '../../grading/loader/save.ts';
+import { loadCourseFile } from './course-file.ts';
 import { adopt, installCourse } from './install.ts';
 
 const LAB = 'labs/03-tiny';
+const HIDDEN = 'solutions/03-tiny/tests/index.ts';
 const kit = {
   [`${LAB}/lab.json`]: JSON.stringify(manifest),
   [`${LAB}/README.md`]: 'lesson',
   [`${LAB}/spec.md`]: 'spec',
   [`${LAB}/one.ts`]: 'skeleton',
   'solutions/03-tiny/one.ts': 'solution',
+  [HIDDEN]: 'hidden',
   'lectures/03-tiny/notes.md': 'notes',
   'lectures/appendix/notes.md': 'appendix',
   'labs/04-other/lab.json': JSON.stringify({ ...manifest, id: '04-other', lecture: undefined }),
@@ -117,7 +123,6 @@ test.each([
   ['6: "safe" must be a part with the points of its rules', listing('03', points('safe: 70'))],
   ['7: Lab 03 has no part "F"', listing('03', points('A: { safe: 70 }', 'F: { live: 30 }'))],
   ['6: There is no chapter "11"', listing('03', 'chapters:\n  - chapter: 11')],
-  ['6: lectures/10-extra uses lab 04-other', listing('03', 'chapters:\n  - chapter: 10')],
 ])('nothing is installed after course.yaml:%s', async (mistake, courseFile) => {
   const { root, install } = course(courseFile);
   await expect(install()).rejects.toThrow(`course.yaml:${mistake}`);
@@ -163,4 +168,74 @@ test('an edited file stays when a new version no longer has it', async () => {
   rmSync(join(root, KIT_PACKAGE, LAB, 'README.md'));
   await install();
   expect(read(`${LAB}/README.md`)).toBe('mine');
+});
+
+describe('a lab that only a chapter uses', () => {
+  const withChapter = listing('03', 'chapters:\n  - chapter: 10');
+
+  test('is installed but not assigned, and stays when the chapter is adopted', async () => {
+    const { root, install } = course(withChapter);
+    await install();
+    expect(labFolders(root)).toEqual(['03-tiny', '04-other']);
+    expect(loadCourseFile(root)?.assignments.map(({ name }) => name)).toEqual(['03']);
+    adopt('lectures/10-extra', root);
+    await install();
+    expect(labFolders(root)).toEqual(['03-tiny', '04-other']);
+  });
+
+  test("cannot be replaced by the teacher's own", async () => {
+    const { root, install, edit } = course(withChapter);
+    edit('labs/04-mine/lab.json', JSON.stringify({ ...manifest, id: '04-mine' }));
+    await expect(install()).rejects.toThrow("course.yaml:6: lectures/10-extra uses Lockstep's lab 04-other");
+    expect(labFolders(root)).toEqual(['04-mine']);
+  });
+});
+
+describe("only `adopt` or `new` makes a folder the teacher's", () => {
+  test('a stray file is never lost, and never changes which tests run', async () => {
+    const folder = fc.constantFrom(LAB, 'solutions/03-tiny', 'lectures/03-tiny', 'labs/03-old', 'solutions/03-old');
+    const name = fc.constantFrom('TODO.md', 'README.md', 'one.ts', 'tests/index.ts', 'tests/hidden.js', '.gitignore');
+    const stray = fc.tuple(folder, name).map((parts) => parts.join('/'));
+    const property = fc.asyncProperty(fc.uniqueArray(stray, { minLength: 1, maxLength: 3 }), async (strays) => {
+      const { root, install, edit, read } = course();
+      for (const path of strays) edit(path, 'stray');
+      const outcome = await install().catch((error: unknown) => error);
+      for (const path of strays) expect(read(path)).toBe('stray');
+      if (outcome instanceof UsageError) {
+        const inTheWay = strays.filter((path) => path in kit || path.endsWith('tiny/.gitignore'));
+        expect(inTheWay).toContain(/your file (\S+) is in the way/.exec(outcome.message)?.[1]);
+      } else expect(suiteHash('03-tiny', root)).toBe(suiteHash('03-tiny', join(root, KIT_PACKAGE)));
+    });
+    await fc.assert(property, { numRuns: 40, examples: [[['solutions/03-tiny/NOTES.md']]] });
+  });
+
+  test.each([
+    ['03', { [`${LAB}/lab.json`]: JSON.stringify({ ...manifest, title: 'Mine' }), [HIDDEN]: 'mine' }],
+    ['lectures/03-tiny', { 'lectures/03-tiny/notes.md': 'mine', 'lectures/03-tiny/.gitignore': '*.pdf' }],
+  ])('%s, written by hand under our name, waits to be adopted', async (name, files) => {
+    const { root, install, edit, read } = course();
+    for (const [path, text] of Object.entries(files)) edit(path, text);
+    await expect(install()).rejects.toThrow(`npx lockstep adopt ${name}`);
+    await install(true);
+    adopt(name, root);
+    expect(await install()).toEqual([]);
+    for (const [path, text] of Object.entries(files)) expect(read(path)).toContain(text);
+  });
+
+  test("a chapter with a name of its own takes the place of the kit's", async () => {
+    const { root, install, edit } = course();
+    edit('lectures/03-mine/notes.md', 'mine');
+    await install();
+    expect(readdirSync(join(root, 'lectures'))).toEqual(['03-mine']);
+  });
+
+  test('an adopted lab keeps its hidden tests, even if `adopt` was interrupted, or it is refused', async () => {
+    const { root, install, edit, read } = course();
+    await install();
+    edit(`${LAB}/.gitignore`, '# Adopted from Lockstep 0.2.0.\n');
+    await install();
+    expect(read(HIDDEN)).toBe('hidden');
+    rmSync(join(root, 'solutions/03-tiny'), { recursive: true });
+    await expect(install()).rejects.toThrow(`${HIDDEN} is missing`);
+  });
 });

@@ -7,14 +7,15 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSy
 import { basename, join, relative } from 'node:path';
 import { UsageError } from '../../grading/course/errors.ts';
 import { INSTALL_RECORD, installRecordText, readInstallRecord } from '../../grading/loader/installed.ts';
-import { kitVersion } from '../../grading/loader/kit.ts';
 import { labAmong } from '../../grading/loader/labs.ts';
+import { hiddenEntry } from '../../grading/loader/load-suite.ts';
 import { kitOf } from '../../grading/loader/root.ts';
 import { removeBelow, saveOrThrow } from '../../grading/loader/save.ts';
 import { shortLab } from '../../views/reports/commands.ts';
 import { loadCourseFile } from './course-file.ts';
 import { COURSE_FILE, readEntries, throwingMistakes } from './entries.ts';
-import { filesIn, namesIn, type PlannedFolder, planFolders } from './plan.ts';
+import { isOwnFolder, markAdopted, ownIgnoreRules } from './ownership.ts';
+import { filesIn, foldersOf, namesIn, type PlannedFolder, planFolders } from './plan.ts';
 
 export interface InstallOptions {
   /** Returns the specification with the points of the lab as it is now installed. This is slow. */
@@ -37,7 +38,11 @@ export async function installCourse(root: string, options: InstallOptions): Prom
   if (planned === undefined)
     throw new UsageError(`There is no ${COURSE_FILE} in ${root}. To start a course, run there: npx lockstep init .`);
 
-  for (const folder of installedFolders(root)) if (!planned.has(folder)) uninstall(root, folder, onNotice);
+  for (const folder of installedFolders(root)) {
+    // A solution whose lab is the teacher's, as after an interrupted `adopt`.
+    if (isOwnFolder(folder, root)) markAdopted(join(root, folder));
+    else if (!planned.has(folder)) uninstall(root, folder, onNotice);
+  }
 
   const outdated = [...planned].filter(([folder, plan]) => !isCurrent(join(root, folder), plan));
   // Before anything is written, so that a lab's folders are still of one version if the teacher adopts them.
@@ -45,6 +50,12 @@ export async function installCourse(root: string, options: InstallOptions): Prom
     const conflict = conflictIn(join(root, folder), plan);
     if (conflict === undefined) continue;
     if (isAdopting) return;
+    if (readInstallRecord(join(root, folder)) === undefined)
+      throw new UsageError(
+        `Lockstep cannot install its ${folder}, because your file ${folder}/${conflict} is in the way.\n` +
+          `If you have written this whole lab or chapter yourself, run \`${adoptCommand(folder)}\`. ` +
+          'Otherwise, rename or move the file.',
+      );
     throw new UsageError(
       `You have edited ${folder}/${conflict}, and now ${COURSE_FILE} or a new version of Lockstep changes it too.\n` +
         adviceFor(folder),
@@ -68,37 +79,46 @@ export async function installCourse(root: string, options: InstallOptions): Prom
     if (edited.length > 0)
       onNotice(`Git ignores your changes to ${edited.join(', ')} in ${folder}. ${adviceFor(folder)}`);
   }
-  loadCourseFile(root); // its other mistakes show only once the labs are there
+  // The course file's other mistakes show only once the labs are there.
+  for (const { lab } of loadCourseFile(root)?.assignments ?? []) assertHiddenTests(lab.id, root);
+}
+
+/** An adopted lab that has lost its hidden tests would look like one that never had any, and be graded without them. */
+function assertHiddenTests(lab: string, root: string): void {
+  const entry = hiddenEntry(lab, kitOf(root));
+  if (entry !== undefined && hiddenEntry(lab, root) === undefined)
+    throw new UsageError(
+      `${entry} is missing, so lab ${shortLab(lab)} would be graded without its hidden tests.\n` +
+        `Restore it from Git, or delete labs/${lab} and solutions/${lab} to go back to Lockstep's version. ` +
+        'If you want no hidden tests, create the file with this line: export const hiddenTests = [];',
+    );
 }
 
 /**
- * Makes installed folders the course's own, as they are now, and returns them. `typed`: a lab, which brings its
+ * Makes folders the course's own, as they are now, and returns them. `typed`: a lab, which brings its
  * solution and chapter along, or a folder such as lectures/00-warm-up. Throws a UsageError.
  */
 export function adopt(typed: string, root: string): string[] {
-  const installed = installedFolders(root);
+  const adoptable = foldersOf(root).filter((folder) => !isOwnFolder(folder, root));
   const path = typed.replaceAll('\\', '/').replace(/^\.\/|\/$/g, '');
   const names = ['labs', 'lectures'].flatMap((top) => namesIn(join(root, top))).filter((it) => !it.includes('.'));
   const name = labAmong(path, [...new Set(names)]);
-  const folders = installed.filter((folder) =>
+  const folders = adoptable.filter((folder) =>
     path.startsWith('lectures/') ? folder === `lectures/${name}` : basename(folder) === name,
   );
   if (folders.length === 0) throw new UsageError(`${name} is already part of this course. You can edit and commit it.`);
-  // The file stays, so that `git pull` replaces the record in a colleague's installed copy.
-  for (const folder of folders)
-    saveOrThrow(join(root, folder, INSTALL_RECORD), `# Adopted from Lockstep ${kitVersion()}.\n`);
+  for (const folder of folders) markAdopted(join(root, folder));
   return folders;
 }
 
-function adviceFor(folder: string): string {
-  const name = /^(labs|solutions)\/\d/.test(folder) ? shortLab(basename(folder)) : folder;
-  return `To keep your version, run \`npx lockstep adopt ${name}\`. To get Lockstep's version of a file, delete yours.`;
-}
+const adoptCommand = (folder: string): string =>
+  `npx lockstep adopt ${/^(labs|solutions)\/\d/.test(folder) ? shortLab(basename(folder)) : folder}`;
+
+const adviceFor = (folder: string): string =>
+  `To keep your version, run \`${adoptCommand(folder)}\`. To get Lockstep's version of a file, delete yours.`;
 
 const installedFolders = (root: string): string[] =>
-  ['labs', 'solutions', 'lectures']
-    .flatMap((top) => namesIn(join(root, top)).map((name) => `${top}/${name}`))
-    .filter((folder) => readInstallRecord(join(root, folder)) !== undefined);
+  foldersOf(root).filter((folder) => readInstallRecord(join(root, folder)) !== undefined);
 
 const hashOf = (content: string | Buffer): string => createHash('sha256').update(content).digest('hex').slice(0, 16);
 const hashAt = (path: string): string | undefined => (existsSync(path) ? hashOf(readFileSync(path)) : undefined);
@@ -123,12 +143,15 @@ function editedFiles(folder: string): string[] {
 function conflictIn(folder: string, plan: PlannedFolder): string | undefined {
   const record = readInstallRecord(folder);
   if (record?.source === sourceOf(plan)) return undefined; // only deleted files are being restored
-  return editedFiles(folder).find((path) => {
-    const content = plan.files.get(path);
-    if (content === undefined || plan.lab?.handIn.includes(path)) return false;
-    if (path === SPEC && plan.hasOtherPoints) return true;
-    return hashOf(content) !== record?.files[path] && hashOf(content) !== hashAt(join(folder, path));
-  });
+  if (ownIgnoreRules(folder) !== '') return INSTALL_RECORD;
+  // This goes by the plan's names, because on some systems a stray NOTES.md is the same file as notes.md.
+  for (const [path, content] of plan.files) {
+    const found = hashAt(join(folder, path));
+    if (found === undefined || found === record?.files[path] || plan.lab?.handIn.includes(path)) continue;
+    if (path === SPEC && plan.hasOtherPoints) return path;
+    if (hashOf(content) !== record?.files[path] && hashOf(content) !== found) return path;
+  }
+  return undefined;
 }
 
 /** Writes these files and removes those that the plan no longer has. `source`: empty while more files are to come. */
@@ -142,7 +165,7 @@ function update(
   const target = join(root, folder);
   const hashes = { ...readInstallRecord(target)?.files };
   const edited = editedFiles(target);
-  // Without a record, a half-written folder would pass for the course's own.
+  // Without a record, a half-written folder would be in the way of the next attempt.
   saveOrThrow(join(target, INSTALL_RECORD), installRecordText({ source: '', files: hashes }));
   for (const path of Object.keys(hashes).filter((it) => !plan.files.has(it))) {
     if (hashAt(join(target, path)) === hashes[path]) removeBelow(target, path);

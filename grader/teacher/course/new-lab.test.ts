@@ -21,3 +21,8 @@ test('whichever write fails, there is no half lab, and the same command finishes
 test('a file of the teacher is not taken for an interrupted attempt', () => {
   expect(() => command(courseOf({ 'labs/08-ring/README.md': 'mine' }))).toThrow('labs/08-ring already exists');
 });
+
+test("a course folder's new lab cannot have the name of one of the kit's", () => {
+  const root = courseOf({ 'labs/README.md': '', 'node_modules/lockstep/labs/08-ring/lab.json': '' });
+  expect(() => command(root)).toThrow('Lockstep already has a lab called 08-ring');
+});

@@ -5,7 +5,7 @@ import { UsageError } from '../../grading/course/errors.ts';
 import { LAB_FOLDER } from '../../grading/course/manifest.ts';
 import { listFolder } from '../../grading/loader/clutter.ts';
 import { labFolders } from '../../grading/loader/labs.ts';
-import { courseRoot, kitRoot } from '../../grading/loader/root.ts';
+import { courseRoot, KIT_PACKAGE, kitRoot } from '../../grading/loader/root.ts';
 import { isDraft } from '../../grading/loader/save.ts';
 import { writeFiles } from '../../student/hand-in/files.ts';
 
@@ -16,6 +16,11 @@ export function newLab(id: string, root: string = courseRoot): string[] {
   if (!LAB_FOLDER.test(id))
     throw new UsageError(
       `A lab's name is two digits followed by lower-case words: npx lockstep new ${free}-ring-election`,
+    );
+  if (existsSync(join(root, KIT_PACKAGE, 'labs', id)))
+    throw new UsageError(
+      `Lockstep already has a lab called ${id}. Choose another name. ` +
+        `To change that lab instead, list it in course.yaml and run: npx lockstep adopt ${id.slice(0, 2)}`,
     );
   const files = ['labs', 'solutions'].flatMap((top) => {
     const example = join(kitRoot, 'grader/teacher/course/example', top, 'ring-election');

@@ -7,13 +7,14 @@ import type { Manifest } from '../../grading/course/manifest.ts';
 import { isChapterFolder } from '../../grading/loader/chapters.ts';
 import { listFolder } from '../../grading/loader/clutter.ts';
 import { dependenciesOf } from '../../grading/loader/imports.ts';
-import { readInstallRecord } from '../../grading/loader/installed.ts';
 import { labAmong, labFolders } from '../../grading/loader/labs.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { isDraft } from '../../grading/loader/save.ts';
+import { contentAt } from '../../student/hand-in/files.ts';
 import { shortLab } from '../../views/reports/commands.ts';
 import { chapterAmong } from './course-file.ts';
 import type { Entries, Points } from './entries.ts';
+import { isOwnFolder } from './ownership.ts';
 
 export interface PlannedFolder {
   /** Path within the folder → content. */
@@ -32,10 +33,13 @@ export const filesIn = (folder: string): string[] =>
     (path) => !isDraft(path) && statSync(join(folder, path), { throwIfNoEntry: false })?.isFile(),
   );
 
+/** Paths such as labs/00-warm-up, for everything at that depth. */
+export const foldersOf = (root: string): string[] =>
+  ['labs', 'solutions', 'lectures'].flatMap((top) => namesIn(join(root, top)).map((name) => `${top}/${name}`));
+
 /** Maps a folder such as labs/00-warm-up to its contents. Mistakes are reported through `at`. */
 export function planFolders({ given, at }: Entries, root: string, kit: string): Map<string, PlannedFolder> {
-  const isOwn = (folder: string) =>
-    namesIn(join(root, folder)).length > 0 && readInstallRecord(join(root, folder)) === undefined;
+  const isOwn = (folder: string) => isOwnFolder(folder, root);
   /** The course's own labs or chapters, and those of the kit whose numbers are still free. */
   const available = (top: string, isWanted: (name: string) => boolean) => {
     const foldersIn = (base: string) => namesIn(join(base, top)).filter(isWanted);
@@ -55,12 +59,12 @@ export function planFolders({ given, at }: Entries, root: string, kit: string): 
   });
 
   const planned = new Map<string, PlannedFolder>();
+  /** Lab → a folder that imports it. */
+  const imported = new Map<string, { by: string; refuse: (text: string) => void }>();
   const add = (folder: string, refuse: (text: string) => void) => {
     if (isOwn(folder) || !existsSync(join(kit, folder))) return undefined;
     const files = readKitFolder(join(kit, folder));
-    for (const lab of labsImportedBy(folder, files))
-      if (!listed.includes(lab) && !isOwn(`labs/${lab}`))
-        refuse(`${folder} uses lab ${lab}, so list that under "labs" too. Its weight may be 0.`);
+    for (const lab of labsImportedBy(folder, kit)) imported.set(lab, { by: folder, refuse });
     planned.set(folder, { files });
     return files;
   };
@@ -87,6 +91,21 @@ export function planFolders({ given, at }: Entries, root: string, kit: string): 
     const name = chapterAmong(chapter, chapters, refuse);
     if (name !== undefined) add(`lectures/${name}`, refuse);
   }
+  for (const folder of foldersOf(root).filter(isOwn))
+    for (const lab of labsImportedBy(folder, root))
+      if (labs.includes(lab)) imported.set(lab, { by: folder, refuse: at('labs') });
+  // A chapter's figures may run a lab that is not assigned. It is installed, but only listed labs are handed out.
+  for (const [id, { by, refuse }] of imported) {
+    if (listed.includes(id)) continue;
+    if (!labs.includes(id)) {
+      refuse(`${by} uses Lockstep's lab ${id}, but one of your labs has its number. Give yours another number.`);
+      continue;
+    }
+    const files = add(`labs/${id}`, refuse);
+    if (files === undefined) continue;
+    add(`solutions/${id}`, refuse);
+    planned.set(`labs/${id}`, { files, lab: loadManifest(id, kit) });
+  }
   return planned;
 }
 
@@ -96,15 +115,17 @@ function readKitFolder(folder: string): Map<string, Buffer> {
   return new Map(paths.map((path) => [path, readFileSync(join(folder, path))]));
 }
 
-function labsImportedBy(folder: string, files: ReadonlyMap<string, Buffer>): Set<string> {
+function labsImportedBy(folder: string, root: string): Set<string> {
   const labs = new Set<string>();
   const read = (path: string) => {
-    if (path.startsWith(`${folder}/`)) return files.get(path.slice(folder.length + 1))?.toString();
+    if (path.startsWith(`${folder}/`)) return contentAt(root, path)?.toString();
     const lab = /^(?:labs|solutions)\/(\d\d-[^/]+)\//.exec(path)?.[1];
     if (lab !== undefined) labs.add(lab);
     return undefined;
   };
-  const code = [...files.keys()].filter((path) => path.endsWith('.ts')).map((path) => `${folder}/${path}`);
+  const code = filesIn(join(root, folder))
+    .filter((path) => /(?<!\.test)\.ts$/.test(path))
+    .map((path) => `${folder}/${path}`);
   dependenciesOf(code, read, { withTypes: true });
   return labs;
 }
