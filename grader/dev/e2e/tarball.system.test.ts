@@ -1,6 +1,6 @@
 /** A new teacher's first term, from a packed tarball in an empty folder. It needs a package registry. */
 import { exec } from 'node:child_process';
-import { cpSync, existsSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { parse } from 'csv-parse/sync';
@@ -10,7 +10,7 @@ import { followGuide } from '#dev/course-folder';
 import { courseOf } from '#dev/tiny-course';
 import { kitVersion } from '../../grading/loader/kit.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
-import { kitRoot } from '../../grading/loader/root.ts';
+import { KIT_PACKAGE, kitRoot } from '../../grading/loader/root.ts';
 
 /** Rejects unless the command exits with 0. */
 async function run(cwd: string, command: string): Promise<string> {
@@ -28,6 +28,8 @@ test('lab 00 with other points and the ABD lab are handed out, solved and graded
   const course = join(top, 'course');
   await run(course, `npm pack --silent "${resolve(kitRoot)}"`);
   await run(course, `npm install ${quickly} ./lockstep-${kitVersion()}.tgz`);
+  const packed = readdirSync(join(course, KIT_PACKAGE, 'grader'), { recursive: true, encoding: 'utf8' });
+  expect(packed.filter((path) => /^dev\b|\.(test|fixture)\.|golden|\.snap$/.test(path))).toEqual([]);
   await run(course, 'npx lockstep init .');
   await run(course, `npm install ${quickly}`);
   followGuide(course);
@@ -36,7 +38,7 @@ test('lab 00 with other points and the ABD lab are handed out, solved and graded
   await run(course, 'npx lockstep handout students');
   await run(course, 'npx tsc');
   const students = join(course, 'students');
-  const teachers = ['solutions', 'course.yaml', 'grader/teacher/course/example', 'labs/00-warm-up/.gitignore'];
+  const teachers = ['solutions', 'course.yaml', 'grader/teacher', 'grader/cli/teacher', 'labs/00-warm-up/.gitignore'];
   expect(teachers.filter((path) => existsSync(join(students, path)))).toEqual([]);
   expect(readFileSync(join(students, 'package-lock.json'), 'utf8')).not.toMatch(/\.tgz|node_modules\/lockstep"/);
   await run(students, `npm ci ${quickly}`);

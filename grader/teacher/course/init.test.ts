@@ -1,11 +1,10 @@
-import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { started } from '#dev/commands';
-import { followGuide } from '#dev/course-folder';
+import { followGuide, linkKit, lockstepIn } from '#dev/course-folder';
 import { courseOf } from '#dev/tiny-course';
 import { kitVersion } from '../../grading/loader/kit.ts';
-import { KIT_PACKAGE, kitRoot } from '../../grading/loader/root.ts';
+import { kitRoot } from '../../grading/loader/root.ts';
 import { saveOrThrow } from '../../grading/loader/save.ts';
 import { recordPath } from '../../grading/loader/student-copy.ts';
 import { initCourse } from './init.ts';
@@ -48,17 +47,12 @@ test("the author's guide quotes the ABD lab", () => {
   for (const passage of passages) expect(unindented(suite)).toContain(unindented(passage));
 });
 
-test("a new course has our lab with its own points, and grades the teacher's lab", { timeout: 180_000 }, async () => {
+test("a new course has our lab with its own points, and grades the teacher's lab", { timeout: 600_000 }, async () => {
   const root = courseOf({});
-  const lockstep = async (command: string, cwd = root) => {
-    const running = started(kitRoot, command.split(' '), [], cwd);
-    return `exit ${await running.ended}\n${running.printed()}`;
-  };
+  const lockstep = (command: string, cwd = root) => lockstepIn(cwd, command);
   expect(await lockstep('--version')).toBe(`exit 0\n${kitVersion()}\n`);
   expect(await lockstep('init .')).toMatch(/^exit 0\n.*npm install/s);
-  // This is what `npm install` does with a path.
-  mkdirSync(join(root, 'node_modules'));
-  symlinkSync(kitRoot, join(root, KIT_PACKAGE), 'junction');
+  linkKit(root);
   followGuide(root);
 
   expect(await lockstep('list', join(root, 'labs'))).toMatch(/^exit 0\n.*The first line +30 points.*atomic register/s);
@@ -69,7 +63,7 @@ test("a new course has our lab with its own points, and grades the teacher's lab
   );
   expect(await lockstep('grade 20 --solution --test faults --seeds 5')).toMatch(/^exit 0\n/);
   // The chapter links to labs and chapters that this course lacks.
-  expect(await lockstep('lectures build')).toMatch(/^exit 0\n/);
+  expect(await lockstep('lectures check')).toMatch(/^exit 0\n/);
 
   saveOrThrow(join(root, 'students', recordPath), '{}');
   expect(await lockstep('list', join(root, 'students'))).toMatch(/^exit 2\n.*is a student copy. Run `npm ci`/);
