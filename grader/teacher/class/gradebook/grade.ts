@@ -167,6 +167,11 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
     );
     return graded('pending');
   }
+  if (work.guesses !== undefined && work.upload !== undefined && work.versions === undefined) {
+    advise('guessed', `To keep ${work.upload},`, 'upload', work.upload);
+    // Their real work is probably the other upload: this one may be just the skeleton.
+    if (tested?.points === 0) return graded('pending');
+  }
   if (work.versions !== undefined) {
     for (const { path, points } of work.versions)
       advise(

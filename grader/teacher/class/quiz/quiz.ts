@@ -183,7 +183,7 @@ async function sheetFor(
   const { assignment, folder, name, key } = request;
   const { lab, parts } = assignment;
   const { found } = student;
-  if (!student.isEnrolled) return 'Not on the roster.';
+  if (!student.isEnrolled) return student.unconfirmed ?? 'Not on the roster.';
   if (found.kind !== 'found') return found.why;
   if (found.isSkeleton) return 'The upload is the untouched skeleton.';
   if (student.versions !== undefined)

@@ -39,6 +39,16 @@ export const fullNamesOf = ({ name, group }: Member): string[] => (group === und
 /** Everything that a student's folder may be named after. */
 export const allNamesOf = (member: Member): string[] => [...handlesOf(member), ...fullNamesOf(member)];
 
+/** Whether the text names two students separately, as "Ann Lee and Bob" does, rather than by a name that they share. */
+export function namesBoth(text: string, one: Member, other: Member): boolean {
+  const longestOf = (member: Member) =>
+    allNamesOf(member)
+      .filter((it) => mentions(text, it))
+      .sort((a, b) => b.length - a.length)[0];
+  const [first, second] = [one, other].map(longestOf);
+  return first !== undefined && second !== undefined && !mentions(first, second) && !mentions(second, first);
+}
+
 /** A folder's name, split into a stem and an ending such as "-try2", " (2)" or "_late". */
 export interface Reading {
   readonly stem: string;

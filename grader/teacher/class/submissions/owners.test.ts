@@ -116,6 +116,44 @@ describe('a guess', () => {
     expect(results.map(({ team, grade }) => `${team} ${grade.status}`)).toEqual(['a graded', 'b pending', 'a graded']);
   });
 
+  test.each([
+    ['who is in the same group', 'Rocket', 'our work'],
+    ['whom the folder names too', '', 'Ann Lee and Bob Stone'],
+    ['whose account fits nobody', '', 'submission_1'],
+  ])('about a partner %s is not settled by naming one owner', async (_, group, upload) => {
+    const metadata = metadataOf({ 1: ['Ann Lee <1@x>', 'Robert <2@x>'] });
+    const root = courseWith({
+      'roster.csv': `id,name,group\na,Ann Lee,${group}\nb,Bob Stone,${group}\nc,Cy,\nd,Di,`,
+      ...(upload === 'submission_1' && { 'lab/submission_metadata.yml': metadata }),
+      ...uploads('lab', { [upload]: 90, c: 40 }),
+      ...deciding(`0,a,upload,${upload},Hers`),
+    });
+    expect(await gradesIn(root)).toContain('b: pending');
+    write(root, deciding(`0,a,upload,${upload},Hers`, `0,b,upload,${upload},His`));
+    expect(await gradesIn(root)).toEqual(['a: 90', 'b: 90', 'c: 40', 'd: missing']);
+  });
+
+  test("does not let one student's first name supersede the work of another who has it as an id", async () => {
+    const root = courseWith({
+      'roster.csv': 'id,name\nmartin,Paul Martin\nmf,Martin Field',
+      ...uploads('lab', { 'Paul Martin': 40, 'Martin (2)': 90 }),
+    });
+    expect(await gradesIn(root)).toEqual(['mf: pending', 'martin: 40']);
+  });
+
+  test('holds back a 0 for an upload that is certain, until the teacher chooses', async () => {
+    const line = '00,grace,upload,grace,REASON';
+    const root = courseWith({
+      'roster.csv': 'id,name\ngrace,Grace Hopper',
+      ...uploads('lab', { grace: 0, 'grace-final': 90 }),
+    });
+    const { results, read } = await graded(root, withRoster);
+    expect(results.map(({ grade }) => grade.status)).toEqual(['pending', 'pending']);
+    expect(read('review.txt')).toContain(line);
+    write(root, deciding(line));
+    expect(await gradesIn(root)).toEqual(['grace: 0']);
+  });
+
   test('does not remove a recorded grade unasked, and the refusal has the line that keeps it', async () => {
     const line = '00,ada,upload,Ada_1_assignsubmission_file,REASON';
     const root = courseWith({

@@ -177,6 +177,7 @@ function byFolderName(members: readonly Member[], uploaders: readonly Uploader[]
   const exactly = exactIndexOf(members, uploaders);
   const byHandle = indexOf(members, handlesOf, [(it) => it.normalize('NFC').toLowerCase()]);
   const byFullName = indexOf(members, fullNamesOf, [asFileName]);
+  const byWordOfName = indexOf(members, ({ name }) => wordsOf(name).split(' '), [folded]);
   const roughly = indexOf(members, allNamesOf, [folded]);
   const stems = new Set(uploaders.flatMap(({ name }) => readingsOf(name).map(({ stem }) => stem)));
   const spellingsOf = indexOf([...stems], (it) => [it], [folded]);
@@ -187,7 +188,9 @@ function byFolderName(members: readonly Member[], uploaders: readonly Uploader[]
     if (exactly(stem).length > 0) return { found: exactly(stem) };
     const found = [...byHandle(stem), ...byFullName(stem)];
     if (found.length === 0) return { found: roughly(stem), doubt: doubts.spelling };
-    return { found, doubt: spellingsOf(stem).length > 1 ? doubts.namesake : undefined };
+    // "Martin" is as likely to be Martin Field's first name as the id martin.
+    const rivals = byHandle(stem).length > 0 ? byWordOfName(stem) : [];
+    return { found: [...found, ...rivals], doubt: spellingsOf(stem).length > 1 ? doubts.namesake : undefined };
   };
   const byWholeName = ({ name }: Uploader): Evidence | undefined => {
     const all = readingsOf(name).map((reading) => ({ ...byStem(reading.stem), reading }));

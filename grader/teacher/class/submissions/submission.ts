@@ -17,7 +17,7 @@ import {
   type ReadAttempt,
 } from './attempts.ts';
 import type { Stray } from './batch.ts';
-import { caseless, folded, lateMarkIn, readingsOf } from './names.ts';
+import { caseless, folded, lateMarkIn, namesBoth, readingsOf } from './names.ts';
 import type { Owners } from './owners.ts';
 
 export interface Submission extends Member, Pick<Work, 'unclaimed' | 'guesses' | 'unconfirmed'> {
@@ -61,7 +61,7 @@ interface Owner {
   readonly enrolment: 'roster' | 'maybe' | 'no';
   /** Only the attempts that are certainly theirs. */
   readonly own: readonly OwnedAttempt[];
-  /** The attempts that seem to be theirs. Each is among the `own` of a stand-in, who is not on the roster. */
+  /** The attempts that seem to be theirs. Until it is claimed, each belongs to a stand-in who is not on the roster. */
   readonly guessed?: readonly { readonly attempt: OwnedAttempt; readonly why: string }[] | undefined;
   /** For such a stand-in. See `Work`. */
   readonly unconfirmed?: string | undefined;
@@ -261,21 +261,31 @@ function withClaims(all: readonly Owner[], { claims, owners }: Options): Owner[]
       isBorrowed: owners === undefined || partners.length > 0,
     };
   });
-  // Such a student was only the name of an upload, which has turned out to be someone else's.
-  const isOnlyAName = ({ enrolment, own, claimed }: Owner) =>
+  const hasUnnamedAuthor = (attempt: OwnedAttempt) => {
+    const isAuthor = (it: Owner) => it.own.includes(attempt) || it.claimed?.label === attempt.label;
+    return updated.filter((it) => it.enrolment === 'roster' && isAuthor(it)).length < attempt.upload.students.length;
+  };
+  // Such a student was only the name of an upload, which has turned out to be someone else's. An unknown co-author
+  // stays, because nobody else would be asked about them.
+  const isOnlyAName = ({ enrolment, own, claimed, unconfirmed }: Owner) =>
     (owners === undefined ? own[0]?.platform === 'folders' : enrolment !== 'roster') &&
     claimed === undefined &&
-    own.every((it) => adopted.has(it));
-  // Giving an upload to one student says nothing about those who may have worked on it with them.
-  const isSettled = (attempt: OwnedAttempt, { member: { group }, claimed }: Owner) => {
-    if (claimed !== undefined) return true;
-    const takers = updated.filter((it) => it.claimed?.label === attempt.label);
-    const isTeammate = takers.some(({ member }) => group !== undefined && member.group === group);
-    return takers.length > 0 && attempt.upload.students.length === 1 && !isTeammate;
-  };
-  return updated
-    .filter((it) => !isOnlyAName(it))
-    .map((it) => ({ ...it, guessed: it.guessed?.filter(({ attempt }) => !isSettled(attempt, it)) }));
+    own.every((it) => adopted.has(it) && (unconfirmed !== undefined || !hasUnnamedAuthor(it)));
+  return updated.filter((it) => !isOnlyAName(it)).map((it) => ({ ...it, guessed: openGuessesOf(it, updated) }));
+}
+
+/** Giving an upload to one student says nothing about those who may have worked on it with them. */
+function openGuessesOf({ member, own, claimed, guessed = [] }: Owner, all: readonly Owner[]): Owner['guessed'] {
+  if (claimed !== undefined) return [];
+  const isTeammate = (it: Owner) => member.group !== undefined && it.member.group === member.group;
+  const open = guessed.filter(({ attempt: { label, upload } }) => {
+    const takers = all.filter((it) => it.claimed?.label === label);
+    const isShared = takers.some((it) => isTeammate(it) || namesBoth(label, member, it.member));
+    return takers.length === 0 || upload.students.length > 1 || isShared;
+  });
+  if (own.length + open.length > 0) return open;
+  const attempt = all.find((it) => isTeammate(it) && it.claimed !== undefined)?.claimed;
+  return attempt && [{ attempt, why: 'It counts for another member of their group.' }];
 }
 
 function folderOf({ name, id }: Student, taken: Set<string>): string {
