@@ -1,7 +1,7 @@
 /**
  * Benchmarks of the grader. Most print the ratio between two ways to do the same work, next to the absolute numbers,
  * because ratios vary less between machines. They run on demand (`npm run bench -- NAME`), never as tests. To add one,
- * export a `Benchmark` and list it here. Tests also use `rumour-model.ts` and `sample-class.ts`.
+ * export a `Benchmark` and list it here.
  */
 import type { Benchmark, Say } from './timing.ts';
 
@@ -10,13 +10,7 @@ const benchmarks: { readonly [name: string]: (every?: number) => Promise<Benchma
   pipeline: async () => (await import('./pipeline.ts')).pipeline,
   watch: async () => (await import('./watching.ts')).watching,
   breaking: async () => (await import('./watching.ts')).breaking,
-  wrong: async () => (await import('./wrong.ts')).wrongPrograms(1),
-  'wrong-sample': async (every = 10) => (await import('./wrong.ts')).wrongPrograms(every),
-  'wrong-json': async (every) => (await import('./wrong.ts')).jsonGradings(every),
-  full: async () => (await import('./wrong.ts')).fullRuns,
-  'class-cpu': async () => (await import('./wrong.ts')).sampleClass,
   sufficiency: async (every) => (await import('./sufficiency.ts')).sufficiency(every),
-  loop: async () => (await import('./loop.ts')).loop,
   linearizability: async () => (await import('./linearizability.ts')).linearizability,
   serializability: async () => (await import('./serializability.ts')).serializability,
   porcupine: async () => (await import('./porcupine.ts')).porcupine,
@@ -26,7 +20,6 @@ const benchmarks: { readonly [name: string]: (every?: number) => Promise<Benchma
   'cluster-size': async () => (await import('./cluster-speed.ts')).millionWrites,
   nemesis: async () => (await import('./nemesis.ts')).correctPrograms,
   'nemesis-wrong': async () => (await import('./nemesis.ts')).wrongPrograms,
-  handout: async () => (await import('./incremental.ts')).handout,
   check: async () => (await import('./incremental.ts')).check,
   suspects: async () => (await import('./suspects.ts')).suspects(1),
   'suspects-sample': async () => (await import('./suspects.ts')).suspects(17),
@@ -40,19 +33,17 @@ const benchmarks: { readonly [name: string]: (every?: number) => Promise<Benchma
 export const benchNames: readonly string[] = Object.keys(benchmarks);
 
 /** These take minutes. */
-const onlyByName =
-  /^(sufficiency|suspects|rumours|loop|class|quiz|wrong|full|cluster|nemesis|play|page|printing|handout|check)\b/;
+const onlyByName = /^(sufficiency|suspects|rumours|class|quiz|cluster|nemesis|play|page|printing|check)\b/;
 
 /**
- * Runs the benchmarks with these names. Without names it runs all, except those of `onlyByName`. `commit` replaces each
- * benchmark's own baseline. `every`: a benchmark that samples the variants takes one in this many.
+ * Runs the benchmarks with these names. Without names it runs all, except those of `onlyByName`. `every`: a benchmark
+ * that samples the variants takes one in this many.
  */
-export async function runBench(names: readonly string[], say: Say, commit?: string, every?: number): Promise<void> {
+export async function runBench(names: readonly string[], say: Say, every?: number): Promise<void> {
   for (const [name, load] of Object.entries(benchmarks)) {
     if (names.length === 0 ? onlyByName.test(name) : !names.includes(name)) continue;
-    const { what, baseline, run } = await load(every);
+    const { what, run } = await load(every);
     say(`${name}: ${what}`);
-    if (baseline !== undefined) say(`  baseline: commit ${commit ?? baseline}`);
-    await run((line) => say(`  ${line}`), commit ?? baseline ?? 'HEAD');
+    await run((line) => say(`  ${line}`));
   }
 }

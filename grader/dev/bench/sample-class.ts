@@ -6,17 +6,9 @@ import { readProgram } from '../../grading/loader/read-program.ts';
 import { writeFiles } from '../../student/hand-in/files.ts';
 import { portedVariantsOf } from '../../teacher/check/strength/ported-variants.ts';
 
-/**
- * Writes s001, s002, … and returns their names. `ownFiles`: a comment makes every file the student's own, as in a real
- * class; otherwise a wrong program shares its other files with many. `known`: the programs to choose from.
- */
-export function writeClass(
-  folder: string,
-  lab: string,
-  size: number,
-  ownFiles: boolean,
-  known: Pick<ReturnType<typeof loadVariants>, 'variants' | 'alternatives'> = loadVariants(lab),
-): string[] {
+/** Writes s001, s002, … and returns their names. */
+export function writeClass(folder: string, lab: string, size: number): string[] {
+  const known = loadVariants(lab);
   const variants = known.variants.map((variant) => ({
     variant,
     program: readProgram(lab, { kind: 'variant', id: variant.id }),
@@ -36,9 +28,7 @@ export function writeClass(
     const kind = kinds[place % kinds.length] ?? [];
     // A prime: spread over the list.
     const { files } = kind[(7919 * Math.floor(place / kinds.length)) % kind.length]?.program ?? {};
-    const texts = loadManifest(lab).handIn.map(
-      (file) => [file, `${files?.get(file)}${ownFiles ? `// ${name}\n` : ''}`] as const,
-    );
+    const texts = loadManifest(lab).handIn.map((file) => [file, `${files?.get(file)}`] as const);
     writeFiles(join(folder, name), new Map(texts));
     return name;
   });

@@ -5,10 +5,8 @@ export type Say = (line: string) => void;
 export interface Benchmark {
   /** What is compared with what, and the aim. */
   readonly what: string;
-  /** The commit for which its aims were set, if it compares this version with an earlier one. */
-  readonly baseline?: string;
-  /** Prints its results, one per line. `baseline`: the commit to compare with. */
-  readonly run: (say: Say, baseline: string) => Promise<void>;
+  /** Prints its results, one per line. */
+  readonly run: (say: Say) => Promise<void>;
 }
 
 export const median = (values: readonly number[]): number =>

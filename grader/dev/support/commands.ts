@@ -1,24 +1,11 @@
-/**
- * Whole commands, as a user runs them: in this course, a copy of it, or an earlier commit. Needs Git and `sh`. Used by
- * benchmarks and tests.
- */
+/** Whole commands, as a user runs them, in this course or a copy of it. Needs `sh`. Used by benchmarks and tests. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { courseRoot } from '../../grading/loader/root.ts';
-
-/** The commit before quick runs and the classroom tools. It has labs 00 to 04. */
-export const BEFORE = '30613a3';
 
 /** A course key that is long enough to be accepted. */
 export const testKey = 'the-course-key-of-a-test';
-
-export function checkOut(folder: string, commit: string): void {
-  const script = `git -C "$0" archive ${commit} | tar x && npm ci --no-audit --no-fund`;
-  const { status, stderr } = spawnSync('sh', ['-c', script, courseRoot], { cwd: folder, encoding: 'utf8' });
-  if (status !== 0) throw new Error(`Commit ${commit} could not be set up. Is this a shallow clone? ${stderr}`);
-}
 
 /** In seconds; `cpu` includes all processes that the command has waited for. */
 export function timed(root: string, command: string): { readonly wall: number; readonly cpu: number } {
