@@ -25,6 +25,9 @@ import { StateBackend } from './paths/state-backend.ts';
 
 const AUDITED = 40;
 const SEED = 7;
+const SEEDS_MAX = 10;
+/** With some seed, each program must run more handlers than this, or the comparison shows too little. */
+const FEW_HANDLERS = 30;
 
 /** Answers for a world's nodes by asking about local states, and runs the program alongside to compare. */
 class Twin implements NodeBackend {
@@ -148,25 +151,29 @@ export async function walkTests(lab: string, sources: readonly ProgramSource[]):
       const built = await buildProgram({ files, entries: entriesIn(suite), cache });
       if (built.kind === 'rejected') throw new Error('does not build');
       const { code, stateless } = built.program;
-      let handlers = 0;
-      for (const storm of stormsFor(source)) {
+      /** Returns how many handlers it has compared. */
+      const compare = (storm: Storm, seed: number): number => {
         const program: LiveProgram = {
           start: loadUnsandboxed(code, stateless),
           ...(stateless ? { fresh: loadUnsandboxed(code) } : {}),
           classes: storm.protocol.roles,
           where: () => undefined,
         };
-        const { plan } = worldOf(storm, SEED);
+        const { plan } = worldOf(storm, seed);
         const states = new LocalStates(
           { nodes: plan.nodes, protocol: compileProtocol(storm.protocol), bounds, tellsApart: true },
           program,
         );
         const twin = new Twin(states, program);
-        makeWorld(storm, { seed: SEED, choices: [] }, twin, () => blind, bounds).run();
-        handlers += twin.handlers;
+        makeWorld(storm, { seed, choices: [] }, twin, () => blind, bounds).run();
         for (const history of twin.histories.slice(0, 6)) expect(states.audit(history)).toBe(undefined);
-      }
-      expect(handlers).toBeGreaterThan(30);
+        return twin.handlers;
+      };
+      // A wrong program may deadlock at the very start of a run. It then gets another seed as well.
+      let handlers = 0;
+      for (let seed = SEED; seed < SEED + SEEDS_MAX && handlers <= FEW_HANDLERS; seed++)
+        handlers = stormsFor(source).reduce((sum, storm) => sum + compare(storm, seed), 0);
+      expect(handlers).toBeGreaterThan(FEW_HANDLERS);
     },
   );
 }

@@ -7,6 +7,9 @@ import { walkTests } from './walks.fixture.ts';
 
 describe('05-raft-election', () => walkTests('05-raft-election', [{ kind: 'solution' }]));
 
+describe('a program that deadlocks early', () =>
+  walkTests('01-lamport-clock', [{ kind: 'variant', id: 'ties-to-the-other' }]));
+
 test('constants outside the nodes are not copied, not even functions', async () => {
   const text = `import { Node } from '#contract';
     const follower = { name: 'role' }, idle = { name: 'role' }; const other = { name: 'role' };

@@ -4,7 +4,7 @@ import type { Vector, VectorMessage, VectorOutput, VectorRequest, VectorStatus }
 interface Waiting {
   readonly id: string;
   readonly origin: NodeId;
-  /** Deliveries that must still take place. */
+  /** How many processes it still waits for. */
   missing: number;
 }
 
@@ -45,12 +45,13 @@ export class VectorClock extends Node<VectorMessage, VectorRequest, VectorOutput
 
   private file(broadcast: Waiting, after: Vector): void {
     for (const [i, process] of this.nodes.entries()) {
-      for (let nth = (this.delivered[i] ?? 0) + 1; nth <= (after[i] ?? 0); nth += 1) {
-        const key = `${process}#${nth}`;
-        this.wakes[key] ??= [];
-        this.wakes[key].push(broadcast);
-        broadcast.missing += 1;
-      }
+      // A process's broadcasts are delivered in order, so it is enough to wait for the last one.
+      const last = after[i] ?? 0;
+      if (last <= (this.delivered[i] ?? 0)) continue;
+      const key = `${process}#${last}`;
+      this.wakes[key] ??= [];
+      this.wakes[key].push(broadcast);
+      broadcast.missing += 1;
     }
     if (broadcast.missing === 0) this.deliver(broadcast);
   }
