@@ -137,7 +137,7 @@ async function sandbox(context: Context): Promise<Diagnosis> {
   context.terminal.status('Starting a program …');
   const what = 'Sandbox';
   const cost = 'No program can be graded.';
-  const fix = 'To see where it fails, set the environment variable LOCKSTEP_DEBUG to 1, and run: npx lockstep grade 00';
+  const fix = 'To see where it fails, set the environment variable LOCKSTEP_DEBUG to 1, and run: npx lockstep grade';
   try {
     const course = await context.course();
     const [lab] = await course.labs();
