@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { testKey } from '#dev/commands';
 import { cannotRun, halfWay, noBonus, nodeErrors, skeleton, unusable } from '#dev/sample-endings';
 import { sampleReport } from '#dev/sample-reports';
@@ -23,12 +23,12 @@ import { main } from './main.ts';
 let folder = '';
 /** The course's root, which contains the logbook. */
 let root = '';
-beforeAll(() => {
+beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'lockstep-cli-'));
   root = join(folder, 'course');
   mkdirSync(join(root, 'labs'), { recursive: true });
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 async function run(line: string, changes: Parameters<typeof fakeContext>[0] = {}) {
   const context = fakeContext({ cwd: folder, course: async () => ({ ...sampleCourse, root }), ...changes });

@@ -3,15 +3,15 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } fr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 
 // Runs the command as a user does: as a process with streams and an exit code.
 const bin = fileURLToPath(new URL('./bin.mjs', import.meta.url));
 let cwd = '';
-beforeAll(() => {
+beforeEach(() => {
   cwd = mkdtempSync(join(tmpdir(), 'lockstep-process-'));
 });
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+afterEach(() => rmSync(cwd, { recursive: true, force: true }));
 
 function lockstep(args: string, then: (child: ChildProcess) => void = () => {}) {
   const env = Object.fromEntries(
@@ -51,7 +51,6 @@ test('a graded skeleton: points are missing, and the report says where to begin'
 
 // These commands load a suite into the main thread, where it must share the classes of the CLI's bundle.
 test('a counterexample is replayed in another process', async () => {
-  onTestFinished(() => rmSync(join(cwd, '.lockstep'), { recursive: true, force: true }));
   const graded = await lockstep('grade 05 --variant nothing-stored --test votes-after-a-crash');
   const replayed = await lockstep(/replay \.lockstep\S+/.exec(graded.out)?.[0] ?? graded.err);
   expect([graded.err, replayed.err]).toEqual(['', '']);
@@ -107,7 +106,7 @@ async function guestsOf(pid: number, wanted: (guests: readonly string[]) => bool
     const guests = readdirSync('/proc').filter(
       (name) => /^\d+$/.test(name) && commandLine(name).includes(`lockstep-${pid}-`),
     );
-    if (wanted(guests) || tries > 600) return guests;
+    if (wanted(guests) || tries > 6000) return guests;
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
 }

@@ -3,10 +3,10 @@ import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } f
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { contentsOf } from '#dev/commands';
+import { diagnosePatiently } from '#dev/diagnose';
 import { failingEveryWrite } from '#dev/failing-writes';
 import { courseOf, type Files, manifest } from '#dev/tiny-course';
 import { stepTodosIn } from '../../grading/course/lesson-steps.ts';
-import { diagnose } from '../../grading/diagnostics/type-checker.ts';
 import { resolveLab } from '../../grading/loader/labs.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { loadVariants } from '../../grading/loader/load-variants.ts';
@@ -168,12 +168,7 @@ test('without a program of one’s own it offers ours, in which the compiler the
   mkdirSync(join(root, 'grader'));
   for (const path of ['node_modules', 'grader/contract']) symlinkSync(join(courseRoot, path), join(root, path));
   const { id } = await lab('06');
-  const { typeErrors: errors } = await diagnose(
-    id,
-    readProgram(id, { kind: 'handed-in' }, root, root),
-    root,
-    new AbortController().signal,
-  );
+  const { typeErrors: errors } = await diagnosePatiently(id, readProgram(id, { kind: 'handed-in' }, root, root), root);
   expect(errors).toMatchObject([{ file: 'server.ts', text: expect.stringContaining("the expected type 'never'") }]);
 });
 

@@ -1,10 +1,12 @@
 /** A student's session with `lockstep watch`, in a real pseudo-terminal of 80 × 24, in a copy of the course. */
-import { chmodSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { spawn } from '@lydell/node-pty';
 import xterm from '@xterm/headless';
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { copyCourse, solve } from '#dev/course-copy';
+import { logbookPath } from '../../grading/loader/logbook.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
 
 const root = copyCourse();
 afterAll(() => rmSync(root, { recursive: true, force: true }));
@@ -13,6 +15,15 @@ const LAB = '00-warm-up';
 const client = `labs/${LAB}/client.ts`;
 const read = (path: string) => readFileSync(join(root, path), 'utf8');
 const write = (path: string, text: string) => writeFileSync(join(root, path), text);
+
+// The tests share the copy, which is costly to make, but each starts as a new student.
+beforeEach(() => {
+  for (const path of ['.lockstep', logbookPath]) rmSync(join(root, path), { recursive: true, force: true });
+  cpSync(join(courseRoot, 'labs', LAB), join(root, 'labs', LAB), { recursive: true });
+});
+
+/** The limit only turns a hang into a message that shows the screen. */
+const patiently = { timeout: 300_000 };
 
 function session(args: readonly string[], more: Readonly<Record<string, string>> = {}) {
   const env = { PATH: process.env.PATH ?? '', LANG: 'C.UTF-8', ...more };
@@ -30,16 +41,19 @@ function session(args: readonly string[], more: Readonly<Record<string, string>>
     terminal.write(data);
   });
   const exited = new Promise<number>((done) => pty.onExit(({ exitCode }) => done(exitCode)));
-  onTestFinished(() => pty.kill());
+  onTestFinished(async () => {
+    pty.kill();
+    await exited;
+  });
   const text = () => {
     const { active } = terminal.buffer;
     return Array.from({ length: active.length }, (_, i) => active.getLine(i)?.translateToString(true)).join('\n');
   };
-  const shows = (wanted: string | RegExp) => expect.poll(text, { timeout: 60_000 }).toMatch(wanted);
+  const shows = (wanted: string | RegExp) => expect.poll(text, patiently).toMatch(wanted);
   return { pty, terminal, exited, text, shows, bytes: () => bytes };
 }
 
-test('edit, fail, hint, fix, pass, next lab; and after kill -9 it resumes', { timeout: 300_000 }, async () => {
+test('edit, fail, hint, fix, pass, next lab; and after kill -9 it resumes', async () => {
   write('vi', '#!/bin/sh\necho "$@" > edited\nprintf "Editing: "\nread line\necho "$line" >> edited\n');
   chmodSync(join(root, 'vi'), 0o755);
   const first = session(['watch'], { EDITOR: './vi' });
@@ -59,7 +73,7 @@ test('edit, fail, hint, fix, pass, next lab; and after kill -9 it resumes', { ti
   await first.shows(/Part B · [\w-]+ · counterexample.*Likely/s);
   first.pty.write('h');
   await first.shows('Hint 1 of');
-  await expect.poll(() => read('labs/logbook.txt'), { timeout: 60_000 }).toMatch(/^hints 00-warm-up B\/[\w-]+ 1$/m);
+  await expect.poll(() => read('labs/logbook.txt'), patiently).toMatch(/^hints 00-warm-up B\/[\w-]+ 1$/m);
   first.pty.kill('SIGKILL');
   await first.exited;
 
@@ -118,7 +132,7 @@ test('p serves the playground once, until watch ends', async () => {
   const address = await open();
   expect((await fetch(address)).status).toBe(200);
   pty.write('r');
-  await expect.poll(text, { timeout: 60_000 }).not.toContain('http:');
+  await expect.poll(text, patiently).not.toContain('http:');
   expect(await open()).toBe(address);
   pty.write('q');
   expect(await exited).toBe(0);
@@ -128,7 +142,6 @@ test('when the tests change, as after `git pull`, the program is graded with the
   solve(root, LAB);
   const path = `labs/${LAB}/lab.json`;
   const manifest = read(path);
-  onTestFinished(() => write(path, manifest));
   const { pty, shows, exited } = session(['watch', '00', '--part', 'A']);
   await shows('Every rule holds.');
   write(path, manifest.replace('"title": "', '"title": "Updated '));

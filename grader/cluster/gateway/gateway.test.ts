@@ -4,12 +4,22 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { createClient } from '@redis/client';
 import { Redis } from 'ioredis';
-import { describe, test } from 'vitest';
+import { afterAll, beforeAll, describe, test, vi } from 'vitest';
 import type { NodeId } from '#contract';
 import { eventually } from '#dev/real-cluster';
 import { COMMAND_MAX, RequestParser } from '../redis/resp.ts';
 import { type Answer, correct, describeClient, gatewayTo } from './gateway.fixture.ts';
 import { UNKNOWN } from './gateway.ts';
+
+// This clock advances by at most 5 ms in a turn of the event loop, so a slow turn cannot use up a command's deadline.
+beforeAll(() => {
+  vi.useFakeTimers({
+    toFake: ['setTimeout', 'clearTimeout', 'performance'],
+    shouldAdvanceTime: true,
+    advanceTimeDelta: 5,
+  });
+});
+afterAll(() => void vi.useRealTimers());
 
 /** Each runs one command with default options, and resolves to the reply or the error. */
 const clients = {

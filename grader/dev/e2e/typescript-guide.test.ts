@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { transformSync } from 'esbuild';
 import { expect, test } from 'vitest';
 import { nodeClass, type Port } from '#contract';
-import { diagnose } from '../../grading/diagnostics/type-checker.ts';
+import { diagnosePatiently } from '#dev/diagnose';
 import { courseRoot } from '../../grading/loader/root.ts';
 
 const page = readFileSync(join(courseRoot, 'labs/typescript.md'), 'utf8');
@@ -26,7 +26,7 @@ test('they have no type errors, and a warning only where the page says so', asyn
   const warnings = [...files].flatMap(([file, code]) =>
     code.split('\n').flatMap((text, i) => (text.includes('(and a warning)') ? { file, line: i + 1 } : [])),
   );
-  const found = await diagnose('00-warm-up', { label: '', files }, courseRoot, new AbortController().signal);
+  const found = await diagnosePatiently('00-warm-up', { label: '', files });
   expect(warnings).not.toEqual([]);
   expect(found).toMatchObject({ typeErrors: [], warnings });
 });

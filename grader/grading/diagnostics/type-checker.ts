@@ -42,12 +42,16 @@ interface Options {
   readonly warns?: boolean;
 }
 
-/** Finds the type errors and warnings in a program's own files. */
-export async function diagnose(lab: string, program: Program, root: string, signal: AbortSignal): Promise<Diagnostics> {
+/** Finds the type errors and warnings in a program's own files. Finds none if that takes over `secondsMax`. */
+export async function diagnose(
+  lab: string,
+  program: Program,
+  root: string,
+  signal: AbortSignal,
+  secondsMax = 20,
+): Promise<Diagnostics> {
   // A type checker that is missing or cannot run must not cost anyone a report.
-  const found = await diagnoseAll(lab, new Map([[OWN, program]]), root, { signal, secondsMax: 20 }).catch(
-    () => undefined,
-  );
+  const found = await diagnoseAll(lab, new Map([[OWN, program]]), root, { signal, secondsMax }).catch(() => undefined);
   const own = <T extends { readonly file: string }>(all: readonly T[] = []) =>
     all.map((it) => ({ ...it, file: it.file.slice(OWN.length + 1) }));
   return { typeErrors: own(found?.typeErrors), warnings: own(found?.warnings) };

@@ -1,13 +1,13 @@
 /** Each warning fires at the line of its trap, and not on the code that it recommends. */
 import { beforeAll, expect, test } from 'vitest';
+import { diagnosePatiently } from '#dev/diagnose';
 import { exampleFiles, traps } from '#dev/warning-examples';
-import { courseRoot } from '../loader/root.ts';
-import { type Diagnostics, diagnose } from './type-checker.ts';
+import type { Diagnostics } from './type-checker.ts';
 
 let found: Diagnostics;
 beforeAll(async () => {
-  found = await diagnose('00-warm-up', { label: '', files: exampleFiles() }, courseRoot, new AbortController().signal);
-}, 60_000);
+  found = await diagnosePatiently('00-warm-up', { label: '', files: exampleFiles() });
+});
 
 test.each(traps.map(([wrong, says], i) => [wrong, says, i] as const))('%s', (_, says, i) => {
   const warningsIn = (name: string) => found.warnings.filter(({ file }) => file === name);

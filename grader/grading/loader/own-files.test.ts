@@ -4,15 +4,14 @@ import { join, posix } from 'node:path';
 import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { diagnosePatiently } from '#dev/diagnose';
 import { gradingOf } from '#dev/edited-solution';
 import { courseOf } from '#dev/tiny-course';
 import { buildProgram } from '../compiler/build-program.ts';
-import { diagnose } from '../diagnostics/type-checker.ts';
 import { loadManifest } from './load-manifest.ts';
 import { ownPathsOf } from './own-files.ts';
 import { programFiles } from './program-files.ts';
 import { readProgram } from './read-program.ts';
-import { courseRoot } from './root.ts';
 import type { TextFile } from './text-file.ts';
 
 type Texts = Record<string, string>;
@@ -59,7 +58,7 @@ export function backoff(ms: number, ask?: Ask): number {
   );
   const where = { file: 'lib/time/Back_off.ts', line: 4 };
   expect((await reportOf({ program, test: 'hello' })).failures).toMatchObject([{ where }]);
-  expect((await diagnose(lab.id, program, courseRoot, new AbortController().signal)).typeErrors).toMatchObject([where]);
+  expect((await diagnosePatiently(lab.id, program)).typeErrors).toMatchObject([where]);
 
   const built = await buildProgram({ ...program, entries, sourceRoot: 'file:///lab/' });
   if (built.kind !== 'built') throw new Error(built.kind);

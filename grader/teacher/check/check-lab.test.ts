@@ -1,5 +1,5 @@
 /** What `check` does when the author goes on writing, and when the machine is too slow. */
-import { expect, test, vi } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
 import { sampleReport } from '#dev/sample-reports';
 import { fakeJudge, graded } from '../../cli/fakes.fixture.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
@@ -9,6 +9,7 @@ import { verdictsFile } from './verdicts.ts';
 const lab = '00-warm-up';
 const spec = `labs/${lab}/spec.md`;
 const appended = new Map<string, string>();
+beforeEach(() => appended.clear());
 
 vi.mock(import('../../grading/judge/cache.ts'), () => ({
   readCache: () => new Map(),

@@ -47,7 +47,7 @@ test("the author's guide quotes the ABD lab", () => {
   for (const passage of passages) expect(unindented(suite)).toContain(unindented(passage));
 });
 
-test("a new course has our lab with its own points, and grades the teacher's lab", { timeout: 600_000 }, async () => {
+test("a new course has our lab with its own points, and grades the teacher's lab", async () => {
   const root = courseOf({});
   const lockstep = (command: string, cwd = root) => lockstepIn(cwd, command);
   expect(await lockstep('--version')).toBe(`exit 0\n${kitVersion()}\n`);

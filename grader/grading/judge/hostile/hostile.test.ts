@@ -1,6 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
-import { subscribe } from 'node:diagnostics_channel';
-import { afterAll, expect, test } from 'vitest';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { scaledToMachine } from '#dev/machine-speed';
 import type { Program } from '../../compiler/program.ts';
 import { readProgram } from '../../loader/read-program.ts';
 import type { GradeOutcome } from '../api.ts';
@@ -9,10 +10,13 @@ import { hostilePrograms } from './programs.fixture.ts';
 import { refusedPrograms } from './refused.fixture.ts';
 
 const children: ChildProcess[] = [];
-subscribe('child_process', (message) => children.push((message as { process: ChildProcess }).process));
+const noteChild = (message: unknown) => children.push((message as { process: ChildProcess }).process);
+subscribe('child_process', noteChild);
+afterAll(() => void unsubscribe('child_process', noteChild));
 
 const LAB = '00-warm-up';
-const judge = openJudge({ warm: true, silentSecondsMax: 3 });
+const options = { warm: true, silentSecondsMax: scaledToMachine(3) };
+let judge = openJudge(options);
 afterAll(() => judge.close());
 
 const head = `import { Node } from '#contract';
@@ -76,7 +80,11 @@ test('one run leaves nothing behind for the next', async () => {
 });
 
 test('no guest is left behind', async () => {
+  await idle;
   await judge.close();
+  onTestFinished(() => {
+    judge = openJudge(options);
+  });
   const guests = children.filter(({ spawnargs }) => spawnargs.join().includes('guest.cjs'));
   expect(guests).not.toEqual([]);
   expect(guests.filter((it) => it.exitCode === null && it.signalCode === null).map(({ pid }) => pid)).toEqual([]);

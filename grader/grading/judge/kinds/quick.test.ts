@@ -1,5 +1,5 @@
 /** When a test ends early. `lockstep check` shows that a quick run is enough for all programs of the course. */
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { drawFrom } from '../../../engine/base/draw.ts';
 import { renderText } from '../../../views/reports/text.ts';
 import type { StatisticalTest } from '../../course/suite.ts';
@@ -86,6 +86,9 @@ describe('the sequential test, at the largest spread that a tolerance allows', (
   const spread = (tolerance * Math.sqrt(runs)) / 5.5;
   const draw = drawFrom(1);
   let drawn = 0;
+  beforeEach(() => {
+    drawn = 0;
+  });
   const normal = () => Array.from({ length: 12 }, () => draw.chance('run', drawn++)).reduce((a, b) => a + b) - 6;
   /** A metric for each of `means`; the correct mean is 0. */
   const trialsOf = (means: readonly number[], ends: 'areClear' | 'areFinal', firstRun = 0) =>

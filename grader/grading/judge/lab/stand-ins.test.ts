@@ -1,5 +1,5 @@
 /** Labs 00 and 04 as a student copy grades them, part by part. */
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, beforeEach, expect, test } from 'vitest';
 import { referenceName } from '../../course/manifest.ts';
 import type { Test } from '../../course/suite.ts';
 import { loadManifest } from '../../loader/load-manifest.ts';
@@ -17,6 +17,7 @@ const paxos = '04-single-decree-paxos';
 const judge = openJudge({ warm: true });
 afterAll(() => judge.close());
 const cached: CachedResults = new Map();
+beforeEach(() => cached.clear());
 
 const solved = (file: string, lab = paxos) => readProgram(lab, { kind: 'solution' }).files.get(file) ?? '';
 const variant = (id: string, file: string, lab = paxos) =>

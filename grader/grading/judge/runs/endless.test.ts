@@ -1,6 +1,7 @@
 /** A program that never stops sending: its first such run ends the test, and the report says what repeats. */
 import { afterAll, describe, expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
+import { scaledToMachine } from '#dev/machine-speed';
 import type { TraceEffect, TraceEvent } from '../../../engine/trace/events.ts';
 import { renderText } from '../../../views/reports/text.ts';
 import { readProgram } from '../../loader/read-program.ts';
@@ -9,7 +10,7 @@ import { openJudge } from '../workers/open-judge.ts';
 import { whatRepeats } from './endless.ts';
 
 const LAB = '00-warm-up';
-const judge = openJudge({ silentSecondsMax: 20 });
+const judge = openJudge({ silentSecondsMax: scaledToMachine(20) });
 afterAll(() => judge.close());
 
 /** Asks again immediately, twice, whatever the server answers. */

@@ -1,5 +1,6 @@
 /** Several workers judge in parallel: the report, progress and cancellation. */
 import { afterAll, expect, test } from 'vitest';
+import { scaledToMachine } from '#dev/machine-speed';
 import type { Program } from '../../compiler/program.ts';
 import { readProgram } from '../../loader/read-program.ts';
 import type { GradeOutcome, Progress } from '../api.ts';
@@ -7,8 +8,9 @@ import { openJudge } from './open-judge.ts';
 
 const LAB = '00-warm-up';
 const seeds = 3;
-const one = openJudge({ silentSecondsMax: 1 });
-const four = openJudge({ workers: 4, silentSecondsMax: 1 });
+const silentSecondsMax = scaledToMachine(1);
+const one = openJudge({ silentSecondsMax });
+const four = openJudge({ workers: 4, silentSecondsMax });
 afterAll(() => Promise.all([one.close(), four.close()]));
 
 /** Stops answering at every request, inside a regular expression, where the guest cannot count steps. */

@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { bundleEntry } from './bundle.ts';
 import { guestFlags } from './flags.ts';
 import { startGuest } from './guest-process.ts';
@@ -73,6 +73,9 @@ afterAll(() => {
 describe('a guest that has escaped SES', () => {
   it('reads its own bundle and nothing else', async () => {
     process.env.LOCKSTEP_TEST_SECRET = 'secret';
+    onTestFinished(() => {
+      delete process.env.LOCKSTEP_TEST_SECRET;
+    });
     const { file } = await bundleEntry({
       entry: probeEntry,
       resolveDir: import.meta.dirname,

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { scaledToMachine } from '#dev/machine-speed';
 import { type Command, isGone, runGuest } from './test-guest.fixture.ts';
 
 const quiet = { wrong: 0, gone: undefined, message: undefined };
@@ -54,7 +55,7 @@ describe.each(['socket', 'ring'] as const)('a guest, read over a %s', (transport
     { last: { kind: 'allocate' }, gone: 'out-of-memory', detail: /signal SIG(ABRT|KILL|TRAP)/ },
     { last: { kind: 'allocate outside the heap' }, gone: 'out-of-memory', detail: 'signal SIGKILL' },
   ])('after an answer, $last.kind: $gone', async ({ last, gone, detail, stderr = '' }) => {
-    const silentSecondsMax = gone === 'stalled' ? 0.5 : 60;
+    const silentSecondsMax = gone === 'stalled' ? scaledToMachine(0.5) : 60;
     const { received, exit, pid } = await runGuest(
       [{ kind: 'echo', text: 'before' }, { kind: 'flood', frames: 1, size: 9 }, last],
       {
@@ -104,8 +105,8 @@ describe.each(['socket', 'ring'] as const)('a guest, read over a %s', (transport
   it('may be silent while no reader waits: here the reader sleeps longer than the limit', async () => {
     const { received } = await runGuest([{ kind: 'flood', frames: 3, size: 65_536 }, { kind: 'done' }], {
       transport,
-      sleepMs: 900,
-      silentSecondsMax: 0.6,
+      sleepMs: scaledToMachine(900),
+      silentSecondsMax: scaledToMachine(0.6),
     });
     expect(received).toMatchObject({ gone: undefined, frames: 4 });
   });

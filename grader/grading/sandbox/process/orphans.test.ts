@@ -41,10 +41,11 @@ describe.each<Command>([{ kind: 'echo', text: 'then idle' }, { kind: 'spin' }, {
       const child = spawn(process.execPath, [parent.file, guest.file, JSON.stringify(command), ending], {
         stdio: ['ignore', 'pipe', 'ignore'],
       });
+      const exited = once(child, 'exit'); // it may come before the output is read
       const pid = await firstNumber(child);
       if (signal !== undefined) child.kill(signal);
-      await once(child, 'exit');
-      expect(await isGone(pid, 5000)).toBe(true);
+      await exited;
+      expect(await isGone(pid, 60_000)).toBe(true);
       await unguarded(pid);
     });
   },
@@ -73,9 +74,10 @@ it('lets its parent exit while a worker waits for it', async () => {
     stdio: ['ignore', 'pipe', 'ignore'],
     timeout: 60_000,
   });
+  const exited = once(child, 'exit'); // it may come before the output is read
   const pid = await firstNumber(child);
-  expect(await once(child, 'exit')).toEqual([9, null]);
-  expect(await isGone(pid, 5000)).toBe(true);
+  expect(await exited).toEqual([9, null]);
+  expect(await isGone(pid, 60_000)).toBe(true);
 });
 
 it('is not guarded for longer than it lives', async () => {

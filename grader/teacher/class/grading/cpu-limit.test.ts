@@ -1,4 +1,5 @@
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { scaledToMachine } from '#dev/machine-speed';
 import { officialKeyOf } from '../../../grading/judge/lab/official.ts';
 import { openJudge } from '../../../grading/judge/workers/open-judge.ts';
 import { loadManifest } from '../../../grading/loader/load-manifest.ts';
@@ -61,7 +62,7 @@ test('a correct but slow program gets no grade, and the teacher learns how to gr
 });
 
 test('so does a program that the watchdog stops', async () => {
-  expect(await gradeSlow("/^(a+)+$/.test('a'.repeat(34) + 'b');", 1000, 0.3)).toMatchObject({
+  expect(await gradeSlow("/^(a+)+$/.test('a'.repeat(34) + 'b');", 1000, scaledToMachine(0.3))).toMatchObject({
     kind: 'slow',
     why: expect.stringContaining('It stopped responding in'),
   });
