@@ -101,8 +101,8 @@ function recover(folder: string, { terminal, cwd }: Context): ExitCode {
     lost:
       `The lost records in ${folder} have been given up. Repeat the commands that wrote there, with all their ` +
       "options and batches. For the course's results, that includes `class` for each lab, so that `handout` knows " +
-      'the extensions. These runs may lower grades without asking. Every file that they replace moves to edited/, ' +
-      'so compare the new grades with those.',
+      'the extensions. These runs cannot tell which grades fall, and may need --allow-lower. The tables and ' +
+      'feedback that they replace move to edited/, so compare the new grades with those.',
   };
   terminal.out(paragraph(terminal, words[outcome]));
   return exit.ok;

@@ -6,6 +6,7 @@ import { noAdjustments } from './gradebook/adjustments.ts';
 import { decisionOf, gradeOf, type Work } from './gradebook/grade.ts';
 import { type Change, lossesBetween, record, recordedAt, recordOf, refuseLosses } from './gradebook/record.ts';
 import { noteExtensions } from './gradebook/released.ts';
+import { noteRevision } from './gradebook/revisions.ts';
 import { savedOf } from './gradebook/saved.ts';
 import { type ClassRequest, cachedReport, gradeClass } from './grading/grade-class.ts';
 import type { OpenClass } from './open-class.ts';
@@ -83,6 +84,7 @@ export async function runClass(request: RunRequest): Promise<GradedClass | undef
   // No file may show a grade that has not been recorded.
   const history = await writing(() => record(recordOf(out), grades, { grading, work, exports: exported.history }));
   if (history !== undefined) {
+    await writing(() => noteRevision(request));
     // After a failed write, the cache may still have the report of an earlier program.
     if (isCacheComplete) await writing(() => writeFeedbackFromCache(request, graded));
     const page = await classPage(lab, results, (student) => cachedReport(out, student));

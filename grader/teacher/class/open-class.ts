@@ -7,6 +7,8 @@ import { COURSE_FILE } from '../course/entries.ts';
 import { formatTime, GAP_MAX } from '../course/time.ts';
 import { type FreeDays, latenessOf } from './gradebook/lateness.ts';
 import { freeDaysIn } from './gradebook/people.ts';
+import { refuseLostExtensions } from './gradebook/released.ts';
+import { refuseLostRevisions } from './gradebook/revisions.ts';
 import { assertSparesInputs, type OpenUploads, openUploads, type UploadOptions, type Where } from './open-uploads.ts';
 import { outputs } from './results/folder.ts';
 import { type Comparison, type ComparisonOptions, openComparison } from './similarity/compare-class.ts';
@@ -29,6 +31,8 @@ export async function openClass(lab: Manifest, options: ClassOptions, where: Whe
   const opened = await openUploads(lab, options, where);
   const { assignment, course, submissions, terms, adjustments } = opened;
   assertSparesInputs(opened.inputs, opened.out, outputs, where.cwd);
+  if (!options.allowLower) refuseLostRevisions(opened, where.cwd);
+  refuseLostExtensions(opened, where.cwd);
   if (options.due !== undefined) checkDue(opened);
   checkYear(opened);
   for (const it of submissions) latenessOf(it, terms, adjustments.get(it.id) ?? []); // fail before grading

@@ -24,6 +24,18 @@ const storedAt = ({ folder, file }: RecordPlace): Ledger =>
 
 export const recordedAt = (place: RecordPlace): readonly Recorded[] => storedAt(place).grades;
 
+/** How many runs have changed a grade. */
+export const revisionAt = (place: RecordPlace): number => storedAt(place).history.length;
+
+/** Returns a test of whether one assignment's record has, or once had, that grade for that student. */
+export function wasRecordedAt(place: RecordPlace): (it: Recorded) => boolean {
+  const { grades, history } = storedAt(place);
+  const keyOf = (id: unknown, words: unknown) => `${String(id).toLowerCase()}\0${words}`;
+  const known = new Set(grades.map((it) => keyOf(it.work.id, wordsOf(it))));
+  for (const [, id, , before, after] of history.flat()) known.add(keyOf(id, before)).add(keyOf(id, after));
+  return (it) => idsOf(it.work).some((id) => known.has(keyOf(id, wordsOf(it))));
+}
+
 /** At least one side is present. */
 export interface Change {
   readonly before: Recorded | undefined;

@@ -1,16 +1,18 @@
 /** What may be handed out: what the course file releases, except solutions that someone is still working on. */
 import { existsSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
+import { UsageError } from '../../../grading/course/errors.ts';
 import type { Selection } from '../../../grading/loader/student-copy.ts';
+import { shownFrom } from '../../../student/hand-in/files.ts';
 import { solvedBy } from '../../course/assignments.ts';
 import { type CourseFile, releasedOn } from '../../course/course-file.ts';
 import { lastDayFor } from '../../course/late-policy.ts';
 import { parseTime } from '../../course/time.ts';
-import type { OpenClass } from '../open-class.ts';
+import type { OpenUploads } from '../open-uploads.ts';
 import type { Extension, SeenExtensions } from '../records/records.ts';
 import { readRecords, writeRecords } from '../records/store.ts';
 import { worksheetsIn } from '../roster/read-roster.ts';
-import { ADJUSTMENTS } from './adjustments.ts';
+import { ADJUSTMENTS, noAdjustments } from './adjustments.ts';
 import { clockOf, termsOf } from './lateness.ts';
 import { readAdjustments } from './read-adjustments.ts';
 
@@ -27,8 +29,18 @@ const extensionsIn = (file: string, course: CourseFile): Extension[] =>
     it.kind === 'extension' ? { assignment: it.assignment, when: it.when } : [],
   );
 
+/** Throws a UsageError if the adjustments had extensions and are gone. `class` would start an empty file. */
+export function refuseLostExtensions({ course, adjustmentsFile }: OpenUploads, cwd: string): void {
+  if (course === undefined || existsSync(adjustmentsFile)) return;
+  if (!seenIn(course).files[relative(course.results, adjustmentsFile)]?.length) return;
+  throw new UsageError(
+    `${shownFrom(cwd, adjustmentsFile)} is gone, and without its extensions \`handout\` could release a solution too ` +
+      `early. Put it back, or start a new file there with this line:\n  ${noAdjustments.trim()}`,
+  );
+}
+
 /** Records the extensions of this class for `releasedBy`. Throws an `Unwritten`. */
-export function noteExtensions(opened: OpenClass): void {
+export function noteExtensions(opened: OpenUploads): void {
   const { course, adjustmentsFile, submissions, roster, remembered, out } = opened;
   const { name } = opened.assignment;
   if (course === undefined) return;

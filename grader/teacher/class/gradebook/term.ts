@@ -16,7 +16,15 @@ import { idsOf, type Member } from '../roster/roster.ts';
 import { cellOf, type Grade, rounded } from './grade.ts';
 import { readMarks } from './marks.ts';
 import { addGrades, type Person, peopleIn } from './people.ts';
-import { lossesBetween, type RecordPlace, record, recordedAt, recordOf, refuseLosses } from './record.ts';
+import {
+  lossesBetween,
+  type RecordPlace,
+  record,
+  recordedAt,
+  recordOf,
+  refuseLosses,
+  wasRecordedAt,
+} from './record.ts';
 import { resultFolders, type SavedClass, savedClasses, toldOf } from './saved.ts';
 
 export interface TermRow extends Pick<Member, 'name' | 'id' | 'aliases'> {
@@ -142,9 +150,12 @@ export function writeGradebook(path: string, shown: string, term: Term, allowLow
     }),
   );
   if (!allowLower) {
-    // A lab has a record of its own, in which `class` may already have lowered a grade.
-    const labs = term.columns.slice(0, term.classes.size);
-    const others = recordedAt(place).filter(({ columnId }) => !labs.some(({ id }) => id === columnId));
+    // A lab has a record of its own, in which `class` may already have lowered a grade. That record cannot vouch for
+    // a grade that it never had, as when the lab has been graded again in a new folder.
+    const labs = new Map(
+      [...term.classes.keys()].map((out, nth) => [term.columns[nth]?.id, wasRecordedAt(recordOf(out))]),
+    );
+    const others = recordedAt(place).filter((it) => !labs.get(it.columnId)?.(it));
     const inLabs = [...term.classes].flatMap(([out, grades]) => lossesBetween(recordedAt(recordOf(out)), grades));
     refuseLosses([...inLabs, ...lossesBetween(others, cells)]);
   }

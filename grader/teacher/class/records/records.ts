@@ -17,6 +17,8 @@ export interface Records {
   readonly exports?: ExportHistory | undefined;
   /** In the course's folder of results. */
   readonly extensions?: SeenExtensions | undefined;
+  /** Also there: the relative path of a lab's folder → the length of its history after the last run of `class`. */
+  readonly revisions?: Readonly<Record<string, number>> | undefined;
   readonly quiz?: QuizRecord | undefined;
   readonly written?: Written | undefined;
 }

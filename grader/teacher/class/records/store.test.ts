@@ -4,9 +4,10 @@ import { dirname, join } from 'node:path';
 import fc from 'fast-check';
 import { unzipSync } from 'fflate';
 import { describe, expect, test } from 'vitest';
+import { restore, snapshotOf } from '#dev/disk';
 import { losingPowerAtEveryWrite } from '#dev/failing-writes';
 import { type CourseFile, loadCourseFile } from '../../course/course-file.ts';
-import { courseWith, graded, termIn, uploads, write } from '../gradebook/fake-class.fixture.ts';
+import { adjustments, courseWith, graded, termIn, uploads, write } from '../gradebook/fake-class.fixture.ts';
 import { releasedBy } from '../gradebook/released.ts';
 import { quizzed } from '../quiz/fake-quiz.fixture.ts';
 import {
@@ -81,6 +82,51 @@ describe('records', () => {
     await runAll(root);
     expect(termIn(root, 'results').lines).toEqual(['Ada: 30 = 30 + 0']);
     expect(Object.values(hashesIn(root))).toEqual(expect.arrayContaining(results));
+  });
+});
+
+describe('what is gone or out of date is not taken for a fresh start:', () => {
+  test.each(['deleted', 'an older copy'])("a lab's folder that is %s", async (fate) => {
+    const root = newCourse(30);
+    const out = join(root, 'results/00');
+    await graded(root, lab);
+    const older = snapshotOf(out);
+    write(root, adaHas(100));
+    await graded(root, lab);
+    termIn(root, 'results').save();
+    if (fate === 'deleted') rmSync(out, { recursive: true });
+    else restore(out, older);
+    write(root, adaHas(30));
+    const before = hashesIn(root);
+    await expect(graded(root, lab)).rejects.toThrow(/are gone.*--allow-lower/);
+    expect(hashesIn(root)).toEqual(before);
+    await graded(root, { ...lab, allowLower: true });
+    await graded(root, lab);
+    // `class` could not say whose grades would fall.
+    expect(() => termIn(root, 'results').save()).toThrow('from 100 to 30');
+  });
+
+  test('records that are older than their spare copy', async () => {
+    const root = newCourse(30);
+    const older = (await graded(root, lab)).read(RECORDS);
+    write(root, adaHas(100));
+    await graded(root, lab);
+    write(root, { [`results/00/${RECORDS}`]: older });
+    expect(() => termIn(root, 'results')).toThrow('older than its spare copy');
+    expect(recoverRecords(join(root, 'results/00'))).toBe('restored');
+    expect(termIn(root, 'results').lines).toEqual(['Ada: 100 = 100 + 0']);
+  });
+
+  test('adjustments with an extension, when another folder is graded', async () => {
+    const root = newCourse();
+    const file = 'results/adjustments.csv';
+    write(root, { [file]: adjustments('0,Ada,extension,7 days,Ill') });
+    await graded(root, lab);
+    rmSync(join(root, file));
+    const other = { ...lab, out: 'other' };
+    await expect(graded(root, other)).rejects.toThrow(/without its extensions.*\n {2}lab,student,kind,value,reason$/);
+    write(root, { [file]: adjustments() });
+    await graded(root, other);
   });
 });
 

@@ -80,9 +80,16 @@ interface Inspection {
 
 function inspect(folder: string): Inspection {
   const original = copyAt(folder, RECORDS);
-  if (typeof original === 'object') return { records: original, isComplete: true, problems: [] };
-  const problems = [`${join(folder, RECORDS)} is ${original}.`];
   const spare = copyAt(folder, SPARE);
+  if (typeof original === 'object') {
+    if (typeof spare !== 'object' || !isBehind(original, spare))
+      return { records: original, isComplete: true, problems: [] };
+    const problem =
+      `${join(folder, RECORDS)} is older than its spare copy. ` +
+      `If you went back to it on purpose, delete ${join(folder, SPARE)}.`;
+    return { records: spare, isComplete: true, problems: [problem] };
+  }
+  const problems = [`${join(folder, RECORDS)} is ${original}.`];
   if (typeof spare === 'object') return { records: spare, isComplete: true, problems };
   if (original === 'missing' && spare === 'missing') {
     const old = readOldRecords(folder);
@@ -92,16 +99,22 @@ function inspect(folder: string): Inspection {
   return { records: undefined, isComplete: false, problems };
 }
 
-/** By path. A command reads the same file many times, and comparing it takes far less time than decoding it. */
+/** Histories only grow, and the original is written first, so no crash can cause this. */
+const isBehind = (original: Records, spare: Records): boolean =>
+  Object.entries(spare.ledgers ?? {}).some(
+    ([file, { history }]) => history.length > (original.ledgers?.[file]?.history.length ?? 0),
+  );
+
+/** By folder. A command reads the same bytes many times, and comparing them is far faster than decoding them. */
 const lastRead = new Map<string, { readonly bytes: Buffer; readonly decoded: ReturnType<typeof decode> }>();
 
 function copyAt(folder: string, path: string): Records | 'damaged' | 'missing' {
   const file = join(folder, path);
   const bytes = bytesAt(folder, path);
   if (bytes === undefined) return 'missing';
-  const last = lastRead.get(file);
+  const last = lastRead.get(folder);
   const decoded = last?.bytes.equals(bytes) ? last.decoded : decode(bytes);
-  lastRead.set(file, { bytes, decoded });
+  lastRead.set(folder, { bytes, decoded });
   if (decoded === 'newer')
     throw new UsageError(`${file} was written by a newer version of Lockstep. Upgrade, and run the command again.`);
   return decoded;
