@@ -1,8 +1,11 @@
-import { expect, test, vi } from 'vitest';
+import { join } from 'node:path';
+import { describe, expect, test, vi } from 'vitest';
 import { contentsOf } from '#dev/commands';
 import { failingEveryWrite } from '#dev/failing-writes';
-import { courseOf } from '#dev/tiny-course';
+import { courseOf, manifest } from '#dev/tiny-course';
+import { writeFiles } from '../../student/hand-in/files.ts';
 import { autograderFiles } from '../../teacher/handout/autograder.ts';
+import { writeZip } from '../../teacher/handout/zip.ts';
 import { fakeContext, sampleCourse, sampleManifest } from '../fakes.fixture.ts';
 import { main } from '../main.ts';
 
@@ -17,22 +20,54 @@ test('whichever write fails, the same `autograder` command finishes its folder',
   vi.mocked(autograderFiles).mockResolvedValue(new Map(Object.entries(files)));
   const command = (root: string) => main(['autograder', '01', 'prairielearn', '--out', root], fakeContext());
   for await (const { root, where } of failingEveryWrite(() => courseOf({}), command))
-    expect([await command(root), contentsOf(root)], where).toEqual([0, files]);
+    expect([await command(root), contentsOf(root)], where).toEqual([
+      0,
+      { ...files, '.prairielearn-01.autograder': '' },
+    ]);
 });
 
-test.each([
+describe.each([
   ['gradescope', 'out.zip', 'run_autograder'],
   ['prairielearn', 'out', 'tests/run.sh'],
   ['classroom50', 'out', 'autograder.py'],
-])("%s: an autograder replaces its own lab's, but not another's", async (platform, out, script) => {
-  const cwd = courseOf({});
-  const build = (id: string) => {
-    const files = { [script]: `bin.mjs autograde ${id} ${platform}`, [`course/labs/${id}/lab.json`]: '' };
-    vi.mocked(autograderFiles).mockResolvedValue(new Map(Object.entries(files)));
-    const course = async () => ({ ...sampleCourse, lab: async () => ({ ...sampleManifest, id }) });
-    return main(['autograder', id, platform, '--out', out], fakeContext({ cwd, course }));
-  };
-  expect([await build('01-one'), await build('01-one')]).toEqual([0, 0]);
-  const before = contentsOf(cwd);
-  expect([await build('02-two'), contentsOf(cwd)]).toEqual([2, before]);
+])('%s', (platform, out, script) => {
+  const filesOf = (id: string) =>
+    new Map([
+      [script, `bin.mjs autograde ${id} ${platform}`],
+      [`course/labs/${id}/lab.json`, ''],
+    ]);
+
+  function build(root: string, id: string, ...flags: string[]) {
+    vi.mocked(autograderFiles).mockResolvedValue(filesOf(id));
+    const course = async () => ({ ...sampleCourse, root, lab: async () => ({ ...sampleManifest, id }) });
+    return main(['autograder', id, platform, '--out', out, ...flags], fakeContext({ cwd: root, course }));
+  }
+
+  test("an autograder replaces its own lab's, but not another's", async () => {
+    const root = courseOf({});
+    expect([await build(root, '01-one'), await build(root, '01-one')]).toEqual([0, 0]);
+    const before = contentsOf(root);
+    expect([await build(root, '02-two'), contentsOf(root)]).toEqual([2, before]);
+  });
+
+  test('an autograder from an earlier version is recognised by its lab', async () => {
+    const root = courseOf({});
+    const write = platform === 'gradescope' ? writeZip : writeFiles;
+    await write(join(root, out), filesOf('01-one'));
+    expect([await build(root, '02-two'), await build(root, '01-one')]).toEqual([2, 0]);
+  });
+
+  test('the parts of a split lab do not replace each other', async () => {
+    const entry = (part: string) => `  - { lab: 03, weight: 1, parts: [${part}] }\n`;
+    const courseWithParts = () =>
+      courseOf({
+        'labs/03-tiny/lab.json': JSON.stringify(manifest),
+        'course.yaml': `results: results\nlabs:\n${entry('A')}${entry('B')}`,
+      });
+    const root = courseWithParts();
+    const buildPart = (part: string, folder = root) => build(folder, '03-tiny', '--part', part);
+    expect([await buildPart('A'), await buildPart('A'), await buildPart('B', courseWithParts())]).toEqual([0, 0, 0]);
+    const before = contentsOf(root);
+    expect([await buildPart('B'), contentsOf(root)]).toEqual([2, before]);
+  });
 });

@@ -1,10 +1,10 @@
 /** `lockstep autograder <lab> <platform>` builds the package that a teacher uploads. */
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { UsageError } from '../../grading/course/errors.ts';
 import { listFolder } from '../../grading/loader/clutter.ts';
 import { withParts } from '../../grading/loader/student-copy.ts';
-import { contentAt, remove, writeFiles } from '../../student/hand-in/files.ts';
+import { contentAt, writeFiles } from '../../student/hand-in/files.ts';
 import type { Platform } from '../../student/hand-in/hosted.ts';
 import { assignmentOf, testedParts } from '../../teacher/course/assignments.ts';
 import { loadCourseFile, partsIn } from '../../teacher/course/course-file.ts';
@@ -46,21 +46,21 @@ const steps: Record<Platform, { readonly mark?: string; readonly words: string }
   },
 };
 
-/** Written first and removed last, so that the next attempt recognises a folder that is only partly written. */
-const UNFINISHED = '.unfinished';
+/** An empty file that says what an autograder is for. It is written first, so a half-written folder has it too. */
+const labelOf = (platform: Platform, assignment: string): string => `.${platform}-${assignment}.autograder`;
+const ANY_LABEL = /\.\w+-\w+\.autograder/;
 
-/** Whether `path` is unused, or has an earlier autograder for the same lab. `mark`: undefined for a zip archive. */
-function isFreeFor(lab: string, path: string, mark: string | undefined): boolean {
+/** Whether `path` is unused, or has an earlier autograder for this assignment. `mark`: undefined for a zip archive. */
+function isFreeFor(label: string, lab: string, path: string, mark: string | undefined): boolean {
   if (!existsSync(path)) return true;
-  if (mark === undefined) {
-    // A zip archive has the names of its files in plain text.
-    const archive = contentAt(path, '');
-    return ['run_autograder', `labs/${lab}/lab.json`].every((name) => archive?.includes(name));
-  }
-  if (!statSync(path).isDirectory()) return false;
-  const script = contentAt(path, mark);
-  if (script !== undefined) return script.includes(` autograde ${lab} `);
-  return existsSync(join(path, UNFINISHED)) || listFolder(path).length === 0;
+  const isZip = mark === undefined;
+  if (statSync(path).isDirectory() === isZip) return false;
+  // A zip archive has the names of its files in plain text.
+  const names = isZip ? readFileSync(path, 'latin1') : readdirSync(path).join('\n');
+  if (ANY_LABEL.test(names)) return names.includes(label);
+  // Earlier versions wrote no label.
+  if (isZip) return names.includes('run_autograder') && names.includes(`labs/${lab}/lab.json`);
+  return contentAt(path, mark)?.includes(` autograde ${lab} `) ?? listFolder(path).length === 0;
 }
 
 export async function autograder(args: Arguments, context: Context): Promise<ExitCode> {
@@ -78,19 +78,18 @@ export async function autograder(args: Arguments, context: Context): Promise<Exi
     throw new UsageError(
       `For ${args.platform}, --out must be ${mark === undefined ? 'a file that ends in .zip' : 'a folder'}.`,
     );
-  if (!isFreeFor(lab.id, path, mark))
+  const label = labelOf(args.platform, name);
+  if (!isFreeFor(label, lab.id, path, mark))
     throw new UsageError(
-      `${out} already exists and is not an autograder for lab ${shortLab(lab.id)}. ` +
+      `${out} already exists and is not a ${args.platform} autograder for lab ${name}. ` +
         `Use --out to choose ${mark === undefined ? 'another file' : 'a new or empty folder'}.`,
     );
-  const files = new Map(await autograderFiles(args.platform, lab, () => courseKey(course.root, context)));
+  const built = await autograderFiles(args.platform, lab, () => courseKey(course.root, context));
+  const files = new Map([[label, ''], ...built]);
   // The teacher may have edited the question, and PrairieLearn identifies it by the id it contains.
   for (const name of ['info.json', 'question.html']) if (existsSync(join(path, name))) files.delete(name);
   if (mark === undefined) await writeZip(path, files);
-  else {
-    writeFiles(path, new Map([[UNFINISHED, ''], ...files]));
-    remove(join(path, UNFINISHED));
-  }
+  else writeFiles(path, files);
   const points = lab.parts.flatMap((it) => (it.bonus ? [] : Object.values(it.points))).reduce((a, b) => a + b, 0);
   terminal.out(`The autograder is in ${out}\n${paragraph(terminal, `It gives up to ${points} points. ${words}`)}`);
   return exit.ok;
