@@ -37,6 +37,14 @@ export async function handout(args: HandoutArguments, context: Context): Promise
   const plan = loadCourseFile(course.root);
   const day = args.date ?? today(plan?.timeZone);
   const planned = plan && { ...plan, ...partsIn(plan), day, released: releasedBy(day, plan) };
+  const labs = await labsOf(course, planned);
+  const foreign = earlier?.record.labs.find((id) => !labs.includes(id) && earlier.files.has(`labs/${id}/lab.json`));
+  if (foreign !== undefined)
+    throw new UsageError(
+      `${shown} contains lab ${foreign}, which is not in this course, so nothing was written. ` +
+        'If that copy is for another class, choose another name for this one. ' +
+        `If you have dropped the lab, delete labs/${foreign} from ${shown} and run this command again.`,
+    );
   const selection = await selectionOf(args, course, earlier?.record ?? attemptsAt(path)?.selection, planned);
   const site = await builtSite({ edition: 'students', date: args.date, labs: selection.labs }, context);
   if (site === undefined) return exit.course;
@@ -108,6 +116,10 @@ export async function handout(args: HandoutArguments, context: Context): Promise
 /** The course file, and what it has released by that day. */
 type Planned = CourseFile & Pick<Selection, 'parts'> & { readonly day: string; readonly released: Released };
 
+/** The ids of the course's labs, released or not. */
+const labsOf = async (course: Course, planned: Planned | undefined): Promise<string[]> =>
+  planned?.parts ? Object.keys(planned.parts) : (await course.labs()).map(({ id }) => id);
+
 /**
  * Omitted flags keep their previous values, so forgetting one cannot release the rest of the term. The course file adds
  * to those as its days pass.
@@ -118,7 +130,7 @@ async function selectionOf(
   earlier: Selection | undefined,
   planned: Planned | undefined,
 ): Promise<Selection> {
-  const all = planned?.parts ? Object.keys(planned.parts) : (await course.labs()).map(({ id }) => id);
+  const all = await labsOf(course, planned);
   const last = args.upTo === undefined ? undefined : (await course.lab(args.upTo)).id;
   const isOut = (id: string) =>
     planned ? planned.released.labs.includes(id) || earlier?.labs.includes(id) : id <= (earlier?.labs.at(-1) ?? id);
@@ -127,13 +139,6 @@ async function selectionOf(
     throw new UsageError(
       `As of ${planned?.day}, course.yaml releases no lab. To make the copy ahead of time, add --date ` +
         `${planned?.assignments[0]?.release}.`,
-    );
-  const dropped = earlier?.labs.find((id) => !labs.includes(id));
-  if (dropped !== undefined && last === undefined)
-    throw new UsageError(
-      `${args.folder} contains lab ${dropped}, which is not in this course, so nothing was written. ` +
-        'If that copy is for another class, choose a new folder. ' +
-        `To remove the lab from it, add --up-to ${shortLab(labs.at(-1) ?? '')}.`,
     );
   const named =
     args.solutions && (await Promise.all(args.solutions.filter((it) => it !== 'none').map((it) => course.lab(it))));
