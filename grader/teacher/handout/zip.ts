@@ -1,9 +1,10 @@
-/** Writes zip archives. The same entries give the same bytes on every machine. */
+/** Writes zip archives. They have no dates, so the same entries give the same bytes on every run. */
 import { createWriteStream, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import { Zip, ZipDeflate } from 'fflate';
+import { deflateRawSync } from 'node:zlib';
+import { Zip, ZipPassThrough } from 'fflate';
 import { describeFileError, discard, draftFor, renameDurably } from '../../grading/loader/save.ts';
 import { type Content, isScript, Unwritten } from '../../student/hand-in/files.ts';
 
@@ -15,6 +16,16 @@ const ENTRIES_MAX = 0xfffe;
 const BYTES_MAX = 0xfffffffe;
 
 const UNIX = 3;
+const DEFLATE = 8;
+
+/** Takes its content in one piece. fflate's own compressor is far slower than Node's on many small files. */
+class DeflatedFile extends ZipPassThrough {
+  override compression = DEFLATE;
+
+  protected override process(content: Uint8Array): void {
+    this.ondata(null, deflateRawSync(content), true);
+  }
+}
 
 async function* chunksOf(entries: Iterable<ZipEntry>): AsyncGenerator<Uint8Array> {
   const chunks: Uint8Array[] = [];
@@ -28,7 +39,7 @@ async function* chunksOf(entries: Iterable<ZipEntry>): AsyncGenerator<Uint8Array
   for (const [path, given] of entries) {
     if (/^([a-z]:|[/\\])|(^|[/\\])\.\.([/\\]|$)/i.test(path)) throw new Error(`${path} would be outside the archive`);
     const content = typeof given === 'function' ? await given() : given;
-    const file = new ZipDeflate(path);
+    const file = new DeflatedFile(path);
     file.mtime = new Date(2000, 0, 1); // an archive stores local time, so this is the same in every time zone
     file.os = UNIX;
     file.attrs = (isScript(content) ? 0o100755 : 0o100644) << 16;
