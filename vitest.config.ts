@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { defineConfig, type ViteUserConfig } from 'vitest/config';
 
 // These only end a test that hangs. The longest takes under a minute, and a machine may be many times slower.
@@ -32,13 +33,31 @@ function tierOf(file: string): 'kit' | 'system' | 'slow' {
 const needsIsolation = (file: string): boolean =>
   /\bvi\.(mock|doMock|spyOn|stub|useFake)|failing-writes|fake-class/.test(readFileSync(join(root, file), 'utf8'));
 
+/**
+ * Lets Node load the modules. Vite's module runner, which mocks need, turns every use of an import into a call of a
+ * getter, and that slows down the tests that simulate.
+ */
+const native = {
+  execArgv: [
+    '--enable-source-maps',
+    '--import',
+    pathToFileURL(join(root, 'grader/dev/support/typescript-hooks.mjs')).href,
+  ],
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+};
+
 function projectsOf(mode: string) {
   const tier = mode === 'test' ? 'kit' : mode;
   const files = ['grader', 'solutions'].flatMap(testsIn).filter((file) => tierOf(file) === tier);
   if (tier === 'slow') return [{ name: tier, include: files, testTimeout: 1_800_000 }];
   return [
     { name: 'isolated', include: files.filter(needsIsolation) },
-    { name: 'shared', include: files.filter((file) => !needsIsolation(file)), isolate: false },
+    {
+      name: 'shared',
+      include: files.filter((file) => !needsIsolation(file)),
+      isolate: false,
+      ...(tier === 'kit' && native),
+    },
   ];
 }
 

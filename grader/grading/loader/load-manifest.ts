@@ -14,7 +14,11 @@ const seeFormat = `${shownInKit('grader/grading/course/manifest.ts')} describes 
 
 let validate: ReturnType<typeof compile> | undefined;
 // A test checks the schema against the meta-schema. Doing that here would make a short command take a fifth longer.
-const compile = () => new Ajv({ allErrors: true, verbose: true, validateSchema: false }).compile<Manifest>(Manifest);
+// Optimising the validator takes longer than all its runs together.
+const compile = () =>
+  new Ajv({ allErrors: true, verbose: true, validateSchema: false, code: { optimize: false } }).compile<Manifest>(
+    Manifest,
+  );
 
 /** `lab`: the name of a folder in labs/. Throws a CourseError. */
 export function loadManifest(lab: string, root: string = courseRoot): Manifest {

@@ -10,7 +10,8 @@ export const Text = Type.String({ minLength: 1, description: 'a string' });
 export const Day = Type.Optional(Type.String({ format: 'day', description: 'a date such as 2027-03-01' }));
 
 const formats = { day: isDay, time: (text: string) => parseTime(text) !== undefined };
-const ajv = new Ajv({ allErrors: true, verbose: true, formats });
+// Optimising a validator takes longer than all its runs together.
+const ajv = new Ajv({ allErrors: true, verbose: true, formats, code: { optimize: false } });
 
 /** Every value stays a string: version 17.10 is not 17.1. `refuse` gets the line within `text`, from 1. */
 export function readYaml<S extends TSchema>(

@@ -24,6 +24,10 @@ import { shortened } from './shortened.ts';
 import { styleOf } from './style.ts';
 import { type ReportTextOptions, renderText } from './text.ts';
 
+const ajvOptions = { strict: true, code: { optimize: false } };
+/** It compiles each schema only once. */
+const ajv = new Ajv(ajvOptions);
+
 // The golden files are what a student reads. After a change, run `npx vitest run grader/views/reports -u` and
 // review them.
 const plainTerminal: ReportTextOptions = { width: 80, color: false, unicode: true };
@@ -223,7 +227,7 @@ describe('as JSON', () => {
   test.each(samples)('$file fits the schema, and reads back as the same report', async ({ endings, changes }) => {
     const report = sampleReport(endings, changes);
     const schema = await import('./grade-report.schema.json', { with: { type: 'json' } });
-    const validate = new Ajv({ strict: true }).compile(schema.default);
+    const validate = ajv.compile(schema.default);
     const text = renderJson(report);
     expect(validate(JSON.parse(text)) ? [] : validate.errors).toEqual([]);
     const failures = report.failures.map((it) => ({ ...it, command: expect.stringContaining(`--test ${it.test} `) }));
@@ -270,7 +274,7 @@ describe('as JSON', () => {
     const text = renderJson(report);
     expect(Buffer.byteLength(text)).toBeLessThanOrEqual(1_000_000);
     const read: GradeReport = JSON.parse(text);
-    expect(new Ajv().validate(JSON.parse(JSON.stringify(GradeReport)), read)).toBe(true);
+    expect(new Ajv(ajvOptions).validate(JSON.parse(JSON.stringify(GradeReport)), read)).toBe(true);
     expect(read.parts).toMatchObject(report.parts.map(({ points }) => ({ points })));
     expect(read.shortened).toContain('/failures/0/counterexample/events');
     expect(report.failures[0]?.counterexample?.events).toHaveLength(length);
@@ -298,7 +302,7 @@ describe('as JSON', () => {
 
   test('the schema rejects anything that is not a report', async () => {
     const schema = await import('./grade-report.schema.json', { with: { type: 'json' } });
-    const validate = new Ajv().compile(schema.default);
+    const validate = ajv.compile(schema.default);
     const report = sampleReport({});
     expect(validate({ ...report, seconds: 3 })).toBe(false);
     expect(validate({ ...report, tests: [{ ...report.tests[0], verdict: 'probably fine' }] })).toBe(false);
