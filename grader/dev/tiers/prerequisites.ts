@@ -33,7 +33,15 @@ export const browser: Prerequisite = {
     await launched?.close();
     return launched !== undefined;
   },
-  ...fromDebian('chromium fonts-liberation', 'Elsewhere: npx playwright-core install chromium (or set CHROMIUM)'),
+  ...fromDebian('chromium', 'Elsewhere: npx playwright-core install chromium (or set CHROMIUM)'),
+};
+
+/** The tests measure whether text fits. A Linux machine that already has a browser may still lack Arial's metrics. */
+export const fonts: Prerequisite = {
+  name: 'The Liberation fonts',
+  isPresent: () =>
+    process.platform !== 'linux' || /Liberation|Arimo|Arial/.test(String(spawnSync('fc-match', ['Arial']).stdout)),
+  ...fromDebian('fontconfig fonts-liberation', "Elsewhere: install your distribution's package of these fonts"),
 };
 
 export const firefox: Prerequisite = {
