@@ -56,7 +56,7 @@ describe('"Running a term"', () => {
   });
 
   test('its marks, roster and adjustments can be read', () => {
-    const [marks, roster, adjustments, ...untested] = examplesIn(guide, 'csv');
+    const [marks, roster, confirmation, adjustments, ...untested] = examplesIn(guide, 'csv');
     expect(untested).toEqual([]);
     const students = ['ada', 'bob', 'cy'].map((name) => ({ name, id: `${name}@example.edu`, aliases: [] }));
     const exam = { name: 'exam', weight: 30, outOf: 60, file: fileWith(marks) };
@@ -68,10 +68,11 @@ describe('"Running a term"', () => {
     );
     expect(members.map(({ id, group }) => `${id}: ${group}`)).toEqual(['ada: Team Rocket', 'bob: Team Rocket']);
     const due = parseTime('2027-02-07 23:59');
-    const kinds = readAdjustments(fileWith(adjustments), 'adjustments.csv', undefined, { '01': due, '05': due }).map(
-      ({ kind }) => kind,
-    );
-    expect(kinds).toEqual(['override', 'extension', 'submitted', 'comment', 'excuse']);
+    const kinds = readAdjustments(fileWith(`${adjustments?.trim()}\n${confirmation}`), 'adjustments.csv', undefined, {
+      '01': due,
+      '05': due,
+    }).map(({ kind }) => kind);
+    expect(kinds).toEqual(['override', 'extension', 'submitted', 'comment', 'excuse', 'upload']);
   });
 });
 
