@@ -1,0 +1,89 @@
+/**
+ * Two disturbances within one operation, such as a move and then a failover during one commit. An operation lasts a few
+ * message delays, so faults at random times rarely hit it twice. These are aimed at its hops, by time alone, and so fit
+ * any design.
+ */
+import type { Json, NodeId } from '#contract';
+import type { Draw, DrawKey } from '../../engine/base/draw.ts';
+import type { Fault, MessageFilter, RequestPlan } from '../../engine/simulator/plan.ts';
+
+/** What to add to a plan's `faults`, `network.filters` and `requests`. */
+export interface Disturbed<Request = Json> {
+  readonly faults: readonly Fault[];
+  readonly filters: readonly MessageFilter[];
+  readonly requests: readonly RequestPlan<Request>[];
+}
+
+/** Something that begins at `at` ms: a fault, or a request that competes with the operation. */
+export type Disturbance<Request = Json> = (at: number) => Partial<Disturbed<Request>>;
+
+/** The nodes crash between two handlers. Without `restartAfter` (ms), they are down until the world heals. */
+export const crashOf =
+  (nodes: readonly NodeId[], restartAfter?: number): Disturbance<never> =>
+  (at) => ({
+    faults: nodes.map((node) => ({ kind: 'crash', node, at, ...(restartAfter !== undefined && { restartAfter }) })),
+  });
+
+/** All times are in ms. */
+export interface DisturbedOperation<Request = Json> {
+  /** When it sends its first message. */
+  readonly start: number;
+  /** How long a message takes. Keep the network's delay constant, or nearly so. */
+  readonly delay: number;
+  /** The longest chain of messages that it has in any likely design, including those after its answer. */
+  readonly hops: number;
+  /** One of these is drawn. One that is listed twice is twice as likely. */
+  readonly first: readonly Disturbance<Request>[];
+  /** Default: the same list. */
+  readonly second?: readonly Disturbance<Request>[];
+  /** The messages in flight may be held up for this long, so that a disturbance can finish first. Default: never. */
+  readonly stall?: number;
+  /**
+   * The usual time until a message is sent again. If it is given, the messages in flight may be lost, and the second
+   * disturbance may hit a hop of the retry. Leave it out on a FIFO network.
+   */
+  readonly retry?: number;
+}
+
+/**
+ * The first disturbance comes in the middle of any hop. The second comes up to `hops` hops after the first, after its
+ * stall or after the retry. So both begin before `start + 2 * hops * delay + max(stall, retry)`; heal later than that.
+ * If a run has several operations, give each its own `key`.
+ */
+export function drawTwoDisturbances<Request = Json>(
+  source: Draw,
+  { start, delay, hops, first, second = first, stall, retry }: DisturbedOperation<Request>,
+  ...key: DrawKey[]
+): Disturbed<Request> {
+  const draw = source.sequence('two disturbances', ...key);
+
+  /** What happens to the messages that are in flight at this time, and how long the operation then waits. */
+  function interruption(at: number): { readonly filters: MessageFilter[]; readonly wait: number } {
+    // If only some are affected, the receivers of one broadcast are at different hops.
+    const inFlight = { window: [Math.max(0, at - delay), at], chance: draw.pick([1, 1, 0.5]) } as const;
+    const fate = draw.pick(['delivered', 'held', 'held', 'lost']);
+    if (fate === 'held' && stall !== undefined)
+      return { filters: [{ ...inFlight, then: { kind: 'hold', until: at + stall + delay / 2 } }], wait: stall };
+    if (fate === 'lost' && retry !== undefined)
+      return { filters: [{ ...inFlight, then: { kind: 'drop' } }], wait: retry };
+    return { filters: [], wait: 0 };
+  }
+
+  const firstAt = start + (draw.integer(1, hops) - 0.5) * delay;
+  const { filters, wait } = interruption(firstAt);
+  // The first disturbance has hops of its own, and may force a retry even if no message is lost.
+  const resumesAt = firstAt + draw.pick([0, wait, wait, retry ?? 0]);
+  // The extra tenth keeps two disturbances of the same hop in order.
+  const secondAt = resumesAt + (draw.integer(0, hops) + 0.1) * delay;
+  const parts: Partial<Disturbed<Request>>[] = [
+    draw.pick(first)(firstAt),
+    draw.pick(second)(secondAt),
+    { filters },
+    interruption(secondAt),
+  ];
+  return {
+    faults: parts.flatMap((part) => part.faults ?? []),
+    filters: parts.flatMap((part) => part.filters ?? []),
+    requests: parts.flatMap((part) => part.requests ?? []),
+  };
+}
