@@ -178,13 +178,15 @@ export class Network {
         return this.arrive(this.arrival(sent, now, deviated(delayFrom(then.delay, own), wanted, then.delay)));
       case 'drop':
         return 'dropped';
-      case 'duplicate':
+      case 'duplicate': {
         this.arrive(this.arrival(sent, now, usual));
+        const least = Math.max(usual, toMicros(then.notBefore ?? 0) - now);
         for (let copy = 1; copy <= then.copies; copy++) {
           const later = delayFrom(then.spread, finish(mix(mix(this.drawIdentity(sent), COPY), copy)));
-          this.arrive(this.arrival(sent, now, usual + deviated(later, added, then.spread)));
+          this.arrive(this.arrival(sent, now, least + deviated(later, added, then.spread)));
         }
         return 'sent';
+      }
       case 'hold':
         return this.arrive(this.arrival(sent, now, Math.max(usual, toMicros(then.until) - now)));
       case 'reorder':
