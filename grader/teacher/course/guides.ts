@@ -5,7 +5,14 @@ import { shortLab } from '../../views/reports/commands.ts';
 export const MAIN_GUIDE = 'labs/README.md';
 
 /** In reading order. */
-export const guideFiles = [MAIN_GUIDE, 'labs/typescript.md', 'labs/debugging.md', 'labs/testing.md', 'labs/cluster.md'];
+export const guideFiles = [
+  MAIN_GUIDE,
+  'labs/typescript.md',
+  'labs/differences.md',
+  'labs/debugging.md',
+  'labs/testing.md',
+  'labs/cluster.md',
+];
 
 /** A lab's number in a command: `lockstep grade 01` or `vitest labs/01`. */
 const LAB_IN_COMMAND = /(?<=lockstep \w+ |labs\/)\d\d\b/g;
