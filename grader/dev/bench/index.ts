@@ -11,6 +11,7 @@ const benchmarks: { readonly [name: string]: (every?: number) => Promise<Benchma
   watch: async () => (await import('./watching.ts')).watching,
   breaking: async () => (await import('./watching.ts')).breaking,
   sufficiency: async (every) => (await import('./sufficiency.ts')).sufficiency(every),
+  lottery: async (every) => (await import('./lottery.ts')).lottery(every),
   linearizability: async () => (await import('./linearizability.ts')).linearizability,
   serializability: async () => (await import('./serializability.ts')).serializability,
   porcupine: async () => (await import('./porcupine.ts')).porcupine,
@@ -33,7 +34,7 @@ const benchmarks: { readonly [name: string]: (every?: number) => Promise<Benchma
 export const benchNames: readonly string[] = Object.keys(benchmarks);
 
 /** These take minutes. */
-const onlyByName = /^(sufficiency|suspects|rumours|class|quiz|cluster|nemesis|play|page|printing|check)\b/;
+const onlyByName = /^(sufficiency|lottery|suspects|rumours|class|quiz|cluster|nemesis|play|page|printing|check)\b/;
 
 /**
  * Runs the benchmarks with these names. Without names it runs all, except those of `onlyByName`. `every`: a benchmark

@@ -147,9 +147,17 @@ export const TestResult = Type.Object(
     why: Why,
     /** The reason for the verdict, in one sentence; null for `passed`. */
     because: nullable(Type.String()),
-    /** `skipped`: runs whose history the checker could not decide within its steps. Absent if there are none. */
+    /**
+     * `skipped`: runs whose history the checker could not decide within its steps. `extra`: those of `tried` that a
+     * failure prompted (`lab/extra-runs.ts`). Each is absent if there are none.
+     */
     runs: Type.Object(
-      { tried: Type.Integer(), failed: Type.Integer(), skipped: Type.Optional(Type.Integer()) },
+      {
+        tried: Type.Integer(),
+        failed: Type.Integer(),
+        skipped: Type.Optional(Type.Integer()),
+        extra: Type.Optional(Type.Integer()),
+      },
       closed,
     ),
     /** The seed of the failing run that matters most; null if there is none. */

@@ -74,6 +74,14 @@ function skippedSentences(tests: GradeReport['tests']): string[] {
   ];
 }
 
+function extraRunSentences(tests: GradeReport['tests']): string[] {
+  const storms = tests.filter(({ runs }) => runs.extra !== undefined);
+  if (storms.length === 0) return [];
+  const extra = storms.reduce((sum, { runs }) => sum + (runs.extra ?? 0), 0);
+  const parts = partWords([...new Set(storms.map(({ part }) => part))].sort());
+  return [`To see how far the failures reach, the storms of ${parts} did ${plural(extra, 'extra run')}.`];
+}
+
 /** The sentences that go with the score. A cap on a part without points goes unmentioned. */
 export function scoreSentences({ parts, asked, tests }: Pick<GradeReport, 'parts' | 'asked' | 'tests'>): string[] {
   if (asked.test !== null) return skippedSentences(tests);
@@ -81,6 +89,7 @@ export function scoreSentences({ parts, asked, tests }: Pick<GradeReport, 'parts
   return [
     ...capSentences(parts.filter((part) => uncappedPoints(part) > 0)),
     ...(only === undefined || only.buildsOn.length === 0 ? [] : [leftOutSentence(only)]),
+    ...extraRunSentences(tests),
     ...skippedSentences(tests),
   ];
 }

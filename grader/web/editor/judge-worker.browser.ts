@@ -51,7 +51,8 @@ export function serveJudge(suite: Suite): void {
     };
     const key = JSON.stringify([built.sourceHash, { ...asked, show: undefined }]);
     if (last?.key !== key) last = { key, judged: judgeTests(job, suite, session) };
-    const { report, engineNotes } = reportOf(job, suite, last.judged, session);
+    const { report, engineNotes, added } = reportOf(job, suite, last.judged, session);
+    last.judged.push(...added.filter(({ batch }) => batch !== undefined));
     return { report, engineNotes };
   });
 }

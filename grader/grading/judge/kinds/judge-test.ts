@@ -31,7 +31,7 @@ import { judgeModelCheck } from './judge-model-check.ts';
 import { judgePropertyTest } from './judge-property-test.ts';
 import { Metrics } from './metrics.ts';
 import type { Share } from './quick.ts';
-import { type FailureKind, ofError, ofRule, type TestFailure } from './test-failure.ts';
+import { type FailureKind, failingSeedOf, ofError, ofRule, type TestFailure } from './test-failure.ts';
 
 export interface TestJob {
   readonly manifest: Manifest;
@@ -65,8 +65,7 @@ export function judgeTest(job: TestJob, runner: Runner): JudgedTest {
   const real = failures.filter(
     ({ id, verdict }) => verdict !== 'violated' || ['violated', 'todo'].includes(verdicts.get(id)?.verdict ?? ''),
   );
-  const [worst] = real.toSorted((a, b) => a.severity - b.severity);
-  const failingSeed = job.test.kind === 'model-check' ? null : (worst?.run?.seed ?? null);
+  const failingSeed = job.test.kind === 'model-check' ? null : failingSeedOf(real);
   const engineNote = runner.engineNotes().at(-1);
   return {
     ruleVerdicts: verdicts,

@@ -26,6 +26,8 @@ export interface TestFailure extends Pick<Failure, 'id' | 'verdict' | 'because' 
   readonly isConsequence?: boolean | undefined;
   /** The number of events up to the failure. */
   readonly length: number;
+  /** How many runs of the test have this failure. Default 1. */
+  readonly runs?: number | undefined;
   /** A scenario got stuck within `EVENTS_AIM` events. The rest of its run is only the wait. */
   readonly isStuckEarly?: boolean;
   /** The run to shrink, if the failure is shown and `shown` is not known yet. */
@@ -75,3 +77,7 @@ export const byClarity = (a: TestFailure, b: TestFailure): number =>
   Number(a.isConsequence ?? false) - Number(b.isConsequence ?? false) ||
   readingLength(a.length, a) - readingLength(b.length, b) ||
   a.length - b.length;
+
+/** The seed of the most serious failure, if it has one. Ties go to the first. */
+export const failingSeedOf = (failures: readonly TestFailure[]): number | null =>
+  failures.toSorted((a, b) => a.severity - b.severity)[0]?.run?.seed ?? null;

@@ -9,7 +9,7 @@ import { isRemark } from '../../course/rules-of.ts';
 import type { Test } from '../../course/suite.ts';
 import type { Program } from '../../loader/program.ts';
 import type { CachedResults } from '../api.ts';
-import { isQuick, type LabJob, withImported } from './lab-job.ts';
+import { extraBatchesOf, isQuick, type LabJob, resultId, withImported } from './lab-job.ts';
 import type { JudgedTest } from './score.ts';
 
 /** A test, and the files with the classes and functions that it calls. */
@@ -23,7 +23,7 @@ export interface TestFiles {
 const hashOf = (value: unknown): string => createHash('sha256').update(JSON.stringify(value)).digest('hex');
 
 /**
- * Test id → key, for the tests whose files can run. `codeOf` returns a hash of the code of a test and of the grader.
+ * `resultId` → key, for the tests whose files can run. `codeOf` returns a hash of the code of a test and of the grader.
  */
 export function keysOf(
   job: LabJob,
@@ -41,15 +41,18 @@ export function keysOf(
   const lab = [manifest.id, manifest.lecture, manifest.bounds, isQuick(job) && (manifest.quick ?? {}), parts];
   const common = hashOf([lab, built.stateless, seed, choices, seeds, firstSeed, states, runs]);
   const texts = new Map([...program.files].map(([name, text]) => [name, hashOf(text)]));
-  const keyOf = ({ id, kind, files }: TestFiles) => {
+  const keyOf = ({ id, kind, files }: TestFiles, batch?: number) => {
     const sources = withImported(files, built.imports).map((name) => [name, texts.get(name), built.prints[name]]);
     const failed = job.failedBefore?.filter(({ test }) => test === id) ?? [];
     // These are the same for every student.
-    const drawnFrom = kind === 'scenario' || kind === 'model-check' ? undefined : job.official;
+    const drawnFrom = kind === 'scenario' || kind === 'model-check' ? undefined : (batch ?? job.official);
     return hashOf([common, codeOf(id), drawnFrom, id, job.test === id, failed, sources]);
   };
   const usable = tests.filter(({ files }) => !files.some((file) => job.unusable.has(file)));
-  return new Map(usable.map((test) => [test.id, keyOf(test)]));
+  const keys = new Map(usable.map((test) => [test.id, keyOf(test)]));
+  for (const storm of usable.filter(({ kind }) => kind === 'storm'))
+    for (const batch of extraBatchesOf(job)) keys.set(resultId(storm.id, batch), keyOf(storm, batch));
+  return keys;
 }
 
 /** Adds results to the cache. A `stopped` verdict depends on the machine, and a skip depends on other tests. */
@@ -58,8 +61,8 @@ export function cacheResults(
   keys: ReadonlyMap<string, string>,
   judged: readonly JudgedTest[],
 ): void {
-  for (const { result, ruleVerdicts, failures } of judged) {
-    const key = keys.get(result.id);
+  for (const { result, ruleVerdicts, failures, batch } of judged) {
+    const key = keys.get(resultId(result.id, batch));
     if (key === undefined || result.verdict === 'stopped' || result.why === 'skipped') continue;
     cached.delete(key);
     cached.set(key, { result, ruleVerdicts: [...ruleVerdicts], failures });

@@ -3,7 +3,15 @@
 import { Malformed } from '../../../engine/base/bytes.ts';
 import { ReplayMismatch } from '../../../engine/simulator/node-error-bytes.ts';
 import { boundsOf } from '../../course/make-world.ts';
-import { allTests, filesOf, type Suite, type Test, testsAndChecks, type Visibility } from '../../course/suite.ts';
+import {
+  allTests,
+  filesOf,
+  type Storm,
+  type Suite,
+  type Test,
+  testsAndChecks,
+  type Visibility,
+} from '../../course/suite.ts';
 import { GuestGone } from '../../sandbox/process/frames.ts';
 import type { Asked, CachedResult, Progress } from '../api.ts';
 import { judgeTest, stoppedIn, type TestJob, unjudged } from '../kinds/judge-test.ts';
@@ -14,7 +22,7 @@ import { leftOut, type RuleVerdict, rejected, skipped, stopped } from '../verdic
 import type { Runner } from '../workers/guest-runner.ts';
 import { onAllRuns } from './cut-short.ts';
 import { failsFast, isLong, isRedundant, severityIn } from './fail-fast.ts';
-import { isQuick, type LabJob, wantsPart } from './lab-job.ts';
+import { isQuick, type LabJob, resultId, wantsPart } from './lab-job.ts';
 import type { JudgedTest } from './score.ts';
 import { type Sharing, TestQueue } from './test-queue.ts';
 
@@ -95,6 +103,23 @@ export function judgeTests(job: LabJob, suite: Suite, session: GradingSession): 
 /** Judges the check of a step. It is not among the wanted tests, so it reports no progress. */
 export function judgeCheck(job: LabJob, suite: Suite, check: Test, session: GradingSession): JudgedTest {
   return resultOf(job, suite, check, { ...session, progress: () => {} }, { place: 0, tests: 1, test: check.id });
+}
+
+/** Judges one batch of a storm's extra runs. Its seeds do not depend on the course key. */
+export function judgeBatch(
+  job: LabJob,
+  suite: Suite,
+  storm: Storm,
+  batch: number,
+  session: GradingSession,
+): JudgedTest {
+  const cached = job.cached?.get(resultId(storm.id, batch));
+  if (cached !== undefined) return { ...restored(cached, job), batch };
+  const wanted = wantedTests(job, suite);
+  const progress = { place: wanted.indexOf(storm), tests: wanted.length, test: storm.id };
+  session.progress(progress);
+  const local = { ...job, official: undefined, firstSeed: 1 + batch * runsOf(storm) };
+  return { ...judgeOne(testJobOf(local, suite, storm, session, progress), local, session), batch };
 }
 
 function resultOf(job: LabJob, suite: Suite, test: Test, session: GradingSession, progress: TestProgress): JudgedTest {

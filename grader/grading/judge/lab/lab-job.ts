@@ -11,6 +11,23 @@ import type { Asked, CachedResult } from '../api.ts';
 
 export const isQuick = ({ quick, official }: Asked): boolean => quick === true && official === undefined;
 
+/** The most runs that a storm gets beyond its own (`extra-runs.ts`), as a multiple of their number. */
+const EXTRA_BATCHES = 8;
+
+/**
+ * The batches of extra runs that a storm may get. Batch 0 has the seeds of a local run, and the others continue from
+ * there. There are none in a quick run, or if the request chooses its own tests or seeds.
+ */
+export function extraBatchesOf(asked: Asked): number[] {
+  const { test, tests, longTests, seed, seeds, firstSeed, official } = asked;
+  if (isQuick(asked) || [test, tests, longTests, seed, seeds, firstSeed].some((it) => it !== undefined)) return [];
+  const all = Array.from({ length: 1 + EXTRA_BATCHES }, (_, batch) => batch);
+  return official === undefined ? all.slice(1) : all;
+}
+
+/** Names the result of a test, or of one batch of its extra runs. */
+export const resultId = (test: string, batch?: number): string => (batch === undefined ? test : `${test} ${batch}`);
+
 export const wantsPart = ({ part, parts, test }: Asked, id: string): boolean =>
   part === undefined ? test !== undefined || (parts?.includes(id) ?? true) : id === part;
 
@@ -25,7 +42,7 @@ export interface LabJob extends Asked {
   readonly todos: readonly StepTodo[];
   /** See `Program`. */
   readonly standIns?: readonly string[] | undefined;
-  /** Cached results by test id. These tests need not run. */
+  /** Cached results by `resultId`. These tests need not run. */
   readonly cached?: ReadonlyMap<string, CachedResult> | undefined;
   /** Why files cannot run … */
   readonly problems: readonly Problem[];

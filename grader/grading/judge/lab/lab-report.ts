@@ -7,10 +7,19 @@ import { unjudged } from '../kinds/judge-test.ts';
 import type { GradeReport, PartResult } from '../report.ts';
 import { record, show } from '../runs/shrink-counterexample.ts';
 import { notRunAfter, type RuleVerdict, skipped } from '../verdict.ts';
+import { withExtraRuns } from './extra-runs.ts';
 import { failsFast, isRedundant, severityIn } from './fail-fast.ts';
 import { failuresOf, withRecordedRuns } from './failures.ts';
 import { byImportance, type Occurrence, unstartedParts } from './importance.ts';
-import { checkCancelled, type GradingSession, judgeCheck, originOf, visibilityOf, wantedTests } from './judge-tests.ts';
+import {
+  checkCancelled,
+  type GradingSession,
+  judgeBatch,
+  judgeCheck,
+  originOf,
+  visibilityOf,
+  wantedTests,
+} from './judge-tests.ts';
 import { isQuick, type LabJob, wantsPart } from './lab-job.ts';
 import { isUnderWay, nextSteps, unfinishedUpTo } from './next-steps.ts';
 import { type JudgedTest, scoreParts, totals } from './score.ts';
@@ -21,16 +30,27 @@ import { STOPS_MAX } from './test-queue.ts';
 export interface Reported {
   readonly report: GradeReport;
   readonly engineNotes: readonly EngineNote[];
-  /** The judged tests that now have a counterexample too. */
-  readonly shown: readonly JudgedTest[];
+  /** To be cached: the batches of extra runs, and the judged tests that now have a counterexample too. */
+  readonly added: readonly JudgedTest[];
 }
 
-/** `judged`: in any order. The session's runner shrinks the failures that are shown. */
+/**
+ * `judged`: in any order, with any batches of extra runs that are known already. The session's runner does the other
+ * extra runs, and shrinks the failures that are shown.
+ */
 export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[], session: GradingSession): Reported {
   const { manifest } = job;
   const all = allTests(suite);
   const wanted = wantedTests(job, suite);
-  const byId = withWaiting(countedTests(job, wanted, suite, judged), job, suite);
+  const own = countedTests(job, wanted, suite, judged);
+  const batches: JudgedTest[] = [];
+  const searched = withExtraRuns(own, job, suite, (storm, batch) => {
+    const known = judged.find((it) => it.result.id === storm.id && it.batch === batch);
+    const found = known ?? judgeBatch(job, suite, storm, batch, session);
+    if (known === undefined) batches.push(found);
+    return found;
+  });
+  const byId = withWaiting(searched, job, suite);
   const counted = testsAndChecks(suite).flatMap(({ id }) => byId.get(id) ?? []);
   // With --test, only the points that depend on that test count.
   const scored = scoreParts(manifest, job.test === undefined ? all : wanted, counted);
@@ -84,10 +104,12 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
     parts,
     tests,
   };
-  const shown = counted
-    .filter((test) => test.failures.some((it) => made.has(it)))
-    .map((test) => ({ ...test, failures: test.failures.map((it) => ({ ...it, shown: made.get(it) ?? it.shown })) }));
-  return { report: withShownRuns(report, job, suite, session), engineNotes: [...engineNotes, ...stepNotes], shown };
+  const shown = [...own.values()].filter((test) => test.failures.some((it) => made.has(it)));
+  const added = [...shown, ...batches].map((test) => ({
+    ...test,
+    failures: test.failures.map((it) => ({ ...it, shown: made.get(it) ?? it.shown })),
+  }));
+  return { report: withShownRuns(report, job, suite, session), engineNotes: [...engineNotes, ...stepNotes], added };
 }
 
 /** The part of a step's check, which earns nothing. */
@@ -128,7 +150,7 @@ const editedParts = (tests: readonly Test[], files: readonly string[]): string[]
  * depend on neither.
  */
 function countedTests(job: LabJob, wanted: readonly Test[], suite: Suite, judged: readonly JudgedTest[]) {
-  const byId = new Map(judged.map((found) => [found.result.id, found]));
+  const byId = new Map(judged.filter(({ batch }) => batch === undefined).map((found) => [found.result.id, found]));
   const failed: { readonly test: Test; readonly severity: number }[] = [];
   let stops = 0;
   for (const test of wanted) {

@@ -2,8 +2,8 @@
  * Turns verdicts into points.
  *
  * 1. A rule earns all of its points or none. Some test of its part must establish it, and none may find a violation.
- * 2. A part's points never depend on the tests of a later part, so attempting one cannot lower a score. If only a later
- *    part's tests find a violation, the rule's points are charged to that part instead.
+ * 2. A part never loses points for what the tests of a later part find. If only those find a violation, the rule's
+ *    points are charged to the later part instead.
  * 3. A safety violation caps its part, and every part that builds on it. An exception or a run that does not end caps
  *    only its own part.
  * 4. A part that gives up on a duty is capped like an unsafe one, and then loses the points of the duty's rule. Doing
@@ -24,6 +24,8 @@ export interface JudgedTest {
   readonly result: TestResult;
   readonly ruleVerdicts: ReadonlyMap<string, RuleVerdict>;
   readonly failures: readonly TestFailure[];
+  /** Present if this is only one batch of a storm's extra runs. */
+  readonly batch?: number;
 }
 
 /** The default for `safetyCap`, in percent. */
@@ -53,7 +55,7 @@ export function scoreParts(manifest: Manifest, tests: readonly Test[], judged: r
     const of = sumOf(properties, 'of');
     const violations = earlierViolations(grading, part);
     // Each rule is paid for once.
-    const paid = parts.flatMap((it) => [...it.properties.filter(isViolated), ...it.charges]);
+    const paid = paidIn(parts);
     const charges = violations.filter((rule) => !paid.some((it) => it.id === rule.id));
     const bases = parts.filter((it) => buildsOn.includes(it.id));
     const cap = capOf(grading, part, of, [...properties, ...violations], bases);
@@ -66,6 +68,13 @@ export function scoreParts(manifest: Manifest, tests: readonly Test[], judged: r
 
 const isViolated = ({ verdict, of }: PropertyResult): boolean => verdict === 'violated' && of > 0;
 
+/** The violations that these parts have lost points for. */
+const paidIn = (parts: readonly PartResult[]): PropertyResult[] =>
+  parts.flatMap((it) => [...it.properties.filter(isViolated), ...it.charges]);
+
+/** Whether the cap also applies to the parts that build on its own. */
+const isInherited = (cap: Cap | null): boolean => cap?.cause === 'safety' || cap?.cause === 'gives-up';
+
 const sumOf = <K extends string>(list: readonly { readonly [key in K]: number }[], key: K): number =>
   list.reduce((sum, it) => sum + it[key], 0);
 
@@ -76,6 +85,22 @@ export function pointsOf(
 ): number {
   const earned = properties.reduce((sum, rule) => sum + (assumed(rule) ? rule.of : rule.points), 0);
   return Math.max(0, Math.min(earned - sumOf(charges, 'of'), cap?.points ?? earned));
+}
+
+/** Whether one more violation of the rule, in a test of this part, would lower its points or cap it. */
+export function wouldCost(parts: readonly PartResult[], partId: string, rule: Pick<Rule, 'id' | 'class'>): boolean {
+  const place = parts.findIndex(({ id }) => id === partId);
+  const part = parts[place];
+  if (part === undefined) return false;
+  const earlier = parts.slice(0, place);
+  const isRule = ({ id }: PropertyResult) => id === rule.id;
+  const own = part.properties.find(isRule);
+  const scored = own ?? earlier.flatMap(({ properties }) => properties).find(isRule);
+  if (scored === undefined || scored.of === 0 || own?.verdict === 'violated') return false;
+  if (rule.class === 'safety' && !isInherited(part.cap)) return true;
+  if (own === undefined && paidIn([...earlier, part]).some(isRule)) return false;
+  const loss = { ...scored, of: own === undefined ? scored.of : own.points };
+  return pointsOf({ ...part, charges: [...part.charges, loss] }) < part.points;
 }
 
 /** The most that a part with `of` points can earn after a safety violation. */
@@ -126,7 +151,7 @@ function causeOfCap(
   rules: readonly PropertyResult[],
   bases: readonly PartResult[],
 ): Omit<Cap, 'percent' | 'points'> | undefined {
-  const inherited = bases.find(({ cap }) => cap?.cause === 'safety' || cap?.cause === 'gives-up')?.cap;
+  const inherited = bases.find(({ cap }) => isInherited(cap))?.cap;
   if (inherited) return inherited;
   const unsafe = rules.filter((rule) => rule.class === 'safety' && isViolated(rule));
   const rule = unsafe.find(({ id }) => ruleOf(grading, id).isGuarantee) ?? unsafe[0];

@@ -32,6 +32,8 @@ export class Tally {
   ended = 0;
   /** For each id, the clearest runs first. Ties go to the earlier run. */
   private readonly failing = new Map<string, TestFailure[]>();
+  /** For each id, how many runs have that failure. */
+  private readonly counts = new Map<string, number>();
   readonly events: number[] = [];
   readonly deliveries: number[] = [];
   readonly faults: number[] = [];
@@ -71,6 +73,7 @@ export class Tally {
     if (judged.ending.kind === 'node-error') this.nodeError ??= judged.ending.nodeError;
     const failures = this.failuresOf(judged);
     if (failures.length > 0) this.failed++;
+    for (const id of new Set(failures.map((it) => it.id))) this.counts.set(id, (this.counts.get(id) ?? 0) + 1);
     for (const failure of failures) {
       const runs = [...(this.failing.get(failure.id) ?? []), { ...failure, run }];
       this.failing.set(failure.id, runs.sort(byClarity).slice(0, RUNS_MAX));
@@ -78,7 +81,7 @@ export class Tally {
   }
 
   get failures(): readonly TestFailure[] {
-    return [...this.failing.values()].flat();
+    return [...this.failing.values()].flat().map((it) => ({ ...it, runs: this.counts.get(it.id) }));
   }
 
   private noteHeld({ world: { outcome }, folds, violations, undecided }: Judged): void {

@@ -211,10 +211,12 @@ async function judgeTogether(
     const judged = answers.flatMap((answer) => (answer.kind === 'judged' ? answer.judged : []));
     const failed = answers.filter((answer) => answer.kind !== 'judged');
     const deciding =
-      failed.length > 0 ? failed : [await workers[0].ask({ kind: 'report', job, judged }, request, () => {})];
+      failed.length > 0
+        ? failed
+        : [await workers[0].ask({ kind: 'report', job, judged }, request, (it) => progress(workers[0], it))];
     const isPoolDead = deciding.some(({ kind }) => kind === 'ended');
-    const shown = deciding.flatMap((answer) => (answer.kind === 'graded' ? answer.shown : []));
-    return { outcome: outcomeOf(deciding), isPoolDead, judged: [...judged, ...shown] };
+    const added = deciding.flatMap((answer) => (answer.kind === 'graded' ? answer.added : []));
+    return { outcome: outcomeOf(deciding), isPoolDead, judged: [...judged, ...added] };
   } finally {
     request.signal?.removeEventListener('abort', cancel);
   }

@@ -1,0 +1,146 @@
+/**
+ * Looks harder at a program that has failed, so that its points follow from its bug and not from its seeds.
+ *
+ * A bug that one run in a hundred exposes is seen by some storms and missed by others, and that would decide which
+ * parts are capped. So the storms that run the same code, and could still change the points, get more batches of runs.
+ * These have the same seeds for everybody. Two course keys then give different points only if one key's few runs find
+ * something that all of the extra runs miss. The seeds need not be secret, because an extra run can earn nothing.
+ */
+import { givenFiles } from '../../course/manifest.ts';
+import { filesOf, type Storm, type Suite, type Test } from '../../course/suite.ts';
+import { failingSeedOf, severityOf, type TestFailure } from '../kinds/test-failure.ts';
+import { onOneRule, type RuleVerdict, worstOf } from '../verdict.ts';
+import { runsOf, wantedTests } from './judge-tests.ts';
+import { extraBatchesOf, type LabJob, withImported } from './lab-job.ts';
+import { type JudgedTest, scoreParts, wouldCost } from './score.ts';
+import { withWaiting } from './stand-ins.ts';
+
+/** A failure is rare if fewer runs of its part have it, or another that is at least as serious. */
+const COMMON_MIN = 20;
+
+/** A failure that is a reason for extra runs. */
+interface Trigger {
+  readonly id: string;
+  readonly isRare: boolean;
+  /** The student's files that its test runs. */
+  readonly files: readonly string[];
+}
+
+/**
+ * `judged`: the wanted tests by id. Returns the same, with the failures that extra runs find. `judgeBatch` is never
+ * called for a program without a failure.
+ */
+export function withExtraRuns(
+  judged: ReadonlyMap<string, JudgedTest>,
+  job: LabJob,
+  suite: Suite,
+  judgeBatch: (storm: Storm, batch: number) => JudgedTest,
+): ReadonlyMap<string, JudgedTest> {
+  const batches = extraBatchesOf(job);
+  if (batches.length === 0 || [...judged.values()].some(isStopped)) return judged;
+  const tests = wantedTests(job, suite);
+  const triggers = triggersOf(tests, withWaiting(judged, job, suite), job);
+  if (triggers.length === 0) return judged;
+
+  const merged = new Map(judged);
+  const score = () => {
+    const counted = withWaiting(merged, job, suite);
+    return { counted, parts: scoreParts(job.manifest, tests, [...counted.values()]) };
+  };
+  let current = score();
+  // Earlier parts go first, because a cap there usually settles the later ones.
+  for (const { id: part } of job.manifest.parts) {
+    const storms = tests.filter((test): test is Storm => test.kind === 'storm' && test.part === part);
+    for (const batch of batches) {
+      for (const storm of storms) {
+        const before = current.counted.get(storm.id);
+        if (before === undefined || !canContinue(before)) continue;
+        if (!rulesInDoubt(storm, triggers, job).some((rule) => wouldCost(current.parts, part, rule))) continue;
+        const extra = judgeBatch(storm, batch);
+        merged.set(storm.id, withBatch(before, extra));
+        if (isStopped(extra)) return merged;
+        if (extra.failures.length > 0) current = score();
+      }
+    }
+  }
+  return merged;
+}
+
+/** Every further stop would take as long as the watchdog waits. */
+const isStopped = ({ result }: JudgedTest): boolean => result.verdict === 'stopped';
+
+const isTodo = ({ verdict }: TestFailure): boolean => verdict === 'todo';
+
+/** Not after a Todo, an exception or an endless run, which also end a storm's own runs. */
+const canContinue = ({ result, failures }: JudgedTest): boolean =>
+  result.runs.tried > 0 && failures.every(({ verdict }) => verdict === 'violated');
+
+const studentFilesOf = (test: Test, { manifest, imports }: LabJob): string[] =>
+  withImported(filesOf(test), imports).filter((file) => !givenFiles(manifest).includes(file));
+
+/**
+ * A rare failure may be a symptom of any bug in the code that it ran. What a common one does is known, except for whether
+ * other parts violate the same rule.
+ */
+function rulesInDoubt(storm: Storm, triggers: readonly Trigger[], job: LabJob): Storm['properties'] {
+  const files = studentFilesOf(storm, job);
+  const related = triggers.filter((it) => it.files.some((file) => files.includes(file)));
+  return storm.properties.filter((rule) => related.some(({ id, isRare }) => isRare || id === rule.id));
+}
+
+/** An unfinished part has none, because missing code is not a bug. */
+function triggersOf(tests: readonly Test[], judged: ReadonlyMap<string, JudgedTest>, job: LabJob): Trigger[] {
+  return job.manifest.parts.flatMap(({ id: part }) => {
+    const seen = tests.flatMap((test) => (test.part === part ? failuresIn(test, judged.get(test.id)) : []));
+    if (seen.some(({ failure }) => isTodo(failure))) return [];
+    const runs = new Map<string, number>();
+    for (const it of seen) runs.set(it.failure.id, (runs.get(it.failure.id) ?? 0) + it.runs);
+    const common = seen.filter(({ failure }) => (runs.get(failure.id) ?? 0) >= COMMON_MIN);
+    return seen
+      .filter(({ test, failure }) => mayDependOnSeeds(test, failure))
+      .map(({ test, failure }) => ({
+        id: failure.id,
+        isRare: common.every((it) => it.failure.severity > failure.severity),
+        files: studentFilesOf(test, job),
+      }));
+  });
+}
+
+/** Each failure of the test once, with the number of runs that have it. That is an estimate if the test ended early. */
+function failuresIn(test: Test, found: JudgedTest | undefined) {
+  if (found === undefined) return [];
+  const { failures, result } = found;
+  const scale = test.kind === 'storm' ? runsOf(test) / result.runs.tried : 1;
+  return failures
+    .filter(({ id }, place) => failures.findIndex((it) => it.id === id) === place)
+    .map((failure) => ({ test, failure, runs: (failure.runs ?? 1) * scale }));
+}
+
+/**
+ * A serious failure counts even if only a fixed schedule found it, because with other seeds a storm might have found it
+ * too. A cost that a scenario measures, or a wrong mean, is the same for everybody.
+ */
+const mayDependOnSeeds = ({ kind }: Test, { severity }: TestFailure): boolean =>
+  kind === 'storm' || severity <= severityOf('liveness');
+
+/** Only the failures of the extra runs count. They neither establish a rule nor leave one open. */
+function withBatch(before: JudgedTest, extra: JudgedTest): JudgedTest {
+  const { tried, failed, extra: extraBefore = 0 } = before.result.runs;
+  const added = extra.result.runs;
+  const runs = {
+    ...before.result.runs,
+    tried: tried + added.tried,
+    failed: failed + added.failed,
+    extra: extraBefore + added.tried,
+  };
+  if (extra.failures.length === 0) return { ...before, result: { ...before.result, runs } };
+
+  const ruleVerdicts = new Map(before.ruleVerdicts);
+  for (const [id, found] of extra.ruleVerdicts)
+    if (found.verdict === 'violated') ruleVerdicts.set(id, onOneRule([ruleVerdicts.get(id) ?? found, found]));
+  const failing = [before, extra].filter(({ failures }) => failures.length > 0);
+  const { verdict, why, because } = worstOf(failing.map(({ result }) => result as RuleVerdict));
+  const failures = [...before.failures, ...extra.failures];
+  const result = { ...before.result, verdict, why, because, runs, failingSeed: failingSeedOf(failures) };
+  return { ...before, ruleVerdicts, failures, result };
+}
