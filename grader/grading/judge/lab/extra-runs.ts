@@ -12,11 +12,11 @@ import { failingSeedOf, severityOf, type TestFailure } from '../kinds/test-failu
 import { onOneRule, type RuleVerdict, worstOf } from '../verdict.ts';
 import { runsOf, wantedTests } from './judge-tests.ts';
 import { extraBatchesOf, type LabJob, withImported } from './lab-job.ts';
-import { type JudgedTest, scoreParts, wouldCost } from './score.ts';
+import { isAtStake, type JudgedTest, scoreParts } from './score.ts';
 import { withWaiting } from './stand-ins.ts';
 
-/** A failure is rare if fewer runs of its part have it, or another that is at least as serious. */
-const COMMON_MIN = 20;
+/** A failure is common if this share of its part's storm runs have it, or have another that is at least as serious. */
+const COMMON_SHARE = 1 / 5;
 
 /** A failure that is a reason for extra runs. */
 interface Trigger {
@@ -48,14 +48,14 @@ export function withExtraRuns(
     return { counted, parts: scoreParts(job.manifest, tests, [...counted.values()]) };
   };
   let current = score();
-  // Earlier parts go first, because a cap there usually settles the later ones.
+  // Earlier parts go first, because a rule that they pay for is no longer at stake in the later ones.
   for (const { id: part } of job.manifest.parts) {
     const storms = tests.filter((test): test is Storm => test.kind === 'storm' && test.part === part);
     for (const batch of batches) {
       for (const storm of storms) {
         const before = current.counted.get(storm.id);
         if (before === undefined || !canContinue(before)) continue;
-        if (!rulesInDoubt(storm, triggers, job).some((rule) => wouldCost(current.parts, part, rule))) continue;
+        if (!rulesInDoubt(storm, triggers, job).some((rule) => isAtStake(current.parts, part, rule))) continue;
         const extra = judgeBatch(storm, batch);
         merged.set(storm.id, withBatch(before, extra));
         if (isStopped(extra)) return merged;
@@ -91,11 +91,13 @@ function rulesInDoubt(storm: Storm, triggers: readonly Trigger[], job: LabJob): 
 /** An unfinished part has none, because missing code is not a bug. */
 function triggersOf(tests: readonly Test[], judged: ReadonlyMap<string, JudgedTest>, job: LabJob): Trigger[] {
   return job.manifest.parts.flatMap(({ id: part }) => {
-    const seen = tests.flatMap((test) => (test.part === part ? failuresIn(test, judged.get(test.id)) : []));
+    const own = tests.filter((test) => test.part === part);
+    const all = own.reduce((sum, test) => sum + (test.kind === 'storm' ? runsOf(test) : 0), 0);
+    const seen = own.flatMap((test) => failuresIn(test, judged.get(test.id)));
     if (seen.some(({ failure }) => isTodo(failure))) return [];
     const runs = new Map<string, number>();
     for (const it of seen) runs.set(it.failure.id, (runs.get(it.failure.id) ?? 0) + it.runs);
-    const common = seen.filter(({ failure }) => (runs.get(failure.id) ?? 0) >= COMMON_MIN);
+    const common = seen.filter(({ failure }) => (runs.get(failure.id) ?? 0) >= COMMON_SHARE * all);
     return seen
       .filter(({ test, failure }) => mayDependOnSeeds(test, failure))
       .map(({ test, failure }) => ({

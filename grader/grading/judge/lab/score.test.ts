@@ -2,9 +2,11 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Manifest } from '../../course/manifest.ts';
-import type { Test } from '../../course/suite.ts';
+import { rulesOf } from '../../course/rules-of.ts';
+import type { Rule, Test } from '../../course/suite.ts';
+import { ofError, ofRule } from '../kinds/test-failure.ts';
 import { notEstablished, passed, type RuleVerdict, remark, stopped, violated, withError, worstOf } from '../verdict.ts';
-import { type JudgedTest, scoreParts } from './score.ts';
+import { isAtStake, type JudgedTest, scoreParts } from './score.ts';
 
 const parts = [
   { id: 'A', points: { vote: 6, elect: 20, status: 4, style: 0 } },
@@ -12,10 +14,22 @@ const parts = [
   { id: 'C', buildsOn: [], points: { other: 30 } },
   { id: 'D', bonus: true, buildsOn: ['B'], points: { extra: 15 } },
 ];
-const classes: Record<string, string> = { vote: 'safety', commit: 'safety', status: 'convention', style: 'convention' };
+const classes: Record<string, string> = {
+  vote: 'safety',
+  commit: 'safety',
+  status: 'convention',
+  style: 'convention',
+  rate: 'cost',
+};
 const ruleOf = (id: string) => ({ id, class: classes[id] ?? 'liveness' });
 const storm = (id: string, part: string, ...rules: string[]) =>
-  ({ id, part, kind: 'storm', properties: rules.map(ruleOf) }) as unknown as Test;
+  ({
+    id,
+    part,
+    kind: 'storm',
+    protocol: { roles: { node: { file: `${part}.ts` } } },
+    properties: rules.map(ruleOf),
+  }) as unknown as Test;
 const ofA = ['vote', 'elect', 'status', 'style'];
 const suite = [
   storm('a1', 'A', ...ofA),
@@ -33,9 +47,17 @@ function score(findings: Findings, changes: object = {}, tests = suite) {
     const ids = 'properties' in it ? it.properties.map(({ id }) => id) : [];
     const ruleVerdicts = new Map(ids.map((id) => [id, findings[it.id]?.[id] ?? passed]));
     const result = { id: it.id, part: it.part, ...worstOf(ruleVerdicts.values()) };
-    return { result, ruleVerdicts } as unknown as JudgedTest;
+    const failures = [...ruleVerdicts].flatMap(([id, { verdict, why }]) => {
+      if (why === 'endless') return [ofError('endless', '')];
+      return verdict === 'violated' ? [ofRule(ruleOf(id) as Rule, '')] : [];
+    });
+    return { result, ruleVerdicts, failures } as unknown as JudgedTest;
   });
-  return scoreParts({ parts, ...changes } as unknown as Manifest, tests, judged);
+  return scoreParts(
+    { parts, handIn: parts.map(({ id }) => `${id}.ts`), ...changes } as unknown as Manifest,
+    tests,
+    judged,
+  );
 }
 const pointsFor = (...args: Parameters<typeof score>) => score(...args).map(({ points }) => points);
 
@@ -172,6 +194,59 @@ describe.each([
   test('earns nothing if no run ends', () => {
     expect(pointsFor({ a1: everywhere(found), a2: everywhere(found) })[0]).toBe(0);
   });
+});
+
+describe('a flood', () => {
+  const endless = notEstablished('endless', '');
+  const flood = everywhere(endless);
+  const cappedBy = (...args: Parameters<typeof score>) => score(...args).flatMap(({ id, cap }) => (cap ? id : []));
+
+  test('caps only the first of the parts that build on each other', () => {
+    fc.assert(
+      fc.property(fc.subarray(['a1', 'a2', 'b', 'd'], { minLength: 1 }), (ids) => {
+        expect(cappedBy(Object.fromEntries(ids.map((id) => [id, flood])))).toEqual([ids[0]?.charAt(0).toUpperCase()]);
+      }),
+    );
+  });
+
+  test('caps an independent part too, unless it runs the same file', () => {
+    const findings = { a1: flood, c: { other: endless } };
+    expect(cappedBy(findings)).toEqual(['A', 'C']);
+    expect(cappedBy(findings, {}, [storm('a1', 'A', ...ofA), { ...storm('c', 'A', 'other'), part: 'C' }])).toEqual([
+      'A',
+    ]);
+  });
+
+  test('belongs to the part whose cost it violates, unless that is a bonus part', () => {
+    const tests = [storm('a1', 'A', ...ofA), storm('b', 'B', 'progress', 'rate')];
+    const labWith = (bonus: boolean) => ({ parts: [parts[0], { id: 'B', bonus, points: { progress: 30, rate: 1 } }] });
+    const findings = { a1: flood, b: { ...flood, rate: wrong } };
+    expect(cappedBy(findings, labWith(false), tests)).toEqual(['B']);
+    expect(cappedBy(findings, labWith(true), tests)).toEqual(['A']);
+  });
+
+  test('does not count as giving up in another part', () => {
+    const duties = [{ does: 'commits', rule: 'progress', scenarios: ['b'] }];
+    expect(cappedBy({ a1: flood, b: flood }, { parts: [parts[0], { ...parts[1], duties }] })).toEqual(['A']);
+  });
+});
+
+test('violations of rules that are not at stake change no points', () => {
+  const pairs = suite.flatMap((test) => rulesOf(test).map((rule) => ({ test, rule })));
+  const some = fc.subarray(pairs);
+  const scoreWith = (found: typeof pairs) => {
+    const findings: { [test: string]: Findings[string] } = {};
+    for (const { test, rule } of found) findings[test.id] = { ...findings[test.id], [rule.id]: wrong };
+    return score(findings);
+  };
+  fc.assert(
+    fc.property(some, some, (found, later) => {
+      const before = scoreWith(found);
+      const atStake = later.filter(({ test, rule }) => isAtStake(before, test.part, rule));
+      const pointsWith = (more: typeof pairs) => scoreWith([...found, ...more]).map(({ points }) => points);
+      expect(pointsWith(atStake)).toEqual(pointsWith(later));
+    }),
+  );
 });
 
 describe('a rule whose situation never arose in one test', () => {

@@ -4,15 +4,15 @@
  * 1. A rule earns all of its points or none. Some test of its part must establish it, and none may find a violation.
  * 2. A part never loses points for what the tests of a later part find. If only those find a violation, the rule's
  *    points are charged to the later part instead.
- * 3. A safety violation caps its part, and every part that builds on it. An exception or a run that does not end caps
- *    only its own part.
+ * 3. A safety violation caps its part, and every part that builds on it. An exception caps only its own part. So do
+ *    runs that do not end, and they cap just one of the parts that run the same code (`chargedForEndless`).
  * 4. A part that gives up on a duty is capped like an unsafe one, and then loses the points of the duty's rule. Doing
  *    nothing is the easiest way to be safe, so it has to earn less than an attempt with a rare bug.
  */
 import type { Duty, Manifest } from '../../course/manifest.ts';
 import { basesOf, establishes, partOf, rulesOf } from '../../course/rules-of.ts';
-import type { Rule, Test } from '../../course/suite.ts';
-import type { TestFailure } from '../kinds/test-failure.ts';
+import { filesOf, type Rule, type Test } from '../../course/suite.ts';
+import { severityOf, type TestFailure } from '../kinds/test-failure.ts';
 import type { GradeReport, PartResult, PropertyResult, TestResult } from '../report.ts';
 import { notRun, onOneRule, type RuleVerdict } from '../verdict.ts';
 
@@ -37,6 +37,8 @@ interface Grading {
   readonly judged: readonly JudgedTest[];
   /** By id, as the first test that judges it states it. */
   readonly rules: ReadonlyMap<string, Rule>;
+  /** The ids of the parts that pay for runs that do not end. */
+  readonly endless: readonly string[];
 }
 
 type Part = Manifest['parts'][number];
@@ -46,7 +48,7 @@ type Cap = NonNullable<PartResult['cap']>;
 export function scoreParts(manifest: Manifest, tests: readonly Test[], judged: readonly JudgedTest[]): PartResult[] {
   const rules = new Map<string, Rule>();
   for (const test of tests) for (const rule of rulesOf(test)) if (!rules.has(rule.id)) rules.set(rule.id, rule);
-  const grading = { manifest, tests, judged, rules };
+  const grading = { manifest, tests, judged, rules, endless: chargedForEndless(manifest, tests, judged) };
   const parts: PartResult[] = [];
   for (const part of manifest.parts) {
     const { id, title, bonus = false } = part;
@@ -87,8 +89,8 @@ export function pointsOf(
   return Math.max(0, Math.min(earned - sumOf(charges, 'of'), cap?.points ?? earned));
 }
 
-/** Whether one more violation of the rule, in a test of this part, would lower its points or cap it. */
-export function wouldCost(parts: readonly PartResult[], partId: string, rule: Pick<Rule, 'id' | 'class'>): boolean {
+/** Whether a violation of the rule, in a test of this part, could still cost points: alone, or together with others. */
+export function isAtStake(parts: readonly PartResult[], partId: string, rule: Pick<Rule, 'id' | 'class'>): boolean {
   const place = parts.findIndex(({ id }) => id === partId);
   const part = parts[place];
   if (part === undefined) return false;
@@ -96,11 +98,9 @@ export function wouldCost(parts: readonly PartResult[], partId: string, rule: Pi
   const isRule = ({ id }: PropertyResult) => id === rule.id;
   const own = part.properties.find(isRule);
   const scored = own ?? earlier.flatMap(({ properties }) => properties).find(isRule);
-  if (scored === undefined || scored.of === 0 || own?.verdict === 'violated') return false;
+  if (scored === undefined || scored.of === 0) return false;
   if (rule.class === 'safety' && !isInherited(part.cap)) return true;
-  if (own === undefined && paidIn([...earlier, part]).some(isRule)) return false;
-  const loss = { ...scored, of: own === undefined ? scored.of : own.points };
-  return pointsOf({ ...part, charges: [...part.charges, loss] }) < part.points;
+  return own === undefined ? !paidIn([...earlier, part]).some(isRule) : own.points > 0;
 }
 
 /** The most that a part with `of` points can earn after a safety violation. */
@@ -130,19 +130,17 @@ const worthOf = ({ rule }: Duty, { points }: Part): number => points[rule] ?? 0;
 
 /** The most valuable duty that the program does in none of its scenarios, so that dropping another never pays. */
 function abandonedDuty(grading: Grading, part: Part): Duty | undefined {
+  const fails = (found: RuleVerdict) =>
+    isNotDone(found) || (found.why === 'endless' && grading.endless.includes(part.id));
   return (part.duties ?? [])
     .filter((duty) => worthOf(duty, part) > 0)
     .sort((a, b) => worthOf(b, part) - worthOf(a, part))
-    .find(({ rule, scenarios }) => scenarios.every((test) => isNotDone(verdictIn(grading, test, rule))));
+    .find(({ rule, scenarios }) => scenarios.every((test) => fails(verdictIn(grading, test, rule))));
 }
 
 /** A Todo is not among these, because it already costs every rule of its test. */
 const isNotDone = ({ verdict, why }: RuleVerdict): boolean =>
-  verdict === 'violated' ||
-  verdict === 'threw' ||
-  why === 'endless' ||
-  why === 'script-unfinished' ||
-  why === 'never-happened';
+  verdict === 'violated' || verdict === 'threw' || why === 'script-unfinished' || why === 'never-happened';
 
 /** A safety violation comes first, because it also caps other parts. Of these, a guarantee explains it best. */
 function causeOfCap(
@@ -158,11 +156,42 @@ function causeOfCap(
   if (rule !== undefined) return { cause: 'safety', part, rule: rule.id };
   const results = grading.judged.flatMap(({ result }) => (result.part === part ? [result] : []));
   if (results.some(({ verdict }) => verdict === 'threw')) return { cause: 'exception', part, rule: null };
-  return results.some(didNotEnd) ? { cause: 'endless', part, rule: null } : undefined;
+  return grading.endless.includes(part) ? { cause: 'endless', part, rule: null } : undefined;
 }
 
 const didNotEnd = ({ verdict, why }: Pick<TestResult, 'verdict' | 'why'>): boolean =>
   verdict === 'stopped' || why === 'endless';
+
+/** The test's verdict does not always show this, because a violation takes precedence. */
+const hasEndlessRun = ({ result, failures }: JudgedTest): boolean =>
+  didNotEnd(result) || failures.some(({ id }) => id === 'endless');
+
+/**
+ * A flood of messages reaches every part that runs its code, but it is one mistake. Of the parts that it reaches, it
+ * belongs to the one whose limit on costs it violates, or else to the first. A bonus part never pays for a regular one.
+ */
+function chargedForEndless(manifest: Manifest, tests: readonly Test[], judged: readonly JudgedTest[]): string[] {
+  const reached = manifest.parts.flatMap(({ id, bonus = false, points }) => {
+    const endless = judged.filter((it) => it.result.part === id && hasEndlessRun(it));
+    if (endless.length === 0) return [];
+    const files = tests.filter((test) => endless.some(({ result }) => result.id === test.id)).flatMap(filesOf);
+    const isCostly = endless.some(({ failures }) =>
+      failures.some((it) => it.severity === severityOf('cost') && points[it.id] !== undefined),
+    );
+    const own = manifest.handIn.filter((file) => files.includes(file));
+    return [{ id, bonus, isCostly, bases: basesOf(id, manifest), files: own }];
+  });
+  reached.sort((a, b) => Number(a.bonus) - Number(b.bonus) || Number(b.isCostly) - Number(a.isCostly));
+  const charged: typeof reached = [];
+  for (const part of reached) {
+    const isPaid = charged.some(
+      ({ id, bases, files }) =>
+        part.bases.includes(id) || bases.includes(part.id) || files.some((file) => part.files.includes(file)),
+    );
+    if (!isPaid) charged.push(part);
+  }
+  return charged.map(({ id }) => id);
+}
 
 function ruleOf({ rules }: Grading, id: string): Rule {
   const rule = rules.get(id);

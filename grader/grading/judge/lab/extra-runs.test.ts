@@ -1,0 +1,140 @@
+/** Which storms get extra runs in a made-up lab, and what they do to a real program's points. */
+import fc from 'fast-check';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { gradingOf } from '#dev/edited-solution';
+import { scaledToMachine } from '#dev/machine-speed';
+import { scoreSentences } from '../../../views/reports/deductions.ts';
+import type { Rule, Storm, Suite } from '../../course/suite.ts';
+import type { Asked, CachedResults } from '../api.ts';
+import { ofError, ofNodeError, ofRule, type TestFailure } from '../kinds/test-failure.ts';
+import { notEstablished, passed, violated, worstOf } from '../verdict.ts';
+import { openJudge } from '../workers/open-judge.ts';
+import { withExtraRuns } from './extra-runs.ts';
+import type { LabJob } from './lab-job.ts';
+import { type JudgedTest, scoreParts } from './score.ts';
+
+describe('in a made-up lab', () => {
+  const SEEDS = 50;
+  const safe = { id: 'safe', class: 'safety' } as Rule;
+  const live = { id: 'live', class: 'liveness' } as Rule;
+  const tidy = { id: 'tidy', class: 'convention' } as Rule;
+  const stormOf = (id: string, ...properties: Rule[]) => {
+    const protocol = { roles: { node: { file: `${id}.ts` }, peer: { file: 'peer.ts' } } };
+    return { kind: 'storm', id, part: id.toUpperCase(), seeds: SEEDS, protocol, properties } as unknown as Storm;
+  };
+  const storms = [stormOf('a', safe, live), stormOf('b', safe, live, tidy), stormOf('c', safe, live)];
+  const suite: Suite = { lab: 'lab', public: storms, hidden: [] };
+  const parts = [
+    { id: 'A', points: { safe: 10, live: 10 } },
+    { id: 'B', points: { safe: 20, live: 18, tidy: 2 } },
+    { id: 'C', buildsOn: [], points: { safe: 20, live: 20 } },
+  ];
+  const job = {
+    manifest: { parts, handIn: ['a.ts', 'b.ts', 'c.ts'], given: ['peer.ts'] },
+    imports: { 'b.ts': ['a.ts'] },
+    unusable: new Map(),
+  } as unknown as LabJob;
+
+  const seen = (rule: Rule, runs = 1): TestFailure => ({ ...ofRule(rule, 'It is wrong.'), length: 1, runs });
+
+  function judgedOf({ id, part, properties }: Storm, failures: TestFailure[] = [], otherwise = passed) {
+    const verdictOn = (rule: string) => (failures.some((it) => it.id === rule) ? violated('') : otherwise);
+    const ruleVerdicts = new Map(properties.map((rule) => [rule.id, verdictOn(rule.id)]));
+    const verdict = failures[0]?.verdict === 'stopped' ? { verdict: 'stopped' } : worstOf(ruleVerdicts.values());
+    const result = { id, part, ...verdict, runs: { tried: SEEDS, failed: failures.length } };
+    return { result, ruleVerdicts, failures } as unknown as JudgedTest;
+  }
+
+  /** `failures`: by the id of a storm, followed by the number of the batch if extra runs find them. */
+  function grade(failures: { readonly [where: string]: TestFailure[] }, asked: Asked = {}) {
+    const batches: string[] = [];
+    const own = new Map(storms.map((storm) => [storm.id, judgedOf(storm, failures[storm.id])]));
+    const judged = withExtraRuns(own, { ...job, ...asked }, suite, (storm, batch) => {
+      batches.push(storm.id + batch);
+      return judgedOf(storm, failures[storm.id + batch], notEstablished('never-happened', ''));
+    });
+    const points = scoreParts(job.manifest, storms, [...judged.values()]).map((part) => part.points);
+    return { points, batches, searched: [...new Set(batches.map((it) => it.charAt(0)))] };
+  }
+
+  test('a correct program gets none', () => {
+    expect(grade({})).toMatchObject({ points: [20, 40, 40], batches: [] });
+  });
+
+  test('the points are the same whichever storm first sees a rare bug, under whichever rule', () => {
+    const bug = { a3: [seen(safe)], a5: [seen(live)], b2: [seen(tidy)], b8: [seen(safe)] };
+    const first = fc.tuple(fc.subarray([seen(safe), seen(live)]), fc.subarray([seen(safe), seen(tidy)]));
+    fc.assert(
+      fc.property(first, ([a, b]) => {
+        fc.pre(a.length + b.length > 0);
+        expect(grade({ ...bug, a, b }).points).toEqual([0, 18, 40]);
+      }),
+    );
+  });
+
+  test('only storms that run the same code get them, and runs that find nothing cost nothing', () => {
+    expect(grade({ b: [seen(tidy)] })).toMatchObject({ points: [20, 38, 40], searched: ['a', 'b'] });
+  });
+
+  test('they end when no violation could change the points', () => {
+    expect(grade({ c: [seen(live)], c2: [seen(safe)] }).batches).toEqual(['c1', 'c2']);
+  });
+
+  test('a common failure sends them only to the storms that judge its rule', () => {
+    expect(grade({ b: [seen(tidy, 40)] }).searched).toEqual([]);
+    expect(grade({ b: [seen(live, 40), seen(tidy)] }).searched).toEqual(['a']);
+  });
+
+  test('a common failure does not hide a rare one that is more serious', () => {
+    expect(grade({ b: [seen(tidy, 40), seen(live)] }).searched).toEqual(['a', 'b']);
+  });
+
+  test('an unfinished part causes none, and a program that had to be stopped gets no more', () => {
+    const todo = { ...ofNodeError({ kind: 'todo', text: '' }), length: 1 };
+    const stop = { ...ofError('stopped', ''), length: 1 };
+    expect(grade({ b: [seen(safe), todo] }).batches).toEqual([]);
+    expect(grade({ b: [seen(safe)], c: [stop] }).batches).toEqual([]);
+    expect(grade({ b: [seen(safe)], a1: [stop] }).batches).toEqual(['a1']);
+  });
+
+  test.each<Asked>([{ quick: true }, { seed: 1 }, { seeds: 9 }, { test: 'b' }])('there are none with %j', (asked) => {
+    expect(grade({ b: [seen(tidy)] }, asked).batches).toEqual([]);
+  });
+});
+
+test('a real program with rare bugs gets the same points under any key, with or without the cache', async () => {
+  const lab = '00-warm-up';
+  const { programOf, reportOf } = gradingOf(lab);
+  const bugs = `
+    if (this.random() < 1 / 1000) this.waiting.add('ghost');
+    this.output({ type: 'answered', id, ticket: this.random() < 1 / 5000 ? ticket + 1 : ticket });`;
+  const program = programOf(
+    { kind: 'solution' },
+    { 'client.ts': [["this.output({ type: 'answered', id, ticket });", bugs]] },
+  );
+  const judge = openJudge({ warm: true, silentSecondsMax: scaledToMachine(20) });
+  onTestFinished(() => judge.close());
+  const cached: CachedResults = new Map();
+  const grade = async (asked: Asked) => {
+    const outcome = await judge.grade({ lab, program, cached, part: 'A', ...asked });
+    if (outcome.kind !== 'graded') throw new Error(outcome.kind);
+    return outcome.report;
+  };
+
+  const points = { withExtraRuns: new Set<number>(), without: new Set<number>() };
+  for (const key of ['one', 'two', 'three', 'four', 'five']) {
+    const official = { key, student: 'ada' };
+    const report = await grade({ official });
+    points.withExtraRuns.add(report.points);
+    points.without.add((await grade({ official, tests: report.tests.map(({ id }) => id) })).points);
+  }
+  expect(points.without.size).toBeGreaterThan(1);
+  expect([...points.withExtraRuns]).toEqual([10]);
+
+  const local = await grade({});
+  expect(local).toEqual(await reportOf({ program, part: 'A' }));
+  expect(await grade({})).toEqual(local);
+  expect(scoreSentences(local).at(-1)).toMatch(/the storms of part A did \d+ extra runs/);
+  for (const { id, test, seed } of local.failures)
+    expect((await grade({ test, seed, show: 'none' })).failures.map((it) => it.id)).toContain(id);
+});
