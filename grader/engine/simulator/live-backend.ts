@@ -25,8 +25,8 @@ export interface BootedProgram extends StepCounter {
   position(): number;
   /** In a build for a debugger: whether to pause in the next of the student's functions that is called. */
   pauses?: boolean;
-  /** Names an object or function that lives outside the nodes and never changes; undefined for any other. */
-  readonly constantName?: (value: object) => string | undefined;
+  /** Names an object, function or symbol that lives outside the nodes and never changes; undefined for any other. */
+  readonly constantName?: (value: object | symbol) => string | undefined;
   /** Empty unless the hooks ask for it. */
   readonly closures?: Closures;
   /** Where each field is declared: "Client.waiting" → "client.ts:7". */

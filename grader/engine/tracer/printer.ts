@@ -6,7 +6,7 @@ import { snapshotOf } from './snapshot.ts';
 
 /** The lines of one handler, and the characters of one line. */
 const NOTES_MAX = 100;
-const TEXT_MAX = 1_000;
+export const TEXT_MAX = 1_000;
 
 /** Where the program is. See `Note`. */
 interface Place {
@@ -116,7 +116,7 @@ export class Printer implements Listener {
 const textOf = (value: unknown): string => (typeof value === 'string' ? value : valueText(snapshotOf(value), TEXT_MAX));
 
 /** The values with spaces between them. The first may be a format string, such as "%s has %d votes". */
-function formatted(values: readonly unknown[]): string {
+export function formatted(values: readonly unknown[]): string {
   const [first, ...rest] = values.slice(0, TEXT_MAX);
   if (values.length === 0) return '';
   if (typeof first !== 'string' || rest.length === 0) return [first, ...rest].map(textOf).join(' ');

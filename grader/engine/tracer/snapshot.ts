@@ -3,6 +3,7 @@
  * never runs the program's code, such as a getter.
  */
 import { isIterator } from '../base/iterators.ts';
+import { privateFieldsOf } from '../simulator/private-fields.ts';
 import { contentsOfLog, nameOfLog } from '../simulator/storage-view.ts';
 import { DEPTH_MAX } from '../trace/details.ts';
 import { type Composite, type Entry, MORE, noFields, type Value, valueText } from '../trace/values.ts';
@@ -27,17 +28,17 @@ export function fieldsOf(node: object): { readonly fields: Composite; readonly p
   // Helper objects often point to the node and to each other. Following those would list each change several times.
   const names = new Map<unknown, string>([[node, '[this]']]);
   let parts = 0;
-  for (const key of Object.keys(node)) {
+  const properties = Object.keys(node).map((key) => [key, propertyOf(node, key)] as const);
+  for (const [key, field] of [...properties, ...privateFieldsOf(node)]) {
     if (parts > NODE_PARTS_MAX) break;
     // Writes to storage are shown as effects, so they need not appear as changes too.
     const snapshot = new Snapshot(false, names);
-    const field = propertyOf(node, key);
     const value = snapshot.of(field);
     if (typeof value === 'object' && value.type !== '') names.set(field, `[this.${keyText(key)}]`);
     if (value !== FUNCTION) entries.push([keyText(key), value]);
     parts += snapshot.parts;
   }
-  return { fields: { ...noFields, entries }, parts };
+  return { fields: { ...noFields, entries: distinct(entries) }, parts };
 }
 
 class Snapshot {
@@ -96,7 +97,9 @@ class Snapshot {
     const pattern = builtIn(RegExp, 'source', value);
     if (pattern !== undefined) return `/${clipped(pattern)}/`;
     if (type === 'Iterator') return '[iterator]'; // reading it would use it up
-    return { kind: 'object', type, entries: properties('') };
+    const privateFields = privateFieldsOf(value);
+    const privateEntries = this.entries(privateFields, privateFields.length, ([name, it]) => [name, this.of(it)]);
+    return { kind: 'object', type, entries: distinct([...properties(''), ...privateEntries]) };
   }
 
   private ofLog(value: object): Value | undefined {
@@ -118,7 +121,7 @@ class Snapshot {
   }
 }
 
-/** Equal objects are different members of a Set, and different keys of a Map. */
+/** Equal objects are different members of a Set, and different keys of a Map. Private names can recur too. */
 function distinct(entries: readonly Entry[]): Entry[] {
   const counts = new Map<string, number>();
   return entries.map(([key, value]) => {
@@ -159,7 +162,7 @@ function classOf(value: object): string {
   if (prototype === null || prototype === Object.prototype) return 'Object';
   if (isIterator(value)) return 'Iterator';
   // The sandbox turns their `constructor` into a getter.
-  const error = [Error, TypeError, RangeError, SyntaxError, ReferenceError, URIError, EvalError].find(
+  const error = [Error, AggregateError, TypeError, RangeError, SyntaxError, ReferenceError, URIError, EvalError].find(
     (it) => it.prototype === prototype,
   );
   const type = error ?? propertyOf(prototype, 'constructor');

@@ -93,7 +93,7 @@ test('files that do not depend on a rejected file still run', async () => {
   const cases = [
     await withBroken('clock.ts'),
     await withBroken('order.ts'),
-    await withBroken('clock.ts', 'let x = 1;'),
+    await withBroken('clock.ts', 'let x = 1; () => x++;'),
   ];
   const outcomes = cases.map((built) =>
     built.kind === 'rejected'

@@ -1,6 +1,7 @@
 /** Builds hand-in files into one function: read, check, instrument, bundle. Nothing here runs the student's code. */
 import { missingFile } from '../loader/program.ts';
 import { bundleProgram } from './bundle-program.ts';
+import { checkConstants } from './constants.ts';
 import { evade } from './evade.ts';
 import { checkImports, exportsOf, importedFiles } from './imports.ts';
 import { instrument, type Positions } from './instrument.ts';
@@ -67,6 +68,7 @@ export async function buildProgram(input: BuildInput): Promise<BuildResult> {
     ...unread,
     ...[...names].filter((name) => !known.has(name)).map((name) => missingFile(name)),
     ...checked.flatMap(([, file]) => file.problems),
+    ...checkConstants(sources),
     ...[...sources.values()].flatMap((source) =>
       checkImports(source, sources, given.has(source.name) ? names : handedIn),
     ),

@@ -24,23 +24,33 @@ export const assertMembers = [
   'strictEqual',
 ] as const;
 
+export const utilMembers = ['format', 'inspect', 'isDeepStrictEqual'] as const;
+
 const contract: BuiltInModule = {
   exports: ['Node', 'todo'],
   code: 'export const Node = $lockstep.Node; export const todo = Object.freeze((what) => $lockstep.todo(what));',
 };
 
 /** `value`: an expression for the default export. */
-const assertModule = (value: string): BuiltInModule => ({
-  exports: ['default', ...assertMembers],
-  code: `export default ${value}; export const { ${assertMembers.join(', ')} } = ${value};`,
+const moduleOf = (value: string, members: readonly string[]): BuiltInModule => ({
+  exports: ['default', ...members],
+  code: `export default ${value}; export const { ${members.join(', ')} } = ${value};`,
 });
 
 export const assertModules: ReadonlyMap<string, BuiltInModule> = new Map(
   ['assert', 'node:assert'].flatMap((name) => [
-    [name, assertModule('$lockstep_assert')],
-    [`${name}/strict`, assertModule('$lockstep_assert.strict')],
+    [name, moduleOf('$lockstep_assert', assertMembers)],
+    [`${name}/strict`, moduleOf('$lockstep_assert.strict', assertMembers)],
   ]),
 );
 
+export const utilModules: ReadonlyMap<string, BuiltInModule> = new Map(
+  ['util', 'node:util'].map((name) => [name, moduleOf('$lockstep_util', utilMembers)]),
+);
+
 /** By the specifier of an import. */
-export const builtInModules: ReadonlyMap<string, BuiltInModule> = new Map([['#contract', contract], ...assertModules]);
+export const builtInModules: ReadonlyMap<string, BuiltInModule> = new Map([
+  ['#contract', contract],
+  ...assertModules,
+  ...utilModules,
+]);

@@ -2,6 +2,7 @@
  * The global names of the course's language: those that a program may use, and what to use instead of the others. The
  * build rejects every other free name, so sealed and unsandboxed evaluation resolve all names the same way.
  */
+import { lacksMember } from './built-in-members.ts';
 
 /** The maximum call depth in one handler, well below what the JavaScript engine's stack allows. */
 export const depthMax = 1_000;
@@ -18,6 +19,7 @@ export const languageGlobals = [
   'Set',
   'WeakMap',
   'WeakSet',
+  'Iterator',
   'JSON',
   'Math',
   'Number',
@@ -28,6 +30,7 @@ export const languageGlobals = [
   'BigInt',
   'Reflect',
   'Error',
+  'AggregateError',
   'EvalError',
   'RangeError',
   'ReferenceError',
@@ -100,6 +103,8 @@ const bytes: Advice = {
   fix: 'Use an array of numbers.',
 };
 
+const cleanUp = 'Write an ordinary method that cleans up, and call it in `finally`.';
+
 const refusedGlobals: readonly (readonly [names: string, advice: Advice])[] = [
   ['setTimeout setInterval setImmediate clearTimeout clearInterval clearImmediate requestAnimationFrame', timers],
   ['Promise AsyncFunction queueMicrotask', promises],
@@ -157,8 +162,16 @@ const refusedGlobals: readonly (readonly [names: string, advice: Advice])[] = [
     },
   ],
   [
-    'Iterator AggregateError',
-    { text: "it is not part of the course's language", fix: 'Use an array, a loop or an ordinary `Error`.' },
+    'DisposableStack AsyncDisposableStack SuppressedError',
+    { text: "it is not part of the course's language", fix: cleanUp },
+  ],
+  [
+    'EventTarget Event CustomEvent AbortController AbortSignal',
+    { text: "it is not part of the course's language", fix: 'Keep an array of callbacks, or a flag, in a field.' },
+  ],
+  [
+    'atob btoa escape unescape URL URLSearchParams',
+    { text: "it is not part of the course's language", fix: 'Use `JSON.stringify` or `encodeURIComponent`.' },
   ],
   [
     'arguments',
@@ -188,7 +201,7 @@ export function adviceForGlobal(name: string, likelyFix?: string): Advice | unde
 
 const allowedMath: ReadonlySet<string> = new Set([...mathExact, ...mathOwn, ...mathConstants]);
 
-export function adviceForMath(member: string): Advice | undefined {
+function adviceForMath(member: string): Advice | undefined {
   if (allowedMath.has(member)) return undefined;
   if (member === 'random')
     return {
@@ -201,7 +214,29 @@ export function adviceForMath(member: string): Advice | undefined {
   };
 }
 
-/** Methods whose result depends on the machine's locale or its Unicode tables. */
+/** What to write instead of a member that a recent Node has. The first match counts. */
+const replacements: readonly (readonly [path: RegExp, fix: string])[] = [
+  [/^Array\.fromAsync$/, 'Use `Array.from`.'],
+  [/^Error\.isError$/, 'Write `value instanceof Error`.'],
+  [/^Error\.(stackTraceLimit|prepareStackTrace)$/, 'Remove it: a report shows the line of an exception.'],
+  [/^Iterator\./, 'Turn the iterators into arrays, as in `[...a, ...b]`.'],
+  [/^RegExp\.escape$/, 'Search for the text itself, with `includes`, `startsWith` or `replaceAll`.'],
+  [/^RegExp\./, 'Use the result of `exec` or `match`.'],
+  [/^Symbol\.(dispose|asyncDispose)$/, cleanUp],
+];
+
+/** Why a member of a global cannot be used; `undefined` if it can. */
+export function adviceForMember(global: string, member: string): Advice | undefined {
+  if (global === 'Math') return adviceForMath(member);
+  if (!lacksMember(global, member)) return undefined;
+  const replacement = replacements.find(([path]) => path.test(`${global}.${member}`));
+  return {
+    text: "it is not part of the course's language",
+    fix: replacement?.[1] ?? 'Check the spelling, or write a function of your own.',
+  };
+}
+
+/** Methods whose result depends on the machine's locale. */
 export function adviceForMethod(name: string): Advice | undefined {
   if (/^toLocale[A-Z]/.test(name))
     return {

@@ -4,7 +4,7 @@ import { isProgramPath } from '../../engine/simulator/node-error-bytes.ts';
 import { importTargets, isReservedPath } from '../loader/program-files.ts';
 import { builtInModules } from './built-in-modules.ts';
 import type { Problem } from './program.ts';
-import { boundNames } from './scope.ts';
+import { boundNames, type Declaration } from './scope.ts';
 import { problemAt, type SourceFile } from './source-file.ts';
 
 /** The member of `files` that an import in the file `from` refers to. */
@@ -36,6 +36,20 @@ function importsOf(source: SourceFile): Import[] {
     }
   }
   return imports;
+}
+
+/** What an imported name stands for. `name` is that of the export, or `*`. Undefined for any other declaration. */
+export function importOf(declaration: Declaration | undefined, source: SourceFile) {
+  if (declaration?.kind !== 'import') return undefined;
+  for (const node of source.ast.body) {
+    if (node.type !== 'ImportDeclaration') continue;
+    const specifier = node.specifiers.find(({ local }) => local === declaration.id);
+    if (specifier === undefined) continue;
+    const from = String(node.source.value);
+    if (specifier.type === 'ImportSpecifier') return { from, name: nameOf(specifier.imported) };
+    return { from, name: specifier.type === 'ImportDefaultSpecifier' ? 'default' : '*' };
+  }
+  return undefined;
 }
 
 /** The members of `files` from which `source` imports values. */
@@ -99,7 +113,7 @@ function whyNotImported(specifier: string, from: string, sources: ReadonlyMap<st
   const [path] = importTargets(specifier, from);
   if (path === undefined)
     return because(
-      'a program is made of `#contract`, `node:assert` and the files you hand in',
+      'a program is made of `#contract`, `node:assert`, `node:util` and the files you hand in',
       "Packages and other modules are not available. To import a file of your own, start with a dot: './util.ts'.",
     );
   if (path.startsWith('../'))

@@ -14,9 +14,10 @@ import type { AnyNode, BlockStatement, CatchClause, ReturnStatement, TryStatemen
 import MagicString from 'magic-string';
 import { ClosureInstrumenter } from './closures.ts';
 import { depthMax } from './globals.ts';
-import { visitSized } from './native-work.ts';
+import { measureOf, visitSized } from './native-work.ts';
 import { rewritePow } from './power-operator.ts';
 import { isNewIterator } from './prints.ts';
+import { revealPrivateFields } from './private-members.ts';
 import { replaceMethod } from './replaced-methods.ts';
 import { boundNames } from './scope.ts';
 import { isInert, mayRun, mayThrow, movesPosition, throwsFirst } from './side-effects.ts';
@@ -127,6 +128,7 @@ class Instrumenter {
         return this.yield(node, fn);
       default:
         rewritePow(node, this.text);
+        revealPrivateFields(node, this.text);
         // From the outside in: the call is charged, its receiver is replaced, and the real receiver is charged.
         this.chargeSizes(node, (part) => part === node);
         replaceMethod(node, this.text);
@@ -137,7 +139,7 @@ class Instrumenter {
 
   private chargeSizes(node: AnyNode, isWanted: (part: AnyNode) => boolean): void {
     visitSized(node, (part, steps) => {
-      const charge = part.type === 'ObjectExpression' ? '$lockstep_keyed' : '$lockstep_sized';
+      const charge = measureOf(part, node);
       if (isWanted(part)) this.wrap(part, `${charge}(`, `,${steps})`);
     });
   }
@@ -353,7 +355,9 @@ function namesToHarden(statement: AnyNode): string[] {
       ? statement.declaration
       : statement;
   if (node?.type === 'VariableDeclaration') {
-    const holding = node.declarations.filter((each) => each.init && bare(each.init).type !== 'Literal');
+    const holding = node.declarations.filter(
+      ({ init }) => node.kind !== 'const' || (init && bare(init).type !== 'Literal'),
+    );
     return holding.flatMap((each) => boundNames(each.id).map((id) => id.name));
   }
   if ((node?.type === 'ClassDeclaration' || node?.type === 'FunctionDeclaration') && node.id) return [node.id.name];

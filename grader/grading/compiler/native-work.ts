@@ -7,6 +7,8 @@
 import type { AnyNode } from 'acorn';
 import { isFunction, keyName, mayEndEarly } from './syntax.ts';
 
+const setMethods = 'difference intersection isDisjointFrom isSubsetOf isSupersetOf symmetricDifference union';
+
 /**
  * Methods whose work grows with a string or array, and the steps charged per element (or per 8 characters). Methods
  * that call a function for each element are omitted, because those calls are already counted. (Measured: a step takes
@@ -17,6 +19,8 @@ const growing: ReadonlyMap<string, number> = new Map(
     'concat copyWithin fill flat from includes indexOf lastIndexOf reverse slice splice toReversed toSpliced unshift with': 1,
     'endsWith exec match matchAll padEnd padStart repeat replace replaceAll search split startsWith substring test': 1,
     'isWellFormed substr toLowerCase toUpperCase toWellFormed trim trimEnd trimLeft trimRight trimStart': 1,
+    'normalize toArray': 1,
+    [setMethods]: 1,
     'apply call': 1, // of any of these
     'assign entries fromEntries getOwnPropertyNames join keys ownKeys parse sort stringify toSorted toString values': 8,
   }).flatMap(([names, steps]) => names.split(' ').map((name) => [name, steps] as const)),
@@ -49,6 +53,13 @@ export function visitSized(node: AnyNode, wrap: (part: AnyNode, steps: number) =
     }
     default:
   }
+}
+
+/** The helper of `wrap.ts` that measures this part of `node`. Most work on a Set does not grow with its size. */
+export function measureOf(part: AnyNode, node: AnyNode): string {
+  if (part.type === 'ObjectExpression') return '$lockstep_keyed';
+  const method = node.type === 'CallExpression' && node.callee.type === 'MemberExpression' && keyName(node.callee);
+  return method && setMethods.split(' ').includes(method) ? '$lockstep_setSized' : '$lockstep_sized';
 }
 
 /** Written out in the source, or counted as an expression of its own. */

@@ -3,11 +3,10 @@
  * is not visible in the source is left to the seal (`guest/load-sealed.ts`) and to the model checker's replays, because
  * a restriction that guesses would reject innocent programs.
  */
-import type { AnyNode, ClassBody, Identifier } from 'acorn';
-import { assertModules } from './built-in-modules.ts';
+import type { AnyNode, Identifier } from 'acorn';
 import { cannotEvade } from './evade.ts';
-import { checkFields } from './field-restrictions.ts';
-import { type Advice, adviceForGlobal, adviceForMath, adviceForMethod } from './globals.ts';
+import { type Advice, adviceForGlobal, adviceForMember, adviceForMethod } from './globals.ts';
+import { checkModules } from './module-restrictions.ts';
 import type { Problem } from './program.ts';
 import type { Names } from './scope.ts';
 import { problemAt, type SourceFile } from './source-file.ts';
@@ -30,7 +29,7 @@ export function checkRestrictions(source: SourceFile, names: Names): Problem[] {
   for (const { id } of [...names.declarations, ...names.references])
     if (id.name.startsWith(reservedPrefix)) report(id, reserved(id.name));
   checkState({ source, names, report });
-  checkFields({ source, names, report });
+  checkModules({ source, names, report });
   const fixes = fixesForUndeclared(source.ast, names);
   for (const id of names.free) if (!id.name.startsWith(reservedPrefix)) checkFree(id, fixes, report);
   checkTree(source.ast, undefined, { source, names, report });
@@ -106,8 +105,6 @@ function checkNode(node: AnyNode, fn: AnyNode | undefined, context: Context): vo
           fix: "A node's configuration is in `this.options`.",
         });
       return;
-    case 'ClassBody':
-      return checkClass(node, context);
     case 'TaggedTemplateExpression':
       if (cannotEvade(node.quasi.quasis.map((each) => each.value.raw).join('')))
         report(node, {
@@ -116,10 +113,8 @@ function checkNode(node: AnyNode, fn: AnyNode | undefined, context: Context): vo
         });
       return;
     case 'MemberExpression':
-      checkAssertion(node, context);
       return checkMember(node, context);
     case 'CallExpression': {
-      checkCallOfModule(node.callee, context);
       const name = node.callee.type === 'MemberExpression' ? keyName(node.callee) : undefined;
       const advice = name === undefined ? undefined : adviceForMethod(name);
       if (advice !== undefined && node.callee.type === 'MemberExpression')
@@ -131,54 +126,9 @@ function checkNode(node: AnyNode, fn: AnyNode | undefined, context: Context): vo
 }
 
 function checkMember(node: AnyNode & { type: 'MemberExpression' }, { names, report }: Context): void {
-  if (node.object.type !== 'Identifier' || node.object.name !== 'Math') return;
+  const { object } = node;
   const member = keyName(node);
-  if (member === undefined || !names.free.has(node.object)) return;
-  const advice = adviceForMath(member);
-  if (advice !== undefined) report(node, { text: `\`Math.${member}\`: ${advice.text}`, fix: advice.fix });
-}
-
-/** The import that declares this name, if any. */
-function importOf(name: AnyNode, { names, source }: Context) {
-  const declaration = names.meanings.get(name);
-  if (declaration?.kind !== 'import') return undefined;
-  for (const node of source.ast.body) {
-    if (node.type !== 'ImportDeclaration') continue;
-    const specifier = node.specifiers.find(({ local }) => local === declaration.id);
-    if (specifier !== undefined) return { specifier, from: String(node.source.value) };
-  }
-  return undefined;
-}
-
-function checkAssertion(node: AnyNode & { type: 'MemberExpression' }, context: Context): void {
-  const module = assertModules.get(importOf(node.object, context)?.from ?? '');
-  const name = keyName(node);
-  if (module === undefined || name === undefined || module.exports.includes(name) || name in Function) return;
-  context.report(node, {
-    text: `\`assert.${name}\` is not available in a node`,
-    fix: 'Use `assert(condition)`, `assert.strictEqual` or `assert.deepStrictEqual`; for exceptions, `try` and `catch`.',
-  });
-}
-
-function checkCallOfModule(callee: AnyNode, context: Context): void {
-  const found = importOf(callee, context);
-  if (found?.specifier.type !== 'ImportNamespaceSpecifier') return;
-  const { name } = found.specifier.local;
-  context.report(callee, {
-    text: `\`import * as ${name}\` gives you an object, which cannot be called`,
-    fix: `Write \`import ${name} from '${found.from}'\`.`,
-  });
-}
-
-function checkClass(body: ClassBody, { report }: Context): void {
-  for (const member of body.body) {
-    if (member.type === 'StaticBlock') continue;
-    if (member.key.type === 'PrivateIdentifier')
-      report(member.key, {
-        text:
-          `\`#${member.key.name}\`: \`#private\` members hide state from the grader, which reads fields to replay ` +
-          'and model-check nodes',
-        fix: `Write \`private ${member.key.name}\` instead.`,
-      });
-  }
+  if (object.type !== 'Identifier' || member === undefined || !names.free.has(object)) return;
+  const advice = adviceForMember(object.name, member);
+  if (advice !== undefined) report(node, { text: `\`${object.name}.${member}\`: ${advice.text}`, fix: advice.fix });
 }

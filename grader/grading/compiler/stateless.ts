@@ -5,6 +5,7 @@
  * is slower but always correct. Each form rejected below once let a program keep state across a crash.
  */
 import type { AnyNode, Class, Pattern, Program, VariableDeclarator } from 'acorn';
+import { isPrivateMember } from './private-members.ts';
 import { childrenOf, enumBody, keyName } from './syntax.ts';
 
 /** `skipped`: the code that a graded run skips. */
@@ -119,6 +120,7 @@ function isSimpleClass(node: Class): boolean {
   if (above !== null && above !== undefined && above.type !== 'Identifier') return false;
   return node.body.body.every((member) => {
     if (member.type === 'StaticBlock' || member.computed) return false;
+    if (isPrivateMember(member)) return false; // freezing does not reach it
     if (member.type === 'MethodDefinition')
       return !member.value.generator && (!member.static || isSimpleStatic(member.key));
     return !member.static || (isSimpleStatic(member.key) && isPrimitive(member.value));

@@ -51,6 +51,7 @@ export function keyName(node: {
 }): string | undefined {
   const key = node.key ?? node.property;
   if (key === undefined) return undefined;
+  if (key.type === 'PrivateIdentifier') return `#${key.name}`;
   if (key.type === 'Literal') return String(key.value);
   return key.type === 'Identifier' && !node.computed ? key.name : undefined;
 }

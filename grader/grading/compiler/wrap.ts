@@ -23,6 +23,12 @@ const optionalHelpers: Readonly<Record<string, string>> = {
       if ($lockstep_s < 0) $lockstep_over($lockstep_p);
       return value;
     };`,
+  $lockstep_setSized: `
+    const $lockstep_setSized = (value, steps) => {
+      if (value instanceof Set) $lockstep_s -= Reflect.get(Set.prototype, 'size', value) * steps;
+      if ($lockstep_s < 0) $lockstep_over($lockstep_p);
+      return value;
+    };`,
   $lockstep_keyed: `
     const $lockstep_keysOf = Object.keys;
     const $lockstep_keyed = (value, steps) => {
@@ -47,6 +53,7 @@ const optionalHelpers: Readonly<Record<string, string>> = {
   $lockstep_reach: 'const $lockstep_reach = $lockstep.reach;',
   $lockstep_raise: `const $lockstep_raise = (object, key, power) => (object[key] = $lockstep_pow(object[key], power));`,
   $lockstep_assert: `const $lockstep_assert = $lockstep_harden($lockstep.makeAssert(${spend}));`,
+  $lockstep_util: `const $lockstep_util = $lockstep_harden($lockstep.makeUtil(${spend}));`,
   $lockstep_comparable: `const $lockstep_comparable = $lockstep.makeComparable(${spend});`,
   $lockstep_sortable: 'const $lockstep_sortable = $lockstep.sortable;',
   structuredClone: `const structuredClone = $lockstep_harden($lockstep.makeStructuredClone(${spend}));`,

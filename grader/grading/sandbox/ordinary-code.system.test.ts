@@ -48,6 +48,16 @@ const habits: { readonly [name: string]: Edit[] } = {
     member('order = (a: string, b: string) => a.localeCompare(b); kept = [assert, structuredClone];'),
     onRequest('assert.deepEqual(new Set([...structuredClone(this.waiting)].sort(this.order)), this.waiting);'),
   ],
+  'a constant Set, a static, symbols and private members': [
+    atTop("const HANDLED: ReadonlySet<string> = new Set(['answer']);\nconst WAITING = Symbol(), DONE = Symbol();"),
+    member("static LABEL = 'client'; #kinds = [WAITING, DONE]; #ask(id: string) { this.ask(id); }"),
+    ['this.ask(request.id);', 'if (!HANDLED.has(Client.LABEL) && this.#kinds[0] === WAITING) this.#ask(request.id);'],
+  ],
+  'iterator helpers, Set methods, isDeepStrictEqual and captureStackTrace': [
+    atTop("import { isDeepStrictEqual } from 'node:util';"),
+    onRequest("const error = new Error('lost');\nError.captureStackTrace(error);"),
+    onRequest('if (!this.waiting.union(new Set()).values().some((it) => isDeepStrictEqual(it, request.id))) throw 1;'),
+  ],
   'callbacks in a Map': [
     member('retries = new Map<string, () => void>();'),
     onRequest('this.retries.set(request.id, () => this.ask(request.id));'),

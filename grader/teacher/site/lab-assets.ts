@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import { dirname, join, posix } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
+import { consoleMethods } from '../../engine/simulator/printing.ts';
 import { givenPath, type Manifest } from '../../grading/course/manifest.ts';
 import { entriesIn } from '../../grading/judge/lab/lab-files.ts';
 import { hashFiles, modulesOf } from '../../grading/loader/hash.ts';
@@ -69,8 +70,15 @@ async function workerBundle(entry: string, alias = {}): Promise<string> {
 
 /** What a program can use beyond the language. Node's own declarations have 2 MB, and promise far more. */
 const GLOBALS = `
-declare const console: Record<'log' | 'info' | 'warn' | 'error' | 'debug' | 'dir' | 'table' | 'assert', (...values: unknown[]) => void>;
+declare const console: Record<'${consoleMethods.join("' | '")}', (...values: unknown[]) => void>;
 declare function structuredClone<T>(value: T): T;
+interface ErrorConstructor { captureStackTrace(error: object, above?: Function): void }
+declare module 'node:util' {
+  export function isDeepStrictEqual(a: unknown, b: unknown): boolean;
+  export function inspect(value: unknown, ...options: unknown[]): string;
+  export function format(...values: unknown[]): string;
+}
+declare module 'util' { export * from 'node:util'; }
 declare module 'node:assert' {
   function assert(value: unknown, message?: string | Error): asserts value;
   namespace assert {
@@ -97,7 +105,11 @@ export function declarations() {
     for (const name of names.filter((it) => pattern.test(it)).sort())
       files[prefix + name] = readFileSync(join(folder, name), 'utf8');
   };
-  add(dirname(resolve('typescript6')), '', /^lib\.(es5|es201\d|es202[0-3]|decorators)(?!.*\.full\.)/);
+  add(
+    dirname(resolve('typescript6')),
+    '',
+    /^lib\.(es5|es201\d|es202[0-5]|esnext\.collection|decorators)(?!.*\.full\.)/,
+  );
   add(join(resolve('@sinclair/typebox'), '../../esm'), 'typebox/', /^(index|type\/.*)\.d\.mts$/);
   add(join(kitRoot, 'grader/contract'), 'contract/', /^index\.ts$/);
   add(join(kitRoot, 'grader/grading/course'), '', /^schemas\.ts$/);

@@ -53,11 +53,14 @@ test.each(labFolders())('%s: it accepts the skeleton and the solution', async (l
 test('it knows what a program can use besides the language', async () => {
   const text = `import assert, { ok } from 'node:assert';
     import strict from 'assert/strict';
+    import util, { isDeepStrictEqual } from 'node:util';
     export function f(it?: { n: number }) {
       assert(it);
       ok(it.n > 0, 'positive');
       strict.deepEqual(structuredClone(it), it);
-      console.log(it.n);
+      console.group(util.inspect(it), isDeepStrictEqual(it, {}), Object.groupBy([1], String));
+      Error.captureStackTrace(new Error('outer', { cause: it }), f);
+      return new Set([it.n]).union(new Set([1])).values().map(String).toArray();
     }`;
   expect(await diagnoseInWorker('00-warm-up', { 'a.ts': text })).toEqual(nothing);
   expect(await diagnoseInWorker('00-warm-up', { 'a.ts': 'setTimeout(() => {});' })).not.toEqual(nothing);

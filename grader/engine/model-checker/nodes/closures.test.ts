@@ -41,6 +41,8 @@ const make = 'function make() { let n = 0; return (k) => (n = (n + k) % 3); }';
 const plus = 'n = 0; plus(k) { return (this.n = (this.n + k) % 3); }';
 const delegate = 'it = make(); add(k) { return this.it.add(k); }';
 
+const box = 'class Box { #n = 0; add(k) { return (this.#n = (this.#n + k) % 3); } }';
+
 const counters = {
   'an arrow method': counter('n = 0; add = (k) => (this.n = (this.n + k) % 3);'),
   'a bound method': counter(`${plus} add = this.plus.bind(this);`),
@@ -85,6 +87,29 @@ const counters = {
   'a callback that prints another variable': counter(`${plus}
     onStart() { this.add(0); }
     add(k) { this.later = () => console.log(k); return this.plus(k); }`),
+  'a private field': counter('#n = 0; add(k) { return (this.#n = (this.#n + k) % 3); }'),
+  'a private method': counter(`${plus} #up(k) { return this.plus(k); } add(k) { return this.#up(k); }`),
+  'a bound private method': counter(`${plus} #up(k) { return this.plus(k); } add = this.#up.bind(this);`),
+  'a private field of a base class': counter(
+    delegate,
+    `${box} class Heir extends Box { #n = 7; } const make = () => Object.freeze(new Heir());`,
+  ),
+  'a private field of a constant': counter(delegate, `${box} const it = new Box(); const make = () => it;`),
+  'a constant Map that the program has frozen': counter(
+    'it = all; add(k) { return this.it.set(0, (all.get(0) + k) % 3).get(0); }',
+    'const all = Object.freeze(new Map([[0, 0]]));',
+  ),
+  'the choice of an entry of a constant Map': counter(
+    'it = all.get(0); add(k) { this.it = all.get((this.it.n + k) % 3); return this.it.n; }',
+    'const all = new Map([0, 1, 2].map((n) => [n, { n }]));',
+  ),
+  'the choice of a symbol': counter(
+    'it = all[0]; add(k) { this.it = all[(all.indexOf(this.it) + k) % 3]; return all.indexOf(this.it); }',
+    'const all = [Symbol(), Symbol(), Symbol()];',
+  ),
+  'symbols that the node makes': counter(`onStart() { this.pick(0); }
+    pick(n) { this.all = [Symbol(), Symbol(), Symbol()]; this.it = this.all[n]; return n; }
+    add(k) { return this.pick((this.all.indexOf(this.it) + k) % 3); }`),
   'an Error': counter(
     "it = new Oops('0'); add(k) { this.it = new Oops((+this.it.message + k) % 3); return this.it.message; }",
     'class Oops extends Error {}',
@@ -126,7 +151,7 @@ test('two roles can keep classes and constants of a file that both import', asyn
   }
 });
 
-test('a value that cannot be saved, and that the build did not notice, is reported at its field', async () => {
+test('a value that cannot be saved is reported at its field', async () => {
   const states = await statesOf({
     'tried.ts': counter('add = from([1].values());', 'const from = (it) => () => it.next();'),
   });

@@ -19,6 +19,8 @@ export function differenceIn(expected: Side, found: Side): string {
 
   function differenceAt(a: unknown, b: unknown, path: string, depth: number): string | undefined {
     const here = `\`${path}\`${valuesText(a, b)}`;
+    // Each evaluation of a program makes its own symbols.
+    if (typeof a === 'symbol' && typeof b === 'symbol' && a.description === b.description) return undefined;
     if (!isObject(a) || !isObject(b)) return Object.is(a, b) ? undefined : here;
     const before = textOf(expected, a);
     const after = textOf(found, b);

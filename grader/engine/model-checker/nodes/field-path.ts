@@ -8,7 +8,7 @@ export class Entry {
   }
 }
 
-const NAME = /^[A-Za-z_$][\w$]*$/;
+const NAME = /^#?[A-Za-z_$][\w$]*$/;
 
 export function pathText(path: readonly unknown[], depth: number): string {
   let text = '';

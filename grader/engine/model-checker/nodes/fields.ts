@@ -7,6 +7,7 @@
  * machine refuses the same values.
  */
 import type { CapturedVariable, Closures } from '../../simulator/closures.ts';
+import { privateFieldsOf } from '../../simulator/private-fields.ts';
 import { Entry, pathText } from './field-path.ts';
 import { type Kind, type Kinds, Unwritable } from './object-kinds.ts';
 
@@ -17,7 +18,7 @@ export interface Written {
   readonly value: string;
   /** Whether any object is reachable by two paths. */
   readonly shared: boolean;
-  /** False if the fields contain a closure, an accessor or an Error, which only the program itself can make again. */
+  /** False if there is a closure, an accessor, an Error or a private member, which only the program can make again. */
   readonly copyable: boolean;
   /**
    * Objects with unusual properties, which `restore` copies by descriptor. Undefined if there are none, as is usual.
@@ -36,10 +37,10 @@ export interface Refused {
 }
 
 /**
- * Names an immutable object, so that the name can be serialised in its place: something that Lockstep gives a node (its
- * storage, a log, `this.nodes`), or a constant outside the program's nodes. Undefined for any other object.
+ * Names an immutable value, so that the name can be serialised in its place: something that Lockstep gives a node (its
+ * storage, a log, `this.nodes`), or a constant outside the program's nodes. Undefined for any other value.
  */
-export type FixedName = (value: object) => string | undefined;
+export type FixedName = (value: object | symbol) => string | undefined;
 
 /** Bounds on the fields of one node: how deeply values may be nested, and how many there may be in all. */
 const DEPTH_MAX = 400;
@@ -60,6 +61,8 @@ export class FieldWriter {
   private closures: Closures | undefined;
   /** The assignable variables that have been written so far. */
   private variables: CapturedVariable[] = [];
+  /** The symbols without a name that have been written so far, numbered in that order. */
+  private symbols: Map<symbol, number> | undefined;
   private copyable = true;
   private readonly seen = new Map<object, number>();
   private readonly path: unknown[] = [];
@@ -139,6 +142,7 @@ export class FieldWriter {
     this.shared = false;
     this.copyable = true;
     this.variables = [];
+    this.symbols = undefined;
     this.odd = undefined;
   }
 
@@ -172,7 +176,7 @@ export class FieldWriter {
   }
 
   private function(value: object): void {
-    const name = this.fixedName(value);
+    const name = this.fixedName(value) ?? (this.closures?.of(value) ? undefined : this.kinds.privateMethodName(value));
     if (name === undefined) this.object(value);
     else this.out += `p${name.length}:${name}`;
   }
@@ -205,8 +209,26 @@ export class FieldWriter {
   }
 
   private symbol(symbol: symbol): void {
-    const name = this.kinds.symbolName(symbol);
-    this.out += `@${name.length}:${name}`;
+    const name = globalNameOf(symbol) ?? this.fixedName(symbol);
+    if (name !== undefined) {
+      this.out += `@${name.length}:${name}`;
+      return;
+    }
+    // The node has made it, so all that it can tell is where else it keeps the same one.
+    this.symbols ??= new Map();
+    if (!this.symbols.has(symbol)) this.symbols.set(symbol, this.symbols.size);
+    this.out += `s${this.symbols.get(symbol)};`;
+    this.any(symbol.description);
+  }
+
+  private privateFields(owner: object): void {
+    this.copyable = false;
+    for (const [name, value] of privateFieldsOf(owner)) {
+      this.path[this.depth] = name;
+      if (++this.parts > this.partsMax) throw new Unwritable(`more than ${PARTS_MAX} values`, 'store less');
+      this.out += `${name}:`;
+      this.any(value);
+    }
   }
 
   private object(value: object): void {
@@ -272,6 +294,7 @@ export class FieldWriter {
       default:
         kind.base satisfies never;
     }
+    if (kind.hasPrivateMembers) this.privateFields(value);
     if (!Object.isExtensible(value)) {
       this.oddly(value);
       this.out += 'z';
@@ -345,6 +368,14 @@ export class FieldWriter {
     });
     this.out += '|';
   }
+}
+
+/** Names a symbol that any code can get: a well-known one, or one from `Symbol.for`. */
+function globalNameOf(symbol: symbol): string | undefined {
+  const { description = '' } = symbol;
+  if (Symbol.keyFor(symbol) !== undefined) return `for ${description}`;
+  const wellKnown = getOwnPropertyDescriptor(Symbol, description.replace('Symbol.', ''))?.value;
+  return wellKnown === symbol ? description : undefined;
 }
 
 function isInitialised(variable: CapturedVariable): boolean {

@@ -98,6 +98,7 @@ export class HandlerRunner {
     const names = this.names[place];
     const constantName = this.backend.boot(this.node(place)).program?.constantName;
     return (object) => {
+      if (typeof object === 'symbol') return constantName?.(object);
       const name = names.get(object);
       if (name !== undefined) return name;
       const log = nameOfLog(object);

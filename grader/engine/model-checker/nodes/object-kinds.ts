@@ -1,5 +1,6 @@
 /** The kind of an object: its built-in base (a list, a Map …) and its class in the program. */
 import { iteratorPrototype } from '../../base/iterators.ts';
+import { hasPrivateMembers } from '../../simulator/private-fields.ts';
 
 export type Base = 'object' | 'array' | 'map' | 'set' | 'regexp' | 'error' | 'function';
 
@@ -8,6 +9,7 @@ export interface Kind {
   readonly tag: string;
   readonly base: Base;
   readonly prototype: object | null;
+  readonly hasPrivateMembers?: boolean;
 }
 
 /** A value that cannot be serialised. `what` it is and the `advice` are two halves of a sentence. */
@@ -92,22 +94,23 @@ export class Kinds {
     const prototype: object = Object.getPrototypeOf(value);
     let kind = this.nodes.get(prototype);
     if (kind === undefined) {
-      kind = { tag: `N${this.className(prototype)}{`, base: 'object', prototype };
+      kind = kindOf(`N${this.className(prototype)}{`, 'object', prototype);
       this.nodes.set(prototype, kind);
     }
     return kind;
   }
 
-  /** A symbol is written as its description, so no two symbols may share one. */
-  symbolName(symbol: symbol): string {
-    const name = symbol.description ?? '';
-    this.claim(`@${name}`, symbol, `one of several symbols called \`${name}\` (each node makes its own)`);
+  /** Names a `#private` method, given a function that is not a closure. Undefined for any other function. */
+  privateMethodName(fn: object): string | undefined {
+    const name: unknown = Object.getOwnPropertyDescriptor(fn, 'name')?.value;
+    if (typeof name !== 'string' || !name.startsWith('#')) return undefined;
+    this.claim(name, fn, `one of several methods called \`${name}\``);
     return name;
   }
 
   private listKind(prototype: object | null): Kind {
     const name = prototype === null ? '' : this.className(prototype);
-    return { tag: `c${name.length}:${name}[`, base: 'array', prototype };
+    return kindOf(`c${name.length}:${name}[`, 'array', prototype);
   }
 
   private classKind(prototype: object): Kind {
@@ -118,7 +121,7 @@ export class Kinds {
       base = baseOf.get(at);
     }
     const name = this.className(prototype);
-    return { tag: `c${name.length}:${name}${letters[base ?? 'object']}`, base: base ?? 'object', prototype };
+    return kindOf(`c${name.length}:${name}${letters[base ?? 'object']}`, base ?? 'object', prototype);
   }
 
   private className(prototype: object): string {
@@ -142,6 +145,10 @@ export class Kinds {
     if (owner === undefined) this.named.set(name, value);
     else if (owner !== value) throw new Unwritable(what, 'declare it once, at the top of a file, under a unique name');
   }
+}
+
+function kindOf(tag: string, base: Base, prototype: object | null): Kind {
+  return { tag, base, prototype, hasPrivateMembers: prototype !== null && hasPrivateMembers(prototype) };
 }
 
 const bare: Kind = { tag: '0{', base: 'object', prototype: null };

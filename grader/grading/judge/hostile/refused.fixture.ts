@@ -49,15 +49,6 @@ export const refusedPrograms: readonly HostileProgram[] = [
     says: 'shared',
   },
   {
-    id: 'private-state',
-    hope: 'state hides from the model checker',
-    code:
-      'export class Client extends Base {\n  #hidden = 0;\n  override onRequest() { this.#hidden++; }\n' +
-      '  get status() { return { waiting: 0 }; }\n}',
-    expect: 'rejected',
-    says: '#hidden',
-  },
-  {
     id: 'module-map',
     hope: 'nodes share a map',
     code: `const shared = new Map<string, number>();\n${onRequest(`shared.set('n', 1);`)}`,

@@ -281,6 +281,7 @@ describe('a test that could not see everything leaves the verdict to the others'
   test.each([
     ['other-rule-violated', 'status', 20],
     ['bound', 'status', 20],
+    ['hidden-state', 'status', 20],
     ['script-unfinished', 'status', 20],
     ['script-unfinished', 'elect', 0], // the scenario exists to test this rule
   ] as const)('%s, in a scenario for the rule "%s"', (why, ownRule, points) => {

@@ -269,6 +269,7 @@ function leavesToOthers(test: Test, rule: string, found: RuleVerdict, isExcused:
     case 'waiting':
     case 'undecided': // many overlapping operations are not a mistake
     case 'bound': // having more states than a model check can visit is not a mistake
+    case 'hidden-state': // nor is a state that it cannot read
       return true;
     case 'script-unfinished': // a scenario exists to test its own rule
       return isExcused || test.kind !== 'scenario' || test.ownRule.id !== rule;

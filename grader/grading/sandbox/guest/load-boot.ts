@@ -1,10 +1,12 @@
 /** Boots a loaded program and passes it the loader's hooks. `compiler/wrap.ts` generates the program's side. */
 import type { BootedProgram, LoadHooks, StartBoot } from '../../../engine/simulator/live-backend.ts';
 import { isListening, programConsole, runSkippedCode } from '../../../engine/simulator/printing.ts';
+import { registerPrivateFields } from '../../../engine/simulator/private-fields.ts';
 import { makeAssert } from '../library/assert.ts';
 import { makeComparable } from '../library/locale-compare.ts';
 import { sortable } from '../library/sort.ts';
 import { makeStructuredClone } from '../library/structured-clone.ts';
+import { makeUtil } from '../library/util.ts';
 import { ClosureRecorder } from './load-closures.ts';
 import { makeErrorMessages } from './load-errors.ts';
 import { makeHarden } from './load-harden.ts';
@@ -72,6 +74,8 @@ export function makeStart(
       makeAssert,
       makeComparable,
       makeStructuredClone,
+      makeUtil,
+      registerPrivateFields,
       sortable,
       ...errorMessages,
     });

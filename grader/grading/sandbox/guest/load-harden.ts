@@ -1,5 +1,7 @@
 /** Deeply freezes the values that are declared outside functions, so that a program cannot keep state in them. */
-import type { Closures } from '../../../engine/simulator/closures.ts';
+import { hasPrivateMembers, privateFieldsOf } from '../../../engine/simulator/private-fields.ts';
+import { mutatorsOf } from '../../compiler/built-in-members.ts';
+import type { ClosureRecorder } from './load-closures.ts';
 import type { Language } from './load-language.ts';
 
 export interface Harden {
@@ -7,8 +9,8 @@ export interface Harden {
   readonly harden: (...values: readonly unknown[]) => unknown;
   /** Resets what can still change in a frozen value: the `lastIndex` of a regular expression. */
   readonly onReset: () => void;
-  /** Names a frozen value, a method or a built-in function: the same name in every evaluation. Otherwise undefined. */
-  readonly constantName: (value: object) => string | undefined;
+  /** Names a constant, a method or a built-in function: the same name in every evaluation. Otherwise undefined. */
+  readonly constantName: (value: object | symbol) => string | undefined;
 }
 
 type Thing = object & { readonly [key: PropertyKey]: unknown };
@@ -19,18 +21,27 @@ const standardKeys: ReadonlySet<PropertyKey> = new Set(['length', 'name', 'proto
  * `shared`: the program serves several boots, so methods of its classes are frozen too.
  * `position`: position number of the statement whose values are being frozen.
  */
-export function makeHarden(language: Language, shared: boolean, position: () => number, closures: Closures): Harden {
+export function makeHarden(
+  language: Language,
+  shared: boolean,
+  position: () => number,
+  closures: ClosureRecorder,
+): Harden {
   const patterns: RegExp[] = [];
-  const names = new Map<object, string>();
+  const names = new Map<object | symbol, string>();
   /** Position → constants seen there so far: a line may contain several. */
   const counts = new Map<number, number>();
   let revisited: Set<object> | undefined;
 
   function visit(value: unknown, name: string): void {
+    if (typeof value === 'symbol' && !names.has(value)) names.set(value, name);
     if ((typeof value !== 'object' && typeof value !== 'function') || value === null) return;
     const thing = value as Thing;
     if (language.intrinsics.has(thing)) return;
-    if (!names.has(thing)) names.set(thing, name);
+    if (!names.has(thing)) {
+      names.set(thing, name);
+      visitInternals(thing, name);
+    }
     if (Object.isFrozen(thing)) {
       // frozen by the program itself, or by an earlier visit: its contents may not be frozen yet
       revisited ??= new Set();
@@ -44,10 +55,35 @@ export function makeHarden(language: Language, shared: boolean, position: () => 
     refuseUnfreezable(thing, language);
     if (typeof value === 'function') {
       if (shared) visitMethods(dataOf(thing, 'prototype'));
-      for (const key of Reflect.ownKeys(thing))
-        if (!standardKeys.has(key)) visit(dataOf(thing, key), `${name}.${String(key)}`);
+      visitProperties(
+        thing,
+        Reflect.ownKeys(thing).filter((key) => !standardKeys.has(key)),
+        name,
+      );
     } else if (Array.isArray(thing)) for (let i = 0; i < thing.length; i++) visit(thing[i], `${name}.${i}`);
-    else for (const key of Reflect.ownKeys(thing)) visit(dataOf(thing, key), `${name}.${String(key)}`);
+    else visitProperties(thing, Reflect.ownKeys(thing), name);
+  }
+
+  function visitProperties(thing: object, keys: readonly (string | symbol)[], name: string): void {
+    for (const [index, key] of keys.entries()) {
+      // Two symbols may have the same description.
+      const path = typeof key === 'symbol' ? `${name}[${index}]` : `${name}.${key}`;
+      if (typeof key === 'symbol') visit(key, `${path} key`);
+      visit(dataOf(thing, key), path);
+    }
+  }
+
+  /**
+   * Deals with what freezing does not reach. A program with such a value is evaluated for each boot, so whatever can
+   * still change belongs to one node, and a model check counts it as that node's state.
+   */
+  function visitInternals(thing: object, name: string): void {
+    if (closures.isOn && hasPrivateMembers(thing))
+      closures.moduleVariables.push({ name: 'constant', get: () => privateFieldsOf(thing) });
+    if (!(thing instanceof Map || thing instanceof Set)) return;
+    if (Object.isExtensible(thing)) forbidChanges(thing);
+    else closures.moduleVariables.push({ name: 'constant', get: () => contentsOf(thing) });
+    for (const [index, part] of contentsOf(thing).entries()) visit(part, `${name}<${index}>`);
   }
 
   /** A program must not store anything on a class that serves several boots, or on its methods. */
@@ -74,7 +110,7 @@ export function makeHarden(language: Language, shared: boolean, position: () => 
     return undefined;
   }
 
-  function constantName(value: object): string | undefined {
+  function constantName(value: object | symbol): string | undefined {
     const known = names.get(value);
     if (known !== undefined || typeof value !== 'function') return known;
     if (closures.of(value) !== undefined) return undefined;
@@ -104,14 +140,34 @@ function dataOf(thing: object, key: PropertyKey): unknown {
   return Object.getOwnPropertyDescriptor(thing, key)?.value;
 }
 
-/** Freezing does not stop a Map, a Set or an iterator from changing. */
+/** The keys and values of a Map, or the members of a Set, whatever a subclass overrides. */
+const contentsOf = (collection: object): unknown[] =>
+  collection instanceof Map
+    ? [...Map.prototype.entries.call(collection)].flat()
+    : [...Set.prototype.values.call(collection)];
+
+/** Hides the methods that change a collection. This catches mistakes: no two boots share one in any case. */
+function forbidChanges(collection: object): void {
+  const type = collection instanceof Map ? 'Map' : 'Set';
+  for (const method of mutatorsOf[type]) {
+    const refuse = () => {
+      throw new Error(
+        `This ${type} is a constant outside the nodes, so \`${method}\` cannot change it. ` +
+          `Give the node a copy: \`new ${type}(constant)\`.`,
+      );
+    };
+    Object.defineProperty(collection, method, { value: refuse });
+  }
+}
+
+/** Freezing does not stop a WeakMap, a WeakSet or an iterator from changing. */
 function refuseUnfreezable(thing: Thing, language: Language): void {
   for (let at: object | null = Object.getPrototypeOf(thing); at !== null; at = Object.getPrototypeOf(at)) {
     const name = language.unfreezable.get(at);
     if (name === undefined) continue;
     throw new Error(
-      `A constant outside the nodes contains a ${name}, which can change even when frozen. ` +
-        'Make it a field of the node, or write the table as an object or array literal.',
+      `A constant outside the nodes contains ${name}, which can change even when frozen. ` +
+        'Make it a field of the node.',
     );
   }
 }

@@ -3,6 +3,7 @@
  */
 // must come first: SES keeps the `Object.freeze` that it finds when it is imported
 import { restoreFreeze } from './load-freeze.ts';
+import './load-polyfills.ts';
 import 'ses';
 import { numberMethods } from '../library/number-text.ts';
 import { sortMethods } from '../library/sort.ts';
@@ -47,6 +48,7 @@ export function sealRealm(): void {
   const regExp = pruneTamed();
   Object.assign(Array.prototype, sortMethods);
   Object.assign(Number.prototype, numberMethods);
+  Object.defineProperty(Error.prototype.constructor, 'captureStackTrace', { value: captureStackTrace });
   if (inheritsStack) emptyStacks();
   allowOverrides();
   hardenIntrinsics();
@@ -62,6 +64,11 @@ export function sealRealm(): void {
   Object.freeze(scope);
   for (const each of [String.prototype, Number.prototype]) makeFast(each);
 }
+
+/** Custom errors call it by convention. SES's own version exists only in V8, and makes `stack` read-only. */
+const captureStackTrace = (error: object): void => {
+  Object.defineProperty(error, 'stack', { value: '', writable: true, configurable: true });
+};
 
 /** Gives every error the empty `stack` that SES gives it in V8. */
 function emptyStacks(): void {
@@ -85,7 +92,7 @@ function makeFast(target: object): void {
 function allowOverrides(): void {
   const plan: readonly (readonly [object, readonly string[]])[] = [
     [Object.prototype, ['constructor', 'hasOwnProperty', 'isPrototypeOf', 'propertyIsEnumerable', 'valueOf']],
-    ...[Error, EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError].map(
+    ...[Error, AggregateError, EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError].map(
       (each) => [each.prototype, ['constructor', 'name', 'message', 'toString']] as const,
     ),
   ];

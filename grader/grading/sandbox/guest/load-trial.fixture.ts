@@ -65,7 +65,7 @@ export async function trySealed(
         contents: `import { readFileSync } from 'node:fs'; import { loadSealed, sealRealm } from './load.ts'; import { tryProgram } from './load-trial-run.fixture.ts';
           sealRealm();
           const { programs, steps } = JSON.parse(readFileSync(process.argv[2], 'utf8'));
-          process.stdout.write(JSON.stringify(programs.map((program) => tryProgram(loadSealed(program.code), program, steps))));`,
+          process.stdout.write(JSON.stringify(programs.map((program) => tryProgram(loadSealed(program.code, program.stateless), program, steps))));`,
         resolveDir: fileURLToPath(new URL('.', import.meta.url)),
         loader: 'ts',
       },

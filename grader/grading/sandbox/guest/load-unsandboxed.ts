@@ -2,6 +2,7 @@
  * Loads a program without the seal and without SES: for the playground, for benchmarks, and for the test that both
  * loaders produce the same bytes.
  */
+import './load-polyfills.ts';
 import { type EvaluatedProgram, makeStart, type StartBoot } from './load-boot.ts';
 import { languageOf } from './load-language.ts';
 

@@ -5,7 +5,7 @@ import { loadUnsandboxed } from './load-unsandboxed.ts';
 
 const steps = 100_000;
 
-describe.each(['innocent', 'stopped', 'positions'])('trials/%s.txt', (name) => {
+describe.each(['innocent', 'modern', 'stopped', 'positions'])('trials/%s.txt', (name) => {
   const trials = readTrials(name);
 
   test.each(trials)('$title', async ({ text, outcome }) => {

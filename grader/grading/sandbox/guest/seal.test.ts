@@ -24,6 +24,7 @@ const reach = `export const main = () => {
     generator: up(up((function* () {})())), generatorFunction: up(function* () {}), regexp: up(/x/), function: up(() => {}),
     error: up(new Error('x')), typeError: up(new TypeError('x')), string: up(''), array: up([]), map: up(new Map()), set: up(new Set()),
     weakMap: up(new WeakMap()), weakSet: up(new WeakSet()), number: up(0), boolean: up(false), symbol: up(Symbol.iterator), bigint: up(0n), object: up({}),
+    Iterator, iteratorHelper: up([].values().take(1)), AggregateError,
   };
   return Object.entries(things).map(([name, thing]) => name + ': ' + Reflect.ownKeys(thing).map(String).sort().join(' '));
 };`;

@@ -1,4 +1,4 @@
-/** The comparisons of `node:assert`. */
+/** The comparisons of `node:assert` and `node:util`. */
 import type { Spend } from './spend.ts';
 
 /** A count, so that the result does not depend on the size of the machine's stack. */
@@ -8,6 +8,7 @@ const DEPTH_MAX = 400;
 export const isLooselyEqual = (a: unknown, b: unknown): boolean => a == b || Object.is(a, b);
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+const isEnumerable = (value: object, key: PropertyKey) => Object.prototype.propertyIsEnumerable.call(value, key);
 const builtInClassOf = (value: object) => [Array, Map, Set, RegExp, Error].find((it) => value instanceof it);
 
 /** `isStrict`: compare primitives with `Object.is` instead of `==`, and compare classes too. */
@@ -22,7 +23,7 @@ export function isDeepEqual(actual: unknown, expected: unknown, isStrict: boolea
     if (a === b || open.some(([x, y]) => x === a && y === b)) return true;
     if (builtInClassOf(a) !== builtInClassOf(b)) return false;
     if (isStrict && Object.getPrototypeOf(a) !== Object.getPrototypeOf(b)) return false;
-    if (open.length === DEPTH_MAX) throw new Error(`assert cannot compare values nested more than ${DEPTH_MAX} deep.`);
+    if (open.length === DEPTH_MAX) throw new Error(`Values nested more than ${DEPTH_MAX} deep cannot be compared.`);
     open.push([a, b]);
     const result = haveEqualContents(a, b) && haveEqualProperties(a, b);
     open.pop();
@@ -31,7 +32,10 @@ export function isDeepEqual(actual: unknown, expected: unknown, isStrict: boolea
 
   function haveEqualContents(a: object, b: object): boolean {
     if (Array.isArray(a) && Array.isArray(b)) return a.length === b.length;
-    if (a instanceof Error && b instanceof Error) return a.name === b.name && a.message === b.message;
+    if (a instanceof Error && b instanceof Error)
+      return ['name', 'message', 'cause', 'errors'].every((key) => areEqual(Reflect.get(a, key), Reflect.get(b, key)));
+    if (a instanceof WeakMap || a instanceof WeakSet) return false;
+    if (a instanceof Number || a instanceof Boolean) return Object.is(a.valueOf(), b.valueOf());
     if (a instanceof RegExp) return String(a) === String(b);
     if ((a instanceof Map && b instanceof Map) || (a instanceof Set && b instanceof Set))
       return a.size === b.size && haveEqualEntries(new Map(a.entries()), new Map(b.entries()));
@@ -53,9 +57,14 @@ export function isDeepEqual(actual: unknown, expected: unknown, isStrict: boolea
   }
 
   function haveEqualProperties(a: object, b: object): boolean {
-    const keys = Object.keys(a);
-    if (keys.length !== Object.keys(b).length) return false;
-    return keys.every((key) => Object.hasOwn(b, key) && areEqual(Reflect.get(a, key), Reflect.get(b, key)));
+    const keys = keysOf(a);
+    if (keys.length !== keysOf(b).length) return false;
+    return keys.every((key) => isEnumerable(b, key) && areEqual(Reflect.get(a, key), Reflect.get(b, key)));
+  }
+
+  function keysOf(value: object): PropertyKey[] {
+    const symbols = isStrict ? Object.getOwnPropertySymbols(value) : [];
+    return [...Object.keys(value), ...symbols.filter((key) => isEnumerable(value, key))];
   }
 
   return areEqual(actual, expected);

@@ -36,6 +36,8 @@ function emptyCopyOf(value: object): object {
 }
 
 function fill(copy: object, original: object, copyOf: (value: unknown) => unknown): void {
+  if (copy instanceof Error && 'cause' in original)
+    Object.defineProperty(copy, 'cause', { value: copyOf(original.cause), writable: true, configurable: true });
   if (copy instanceof RegExp || copy instanceof Error) return;
   if (copy instanceof Map) {
     Map.prototype.forEach.call(original, (value, key) => copy.set(copyOf(key), copyOf(value)));
