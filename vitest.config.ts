@@ -79,6 +79,8 @@ const kitTests = (mode: string): ViteUserConfig['test'] => ({
 const labTests: ViteUserConfig['test'] = {
   ...timeouts,
   include: ['labs/**/*.test.ts'],
+  // A test may call a program's functions directly, and they may use built-ins that this version of Node lacks.
+  setupFiles: ['grader/grading/sandbox/guest/load-polyfills.ts'],
   // A failure shows the student's line, not the grader's.
   onStackTrace: (_error, { file }) => file.includes('/labs/'),
 };

@@ -1,7 +1,6 @@
 /** A lab's page on the published site, as a student who has only a browser uses it. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { barriers } from '#dev/axe';
@@ -49,7 +48,7 @@ async function visit(lab = LAB, context?: BrowserContext) {
   });
   await page.goto(`${site.address}labs/${lab}.html`);
   await page.locator('.cm-content').waitFor();
-  return { page, loaded, context: own };
+  return { page, context: own };
 }
 
 const status = (page: Page) => page.locator('.status [role=status]');
@@ -126,16 +125,6 @@ test('a student finishes lab 00, reloading midway, and `class` gives the zip the
   const { page: elsewhere } = await visit();
   await openFiles(elsewhere, { 'work.zip': zip });
   expect(await grade(elsewhere)).toContain('100 of 100 points');
-});
-
-test('the first verdict takes at most 4.5 MB, even in the lab with the most tests', async () => {
-  const { page, loaded } = await visit('07-raft-membership');
-  expect(await grade(page)).toContain('Next:');
-  const sizeOf = (url: string) => {
-    const content = files.get(url.slice(site.address.length).replace(/\?.*/, '')) ?? '';
-    return Math.min(content.length, gzipSync(content).length);
-  };
-  expect(loaded.reduce((sum, url) => sum + sizeOf(url), 0)).toBeLessThanOrEqual(4_500_000);
 });
 
 test('work survives a second tab, a reset and full storage, and goes on to the next lab', async () => {

@@ -78,7 +78,7 @@ test('two boots share nothing', async () => {
 });
 
 test('a missing file is a problem, even when another file imports it; the other files are still checked', async () => {
-  const result = await buildProgram({ files: new Map([['clock.ts', `${clock}let x = 1;\n`]]), entries });
+  const result = await buildProgram({ files: new Map([['clock.ts', `${clock}let x = 1; () => x++;\n`]]), entries });
   expect(
     result.kind === 'rejected' && result.problems.map(({ file, line, text }) => [file, line, text.slice(0, 40)]),
   ).toEqual([

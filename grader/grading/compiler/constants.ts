@@ -4,6 +4,7 @@
  */
 import type { AnyNode, CallExpression, Class } from 'acorn';
 import { mutatorsOf } from './built-in-members.ts';
+import { type Advice, languageGlobals } from './globals.ts';
 import { importOf, resolveFile } from './imports.ts';
 import { loadingCodeOf } from './loading-code.ts';
 import type { Problem } from './program.ts';
@@ -21,12 +22,18 @@ interface Constant {
 /** Ends the search in `const a = b, b = a`. */
 const ALIASES_MAX = 20;
 
+const frozenBuiltIn: Advice = {
+  text: 'built-in objects are frozen, because all nodes use the same ones',
+  fix: 'Write a function of your own, such as `last(list)` instead of `list.last()`.',
+};
+
 export function checkConstants(sources: ReadonlyMap<string, SourceFile>): Problem[] {
   const files = new Map([...sources.values()].map((source) => [source, namesOf(source.ast)]));
   const constants = new Constants(files);
   return [...files].flatMap(([source, names]) => {
     const loading = loadingCodeOf(source.ast, names);
     return nodesIn(source.ast).flatMap((node) => {
+      if (objectsChangedBy(node).some((it) => constants.isBuiltIn(it))) return problemAt(source, node, frozenBuiltIn);
       const name = loading.has(node) ? undefined : constants.changedBy(node)?.name;
       if (name === undefined) return [];
       return problemAt(source, node, {
@@ -70,6 +77,12 @@ class Constants {
   changedBy(node: AnyNode): Constant | undefined {
     if (node.type === 'CallExpression') return this.changedByCall(node);
     return objectsChangedBy(node).flatMap((object) => this.of(object) ?? [])[0];
+  }
+
+  /** Whether this is a global of the language, or a member of one. */
+  isBuiltIn(node: AnyNode): boolean {
+    if (node.type === 'MemberExpression') return this.isBuiltIn(node.object);
+    return languageGlobals.some((name) => this.isGlobal(node, name));
   }
 
   private findStaticThis({ id }: Declaration): void {

@@ -24,6 +24,7 @@ const forbidden: readonly (readonly [program: string, line: number, fix: string]
   ['const log: string[] = [];\nexport const main = () => log.push(`x`);', 2, 'field of the node'],
   ['const deep = { a: [0] };\nexport const main = () => {\n  (deep.a as number[])[0] = 1;\n};', 3, 'field of the node'],
   ['function count() {\n  (count as any).n += 1;\n}', 2, 'field of the node'],
+  ['Array.prototype.last = () => 1;', 1, 'function of your own'],
   ['enum A { X }; var count = 0; () => count++;', 1, 'private count'],
   ['enum A { X }\nexport const main = () => (A = 1);', 2, 'field of the node'],
   ['function f() {}\nexport const main = () => (f = 1);', 2, 'field of the node'],

@@ -32,6 +32,8 @@ const vitestConfig = `export default {
     include: ['labs/**/*.test.ts'],
     testTimeout: 120_000,
     hookTimeout: 120_000,
+    // A test may call a program's functions directly, and they may use built-ins that this version of Node lacks.
+    setupFiles: ['grader/grading/sandbox/guest/load-polyfills.ts'],
     // A failure shows your line, not the grader's.
     onStackTrace: (_error: unknown, { file }: { file: string }) => file.includes('/labs/'),
   },
