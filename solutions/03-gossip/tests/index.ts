@@ -4,7 +4,10 @@
  */
 import type { Test } from '#course';
 import { antiEntropyTests } from './anti-entropy.ts';
+import { bursts } from './bursts.ts';
 import { certificateTests } from './certificates.ts';
+import { equalUpdates } from './equal-updates.ts';
+import { lastUpdates } from './last-updates.ts';
 import { mailTests } from './mail.ts';
 import { metrics } from './metrics.ts';
 import { rumourTests } from './rumours.ts';
@@ -13,16 +16,25 @@ import { sizes } from './sizes.ts';
 
 export const hiddenTests: readonly Test[] = [
   ...mailTests,
+  ...bursts.mail,
   scriptedStorms.mail,
   ...sizes.mail,
   ...antiEntropyTests,
+  equalUpdates.contents,
+  ...bursts.contents,
+  ...lastUpdates.contents,
   scriptedStorms.contents,
   ...sizes.contents,
   ...rumourTests,
+  equalUpdates.rumours,
+  ...bursts.rumours,
+  lastUpdates.rumours,
   scriptedStorms.rumours,
   ...sizes.rumours,
   ...metrics,
   ...certificateTests,
+  equalUpdates.certificates,
+  ...bursts.certificates,
   scriptedStorms.certificates,
   ...sizes.certificates,
 ];

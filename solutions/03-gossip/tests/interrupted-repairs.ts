@@ -50,7 +50,13 @@ const profile: FaultProfile = {
 export const interruptedRepairs = gossip.partB.storm({
   id: 'interrupted-repairs',
   title: 'a site restarts with a stale copy; during its repair, it or its partner crashes, pauses or is cut off',
-  properties: [gossip.nothingInvented, gossip.nothingRolledBack, gossip.accurateReports, gossip.converges],
+  properties: [
+    gossip.nothingInvented,
+    gossip.nothingRolledBack,
+    unscored(gossip.stampsRise),
+    gossip.accurateReports,
+    gossip.converges,
+  ],
   features: [...gossip.exchangeForms, 'timer cycles'],
   seeds: 30,
   world(draw) {

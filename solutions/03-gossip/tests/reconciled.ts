@@ -1,5 +1,5 @@
 /** A workload that lets two sites exchange until their copies are equal, however long their design needs for that. */
-import { typed } from '#course';
+import { type NodeId, typed } from '#course';
 import * as gossip from '#lab/03-gossip';
 
 const { endsWhen, workload } = typed<gossip.GossipTypes>();
@@ -41,8 +41,13 @@ export const endsWhenReconciled = endsWhen<Progress>({ holds: (_, { isOver }) =>
  * Starts at `from`. Whenever the copies are equal, it takes the next step, whose requests count their time from that
  * moment. In the end, both sites are asked for these keys, or for some that they still disagree about.
  */
-export function reconciled(from: number, changes: readonly gossip.Requests[], keys: readonly string[]) {
-  const steps = [...changes, gossip.askAll(0, two, keys)];
+export function reconciled(
+  from: number,
+  changes: readonly gossip.Requests[],
+  keys: readonly string[],
+  sites: readonly [NodeId, NodeId] = two,
+) {
+  const steps = [...changes, gossip.askAll(0, sites, keys)];
   const wake = [{ after: turn, key: 'turn' }];
   const soon = (requests: gossip.Requests) => requests.map(({ at, node, request }) => ({ node, after: at, request }));
   return workload<Progress>({
@@ -54,7 +59,7 @@ export function reconciled(from: number, changes: readonly gossip.Requests[], ke
       state: { ...state, outputs: gossip.withOutput(state.outputs, node, output) },
     }),
     onTime(before) {
-      const different = gossip.differences(before.outputs, two);
+      const different = gossip.differences(before.outputs, sites);
       const fewest = Math.min(different.length, before.fewest ?? Number.POSITIVE_INFINITY);
       const quiet = fewest === before.fewest ? before.quiet + 1 : 1;
       const state = { ...before, turns: before.turns + 1, fewest, quiet };
@@ -64,9 +69,9 @@ export function reconciled(from: number, changes: readonly gossip.Requests[], ke
         if (step === undefined) return { state: over };
         return { state: { ...state, fewest: null, taken: state.taken + 1 }, requests: soon(step), wake };
       }
-      const gets = gossip.askAll(0, two, different.slice(0, 3));
+      const gets = gossip.askAll(0, sites, different.slice(0, 3));
       if (state.quiet > quietMax || state.turns > turnsMax) return { state: over, requests: soon(gets) };
-      const cycle = gossip.cycle(1, two[state.turns % 2] ?? '', state.turns);
+      const cycle = gossip.cycle(1, sites[state.turns % 2] ?? '', state.turns);
       if (different.length > manyDifferences)
         return state.turns > watchedMax ? { state: over } : { state, requests: soon([cycle]), wake };
       // A crash may have cut off an output, and then only a get shows that the copies are equal.

@@ -136,7 +136,11 @@ function manyRumours(exchange: gossip.Exchange) {
   return gossip.scriptedC.scenario({
     id: `many-rumours-${exchange}`,
     title: `${many} rumours are hot at one site: ${exchange}`,
-    properties: gossip.unscoredOfOwnSites(...gossip.rumourRules, gossip.newsIsStored(gossip.hotRumoursAreTold)),
+    properties: gossip.unscoredOfOwnSites(
+      gossip.nothingRolledBack,
+      ...gossip.rumourRules,
+      gossip.newsIsStored(gossip.hotRumoursAreTold),
+    ),
     ownRule: unscored(gossip.hotRumoursAreTold),
     world: {
       plan: {

@@ -9,6 +9,8 @@ const delayMax = 10_000;
 interface Arrivals {
   /** By site and key: the latest entry that has arrived. */
   readonly sites: { readonly [site: NodeId]: { [key: string]: Told & { readonly at: number; readonly ref: Ref } } };
+  /** By key and site: the latest time that it has output. Losing that entry again is left to `nothing-rolled-back`. */
+  readonly reached: { [where: string]: number };
   exercised: boolean;
 }
 
@@ -19,7 +21,11 @@ export const newsIsStored = (rule: Rule) =>
     kind: 'always',
     goal: 'a site answers a get for a key that it has been sent',
     exercised: ({ exercised }) => exercised,
-    initial: ({ nodes }) => ({ sites: Object.fromEntries(nodes.map((node) => [node, table()])), exercised: false }),
+    initial: ({ nodes }) => ({
+      sites: Object.fromEntries(nodes.map((node) => [node, table()])),
+      reached: table(),
+      exercised: false,
+    }),
     on: {
       deliver(state, { node, message, at, ref }) {
         const site = state.sites[node] ?? {};
@@ -33,11 +39,15 @@ export const newsIsStored = (rule: Rule) =>
         return state;
       },
       output(state, { node, value: output, at, ref }) {
-        if (output.type !== 'value') return state;
+        if (output.type === 'updated') return state;
+        const where = `${output.key} ${node}`;
+        const reached = Math.max(state.reached[where] ?? -1, output.stamp?.time ?? -1);
+        state.reached[where] = reached;
+        if (output.type === 'stored') return state;
         const arrived = state.sites[node]?.[output.key];
         if (arrived === undefined || at - arrived.at <= delayMax) return state;
         state.exercised = true;
-        if ((output.stamp?.time ?? -1) >= arrived.stamp.time) return state;
+        if (reached >= arrived.stamp.time) return state;
         const has = `${named(output)}${output.stamp === null ? '' : ` with stamp ${show(output.stamp)}`}`;
         const because = `${node} received ${named(arrived)} with stamp ${show(arrived.stamp)}, but now has ${has}.`;
         return new Violation(because, arrived.ref, ref);

@@ -35,6 +35,13 @@ interface Ending {
   readonly cutOff: { [where: string]: true };
   /** By key and site: it has stored a certificate with a stamp that no deletion had. */
   readonly restamped: { [where: string]: true };
+  /**
+   * The keys whose latest entry a site has overwritten with one of its own that is no later. The safety rules charge
+   * for that, and the points should not also depend on whether another site happened to have a copy.
+   */
+  readonly overwritten: { [key: string]: true };
+  /** By site: the checksum that it last sent, unless it has stored something or crashed since. */
+  readonly sums: { [site: NodeId]: string | undefined };
   /** By site and id: the changes that it has yet to report as done. */
   readonly owed: { [site: NodeId]: { [id: string]: Change } };
 }
@@ -47,6 +54,8 @@ const fold = {
     deletions: table(),
     cutOff: table(),
     restamped: table(),
+    overwritten: table(),
+    sums: table(),
     owed: Object.fromEntries(nodes.map((node) => [node, table()])),
   }),
   on: {
@@ -63,10 +72,17 @@ const fold = {
         if (value === null) state.cutOff[`${key} ${node}`] = true;
       state.owed[node] = table();
       state.answers[node] = table();
+      state.sums[node] = undefined;
+      return state;
+    },
+    send(state: Ending, { node, message }: Facts<GossipTypes>['send']): Ending {
+      // A design that sends `parts` need not use `sum`.
+      if (message.type === 'checksum' && message.parts === undefined) state.sums[node] = message.sum;
       return state;
     },
     output(state: Ending, fact: Facts<GossipTypes>['output']): Ending {
       const { node, ref, value: output } = fact;
+      if (output.type === 'stored') state.sums[node] = undefined;
       let told = toldBy(fact);
       if (output.type === 'updated') {
         // A change that is reported as complete counts, whatever was stored.
@@ -85,11 +101,18 @@ const fold = {
         return state;
       }
       delete state.cutOff[`${told.key} ${node}`];
+      if (state.latest[told.key]?.some((last) => overwrites(node, told, last))) state.overwritten[told.key] = true;
       noteLatest(state, fact, told, output.type === 'updated');
       return state;
     },
   },
 } as const;
+
+/** A certificate does not count as `last`, because a site may go back to an older item once it has discarded one. */
+function overwrites(node: NodeId, { value, stamp }: Told, last: Latest): boolean {
+  if (stamp.site !== node || last.value === null || !last.sites.includes(node)) return false;
+  return stamp.time < last.stamp.time || (isSame(stamp, last.stamp) && value !== last.value);
+}
 
 /** `isRequested`: the value is the one that the application gave, which is the correct one for this stamp. */
 function noteLatest(
@@ -129,16 +152,21 @@ interface Outcome {
   readonly last: Latest;
 }
 
-function outcomesOf({ nodes, latest, answers, cutOff }: Ending): Outcome[] {
+/** If the sites end up with different entries that have the latest time, the order of `nodes` says which is right. */
+function winnerOf({ nodes, latest, answers }: Ending, key: string): Latest | undefined {
+  const rivals = [...(latest[key] ?? [])].sort((a, b) => compare(b.stamp, a.stamp, nodes));
+  return rivals.find((it) => nodes.some((node) => matches(answers[node]?.[key]?.told, it))) ?? rivals[0];
+}
+
+function outcomesOf(state: Ending): Outcome[] {
+  const { nodes, answers, cutOff } = state;
   const isAlone = nodes.filter((node) => !isScripted(node)).length === 1;
   const winners = table<Latest | undefined>();
   return nodes.flatMap((node) =>
     Object.entries(answers[node] ?? {}).flatMap(([key, { told, ref }]) => {
       // If there are other sites, they show whether an interrupted deletion took effect.
       if (told === undefined || (told === null && isAlone && cutOff[`${key} ${node}`])) return [];
-      const rivals = latest[key] ?? [];
-      winners[key] ??=
-        rivals.find((it) => matches(told, it)) ?? [...rivals].sort((a, b) => compare(b.stamp, a.stamp, nodes))[0];
+      winners[key] ??= winnerOf(state, key);
       const last = winners[key];
       return last === undefined ? [] : [{ node, told, ref, last }];
     }),
@@ -151,11 +179,26 @@ function explained({ node, told, last }: Outcome): string {
   return `${node} ends up with ${has}; ${was} with stamp ${show(last.stamp)}.`;
 }
 
+/** A further sentence, if the site sends the same checksum as one that has the latest entry. */
+function aboutSums({ nodes, answers, sums }: Ending, { node, last }: Outcome): string {
+  if (sums[node] === undefined) return '';
+  const other = nodes.find((it) => sums[it] === sums[node] && matches(answers[it]?.[last.key]?.told, last));
+  return other === undefined ? '' : ` ${node} and ${other} send the same checksum, although their copies differ.`;
+}
+
+export const collidingSums = {
+  saying: ['the same checksum'],
+  text:
+    'The checksum leaves out some entries, or the key, time or site of each. Or it combines linear hashes (a CRC, ' +
+    '`h * 31 + c`) with XOR or addition, so equal changes cancel: sort the entries and hash them as one string. ' +
+    'Or it is too short, or out of date.',
+};
+
 function behind(state: Ending): Overdue | undefined {
-  const outcome = outcomesOf(state).find(({ told, last }) => !matches(told, last));
+  const outcome = outcomesOf(state).find(({ told, last }) => !matches(told, last) && !state.overwritten[last.key]);
   if (outcome === undefined) return undefined;
   const { node, last } = outcome;
-  return new Overdue(explained(outcome), {
+  return new Overdue(explained(outcome) + aboutSums(state, outcome), {
     nodes: [node],
     duty: `learn the latest entry for ${showName(last.key)}`,
     since: last.since,
@@ -242,6 +285,7 @@ export const converges = ending({
       saying: ['has not started an exchange'],
       text: 'The timer is not set in onStart and again whenever it fires, or other events reset it.',
     },
+    collidingSums,
     'One direction of the exchange does not work, some site is never chosen, or the checksum or the contents leave ' +
       'some entries out.',
   ],
@@ -255,6 +299,7 @@ export const everywhereInTheEnd = ending({
     'not, and the latest entry for every key wins.',
   source: 'Demers et al. 1987, §1.5: a rumour may die before it has reached all sites; anti-entropy repairs that',
   cause: [
+    collidingSums,
     'The site does not start an exchange every `antiEntropy` cycles; or entries that arrive by anti-entropy are ' +
       'not stored; or an older entry replaces a newer one.',
     { when: ['restart'], text: 'The exchanges do not start again after a restart.' },

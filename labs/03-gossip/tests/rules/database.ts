@@ -66,6 +66,10 @@ export const nothingRolledBack = property<Outputs>({
       text: 'The entry was not in `storage` before it was output, or is not reloaded under the same key after a crash.',
     },
     'An older entry overwrites a newer one. Check the order of the arguments of `newer`.',
+    {
+      when: ['request update'],
+      text: 'An update gets too early a stamp. It must be later than every stamp stored so far, even before a restart.',
+    },
   ],
   lecture: 'the-database-and-its-stamps',
   kind: 'always',
@@ -143,7 +147,14 @@ export const stampsRise = property<Stamps>({
   cause: [
     { saying: ['names another site'], text: 'The stamp is copied from the old entry. Its site must be this.self.' },
     'The stamp is just `now()`, which need not be later than the stamp of the entry that it replaces.',
-    { when: ['restart'], text: 'A crash resets a counter.' },
+    {
+      when: ['restart'],
+      text: 'After a restart, the site does not continue from the greatest time that it has ever stored.',
+    },
+    {
+      when: ['request delete'],
+      text: 'The latest time is forgotten with a discarded certificate. Store it separately, before you discard one.',
+    },
   ],
   lecture: 'the-database-and-its-stamps',
   kind: 'always',

@@ -1,6 +1,6 @@
 /** What sites may send: mail (part A), exchanges (part B), and the exchanges that back up rumours (part C). */
 import { type NodeId, type Ref, type Rule, typed, Violation } from '#course';
-import { converges } from './convergence.ts';
+import { collidingSums, converges } from './convergence.ts';
 import { handlers, named, ruleOf, show, table, toldBy } from './entries.ts';
 import { type ExchangeTypes, type GossipTypes, isScripted, type MailTypes } from './protocols.ts';
 
@@ -155,7 +155,7 @@ interface Sums {
 export const sumsTell = typed<ExchangeTypes>().property<Sums>({
   ...ruleOf(converges),
   source: 'Demers et al. 1987, §1.3: checksums',
-  cause: 'The sum covers only keys or counts, or is so short that different copies collide.',
+  cause: collidingSums.text,
   lecture: 'checksums',
   kind: 'always',
   goal: 'two different copies are observed',
