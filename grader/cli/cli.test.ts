@@ -63,7 +63,6 @@ const conversations: readonly (readonly [line: string, changes?: Parameters<type
   ['grade 01 --format yaml'],
   ['grade 01 02'],
   ['grade 01 --official'],
-  [`grade 01 --official --key ${testKey}`],
   ['grade 01 --official --key short --student ada'],
   ['grade 01 --student ada'],
   ['grade 01 --variant broken'],
@@ -143,6 +142,7 @@ describe('what `grade` passes to the judge', () => {
       { cached, opensRun, show: { id: 'one-holder' }, showsMore: true },
     ],
     ['grade 01 --path ada', { opensRun }],
+    [`grade 01 --official --key ${testKey}`, { official: { key: testKey, student: 'everybody' } }],
     [`grade 01 --official --key ${testKey} --student ada`, { official: { key: testKey, student: 'ada' } }],
   ])('%s', async (line, wanted) => {
     const judge = fakeJudge(() => graded(sampleReport({})));

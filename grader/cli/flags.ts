@@ -63,8 +63,6 @@ export async function officialOf(flags: GradeFlags, { env, course }: Context): P
   const key = flags.key === undefined ? readCourseKey((await course()).root, env) : checkedKey(flags.key, '--key');
   if (key === undefined)
     throw usage('An official run derives its seeds from the course key. Pass --key KEY, or set LOCKSTEP_KEY.');
-  if (flags.student === undefined)
-    throw usage('In an official run each student has different seeds. Add --student ID.');
   if (flags.seed !== undefined) throw usage('An official run chooses its own seeds. Remove --seed.');
   return officialKeyOf(key, flags.student);
 }

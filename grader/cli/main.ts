@@ -175,9 +175,9 @@ class CommandLine {
           .default('text'),
       )
       .option('--out <file>', 'also write the report to this file', outputFile)
-      .option('--official', 'derive the seeds from the course key; requires --student')
+      .option('--official', "use the class's secret seeds, which the report reveals")
       .option('--key <key>', 'the course key (default: the LOCKSTEP_KEY environment variable, or the file .course-key)')
-      .option('--student <id>', 'the student to derive the seeds for')
+      .option('--student <id>', "use this id's seeds instead of the class's")
       .addOption(new Option('--inspect', 'the same as `lockstep debug`').hideHelp().conflicts('official'))
       .action(async (lab: string | undefined, flags: GradeFlags) => {
         const args = { ...flags, lab, source: sourceOf(flags), official: await officialOf(flags, this.context) };

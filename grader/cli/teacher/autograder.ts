@@ -28,13 +28,15 @@ const steps: Record<Platform, { readonly mark?: string; readonly words: string }
   gradescope: {
     words:
       'Upload it under "Configure Autograder" in a programming assignment. Give it at least 2 ' +
-      'CPUs and 3 GB in the settings. It contains the secret for its seeds, so never share it with students.',
+      'CPUs and 3 GB in the settings. It contains the secret for its seeds, so never share it with students. ' +
+      'Its feedback reveals those seeds, so for final grades, run `npx lockstep class` on the exported submissions.',
   },
   prairielearn: {
     mark: 'tests/run.sh',
     words:
       'Copy this folder, with its hidden files, into questions/ in your course. ' +
-      'It contains the secret for its seeds, so that repository must be private.',
+      'It contains the secret for its seeds, so that repository must be private. ' +
+      'Its feedback reveals those seeds, so for final grades, run `npx lockstep class` on the submitted files.',
   },
   classroom50: {
     mark: 'autograder.py',

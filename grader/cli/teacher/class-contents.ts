@@ -24,13 +24,19 @@ export function contentsOf(graded: GradedClass, opened: OpenClass): Line[] {
     ['uploads.csv', 'what became of each entry of the submissions'],
     ['history.csv', 'every change to a grade'],
     ['class.html', 'how the class did, and its commonest mistakes, to show in a lecture'],
-    ['feedback/', 'a folder for each student, ready to return'],
+    ['feedback/', `a folder for each student${feedbackAdvice(graded, opened)}`],
     ...exportLines(graded, opened),
     ...feedbackLines(graded, opened),
     [RECORDS, 'the recorded grades. Back it up, and do not edit it'],
     ...(hasEarlier ? [['earlier/', 'the feedback for students who are no longer in the class'] as const] : []),
     ...(hasEdited ? [['edited/', 'files you edited that were replaced by newer results'] as const] : []),
   ];
+}
+
+function feedbackAdvice({ withheld }: GradedClass, { terms }: OpenClass): string {
+  if (withheld.size > 0) return ', but reports are withheld (see below)';
+  const unknown = terms.due === undefined ? ', and Lockstep knows of no deadline' : '';
+  return `. It reveals seeds${unknown}, so return it only when nobody can hand in any more`;
 }
 
 const imports = {

@@ -1,16 +1,20 @@
 /** `lockstep class <lab> <submissions>`: grades a class, prints its table, and says where the results are. */
 import { join } from 'node:path';
 import { shorten } from '../../engine/trace/text.ts';
+import { EVERYBODY } from '../../grading/judge/lab/official.ts';
 import { defaultJobs } from '../../grading/judge/workers/open-judge.ts';
 import { readCourseKey } from '../../grading/loader/course-key.ts';
 import { shownFrom } from '../../student/hand-in/files.ts';
 import { runClass } from '../../teacher/class/class.ts';
 import type { ClassProgress } from '../../teacher/class/grading/grade-class.ts';
 import { localGraders } from '../../teacher/class/grading/graders.ts';
+import { type Seeds, seedIdOf } from '../../teacher/class/grading/seeds.ts';
 import { type ClassOptions, openClass } from '../../teacher/class/open-class.ts';
 import { claimFolder } from '../../teacher/class/results/folder.ts';
 import { diffLines, overviewLines, pointsOf, reviewLines, tableLines } from '../../teacher/class/results/tables.ts';
 import { accountWords } from '../../teacher/class/results/uploads.ts';
+import type { Withheld } from '../../teacher/class/results/withheld.ts';
+import { formatTime } from '../../teacher/course/time.ts';
 import { shortLab } from '../../views/reports/commands.ts';
 import { plural, shown, styleOf } from '../../views/reports/style.ts';
 import type { Context } from '../context.ts';
@@ -25,6 +29,8 @@ export interface ClassArguments extends ClassOptions {
   readonly lab: string;
   readonly diff?: boolean;
   readonly sameSeeds?: boolean;
+  readonly seedsPerStudent?: boolean;
+  readonly fullFeedback?: boolean;
   readonly jobs?: number;
   /** In seconds. */
   readonly cpuLimit?: number;
@@ -41,9 +47,10 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
   terminal.status('Reading the submissions …');
   const opened = await openClass(lab, args, { root: course.root, cwd });
   const { platform, submissions, batches, roster, out, assignment } = opened;
-  const { sameSeeds = false } = args;
+  const sameSeeds = args.seedsPerStudent ? false : args.sameSeeds;
   const shownOut = args.out ?? shownFrom(cwd, out);
-  const key = claimFolder(out, shownOut, { lab: lab.id, sameSeeds }, readCourseKey(course.root, context.env), () =>
+  const known = readCourseKey(course.root, context.env);
+  const { key, seeds } = claimFolder(out, shownOut, { assignment, sameSeeds }, known, () =>
     courseKey(course.root, context),
   );
   const from = batches
@@ -77,7 +84,9 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
   const graded = await runClass({
     ...opened,
     key,
-    sameSeeds,
+    seeds,
+    now: new Date(),
+    fullFeedback: args.fullFeedback,
     graders,
     cpuLimit: args.cpuLimit,
     signal,
@@ -136,9 +145,28 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
   terminal.out(
     `\n${paragraph(terminal, `For overrides, extensions and comments, edit ${adjustments} and run this again.`)}`,
   );
+  terminal.out(`\n${paragraph(terminal, seedWords(seeds))}  ${reproducingCommand(lab.id, seeds)}\n`);
+  if (graded.withheld.size > 0) terminal.out(`\n${paragraph(terminal, withheldWords(graded.withheld))}`);
   mentionEdited(out, context);
   return results.some(({ concerns }) => concerns.some(({ kind }) => kind === 'failed')) ? exit.course : exit.ok;
 }
+
+const seedWords = ({ sameSeeds }: Seeds): string =>
+  sameSeeds
+    ? 'Everyone was graded with the same secret seeds. To reproduce a result:'
+    : 'In this folder of results, each student has their own seeds, so equal programs may get different points. ' +
+      'To reproduce a result:';
+
+function reproducingCommand(lab: string, seeds: Seeds): string {
+  const id = seedIdOf(seeds, 'ID');
+  return `npx lockstep grade ${shortLab(lab)} --path DIR --official${id === EVERYBODY ? '' : ` --student ${id}`}`;
+}
+
+const withheldWords = (withheld: Withheld): string =>
+  `The feedback for ${plural(withheld.size, 'student')} has no report yet, and class.html has none of their runs. ` +
+  'Those would reveal seeds, and with late days and extensions, work can be handed in until ' +
+  `${formatTime(Math.max(...withheld.values()))}. Run this again after that; nothing is tested twice. ` +
+  'If nobody will hand in any more, add --full-feedback.';
 
 /** Reports each problem once when it starts, not repeatedly while it lasts. */
 export function reportOnce(tell: (text: string) => void): (why: string | undefined) => void {

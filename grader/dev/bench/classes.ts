@@ -50,7 +50,7 @@ export const quiz: Benchmark = {
         writeUploads(folder, [[id, program]]);
         if (place === 0) timed(root, `quiz ${lab} ${folder} --round 2`); // builds the command's bundle
         const now = timed(root, `quiz ${lab} ${folder}`).cpu;
-        const before = timed(root, `grade ${lab} --path ${folder}/${id} --official --student ${id}`).cpu;
+        const before = timed(root, `grade ${lab} --path ${folder}/${id} --official`).cpu;
         say(`${lab}, ${id}: ${cpuRatio({ now, before }, 1)}`);
       }
     }

@@ -85,7 +85,7 @@ describe('a class', () => {
   test('has the seeds of an official run, and the same results however often it is interrupted', async () => {
     const seedsIn = (json: string) => json.match(/"failingSeed": \d+/g);
     writeFile(at('bob/election.ts'), wrong);
-    expect(seedsIn(await run('grade 20 --path bob --official --student 2 --format json'))).toEqual(
+    expect(seedsIn(await run('grade 20 --path bob --official --format json'))).toEqual(
       seedsIn(read(out, 'feedback/Bob-Wrong-2/report.json')),
     );
     const cached = () =>
@@ -128,15 +128,15 @@ describe('a class', () => {
     );
   });
 
-  test('with --same-seeds, two students with one mistake get the same counterexample', async () => {
+  test('two students with one mistake get the same counterexample, except with --seeds-per-student', async () => {
     const seedsIn = (folder: string) =>
       ['Bob-Wrong-2', '学生-6-6'].map((it) => read(folder, 'feedback', it, 'report.json').match(/"failingSeed": \d+/g));
-    expect(await run('class 20 class.zip --out same --same-seeds')).toMatch(/^0 /);
-    const [one, other] = seedsIn('same');
-    const [own, others] = seedsIn(out);
+    expect(await run('class 20 class.zip --out own --seeds-per-student')).toMatch(/^0 .*--official --student ID/);
+    const [one, other] = seedsIn(out);
+    const [own, others] = seedsIn('own');
     expect(one).toEqual(other);
     expect(own).not.toEqual(others);
-    expect(await run('class 20 class.zip --out same')).toContain('were graded with --same-seeds');
+    expect(await run('class 20 class.zip --out own --same-seeds')).toContain("with each student's own seeds");
   });
 
   test.runIf(existsSync('/dev/full'))('still gets its table on a full disk', async () => {

@@ -13,7 +13,7 @@ import { renderCounterexample, renderFailure, scoreWords } from '../../views/rep
 const OUTPUTS_MAX = 350_000;
 const SENTENCE_MAX = 1000;
 
-/** `choices`: which of several versions in the upload was graded, as sentences. */
+/** `choices`: sentences about how the upload was graded, such as which of its versions. */
 export type Remarked = GradeReport & { readonly choices?: readonly string[] };
 
 function clipped(text: string, bytesMax: number): string {

@@ -20,6 +20,7 @@ import { type Changed, withPoints, writeResults } from './results/folder.ts';
 import { EARLIER, EDITED } from './results/own-files.ts';
 import { type Policy, type Result, withGroupsChecked } from './results/result.ts';
 import { type Account, accountsOf } from './results/uploads.ts';
+import { type Withheld, withheldAt } from './results/withheld.ts';
 import type { Similarity } from './similarity/compare.ts';
 import { compareClass } from './similarity/compare-class.ts';
 
@@ -28,6 +29,7 @@ export interface GradedClass extends Changed {
   readonly accounts: readonly Account[];
   readonly similarity: Similarity;
   readonly exported: Exported;
+  readonly withheld: Withheld;
   /** Whether files that the teacher edited have been moved to edited/, in this run or an earlier one. */
   readonly hasEdited: boolean;
   /** The same for earlier/, and the feedback for students who have left the class. */
@@ -37,6 +39,10 @@ export interface GradedClass extends Changed {
 export interface RunRequest extends Omit<ClassRequest, 'policy'>, OpenClass {
   /** Whether recorded grades may be lowered or removed. */
   readonly allowLower?: boolean | undefined;
+  /** It decides which reports are withheld, and never affects a grade. */
+  readonly now: Date;
+  /** Whether to withhold none. */
+  readonly fullFeedback?: boolean | undefined;
   /** Called before each student's feedback is written. */
   readonly onFeedback?: (done: number) => void;
 }
@@ -71,6 +77,7 @@ export async function runClass(request: RunRequest): Promise<GradedClass | undef
   const works = graded.map(({ work, grade }) => ({ work: completed(work), grade }));
   const grades = works.flatMap((it) => (it.work.isEnrolled ? { ...it, column: `lab ${assignment.name}` } : []));
   if (!request.allowLower) refuseLossesIn(request, lossesBetween(recorded, grades));
+  const withheld: Withheld = request.fullFeedback ? new Map() : withheldAt(request.now, request, request.seeds);
 
   const { results, similarity, text } = await compareClass(request, withGroupsChecked(graded));
   if (signal.aborted) return undefined;
@@ -86,8 +93,8 @@ export async function runClass(request: RunRequest): Promise<GradedClass | undef
   if (history !== undefined) {
     await writing(() => noteRevision(request));
     // After a failed write, the cache may still have the report of an earlier program.
-    if (isCacheComplete) await writing(() => writeFeedbackFromCache(request, graded));
-    const page = await classPage(lab, results, (student) => cachedReport(out, student));
+    if (isCacheComplete) await writing(() => writeFeedbackFromCache(request, graded, withheld));
+    const page = await classPage(lab, results, (it) => (withheld.has(it.id) ? undefined : cachedReport(out, it)));
     const others = new Map([...history, ...exported.files, ['class.html', page], ['similarity.txt', text]]);
     await writing(() => writeResults(out, { ...request, lab: request.counted, results, accounts, others }));
   }
@@ -96,16 +103,18 @@ export async function runClass(request: RunRequest): Promise<GradedClass | undef
     accounts,
     similarity,
     exported,
+    withheld,
     ...changed,
     hasEdited: existsSync(join(out, EDITED)),
     hasEarlier: existsSync(join(out, EARLIER)),
   };
 }
 
-function writeFeedbackFromCache(request: RunRequest, graded: readonly Result[]): Promise<void> {
+function writeFeedbackFromCache(request: RunRequest, graded: readonly Result[], withheld: Withheld): Promise<void> {
   const { out, lab, submissions, onFeedback } = request;
   return writeFeedback(out, lab, graded, (result, nth) => {
     onFeedback?.(nth);
+    if (withheld.has(result.id)) return { report: undefined, program: undefined };
     const report = result.score && cachedReport(out, result);
     if (result.score && !report) throw new Unwritten(out, 'its cache was deleted while it was in use');
     const { found } = submissions[nth] ?? {};

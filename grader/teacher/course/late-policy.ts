@@ -29,8 +29,12 @@ export function latePolicyOf({ given: { late }, at }: Entries): LatePolicy | und
   return { percentPerDay, days, graceMinutes, freeDays };
 }
 
-/** The last day on which work with this deadline can earn points: "2027-03-04". */
-export function lastDayFor(due: number, late: LatePolicy | undefined): string {
+/** The last minute in which work with this deadline can earn points, on the same clock. */
+export function lastMinuteFor(due: number, late: LatePolicy | undefined): number {
   const { days = 0, graceMinutes = 0 } = late ?? {};
-  return formatTime(due + Math.max(days * DAY, graceMinutes * MINUTE)).slice(0, 10);
+  return due + Math.max(days * DAY, graceMinutes * MINUTE);
 }
+
+/** The day of that minute: "2027-03-04". */
+export const lastDayFor = (due: number, late: LatePolicy | undefined): string =>
+  formatTime(lastMinuteFor(due, late)).slice(0, 10);

@@ -45,8 +45,10 @@ export function localTime({ clock, offset }: Time, zone: string | number | undef
   return clock - offset + (parseTime(`2000-01-01 00:00${name.slice(3)}`)?.offset ?? 0);
 }
 
+/** What a clock shows in that time zone, or else in this machine's (`Time.clock`). */
+export const clockAt = (now: Date, zone: string | number | undefined): number =>
+  localTime({ clock: now.getTime(), offset: 0 }, zone ?? -now.getTimezoneOffset() * MINUTE) ?? 0;
+
 /** The date in that time zone, or else in this machine's: "2027-03-01". */
-export function today(zone: string | undefined, now = new Date()): string {
-  const clock = localTime({ clock: now.getTime(), offset: 0 }, zone ?? -now.getTimezoneOffset() * MINUTE);
-  return formatTime(clock ?? 0).slice(0, 10);
-}
+export const today = (zone: string | undefined, now = new Date()): string =>
+  formatTime(clockAt(now, zone)).slice(0, 10);

@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { devNull, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
-import { CourseError } from '../../grading/course/errors.ts';
 import { officialKeyOf } from '../../grading/judge/lab/official.ts';
 import { KEY_FILE } from '../../grading/loader/course-key.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
@@ -47,42 +47,35 @@ test.each(['prairielearn', 'classroom50'] as const)(
 );
 
 describe('an autograder gives no grade rather than one from other seeds or tests', () => {
-  const known = {
-    gradescope: { 'submission_metadata.json': '{"users":[{"email":"b@x"},{"email":"A@x"}]}' },
-    prairielearn: { 'data/data.json': '{"variant_seed":0}' },
-  };
   const ask = (platform: Platform, given: Record<string, string>, course: Record<string, string>) =>
     hostedRequest(platform, lab, folderWith({ 'submission/a': '', 'student/a': '', ...given }), {}, folderWith(course));
 
-  test.each([
-    ['gradescope', 'a@x'],
-    ['prairielearn', '0'],
-  ] as const)('%s needs its key', async (platform, id) => {
-    const { request } = await ask(platform, known[platform], { [KEY_FILE]: key });
-    expect(request.official).toEqual(officialKeyOf(key, id));
-    await expect(ask(platform, known[platform], {})).rejects.toThrow(/lacks its secret key.*lockstep autograder/s);
-    await expect(ask(platform, known[platform], { [KEY_FILE]: '\n' })).rejects.toThrow(/key/);
+  const platforms = ['gradescope', 'prairielearn'] as const;
+
+  test.each(platforms)('%s needs its key', async (platform) => {
+    await expect(ask(platform, {}, {})).rejects.toThrow(/lacks its secret key.*lockstep autograder/s);
+    await expect(ask(platform, {}, { [KEY_FILE]: '\n' })).rejects.toThrow(/key/);
   });
 
-  test.each([
-    ['gradescope', {}],
-    ['gradescope', { 'submission_metadata.json': '{"users":' }],
-    ['gradescope', { 'submission_metadata.json': '{}' }],
-    ['gradescope', { 'submission_metadata.json': '{"users":[{"email":"a@x"},{"email":null}]}' }],
-    ['gradescope', { 'submission_metadata.json': '{"users":[{"email":" "}]}' }],
-    ['prairielearn', {}],
-    ['prairielearn', { 'data/data.json': 'null' }],
-    ['prairielearn', { 'data/data.json': '{"variant_seed":null}' }],
-  ] as const)('%s cannot identify the student from %j', async (platform, given) => {
-    const error = await ask(platform, given, { [KEY_FILE]: key }).catch((it) => it);
-    expect(error).toBeInstanceOf(CourseError);
-    expect(error.message).toMatch(/not at fault: \S+\.json .* the seeds depend on that/);
-  });
+  test.each(platforms)(
+    "%s grades everyone alike, and not with the class's seeds even given its key",
+    async (platform) => {
+      const anonymous = await ask(platform, {}, { [KEY_FILE]: key });
+      expect(anonymous.request.official?.key).toBe(key);
+      expect(anonymous.request.official).not.toEqual(officialKeyOf(key));
+      const isAlike = fc.asyncProperty(fc.emailAddress(), fc.nat(), async (email, variant) => {
+        const given = {
+          'submission_metadata.json': JSON.stringify({ users: [{ email }] }),
+          'data/data.json': `{"variant_seed":${variant}}`,
+        };
+        expect(await ask(platform, given, { [KEY_FILE]: key })).toEqual(anonymous);
+      });
+      await fc.assert(isAlike, { numRuns: 5 });
+    },
+  );
 
-  test("a teacher's test upload to Gradescope has no student, and the result says so", async () => {
-    const given = { 'submission_metadata.json': '{"users":[]}' };
-    const { request, choices } = await ask('gradescope', given, { [KEY_FILE]: key });
-    expect([request.official !== undefined, choices]).toEqual([true, [expect.stringContaining('no student')]]);
+  test.each(platforms)('%s needs the folder with the submission', async (platform) => {
+    await expect(hostedRequest(platform, lab, folderWith({}), {}, folderWith({ [KEY_FILE]: key }))).rejects.toThrow();
   });
 
   test('Classroom 50 needs no key, but like the others it needs all of its tests', async () => {
@@ -91,6 +84,6 @@ describe('an autograder gives no grade rather than one from other seeds or tests
     expect(whole.request.official).toBeUndefined();
     await expect(ask('classroom50', {}, { [recordPath]: record })).rejects.toThrow(`lacks ${builtTests(lab.id)}.`);
     const withoutOurs = { [recordPath]: record, [builtTests(lab.id)]: '', [KEY_FILE]: key };
-    await expect(ask('gradescope', known.gradescope, withoutOurs)).rejects.toThrow(`lacks solutions/${lab.id}/`);
+    await expect(ask('gradescope', {}, withoutOurs)).rejects.toThrow(`lacks solutions/${lab.id}/`);
   });
 });

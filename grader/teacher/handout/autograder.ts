@@ -26,7 +26,7 @@ const commitEverything: Files = new Map([
   ['.gitattributes', '* -text -filter\n'],
 ]);
 
-/** Changing this would change every student's seeds. */
+/** Changing this would change every autograder's seeds. */
 const derivedKey = (key: string): string =>
   createHash('sha256')
     .update(JSON.stringify(['autograder', key]))

@@ -3,7 +3,7 @@ import { readProgram } from '../../loader/read-program.ts';
 import { gradeLocally } from '../workers/grade-locally.ts';
 import { officialKeyOf, officialSeed } from './official.ts';
 
-const seed = (key: string, student: string) => officialSeed(officialKeyOf(key, student), '01', 'storm', 0);
+const seed = (key: string, student?: string) => officialSeed(officialKeyOf(key, student), '01', 'storm', 0);
 
 test.each([
   ['a line end after the key', 'secret\r\n', 'zoë'],
@@ -13,6 +13,10 @@ test.each([
   ['a combining accent', 'secret', 'zoe\u0308'],
 ])('the same seeds despite %s', (_, key, student) => {
   expect(seed(key, student)).toBe(seed('secret', 'zoë'));
+});
+
+test('the seeds are those of earlier versions, so that a recorded grade can be reproduced', () => {
+  expect([seed('secret', 'ada'), seed('secret')]).toEqual([2521805671, 374252029]);
 });
 
 test('a different key or student gives different seeds', () => {

@@ -11,7 +11,7 @@ import { courseRoot } from '../../../grading/loader/root.ts';
 import { makeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
 import { type Content, writeFiles } from '../../../student/hand-in/files.ts';
 import { loadCourseFile } from '../../course/course-file.ts';
-import { runClass } from '../class.ts';
+import { type RunRequest, runClass } from '../class.ts';
 import type { Graders } from '../grading/graders.ts';
 import { type ClassOptions, openClass } from '../open-class.ts';
 import { claimFolder } from '../results/folder.ts';
@@ -69,16 +69,24 @@ export function uploads(folder: string, points: Record<string, string | number>,
   return Object.fromEntries(Object.entries(points).map(([name, it]) => [pathOf(name), String(it)]));
 }
 
-export async function graded(root: string, options: ClassOptions, lab = '00') {
+export interface FakeOptions
+  extends ClassOptions,
+    Partial<Pick<RunRequest, 'key' | 'now' | 'fullFeedback' | 'graders'>> {
+  readonly sameSeeds?: boolean;
+}
+
+const AFTER_EVERY_DEADLINE = new Date('2100-01-01');
+
+export async function graded(root: string, options: FakeOptions, lab = '00') {
   const opened = await openClass(loadManifest(resolveLab(lab)), options, { root, cwd: root });
-  const settings = { lab: opened.lab.id, sameSeeds: false };
-  const key = claimFolder(opened.out, 'out', settings, 'the-key-of-a-test-class', () => '');
+  const settings = { assignment: opened.assignment, sameSeeds: options.sameSeeds };
   const done = await runClass({
     ...opened,
-    key,
-    sameSeeds: false,
+    ...claimFolder(opened.out, 'out', settings, options.key ?? 'the-key-of-a-test-class', () => ''),
+    now: options.now ?? AFTER_EVERY_DEADLINE,
+    fullFeedback: options.fullFeedback,
     allowLower: options.allowLower,
-    graders,
+    graders: options.graders ?? graders,
     signal: new AbortController().signal,
     onProgress: () => {},
     onUnwritten: (error) => {

@@ -55,7 +55,8 @@ export function noteExtensions(opened: OpenUploads): void {
   writeRecords(course.results, { extensions: seen });
 }
 
-function allExtensions(course: CourseFile): Extension[] {
+/** Those of every file of adjustments and every roster that `class` has read. Throws a UsageError. */
+export function allExtensions(course: CourseFile): Extension[] {
   const { files, rosters, worksheets } = seenIn(course);
   const extensions = Object.values(rosters);
   for (const [path, noted] of Object.entries({ [ADJUSTMENTS]: [], ...files })) {

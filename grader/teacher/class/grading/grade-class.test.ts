@@ -30,7 +30,7 @@ async function requestFor(grade: Graders['grade']) {
     submissions,
     policy: (work: Work) => gradeOf(work, assignment, []),
     key: 'key',
-    sameSeeds: false,
+    seeds: { sameSeeds: true },
     out: `${folder}/results`,
     graders: { capacity: 1, grade, close: async () => {} },
     signal: new AbortController().signal,

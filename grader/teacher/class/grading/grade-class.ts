@@ -11,6 +11,7 @@ import { type NoGrade, type Policy, type Result, resultOf, type Tested, testedOf
 import type { Submission } from '../submissions/submission.ts';
 import { defaultCpuLimit, type Slow } from './cpu-limit.ts';
 import type { Graders, Task, TestResults } from './graders.ts';
+import { type Seeds, seedIdOf } from './seeds.ts';
 import { hashOf, versionOf } from './version.ts';
 
 export interface ClassProgress {
@@ -29,8 +30,7 @@ export interface ClassRequest {
   readonly submissions: readonly Submission[];
   readonly policy: Policy;
   readonly key: string;
-  /** Every student gets the seeds of the id `everybody`. */
-  readonly sameSeeds: boolean;
+  readonly seeds: Seeds;
   /** For each submission, in seconds of CPU time. The default depends on the lab. */
   readonly cpuLimit?: number | undefined;
   /** The folder of results. */
@@ -121,7 +121,7 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
       continue;
     }
     const { handIn } = found;
-    const official = officialKeyOf(key, request.sameSeeds ? 'everybody' : team);
+    const official = officialKeyOf(key, seedIdOf(request.seeds, team));
     const id = hashOf([version, parts, handIn, official]);
     const cached = reusable(readCached<Cached>(out, nameOf(job)), id, cpuLimit);
     if (cached !== undefined) {

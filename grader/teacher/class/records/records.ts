@@ -3,6 +3,7 @@ import type { Time } from '../../course/time.ts';
 import type { Cell } from '../csv.ts';
 import type { When } from '../gradebook/adjustments.ts';
 import type { ByHand, Grade, Work } from '../gradebook/grade.ts';
+import type { Seeds } from '../grading/seeds.ts';
 import type { Points } from '../results/tables.ts';
 import type { Mark } from '../roster/roster.ts';
 import type { Source } from '../submissions/batch.ts';
@@ -50,11 +51,10 @@ export interface Remembered {
 }
 
 /** How a lab's class was graded. */
-export interface Grading extends Remembered {
+export interface Grading extends Remembered, Seeds {
   readonly lab: string;
   /** The hash of the course key. */
   readonly key: string;
-  readonly sameSeeds: boolean;
   /** The points from the last run, and from the most recent run before it whose points differed. */
   readonly last?: Points;
   readonly before?: Points | undefined;

@@ -30,6 +30,7 @@ type Addressee = Pick<Result, 'name' | 'concerns'> & Partial<Pick<Result, 'grade
 
 /** Nothing, if the report says it all. */
 function gradeWords(grade: Grade | undefined, report: GradeReport | undefined): string[] {
+  if (grade === undefined && report === undefined) return ["This is your group's feedback."];
   if (grade === undefined)
     return ["This is your group's report. Your own grade may differ, because of an extension, for example."];
   const { status, points, bonus, notes } = grade;
@@ -50,7 +51,12 @@ function uncountedWords(score: Result['score'], report: GradeReport | undefined)
   ];
 }
 
-/** `report`: undefined if the tests did not run. `program`: the one that was graded. */
+/** It gives no date, which could be that of another student's extension. */
+const withheldWords = (lab: Manifest): string =>
+  'You will get the report once all deadlines and extensions have passed, because it reveals secret seeds. ' +
+  `Until then, \`npx lockstep grade ${shortLab(lab.id)} --full\` runs the tests with the public seeds.`;
+
+/** `report`: undefined if the tests did not run, or if it is withheld. `program`: the one that was graded. */
 export async function feedbackOf(
   lab: Manifest,
   result: Addressee,
@@ -71,7 +77,7 @@ export async function feedbackOf(
     paragraphs.map((it) => `${hang('', it, plainPage.width).join('\n')}\n\n`).join('');
   const htmlOf = (paragraphs: readonly string[]) => paragraphs.map((it) => `<p>${escaped(it)}</p>`).join('');
   if (report === undefined) {
-    const words = [...grade, ...remarks];
+    const words = [...grade, ...remarks, ...(result.score === undefined ? [] : [withheldWords(lab)])];
     return new Map([
       ['feedback.txt', textOf([title, ...words])],
       ['feedback.html', await pageOf(title, `<main><h1>${escaped(title)}</h1>${htmlOf(words)}</main>`)],

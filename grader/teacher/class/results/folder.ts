@@ -7,8 +7,10 @@ import { KEY_FILE } from '../../../grading/loader/course-key.ts';
 import { type Files, remove } from '../../../student/hand-in/files.ts';
 import { renderJunit } from '../../../views/reports/junit.ts';
 import { plainPage, styleOf } from '../../../views/reports/style.ts';
+import type { Assignment } from '../../course/assignments.ts';
 import { writeZip } from '../../handout/zip.ts';
 import { ADJUSTMENTS } from '../gradebook/adjustments.ts';
+import { newSeeds, type Seeds } from '../grading/seeds.ts';
 import { hashOf } from '../grading/version.ts';
 import type { Grading, Remembered } from '../records/records.ts';
 import { RECORDS, readRecords, writeRecords } from '../records/store.ts';
@@ -23,17 +25,18 @@ import { type Account, uploadsCsv } from './uploads.ts';
 export const rememberedIn = (out: string): Remembered => readRecords(out)?.grading ?? {};
 
 /**
- * Returns the course key. Throws a UsageError unless the folder is new, is empty, or contains results for this lab and
- * these seeds. `shown` is the path as the user typed it. `makeKey` is called if there is no key and the folder's
- * contents do not require one.
+ * Returns the course key and the seeds. Throws a UsageError unless the folder is new, is empty, or contains results for
+ * this lab and these seeds. Without `sameSeeds`, a folder keeps its setting. `shown` is the path as the user typed it.
+ * `makeKey` is called if there is no key and the folder's contents do not require one.
  */
 export function claimFolder(
   out: string,
   shown: string,
-  { lab, sameSeeds }: Pick<Grading, 'lab' | 'sameSeeds'>,
+  { assignment, sameSeeds }: { readonly assignment: Assignment; readonly sameSeeds?: boolean | undefined },
   known: string | undefined,
   makeKey: () => string,
-): string {
+): { readonly key: string; readonly seeds: Seeds } {
+  const lab = assignment.lab.id;
   const records = readRecords(out);
   const grading = records?.grading;
   if ((records === undefined && !isUnused(out, [ADJUSTMENTS])) || (grading?.lab ?? lab) !== lab)
@@ -46,14 +49,16 @@ export function claimFolder(
       `The results in ${shown} were graded with a different course key, and different seeds may give different ` +
         `points. Put that key in ${KEY_FILE} or LOCKSTEP_KEY, or choose a new folder with --out.`,
     );
-  if (grading !== undefined && grading.sameSeeds !== sameSeeds)
+  const seeds = grading ?? newSeeds(assignment, sameSeeds);
+  if (sameSeeds !== undefined && sameSeeds !== seeds.sameSeeds)
     throw new UsageError(
-      `The results in ${shown} were graded ${sameSeeds ? 'without' : 'with'} --same-seeds. ` +
-        'Use the same setting, or choose a new folder with --out.',
+      `The results in ${shown} were graded with ${sameSeeds ? "each student's own" : 'shared'} seeds, and different ` +
+        `seeds may give different points. Remove ${sameSeeds ? '--same-seeds' : '--seeds-per-student'}, or choose a ` +
+        'new folder with --out.',
     );
   const key = known ?? makeKey();
-  if (grading === undefined) writeRecords(out, { grading: { lab, sameSeeds, key: hashOf(key.trim()) } });
-  return key;
+  if (grading === undefined) writeRecords(out, { grading: { lab, ...seeds, key: hashOf(key.trim()) } });
+  return { key, seeds };
 }
 
 /** The most recent points that differ from the current ones, if any. `isNew` means that this run changed them. */

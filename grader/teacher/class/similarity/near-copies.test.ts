@@ -21,7 +21,8 @@ test("near-copies are in review.txt, and in nobody's feedback", async () => {
   await runClass({
     ...opened,
     key: 'key',
-    sameSeeds: false,
+    seeds: { sameSeeds: true },
+    now: new Date(0),
     graders: { capacity: 1, grade: async () => ({ ...outcome, results: [] }), close: async () => {} },
     signal: new AbortController().signal,
     onProgress: () => {},

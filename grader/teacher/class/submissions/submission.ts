@@ -3,7 +3,6 @@ import { didYouMean } from '../../../engine/base/nearest.ts';
 import { harmless } from '../../../engine/trace/text.ts';
 import { UsageError } from '../../../grading/course/errors.ts';
 import type { Found } from '../../../grading/work/versions.ts';
-import { teamOf } from '../../../student/hand-in/team.ts';
 import type { Work } from '../gradebook/grade.ts';
 import type { Member, Student, Timing } from '../roster/roster.ts';
 import {
@@ -19,6 +18,7 @@ import {
 import type { Stray } from './batch.ts';
 import { caseless, folded, lateMarkIn, namesBoth, readingsOf } from './names.ts';
 import type { Owners } from './owners.ts';
+import { teamOf } from './team.ts';
 
 export interface Submission extends Member, Pick<Work, 'unclaimed' | 'guesses' | 'unconfirmed'> {
   /** False if there is a roster, and this student is not known to be on it. */
@@ -29,7 +29,7 @@ export interface Submission extends Member, Pick<Work, 'unclaimed' | 'guesses' |
   readonly isDefaultGroup?: boolean;
   /** The name of this student's feedback folder: safe on every file system, and unique even if case is ignored. */
   readonly folder: string;
-  /** The id from which the seeds are drawn: the same for all members of a group. */
+  /** The same for all members of a group. Seeds that the class does not share are derived from it. */
   readonly team: string;
   /**
    * The feedback to upload to the platform: the `feedbackName` of the upload, and the folder that it comes from. In a
