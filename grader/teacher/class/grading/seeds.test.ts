@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { contentsOf } from '#dev/commands';
-import { sampleReport } from '#dev/sample-reports';
+import { rules, sampleReport } from '#dev/sample-reports';
 import { officialKeyOf, officialSeed } from '../../../grading/judge/lab/official.ts';
 import { DAY, MINUTE } from '../../course/time.ts';
 import {
@@ -28,7 +28,10 @@ async function run(root: string, options: Partial<FakeOptions> = {}, lab = '00')
     tasks.push(task);
     const seed = officialSeed(task.official, task.lab, 'clock-storm', 0);
     const because = `It fails at ${seed}.`;
-    const report = sampleReport({ 'clock-storm': { verdict: 'violated', because, counterexample: { seed, because } } });
+    const property = 'clock-condition';
+    // class.html quotes the cause, so that shows whether it has read the report.
+    const counterexample = { property, rule: String(rules[property]?.[0]), seed, because, cause: because };
+    const report = sampleReport({ 'clock-storm': { verdict: 'violated', because, counterexample } });
     return { kind: 'graded', report, results: [] };
   };
   const graders = { capacity: 1, grade, close: async () => {} };
@@ -104,6 +107,7 @@ describe('reports', () => {
 
       const final = await run(one, { now: new Date(end) });
       expect([final.withReports, final.tasks, final.lines]).toEqual([['Ada', 'Bob'], [], early.lines]);
+      expect(final.read('class.html')).toContain('It fails at');
     });
     await fc.assert(isSecret, { numRuns: 5 });
   });
