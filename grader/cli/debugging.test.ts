@@ -51,9 +51,8 @@ describe('printing', () => {
     ['console.warn(this, this.waiting.values())', 'Client{waiting: Set{"q1"}} ["q1"]'],
     ["console.log(this.storage.log('none'), this.now() >= 0)", 'Log{} true'],
     ['[id].forEach(console.log)', 'q1 0 ["q1"]'],
-    ['console.log(message.no.such)', '(nothing, because that throws an exception; is a value undefined?)'],
-    ['console.log(this.storage.get(1))', '(nothing, because that throws an exception; is a value undefined?)'],
-    ["console.log('x'.repeat(1e8))", '(nothing, because that takes too many steps)'],
+    ["console.log('x'.repeat(2e7).length)", '20000000'],
+    ['console.log(Date.now() === Math.floor(this.now()), new Date().toISOString().slice(0, 10))', 'true 1970-01-01'],
   ] as const;
 
   test.each(cases)('%s', async (statement, text) => {
@@ -62,8 +61,17 @@ describe('printing', () => {
     expect(notesIn(run?.events)).toEqual([`client.ts:17 prints: ${text}`]);
   });
 
+  test.each([
+    ['console.log(message.no.such)', 'threw a TypeError'],
+    ['for (;;) console.log(id.repeat(1e5))', 'took more than'],
+  ])('%s ends the run at its line', async (statement, text) => {
+    const report = textOf(await inGuest(onAnswer(statement), { test: 'hello' }));
+    expect(report).toContain(text);
+    expect(report).toContain('client.ts:17');
+  });
+
   test('changes no verdict, run or number of states, whether the program is right or wrong', async () => {
-    const statements = [WHOLE_STATE, 'this.note(this.no.such)', 'for (let i = 0; i < 200; i++) console.count()'];
+    const statements = [WHOLE_STATE, "this.note('x'.repeat(1e6))", 'for (let i = 0; i < 200; i++) console.count()'];
     const asked = { tests: ['lossy-storm', 'crash-storm', 'two-questions', 'server-crashes'], seeds: 3, states: 500 };
     const resultsOf = async (program: Program) => (await reportOf({ program, show: 'none', ...asked })).tests;
     for (const program of [programOf(solution), reportsTwice]) {
@@ -85,10 +93,13 @@ describe('printing', () => {
       const bound = console.log.bind(console);
       const chosen = DEBUG ? console.log : () => {};
       function loggerOf() { return (it) => console.log(it); }
+      class Timed { constructor(private clock, private sink) {} info() { this.sink(this.clock()); } }
       class Logger { static info(it) { log(it); } debug(it) { const parts = []; parts.push(it); log(parts.join()); } }`;
     const statements = [
       ...['log', 'warn', 'bound', 'chosen', 'DEBUG && log', 'Logger.info'].map((it) => `${it}(CLOCK)`),
       'const logger = new Logger(); logger?.debug(CLOCK)',
+      'const timed = new Timed(() => CLOCK, (it) => this.note(it)); timed.info()',
+      'log(Date.now() >= 0)',
       'const made = loggerOf(); made(CLOCK)',
       'const local = (it) => log(it); local(CLOCK)',
       'const time = CLOCK; const text = String(time); log(text)',
@@ -108,7 +119,7 @@ describe('printing', () => {
     expect(notesIn(run?.events)).toEqual(statements.map(() => expect.stringMatching(/prints: true$/)));
   });
 
-  test('shows a page of an unreliable disk, without counting as a read', async () => {
+  test('shows a page of an unreliable disk', async () => {
     const { programOf, reportOf } = gradingOf('02-two-phase-commit');
     const READ = 'const read = this.disk.get(copy, page);';
     const program = programOf(solution, {
@@ -191,11 +202,10 @@ describe('printing', () => {
     expect(textOf(report)).toContain('prints: lit');
   });
 
-  test('shows nothing false if it changes the run behind our back', async () => {
-    const sneaky = "const it = { toString: () => this.waiting.clear() }; console.log('' + it)";
-    const { run, tests } = await inGuest(onAnswer(sneaky), { test: 'hello' });
-    expect(tests[0]?.verdict).toBe('passed');
-    expect(notesIn(run?.events)).toEqual([expect.stringContaining('printing changes this run')]);
+  test('does not hide from a model check that the time matters', async () => {
+    const hook = "const hooks = { late() {} }; hooks[['late'][0]] = () => { throw new Error('late'); }";
+    const program = onAnswer(`${hook}; if (this.now() > 0) { console.log(id); hooks.late(); }`);
+    expect(textOf(await inGuest(program, { test: 'two-questions' }))).toContain('threw "late"');
   });
 
   test('a long wait keeps its notes, and the last event before it repeats itself', async () => {

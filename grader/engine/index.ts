@@ -120,7 +120,7 @@ export type {
   WorkloadStep,
   WorldPlan,
 } from './simulator/plan.ts';
-export { isListening, listening, programConsole, runSkippedCode } from './simulator/printing.ts';
+export { listening, programConsole } from './simulator/printing.ts';
 export { picturesAfter, RunState } from './simulator/run-state.ts';
 export type { Step, Watch } from './simulator/script.ts';
 export { ScriptRunner } from './simulator/script-runner.ts';

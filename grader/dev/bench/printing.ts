@@ -9,7 +9,7 @@ import { courseRoot } from '../../grading/loader/root.ts';
 import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
 import { timed } from '../support/commands.ts';
 import { inEveryHandler, WHOLE_STATE } from '../support/printing.ts';
-import { type Benchmark, cpuRatio } from './timing.ts';
+import { type Benchmark, fixed } from './timing.ts';
 
 function graded(lab: string, { files, given }: Program) {
   const folder = makeTempFolder();
@@ -35,7 +35,7 @@ export const printing: Benchmark = {
       const { cpu, report } = graded(lab, inEveryHandler(solution, WHOLE_STATE));
       const isSame = JSON.stringify(report.tests) === JSON.stringify(plain.report.tests);
       const result = `${report.points} + ${report.bonus} points, ${isSame ? 'the same' : 'DIFFERENT'} results`;
-      say(`${lab}: ${cpuRatio({ now: cpu, before: plain.cpu }, 1.15)}; ${result}`);
+      say(`${lab}: ${fixed(cpu / plain.cpu)}; ${result}`);
     }
   },
 };

@@ -1,13 +1,16 @@
 /** Describes what a program threw, in the same words on every JavaScript engine. */
 const LONGEST = 300;
 
+/** An engine quotes the expression that failed, which may include a call or a variable that the build has added. */
+const GENERATED = /\$lockstep(?:_closures\.)?\w*(?:\(\.\.\.\))?/g;
+
 /** Quotes the student's own messages but not the engine's, because engines word the same error differently. */
 export function describeThrown(error: unknown, engineNote: (text: string) => void): string {
   if (typeof error === 'string') return `threw "${error.slice(0, LONGEST)}"`;
   if (!(error instanceof Error))
     return `threw ${error === null ? 'null' : typeof error === 'object' ? 'an object' : `a ${typeof error}`}`;
   const name = String(error.name);
-  const message = String(error.message).slice(0, LONGEST);
+  const message = String(error.message).replace(GENERATED, '(...)').slice(0, LONGEST);
   if (name === 'InternalError' && message === 'allocation size overflow') {
     // Firefox's error for a string that is too long.
     engineNote(`${name}: ${message}`);

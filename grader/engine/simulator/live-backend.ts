@@ -39,6 +39,8 @@ export interface LoadHooks {
   readonly overrun: (kind: 'steps' | 'depth') => never;
   /** The step budget for module-level code. */
   readonly steps: number;
+  /** The clock of the node that is running, in ms. Default: always 0. */
+  readonly now?: () => number;
   /** Whether the program must record its `closures`, which takes time. */
   readonly recordsClosures?: boolean;
   /** Called at each probe, in a build that measures coverage. */
@@ -123,6 +125,7 @@ export class LiveBackend implements NodeBackend {
         return this.actions.nodeError('overrun', kind === 'depth' ? tooDeep(name) : this.steps.explain(name));
       },
       steps: stepsMax,
+      now: () => this.boot(this.node).port.now(),
       recordsClosures: this.modelChecking,
       started: (booted) => {
         this.booted = booted;

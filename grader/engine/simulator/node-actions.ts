@@ -10,7 +10,6 @@ import type { WorldView } from './backend.ts';
 import type { Disk } from './disk.ts';
 import type { Effect } from './effects.ts';
 import { type NodeState, OUTCOMES_MAX } from './node-state.ts';
-import { isInSkippedCode } from './printing.ts';
 
 const RANDOM = 0x52414e44;
 /** The longest timer, in ms: about 31 years, so that times in µs stay exact integers. */
@@ -47,7 +46,7 @@ export class NodeActions {
    * Error, because all boots would share an error class of the simulator.
    */
   nodeError(kind: NodeError['kind'], text: string): never {
-    if (!isInSkippedCode()) this.node.run.nodeError ??= { kind, text };
+    this.node.run.nodeError ??= { kind, text };
     throw new Error(text);
   }
 
@@ -77,10 +76,6 @@ export class NodeActions {
   }
 
   get(disk: Disk, copy: Copy, page: number): PageRead {
-    if (isInSkippedCode()) {
-      const { data, bad } = disk.at(copy, page); // a real read would change which later reads fail
-      return bad ? { status: 'looksBad' } : { status: 'good', data: this.json('disk.get', data) };
-    }
     if (this.mode !== 'handler') this.notHere();
     const read = disk.get(copy, page);
     if (!read.looksBad) return { status: 'good', data: this.json('disk.get', read.data) };

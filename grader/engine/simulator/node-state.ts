@@ -59,6 +59,8 @@ export class NodeState {
   requests = 0;
   /** Its program has read the clock since this was last set to false. */
   readsClock = false;
+  /** The same for code that appears only to print. */
+  printsClock = false;
   /** Optional requests from the workload so far, including those left out. */
   asked = 0;
   paused = false;

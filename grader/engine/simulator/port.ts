@@ -2,7 +2,7 @@
 import type { Disk, Json, NodeId, Port, Storage } from '#contract';
 import { diskFor } from './disk-view.ts';
 import type { NodeActions } from './node-actions.ts';
-import { programConsole } from './printing.ts';
+import { isPrinting, programConsole } from './printing.ts';
 import { storageFor } from './storage-view.ts';
 
 /**
@@ -61,7 +61,8 @@ export class NodePort implements Port {
 
   now(): number {
     const { node, world } = this.actions;
-    node.readsClock = true;
+    if (isPrinting()) node.printsClock = true;
+    else node.readsClock = true;
     return node.clock.read(world.now) / 1000;
   }
 

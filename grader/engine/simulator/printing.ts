@@ -31,8 +31,6 @@ export const consoleMethods = [
 export type ConsoleMethod = (typeof consoleMethods)[number];
 
 export interface Listener {
-  /** It has had enough for now, so the program need not compute what it would print. */
-  readonly isFull: boolean;
   print(method: ConsoleMethod, values: readonly unknown[]): void;
 }
 
@@ -49,20 +47,18 @@ export function listening<T>(next: Listener | undefined, work: () => T): T {
   }
 }
 
-export const isListening = (): boolean => listener !== undefined && !listener.isFull;
+let isInPrint = false;
 
-let isSkipped = false;
+/** Whether the code that is running appears only to print. That is a guess, so no result may depend on it. */
+export const isPrinting = (): boolean => isInPrint;
 
-/** Whether the code that is running only prints. A graded run skips it, so it must leave no mark on this run either. */
-export const isInSkippedCode = (): boolean => isSkipped;
-
-export function runSkippedCode<T>(code: () => T): T {
-  const previous = isSkipped;
-  isSkipped = true;
+export function whilePrinting<T>(code: () => T): T {
+  const previous = isInPrint;
+  isInPrint = true;
   try {
     return code();
   } finally {
-    isSkipped = previous;
+    isInPrint = previous;
   }
 }
 

@@ -28,7 +28,7 @@ export class Printer implements Listener {
     this.now = now;
   }
 
-  get isFull(): boolean {
+  private get isFull(): boolean {
     return this.notes.length > NOTES_MAX;
   }
 

@@ -114,16 +114,7 @@ export class Tracer implements NodeBackend {
 
   /** A boot replaces the node's printer, so it is looked up at each call. */
   private listen<T>({ id }: NodeState, work: () => T): T {
-    const printer = () => this.nodes.get(id)?.printer;
-    return listening(
-      {
-        get isFull() {
-          return printer()?.isFull ?? true;
-        },
-        print: (method, values) => printer()?.print(method, values),
-      },
-      work,
-    );
+    return listening({ print: (method, values) => this.nodes.get(id)?.printer.print(method, values) }, work);
   }
 
   private onBoot(boot: Readonly<Boot>): void {

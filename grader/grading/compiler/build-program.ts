@@ -1,7 +1,8 @@
 /** Builds hand-in files into one function: read, check, instrument, bundle. Nothing here runs the student's code. */
 import { missingFile } from '../loader/program.ts';
-import { bundleProgram } from './bundle-program.ts';
 import { checkConstants } from './constants.ts';
+import { bundleProgram, bundlingProblems } from './bundle-program.ts';
+import { checkDates } from './dates.ts';
 import { evade } from './evade.ts';
 import { checkImports, exportsOf, importedFiles } from './imports.ts';
 import { instrument, type Positions } from './instrument.ts';
@@ -72,11 +73,27 @@ export async function buildProgram(input: BuildInput): Promise<BuildResult> {
     ...[...sources.values()].flatMap((source) =>
       checkImports(source, sources, given.has(source.name) ? names : handedIn),
     ),
+    ...checkDates([...sources.values()]),
   ];
-  if (problems.length === 0) return { kind: 'built', program: await link(input, sources) };
+  return linkUsable(input, sources, problems);
+}
+
+/** Links the files that `problems` leave usable. The bundler may find more, such as an ambiguous import. */
+async function linkUsable(
+  input: BuildInput,
+  sources: ReadonlyMap<string, SourceFile>,
+  problems: readonly Problem[],
+): Promise<BuildResult> {
   const unusable = unusableFiles(problems, sources);
-  const rest = new Map([...sources].filter(([name]) => !unusable.has(name)));
-  return { kind: 'rejected', problems, unusable, rest: await link(input, rest) };
+  const usable = new Map([...sources].filter(([name]) => !unusable.has(name)));
+  try {
+    const program = await link(input, usable);
+    return problems.length === 0 ? { kind: 'built', program } : { kind: 'rejected', problems, unusable, rest: program };
+  } catch (error) {
+    const more = bundlingProblems(error, usable);
+    if (more.length === 0) throw error;
+    return linkUsable(input, sources, [...problems, ...more]);
+  }
 }
 
 /** A problem in a file also makes every file that imports a value from it unusable. */
@@ -105,15 +122,15 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
   // A given file that runs the student's own class, or only exports it, as a stand-in does.
   const isHost = (name: string) => !isOwn(name) && imports[name]?.some(isOwn);
   const handedIn = [...sources.values()].filter(({ name }) => isOwn(name));
-  const { skipped, offsets: prints } = printsIn(handedIn);
+  const prints = printsIn(handedIn);
   const ownMembers = new Set([...sources.values()].flatMap(memberNames));
-  const probed = input.measuresCoverage ? handedIn.flatMap((source) => [...probesIn(source, skipped)]) : [];
+  const probed = input.measuresCoverage ? handedIn.flatMap((source) => [...probesIn(source, prints.regions)]) : [];
   const probes = new Map(probed.map(([node], number) => [node, number]));
   files.forEach((name, file) => {
     const source = sources.get(name)!; // `files` are its keys
     const instrumented = instrument(source, isHost(name) ? noPositions : positionsIn(file, positions), {
       ownMembers,
-      skipped,
+      prints,
       probes,
       isForDebugger: input.sourceRoot !== undefined && isOwn(name),
     });
@@ -131,9 +148,18 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
     new Map([...linked].map(([file, each]) => [file, evade(each.code)])),
     fieldPlaces(handedIn),
   );
-  const stateless = [...sources.values()].every((source) => isStateless(source.ast, skipped));
+  const stateless = [...sources.values()].every((source) => isStateless(source.ast));
   const own = files.filter((name) => isOwn(name) || isHost(name));
-  const program = { code, positions, files, own, prints, imports, stateless, probes: probed.map(([, it]) => it) };
+  const program = {
+    code,
+    positions,
+    files,
+    own,
+    prints: prints.offsets,
+    imports,
+    stateless,
+    probes: probed.map(([, it]) => it),
+  };
   if (input.sourceRoot === undefined) return program;
   const maps = [...linked].map(([file, { map }]) => ({ map: map ?? '', line: startLines.get(file) ?? 0 }));
   const map = inlineMap(programMap(maps, input.sourceRoot, sources));

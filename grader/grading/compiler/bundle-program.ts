@@ -1,8 +1,13 @@
 /** Bundles instrumented files with esbuild, in a file system that exists only in memory. */
-import { build, type Plugin } from 'esbuild';
+import { parse } from 'acorn';
+import { type BuildFailure, build, type Plugin } from 'esbuild';
+import MagicString from 'magic-string';
 import { builtInModules } from './built-in-modules.ts';
 import { inTurn } from './compiler.ts';
 import { resolveFile } from './imports.ts';
+import type { Problem } from './program.ts';
+import { problemAt, type SourceFile } from './source-file.ts';
+import { enumBody } from './syntax.ts';
 
 export interface BundledFile {
   /** Statements that assign the wanted exports to `$lockstep_found`. */
@@ -35,6 +40,7 @@ export async function bundleProgram(
       platform: 'neutral',
       outdir: '/',
       charset: 'utf8',
+      ignoreAnnotations: true, // a comment must not make it drop a call
       legalComments: 'none',
       // also drops esbuild's comments, which contain paths on this machine
       minifyWhitespace: !sourceMaps,
@@ -46,13 +52,43 @@ export async function bundleProgram(
     }),
   );
   const text = (ending: string) => result.outputFiles.find(({ path }) => path.replace(/^.*[\\/]/, '') === ending)?.text;
-  return new Map(files.map((file, i) => [file, { code: text(`${i}.js`) ?? '', map: text(`${i}.js.map`) }]));
+  return new Map(
+    files.map((file, i) => [file, { code: withDeadZones(text(`${i}.js`) ?? ''), map: text(`${i}.js.map`) }]),
+  );
+}
+
+/**
+ * esbuild declares all top-level constants and classes with `var`, so using one too early, as in a cycle of imports,
+ * would give `undefined` instead of a ReferenceError. `let` has the same length, so the source map still fits.
+ */
+function withDeadZones(code: string): string {
+  const text = new MagicString(code);
+  for (const node of parse(code, { ecmaVersion: 'latest', sourceType: 'module' }).body) {
+    if (node.type !== 'VariableDeclaration' || node.kind !== 'var') continue;
+    const isEnum = node.declarations.some(({ id, init }) => id.type === 'Identifier' && enumBody(id.name, init));
+    if (!isEnum) text.update(node.start, node.start + 'var'.length, 'let');
+  }
+  return text.toString();
 }
 
 /** Reads members of `import * as`, so that a name that the file does not export is `undefined`, not an error. */
 function entryText(file: string, wanted: ReadonlyMap<string, readonly string[]>): string {
   const members = (wanted.get(file) ?? []).map((name) => `[${JSON.stringify(name)}]: file[${JSON.stringify(name)}]`);
   return `import * as file from ${JSON.stringify(`./${file}`)};\n$lockstep_found = { ${members.join(', ')} };`;
+}
+
+/** The errors in `sources` for which `bundleProgram` has thrown `error`. Empty if it is any other error. */
+export function bundlingProblems(error: unknown, sources: ReadonlyMap<string, SourceFile>): Problem[] {
+  return ((error as Partial<BuildFailure>).errors ?? []).flatMap(({ location, text }) => {
+    const source = sources.get(location?.file.replace(/^hand-in:/, '') ?? '');
+    if (location === null || source === undefined) return [];
+    // Instrumenting shifts the columns, but not the lines.
+    const start = source.lineStarts[location.line - 1] ?? 0;
+    return problemAt(source, start + Math.max(0, source.js.slice(start).search(/\S/)), {
+      text: `not valid JavaScript: ${text}`,
+      fix: 'Check where this name is declared. An import must lead to exactly one declaration, and only a variable can be assigned to.',
+    });
+  });
 }
 
 function virtualFiles(modules: ReadonlyMap<string, string>, wanted: ReadonlyMap<string, readonly string[]>): Plugin {

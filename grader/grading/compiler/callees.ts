@@ -1,6 +1,7 @@
 /**
  * Finds the functions that an expression may stand for. Variables are followed to their declarations. Members and
  * imports are matched by name, across the whole program, so the result may include functions that are never called.
+ * It omits those that are stored under a computed name.
  */
 import type { AnyNode, ClassBody, MemberExpression, Program } from 'acorn';
 import { boundNames, type Declaration, namesOf } from './scope.ts';
@@ -10,7 +11,7 @@ import { childrenOf, type FunctionNode, isFunction, keyName, nodesIn } from './s
 export type Callee = FunctionNode | 'console' | 'unknown';
 
 /** The identifier that declares a variable, or a name. */
-type Key = AnyNode | `${'export' | 'get' | 'member'} ${string}`;
+type Key = AnyNode | `${'argument' | 'export' | 'get' | 'member'} ${string}`;
 type Value = Key | Callee;
 
 export class Callees {
@@ -72,7 +73,7 @@ export class Callees {
   }
 
   private sourcesOf(key: Key, followsCalls: boolean): readonly Value[] {
-    if (typeof key === 'string') return this.values.get(key) ?? (key.startsWith('export') ? ['unknown'] : []);
+    if (typeof key === 'string') return this.values.get(key) ?? (/^(argument|export) /.test(key) ? ['unknown'] : []);
     switch (key.type) {
       case 'Identifier':
         return this.values.get(this.meanings.get(key)?.id ?? key) ?? ['unknown'];
@@ -128,6 +129,14 @@ export class Callees {
         if (node.left.type === 'MemberExpression' && !isRebinding(node.left, node.right))
           this.add(`member ${keyName(node.left)}`, node.right);
         return;
+      case 'ClassDeclaration':
+        for (const [place, parameter] of parametersOf(node.body).entries())
+          this.add(parameter, `argument ${place} of ${node.id?.name}`);
+        return;
+      case 'NewExpression':
+        for (const [place, value] of node.arguments.entries())
+          this.add(`argument ${place} of ${nameOf(node.callee)}`, value);
+        return;
       case 'FunctionDeclaration':
         if (node.id) this.add(node.id, node);
         return;
@@ -165,6 +174,10 @@ const isOfThis = (node: AnyNode): node is MemberExpression =>
   node.type === 'MemberExpression' && node.object.type === 'ThisExpression';
 
 const nameOf = (key: AnyNode): string => keyName({ key, computed: false }) ?? '';
+
+/** The parameters of a class's constructor. */
+const parametersOf = ({ body }: ClassBody): AnyNode[] =>
+  body.flatMap((it) => (it.type === 'MethodDefinition' && it.kind === 'constructor' ? it.value.params : []));
 
 /** `this.f = this.f.bind(this)`. */
 function isRebinding(target: MemberExpression, value: AnyNode): boolean {

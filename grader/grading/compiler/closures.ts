@@ -8,8 +8,9 @@
  */
 import type { AnyNode, CallExpression, ObjectExpression } from 'acorn';
 import type MagicString from 'magic-string';
+import type { FunctionNames } from './function-names.ts';
 import { capturedBy, type Declaration, type Names, namesOf } from './scope.ts';
-import type { SourceFile } from './source-file.ts';
+import { type SourceFile, writtenName } from './source-file.ts';
 import { bare, callingAtOnce, childrenOf, keyName, nodesIn } from './syntax.ts';
 
 const recorder = '$lockstep_closures';
@@ -20,29 +21,34 @@ export class ClosureInstrumenter {
   private readonly ownMembers: ReadonlySet<string>;
   private readonly names: Names;
   private readonly assigned: ReadonlySet<Declaration | undefined>;
-  /** The code that only prints. A model check skips it, so a variable that only it uses is not state. */
-  private readonly printing: ReadonlySet<AnyNode>;
+  private readonly functionNames: FunctionNames;
   /** Functions that need no report, or that their parent has dealt with. */
   private readonly skipped = new Set<AnyNode | undefined>();
-  /** The name that an anonymous function gets from its variable or property, and would lose as an argument. */
-  private readonly inferredNames = new Map<AnyNode, string | undefined>();
   private reports = 0;
 
-  /** `ownMembers`: the names of the program's own methods, which may keep an argument whatever they are called. */
-  constructor(source: SourceFile, text: MagicString, ownMembers: ReadonlySet<string>, prints: ReadonlySet<AnyNode>) {
+  /**
+   * `ownMembers`: the names of the program's own methods, which may keep an argument whatever they are called.
+   * `printed`: see `Prints`. A variable that is only handed to the console, as it is, cannot affect a run.
+   */
+  constructor(
+    source: SourceFile,
+    text: MagicString,
+    functionNames: FunctionNames,
+    ownMembers: ReadonlySet<string>,
+    printed: ReadonlySet<AnyNode>,
+  ) {
     this.source = source;
     this.text = text;
     this.ownMembers = ownMembers;
-    this.printing = new Set([...prints].flatMap(nodesIn));
+    this.functionNames = functionNames;
     const names = namesOf(source.ast);
     const { references, meanings } = names;
-    this.names = { ...names, meanings: new Map([...meanings].filter(([id]) => !this.printing.has(id))) };
+    this.names = { ...names, meanings: new Map([...meanings].filter(([id]) => !printed.has(id))) };
     this.assigned = new Set(references.filter(({ writes }) => writes).map(({ id }) => meanings.get(id)));
   }
 
   /** Call it for each node before its children, and before any other text is put inside the node. */
   visit(node: AnyNode): void {
-    if (this.printing.has(node)) return;
     switch (node.type) {
       case 'ArrowFunctionExpression':
       case 'FunctionExpression':
@@ -55,12 +61,6 @@ export class ClosureInstrumenter {
         return this.property(node);
       case 'MethodDefinition':
         this.skipped.add(node.value); // the methods of a class capture nothing: see `state-restrictions.ts`
-        return;
-      case 'PropertyDefinition':
-        if (node.value) this.inferredNames.set(node.value, keyName(node));
-        return;
-      case 'VariableDeclarator':
-        if (node.init && node.id.type === 'Identifier') this.inferredNames.set(node.init, node.id.name);
         return;
       default:
     }
@@ -76,9 +76,7 @@ export class ClosureInstrumenter {
 
   private function(fn: AnyNode, isMethod = false): void {
     if (this.skipped.has(fn)) return;
-    const name = this.inferredNames.get(fn);
-    const key = JSON.stringify(name);
-    const [open, close] = name === undefined || name === '__proto__' ? ['', ''] : [`{${key}:`, `}[${key}]`];
+    const [open, close] = this.functionNames.around(fn);
     const [colon, keyword] = isMethod ? [':', 'function'] : ['', ''];
     this.text.appendRight(fn.start, `${colon}(${recorder}.record(${open}${keyword}`);
     this.text.prependLeft(fn.end, `${close},${this.describe([fn])}))`);
@@ -94,7 +92,6 @@ export class ClosureInstrumenter {
   /** A method is not an expression, so `{ f() {} }` becomes `{ f: function () {} }`, where that means the same. */
   private property(property: AnyNode & { type: 'Property' }): void {
     const { value, method, kind } = property;
-    this.inferredNames.set(value, keyName(property));
     if (value.type !== 'FunctionExpression' || (!method && kind === 'init')) return;
     const usesSuper = nodesIn(value).some(({ type }) => type === 'Super');
     if (method && !value.generator && !usesSuper && keyName(property) !== '__proto__') this.function(value, true);
@@ -116,7 +113,7 @@ export class ClosureInstrumenter {
     const variables = [...captured].map((declaration) => {
       const { name } = declaration.id;
       const setter = this.assigned.has(declaration) ? `,set:($lockstep_v)=>{${name}=$lockstep_v}` : '';
-      return `{name:"${name}",get:()=>${name}${setter}}`;
+      return `{name:"${writtenName(this.source, declaration.id)}",get:()=>${name}${setter}}`;
     });
     if (functions.some((fn) => this.usesOuterThis(fn))) variables.push('{name:"this",get:()=>this}');
     const code = JSON.stringify(`${this.source.name} ${this.reports++}`);
@@ -124,8 +121,7 @@ export class ClosureInstrumenter {
   }
 
   private usesOuterThis(node: AnyNode): boolean {
-    if (node.type === 'FunctionExpression' || node.type === 'FunctionDeclaration' || this.printing.has(node))
-      return false;
+    if (node.type === 'FunctionExpression' || node.type === 'FunctionDeclaration') return false;
     if (node.type === 'ThisExpression' || node.type === 'Super') return true;
     return childrenOf(node).some((child) => this.usesOuterThis(child));
   }

@@ -29,20 +29,18 @@ function visit(node: AnyNode, text: MagicString): void {
   const raw = text.original.slice(node.start, node.end);
   if ((node.type === 'Literal' || node.type === 'TemplateElement') && suspicious.test(raw))
     text.update(node.start, node.end, disguise(raw));
-  if (
-    (node.type === 'MethodDefinition' || node.type === 'Property') &&
-    !node.computed &&
-    node.key.type === 'Identifier' &&
-    node.key.name === 'import'
-  )
-    text.update(node.key.start, node.key.end, '"import"');
+  if ((node.type === 'Identifier' || node.type === 'PrivateIdentifier') && /\bimport$/.test(raw))
+    text.update(node.start, node.end, raw.replace(/import$/, 'im\\u0070ort'));
   for (const child of childrenOf(node)) visit(child, text);
 }
 
-/** `\x2d` is a hyphen and `\x70` a p in strings, templates and regular expressions alike. */
+/**
+ * These escapes mean the same in strings, templates and regular expressions. They spare a hyphen that forms a range,
+ * as in `[!--]` and `[-->]`.
+ */
 function disguise(raw: string): string {
   return raw
-    .replace(/<!--/g, '<!\\x2d-')
-    .replace(/-->/g, '-\\x2d>')
+    .replace(/<!--/g, '<!-\\x2d')
+    .replace(/-->/g, '--\\x3e')
     .replace(/\bimport(?=\s*(?:\(|\/[/*]))/g, 'im\\x70ort');
 }

@@ -108,7 +108,7 @@ const cleanUp = 'Write an ordinary method that cleans up, and call it in `finall
 const refusedGlobals: readonly (readonly [names: string, advice: Advice])[] = [
   ['setTimeout setInterval setImmediate clearTimeout clearInterval clearImmediate requestAnimationFrame', timers],
   ['Promise AsyncFunction queueMicrotask', promises],
-  ['Date performance Temporal', clock],
+  ['performance Temporal', clock],
   [
     'process require module exports __dirname __filename Buffer fetch XMLHttpRequest WebSocket Worker ' +
       'navigator localStorage',
@@ -182,8 +182,8 @@ const refusedGlobals: readonly (readonly [names: string, advice: Advice])[] = [
 const adviceByName = new Map(
   refusedGlobals.flatMap(([names, advice]) => names.split(' ').map((name) => [name, advice] as const)),
 );
-/** `wrap.ts` declares `structuredClone`, because it spends the program's steps. */
-const allowedGlobals: ReadonlySet<string> = new Set([...languageGlobals, 'structuredClone']);
+/** `wrap.ts` declares `structuredClone`, because it spends the program's steps, and `Date` (see `dates.ts`). */
+const allowedGlobals: ReadonlySet<string> = new Set([...languageGlobals, 'structuredClone', 'Date']);
 
 /**
  * Why a free name cannot be used; `undefined` if the name is part of the language. `likelyFix` replaces the general

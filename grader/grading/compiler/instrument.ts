@@ -13,16 +13,17 @@
 import type { AnyNode, BlockStatement, CatchClause, ReturnStatement, TryStatement, YieldExpression } from 'acorn';
 import MagicString from 'magic-string';
 import { ClosureInstrumenter } from './closures.ts';
+import { FunctionNames } from './function-names.ts';
 import { depthMax } from './globals.ts';
 import { measureOf, visitSized } from './native-work.ts';
 import { rewritePow } from './power-operator.ts';
-import { isNewIterator } from './prints.ts';
 import { revealPrivateFields } from './private-members.ts';
-import { replaceMethod } from './replaced-methods.ts';
+import type { Prints } from './prints.ts';
+import { listIterator, replaceMethod } from './replaced-methods.ts';
 import { boundNames } from './scope.ts';
 import { isInert, mayRun, mayThrow, movesPosition, throwsFirst } from './side-effects.ts';
 import { placeOf, type SourceFile } from './source-file.ts';
-import { bare, childrenOf, type FunctionNode, isFunction } from './syntax.ts';
+import { bare, childrenOf, type FunctionNode, isFunction, isLoop } from './syntax.ts';
 
 const steps = '$lockstep_s';
 const depth = '$lockstep_d';
@@ -44,8 +45,7 @@ export interface Positions {
 interface Options {
   /** The names of the members that any file of the program declares. */
   readonly ownMembers: ReadonlySet<string>;
-  /** The code that runs only when somebody is listening (`prints.ts`). */
-  readonly skipped: ReadonlySet<AnyNode>;
+  readonly prints: Prints;
   /** The statements and expressions that report when they are reached, each with its number (`probes.ts`). */
   readonly probes: ReadonlyMap<AnyNode, number>;
   /**
@@ -65,6 +65,7 @@ class Instrumenter {
   private readonly source: SourceFile;
   private readonly text: MagicString;
   private readonly positions: Positions;
+  private readonly names: FunctionNames;
   private readonly closures: ClosureInstrumenter;
   private readonly options: Options;
 
@@ -73,12 +74,17 @@ class Instrumenter {
     this.source = source;
     this.text = text;
     this.positions = positions;
-    this.closures = new ClosureInstrumenter(source, text, options.ownMembers, options.skipped);
+    this.names = new FunctionNames(source, text);
+    this.closures = new ClosureInstrumenter(source, text, this.names, options.ownMembers, options.prints.printed);
   }
 
   module(): void {
     const constants: string[] = [];
+    this.names.block(this.source.ast.body);
     for (const statement of this.source.ast.body) {
+      // Here, even reading a name throws if its declaration has not run yet.
+      if (namesToHarden(statement).length > 0 && !throwsFirst(statement))
+        this.text.appendRight(statement.start, this.moveTo(statement));
       const value = statement.type === 'ExportDefaultDeclaration' ? statement.declaration : undefined;
       if (value && value.type !== 'ClassDeclaration' && value.type !== 'FunctionDeclaration')
         this.wrap(value, '$lockstep_harden(', ')');
@@ -88,6 +94,7 @@ class Instrumenter {
     }
     // at the end: a table may be filled by the statements that follow it
     this.text.append(constants.join('\n'));
+    this.text.append('export{};'); // esbuild takes a file without imports and exports for CommonJS
   }
 
   private at(node: AnyNode): number {
@@ -109,7 +116,8 @@ class Instrumenter {
   private visit(node: AnyNode, fn: FunctionNode | undefined): void {
     const probe = this.options.probes.get(node);
     if (probe !== undefined && !isStatement(node)) this.wrap(node, `(${reach}(${probe}),`, ')');
-    if (this.options.skipped.has(node)) this.print(node);
+    if (this.options.prints.regions.has(node)) this.wrap(node, `$lockstep_print(${this.at(node)},()=>(`, '))');
+    this.names.visit(node);
     this.closures.visit(node);
     if (isFunction(node)) return this.function(node);
     switch (node.type) {
@@ -132,6 +140,7 @@ class Instrumenter {
         // From the outside in: the call is charged, its receiver is replaced, and the real receiver is charged.
         this.chargeSizes(node, (part) => part === node);
         replaceMethod(node, this.text);
+        if (this.options.prints.printed.has(node)) listIterator(node, this.text);
         this.chargeSizes(node, (part) => part !== node);
         for (const child of childrenOf(node)) this.visit(child, fn);
     }
@@ -144,13 +153,8 @@ class Instrumenter {
     });
   }
 
-  private print(node: AnyNode): void {
-    this.wrap(node, `($lockstep_isListening()?$lockstep_print(${this.at(node)},()=>(`, ')):void 0)');
-    if (node.type !== 'CallExpression') return;
-    for (const argument of node.arguments) if (isNewIterator(argument)) this.wrap(argument, '[...', ']');
-  }
-
   private statements(list: readonly AnyNode[], fn: FunctionNode | undefined): void {
+    this.names.block(list);
     this.closures.block(list);
     for (const each of list) this.statement(each, fn, false);
   }
@@ -169,8 +173,8 @@ class Instrumenter {
   }
 
   private inside(node: AnyNode, fn: FunctionNode | undefined): void {
-    if (this.options.skipped.has(node))
-      this.wrap(node, `{if($lockstep_isListening())$lockstep_print(${this.at(placed(node))},()=>{`, '})}');
+    if (this.options.prints.regions.has(node))
+      this.wrap(node, `{$lockstep_print(${this.at(placed(node))},()=>{`, '})}');
     switch (node.type) {
       case 'IfStatement':
         this.visit(node.test, fn);
@@ -178,7 +182,10 @@ class Instrumenter {
         if (node.alternate) this.statement(node.alternate, fn, true);
         return;
       case 'LabeledStatement':
-        return this.inside(node.body, fn);
+        // `continue` needs its label directly in front of the loop.
+        return isLoop(node.body) || node.body.type === 'LabeledStatement'
+          ? this.inside(node.body, fn)
+          : this.statement(node.body, fn, true);
       case 'ForStatement':
         if (node.init) this.visit(node.init, fn);
         for (const each of [node.test, node.update]) if (each) this.everyIteration(each, fn);
@@ -263,6 +270,7 @@ class Instrumenter {
       for (const child of childrenOf(node)) this.parameter(child);
       return;
     }
+    this.names.visit(node);
     this.parameter(node.left);
     this.initialiser(node.right, undefined);
   }

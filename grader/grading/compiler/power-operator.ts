@@ -21,13 +21,19 @@ export function rewritePow(node: AnyNode, text: MagicString): void {
     text.update(left.object.end, right.start, ')(');
     text.prependLeft(node.end, ')');
   } else if (left.type === 'MemberExpression') {
-    // a computed object or key must be evaluated only once
-    text.appendRight(left.start, '$lockstep_raise(');
-    if (left.computed) {
-      text.update(left.object.end, left.property.start, ', (');
-      text.update(left.property.end, right.start, '), ');
-    } else
-      text.update(left.object.end, right.start, `, "${text.original.slice(left.property.start, left.property.end)}", `);
+    // The object and the key are evaluated once, and the old value is read before the exponent is evaluated.
+    const { object, property, computed } = left;
+    const owner = object.type === 'Super' ? 'super' : 'object';
+    const member = computed ? `${owner}[key]` : `${owner}.${text.original.slice(property.start, property.end)}`;
+    if (object.type === 'Super') text.update(object.start, object.end, 'null');
+    text.appendRight(
+      left.start,
+      `((object, key, base = ${member}) => (power) => ${member} = $lockstep_pow(base, power))(`,
+    );
+    if (computed) {
+      text.update(object.end, property.start, ', (');
+      text.update(property.end, right.start, '))(');
+    } else text.update(object.end, right.start, ')(');
     text.prependLeft(node.end, ')');
   }
 }

@@ -38,8 +38,8 @@ export const whisper = (it) => console.log(it);
 function say() { console.log(); }
 class B { hook() { this.x = 1; } }`;
 
-/** The number of parts of the statement that are skipped. */
-async function skippedIn(statement: string): Promise<number> {
+/** The number of parts of the statement that count as printing. */
+async function regionsIn(statement: string): Promise<number> {
   const read = await Promise.all([
     readSource('a.ts', helpers.replace('STATEMENT', statement)),
     readSource('b.ts', other),
@@ -59,14 +59,16 @@ test.each([
   'debug(this.now())',
   'log(this.now())',
   "console.log(this.table.has(1), this.storage.log('a').read(1))",
+  'console.log(callback())',
+  'console.log(votes.map(callback))',
   'hint(1)',
   'other.whisper(1)',
   'this.inherited(1)',
   'tree(votes)',
   'votes.forEach((it) => this.trace(it))',
   'console.log(votes.describe(), JSON.parse(JSON.stringify(votes)))',
-])('a graded run skips %s', async (statement) => {
-  expect(await skippedIn(statement)).toBeGreaterThan(0);
+])('%s counts as printing', async (statement) => {
+  expect(await regionsIn(statement)).toBeGreaterThan(0);
 });
 
 test.each([
@@ -76,8 +78,6 @@ test.each([
   'console.log(delete votes.a)',
   'console.log(this.next)',
   'console.log(this.random())',
-  'console.log(callback())',
-  'console.log(votes.map(callback))',
   'console.log(votes.map((it) => (count += it)))',
   'console.log(new Stub())',
   'const console = votes; console.log(1)',
@@ -101,8 +101,8 @@ test.each([
   'let print = debug; print = callback; print(1)',
   'console.log(votes.map((it) => { let all = []; all = it; all.push(1); }))',
   'console.log(votes.map((it) => { const [all] = [it]; all.push(1); }))',
-])('a graded run executes %s', async (statement) => {
-  expect(await skippedIn(statement)).toBe(0);
+])('%s may do more than print', async (statement) => {
+  expect(await regionsIn(statement)).toBe(0);
 });
 
 test.each([
@@ -117,6 +117,6 @@ test.each([
   'const time = this.now(); log(time); return { time }',
   'const time = this.now(); log(time); return () => time',
   'const last = votes.pop(); log(last)',
-])('a graded run skips nothing but the call in %s', async (statement) => {
-  expect(await skippedIn(statement)).toBe(1);
+])('only the call counts as printing in %s', async (statement) => {
+  expect(await regionsIn(statement)).toBe(1);
 });

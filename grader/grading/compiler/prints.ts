@@ -1,13 +1,16 @@
 /**
- * Finds the code that only prints: calls of `console` and of helpers, the conditions and loops around them, and the
- * variables that nothing else uses. A graded run skips that code, so it cannot use up steps, throw, or add states to a
- * model check by reading the clock. Code that might change something, such as `console.log(queue.pop())`, always runs.
+ * Finds the code that appears only to print: calls of `console` and of helpers, the conditions and loops around them,
+ * and the variables that nothing else uses. That code runs like any other, but it has extra steps (`wrap.ts`), and may
+ * read the clock without adding states to a model check.
+ *
+ * This is a heuristic: it misses a side effect in a `toString`, or in a function that is stored under a computed name.
+ * So it must never decide whether code runs, or what that code computes.
  */
 import type { AnyNode, CallExpression, MemberExpression, Program } from 'acorn';
 import { assertMembers } from './built-in-modules.ts';
 import { type Callee, Callees, ownNodesIn } from './callees.ts';
 import type { SourceFile } from './source-file.ts';
-import { bare, callingAtOnce, childrenOf, isFunction, keyName, nodesIn } from './syntax.ts';
+import { bare, callingAtOnce, childrenOf, isFunction, isLoop, keyName, mayEndEarly, nodesIn } from './syntax.ts';
 
 const words = (text: string): ReadonlySet<string> => new Set(text.split(' '));
 
@@ -16,7 +19,7 @@ const readers = words(
   'abs at ceil charAt charCodeAt concat endsWith entries flat floor fromEntries get has hasOwn includes indexOf isArray ' +
     'isFinite isInteger isNaN join keys lastIndexOf localeCompare log max min now padEnd padStart pow read ' +
     'repeat round slice split sqrt startsWith substring toFixed toLowerCase toPrecision toReversed toString ' +
-    'toUpperCase trim trimEnd trimStart trunc values',
+    'getTime toISOString toUpperCase trim trimEnd trimStart trunc values',
 );
 /** These change nothing either, apart from what their callback does. Name → the index of that argument. */
 const callers = new Map([
@@ -26,7 +29,7 @@ const callers = new Map([
 /** These return a new array, which can safely be sorted or reversed in place. */
 const copiers = words('concat entries filter from keys map slice split values');
 const pureGlobals = words(
-  'Array Boolean Error Map Number Set String isFinite isNaN parseFloat parseInt structuredClone',
+  'Array Boolean Date Error Map Number Set String isFinite isNaN parseFloat parseInt structuredClone',
 );
 /** These change only the collection that they are called on. */
 const mutators = words('add clear copyWithin delete fill pop push reverse set shift sort splice unshift');
@@ -41,30 +44,36 @@ const nouns = words('at entries from keys log map max min note now round values'
 /** What some code may do. The greatest of its parts counts. */
 const READS = 0;
 const PRINTS = 1;
-const CHANGES = 2;
+/** It calls a function that the source does not identify, such as a parameter. */
+const CALLS_UNKNOWN = 2;
+const CHANGES = 3;
 
 export interface Prints {
-  /** The expressions and statements that a graded run skips. */
-  readonly skipped: ReadonlySet<AnyNode>;
-  /** File → where those start. Every file that prints has an entry. */
+  /** The expressions and statements that appear only to print. */
+  readonly regions: ReadonlySet<AnyNode>;
+  /** The arguments of the calls of `console` and `this.note`. */
+  readonly printed: ReadonlySet<AnyNode>;
+  /** File → where its regions start. Every file that prints has an entry. */
   readonly offsets: { readonly [file: string]: readonly number[] };
 }
 
 export function printsIn(sources: readonly SourceFile[]): Prints {
-  const skipped = new Set<AnyNode>();
+  const regions = new Set<AnyNode>();
+  const printed = new Set<AnyNode>();
   const offsets: { [file: string]: number[] } = {};
   const mayPrint = ({ js }: SourceFile) => /\bconsole\b|\.note\(/.test(js);
-  if (!sources.some(mayPrint)) return { skipped, offsets };
+  if (!sources.some(mayPrint)) return { regions, printed, offsets };
   const analysis = new Analysis(sources.map(({ ast }) => ast));
   for (const source of sources) {
     const nodes = nodesIn(source.ast);
     const found = new Set(nodes.flatMap((node) => analysis.printingPartOf(node) ?? []));
     for (const { body } of nodes.filter(isFunction))
       for (const value of analysis.valuesOnlyFor(found, body)) found.add(value);
-    for (const node of found) skipped.add(node);
+    for (const node of found) regions.add(node);
+    for (const value of nodes.flatMap((node) => analysis.printedBy(node))) printed.add(value);
     if (found.size > 0 || mayPrint(source)) offsets[source.name] = [...found].map(({ start }) => start);
   }
-  return { skipped, offsets };
+  return { regions, printed, offsets };
 }
 
 class Analysis {
@@ -91,7 +100,7 @@ class Analysis {
   printingPartOf(node: AnyNode): AnyNode | undefined {
     const isCandidate =
       node.type === 'ExpressionStatement' ||
-      (node.type === 'CallExpression' && this.isPrint(node)) ||
+      (node.type === 'CallExpression' && this.isPrint(node) && !mayEndEarly(node)) ||
       ((node.type === 'IfStatement' || isLoop(node)) && isSelfContained(node));
     if (!isCandidate || this.of(node, node) !== PRINTS) return undefined;
     return node.type === 'ExpressionStatement' ? node.expression : node;
@@ -114,6 +123,14 @@ class Analysis {
     return values;
   }
 
+  printedBy(node: AnyNode): readonly AnyNode[] {
+    if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return [];
+    const { object } = node.callee;
+    const isNote =
+      object.type === 'ThisExpression' && this.isPrint(node) && this.callees.of('member note').length === 0;
+    return isNote || this.callees.globalName(object) === 'console' ? node.arguments : [];
+  }
+
   /** `console.anything(…)` or `this.note(…)`. */
   private isPrint({ callee }: CallExpression): boolean {
     if (callee.type !== 'MemberExpression') return false;
@@ -123,10 +140,12 @@ class Analysis {
 
   /** Variables that are declared within `region` may change, and so may the collections that they were created with. */
   private of(node: AnyNode, region: AnyNode): number {
-    return childrenOf(node).reduce(
+    const effect = childrenOf(node).reduce(
       (most, child) => (most === CHANGES ? most : Math.max(most, this.of(child, region))),
       this.ofItself(node, region),
     );
+    // A function whose result is printed, such as the clock that a logger was given, is assumed to be there for that.
+    return effect === CALLS_UNKNOWN && node.type === 'CallExpression' && this.isPrint(node) ? PRINTS : effect;
   }
 
   private ofItself(node: AnyNode, region: AnyNode): number {
@@ -137,7 +156,7 @@ class Analysis {
         return this.isPureGlobal(node.callee) ? READS : CHANGES;
       case 'MemberExpression':
       case 'Property': // in a pattern
-        return this.ofCallees(this.callees.of(`get ${keyName(node)}`), region) === CHANGES ? CHANGES : READS;
+        return this.ofCallees(this.callees.of(`get ${keyName(node)}`), region) > PRINTS ? CHANGES : READS;
       case 'Identifier':
         return this.isRunningGenerator(node) ? CHANGES : READS;
       case 'AssignmentExpression':
@@ -175,7 +194,7 @@ class Analysis {
     // `JSON.parse` may be called for its exception, unless it is making a copy.
     const isCopying = name === 'parse' && args.every((it) => methodOf(it) === 'stringify');
     const isBuiltIn = readers.has(name) || mutators.has(name) || place !== undefined || isCopying;
-    if (!isBuiltIn && methods.length === 0) return CHANGES;
+    if (!isBuiltIn && methods.length === 0) return CALLS_UNKNOWN;
     const callback = place === undefined ? undefined : args[place];
     // A function that is written in place is a part of the call, and counts anyway.
     const isNamed = callback !== undefined && callback.type !== 'Literal' && !isFunction(callback);
@@ -188,7 +207,7 @@ class Analysis {
 
   private ofCallees(callees: readonly Callee[], region: AnyNode): number {
     const effects = callees.map((callee) => {
-      if (typeof callee === 'string') return callee === 'console' ? PRINTS : CHANGES;
+      if (typeof callee === 'string') return callee === 'console' ? PRINTS : CALLS_UNKNOWN;
       if (isFunction(region)) this.dependents.get(callee)?.add(region);
       return this.effects.get(callee) ?? READS;
     });
@@ -232,7 +251,6 @@ class Analysis {
   }
 }
 
-const isLoop = ({ type }: AnyNode): boolean => /^(For|ForIn|ForOf|While|DoWhile)Statement$/.test(type);
 const isBreakable = (node: AnyNode): boolean => isLoop(node) || node.type === 'SwitchStatement';
 
 /** Nothing jumps out of a statement, and no `var` outlives it. `around`: its enclosing loops and switches. */
@@ -246,7 +264,3 @@ function isSelfContained(node: AnyNode, around: readonly AnyNode[] = []): boolea
 
 const methodOf = (node: AnyNode): string =>
   (node.type === 'CallExpression' && node.callee.type === 'MemberExpression' && keyName(node.callee)) || '';
-
-/** `map.keys()` and the like. Nothing else holds such an iterator, so printing may use it up. */
-export const isNewIterator = (node: AnyNode): boolean =>
-  node.type === 'CallExpression' && node.arguments.length === 0 && /^(keys|values|entries)$/.test(methodOf(node));

@@ -4,7 +4,7 @@ import type { Probe } from './program.ts';
 import { placeOf, type SourceFile } from './source-file.ts';
 import { childrenOf, isFunction, keyName } from './syntax.ts';
 
-/** `skipped`: the code that only prints, which a graded run does not execute. */
+/** `skipped`: the code that only prints, which is not where to look for a bug. */
 export function probesIn(source: SourceFile, skipped: ReadonlySet<AnyNode>): Map<AnyNode, Probe> {
   const probes = new Map<AnyNode, Probe>();
   const lineAt = (offset: number) => placeOf(source, offset).line;

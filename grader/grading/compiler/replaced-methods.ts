@@ -28,3 +28,13 @@ export function replaceMethod(node: AnyNode, text: MagicString): void {
   text.appendRight(object.start, `${standIn}(`);
   text.prependLeft(object.end, isInChain ? `)${chain}` : ')');
 }
+
+/** For a value that is printed: see `library/listable.ts`. */
+export function listIterator(node: AnyNode, text: MagicString): void {
+  if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return;
+  const { object } = node.callee;
+  const method = keyName(node.callee) ?? '';
+  if (!['entries', 'keys', 'values'].includes(method) || object.type === 'Super' || mayEndEarly(object)) return;
+  text.appendRight(object.start, '$lockstep_listable(');
+  text.prependLeft(object.end, `,"${method}")`);
+}

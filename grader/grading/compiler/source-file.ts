@@ -1,6 +1,6 @@
 /** Reads a hand-in file: from TypeScript to a JavaScript syntax tree whose positions map back to the student's text. */
 import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
-import { type AnyNode, type Program as Ast, parse } from 'acorn';
+import { type AnyNode, type Program as Ast, type Identifier, parse } from 'acorn';
 import { type Message, type TransformFailure, transform } from 'esbuild';
 import { wholeFile } from '../loader/program.ts';
 import { CompilerGaveUp, inTurn } from './compiler.ts';
@@ -98,6 +98,17 @@ export function placeOf(
   source: Pick<SourceFile, 'map' | 'lineStarts'>,
   offset: number,
 ): { readonly line: number; readonly column: number } {
+  const found = originOf(source, offset);
+  return { line: found.line ?? 1, column: (found.column ?? 0) + 1 };
+}
+
+/** The name that the student wrote. In `js`, a variable that shadows another has a number appended. */
+export function writtenName(source: SourceFile, id: Identifier): string {
+  const { name } = originOf(source, id.start);
+  return name !== null && id.name.startsWith(name) ? name : id.name;
+}
+
+function originOf(source: Pick<SourceFile, 'map' | 'lineStarts'>, offset: number) {
   let low = 0;
   let high = source.lineStarts.length - 1;
   while (low < high) {
@@ -106,8 +117,7 @@ export function placeOf(
       low = middle; // `middle` is between the two bounds, so it exists
     else high = middle - 1;
   }
-  const found = originalPositionFor(source.map, { line: low + 1, column: offset - source.lineStarts[low]! });
-  return { line: found.line ?? 1, column: (found.column ?? 0) + 1 };
+  return originalPositionFor(source.map, { line: low + 1, column: offset - source.lineStarts[low]! });
 }
 
 export function problemAt(

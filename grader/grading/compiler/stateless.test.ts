@@ -47,9 +47,8 @@ const cases: readonly (readonly [stateless: boolean, code: string])[] = [
   [false, `const o = { get x() { return 1; } };`],
   [false, `class C { *g() {} }`],
   [false, `function* g() {}`],
-  // an instance may change its own behaviour: a frozen prototype would forbid it
-  [false, `class C extends Node { lead() {} onStart() { this.onMessage = this.lead; } }`],
-  [false, `class C extends Base { onStart() { this.inherited = this.inherited.bind(this); } }`],
+  // it would notice a frozen prototype
+  [false, `class C { m() { Object.getPrototypeOf(this).m = () => {}; } }`],
 ];
 
 test.each(cases)('%s: %s', (stateless, code) => {

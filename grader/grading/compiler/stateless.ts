@@ -6,19 +6,19 @@
  */
 import type { AnyNode, Class, Pattern, Program, VariableDeclarator } from 'acorn';
 import { isPrivateMember } from './private-members.ts';
-import { childrenOf, enumBody, keyName } from './syntax.ts';
+import { childrenOf, enumBody, keyName, nodesIn } from './syntax.ts';
 
-/** `skipped`: the code that a graded run skips. */
-export function isStateless(program: Program, skipped: ReadonlySet<AnyNode> = new Set()): boolean {
-  const isSkipped = (it: AnyNode) => skipped.has(it.type === 'ExpressionStatement' ? it.expression : it);
-  if (!program.body.every((statement) => isDeclaration(statement) || isSkipped(statement))) return false;
-  const fixed = new Set(program.body.flatMap(namesDeclared));
-  const methods = new Set([...nodeHandlers, ...methodNames(program)]);
-  return !reassigns(program, fixed, methods);
+export function isStateless(program: Program): boolean {
+  if (!program.body.every(isDeclaration) || nodesIn(program).some(usesPrototypes)) return false;
+  return !reassigns(program, new Set(program.body.flatMap(namesDeclared)));
 }
 
-/** Methods of the base class. An instance may overwrite them, which a frozen prototype would forbid. */
-const nodeHandlers = ['onStart', 'onRequest', 'onMessage', 'onTimer'];
+/** A program that inspects or changes the prototypes of its classes would notice that they are frozen. */
+function usesPrototypes(node: AnyNode): boolean {
+  if (node.type === 'AssignmentExpression' && node.left.type === 'MemberExpression')
+    return keyName(node.left) === 'constructor';
+  return ['__proto__', 'getPrototypeOf', 'prototype'].includes(nameOf(node));
+}
 
 function isDeclaration(node: AnyNode): boolean {
   switch (node.type) {
@@ -148,27 +148,18 @@ function namesDeclared(statement: AnyNode): string[] {
   }
 }
 
-function methodNames(node: AnyNode): string[] {
-  const own = node.type === 'MethodDefinition' ? [nameOf(node.key)] : [];
-  // `this.f = this.f.bind(this)` may overwrite a method that another file declares.
-  if (node.type === 'MemberExpression' && keyName(node) === 'bind' && node.object.type === 'MemberExpression')
-    own.push(nameOf(node.object.property));
-  return [...own, ...childrenOf(node).flatMap(methodNames)];
-}
-
-/** Whether the program assigns to a function or class, or overwrites a method on an instance. Ignores scopes. */
-function reassigns(node: AnyNode, fixed: ReadonlySet<string>, methods: ReadonlySet<string>): boolean {
-  if (node.type === 'AssignmentExpression' && isReassigned(node.left, fixed, methods)) return true;
-  if (node.type === 'UpdateExpression' && isReassigned(node.argument, fixed, methods)) return true;
+/** Whether the program assigns to a function or class. Ignores scopes. */
+function reassigns(node: AnyNode, fixed: ReadonlySet<string>): boolean {
+  if (node.type === 'AssignmentExpression' && isReassigned(node.left, fixed)) return true;
+  if (node.type === 'UpdateExpression' && isReassigned(node.argument, fixed)) return true;
   if ((node.type === 'ForInStatement' || node.type === 'ForOfStatement') && node.left.type !== 'VariableDeclaration') {
-    if (isReassigned(node.left, fixed, methods)) return true;
+    if (isReassigned(node.left, fixed)) return true;
   }
-  return childrenOf(node).some((child) => reassigns(child, fixed, methods));
+  return childrenOf(node).some((child) => reassigns(child, fixed));
 }
 
-function isReassigned(target: Pattern | AnyNode, fixed: ReadonlySet<string>, methods: ReadonlySet<string>): boolean {
+function isReassigned(target: Pattern | AnyNode, fixed: ReadonlySet<string>): boolean {
   if (target.type === 'Identifier') return fixed.has(target.name);
-  if (target.type === 'MemberExpression')
-    return target.computed ? target.object.type === 'ThisExpression' : methods.has(nameOf(target.property));
-  return childrenOf(target as AnyNode).some((child) => isReassigned(child, fixed, methods));
+  if (target.type === 'MemberExpression') return false;
+  return childrenOf(target as AnyNode).some((child) => isReassigned(child, fixed));
 }

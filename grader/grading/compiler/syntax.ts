@@ -36,6 +36,8 @@ export function isFunction(node: AnyNode): node is FunctionNode {
   );
 }
 
+export const isLoop = ({ type }: AnyNode): boolean => /^(For|ForIn|ForOf|While|DoWhile)Statement$/.test(type);
+
 /** A node without the parentheses around it. */
 export function bare(node: AnyNode): AnyNode {
   let inner = node;

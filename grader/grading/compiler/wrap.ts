@@ -6,8 +6,8 @@
 import { evade } from './evade.ts';
 import { depthMax, languageGlobals } from './globals.ts';
 
-/** The steps that the arguments of one printed line may take. */
-const PRINT_STEPS = 200_000;
+/** The steps that a handler may spend on printing before it uses its own: enough for several megabytes of JSON. */
+const PRINT_STEPS = 10_000_000;
 
 /** See `library/spend.ts`. */
 const spend = '(steps) => { if (($lockstep_s -= steps) < 0) $lockstep_over($lockstep_p); }';
@@ -35,47 +35,46 @@ const optionalHelpers: Readonly<Record<string, string>> = {
       if (($lockstep_s -= $lockstep_keysOf(value).length * steps) < 0) $lockstep_over($lockstep_p);
       return value;
     };`,
-  // Runs code that only prints (`prints.ts`). It has steps of its own, and whatever happens, the program continues.
+  // Runs code that appears only to print (`prints.ts`), and lends it the steps that are left for that.
   $lockstep_print: `
-    const $lockstep_isListening = $lockstep.isListening;
     const $lockstep_print = (at, print) => {
-      const steps = $lockstep_s, depth = $lockstep_d, position = $lockstep_p, pinned = $lockstep_o;
-      const isNested = $lockstep_isPrinting;
-      if (!isNested) $lockstep_s = ${PRINT_STEPS};
-      $lockstep_isPrinting = true;
-      $lockstep_o = at;
-      let value;
-      try { value = $lockstep.runSkippedCode(print); } catch { $lockstep.unprintable($lockstep_s < 0); }
-      if (!isNested) $lockstep_s = steps;
-      $lockstep_d = depth; $lockstep_p = position; $lockstep_o = pinned; $lockstep_isPrinting = isNested;
-      return value;
+      const steps = $lockstep_s, position = $lockstep_p, pinned = $lockstep_o;
+      $lockstep_s += $lockstep_spare;
+      $lockstep_spare = 0;
+      if (steps >= 0) $lockstep_p = $lockstep_o = at;
+      try {
+        const value = $lockstep.whilePrinting(print);
+        $lockstep_p = position;
+        return value;
+      } finally {
+        if ($lockstep_s > steps) { $lockstep_spare = $lockstep_s - steps; $lockstep_s = steps; }
+        if ($lockstep_s >= 0) $lockstep_o = pinned;
+      }
     };`,
+  $lockstep_named: 'const $lockstep_named = $lockstep.named;',
+  $lockstep_toKey: 'let $lockstep_k; const $lockstep_toKey = (value) => Reflect.ownKeys({ [value]: 0 })[0];',
+  $lockstep_listable: 'const $lockstep_listable = $lockstep.listable;',
+  Date: 'const Date = $lockstep_harden($lockstep.makeDate($lockstep.now));',
   $lockstep_reach: 'const $lockstep_reach = $lockstep.reach;',
-  $lockstep_raise: `const $lockstep_raise = (object, key, power) => (object[key] = $lockstep_pow(object[key], power));`,
   $lockstep_assert: `const $lockstep_assert = $lockstep_harden($lockstep.makeAssert(${spend}));`,
   $lockstep_util: `const $lockstep_util = $lockstep_harden($lockstep.makeUtil(${spend}));`,
   $lockstep_comparable: `const $lockstep_comparable = $lockstep.makeComparable(${spend});`,
   $lockstep_sortable: 'const $lockstep_sortable = $lockstep.sortable;',
   structuredClone: `const structuredClone = $lockstep_harden($lockstep.makeStructuredClone(${spend}));`,
+  // The operand of `yield*`. Each resumption passes through all the generators that delegate, so it counts as a call.
   $lockstep_each: `
-    function* $lockstep_each(iterable, at) {
-      const mine = () => { outside = $lockstep_d; $lockstep_d += 2; if (--$lockstep_s < 0 || $lockstep_d > ${depthMax}) $lockstep_over(at); };
-      let outside; mine();
+    const $lockstep_each = (iterable, at) => {
       const iterator = iterable[Symbol.iterator]();
-      let step = iterator.next();
-      while (!step.done) {
-        let sent, thrown, kind = 'return';
+      const counted = (name) => iterator[name] && ((value) => {
+        const outside = $lockstep_d;
+        $lockstep_d += 2;
+        if (--$lockstep_s < 0 || $lockstep_d > ${depthMax}) $lockstep_over(at);
+        const step = iterator[name](value);
         $lockstep_d = outside;
-        try { sent = yield step.value; kind = 'next'; }
-        catch (error) { thrown = error; kind = 'throw'; }
-        finally { mine(); if (kind === 'return') { iterator.return?.(); $lockstep_d = outside; } }
-        if (kind === 'next') step = iterator.next(sent);
-        else if (iterator.throw) step = iterator.throw(thrown);
-        else { iterator.return?.(); throw thrown; }
-      }
-      $lockstep_d = outside;
-      return step.value;
-    }`,
+        return step;
+      });
+      return { [Symbol.iterator]: () => ({ next: counted('next'), throw: counted('throw'), return: counted('return') }) };
+    };`,
 };
 
 export interface Wrapped {
@@ -103,7 +102,8 @@ export function wrap(linked: ReadonlyMap<string, string>, fieldPlaces: object): 
 
 function prelude(helpers: string): string {
   const code = `
-    let $lockstep_s = $lockstep.steps, $lockstep_d = 0, $lockstep_p = -1, $lockstep_o = -1, $lockstep_isPrinting = false;
+    let $lockstep_s = $lockstep.steps, $lockstep_d = 0, $lockstep_p = -1, $lockstep_o = -1;
+    let $lockstep_spare = ${PRINT_STEPS};
     const $lockstep_l = 0, $lockstep_q = -1;
     const $lockstep_harden = $lockstep.harden, $lockstep_pow = $lockstep.pow;
     const $lockstep_closures = $lockstep.closures;
@@ -111,7 +111,7 @@ function prelude(helpers: string): string {
       const kind = $lockstep_s < 0 ? 'steps' : 'depth';
       if ($lockstep_o < 0) $lockstep_o = at;
       $lockstep_s = -1;
-      if ($lockstep_isPrinting) throw new Error(kind);
+      $lockstep_spare = 0;
       $lockstep.overrun(kind);
     };
     const $lockstep_thrown = $lockstep.thrown;
@@ -122,7 +122,10 @@ function prelude(helpers: string): string {
     const $lockstep_boot = {
       exports: { __proto__: null },
       fieldPlaces: $lockstep_fieldPlaces,
-      reset(steps) { $lockstep_s = steps; $lockstep_d = 0; $lockstep_p = $lockstep_o = -1; $lockstep.onReset(); },
+      reset(steps) {
+        $lockstep_s = steps; $lockstep_spare = ${PRINT_STEPS}; $lockstep_d = 0; $lockstep_p = $lockstep_o = -1;
+        $lockstep.onReset();
+      },
       stepsLeft() { return $lockstep_s < 0 ? 0 : $lockstep_s; },
       position() { return $lockstep_o < 0 ? $lockstep_p : $lockstep_o; },
     };

@@ -28,6 +28,7 @@ export interface HandlerRun {
   readonly nodeError: NodeError | undefined;
   readonly status: Json;
   readonly readsClock: boolean;
+  readonly printsClock: boolean;
   readonly lacksOutcome: boolean;
 }
 
@@ -78,6 +79,7 @@ export class HandlerRunner {
     const node = this.node(place);
     this.view.now = clock;
     node.readsClock = false;
+    node.printsClock = false;
     node.lacksOutcome = false;
     node.outcomes = outcomes;
     node.beginHandler();
@@ -88,8 +90,15 @@ export class HandlerRunner {
     this.backend.handle(node, kind, kind === START ? null : subject, from);
     const status = run.nodeError === undefined ? this.backend.status(node) : undefined;
     const { effects, nodeError } = run;
-    const { readsClock, lacksOutcome } = node;
-    return { effects, nodeError, status: nodeError === undefined ? (status ?? null) : null, readsClock, lacksOutcome };
+    const { readsClock, printsClock, lacksOutcome } = node;
+    return {
+      effects,
+      nodeError,
+      status: nodeError === undefined ? (status ?? null) : null,
+      readsClock,
+      printsClock,
+      lacksOutcome,
+    };
   }
 
   /** Names the fixed objects that this node can hold, and the constants of the program that ran there last. */

@@ -50,6 +50,9 @@ interface Outcome {
   readonly fields: Written | Refused | undefined;
 }
 
+/** In µs: about 12 days, which is beyond any timeout, and not a round number. */
+const MUCH_LATER = 1_000_003_141_593;
+
 const none: readonly Effect[] = Object.freeze([]);
 
 export class LocalStates implements NodeRunner {
@@ -108,7 +111,7 @@ export class LocalStates implements NodeRunner {
 
   private answerFrom(question: Question, form?: Form): Answer {
     this.beforeHandler();
-    const outcome = this.ask(question, form);
+    const outcome = this.askAboutClock(question, form);
     const { effects, nodeError, status, readsClock, lacksOutcome } = outcome.ran;
     const { store } = this.runner.node(question.node);
     const { left, after } = this.contents.follow(question.node, store, this.heldBefore(question), effects);
@@ -203,6 +206,19 @@ export class LocalStates implements NodeRunner {
 
   private textOf({ text, value }: Written): string {
     return this.tellsApart ? text : value;
+  }
+
+  /**
+   * A handler that only prints the time does not count as reading the clock. The build can only guess which code that
+   * is, so the handler must also do the same at a much later time.
+   */
+  private askAboutClock(question: Question, form?: Form): Outcome {
+    const outcome = this.ask(question, form);
+    if (outcome.ran.readsClock || !outcome.ran.printsClock) return outcome;
+    const summaryOf = ({ ran, fields }: Outcome) => JSON.stringify([ran, fields?.kind === 'written' && fields.text]);
+    const readsClock = summaryOf(outcome) !== summaryOf(this.ask({ ...question, clock: MUCH_LATER }, form));
+    const again = this.ask(question, form); // the caller needs the node and its store as this question leaves them
+    return { ...again, ran: { ...again.ran, readsClock } };
   }
 
   private ask(question: Question, form?: Form): Outcome {

@@ -1,8 +1,10 @@
 /** Boots a loaded program and passes it the loader's hooks. `compiler/wrap.ts` generates the program's side. */
 import type { BootedProgram, LoadHooks, StartBoot } from '../../../engine/simulator/live-backend.ts';
-import { isListening, programConsole, runSkippedCode } from '../../../engine/simulator/printing.ts';
 import { registerPrivateFields } from '../../../engine/simulator/private-fields.ts';
+import { whilePrinting } from '../../../engine/simulator/printing.ts';
 import { makeAssert } from '../library/assert.ts';
+import { makeDate } from '../library/date.ts';
+import { listable } from '../library/listable.ts';
 import { makeComparable } from '../library/locale-compare.ts';
 import { sortable } from '../library/sort.ts';
 import { makeStructuredClone } from '../library/structured-clone.ts';
@@ -21,11 +23,12 @@ export type EvaluatedProgram = (globals: Language['globals']) => (inside: object
 /** Wraps the hooks that a program calls, so that no exception they throw can carry state from one boot to the next. */
 export type Guard = <A extends readonly unknown[], R>(hook: (...args: A) => R) => (...args: A) => R;
 
-/** Takes the place of a line whose values cannot be computed. */
-const unprintable = (isOverrun: boolean) =>
-  programConsole.log(
-    `(nothing, because that ${isOverrun ? 'takes too many steps' : 'throws an exception; is a value undefined?'})`,
-  );
+/** See `compiler/function-names.ts`. A class may have a static method or getter called `name`, which stays. */
+function named(fn: object, name: string): object {
+  const current: unknown = Object.getOwnPropertyDescriptor(fn, 'name')?.value;
+  if (typeof current === 'string' && current !== name) Reflect.defineProperty(fn, 'name', { value: name });
+  return fn;
+}
 
 /**
  * `stateless` (see `compiler/stateless.ts`): nothing outside the nodes can change, so the program is evaluated once and
@@ -63,9 +66,11 @@ export function makeStart(
         currentHooks().started?.(program);
       },
       reach: guard((probe: number) => currentHooks().reach?.(probe)),
-      isListening,
-      runSkippedCode,
-      unprintable,
+      now: () => currentHooks().now?.() ?? 0,
+      whilePrinting,
+      named,
+      listable,
+      makeDate,
       steps: hooks.steps,
       pow,
       harden,

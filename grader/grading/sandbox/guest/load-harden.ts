@@ -3,6 +3,7 @@ import { hasPrivateMembers, privateFieldsOf } from '../../../engine/simulator/pr
 import { mutatorsOf } from '../../compiler/built-in-members.ts';
 import type { ClosureRecorder } from './load-closures.ts';
 import type { Language } from './load-language.ts';
+import { allowOverride } from './load-override.ts';
 
 export interface Harden {
   /** Freezes its arguments and returns the first. */
@@ -31,6 +32,8 @@ export function makeHarden(
   const names = new Map<object | symbol, string>();
   /** Position → constants seen there so far: a line may contain several. */
   const counts = new Map<number, number>();
+  /** A getter from `allowOverride` → the method that it returns. */
+  const methods = new Map<object, unknown>();
   let revisited: Set<object> | undefined;
 
   function visit(value: unknown, name: string): void {
@@ -89,11 +92,21 @@ export function makeHarden(
   /** A program must not store anything on a class that serves several boots, or on its methods. */
   function visitMethods(prototype: unknown): void {
     if (typeof prototype !== 'object' || prototype === null || Object.isFrozen(prototype)) return;
-    Object.freeze(prototype);
     for (const key of Reflect.ownKeys(prototype)) {
-      const member = Object.getOwnPropertyDescriptor(prototype, key);
-      for (const part of [member?.value, member?.get, member?.set]) if (typeof part === 'function') Object.freeze(part);
+      const method = dataOf(prototype, key);
+      if (typeof method === 'function') Object.freeze(method);
+      // The tracer and the model checker read `constructor`, and they never run a getter.
+      if (key !== 'constructor') allowOverride(prototype, key);
+      const { get, set } = Object.getOwnPropertyDescriptor(prototype, key) ?? {};
+      if (get !== undefined) methods.set(get, method);
+      for (const accessor of [get, set]) Object.freeze(accessor);
     }
+    Object.freeze(prototype);
+  }
+
+  function methodOf(prototype: object, key: PropertyKey): unknown {
+    const { get, value } = Object.getOwnPropertyDescriptor(prototype, key) ?? {};
+    return get === undefined ? value : methods.get(get);
   }
 
   /** Names a method of a frozen class, or of a class that it extends. Few programs store one, so it searches. */
@@ -102,7 +115,7 @@ export function makeHarden(
       let path = name;
       for (let at = owner; typeof at === 'function' && !language.intrinsics.has(at); at = Object.getPrototypeOf(at)) {
         const prototype = Object(dataOf(at, 'prototype'));
-        const key = Reflect.ownKeys(prototype).find((it) => dataOf(prototype, it) === method);
+        const key = Reflect.ownKeys(prototype).find((it) => methodOf(prototype, it) === method);
         if (key !== undefined) return `${path}.prototype.${String(key)}`;
         path += '.super';
       }

@@ -9,16 +9,21 @@ import { mathConstants, mathExact } from '../../compiler/globals.ts';
 
 /** `**`. Big integers are exact in every engine. */
 export function pow(base: unknown, power: unknown): unknown {
-  if (typeof base === 'number' && typeof power === 'number') return stdlibPow(base, power);
+  if (typeof base === 'number' && typeof power === 'number') return numberPow(base, power);
   const a = toNumeric(base);
   const b = toNumeric(power);
   if (typeof a === 'bigint' && typeof b === 'bigint') return a ** b;
   if (typeof a === 'bigint' || typeof b === 'bigint') throw new TypeError('Cannot mix BigInt and other types');
-  return stdlibPow(a, b);
+  return numberPow(a, b);
 }
 
-function toNumeric(value: unknown): number | bigint {
-  return typeof value === 'bigint' ? value : Number(value);
+/** Negation converts its operand just as `**` does. */
+const toNumeric = (value: unknown): number | bigint => -(-(value as number));
+
+/** The language defines the result exactly if an operand is zero, infinite or NaN, and not always as stdlib does. */
+function numberPow(base: number, power: number): number {
+  const isSpecial = base === 0 || power === 0 || !Number.isFinite(base) || !Number.isFinite(power);
+  return isSpecial ? base ** power : stdlibPow(base, power);
 }
 
 /** log₂, exact for powers of two. */
@@ -70,11 +75,11 @@ export function courseMath(): Readonly<Record<string, unknown>> {
   const members: Record<PropertyKey, unknown> = {};
   for (const name of mathConstants) members[name] = Math[name];
   for (const name of mathExact) members[name] = Math[name];
-  members.pow = (base: unknown, power: unknown) => stdlibPow(Number(base), Number(power));
-  members.log = (x: unknown) => ln(Number(x));
-  members.log2 = (x: unknown) => log2(Number(x));
-  members.log10 = (x: unknown) => log10(Number(x));
-  members.exp = (x: unknown) => exp(Number(x));
+  members.pow = (base: number, power: number) => numberPow(+base, +power);
+  members.log = (x: number) => ln(+x);
+  members.log2 = (x: number) => log2(+x);
+  members.log10 = (x: number) => log10(+x);
+  members.exp = (x: number) => exp(+x);
   members[Symbol.toStringTag] = 'Math';
   for (const value of Object.values(members))
     if (typeof value === 'function' && !Object.values(Math).includes(value)) Object.freeze(value);

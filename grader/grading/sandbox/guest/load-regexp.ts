@@ -6,7 +6,8 @@ export type RegExpLike = new (pattern: RegExp | string, flags?: string) => RegEx
 
 /** Rejects `(?i:…)` and duplicate group names. Uses `exec`, because `matchAll` would construct a `RegExp` again. */
 function refuseNewer(source: string): void {
-  const group = /\(\?(?:<([^=!>][^>]*)>|([a-z-]+):)/g;
+  // Escapes and character classes are matched only to skip them.
+  const group = /\\.|\[(?:\\.|[^\]\\])*\]|\(\?(?:<([^=!>][^>]*)>|([a-z-]+):)/g;
   const names = new Set<string>();
   for (let found = group.exec(source); found !== null; found = group.exec(source)) {
     const [, name, modifiers] = found;

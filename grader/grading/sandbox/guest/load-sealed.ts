@@ -9,6 +9,7 @@ import { numberMethods } from '../library/number-text.ts';
 import { sortMethods } from '../library/sort.ts';
 import { type EvaluatedProgram, type Guard, makeStart, type StartBoot } from './load-boot.ts';
 import { type Language, languageOf, pruneRealm, pruneTamed } from './load-language.ts';
+import { allowOverride } from './load-override.ts';
 
 interface Seal {
   readonly compartment: Compartment;
@@ -84,11 +85,7 @@ function makeFast(target: object): void {
   for (const _ in Object.create(target)) break;
 }
 
-/**
- * A frozen prototype would reject `record.constructor = …` on a program's own object, though that changes nothing
- * shared. With a pair of accessors on the prototype, the object gets a property of its own, as it would without
- * freezing.
- */
+/** The built-in members that programs assign to, as in `counts[word] = 1` and `this.name = 'Timeout'`. */
 function allowOverrides(): void {
   const plan: readonly (readonly [object, readonly string[]])[] = [
     [Object.prototype, ['constructor', 'hasOwnProperty', 'isPrototypeOf', 'propertyIsEnumerable', 'valueOf']],
@@ -97,22 +94,6 @@ function allowOverrides(): void {
     ),
   ];
   for (const [prototype, keys] of plan) for (const key of keys) allowOverride(prototype, key);
-}
-
-function allowOverride(prototype: object, key: string): void {
-  const found = Object.getOwnPropertyDescriptor(prototype, key);
-  if (found === undefined || !('value' in found) || found.configurable !== true) return;
-  const value: unknown = found.value;
-  const accessors = {
-    get() {
-      return value;
-    },
-    set(this: object, own: unknown) {
-      if (this === prototype) throw new TypeError(`${key} of a shared prototype cannot change`);
-      Object.defineProperty(this, key, { value: own, writable: true, enumerable: true, configurable: true });
-    },
-  };
-  Object.defineProperty(prototype, key, { ...accessors, enumerable: false, configurable: true });
 }
 
 declare global {

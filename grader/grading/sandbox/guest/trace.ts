@@ -2,7 +2,6 @@
 
 import { Writer } from '../../../engine/base/bytes.ts';
 import { Recorder } from '../../../engine/simulator/answers.ts';
-import type { NodeBackend } from '../../../engine/simulator/backend.ts';
 import type { Bounds } from '../../../engine/simulator/effects.ts';
 import type { LiveProgram } from '../../../engine/simulator/live-backend.ts';
 import { blind } from '../../../engine/simulator/observer.ts';
@@ -31,7 +30,6 @@ const LAST_EVENTS = 60;
 const PARTS_PER_CHARACTER = 2;
 
 const GAP = 'from here until near the end, most fields are left out, and so are printed lines if there are too many';
-const DIVERGES = 'nothing can be shown, because printing changes this run; look for a toString with side effects';
 
 /** Whether the fields are incomplete from this note on. */
 export const isGap = ({ text }: Note): boolean => text === GAP;
@@ -43,15 +41,6 @@ export function traceRun(
   program: LiveProgram,
   { bounds, files, pause }: { bounds: Bounds; files: readonly string[]; pause?: () => void },
 ): RunDetails {
-  let world: World;
-  const record = (backend: NodeBackend): Uint8Array => {
-    const writer = new Writer();
-    world = makeWorld(test, run, new Recorder(backend, writer, pause), () => blind, bounds);
-    world.begin();
-    while (world.outcome === undefined && world.event < last) world.advance();
-    return writer.take();
-  };
-
   const found = new Map<number, Details>();
   const used = { usual: 0, important: 0, notes: 0 };
   /** The budget that pays for the current handler. */
@@ -71,15 +60,10 @@ export function traceRun(
     used[budget] += JSON.stringify(details).length + parts / PARTS_PER_CHARACTER;
     if (Object.keys(details).length > 0) found.set(world.event, details);
   };
-  const traced = record(
-    new Tracer(program, (it) => backendOf(test, it, bounds), { files, wants, wantsNotes, onDetails }),
-  );
+  const tracer = new Tracer(program, (it) => backendOf(test, it, bounds), { files, wants, wantsNotes, onDetails });
+  const world: World = makeWorld(test, run, new Recorder(tracer, new Writer(), pause), () => blind, bounds);
+  world.begin();
+  while (world.outcome === undefined && world.event < last) world.advance();
   if (gapAt !== undefined) found.set(gapAt, { notes: [...(found.get(gapAt)?.notes ?? []), { text: GAP, after: 0 }] });
-  const details = [...found].map(([n, it]) => ({ n, ...it })).sort((a, b) => a.n - b.n);
-
-  const printing = details.find(({ notes }) => notes?.[0]?.at !== undefined);
-  if (printing === undefined) return details;
-  const graded = record(backendOf(test, program, bounds));
-  const isSame = graded.length === traced.length && graded.every((byte, place) => byte === traced[place]);
-  return isSame ? details : [{ n: printing.n, notes: [{ text: DIVERGES, after: 0 }] }];
+  return [...found].map(([n, it]) => ({ n, ...it })).sort((a, b) => a.n - b.n);
 }

@@ -1,0 +1,23 @@
+/** As much of `Date` as a printed timestamp needs: see `compiler/dates.ts`. */
+
+/** `now`: the node's clock, in ms. Text is never parsed, because the result depends on the engine and the time zone. */
+export const makeDate = (now: () => number) =>
+  class Timestamp {
+    readonly time: number;
+
+    constructor(time: number = now()) {
+      this.time = Math.trunc(time);
+    }
+
+    static now(): number {
+      return Math.trunc(now());
+    }
+
+    getTime(): number {
+      return this.time;
+    }
+
+    toISOString(): string {
+      return new Date(+this.time).toISOString();
+    }
+  };
