@@ -27,6 +27,10 @@ export const regressions = [
   // Powers.
   'const all = [NaN, 0, -0, 1, -1, Infinity, -Infinity]; for (const a of all) for (const b of [...all, 0.5, -0.5, 3, -2, 1e20]) see([a ** b, Math.pow(a, b)]);',
   'list[0] **= (list[0] = 2); see(box).inner.n **= 2; see(box.inner.n); see(Object(2n) ** 3n);',
+  // Methods that the course replaces.
+  'see(none?.name.localeCompare("a")); see(box?.name.localeCompare("a"));',
+  'see([none?.a.sort().b.sort(), list?.slice().sort().slice().sort(), box?.inner.n.toString(2)]); box?.missing.bind();',
+  'const it = { stack: [2] }; it.stack.push(1); see(it?.stack.sort()); it.stack = 2; it.stack **= 2; see(it.stack);',
   // Generators.
   'function* inner() { try { yield 1; } finally { yield 2; } } const it = (function* () { yield* inner(); })(); see([it.next().value, it.return(3).value, it.next().value]);',
   'const it = (function* () { yield* list; })(); it.next(); it.throw(new RangeError("x"));',

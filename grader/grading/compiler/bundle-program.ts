@@ -1,13 +1,13 @@
 /** Bundles instrumented files with esbuild, in a file system that exists only in memory. */
-import { parse } from 'acorn';
+import { parse, type VariableDeclaration } from 'acorn';
 import { type BuildFailure, build, type Plugin } from 'esbuild';
 import MagicString from 'magic-string';
 import { builtInModules } from './built-in-modules.ts';
 import { inTurn } from './compiler.ts';
 import { resolveFile } from './imports.ts';
 import type { Problem } from './program.ts';
+import { boundNames } from './scope.ts';
 import { problemAt, type SourceFile } from './source-file.ts';
-import { enumBody } from './syntax.ts';
 
 export interface BundledFile {
   /** Statements that assign the wanted exports to `$lockstep_found`. */
@@ -63,10 +63,15 @@ export async function bundleProgram(
  */
 function withDeadZones(code: string): string {
   const text = new MagicString(code);
-  for (const node of parse(code, { ecmaVersion: 'latest', sourceType: 'module' }).body) {
-    if (node.type !== 'VariableDeclaration' || node.kind !== 'var') continue;
-    const isEnum = node.declarations.some(({ id, init }) => id.type === 'Identifier' && enumBody(id.name, init));
-    if (!isEnum) text.update(node.start, node.start + 'var'.length, 'let');
+  const { body } = parse(code, { ecmaVersion: 'latest', sourceType: 'module' });
+  const statements = body.filter((it) => it.type === 'VariableDeclaration').filter(({ kind }) => kind === 'var');
+  const namesIn = ({ declarations }: VariableDeclaration) =>
+    declarations.flatMap(({ id }) => boundNames(id)).map(({ name }) => name);
+  const all = statements.flatMap(namesIn);
+  for (const statement of statements) {
+    // `instrument.ts` declares each real `var` more than once.
+    const isVar = namesIn(statement).some((name) => all.indexOf(name) !== all.lastIndexOf(name));
+    if (!isVar) text.update(statement.start, statement.start + 'var'.length, 'let');
   }
   return text.toString();
 }

@@ -38,8 +38,10 @@ export class FunctionNames {
       case 'ClassDeclaration':
       case 'ClassExpression': {
         const name = node.id ? JSON.stringify(writtenName(this.source, node.id)) : (this.inferred.get(node) ?? '""');
+        const file = JSON.stringify(this.source.name);
         // A class that is named after a computed key stays where it is, and so keeps that name.
-        if (name !== computedKey) this.text.appendLeft(node.body.start + 1, `static{$lockstep_named(this,${name})}`);
+        if (name !== computedKey)
+          this.text.appendLeft(node.body.start + 1, `static{$lockstep_named(this,${name},${file})}`);
         return;
       }
       default:

@@ -20,7 +20,7 @@ import { rewritePow } from './power-operator.ts';
 import { revealPrivateFields } from './private-members.ts';
 import type { Prints } from './prints.ts';
 import { listIterator, replaceMethod } from './replaced-methods.ts';
-import { boundNames } from './scope.ts';
+import { boundNames, namesOf } from './scope.ts';
 import { isInert, mayRun, mayThrow, movesPosition, throwsFirst } from './side-effects.ts';
 import { placeOf, type SourceFile } from './source-file.ts';
 import { bare, childrenOf, type FunctionNode, isFunction, isLoop } from './syntax.ts';
@@ -94,6 +94,9 @@ class Instrumenter {
     }
     // at the end: a table may be filled by the statements that follow it
     this.text.append(constants.join('\n'));
+    // See `withDeadZones`. The first declaration may be in a block, so this takes two.
+    for (const { kind, id, scope } of namesOf(this.source.ast).declarations)
+      if (kind === 'var' && scope.parent === undefined) this.text.append(`var ${id.name},${id.name};`);
     this.text.append('export{};'); // esbuild takes a file without imports and exports for CommonJS
   }
 

@@ -2,7 +2,7 @@
  * Built-in methods that the course replaces. An unsandboxed program shares its prototypes with its host, so the call is
  * rewritten instead: `f.bind(x)` becomes `standIn(f).bind(x)`. A receiver of any other type stands in for itself.
  */
-import type { AnyNode } from 'acorn';
+import type { AnyNode, MemberExpression } from 'acorn';
 import type MagicString from 'magic-string';
 import { keyName, mayEndEarly } from './syntax.ts';
 
@@ -13,20 +13,52 @@ const standIns: ReadonlyMap<string | undefined, string> = new Map([
   ['localeCompare', '$lockstep_comparable'],
   ['sort', sortable],
   ['toSorted', sortable],
+  ['toString', '$lockstep_numeral'],
 ]);
 
 export function replaceMethod(node: AnyNode, text: MagicString): void {
-  if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return;
+  if (node.type === 'MemberExpression') return hideStack(node, text);
+  const standIn = standInFor(node);
+  if (standIn === undefined || node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return;
   const { object, optional, computed } = node.callee;
-  const standIn = standIns.get(keyName(node.callee));
-  if (standIn === undefined || object.type === 'Super') return;
-  const isInChain = mayEndEarly(object) && !optional;
-  // A new chain would hide the TypeError of `a?.missing.sort()`. A graded program has the course's `sort` in any case.
-  if (isInChain && standIn === sortable) return;
+  if (optional || !mayEndEarly(object)) return surround(text, object, `${standIn}(`, ')');
   // The parenthesis ends an optional chain, so a new one must start after it.
-  const chain = computed ? '?.' : '?';
-  text.appendRight(object.start, `${standIn}(`);
-  text.prependLeft(object.end, isInChain ? `)${chain}` : ')');
+  surround(text, object, `${standIn}(`, computed ? ')?.' : ')?');
+  // That chain must not hide the TypeError of `a?.missing.sort()`.
+  const link = lastOptionalIn(object);
+  if (link === undefined) return;
+  surround(text, object, '$lockstep_receiver(', `,"${keyName(node.callee)}")`);
+  surround(text, link, '$lockstep_link(', ')');
+}
+
+function standInFor(node: AnyNode): string | undefined {
+  if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return undefined;
+  const { object, optional } = node.callee;
+  const name = keyName(node.callee);
+  if (object.type === 'Super' || (name === 'toString' && node.arguments.length === 0)) return undefined;
+  const isExact = optional || !mayEndEarly(object) || lastOptionalIn(object) !== undefined;
+  // A graded program has the course's other methods in any case.
+  return isExact || name === 'bind' || name === 'localeCompare' ? standIns.get(name) : undefined;
+}
+
+/** The `a` of `a?.b.c()`. Undefined if it cannot be wrapped: a method would lose its `this`, or rewrites would cross. */
+function lastOptionalIn(node: AnyNode): AnyNode | undefined {
+  if (node.type === 'MemberExpression') return node.optional ? node.object : lastOptionalIn(node.object);
+  if (node.type !== 'CallExpression' || node.optional) return undefined;
+  const { callee } = node;
+  const isReplaced = callee.type === 'MemberExpression' && !callee.optional && standIns.has(keyName(callee));
+  return isReplaced ? undefined : lastOptionalIn(callee);
+}
+
+function hideStack(member: MemberExpression, text: MagicString): void {
+  const { object } = member;
+  if (keyName(member) === 'stack' && object.type !== 'Super' && !mayEndEarly(object))
+    surround(text, object, '($lockstep_withoutStack(', '))');
+}
+
+function surround(text: MagicString, node: AnyNode, before: string, after: string): void {
+  text.appendRight(node.start, before);
+  text.prependLeft(node.end, after);
 }
 
 /** For a value that is printed: see `library/listable.ts`. */
@@ -35,6 +67,5 @@ export function listIterator(node: AnyNode, text: MagicString): void {
   const { object } = node.callee;
   const method = keyName(node.callee) ?? '';
   if (!['entries', 'keys', 'values'].includes(method) || object.type === 'Super' || mayEndEarly(object)) return;
-  text.appendRight(object.start, '$lockstep_listable(');
-  text.prependLeft(object.end, `,"${method}")`);
+  surround(text, object, '$lockstep_listable(', `,"${method}")`);
 }

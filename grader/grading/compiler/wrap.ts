@@ -53,6 +53,17 @@ const optionalHelpers: Readonly<Record<string, string>> = {
     };`,
   $lockstep_named: 'const $lockstep_named = $lockstep.named;',
   $lockstep_toKey: 'let $lockstep_k; const $lockstep_toKey = (value) => Reflect.ownKeys({ [value]: 0 })[0];',
+  $lockstep_numeral: 'const $lockstep_numeral = $lockstep.numeral;',
+  $lockstep_withoutStack: 'const $lockstep_withoutStack = $lockstep.withoutStack;',
+  // `receiver(link(a)?.b)` throws if there is an `a`, but no `b`: see `replaced-methods.ts`.
+  $lockstep_link: `
+    let $lockstep_hasEnded = false;
+    const $lockstep_link = (value) => { $lockstep_hasEnded = value == null; return value; };
+    const $lockstep_receiver = (value, method) => {
+      if (value == null && !$lockstep_hasEnded) value[method];
+      $lockstep_hasEnded = false;
+      return value;
+    };`,
   $lockstep_listable: 'const $lockstep_listable = $lockstep.listable;',
   Date: 'const Date = $lockstep_harden($lockstep.makeDate($lockstep.now));',
   $lockstep_reach: 'const $lockstep_reach = $lockstep.reach;',

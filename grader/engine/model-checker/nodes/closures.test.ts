@@ -152,6 +152,18 @@ test('two roles can keep classes and constants of a file that both import', asyn
 });
 
 test('a value that cannot be saved is reported at its field', async () => {
+test('two files can each have a class of the same name', async () => {
+  const text = counter(
+    'add(k) { this.it = k ? new Entry() : new Other(); }',
+    "import { Entry as Other } from './other.ts'; class Entry {}",
+  );
+  const states = await statesOf({ 'a.ts': text, 'b.ts': text, 'other.ts': 'export class Entry {}' });
+  const { history } = walk(states, ['0', '1', '0'].map(request));
+  expect(history.states).toEqual([0, 1, 2, 1]);
+  expect(states.audit(history)).toBe(undefined);
+});
+
+test('a value that cannot be saved, and that the build did not notice, is reported at its field', async () => {
   const states = await statesOf({
     'tried.ts': counter('add = from([1].values());', 'const from = (it) => () => it.next();'),
   });

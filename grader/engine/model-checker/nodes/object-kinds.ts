@@ -1,6 +1,8 @@
 /** The kind of an object: its built-in base (a list, a Map …) and its class in the program. */
+
 import { iteratorPrototype } from '../../base/iterators.ts';
 import { hasPrivateMembers } from '../../simulator/private-fields.ts';
+import { classFiles } from '../../simulator/class-files.ts';
 
 export type Base = 'object' | 'array' | 'map' | 'set' | 'regexp' | 'error' | 'function';
 
@@ -128,12 +130,16 @@ export class Kinds {
     const made: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value;
     const name: unknown = typeof made === 'function' ? Object.getOwnPropertyDescriptor(made, 'name')?.value : undefined;
     if (typeof name !== 'string') throw new Unwritable('an object whose prototype is not a class', dataOnly);
+    // Two files may each have a helper class of this name.
+    const isNode = Object.prototype.isPrototypeOf.call(this.nodeClass, prototype);
+    const file = isNode ? undefined : classFiles.get(made as object);
+    const fullName = file === undefined ? name : `${file} ${name}`;
     this.claim(
-      name,
+      fullName,
       prototype,
       `an object of one of several classes called \`${name}\` (each call of a function makes its own)`,
     );
-    return name;
+    return fullName;
   }
 
   /**

@@ -1,4 +1,5 @@
 /** Boots a loaded program and passes it the loader's hooks. `compiler/wrap.ts` generates the program's side. */
+import { classFiles } from '../../../engine/simulator/class-files.ts';
 import type { BootedProgram, LoadHooks, StartBoot } from '../../../engine/simulator/live-backend.ts';
 import { registerPrivateFields } from '../../../engine/simulator/private-fields.ts';
 import { whilePrinting } from '../../../engine/simulator/printing.ts';
@@ -6,11 +7,12 @@ import { makeAssert } from '../library/assert.ts';
 import { makeDate } from '../library/date.ts';
 import { listable } from '../library/listable.ts';
 import { makeComparable } from '../library/locale-compare.ts';
+import { numeral } from '../library/number-text.ts';
 import { sortable } from '../library/sort.ts';
 import { makeStructuredClone } from '../library/structured-clone.ts';
 import { makeUtil } from '../library/util.ts';
 import { ClosureRecorder } from './load-closures.ts';
-import { makeErrorMessages } from './load-errors.ts';
+import { makeErrorMessages, withoutStack } from './load-errors.ts';
 import { makeHarden } from './load-harden.ts';
 import type { Language } from './load-language.ts';
 import { pow } from './load-math.ts';
@@ -24,7 +26,8 @@ export type EvaluatedProgram = (globals: Language['globals']) => (inside: object
 export type Guard = <A extends readonly unknown[], R>(hook: (...args: A) => R) => (...args: A) => R;
 
 /** See `compiler/function-names.ts`. A class may have a static method or getter called `name`, which stays. */
-function named(fn: object, name: string): object {
+function named(fn: object, name: string, file?: string): object {
+  if (file !== undefined) classFiles.set(fn, file);
   const current: unknown = Object.getOwnPropertyDescriptor(fn, 'name')?.value;
   if (typeof current === 'string' && current !== name) Reflect.defineProperty(fn, 'name', { value: name });
   return fn;
@@ -70,6 +73,8 @@ export function makeStart(
       whilePrinting,
       named,
       listable,
+      numeral,
+      withoutStack,
       makeDate,
       steps: hooks.steps,
       pow,

@@ -37,6 +37,12 @@ export function makeErrorMessages(): ErrorMessages {
   };
 }
 
+/** Returns `value`, for `value.stack`. Where the realm is not sealed, the engine has put our own functions there. */
+export function withoutStack(value: unknown): unknown {
+  if (value instanceof Error && /\n {4}at /.test(value.stack ?? '')) Reflect.set(value, 'stack', '');
+  return value;
+}
+
 function messageFor(error: object): string {
   return (
     `JavaScript raised this ${(error as Error).name}; ` +

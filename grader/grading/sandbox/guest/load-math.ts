@@ -23,7 +23,9 @@ const toNumeric = (value: unknown): number | bigint => -(-(value as number));
 /** The language defines the result exactly if an operand is zero, infinite or NaN, and not always as stdlib does. */
 function numberPow(base: number, power: number): number {
   const isSpecial = base === 0 || power === 0 || !Number.isFinite(base) || !Number.isFinite(power);
-  return isSpecial ? base ** power : stdlibPow(base, power);
+  if (isSpecial) return base ** power;
+  // stdlib takes an exponent beyond 2⁵³ for odd.
+  return stdlibPow(power % 2 === 0 ? Math.abs(base) : base, power);
 }
 
 /** log₂, exact for powers of two. */

@@ -18,6 +18,10 @@ export const numberMethods = {
   },
 };
 
+/** Stands in for `value` in `value.toString(radix)`; see `compiler/replaced-methods.ts`. */
+export const numeral = (value: unknown): unknown =>
+  typeof value === 'number' ? { toString: numberMethods.toString.bind(value) } : value;
+
 /** The distance to the next larger number. */
 function gapAbove(value: number): number {
   const bits = new DataView(new ArrayBuffer(8));
