@@ -31,7 +31,8 @@ export const regressions = [
   'see(none?.name.localeCompare("a")); see(box?.name.localeCompare("a"));',
   'see([none?.a.sort().b.sort(), list?.slice().sort().slice().sort(), box?.inner.n.toString(2)]); box?.missing.bind();',
   'const it = { stack: [2] }; it.stack.push(1); see(it?.stack.sort()); it.stack = 2; it.stack **= 2; see(it.stack);',
-  // Generators.
+  // Control flow.
+  'throw (see(1), 2);',
   'function* inner() { try { yield 1; } finally { yield 2; } } const it = (function* () { yield* inner(); })(); see([it.next().value, it.return(3).value, it.next().value]);',
   'const it = (function* () { yield* list; })(); it.next(); it.throw(new RangeError("x"));',
   'const f = () => { label: return n; }; for (let i = 0; i < 1100; i++) f();',

@@ -1,7 +1,7 @@
 /** Builds hand-in files into one function: read, check, instrument, bundle. Nothing here runs the student's code. */
 import { missingFile } from '../loader/program.ts';
-import { checkConstants } from './constants.ts';
 import { bundleProgram, bundlingProblems } from './bundle-program.ts';
+import { checkConstants } from './constants.ts';
 import { checkDates } from './dates.ts';
 import { evade } from './evade.ts';
 import { checkImports, exportsOf, importedFiles } from './imports.ts';

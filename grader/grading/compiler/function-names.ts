@@ -73,7 +73,7 @@ export class FunctionNames {
   private member(node: AnyNode & { type: 'Property' | 'PropertyDefinition' }): void {
     const { key, value } = node;
     if (!value) return;
-    const name = key.type === 'PrivateIdentifier' ? `#${key.name}` : keyName(node);
+    const name = keyName(node);
     if (name !== undefined) return this.infer(value, name);
     if (node.type !== 'Property') return; // the key of a field is computed long before its value
     this.inferred.set(bare(value), computedKey);

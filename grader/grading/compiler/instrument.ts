@@ -17,8 +17,8 @@ import { FunctionNames } from './function-names.ts';
 import { depthMax } from './globals.ts';
 import { measureOf, visitSized } from './native-work.ts';
 import { rewritePow } from './power-operator.ts';
-import { revealPrivateFields } from './private-members.ts';
 import type { Prints } from './prints.ts';
+import { revealPrivateFields } from './private-members.ts';
 import { listIterator, replaceMethod } from './replaced-methods.ts';
 import { boundNames, namesOf } from './scope.ts';
 import { isInert, mayRun, mayThrow, movesPosition, throwsFirst } from './side-effects.ts';
@@ -171,7 +171,7 @@ class Instrumenter {
     const place = throwsFirst(node) ? this.moveTo(placed(node)) : '';
     if (alone) this.wrap(node, `{${place}`, '}');
     else if (place !== '') this.text.appendRight(node.start, place);
-    if (node.type === 'ThrowStatement') this.wrap(node.argument, '$lockstep_thrown(', ')');
+    if (node.type === 'ThrowStatement') this.wrap(node.argument, '$lockstep_thrown((', '))');
     this.inside(node, fn);
   }
 

@@ -151,7 +151,6 @@ test('two roles can keep classes and constants of a file that both import', asyn
   }
 });
 
-test('a value that cannot be saved is reported at its field', async () => {
 test('two files can each have a class of the same name', async () => {
   const text = counter(
     'add(k) { this.it = k ? new Entry() : new Other(); }',
@@ -163,7 +162,7 @@ test('two files can each have a class of the same name', async () => {
   expect(states.audit(history)).toBe(undefined);
 });
 
-test('a value that cannot be saved, and that the build did not notice, is reported at its field', async () => {
+test('a value that cannot be saved is reported at its field', async () => {
   const states = await statesOf({
     'tried.ts': counter('add = from([1].values());', 'const from = (it) => () => it.next();'),
   });

@@ -1,8 +1,8 @@
 /** The kind of an object: its built-in base (a list, a Map …) and its class in the program. */
 
 import { iteratorPrototype } from '../../base/iterators.ts';
-import { hasPrivateMembers } from '../../simulator/private-fields.ts';
 import { classFiles } from '../../simulator/class-files.ts';
+import { hasPrivateMembers } from '../../simulator/private-fields.ts';
 
 export type Base = 'object' | 'array' | 'map' | 'set' | 'regexp' | 'error' | 'function';
 

@@ -1,8 +1,8 @@
 /** Boots a loaded program and passes it the loader's hooks. `compiler/wrap.ts` generates the program's side. */
 import { classFiles } from '../../../engine/simulator/class-files.ts';
 import type { BootedProgram, LoadHooks, StartBoot } from '../../../engine/simulator/live-backend.ts';
-import { registerPrivateFields } from '../../../engine/simulator/private-fields.ts';
 import { whilePrinting } from '../../../engine/simulator/printing.ts';
+import { registerPrivateFields } from '../../../engine/simulator/private-fields.ts';
 import { makeAssert } from '../library/assert.ts';
 import { makeDate } from '../library/date.ts';
 import { listable } from '../library/listable.ts';
