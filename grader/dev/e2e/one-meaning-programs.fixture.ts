@@ -11,7 +11,8 @@ export const regressions = [
   'try { console.log(none.id); see(1); } catch { see(2); }',
   'console.log("" + { toString: () => see("converted") });',
   'const rest = list.values(); console.log([...rest]); see(rest.next().done);',
-  'const own = { values: () => 5, keys: () => rest }, rest = list.keys(); console.log(own.values(), own.keys()); see([...rest]);',
+  `const own = { values: () => 5, keys: () => rest }, rest = list.keys();
+   console.log(own.values(), own.keys()); see([...rest]);`,
   'const text = none.toString(); console.log(text);',
   'see(none?.note(1).more);',
   // Methods that an instance replaces.
@@ -25,7 +26,8 @@ export const regressions = [
   'see(Object.values({ [see("k")]: () => {}, [n]() {}, [n + 1]: class {}, own: function twice() {} }));',
   'class Named { static name() { return 1; } } see([Named.name(), (() => class {})()]);',
   // Powers.
-  'const all = [NaN, 0, -0, 1, -1, Infinity, -Infinity]; for (const a of all) for (const b of [...all, 0.5, -0.5, 3, -2, 1e20]) see([a ** b, Math.pow(a, b)]);',
+  `const all = [NaN, 0, -0, 1, -1, Infinity, -Infinity];
+   for (const a of all) for (const b of [...all, 0.5, -0.5, 3, -2, 1e20]) see([a ** b, Math.pow(a, b)]);`,
   'list[0] **= (list[0] = 2); see(box).inner.n **= 2; see(box.inner.n); see(Object(2n) ** 3n);',
   // Methods that the course replaces.
   'see(none?.name.localeCompare("a")); see(box?.name.localeCompare("a"));',
@@ -33,7 +35,9 @@ export const regressions = [
   'const it = { stack: [2] }; it.stack.push(1); see(it?.stack.sort()); it.stack = 2; it.stack **= 2; see(it.stack);',
   // Control flow.
   'throw (see(1), 2);',
-  'function* inner() { try { yield 1; } finally { yield 2; } } const it = (function* () { yield* inner(); })(); see([it.next().value, it.return(3).value, it.next().value]);',
+  `function* inner() { try { yield 1; } finally { yield 2; } }
+   const it = (function* () { yield* inner(); })();
+   see([it.next().value, it.return(3).value, it.next().value]);`,
   'const it = (function* () { yield* list; })(); it.next(); it.throw(new RangeError("x"));',
   'const f = () => { label: return n; }; for (let i = 0; i < 1100; i++) f();',
   // Text that the sandbox distrusts.

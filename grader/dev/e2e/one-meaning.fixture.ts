@@ -41,7 +41,9 @@ export function comparing(files: Files, expected: readonly string[] = inPlainNod
       onStart() {
         const found = outcomes();
         const at = expected.findIndex((it, i) => it !== found[i]);
-        const finding = at < 0 ? \`all \${found.length} agree\` : \`body \${at} gives \${found[at]}, not \${expected[at]}\`;
+        const finding = at < 0
+          ? \`all \${found.length} agree\`
+          : \`body \${at} gives \${found[at]}, not \${expected[at]}\`;
         console.log(finding);
         throw new Error(finding);
       }

@@ -91,7 +91,7 @@ export function bundlingProblems(error: unknown, sources: ReadonlyMap<string, So
     const start = source.lineStarts[location.line - 1] ?? 0;
     return problemAt(source, start + Math.max(0, source.js.slice(start).search(/\S/)), {
       text: `not valid JavaScript: ${text}`,
-      fix: 'Check where this name is declared. An import must lead to exactly one declaration, and only a variable can be assigned to.',
+      fix: 'An import must lead to exactly one declaration, and only a variable can be assigned to.',
     });
   });
 }

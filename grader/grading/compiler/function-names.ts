@@ -58,7 +58,7 @@ export class FunctionNames {
     return [`{${key}:`, `}[${name}]`];
   }
 
-  /** Names the functions that a block or a file declares. They are hoisted, so this comes before its first statement. */
+  /** Names the functions that a block or a file declares. They are hoisted, so this comes first. */
   block(statements: readonly AnyNode[]): void {
     for (const statement of statements) {
       const fn = 'declaration' in statement ? statement.declaration : statement;

@@ -41,7 +41,7 @@ function standInFor(node: AnyNode): string | undefined {
   return isExact || name === 'bind' || name === 'localeCompare' ? standIns.get(name) : undefined;
 }
 
-/** The `a` of `a?.b.c()`. Undefined if it cannot be wrapped: a method would lose its `this`, or rewrites would cross. */
+/** The `a` of `a?.b.c()`. Undefined if it cannot be wrapped: a method would lose `this`, or rewrites would cross. */
 function lastOptionalIn(node: AnyNode): AnyNode | undefined {
   if (node.type === 'MemberExpression') return node.optional ? node.object : lastOptionalIn(node.object);
   if (node.type !== 'CallExpression' || node.optional) return undefined;

@@ -7,7 +7,7 @@ import type { AnyNode, Class } from 'acorn';
 import type { Advice } from './globals.ts';
 import { loadingCodeOf } from './loading-code.ts';
 import { capturedBy, type Declaration, type Names } from './scope.ts';
-import type { SourceFile } from './source-file.ts';
+import { type SourceFile, writtenName } from './source-file.ts';
 import { enumBody, nodesIn } from './syntax.ts';
 
 export type Report = (at: AnyNode, what: Advice) => void;
@@ -46,7 +46,7 @@ function checkVariables(loading: ReadonlySet<AnyNode>, { names, report }: Contex
 const isVariable = ({ kind, id, init }: Declaration): boolean =>
   kind === 'let' || (kind === 'var' && !enumBody(id.name, init));
 
-function checkAssignments({ names, report }: Context): void {
+function checkAssignments({ source, names, report }: Context): void {
   for (const { id, writes } of names.references) {
     const declaration = writes ? names.meanings.get(id) : undefined;
     if (declaration === undefined) continue;
@@ -54,20 +54,20 @@ function checkAssignments({ names, report }: Context): void {
     const isOutside = scope.parent === undefined;
     if (isOutside ? isVariable(declaration) : kind !== 'const') continue;
     report(id, {
-      text: `\`${id.name}\` is a constant, so it cannot be assigned to`,
+      text: `\`${writtenName(source, id)}\` is a constant, so it cannot be assigned to`,
       fix: isOutside ? 'Keep what changes in a field of the node.' : 'Declare it with `let` instead of `const`.',
     });
   }
 }
 
 /** An instance is saved as the name of its class and its fields, so the class must not have variables of its own. */
-function checkInnerClass(node: Class, { names, report }: Context): void {
+function checkInnerClass(node: Class, { source, names, report }: Context): void {
   // `checkVariables` reports the variables of blocks outside all functions.
   const variable = capturedBy(node.body, names).find(
     ({ id, kind, scope }) => id !== node.id && (scope.fn !== undefined || (kind !== 'let' && kind !== 'var')),
   );
   if (variable === undefined) return;
-  const { name } = variable.id;
+  const name = writtenName(source, variable.id);
   report(node.body, {
     text: `this class uses \`${name}\` from the code around it, which the model checker cannot save with its instances`,
     fix: `Declare the class at the top of the file, and pass \`${name}\` to its constructor.`,

@@ -84,7 +84,8 @@ const optionalHelpers: Readonly<Record<string, string>> = {
         $lockstep_d = outside;
         return step;
       });
-      return { [Symbol.iterator]: () => ({ next: counted('next'), throw: counted('throw'), return: counted('return') }) };
+      const counting = { next: counted('next'), throw: counted('throw'), return: counted('return') };
+      return { [Symbol.iterator]: () => counting };
     };`,
 };
 
