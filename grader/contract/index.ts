@@ -7,6 +7,11 @@
  * handouts.
  */
 
+/**
+ * What you can send and store. A copy of it is like `JSON.parse(JSON.stringify(value))`: the keys keep their order,
+ * fields that are `undefined` are left out, −0 becomes 0, and nothing in it is frozen, shared or a class instance.
+ * What JSON would lose, such as a Map or NaN, is an error.
+ */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
 /**
@@ -48,8 +53,8 @@ export interface Log<Entry = Json> {
 /** Stable storage: its contents survive a crash of the node. */
 export interface Storage {
   /**
-   * Returns a copy of the value, or `undefined` if there is none. Name the type that you stored, as in
-   * `get<number>('round')`; the compiler takes your word for it.
+   * Returns a copy of the value, with its keys in the same order, or `undefined` if there is none. Name the type that
+   * you stored, as in `get<number>('round')`; the compiler takes your word for it.
    */
   get<Value = Json>(key: string): Value | undefined;
   set(key: string, value: Json, options?: WriteOptions): void;
@@ -145,7 +150,10 @@ export interface NodeMembers<Message, Request, Output, Options> {
   onStart(): void;
   /** Called when the application makes a request. */
   onRequest(request: Request): void;
-  /** Called when a message arrives. `message` is a copy, so you may modify it. */
+  /**
+   * Called when a message arrives. `message` is a copy, so you may modify it. Its keys are in the order in which your
+   * node sent them. If the tests built it, they are in the order in which your own code writes such an object.
+   */
   onMessage(from: NodeId, message: Message): void;
   /** Called when a timer fires. Timers do not survive a crash. */
   onTimer(name: string): void;

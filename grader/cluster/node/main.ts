@@ -71,6 +71,7 @@ async function run(setup: NodeSetup): Promise<void> {
       start: loadUnsandboxed(program.code, program.stateless),
       classes: setup.protocol.roles,
       where: whereIn(program),
+      literals: program.literals,
       engineNote: (text) => {
         engineNote = text;
       },

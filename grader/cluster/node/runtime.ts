@@ -4,7 +4,7 @@
  */
 import type { Json, NodeId } from '#contract';
 import { type CallKind, type Effect, TIMER } from '../../engine/simulator/effects.ts';
-import type { Standalone, StoredWrite } from '../../engine/simulator/standalone.ts';
+import { asWritten, type Standalone, type StoredWrite } from '../../engine/simulator/standalone.ts';
 import type { NodeError } from '../../engine/trace/events.ts';
 import { now, Timers } from './timers.ts';
 import type { Position, Wal } from './wal.ts';
@@ -94,7 +94,7 @@ export class Runtime {
   }
 
   private write(write: StoredWrite, isLazy: boolean): void {
-    this.writes.push(write);
+    this.writes.push(asWritten(write));
     if (!isLazy) this.held ??= [];
   }
 

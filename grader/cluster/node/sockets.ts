@@ -8,6 +8,7 @@
 import type { Server, Socket } from 'node:net';
 import type { Json, NodeId } from '#contract';
 import { type Codec, REFUSED } from '../../engine/base/codec.ts';
+import { inOriginalOrder } from '../../engine/base/key-order.ts';
 import { type CallKind, MESSAGE, REQUEST } from '../../engine/simulator/effects.ts';
 import { typeOf } from '../../engine/trace/short.ts';
 import type { Network, NodeSetup } from '../control.ts';
@@ -134,7 +135,7 @@ export class Sockets {
     const peer = this.network.blocked.includes(to) ? undefined : this.peer(to);
     if (peer === undefined) return;
     this.tellPosition(peer);
-    this.transmit(peer.connection, { message });
+    this.transmit(peer.connection, { message: inOriginalOrder(message) });
   }
 
   /** A node that may still be refused tells nobody, or its peers would refuse its real log afterwards. */
@@ -227,7 +228,7 @@ export class Sockets {
       if (amnesia === true) return this.noticeAmnesia(from);
       const reported = position && positionIn(position);
       if (reported) return remember(from, reported);
-      const checked = codec.copy(message);
+      const checked = codec.copyWithOrder(message);
       if (checked === REFUSED) connection.close(`sent an invalid value: ${codec.refusal(message)}`);
       else if (!this.network.blocked.includes(from)) deliver(MESSAGE, checked, place);
     };

@@ -4,6 +4,8 @@
  */
 import { randomBytes } from 'node:crypto';
 import type { Json, NodeId } from '#contract';
+import { REFUSED } from '../../engine/base/codec.ts';
+import { jsonInOriginalOrder } from '../../engine/base/key-order.ts';
 import type { List, ListOp } from '../../engine/checkers/serializability/history.ts';
 import { MESSAGE, type ProtocolCodecs, REQUEST, START } from '../../engine/simulator/effects.ts';
 import { Standalone } from '../../engine/simulator/standalone.ts';
@@ -44,6 +46,7 @@ interface Surroundings {
 const loaded = (program: BuiltProgram) => ({
   start: loadUnsandboxed(program.code, program.stateless),
   where: whereIn(program),
+  literals: program.literals,
 });
 type LoadedProgram = ReturnType<typeof loaded>;
 
@@ -78,7 +81,9 @@ export class Clients {
     this.surroundings = surroundings;
     this.groups = [...surroundings.links.groups.keys()];
     surroundings.links.on('output', (server, output) => {
-      const { client, message } = output as { client: NodeId; message: Json }; // see `ShardedStore`
+      const { client, json } = output as { client: NodeId; json: string }; // see `ShardedStore`
+      const message = this.messageIn(json);
+      if (message === REFUSED) return surroundings.notice(`${server} sent ${client} an invalid message.`);
       this.running.get(client)?.runtime.handle(MESSAGE, message, this.groups.indexOf(store.groupOf(server)));
     });
   }
@@ -177,8 +182,17 @@ export class Clients {
     const { to, message } = effect;
     const group = this.groups[to];
     if (group === undefined) return void setImmediate(() => runtime.handle(MESSAGE, message, to)); // to itself
+    const json = jsonInOriginalOrder(message);
     // Only the leader acts on it, so nobody has to find out which server that is.
-    for (const server of links.groups.get(group) ?? []) links.request(server, { client: name, message });
+    for (const server of links.groups.get(group) ?? []) links.request(server, { client: name, json });
+  }
+
+  private messageIn(json: string): Json | typeof REFUSED {
+    try {
+      return this.codecs.message.copyWithOrder(JSON.parse(json));
+    } catch {
+      return REFUSED;
+    }
   }
 
   private stop({ name, runtime, pending }: Client): void {

@@ -61,8 +61,8 @@ async function clientsOf(kind: 'solution' | 'skeleton') {
   const failures: Failure[] = [];
   const links = Object.assign(new EventEmitter(), {
     groups: new Map([['g1', ['g1a']]]),
-    request: (_: string, { client, message }: { client: string; message: { id: string } }) =>
-      senders.set(message.id, client),
+    request: (_: string, { client, json }: { client: string; json: string }) =>
+      senders.set(JSON.parse(json).id, client),
   });
   const clients = new Clients(deployment.sharded as ShardedStore, deployment.protocol, program, {
     links: links as never,
@@ -81,7 +81,7 @@ test('a client is reused only once it has answered, and names and ids are new at
   await eventually(() => senders.size === 2);
   const [id] = senders.keys();
   const [client] = senders.values();
-  links.emit('output', 'g1a', { client, message: { type: 'result', id, results: [['v']] } });
+  links.emit('output', 'g1a', { client, json: JSON.stringify({ type: 'result', id, results: [['v']] }) });
   expect(await first).toMatchObject({ type: 'committed', results: [['v']] });
   void read();
   await eventually(() => senders.size === 3);

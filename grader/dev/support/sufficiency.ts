@@ -73,6 +73,6 @@ export async function backendsOf(lab: string, source: ProgramSource, test: World
   if (built.kind === 'rejected') throw new Error(`The ${label} of ${lab} does not compile.`);
   const { program } = built;
   const start = loadUnsandboxed(program.code, program.stateless);
-  const live = { start, where: whereIn(program), classes: test.protocol.roles };
+  const live = { start, where: whereIn(program), literals: program.literals, classes: test.protocol.roles };
   return () => backendOf(test, live, boundsOf(loadManifest(lab)));
 }

@@ -8,6 +8,12 @@ export const traps: readonly (readonly [wrong: string, says: string, right: stri
     "looks for 'heartbeat'",
     "class A { onTimer(it: string) { if (it === 'heartbeat') anything.setTimer('election', 1); } }",
   ],
+  // The literals of all examples count as one program's, so each of these has keys of its own.
+  ['JSON.stringify([{ a: 1, b: 2 }, { b: 2, a: 1 }]);', 'different orders', 'JSON.stringify({ c: 1, d: 2 });'],
+  ['Object.values({ b: 2, a: 1 }).join();', 'different orders', 'console.log(JSON.stringify({ b: 2, a: 1 }));'],
+  ['JSON.stringify({ e: { ...task, f: 1 } });', 'another order', 'JSON.stringify({ ...task, index: 1 });'],
+  ['JSON.stringify({ g: 1, ...task });', 'another order', "JSON.stringify({ type: 'task', ...task });"],
+  ['if (id === JSON.stringify(record)) {}', 'Object.keys(record).sort()', 'if (id === JSON.stringify(ids)) {}'],
   ['id = id;', '`this.id = id`', 'anything.id = id;'],
   ['id in map;', '`map.has(id)`', "'index' in task;"],
   ['id in ids;', '`ids.includes(id)`', 'id in anything;'],

@@ -113,7 +113,7 @@ class Twin implements NodeBackend {
   }
 }
 
-const pick = ({ nodes, placeOf, protocol, bounds }: WorldView) => ({ nodes, placeOf, protocol, bounds });
+const pick = ({ nodes, roles, placeOf, protocol, bounds }: WorldView) => ({ nodes, roles, placeOf, protocol, bounds });
 
 /** `toEqual` alone is too slow for this many comparisons. */
 function same(found: unknown, wanted: unknown): void {

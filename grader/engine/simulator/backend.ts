@@ -10,6 +10,8 @@ import type { NodeState } from './node-state.ts';
 export interface WorldView {
   readonly nodes: readonly NodeId[];
   readonly placeOf: ReadonlyMap<NodeId, number>;
+  /** The role of each of `nodes`. */
+  readonly roles: readonly string[];
   readonly protocol: ProtocolCodecs;
   readonly bounds: Bounds;
   /** Virtual time, µs. */

@@ -3,13 +3,14 @@
  * `NodeError`.
  */
 import type { Json, NodeConstructor, Port } from '#contract';
-import { REFUSED } from '../base/codec.ts';
+import { type Layout, REFUSED } from '../base/codec.ts';
 import type { NodeError } from '../trace/events.ts';
 import type { NodeBackend, WorldView } from './backend.ts';
 import type { Closures } from './closures.ts';
 import { enter, SharedNode } from './current-node.ts';
 import { describeThrown, isStackOverflow, tooDeep } from './describe-thrown.ts';
-import { type CallKind, MESSAGE, type ProtocolCodecs, REQUEST, START, TIMER } from './effects.ts';
+import { type CallKind, MESSAGE, REQUEST, START, TIMER } from './effects.ts';
+import { type Inputs, inputsFor } from './inputs.ts';
 import { NodeActions } from './node-actions.ts';
 import type { NodeState } from './node-state.ts';
 import { NodePort } from './port.ts';
@@ -58,6 +59,11 @@ export interface LiveProgram {
   readonly classes: {
     readonly [role: string]: { readonly file: string; readonly export: string; readonly hosts?: string };
   };
+  /**
+   * For each file whose nodes are the student's: the object literals in it and in what it imports. Without this, what
+   * the tests build keeps the order of its schema (`inputs.ts`).
+   */
+  readonly literals?: { readonly [file: string]: readonly Layout[] } | undefined;
   readonly where: (position: number) => NodeError['at'];
   /** Receives the JavaScript engine's own message for an exception. For terminal output only, since engines differ. */
   readonly engineNote?: (text: string) => void;
@@ -92,7 +98,7 @@ export const handlerNames = {
 export class LiveBackend implements NodeBackend {
   private readonly program: LiveProgram;
   private world!: WorldView; // set by `begin`, before anything runs
-  private protocol!: ProtocolCodecs; // owned by the world; set at the same time
+  private inputs!: Inputs; // set at the same time
   private readonly boots: (Boot | undefined)[] = [];
   private current: CallKind = START;
   /** The node whose handler runs, and what its program may do: `hooks` act on them. */
@@ -114,7 +120,7 @@ export class LiveBackend implements NodeBackend {
 
   begin(world: WorldView): void {
     this.world = world;
-    this.protocol = world.protocol;
+    this.inputs = inputsFor(this.program, world.protocol);
     const { stepsMax } = world.bounds;
     this.steps = new StepBudget(stepsMax, this.modelChecking);
     this.hooks = {
@@ -224,9 +230,12 @@ export class LiveBackend implements NodeBackend {
       case START:
         return instance.onStart();
       case REQUEST:
-        return instance.onRequest(node.codecs.request.clone(subject));
+        return instance.onRequest(this.inputs.request(node, subject));
       case MESSAGE:
-        return instance.onMessage(this.world.nodes[from] as string, this.protocol.message.clone(subject));
+        return instance.onMessage(
+          this.world.nodes[from] as string,
+          this.inputs.message(node, subject, this.world.roles[from] as string),
+        );
       case TIMER:
         return instance.onTimer(subject as string); // timers carry their name
       default:
@@ -237,7 +246,12 @@ export class LiveBackend implements NodeBackend {
   private newBoot(node: NodeState): Boot {
     const old = this.modelChecking ? this.boots[node.index] : undefined;
     const actions = old?.actions ?? new NodeActions(this.world, node, () => this.name(node));
-    const boot: Boot = { actions, port: old?.port ?? new NodePort(actions), program: undefined, instance: undefined };
+    const { storage } = node.plan;
+    // A model check loads the storage itself, before every handler.
+    if (storage !== undefined && node.store.settled === 0 && !this.modelChecking)
+      node.store.load(this.inputs.initialStorage(node.role, storage));
+    const port = old?.port ?? new NodePort(actions, this.inputs.options(node));
+    const boot: Boot = { actions, port, program: undefined, instance: undefined };
     this.boots[node.index] = boot;
     this.program.onBoot?.(boot);
     return boot;

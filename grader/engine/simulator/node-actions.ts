@@ -5,6 +5,7 @@
 import type { Json, NodeId, PageRead } from '#contract';
 import { REFUSED } from '../base/codec.ts';
 import { finish, mix, unit } from '../base/draw.ts';
+import { inOriginalOrder } from '../base/key-order.ts';
 import type { Copy, NodeError, WriteOp } from '../trace/events.ts';
 import type { WorldView } from './backend.ts';
 import type { Disk } from './disk.ts';
@@ -78,14 +79,14 @@ export class NodeActions {
   get(disk: Disk, copy: Copy, page: number): PageRead {
     if (this.mode !== 'handler') this.notHere();
     const read = disk.get(copy, page);
-    if (!read.looksBad) return { status: 'good', data: this.json('disk.get', read.data) };
+    if (!read.looksBad) return { status: 'good', data: this.copyOut(read.data) };
     this.perform({ kind: 'get', copy, page, soft: read.soft, nth: read.nth });
     return { status: 'looksBad' };
   }
 
   /** Checks and copies JSON data for storage and disks. */
   json(what: string, value: unknown): Json {
-    const copy = this.world.protocol.json.copy(value);
+    const copy = this.world.protocol.json.copyWithOrder(value);
     if (copy === REFUSED) {
       this.nodeError(
         'refused',
@@ -93,6 +94,11 @@ export class NodeActions {
       );
     }
     return copy;
+  }
+
+  /** Copies a stored value for the program. It was checked when it was written. */
+  copyOut(value: Json): Json {
+    return this.world.protocol.json.clone(inOriginalOrder(value));
   }
 
   text(what: string, value: unknown): string {
@@ -126,7 +132,7 @@ export class NodeActions {
 
   message(message: unknown): Json {
     const codec = this.world.protocol.message;
-    const copy = codec.copy(message);
+    const copy = codec.copyWithOrder(message);
     if (copy === REFUSED)
       this.nodeError('refused', `${this.handlerName()} sent an invalid message: ${ended(codec.refusal(message))}`);
     return copy;

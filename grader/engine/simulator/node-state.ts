@@ -178,7 +178,7 @@ function frozenOnce(options: Json): Json {
 }
 
 /** Programs may read their options but not change them, because boots share them. */
-function frozen(value: Json): Json {
+export function frozen(value: Json): Json {
   if (typeof value !== 'object' || value === null) return value;
   const copy: Json = Array.isArray(value)
     ? value.map(frozen)

@@ -18,11 +18,11 @@ export class NodePort implements Port {
   private storageView: Storage | undefined;
   private diskView: Disk | undefined;
 
-  constructor(actions: NodeActions) {
+  constructor(actions: NodeActions, options: Json) {
     this.actions = actions;
     this.self = actions.node.id;
     this.nodes = actions.world.nodes;
-    this.options = actions.node.options;
+    this.options = options;
   }
 
   get peers(): readonly NodeId[] {

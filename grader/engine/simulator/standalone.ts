@@ -3,6 +3,7 @@
  * program gets the same port as in a simulation, with the same checks and the same error messages.
  */
 import type { Json, NodeId } from '#contract';
+import { inOriginalOrder } from '../base/key-order.ts';
 import type { Copy, NodeError, WriteOp } from '../trace/events.ts';
 import { type Bounds, type CallKind, type Effect, type ProtocolCodecs, type RoleCodecs, START } from './effects.ts';
 import { LiveBackend, type LiveProgram } from './live-backend.ts';
@@ -13,6 +14,12 @@ import type { NodePlan } from './plan.ts';
 export type StoredWrite =
   | WriteOp
   | { readonly kind: 'put'; readonly copy: Copy; readonly page: number; readonly data: Json };
+
+/** The write with the program's own key order, which would otherwise be lost when it is serialised. */
+export function asWritten(write: StoredWrite): StoredWrite {
+  if (write.kind === 'put') return { ...write, data: inOriginalOrder(write.data) };
+  return 'value' in write ? { ...write, value: inOriginalOrder(write.value) } : write;
+}
 
 interface Setup {
   readonly nodes: readonly NodePlan[];
@@ -36,7 +43,8 @@ export class Standalone {
     const index = nodes.indexOf(self);
     const plan = plans[index] as NodePlan; // see `Setup`
     this.node = new NodeState(index, plan, nodes, protocol.roles[plan.role] as RoleCodecs, seed);
-    const world = { nodes, placeOf: new Map(nodes.map((id, place) => [id, place])), protocol, bounds, now: 0 };
+    const roles = plans.map(({ role }) => role);
+    const world = { nodes, roles, placeOf: new Map(nodes.map((id, place) => [id, place])), protocol, bounds, now: 0 };
     this.clock = world;
     this.program = program;
     this.backend = new LiveBackend(program);
@@ -85,7 +93,7 @@ export class Standalone {
         if (read?.looksBad === false) writes.push({ kind: 'put', copy, page, data: read.data });
       }
     }
-    return writes;
+    return writes.map(asWritten);
   }
 
   /**

@@ -47,9 +47,8 @@ export const nameOfLog = LogBounds.nameOf;
 /** The entries of such a log, each with its index. Throws a TypeError for anything else. */
 export const contentsOfLog = LogBounds.contentsOf;
 
-/** Stored values were checked when they were written. */
-const copyOut = ({ world }: NodeActions, value: Json | undefined) =>
-  value === undefined ? undefined : world.protocol.json.clone(value);
+const copyOut = (actions: NodeActions, value: Json | undefined) =>
+  value === undefined ? undefined : actions.copyOut(value);
 
 export function storageFor(actions: NodeActions, store: Store): Storage {
   const key = (value: unknown) => actions.text('a storage key', value);

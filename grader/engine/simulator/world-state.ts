@@ -106,6 +106,7 @@ export abstract class WorldState implements WorldView {
   /** Changes only when a person takes over (`manual-world.ts`). */
   setup: WorldSetup;
   readonly nodes: readonly NodeId[];
+  readonly roles: readonly string[];
   readonly placeOf = new Map<NodeId, number>();
   readonly states: readonly NodeState[];
   readonly protocol: ProtocolCodecs;
@@ -144,6 +145,7 @@ export abstract class WorldState implements WorldView {
     this.firesTimers = setup.director?.takesOver === undefined && plan.hasManualTimers !== true;
     this.tieOrder = plan.tieOrder;
     this.nodes = namesIn(plan.nodes);
+    this.roles = plan.nodes.map(({ role }) => role);
     this.states = plan.nodes.map((node, index) => {
       this.placeOf.set(node.id, index);
       const codecs = protocol.roles[node.role];

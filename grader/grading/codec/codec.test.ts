@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Json } from '#contract';
 import { Malformed, Reader, Writer } from '../../engine/base/bytes.ts';
 import { type Codec, REFUSED } from '../../engine/base/codec.ts';
+import { inOriginalOrder } from '../../engine/base/key-order.ts';
 import { anyJson, compileCodec } from './codec.ts';
 import { gossip, mutualExclusion, mutualExclusionStatus, raft, vectorClock } from './samples.fixture.ts';
 
@@ -109,6 +110,13 @@ describe('how `copy` treats unusual values', () => {
     const copy = anyJson.copy(value) as Json;
     expect(JSON.stringify(copy)).toBe('{"9":4,"10":3,"a":{"__proto__":{"x":1},"constructor":2},"b":1}');
     expect(Object.getPrototypeOf((copy as { a: object }).a)).toBe(Object.prototype);
+  });
+
+  test('in its original order, a copy is what JSON makes of the value', () => {
+    const value = Object.freeze({ z: -0, gone: undefined, 10: 1, 9: 2, ['__proto__']: { y: 1, x: 2 }, a: [] });
+    const copy = inOriginalOrder(anyJson.copyWithOrder(value) as Json);
+    expect(Object.entries(copy as object)).toStrictEqual(Object.entries(JSON.parse(JSON.stringify(value))));
+    expect(JSON.stringify(copy)).toBe(JSON.stringify(value));
   });
 
   test('a copy shares nothing with the original', () => {

@@ -7,14 +7,16 @@
  * 1.28 times the CPU time.
  */
 import type { TSchema } from '@sinclair/typebox';
-import type { Codec } from '../../engine/base/codec.ts';
+import type { Codec, Layout } from '../../engine/base/codec.ts';
+import { type OriginalKeys, rememberOrder } from '../../engine/base/key-order.ts';
 import { Module } from './emit.ts';
 import { decodedInto, encoded } from './emit-bytes.ts';
 import { cloned, compared, copyInto } from './emit-copy.ts';
 import { explain } from './explain.ts';
-import { SIZE_MAX, shapeOf } from './shape.ts';
+import { moved } from './json.ts';
+import { type Shape, SIZE_MAX, shapeOf, tagValues } from './shape.ts';
 
-type Functions = Omit<Codec, 'refusal'>;
+type Functions = Omit<Codec, 'layouts' | 'copyWithOrder' | 'refusal'>;
 
 /**
  * `name`: the name of the value in a refusal: "message", "request", "output" or "status". `sizeMax`: how many items,
@@ -33,7 +35,50 @@ export function compileCodec(schema: TSchema, name = 'value', sizeMax = SIZE_MAX
     encode(w, x) { ${encoded(module, shape, 'x')} },
     decode(r) { ${reset} let x; ${decodedInto(module, shape, 'x')} return x; },
   }`) as Functions; // the object literal above
-  return { ...functions, refusal: (value) => explain(shape, value, name, sizeMax) };
+  return {
+    ...functions,
+    layouts: layoutsIn(shape),
+    copyWithOrder: (value) => copyWithOrder(functions, value),
+    refusal: (value) => explain(shape, value, name, sizeMax),
+  };
+}
+
+function copyWithOrder(functions: Functions, value: unknown): ReturnType<Codec['copy']> {
+  const outer = moved.keys;
+  const keys: OriginalKeys = [];
+  moved.keys = keys;
+  try {
+    const copy = functions.copy(value);
+    if (keys.length > 0 && typeof copy === 'object' && copy !== null) rememberOrder(copy, keys);
+    return copy;
+  } finally {
+    moved.keys = outer;
+  }
+}
+
+function layoutsIn(shape: Shape): Layout[] {
+  switch (shape.kind) {
+    case 'object': {
+      const { fields } = shape;
+      const [type, ...others] = tagValues(shape, 'type');
+      const own = {
+        type: typeof type === 'string' && others.length === 0 ? type : '',
+        keys: fields.map(({ name }) => name),
+        optional: fields.filter(({ optional }) => optional).map(({ name }) => name),
+      };
+      return [own, ...fields.flatMap((field) => layoutsIn(field.shape))];
+    }
+    case 'record':
+      return layoutsIn(shape.value);
+    case 'array':
+      return layoutsIn(shape.item);
+    case 'tuple':
+      return shape.items.flatMap(layoutsIn);
+    case 'union':
+      return shape.alternatives.flatMap(layoutsIn);
+    default:
+      return [];
+  }
 }
 
 /** Any JSON value, up to DEPTH_MAX levels and SIZE_MAX parts. */

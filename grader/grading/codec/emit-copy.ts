@@ -66,7 +66,13 @@ function copyObject(module: Module, shape: ObjectShape, tag: string | null): str
   const names = module.constant(new Set(shape.fields.map((field) => field.name)));
   const required = shape.fields.filter((field) => !field.optional).length;
   const closed = required === shape.fields.length;
-  const lines = ['let n = 0; for (const key in v) n++;'];
+  const order = module.constant(shape.fields.map((field) => field.name));
+  const { length } = shape.fields;
+  // Each key is looked for after the one before it, so `at` passes the end if they have another order than the schema.
+  const lines = [
+    'let n = 0, at = 0;',
+    `for (const key in v) { n++; while (at < ${length} && ${order}[at] !== key) at++; at++; }`,
+  ];
   if (closed) lines.push(`if (n !== ${required} && extra(v, ${names})) return REFUSED;`);
   else lines.push(`let found = ${required};`);
   shape.fields.forEach((field, i) => {
@@ -79,6 +85,7 @@ function copyObject(module: Module, shape: ObjectShape, tag: string | null): str
   if (!closed) lines.push(`if (n !== found && extra(v, ${names})) return REFUSED;`);
   lines.push(
     build(shape.fields, (field, i) => (field.name === tag ? 'tag' : `x${i}`)),
+    `if (at > ${length} && moved.keys !== undefined) noteOrder(out, keys(v));`,
     'return out;',
   );
   return `(v, tag) {\n${lines.join('\n')}\n}`;
@@ -87,8 +94,10 @@ function copyObject(module: Module, shape: ObjectShape, tag: string | null): str
 function copyRecord(module: Module, shape: RecordShape): string {
   const pattern = shape.pattern === null ? null : module.constant(new RegExp(shape.pattern, 'u'));
   return `(v) {
-    const names = sortedKeys(v);
+    const original = keys(v);
+    const names = sorted(original);
     const out = {};
+    if (names !== original) noteOrder(out, original);
     let n = 0;
     for (let i = 0; i < names.length; i++) {
       const name = names[i];

@@ -3,6 +3,7 @@
  * of the simulator is little more than a check and a copy, and a closure per field costs three times as much.
  */
 import { REFUSED } from '../../engine/base/codec.ts';
+import { put } from '../../engine/base/key-order.ts';
 import * as json from './json.ts';
 import {
   type EnumShape,
@@ -21,9 +22,11 @@ const SCOPE = {
   budget: json.budget,
   plainOf: json.plainOf,
   isBare: json.isBare,
-  put: json.put,
+  put,
   extra: json.extra,
-  sortedKeys: json.sortedKeys,
+  sorted: json.sorted,
+  moved: json.moved,
+  noteOrder: json.noteOrder,
   comesBefore: json.comesBefore,
   malformed: json.malformed,
   copyAny: json.copyAny,

@@ -4,6 +4,7 @@
 import type { Json } from '#contract';
 import { Malformed, type Reader, type Writer } from '../../engine/base/bytes.ts';
 import { REFUSED } from '../../engine/base/codec.ts';
+import { type OriginalKeys, put } from '../../engine/base/key-order.ts';
 import { DEPTH_MAX } from './shape.ts';
 
 /**
@@ -12,14 +13,14 @@ import { DEPTH_MAX } from './shape.ts';
  */
 export const budget = { left: 0 };
 
-const { getPrototypeOf, keys, defineProperty } = Object;
+/** Where the current copy notes the objects whose keys it has moved. Undefined if nobody wants to know. */
+export const moved: { keys: OriginalKeys | undefined } = { keys: undefined };
+
+const { getPrototypeOf, keys } = Object;
 const { isArray } = Array;
 const ROOT = Object.prototype;
 const hasOwn = ROOT.hasOwnProperty;
 const tagOf = ROOT.toString;
-const ROOT_NAMES = new Set(Object.getOwnPropertyNames(ROOT));
-/** The length of the shortest of these names. Most keys are shorter, and need no look-up. */
-const ROOT_NAME_MIN = Math.min(...[...ROOT_NAMES].map((name) => name.length));
 
 type Plain = { [key: string]: unknown };
 
@@ -38,16 +39,6 @@ export function plainOf(value: object): Plain | undefined {
 export const isBare = (value: object): boolean =>
   getPrototypeOf(value) === null && tagOf.call(value) === '[object Object]' && !isArray(value);
 
-/**
- * Sets a field. Plain assignment would call the setter of `__proto__`, and would fail on names of a frozen
- * Object.prototype.
- */
-export function put(out: Plain, key: string, value: unknown): void {
-  if (key.length >= ROOT_NAME_MIN && ROOT_NAMES.has(key))
-    defineProperty(out, key, { value, writable: true, enumerable: true, configurable: true });
-  else out[key] = value;
-}
-
 /** Whether a plain object has a field that is not in `names` and not undefined. */
 export function extra(value: Plain, names: ReadonlySet<string>): boolean {
   for (const key in value) {
@@ -56,13 +47,17 @@ export function extra(value: Plain, names: ReadonlySet<string>): boolean {
   return false;
 }
 
-/** The keys, sorted by UTF-16 code unit. */
-export function sortedKeys(value: object): string[] {
-  const list = keys(value);
-  for (let i = 1; i < list.length; i++) {
-    if (list[i - 1]! > list[i]!) return list.sort(); // both in bounds
+/** Sorted by UTF-16 code unit. Returns `names` itself if they already are. */
+export function sorted(names: readonly string[]): readonly string[] {
+  for (let i = 1; i < names.length; i++) {
+    if (names[i - 1]! > names[i]!) return names.slice().sort(); // both in bounds
   }
-  return list;
+  return names;
+}
+
+/** Notes the order of the original of `copy`, whose keys are `names`. */
+export function noteOrder(copy: object, names: readonly string[]): void {
+  moved.keys?.push([copy, names]);
 }
 
 export function malformed(): never {
@@ -117,7 +112,10 @@ function copyObject(value: object, depth: number): Json | typeof REFUSED {
   const plain = getPrototypeOf(value) === ROOT ? (value as Plain) : plainOf(value);
   if (plain === undefined) return REFUSED;
   const out: { [key: string]: Json } = {};
-  for (const key of sortedKeys(plain)) {
+  const original = keys(plain);
+  const names = sorted(original);
+  if (names !== original) noteOrder(out, original);
+  for (const key of names) {
     const raw = plain[key];
     if (raw === undefined) continue;
     budget.left -= 1 + key.length;

@@ -7,6 +7,7 @@ import { describe, expect, test } from 'vitest';
 import type { Json } from '#contract';
 import { Malformed, Reader, Writer } from '../../engine/base/bytes.ts';
 import { REFUSED } from '../../engine/base/codec.ts';
+import { inOriginalOrder, reordered } from '../../engine/base/key-order.ts';
 import { anyJson, compileCodec } from './codec.ts';
 import { samples } from './samples.fixture.ts';
 import { type Field, type Shape, shapeOf } from './shape.ts';
@@ -163,6 +164,23 @@ describe.each(schemas)('%s', (name, schema) => {
         expectEqual(back, copy);
         // The order of the fields is that of the schema, not the student's.
         expect(JSON.stringify(back)).toBe(JSON.stringify(copy));
+      }),
+      RUNS,
+    );
+  });
+
+  test('a copy is canonical whatever the order of the keys, and remembers that order', () => {
+    fc.assert(
+      fc.property(valuesOf(shape), fc.infiniteStream(fc.nat(3)), (value, ranks) => {
+        const shuffled = reordered(value as Json, (object) =>
+          Object.keys(object)
+            .map((key) => ({ key, rank: ranks.next().value }))
+            .sort((a, b) => a.rank - b.rank)
+            .map(({ key }) => key),
+        );
+        const copy = codec.copyWithOrder(shuffled) as Json; // it fits
+        expect(JSON.stringify(copy)).toBe(JSON.stringify(codec.copy(value)));
+        expect(JSON.stringify(inOriginalOrder(copy))).toBe(JSON.stringify(shuffled));
       }),
       RUNS,
     );

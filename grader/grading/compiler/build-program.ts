@@ -6,6 +6,7 @@ import { checkDates } from './dates.ts';
 import { evade } from './evade.ts';
 import { checkImports, exportsOf, importedFiles } from './imports.ts';
 import { instrument, type Positions } from './instrument.ts';
+import { literalsOf } from './literals.ts';
 import { fieldPlaces, memberNames } from './members.ts';
 import { printsIn } from './prints.ts';
 import { probesIn } from './probes.ts';
@@ -157,6 +158,7 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
     own,
     prints: prints.offsets,
     imports,
+    literals: literalsOf({ own, imports }, handedIn, prints),
     stateless,
     probes: probed.map(([, it]) => it),
   };

@@ -83,7 +83,8 @@ export interface KeyValueStore<Output = any> {
 /**
  * A store of lists whose client is part of the program, and has the requests and answers of lab 10. Clients come and
  * go, so they are not among the nodes: they run inside the gateway and the launcher, and address groups. A server
- * receives a client's message as the request `{ client, message }`, and sends one as an output of the same form.
+ * receives a client's message as the request `{ client, json }`, and sends one as an output of the same form. The
+ * message travels as JSON text, because requests and outputs do not keep the order of their keys.
  */
 // biome-ignore lint/suspicious/noExplicitAny: as above
 export interface ShardedStore<Status = any> {

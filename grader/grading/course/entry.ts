@@ -1,7 +1,7 @@
 /**
  * Safe access to records whose keys may come from a program, since every object inherits `toString` and `__proto__`.
  */
-import { put } from '../codec/json.ts';
+import { put } from '../../engine/base/key-order.ts';
 
 /** `entries[key]`; undefined for inherited properties. */
 export const own = <V>(

@@ -4,6 +4,7 @@
  */
 import type { Node, SourceFile } from 'typescript/unstable/ast';
 import { collectionChecks } from './collections.ts';
+import { keyOrderChecks } from './key-order.ts';
 import { numberChecks } from './numbers.ts';
 import { objectChecks } from './objects.ts';
 import { statementChecks } from './statements.ts';
@@ -11,7 +12,7 @@ import { descendantsOf, positionOf } from './syntax.ts';
 import type { Warning } from './type-checker.ts';
 import type { Check, Types } from './types.ts';
 
-const checks = [...collectionChecks, ...objectChecks, ...numberChecks, ...statementChecks];
+const checks = [...collectionChecks, ...objectChecks, ...keyOrderChecks, ...numberChecks, ...statementChecks];
 
 /** A comment that turns off the warning for its line. */
 const INTENDED = /\/\/ *lockstep-ignore\b/;

@@ -25,12 +25,15 @@ function cached<Key, Value>(cache: Map<Key, Value>, key: Key, compute: () => Val
   return cache.get(key) as Value;
 }
 
+/** A generic type can contain endlessly many others. */
+const TYPES_MAX = 200;
+
 const isNullish = ({ flags }: Type): boolean => (flags & (TypeFlags.Null | TypeFlags.Undefined)) !== 0;
 
 /** Each question is a round trip to the compiler's process, so the answers are cached. */
 export class Types {
   private readonly checker: Checker;
-  private readonly sources: readonly ts.SourceFile[];
+  readonly sources: readonly ts.SourceFile[];
   private readonly dialect: Dialect;
   private readonly types = new Map<ts.Node, Type | undefined>();
   private readonly members = new Map<Type, readonly Type[]>();
@@ -72,6 +75,29 @@ export class Types {
   propertiesOf(node: ts.Node): string[] {
     const type = this.definedTypeOf(node);
     return type === undefined ? [] : this.checker.getPropertiesOfType(type).map(({ name }) => name);
+  }
+
+  /** The fields of each type of object that the value may be or contain. `required`: those that are never undefined. */
+  shapesIn(node: ts.Node): { keys: string[]; required: string[] }[] {
+    const { checker } = this;
+    const shapes = [];
+    const found = new Set(this.membersOf(this.typeOf(node)));
+    const mayBeUndefined = (type: Type | undefined) =>
+      this.membersOf(type).some((it) => it.flags & TypeFlags.Undefined);
+    // The loop also visits the types that it adds.
+    for (const type of found) {
+      if (found.size > TYPES_MAX) break;
+      const kind = this.kindOfType(type);
+      let parts: readonly (Type | undefined)[] = kind === 'array' ? this.dialect.typeArgumentsOf(type, checker) : [];
+      if (kind === 'object') {
+        const fields = checker.getPropertiesOfType(type);
+        const keys = fields.map(({ name }) => name);
+        parts = fields.map((field) => checker.getTypeOfSymbol(field));
+        shapes.push({ keys, required: keys.filter((_, i) => !mayBeUndefined(parts[i])) });
+      }
+      for (const part of parts) for (const member of this.membersOf(part)) found.add(member);
+    }
+    return shapes;
   }
 
   /** Where a variable, field or method is declared. */

@@ -1,5 +1,6 @@
 /** What a student's test can do to a node, and what it can see of it. */
 import type { Json, NodeId, NodeMembers } from '#contract';
+import { inOriginalOrder } from '../../engine/base/key-order.ts';
 import type { Simulation } from './simulation.ts';
 
 export type AnyNode = NodeMembers<unknown, unknown, unknown, unknown>;
@@ -64,7 +65,7 @@ export class TestNode<N extends AnyNode = AnyNode> {
 
   /** Everything that it has sent since the test began, oldest first. */
   get sent(): { to: NodeId; message: MessageOf<N> }[] {
-    return this.#simulation.viewOf(this.id).sent.map(({ to, message }) => ({ to, message }));
+    return this.#simulation.viewOf(this.id).sent.map(({ to, message }) => ({ to, message: inOriginalOrder(message) }));
   }
 
   /** Everything that it has output since the test began, oldest first. */
@@ -80,13 +81,14 @@ export class TestNode<N extends AnyNode = AnyNode> {
 
   /** Key → value, for everything in `this.storage` except the logs. */
   get stored(): { [key: string]: Json } {
-    return Object.fromEntries(this.#simulation.stateOf(this.id).store.content().keys);
+    const { keys } = this.#simulation.stateOf(this.id).store.content();
+    return Object.fromEntries(keys.map(([key, value]) => [key, inOriginalOrder(value)]));
   }
 
   /** Name → the entries that have not been discarded, for each log in `this.storage` that has been used. */
   get logs(): { [name: string]: readonly Json[] } {
     const { logs } = this.#simulation.stateOf(this.id).store.content();
-    return Object.fromEntries(logs.map(([name, , entries]) => [name, entries]));
+    return Object.fromEntries(logs.map(([name, , entries]) => [name, entries.map(inOriginalOrder)]));
   }
 
   /** Page number → what was last written successfully to its two copies on `this.disk`. */

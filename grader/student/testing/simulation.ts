@@ -170,7 +170,7 @@ export class Simulation {
 
   inject(from: NodeId, to: NodeId, message: Json): void {
     const codec = this.world.protocol.message;
-    const copy = codec.copy(message);
+    const copy = codec.copyWithOrder(message);
     if (copy === REFUSED) throw new Error(`${to} cannot be sent that message: ${codec.refusal(message)}.`);
     this.world.inject(this.stateOf(from), this.stateOf(to), copy);
     this.report();

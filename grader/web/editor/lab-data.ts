@@ -75,6 +75,7 @@ export const Built = Type.Object({
     own: Names,
     prints: Type.Record(Type.String(), Numbers),
     imports: Type.Record(Type.String(), Names),
+    literals: Type.Record(Type.String(), Type.Array(Type.Object({ type: Type.String(), keys: Names }))),
     stateless: Type.Boolean(),
   }),
   problems: Type.Array(checked.Problem),

@@ -215,6 +215,7 @@ export const liveOf = (program: BuiltProgram, protocol: Protocol, load: Loader =
   start: load(program.code, program.stateless),
   ...(program.stateless && { fresh: load(program.code) }),
   where: whereIn(program),
+  literals: program.literals,
   classes: protocol.roles,
 });
 

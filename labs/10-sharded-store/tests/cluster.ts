@@ -14,7 +14,7 @@ const PERIOD = 150;
 const store = storeOptions({ a: 'g1', b: 'g2', c: 'g3', d: 'g1' }, 3, PERIOD);
 const shards = Object.keys(store.owners);
 
-const envelope = record({ client: Type.String(), message });
+const envelope = record({ client: Type.String(), json: Type.String() });
 
 const protocol: Protocol = {
   id: 'sharded-store',

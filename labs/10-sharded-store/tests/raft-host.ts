@@ -68,7 +68,7 @@ const NEXT_BATCH = 'next batch';
 const BATCH_SIZE = 200;
 
 /** A message from or to a client that is not a node. Only `ClusterMember` has such clients. */
-type Envelope = { client: NodeId; message: unknown };
+type Envelope = { client: NodeId; json: string };
 
 /**
  * One server of a group. An entry travels through Raft as a `put` whose key is the sender and whose value is the
@@ -146,13 +146,13 @@ export class Member extends Node<unknown, Envelope, Envelope, RaftOptions> {
 
 /** A server of `lockstep cluster`. Clients come and go there, so their messages travel as requests and outputs. */
 export class ClusterMember extends Member {
-  override onRequest({ client, message }: Envelope): void {
-    this.onMessage(client, message);
+  override onRequest({ client, json }: Envelope): void {
+    this.onMessage(client, JSON.parse(json));
   }
 
   override send(to: NodeId, message: unknown): void {
     if (this.nodes.includes(to)) super.send(to, message);
-    else this.output({ client: to, message });
+    else this.output({ client: to, json: JSON.stringify(message) });
   }
 }
 

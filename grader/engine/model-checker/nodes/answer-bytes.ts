@@ -3,7 +3,9 @@
  * valid.
  */
 import type { Reader, Writer } from '../../base/bytes.ts';
-import type { ProtocolCodecs, RoleCodecs } from '../../simulator/effects.ts';
+import { type Codec, REFUSED } from '../../base/codec.ts';
+import { inOriginalOrder } from '../../base/key-order.ts';
+import type { Effect, ProtocolCodecs, RoleCodecs } from '../../simulator/effects.ts';
 import { type HandlerPlace, readHandler, writeHandler } from '../../simulator/handler-bytes.ts';
 import { ReplayMismatch } from '../../simulator/node-error-bytes.ts';
 import type { Answer } from './node-runner.ts';
@@ -14,6 +16,8 @@ const UNREADABLE = 1;
 const READS_CLOCK = 1;
 const LACKS_OUTCOME = 2;
 const TELLS_APART = 4;
+/** The handler's messages follow again as JSON, because their encoding loses the order of their keys. */
+const HAS_ORDERS = 8;
 /** No effect wrote durably: a crash leaves the same storage after each of them. */
 const ONE_LEFT = 0;
 const EACH_LEFT = 1;
@@ -29,12 +33,16 @@ export function writeAnswer(writer: Writer, protocol: ProtocolCodecs, role: Role
     writer.u8(EACH_LEFT);
     for (const each of left) writer.varint(each);
   }
+  const messages = effects.flatMap((effect) => (effect.kind === 'send' ? [effect.message] : []));
+  const hasOrders = messages.some((message) => inOriginalOrder(message) !== message);
   const flags = [
     answer.readsClock && READS_CLOCK,
     answer.lacksOutcome && LACKS_OUTCOME,
     answer.tellsApart && TELLS_APART,
+    hasOrders && HAS_ORDERS,
   ];
   writer.u8(flags.reduce((all: number, flag) => all | Number(flag), 0));
+  if (hasOrders) for (const message of messages) writer.text(JSON.stringify(inOriginalOrder(message)));
   if (nodeError !== undefined) return;
   role.status.encode(writer, answer.status);
   if (answer.unreadable === undefined) {
@@ -49,11 +57,15 @@ export function writeAnswer(writer: Writer, protocol: ProtocolCodecs, role: Role
 export function readAnswer(reader: Reader, place: HandlerPlace): Answer {
   const run: Parameters<typeof readHandler>[2] = { effects: [], nodeError: undefined };
   readHandler(reader, place, run);
-  const { effects, nodeError } = run;
+  const { nodeError } = run;
   const left = readLeft(reader, run.effects.length + 1);
   const flags = reader.u8();
-  if (flags > (READS_CLOCK | LACKS_OUTCOME | TELLS_APART)) throw new ReplayMismatch('an unknown handler flag');
+  if (flags > (READS_CLOCK | LACKS_OUTCOME | TELLS_APART | HAS_ORDERS))
+    throw new ReplayMismatch('an unknown handler flag');
   const has = (flag: number) => (flags & flag) !== 0;
+  const effects = has(HAS_ORDERS)
+    ? run.effects.map((it) => withOrder(it, reader, place.protocol.message))
+    : run.effects;
   const answer = (state: number, status: Answer['status'], unreadable?: string): Answer => ({
     effects,
     nodeError,
@@ -75,6 +87,20 @@ export function readAnswer(reader: Reader, place: HandlerPlace): Answer {
     default:
       throw new ReplayMismatch('an unknown kind of local state');
   }
+}
+
+function withOrder(effect: Effect, reader: Reader, codec: Codec): Effect {
+  if (effect.kind !== 'send') return effect;
+  const text = reader.text();
+  let original: unknown;
+  try {
+    original = JSON.parse(text);
+  } catch {
+    throw new ReplayMismatch('a message that is not JSON');
+  }
+  const message = codec.copyWithOrder(original);
+  if (message === REFUSED) throw new ReplayMismatch('a message that does not fit its schema');
+  return { ...effect, message };
 }
 
 function readLeft(reader: Reader, count: number): readonly number[] {

@@ -49,7 +49,8 @@ export class HandlerRunner {
       const clock = { offset: plan.clock?.offset ?? 0 };
       return new NodeState(index, { ...plan, clock }, ids, codecs, 0);
     });
-    this.view = { nodes: ids, placeOf: new Map(ids.map((id, at) => [id, at])), protocol, bounds, now: 0 };
+    const roles = nodes.map(({ role }) => role);
+    this.view = { nodes: ids, roles, placeOf: new Map(ids.map((id, at) => [id, at])), protocol, bounds, now: 0 };
     this.backend = new LiveBackend(program, true);
     this.backend.begin(this.view);
   }
@@ -151,7 +152,7 @@ export class HandlerRunner {
       names.set(value, name);
       for (const [key, part] of Object.entries(value)) add(part, `${name}.${key}`);
     };
-    add(node.options, 'options');
+    add(port.options as Json, 'options'); // a copy of the plan's
     return names;
   }
 }

@@ -6,8 +6,10 @@
  * classes differ from boot to boot. Such a state is rebuilt by rerunning the handlers that led to it.
  */
 import { mix, mixText } from '../../base/draw.ts';
+import { jsonInOriginalOrder } from '../../base/key-order.ts';
 import { SharedNode } from '../../simulator/current-node.ts';
 import { type Effect, START } from '../../simulator/effects.ts';
+import { inputsFor } from '../../simulator/inputs.ts';
 import { handlerNames, type LiveProgram } from '../../simulator/live-backend.ts';
 import { differenceIn, type Side } from './difference.ts';
 import { FieldWriter, type Refused, type Written } from './fields.ts';
@@ -75,7 +77,10 @@ export class LocalStates implements NodeRunner {
     this.setting = setting;
     this.program = program;
     this.runner = new HandlerRunner(setting, program);
-    this.contents = new StoreContents(setting.nodes);
+    const inputs = inputsFor(program, setting.protocol);
+    this.contents = new StoreContents(
+      setting.nodes.map(({ role, storage }) => (storage ? { storage: inputs.initialStorage(role, storage) } : {})),
+    );
     this.writers = setting.nodes.map(() => this.newWriter());
     this.beforeHandler = beforeHandler;
     this.tellsApart = setting.tellsApart ?? false;
@@ -101,7 +106,7 @@ export class LocalStates implements NodeRunner {
     if (this.tellsApart) return;
     const states = this.states.length;
     const contents = this.contents.count;
-    const isSame = JSON.stringify(this.answerFrom(question, form)) === JSON.stringify(answer);
+    const isSame = jsonInOriginalOrder(this.answerFrom(question, form)) === jsonInOriginalOrder(answer);
     if (isSame && !this.tellsApart) return;
     this.tellsApart = true;
     this.numbers.clear();
@@ -340,4 +345,4 @@ export class LocalStates implements NodeRunner {
 const start: Event = { kind: START, subject: null, from: -1 };
 
 const effectsText = ({ effects, nodeError, status }: HandlerRun): string =>
-  JSON.stringify([effects, nodeError?.text ?? '', status]);
+  jsonInOriginalOrder([effects, nodeError?.text ?? '', status]);

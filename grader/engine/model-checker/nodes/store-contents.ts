@@ -3,6 +3,7 @@
  * what a node had before its first boot, which is usually nothing.
  */
 import { mixText } from '../../base/draw.ts';
+import { inOriginalOrder } from '../../base/key-order.ts';
 import type { Effect } from '../../simulator/effects.ts';
 import { nothingStored, type Store } from '../../simulator/store.ts';
 import type { StoreContent } from '../../trace/events.ts';
@@ -13,9 +14,13 @@ export interface Held {
   readonly left: number;
 }
 
-/** Stored values are JSON data with sorted keys and without −0: their JSON is canonical. */
-export const contentText = (content: StoreContent): string =>
-  content === nothingStored ? '' : JSON.stringify([content.keys, content.logs]);
+/** Equal for two contents exactly if no program can tell them apart, so it includes the order of keys. */
+export function contentText(content: StoreContent): string {
+  if (content === nothingStored) return '';
+  const keys = content.keys.map(([key, value]) => [key, inOriginalOrder(value)]);
+  const logs = content.logs.map(([log, first, values]) => [log, first, values.map(inOriginalOrder)]);
+  return JSON.stringify([keys, logs]);
+}
 
 export class StoreContents {
   private readonly numbers = new Map<string, number>();
@@ -40,7 +45,8 @@ export class StoreContents {
       number = this.all.length;
       this.numbers.set(text, number);
       this.all.push(content);
-      this.hashes.push(mixText(0, text));
+      // It seeds draws, which should not depend on the program's key order.
+      this.hashes.push(mixText(0, bare ? '' : JSON.stringify([content.keys, content.logs])));
     }
     return number;
   }

@@ -4,6 +4,7 @@
  * skipped.
  */
 import type { Json, NodeId } from '#contract';
+import { jsonInOriginalOrder } from '../../base/key-order.ts';
 import { toMicros } from '../../base/time.ts';
 import { crash, restart } from '../../simulator/crashes.ts';
 import type { HeldMessage, Sent } from '../../simulator/messages.ts';
@@ -190,10 +191,12 @@ export class PathDirector implements Director {
   private message(step: Extract<PathStep, { kind: 'deliver' }>): InFlight | undefined {
     const own = step.from === step.to;
     const wanted = canonical(step.message);
-    const found = this.messages.find((inFlight) => {
+    const equal = this.messages.filter((inFlight) => {
       const { from, to, message } = inFlight.sent;
       return from.id === step.from && to.id === step.to && mayArrive(inFlight) && canonical(message) === wanted;
     });
+    // A recording has no key orders, but it answers the same whichever of the equal messages arrives.
+    const found = equal.find(({ sent }) => jsonInOriginalOrder(sent.message) === step.json) ?? equal[0];
     if (found === undefined) return undefined;
     found.arrived = true;
     if (own || this.network !== 'set') this.messages = this.messages.filter((message) => message !== found);

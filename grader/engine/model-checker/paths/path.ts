@@ -2,6 +2,7 @@
  * A path through a model check, starting at the first boots, in a form that does not depend on the search's numbering.
  */
 import type { Json, NodeId } from '#contract';
+import { jsonInOriginalOrder } from '../../base/key-order.ts';
 import { MESSAGE, REQUEST, START, TIMER } from '../../simulator/effects.ts';
 import type { LocalHistory } from '../nodes/node-runner.ts';
 import type { Path } from '../search/ancestry.ts';
@@ -17,7 +18,14 @@ type Handled = {
 };
 
 export type PathStep =
-  | ({ readonly kind: 'deliver'; readonly from: NodeId; readonly to: NodeId; readonly message: Json } & Handled)
+  | ({
+      readonly kind: 'deliver';
+      readonly from: NodeId;
+      readonly to: NodeId;
+      readonly message: Json;
+      /** The message as its sender wrote it. Only if an equal one was sent with its keys in another order. */
+      readonly json?: string;
+    } & Handled)
   | ({ readonly kind: 'timer'; readonly node: NodeId; readonly name: string } & Handled)
   /** The first request waiting for the node. */
   | ({ readonly kind: 'request'; readonly node: NodeId } & Handled)
@@ -32,7 +40,19 @@ export type PathStep =
 /** Checks a value from a file, which may contain anything. */
 export function isPathStep(value: Json): value is PathStep {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
-  const { kind, from, to, message, node, name, key, keep, outcomes, steps } = value as {
+  const {
+    kind,
+    from,
+    to,
+    message,
+    json = '',
+    node,
+    name,
+    key,
+    keep,
+    outcomes,
+    steps,
+  } = value as {
     readonly [field: string]: Json | undefined;
   };
   const texts = (...fields: (Json | undefined)[]) => fields.every((field) => typeof field === 'string');
@@ -42,7 +62,7 @@ export function isPathStep(value: Json): value is PathStep {
   if (outcomes !== undefined && !(Array.isArray(outcomes) && outcomes.every(isOutcome))) return false;
   switch (kind) {
     case 'deliver':
-      return texts(from, to) && message !== undefined;
+      return texts(from, to, json) && message !== undefined;
     case 'timer':
       return texts(node, name);
     case 'request':
@@ -146,8 +166,10 @@ function stepOf(machine: Machine, event: number, keep: number): PathStep {
   const id = (place: number): NodeId => machine.transitions.ids[place] as NodeId; // indices into `nodes`
   const cut = { ...(keep >= 0 && { keep }), ...(outcomes.length > 0 && { outcomes }) };
   switch (kind) {
-    case MESSAGE:
-      return { kind: 'deliver', from: id(from), to: id(node), message: subject, ...cut };
+    case MESSAGE: {
+      const order = machine.events.hasOtherOrder(event) && { json: jsonInOriginalOrder(subject) };
+      return { kind: 'deliver', from: id(from), to: id(node), message: subject, ...order, ...cut };
+    }
     case TIMER:
       return { kind: 'timer', node: id(node), name: String(subject), ...cut };
     case REQUEST:

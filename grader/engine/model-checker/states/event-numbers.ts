@@ -1,5 +1,6 @@
 /** Numbers for everything that can happen to a node. The search stores and compares only these. */
 import type { Json } from '#contract';
+import { inOriginalOrder } from '../../base/key-order.ts';
 import { type CallKind, MESSAGE, REQUEST, START, TIMER } from '../../simulator/effects.ts';
 import { Interner, IntList } from './tables.ts';
 
@@ -24,9 +25,14 @@ export interface ExploredEvent {
   readonly outcomes: readonly number[];
 }
 
+const canonicalKeyOf = ({ node, from, subject }: Pick<ExploredEvent, 'node' | 'from' | 'subject'>): string =>
+  JSON.stringify([node, from, subject]);
+
 export class Events {
   private readonly numbers = new Interner();
   private readonly all: ExploredEvent[] = [];
+  /** In how many key orders each message has been sent, by `canonicalKeyOf`. */
+  private readonly orders = new Map<string, number>();
   /** Maps an event's number to the same event without outcomes. */
   readonly bare = new IntList();
 
@@ -47,7 +53,12 @@ export class Events {
     return this.of(kind, node, subject, from, [...outcomes, outcome], this.bare.data[event]);
   }
 
-  /** JSON is enough as a key: codecs have put the fields of requests and messages in order. */
+  /** Whether this message has also been sent on the same link with its keys in another order. */
+  hasOtherOrder(event: number): boolean {
+    return (this.orders.get(canonicalKeyOf(this.at(event))) ?? 0) > 1;
+  }
+
+  /** Messages that differ only in the order of their keys are different events, because a program can see it. */
   private of(
     kind: EventKind,
     node: number,
@@ -56,9 +67,13 @@ export class Events {
     outcomes: readonly number[] = [],
     bare?: number,
   ): number {
-    return this.numbers.of(`${kind} ${node} ${from} ${outcomes.join()} ${JSON.stringify(subject)}`, () => {
+    const text = JSON.stringify(inOriginalOrder(subject));
+    return this.numbers.of(`${kind} ${node} ${from} ${outcomes.join()} ${text}`, () => {
       this.bare.push(bare ?? this.all.length);
       this.all.push({ kind, node, subject, from, outcomes });
+      if (kind !== MESSAGE || bare !== undefined) return;
+      const key = canonicalKeyOf({ node, from, subject });
+      this.orders.set(key, (this.orders.get(key) ?? 0) + 1);
     });
   }
 }

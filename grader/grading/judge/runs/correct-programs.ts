@@ -32,19 +32,19 @@ export async function correctPrograms(lab: string): Promise<CorrectPrograms> {
   const entries = entriesIn(await loadSuite(lab));
   const cache = new Map();
   const load = async (source: ProgramSource, changed: readonly string[]) => {
-    const { label, files } = readProgram(lab, source);
-    const built = await buildProgram({ files, entries, cache });
+    const { label, files, given } = readProgram(lab, source);
+    const built = await buildProgram({ files, given, entries, cache });
     if (built.kind === 'rejected') return []; // `check` reports that when it grades the program
     const start = loadUnsandboxed(built.program.code, built.program.stateless);
-    return [{ label, files, changed, start, where: whereIn(built.program) }];
+    return [{ label, files, changed, start, where: whereIn(built.program), literals: built.program.literals }];
   };
   const solution = await load({ kind: 'solution' }, manifest.handIn);
   const others = loadVariants(lab).alternatives.map(({ id, files }) => load({ kind: 'alternative', id }, files));
   const programs = [solution, ...(await Promise.all(others))].flat();
   return (test) =>
-    programs.flatMap(({ label, files, changed, start, where }) => {
+    programs.flatMap(({ label, files, changed, ...loaded }) => {
       if (affectedTests([test], files, changed).length === 0) return []; // in this test it is the same as the solution
-      const live = { start, where, classes: test.protocol.roles };
+      const live = { ...loaded, classes: test.protocol.roles };
       const counted = withoutRemarks(test, manifest);
       return [{ label, simulate: (run) => judgeRun(counted, run, backendOf(test, live, bounds), bounds) }];
     });

@@ -101,7 +101,7 @@ function simulate(
     boots.push(booted);
     return booted;
   };
-  const live = { start, classes: test.protocol.roles, where: whereIn(program) };
+  const live = { start, classes: test.protocol.roles, where: whereIn(program), literals: program.literals };
   const tracer = new Tracer(live, (it) => backendOf(test, it, bounds), {
     files: program.own,
     wants() {

@@ -360,6 +360,12 @@ export class LocalRunner implements Runner {
   }
 
   private live({ protocol }: WorldTest, engineNote: (text: string) => void): LiveProgram {
-    return { start: this.start, classes: protocol.roles, where: whereIn(this.program), engineNote };
+    return {
+      start: this.start,
+      classes: protocol.roles,
+      where: whereIn(this.program),
+      literals: this.program.literals,
+      engineNote,
+    };
   }
 }

@@ -1,6 +1,7 @@
 /** Asks the guest about local states of nodes, and accepts only answers that a program could have given. */
 
 import { Reader } from '../../../engine/base/bytes.ts';
+import { inOriginalOrder } from '../../../engine/base/key-order.ts';
 import { readAnswer } from '../../../engine/model-checker/nodes/answer-bytes.ts';
 import type { Setting } from '../../../engine/model-checker/nodes/handler-runner.ts';
 import type { Answer, LocalHistory, NodeRunner, Question } from '../../../engine/model-checker/nodes/node-runner.ts';
@@ -47,7 +48,7 @@ export class GuestStates implements NodeRunner {
   }
 
   audit(history: LocalHistory): string | undefined {
-    this.guest.send({ kind: 'audit', history });
+    this.guest.send({ kind: 'audit', history: { ...history, events: history.events.map(asSent) } });
     const said = anyJson.decode(new Reader(this.guest.frame(frameKinds.audited)));
     if (said === null) return undefined;
     if (typeof said !== 'string') throw new ReplayMismatch('an audit result that is not a string');
@@ -55,7 +56,7 @@ export class GuestStates implements NodeRunner {
   }
 
   private ask(questions: readonly Question[], answers: Answer[]): void {
-    this.guest.send({ kind: 'ask', questions });
+    this.guest.send({ kind: 'ask', questions: questions.map(asSent) });
     this.reader.forget();
     let bytes = 0;
     for (let next = 0; next < questions.length; ) {
@@ -104,6 +105,12 @@ export class GuestStates implements NodeRunner {
     const known = this.known[state];
     if (known?.node !== node || known.left !== last) throw new ReplayMismatch('an impossible local state');
   }
+}
+
+/** The guest needs each message in the key order that its sender chose. */
+function asSent<Event extends Pick<Question, 'subject'>>(event: Event): Event {
+  const subject = inOriginalOrder(event.subject);
+  return subject === event.subject ? event : { ...event, subject };
 }
 
 function sentence(text: string): string {

@@ -5,7 +5,7 @@ import { writeAnswer } from '../../../engine/model-checker/nodes/answer-bytes.ts
 import type { Setting } from '../../../engine/model-checker/nodes/handler-runner.ts';
 import { LocalStates } from '../../../engine/model-checker/nodes/local-states.ts';
 import type { LocalHistory, Question } from '../../../engine/model-checker/nodes/node-runner.ts';
-import type { RoleCodecs } from '../../../engine/simulator/effects.ts';
+import { MESSAGE, type RoleCodecs } from '../../../engine/simulator/effects.ts';
 import type { LiveProgram } from '../../../engine/simulator/live-backend.ts';
 import { anyJson } from '../../codec/codec.ts';
 import type { GuestChannel } from '../process/guest-channel.ts';
@@ -36,7 +36,7 @@ export class Explore {
     writer.forget();
     for (const question of questions) {
       const role = this.roles[question.node] as RoleCodecs; // the judge asks only about nodes in the setting
-      writeAnswer(writer, this.setting.protocol, role, this.states.answerOne(question));
+      writeAnswer(writer, this.setting.protocol, role, this.states.answerOne(this.received(question)));
       const due = this.handlers - this.flushed >= FLUSH_EVERY; // slow handlers must not look like silence
       if (!due && writer.length < frameBytes) continue;
       this.send();
@@ -49,8 +49,15 @@ export class Explore {
 
   audit(history: LocalHistory): void {
     const note = new Writer();
-    anyJson.encode(note, this.states.audit(history) ?? null);
+    const events = history.events.map((event) => this.received(event));
+    anyJson.encode(note, this.states.audit({ ...history, events }) ?? null);
     this.channel.write(frameKinds.audited, note.take());
+  }
+
+  /** A message arrives in its sender's key order, and becomes the canonical copy that `send` made of it. */
+  private received<Event extends Pick<Question, 'kind' | 'subject'>>(event: Event): Event {
+    if (event.kind !== MESSAGE) return event;
+    return { ...event, subject: this.setting.protocol.message.copyWithOrder(event.subject) }; // the judge checked it
   }
 
   private send(): void {

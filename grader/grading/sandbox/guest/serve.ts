@@ -220,6 +220,7 @@ class Server {
       start,
       classes: protocol.roles,
       where: whereIn(program),
+      literals: program.literals,
       engineNote: (text) => {
         if (notesLeft-- > 0) this.sendJson(frameKinds.engineNote, text);
       },

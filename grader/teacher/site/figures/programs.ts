@@ -54,7 +54,12 @@ async function build(lab: string, variant: string | undefined): Promise<LabProgr
   const start = loadUnsandboxed(program.code, program.stateless);
   const origin = { lab, suiteHash: '', sourceHash: '', program: label, manifest };
   const job = { manifest, bounds, origin, choices: [], onRun() {} };
-  const live = ({ protocol }: WorldTest) => ({ start, where: whereIn(program), classes: protocol.roles });
+  const live = ({ protocol }: WorldTest) => ({
+    start,
+    where: whereIn(program),
+    literals: program.literals,
+    classes: protocol.roles,
+  });
   return {
     tests: allTests(suite).filter((test) => test.kind !== 'property-test'),
     bounds,
