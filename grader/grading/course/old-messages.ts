@@ -51,13 +51,15 @@ export function drawOldMessages(draw: Draw, { sent, arrive, among }: Required<Ol
 }
 
 /**
- * The world with that filter after its own, so a message that another filter affects is not copied. Throws a
- * CourseError if the world heals too early, since healing would deliver the remaining copies all at once.
+ * The world with that filter after its own, so a message that another filter affects is not copied. By default, the
+ * first half of the time until healing is replayed during the second. Throws a CourseError if the world heals too
+ * early, since healing would deliver the remaining copies all at once.
  */
-export function withOldMessages(draw: Draw, world: PlannedWorld, old: OldMessages): PlannedWorld {
-  const { nodes, network, healAt = Number.POSITIVE_INFINITY } = world.plan;
-  if (old.arrive[1] > healAt)
-    throw new CourseError(`Old messages arrive until ${old.arrive[1]} ms, after healing (${healAt} ms). Heal later.`);
-  const filters = [...(network.filters ?? []), drawOldMessages(draw, { among: nodes.map(({ id }) => id), ...old })];
+export function withOldMessages(draw: Draw, world: PlannedWorld, given: Partial<OldMessages> = {}): PlannedWorld {
+  const { nodes, network, until, healAt = until } = world.plan;
+  const { sent = [0, healAt / 2], arrive = [healAt / 2, healAt], among = nodes.map(({ id }) => id) } = given;
+  if (arrive[1] > healAt)
+    throw new CourseError(`Old messages arrive until ${arrive[1]} ms, after healing (${healAt} ms). Heal later.`);
+  const filters = [...(network.filters ?? []), drawOldMessages(draw, { sent, arrive, among })];
   return { ...world, plan: { ...world.plan, network: { ...network, filters } } };
 }

@@ -2,7 +2,7 @@
  * Lab 02 B and C, random schedules. Each storm checks all the rules of its part, and each run has its own mix of
  * faults.
  */
-import { testsOf } from '#course';
+import { pinned, testsOf, unscored, withOldMessages } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
 const commit = testsOf('B', lab.commitProtocol);
@@ -16,6 +16,20 @@ const commitStorm = commit.storm({
   features: ['readers', 'refusals'],
   properties: lab.commitRules,
   world: (draw) => lab.busy(draw, { lost: 0.25, doubled: 0.4, late: 0.4, cuts: 6 }, { transactions: 28 }),
+});
+
+const oldMessages = commit.storm({
+  id: 'old-messages',
+  title: 'some messages of committed and refused transactions arrive again, out of order and much later',
+  seeds: 8,
+  features: ['readers', 'refusals'],
+  properties: lab.commitRules.map(unscored),
+  world(draw) {
+    const { plan } = lab.busy(draw, { lost: 0, doubled: 0, late: 0 }, { transactions: 28 });
+    // Lost votes abort transactions that have been prepared.
+    const filters = [{ type: 'vote', chance: draw.pick([0.2, 0.6], 'lost votes'), then: { kind: 'drop' } }] as const;
+    return withOldMessages(draw, { plan: { ...plan, network: { ...plan.network, filters } } });
+  },
 });
 
 const neverAtRest = commit.storm({
@@ -52,6 +66,14 @@ const secondFaults = recovery.storm({
   seeds: 16,
   properties: [...lab.crashRules, lab.ac5EverybodyDecides],
   world: lab.interrupted,
+});
+
+const disturbedCommits = recovery.storm({
+  id: 'disturbed-commits',
+  title: 'each transaction meets two crashes, and some of its messages arrive again much later',
+  seeds: 12,
+  properties: [...lab.crashRules, lab.ac5EverybodyDecides].map(unscored),
+  world: (draw) => withOldMessages(draw, lab.disturbed(draw)),
 });
 
 /** At the end, a participant in doubt can ask only the other participants. */
@@ -103,4 +125,7 @@ export const storms = [
   secondFaults,
   coordinatorLost,
   playedCrashes,
+  oldMessages,
+  pinned(oldMessages, 5), // old-aborts-forgotten: votes yes on a transaction that it aborted long ago
+  disturbedCommits,
 ];

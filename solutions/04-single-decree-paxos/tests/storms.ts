@@ -3,7 +3,17 @@
  * has its own mix of faults. After healing, a bare majority of acceptors is up. In parts B and C only one proposer is,
  * so backoff is not needed.
  */
-import { type Draw, drawFaults, type FaultProfile, type PlannedWorld, type Test, testsOf, typed } from '#course';
+import {
+  type Draw,
+  drawFaults,
+  type FaultProfile,
+  type PlannedWorld,
+  type Test,
+  testsOf,
+  typed,
+  unscored,
+  withOldMessages,
+} from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { company, rough, valuesOf } = paxos;
@@ -12,6 +22,15 @@ const withLearners = ['learners', 'distinguished learner'];
 
 /** The safety properties, checked in the storms of several parts. */
 const safety = [paxos.oneValueChosen, paxos.p2c, paxos.uniqueNumbers, paxos.onlyProposed];
+
+/** The same, with those of acceptors and learners. */
+const safetyOfAll = [
+  ...safety,
+  paxos.promiseKept,
+  paxos.acceptanceReported,
+  paxos.survivesCrashes,
+  paxos.learnedWasChosen,
+];
 
 /** What a proposer must also do when it has competition. */
 const progress = [paxos.duelsEnd, paxos.nothingAfterChoice];
@@ -153,10 +172,19 @@ export const storms: readonly Test[] = [
   paxos.together.storm({
     id: 'second-faults',
     title: 'while a proposer finishes an earlier proposal, the agents involved crash, pause or are cut off',
-    properties: [...safety, paxos.promiseKept, paxos.acceptanceReported, paxos.survivesCrashes, paxos.learnedWasChosen],
+    properties: safetyOfAll,
     seeds: 16,
     features: withLearners,
     world: interrupted,
+  }),
+
+  paxos.together.storm({
+    id: 'old-messages',
+    title: 'some messages of refused and unfinished proposals arrive again, out of order and after restarts',
+    properties: safetyOfAll.map(unscored),
+    seeds: 12,
+    features: withLearners,
+    world: (draw) => withOldMessages(draw, interrupted(draw)),
   }),
 
   paxos.partD.storm({

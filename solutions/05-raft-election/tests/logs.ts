@@ -1,5 +1,5 @@
 /** Lab 05, part C: servers that boot with different logs. */
-import { steps, type Test } from '#course';
+import { steps, type Test, unscored, withOldMessages } from '#course';
 import * as raft from '#lab/05-raft-election';
 
 const { partC, requestVote, says, timeout } = raft;
@@ -51,5 +51,15 @@ export const logTests: readonly Test[] = [
     features: ['logs'],
     seeds: 60,
     world: (draw) => raft.rough(draw, { timeouts: 9, logs: true, heals: true }),
+  }),
+
+  partC.storm({
+    id: 'old-messages',
+    title: 'some messages of won and lost elections arrive again, out of order and many terms later',
+    properties: [...raft.voteRules, ...raft.logRules, raft.leaderUpToDate, ...raft.timerRules].map(unscored),
+    features: ['logs'],
+    seeds: 12,
+    world: (draw) =>
+      withOldMessages(draw, raft.rough(draw, { timeouts: 14, logs: true, heals: true, sizes: [3, 4, 5] })),
   }),
 ];

@@ -4,11 +4,13 @@
  */
 import type { Test } from '#course';
 import { appendTests } from './appends.ts';
+import { askedOnceTests } from './asked-once.ts';
 import { catchUpTests } from './catching-up.ts';
 import { clientTests } from './clients.ts';
 import { cornerTests } from './corners.ts';
 import { costTests } from './costs.ts';
 import { deadlineTests } from './deadlines.ts';
+import { disturbedTests } from './disturbed.ts';
 import { dutyTests } from './duties.ts';
 import { modelChecks } from './model-checks.ts';
 import { playedTests } from './played.ts';
@@ -35,4 +37,6 @@ export const hiddenTests: readonly Test[] = [
   ...loadTests,
   ...cornerTests,
   ...dutyTests,
+  ...askedOnceTests,
+  ...disturbedTests,
 ];

@@ -1,5 +1,5 @@
 /** What random faults rarely reach: a tie, a second fault during a change, and the smallest clusters and snapshots. */
-import { steps, type Test, unscored } from '#course';
+import { steps, type Test, unscored, withOldMessages } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
 const { addLearner, configuration, EVENTUALLY, machines, orders, promote, reboots, remove, takesOffice, timeout } =
@@ -83,6 +83,15 @@ export const cornerTests: readonly Test[] = [
     seeds: 10,
     features: ['promotions', 'removals', 'self-removal', 'transfers', 'checkQuorum', 'reads'],
     world: raft.interruptedChanges,
+  }),
+
+  raft.partC.storm({
+    id: 'old-messages',
+    title: 'some messages arrive again, out of order, after several changes and transfers',
+    properties: raft.stormRules.C.map(unscored),
+    seeds: 6,
+    features: ['promotions', 'removals', 'self-removal', 'transfers', 'checkQuorum', 'reads'],
+    world: (draw) => withOldMessages(draw, raft.interruptedChanges(draw)),
   }),
 
   raft.partD.scenario({

@@ -1,6 +1,7 @@
 /** Lab 09's hidden tests: more seeds of the public storms, storms with another focus, and rare situations. */
 import { pinned, type Test } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
+import { disturbedAppends, waitingOperations } from './disturbed.ts';
 import { handOvers, interruptedRepairs } from './hand-overs.ts';
 import { leaseScenarios } from './leases.ts';
 import { reExecutions, repeatedCrashes } from './re-executions.ts';
@@ -27,6 +28,7 @@ export const hiddenTests: readonly Test[] = [
   ...repeatedCrashes,
   ...leaseScenarios,
   ...interruptedRepairs,
+  ...waitingOperations,
   ...takeoverScenarios,
   ...interruptedReplays,
   ...interruptedSplits,
@@ -44,6 +46,7 @@ export const hiddenTests: readonly Test[] = [
   pinned(repairs, 395), // leased-not-stored: forgets in a crash which versions have had a primary
   pinned(repairs, 458), // any-version-cloned: a late clone order copies a newer version
   handOvers,
+  disturbedAppends,
   takeovers,
   pinned(takeovers, 171), // unlogged-write-read: a get sees a write that is still in flight
   pinned(takeovers, 197), // no-backpressure: accepts any number of writes while the file system is slow

@@ -1,7 +1,9 @@
 /** Worlds for the storms of parts B and C: a bank drawn from the lab's domain, its transactions, and its faults. */
 import {
+  crashOf,
   type Draw,
   drawFaults,
+  drawTwoDisturbances,
   type Fault,
   type FaultProfile,
   type MessageFilter,
@@ -262,6 +264,26 @@ export function interrupted(draw: Draw): PlannedWorld {
   const { faults, filters } = drawFaults(draw, { ...duringRecovery, timeUnit: delay }, scope);
   const healAt = 80 * delay;
   const network = { delay: delays(delay), filters };
+  return { plan: { nodes, network, faults, requests, healAt, until: healAt + settle * delay } };
+}
+
+/** One transaction at a time, on the same accounts. Each meets two crashes, at any of its hops. */
+export function disturbed(draw: Draw): PlannedWorld {
+  const delay = within(draw, promises.delay, 'Δ');
+  const accounts = drawAccounts(draw, 1, draw.pick([2, 3], 'participants'));
+  const nodes = bankOf(accounts.balances, delay);
+  const first = nodes.flatMap(({ id }) => [crashOf([id], 0.05 * delay), crashOf([id], 6 * delay)]);
+  const operation = { delay: 0.9 * delay, hops: 4, stall: 6 * delay, retry: 4 * delay, first };
+  const turn = 25 * delay;
+  const requests = times(12, (i) => ({
+    at: delay + i * turn,
+    node: 'c',
+    request: begin(`t${i + 1}`, allWrite(accounts, 0, i + 1)),
+  }));
+  const drawn = requests.map(({ at }, i) => drawTwoDisturbances(draw, { ...operation, start: at }, i));
+  const network = { delay: operation.delay, filters: drawn.flatMap((it) => it.filters) };
+  const faults = drawn.flatMap((it) => it.faults);
+  const healAt = requests.length * turn;
   return { plan: { nodes, network, faults, requests, healAt, until: healAt + settle * delay } };
 }
 

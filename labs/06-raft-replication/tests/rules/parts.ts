@@ -178,6 +178,7 @@ export const partD = part('D', withSnapshots(linearizableInTheEnd, replies.readC
 
 const backlog = unscored(backlogCleared);
 const ofClients = [linearizableStore('doubling'), replies.readConfirmed, appliedInTheEnd, clientsAnswered, backlog];
+const ofImpatient = [linearizableInTheEnd, replies.readConfirmed, appliedInTheEnd, backlog];
 const ofOneLeader = [linearizableInTheEnd, replies.readConfirmed, eachRequestAnswered, followerRepaired, backlog];
 const latency = unscored(commandsNotDeferred);
 // Played leaders and stored logs have commands that no client in the run asked for, so there is no complete history.
@@ -207,6 +208,9 @@ export const stormRules = {
   leaderC: [...electionRules, ...rulesC, ...ofOneLeader, latency],
   // As in `loadD`, few servers restart with a snapshot.
   leaderD: except(withSnapshots(...ofOneLeader, latency), snapshots.snapshotDurable),
+  /** For storms whose clients may give up before they have a reply. */
+  impatientC: [...electionRules, ...rulesC, ...ofImpatient],
+  impatientD: withSnapshots(...ofImpatient),
   /** For storms with fast disks. */
   reignC: [...electionRules, ...rulesC, ...ofClients, latency],
   reignD: withSnapshots(...ofClients, latency),

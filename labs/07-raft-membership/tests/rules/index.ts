@@ -6,6 +6,7 @@
 export * from '#lab/06-raft-replication';
 export * from './answers.ts';
 export * from './changes.ts';
+export { REPLY_WITHIN } from './clients.ts';
 export * from './deadlines.ts';
 export { type Demand, type Kind, promises } from './domain.ts';
 export * from './in-force.ts';
@@ -13,6 +14,7 @@ export * from './leaving.ts';
 export { anyRequest, knownPart } from './operator.ts';
 export * from './overlap.ts';
 export {
+  clientsStillAnswered,
   earlierRules,
   harmIn,
   partA,

@@ -16,6 +16,7 @@ import {
 import * as raft from '#lab/06-raft-replication';
 import { answersTrue, reasonsAccurate } from './answers.ts';
 import * as changes from './changes.ts';
+import { everyClientAnswered } from './clients.ts';
 import { inForceWhenAppended, rolledBack, snapshotConfiguration, snapshotInForce } from './in-force.ts';
 import * as leaving from './leaving.ts';
 import { quorumsOverlap } from './overlap.ts';
@@ -122,6 +123,10 @@ const ofLab05 = held(
 );
 const ofLab06 = (...more: AnyProperty[]) =>
   held('lab 06', '06-raft-replication', carriedOver([...raft.rulesC, raft.linearizableInTheEnd, ...more]));
+/** A single rule is inherited as a single property. */
+export const clientsStillAnswered = unscored(
+  held('lab 06', '06-raft-replication', [everyClientAnswered])[0] as AnyProperty,
+);
 const ofParts = (parts: string, ...rules: AnyProperty[]) => [
   ...held(
     parts,

@@ -1,6 +1,6 @@
 /** Part D's storm: an operator moves slots between the first two shards, while clients work and masters die. */
 import type { Draw, Fault, MessageFilter, NodeId, PlannedWorld, WorkloadRequest } from '#course';
-import { drawFaults, times, typed } from '#course';
+import { crashOf, drawFaults, drawOldMessages, drawTwoDisturbances, times, typed } from '#course';
 import type { CommandOf, Mark, Owner } from '../../messages.ts';
 import { moveUnfinished, ownerMissing } from './convergence.ts';
 import * as redis from './nodes.ts';
@@ -93,6 +93,52 @@ export function movingWorld(draw: Draw): PlannedWorld {
       endsWhen: endsWithout(up, period, (it) => moveUnfinished(it, moves) ?? ownerMissing(it)),
     },
     workload: operatorAndClients(draw, { period, start, shards, slots, movingSlots }),
+  };
+}
+
+/** One node of the source and one of the target die within a single move, in either order. */
+export function disturbedMove(draw: Draw): PlannedWorld {
+  const period = redis.PERIOD;
+  const delay = period / 25;
+  const dead = draw.shuffle<NodeId>(
+    [draw.pick(['a1', 'a1', 'a2'], 'source'), draw.pick(['b1', 'b1', 'b2'], 'target')],
+    'dead',
+  );
+  // A majority of the masters must survive.
+  const shards = redis.shardsOf(dead.includes('a1') && dead.includes('b1') ? [2, 2, 1, 1, 1] : [2, 2, 1]);
+  const slots = redis.slotTable(shards, shards.length + 2);
+  const start = 6;
+  const { faults, filters } = drawTwoDisturbances(draw, {
+    start: start * period,
+    delay,
+    // Two for each mark, six for each of four keys, and two for the hand-over.
+    hops: 30,
+    stall: 5 * period,
+    retry: period,
+    first: [crashOf(dead.slice(0, 1))],
+    second: [crashOf(dead.slice(1))],
+  });
+  const halfway = (start + LENGTH / 2) * period;
+  const healAt = (start + LENGTH) * period;
+  const old = drawOldMessages(draw, {
+    sent: [0, halfway],
+    arrive: [halfway, healAt],
+    among: shards.slice(0, 2).flat(),
+  });
+  // The messages of part C are never lost or late.
+  const type = [...replication, ...moving, 'ack'];
+  const up = shards.flat().filter((id) => !dead.includes(id));
+  return {
+    plan: {
+      nodes: redis.cluster(shards, { slots }),
+      faults,
+      network: { delay, filters: [...filters, old].map((filter) => ({ ...filter, type })) },
+      healAt,
+      up,
+      until: 160 * period,
+      endsWhen: endsWithout(up, period, (it) => moveUnfinished(it, [[0, ['b1', 'b2']]]) ?? ownerMissing(it)),
+    },
+    workload: operatorAndClients(draw, { period, start, shards, slots, movingSlots: [0] }),
   };
 }
 

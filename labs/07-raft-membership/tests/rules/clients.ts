@@ -1,0 +1,66 @@
+/** Lab 06's `clients-answered` for clients that ask only once, while the configuration changes. */
+import { millisBetween, type NodeId, Overdue } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { type MembershipTypes, mayTransferFor, momentOf, statusIn } from './requests.ts';
+
+/** How long a leader may take to reply, in multiples of electionTimeoutMax. */
+export const REPLY_WITHIN = 30;
+
+interface Debts {
+  /** Null unless the server leads. */
+  status: raft.MembershipStatus | null;
+  /** Whether it may have begun a transfer since it became leader, which allows it to drop requests. */
+  mayTransfer: boolean;
+  /** Each client's latest request, if a reply is owed. */
+  readonly owed: Map<string, raft.Moment & { readonly request: raft.ClientRequest }>;
+}
+
+interface Cluster {
+  readonly down: Set<NodeId>;
+  readonly timeoutOf: (node: NodeId) => number;
+}
+
+const noDebts = (): Debts => ({ status: null, mayTransfer: false, owed: new Map() });
+
+/** For worlds without scripted servers, in which the network is healthy apart from a moment. */
+export const everyClientAnswered = raft.logRule<Debts, Cluster, MembershipTypes>({
+  ...raft.ruleOf(raft.clientsAnswered),
+  cause:
+    'Waiting requests are forgotten when the configuration changes, or are still counted against the old one. Check ' +
+    'them again after each append, even when no reply is needed.',
+  goal: 'a leader replies to a client',
+  memory: noDebts,
+  shared: (context) => ({ down: new Set(), timeoutOf: (node) => raft.optionsOf(context, node).electionTimeoutMax }),
+  on: {
+    crash: ({ node }, _, { down }) => void down.add(node),
+    request(fact, { log, memory }) {
+      const { node, request } = fact;
+      const { status, owed } = memory;
+      if (status === null) return;
+      if ('id' in request) memory.mayTransfer ||= mayTransferFor(request, node);
+      else if (request.type === 'command' || raft.termAt(log, status.commitIndex) === status.term)
+        owed.set(request.client, { ...momentOf(fact), request });
+    },
+    output: ({ value }, { memory: { owed } }) =>
+      value.type === 'reply' && owed.get(value.client)?.request.seq === value.seq && owed.delete(value.client),
+    handled({ node, at, after }, server, { down, timeoutOf }) {
+      down.delete(node);
+      if (after.role !== 'leader') {
+        server.memory = noDebts();
+        return false;
+      }
+      const { memory } = server;
+      memory.status = statusIn(after);
+      const limit = REPLY_WITHIN * timeoutOf(node);
+      const late = [...memory.owed.values()].find((it) => millisBetween(it.at, at) > limit);
+      if (late === undefined || memory.mayTransfer) return false;
+      const { configuration } = memory.status;
+      if (!raft.isQuorum(configuration, (id) => !down.has(id))) return false;
+      const { type, client } = late.request;
+      const because =
+        `${node} is still the leader, and a quorum of ${raft.describeConfiguration(configuration)} is up. ` +
+        `After ${limit} ms it has not replied to the ${type} from ${client}, who asked only once.`;
+      return new Overdue(because, { nodes: [node], duty: `reply to ${client}`, since: late.ref });
+    },
+  },
+});
