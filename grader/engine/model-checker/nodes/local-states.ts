@@ -19,12 +19,19 @@ import { Kinds } from './object-kinds.ts';
 import { restore } from './restore.ts';
 import { contentText, type Held, StoreContents } from './store-contents.ts';
 
-/** One representation of a state's values. Forms differ only in which objects are shared. */
-interface Form {
+/** An instance whose fields can be copied. */
+interface Original {
   readonly instance: object;
   readonly written: Written;
-  /** The writer of `written`: it knows the classes of `instance`. */
-  readonly writer: FieldWriter;
+  /** The classes of `instance`. */
+  readonly kinds: Kinds;
+}
+
+/** One representation of a state's values. Forms differ only in which objects are shared. */
+interface Form {
+  readonly written: Pick<Written, 'text' | 'value'>;
+  /** Undefined if it must be rebuilt. Its instance would keep a whole evaluation of the program in memory. */
+  readonly original: Original | undefined;
   /** The question that first led to it. */
   readonly reachedBy: Question;
   /** The form in which that question was asked; undefined for START. */
@@ -135,8 +142,10 @@ export class LocalStates implements NodeRunner {
     if (fields === undefined || instance === undefined) return answer(-1);
     if (fields.kind === 'refused') return answer(-1, this.unreadable(question, fields));
     const previous = question.kind === START ? undefined : (form ?? this.local(question.state));
-    const writer = this.writerOf(question.node);
-    const state = this.number({ instance, written: fields, writer, reachedBy: question, previous }, after);
+    const { text, value, copyable } = fields;
+    const { kinds } = this.writerOf(question.node);
+    const original = copyable && this.program.fresh !== undefined ? { instance, written: fields, kinds } : undefined;
+    const state = this.number({ written: { text, value }, original, reachedBy: question, previous }, after);
     if (this.setting.tellsApart) this.current[question.node] = state;
     return answer(state);
   }
@@ -209,7 +218,7 @@ export class LocalStates implements NodeRunner {
     );
   }
 
-  private textOf({ text, value }: Written): string {
+  private textOf({ text, value }: Form['written']): string {
     return this.tellsApart ? text : value;
   }
 
@@ -241,7 +250,7 @@ export class LocalStates implements NodeRunner {
     const { node, kind, state } = question;
     if (kind !== START) {
       const wanted = form ?? this.local(state);
-      if (this.canCopy(wanted) || this.current[node] !== state) this.rebuild(wanted);
+      if (wanted.original !== undefined || this.current[node] !== state) this.rebuild(wanted);
     }
     this.current[node] = undefined;
     this.prepareWorld(question);
@@ -256,10 +265,6 @@ export class LocalStates implements NodeRunner {
     this.runner.hold(node, content, this.contents.of(left, node));
   }
 
-  private canCopy({ written }: Form): boolean {
-    return written.copyable && this.program.fresh !== undefined;
-  }
-
   /**
    * Gives the node a new instance in this form. It starts from the last form on the way there that can be copied, or
    * else from the boot, and runs the remaining questions again. Their answers are known: only the fields matter.
@@ -269,10 +274,10 @@ export class LocalStates implements NodeRunner {
     const { node } = form.reachedBy;
     const path: Question[] = [];
     let from: Form | undefined = form;
-    for (; from !== undefined && !this.canCopy(from); from = from.previous) path.push(from.reachedBy);
-    if (from !== undefined) {
-      const { instance, written, writer } = from;
-      restore(runner.reopen(node, instance), instance, written, writer.kinds, runner.fixedName(node));
+    for (; from !== undefined && from.original === undefined; from = from.previous) path.push(from.reachedBy);
+    if (from?.original !== undefined) {
+      const { instance, written, kinds } = from.original;
+      restore(runner.reopen(node, instance), instance, written, kinds, runner.fixedName(node));
     }
     for (const question of path.reverse()) {
       this.prepareWorld(question);
@@ -326,7 +331,7 @@ export class LocalStates implements NodeRunner {
 
   private sideOf(local: LocalState): Side {
     this.rebuild(local);
-    return { instance: this.runner.instance(local.node) ?? local.instance, ...this.readerOf(local.node) };
+    return { instance: this.runner.instance(local.node) ?? {}, ...this.readerOf(local.node) };
   }
 
   private newWriter(): FieldWriter {
