@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { openJudge } from '../../grading/judge/workers/open-judge.ts';
+import { readTrials } from '../../grading/sandbox/guest/load-trial.fixture.ts';
 import { comparing, toolsOf } from './one-meaning.fixture.ts';
 import { anyBody, filesOf, regressions } from './one-meaning-programs.fixture.ts';
 
@@ -13,9 +14,24 @@ const bodies = [...regressions, ...fc.sample(anyBody, 50)];
 const program = comparing(filesOf(bodies));
 const onlyMain = (text: string) => new Map([['main.ts', text]]);
 
+// Node 20 cannot run these by itself, so their outcomes are recorded.
+const trials = readTrials('modern');
+const modern = comparing(
+  new Map([
+    ...trials.map(({ text }, i) => [`trial${i}.ts`, text] as const),
+    ...onlyMain(`${trials.map((_, i) => `import { main as main${i} } from './trial${i}.ts';`).join('')}
+      export const outcomes = () => [${trials.map((_, i) => `JSON.stringify(main${i}())`)}];`),
+  ]),
+  trials.map(({ outcome }) => JSON.stringify('value' in outcome && outcome.value)),
+);
+
 describe.each(Object.entries(tools))('%s', (_, run) => {
   test('agrees with Node', async () => {
     expect(await run(program)).toContain(`all ${bodies.length} agree`);
+  });
+
+  test('agrees with a recent Node', async () => {
+    expect(await run(modern)).toContain(`all ${trials.length} agree`);
   });
 
   test('has the deliberate differences', async () => {

@@ -50,7 +50,7 @@ function checkUtil(node: AnyNode, context: Context): void {
   if ((name === 'inspect' || name === 'format') && !isOnlyShown(node, context))
     context.report(node, {
       text: `\`${name}\`: its text differs between versions of Node, so a program may only print it or throw it`,
-      fix: 'Call it within the arguments of `console.log` or `new Error`. Elsewhere, use `JSON.stringify`.',
+      fix: 'Call it within the arguments of a print or of `new Error`. Elsewhere, use `JSON.stringify`.',
     });
 }
 

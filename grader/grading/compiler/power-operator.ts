@@ -14,12 +14,6 @@ export function rewritePow(node: AnyNode, text: MagicString): void {
   if (isSimple(left)) {
     text.update(left.end, right.start, ` = $lockstep_pow(${target}, `);
     text.prependLeft(node.end, ')');
-  } else if (left.type === 'MemberExpression' && left.property.type === 'PrivateIdentifier') {
-    // a private name cannot be passed to a helper
-    const field = `it.#${left.property.name}`;
-    text.appendRight(left.start, `((it, base = ${field}) => (power) => (${field} = $lockstep_pow(base, power)))(`);
-    text.update(left.object.end, right.start, ')(');
-    text.prependLeft(node.end, ')');
   } else if (left.type === 'MemberExpression') {
     // The object and the key are evaluated once, and the old value is read before the exponent is evaluated.
     const { object, property, computed } = left;

@@ -26,6 +26,7 @@ class Server {
   get size() { return this.entries.length; }
   get next() { return this.id++; }
   describe() { let text = ''; for (const it of this.entries) text += it; return text; }
+  #trace(text) { console.log(this.now(), text); }
   trace(text) { console.log(this.now(), text); }
   check(holds) { console.log(holds); if (!holds) throw new Error(); }
   hook() { console.log('overridden'); }
@@ -56,6 +57,7 @@ test.each([
   'console.log([...votes.entries()].sort((a, b) => a - b).map(String).join())',
   'votes.forEach((it) => console.log(it))',
   'this.trace(JSON.stringify(votes))',
+  'this.#trace(1)',
   'debug(this.now())',
   'log(this.now())',
   "console.log(this.table.has(1), this.storage.log('a').read(1))",
