@@ -119,7 +119,7 @@ describe('printing', () => {
     expect(notesIn(run?.events)).toEqual(statements.map(() => expect.stringMatching(/prints: true$/)));
   });
 
-  test('shows a page of an unreliable disk', async () => {
+  test('shows a page of an unreliable disk, without counting as a read', async () => {
     const { programOf, reportOf } = gradingOf('02-two-phase-commit');
     const READ = 'const read = this.disk.get(copy, page);';
     const program = programOf(solution, {
@@ -127,6 +127,8 @@ describe('printing', () => {
     });
     const { run } = await reportOf({ program, test: 'bad-luck', seed: 1, opensRun: true });
     expect(notesIn(run?.events).join()).toContain('prints: good');
+    const { tests } = await reportOf({ program, tests: ['disk-storm'], seeds: 5, show: 'none' });
+    expect(tests[0]?.verdict).not.toBe('violated');
   });
 
   test('works outside the class, and in a property test', async () => {

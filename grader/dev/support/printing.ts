@@ -9,5 +9,5 @@ export function inEveryHandler(program: Program, statement: string): Program {
   return { ...program, files: new Map([...program.files].map(([name, text]) => [name, edited(name, text)])) };
 }
 
-/** The ways in which students print everything. */
-export const WHOLE_STATE = 'console.log(this.now(), this, { ...this }, JSON.stringify(this))';
+/** The ways in which students print everything. `JSON.stringify(this)` throws if a helper refers to its node. */
+export const WHOLE_STATE = 'console.log(this.now(), this, { ...this }, JSON.stringify(this.status))';

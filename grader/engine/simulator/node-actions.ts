@@ -11,6 +11,7 @@ import type { WorldView } from './backend.ts';
 import type { Disk } from './disk.ts';
 import type { Effect } from './effects.ts';
 import { type NodeState, OUTCOMES_MAX } from './node-state.ts';
+import { isPrinting } from './printing.ts';
 
 const RANDOM = 0x52414e44;
 /** The longest timer, in ms: about 31 years, so that times in µs stay exact integers. */
@@ -77,6 +78,11 @@ export class NodeActions {
   }
 
   get(disk: Disk, copy: Copy, page: number): PageRead {
+    if (isPrinting()) {
+      // A real read could use up the one good try that the program is promised. Any disk may answer without an error.
+      const { data, bad } = disk.at(copy, page);
+      return bad ? { status: 'looksBad' } : { status: 'good', data: this.json('disk.get', data) };
+    }
     if (this.mode !== 'handler') this.notHere();
     const read = disk.get(copy, page);
     if (!read.looksBad) return { status: 'good', data: this.copyOut(read.data) };

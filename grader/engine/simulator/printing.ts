@@ -49,7 +49,7 @@ export function listening<T>(next: Listener | undefined, work: () => T): T {
 
 let isInPrint = false;
 
-/** Whether the code that is running appears only to print. That is a guess, so no result may depend on it. */
+/** Whether the code that is running appears only to print. That is a guess, so it must still get valid answers. */
 export const isPrinting = (): boolean => isInPrint;
 
 export function whilePrinting<T>(code: () => T): T {

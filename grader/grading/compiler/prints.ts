@@ -1,10 +1,10 @@
 /**
  * Finds the code that appears only to print: calls of `console` and of helpers, the conditions and loops around them,
  * and the variables that nothing else uses. That code runs like any other, but it has extra steps (`wrap.ts`), and may
- * read the clock without adding states to a model check.
+ * read the clock without adding states to a model check, and a disk without soft errors.
  *
  * This is a heuristic: it misses a side effect in a `toString`, or in a function that is stored under a computed name.
- * So it must never decide whether code runs, or what that code computes.
+ * So it must never decide whether code runs.
  */
 import type { AnyNode, CallExpression, MemberExpression, Program } from 'acorn';
 import { assertMembers } from './built-in-modules.ts';
@@ -156,6 +156,7 @@ class Analysis {
         return this.isPureGlobal(node.callee) ? READS : CHANGES;
       case 'MemberExpression':
       case 'Property': // in a pattern
+        if (keyName(node) === 'status') return READS; // the contract demands that of a node's status
         return this.ofCallees(this.callees.of(`get ${keyName(node)}`), region) > PRINTS ? CHANGES : READS;
       case 'Identifier':
         return this.isRunningGenerator(node) ? CHANGES : READS;
