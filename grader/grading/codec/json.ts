@@ -50,7 +50,19 @@ export function extra(value: Plain, names: ReadonlySet<string>): boolean {
 /** Sorted by UTF-16 code unit. Returns `names` itself if they already are. */
 export function sorted(names: readonly string[]): readonly string[] {
   for (let i = 1; i < names.length; i++) {
-    if (names[i - 1]! > names[i]!) return names.slice().sort(); // both in bounds
+    if (names[i - 1]! > names[i]!) return sortInPlace(names.slice()); // both in bounds
+  }
+  return names;
+}
+
+/** Most objects have only a few keys, for which an insertion sort is much faster than the built-in one. */
+function sortInPlace(names: string[]): string[] {
+  if (names.length > 12) return names.sort();
+  for (let i = 1; i < names.length; i++) {
+    const name = names[i]!; // in bounds, like the two below
+    let at = i;
+    for (; at > 0 && names[at - 1]! > name; at--) names[at] = names[at - 1]!;
+    names[at] = name;
   }
   return names;
 }
