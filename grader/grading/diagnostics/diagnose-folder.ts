@@ -22,7 +22,7 @@ const typeErrorsIn = (source: SourceFile, file: string, { program }: Project): T
     ({ pos, text }) => ({ file, ...positionOf(source, pos), text }),
   );
 
-/** `binary`: the compiler. `folder` has a tsconfig.json; if that is not valid, this throws. */
+/** `binary`: the compiler. `folder` has a folder for each program, and a tsconfig.json. Throws if that is invalid. */
 export function diagnoseFolder(binary: string, folder: string, warns: boolean): Diagnostics {
   const api = new API({ tsserverPath: binary, cwd: folder });
   try {
@@ -32,10 +32,15 @@ export function diagnoseFolder(binary: string, folder: string, warns: boolean): 
     if (mistake !== undefined) throw new Error(`tsconfig.json: ${mistake.text}`);
     const sources = project.rootFiles.toSorted().flatMap((path) => project.program.getSourceFile(path) ?? []);
     const nameOf = ({ fileName }: SourceFile) => relative(folder, fileName).replaceAll('\\', '/');
-    const types = new Types(project.checker, sources, typescript7);
+    const programOf = (source: SourceFile) => nameOf(source).split('/')[0];
+    const warningsOf = (program: string | undefined) => {
+      const own = sources.filter((source) => programOf(source) === program);
+      const types = new Types(project.checker, own, typescript7);
+      return own.flatMap((source) => warningsIn(source, nameOf(source), types));
+    };
     return {
       typeErrors: sources.flatMap((source) => typeErrorsIn(source, nameOf(source), project)),
-      warnings: warns ? sources.flatMap((source) => warningsIn(source, nameOf(source), types)) : [],
+      warnings: warns ? [...new Set(sources.map(programOf))].flatMap(warningsOf) : [],
     };
   } finally {
     api.close();
