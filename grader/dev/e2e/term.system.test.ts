@@ -204,7 +204,6 @@ describe('an autograder runs as its platform starts it', () => {
     writeFiles(at('gs/source'), new Map(entries.map(({ path, bytes }) => [path.join('/'), Buffer.from(bytes ?? [])])));
     expect(entries.filter(({ path }) => path.includes('solutions'))).toEqual([]);
     writeFile(at('gs/submission/lab.zip'), await zipOf([['lab/election.ts', wrong]]));
-    writeFile(at('gs/submission_metadata.json'), '{"users":[{"email":"2"}]}');
     platform('gs', 'source/setup.sh && source/run_autograder', { AUTOGRADER: at('gs') });
     const { score, tests } = JSON.parse(read('gs/results/results.json'));
     expect([score, tests[1].output]).toEqual([0, expect.stringContaining('has output nothing')]);
@@ -213,13 +212,7 @@ describe('an autograder runs as its platform starts it', () => {
 
   test('PrairieLearn', async () => {
     expect(await run('autograder 20 prairielearn --out pl')).toMatch(/^0 /);
-    writeFiles(
-      at('pl'),
-      new Map([
-        ['student/election.ts', right],
-        ['data/data.json', '{"variant_seed":7}'],
-      ]),
-    );
+    writeFile(at('pl/student/election.ts'), right);
     platform('pl', JSON.parse(read('pl/info.json')).externalGradingOptions.entrypoint.replace('/grade', at('pl')));
     expect(JSON.parse(read('pl/results/results.json'))).toMatchObject({ gradable: true, score: 1 });
   });

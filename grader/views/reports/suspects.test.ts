@@ -47,3 +47,8 @@ test('a ranking that says little admits it', () => {
   expect(textOf([])).toContain('None of your code runs');
   expect(textOf(undefined)).toContain('No single, complete run');
 });
+
+test("the command names the seed, because the storm's usual runs may all pass", () => {
+  const lines = suspectLines(sampleReport({}), { ...failure, seed: 2345 }, undefined, styleOf(plainPage));
+  expect(lines.at(-1)).toContain('--test storm --seed 2345');
+});

@@ -2,7 +2,7 @@
 import { harmless } from '../../engine/trace/text.ts';
 import type { Spectrum, Suspect } from '../../grading/judge/lab/suspects.ts';
 import type { Failure, GradeReport } from '../../grading/judge/report.ts';
-import { gradeCommand, sourceFolder } from './commands.ts';
+import { failureCommand, gradeCommand, sourceFolder } from './commands.ts';
 import { hang } from './layout.ts';
 import { plural, type Style } from './style.ts';
 
@@ -20,12 +20,12 @@ interface Ranking {
 
 /** `ranking`: undefined if the failure has no run whose coverage could be measured. */
 export function suspectLines(report: GradeReport, failure: Failure, ranking: Ranking | undefined, style: Style) {
-  const { id, verdict, because, where, test, counterexample } = failure;
+  const { id, verdict, because, where, counterexample } = failure;
   const place = where === null ? [] : [`  ${pathOf(report, where, style)}`];
   if (verdict === 'todo')
     return [...paragraph(`Your program stops at a todo, so start there: ${because}`, style), ...place];
   const heading = [style.ink.bold(`Where to look: ${harmless(id)}`), ...paragraph(because, style), ...place, ''];
-  const rerun = `To see the failure: ${style.ink.cyan(gradeCommand(report, `--test ${test}`))}`;
+  const rerun = `To see the failure: ${style.ink.cyan(failureCommand(report, failure))}`;
   if (ranking === undefined || ranking.suspects.length === 0) {
     const why = counterexample?.call
       ? 'This test calls just that function, so read it, and the functions that it calls.'

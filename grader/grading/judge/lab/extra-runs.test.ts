@@ -46,7 +46,7 @@ describe('in a made-up lab', () => {
   }
 
   /** `failures`: by the id of a storm, followed by the number of the batch if extra runs find them. */
-  function grade(failures: { readonly [where: string]: TestFailure[] }, asked: Asked = {}) {
+  function grade(failures: { readonly [where: string]: TestFailure[] }, asked: Partial<LabJob> = {}) {
     const batches: string[] = [];
     const own = new Map(storms.map((storm) => [storm.id, judgedOf(storm, failures[storm.id])]));
     const judged = withExtraRuns(own, { ...job, ...asked }, suite, (storm, batch) => {
@@ -95,6 +95,20 @@ describe('in a made-up lab', () => {
     expect(grade({ b: [seen(safe), todo] }).batches).toEqual([]);
     expect(grade({ b: [seen(safe)], c: [stop] }).batches).toEqual([]);
     expect(grade({ b: [seen(safe)], a1: [stop] }).batches).toEqual(['a1']);
+  });
+
+  test('a bonus part causes them only if it has been attempted', () => {
+    const manifest = { ...job.manifest, parts: job.manifest.parts.map((it) => ({ ...it, bonus: it.id === 'B' })) };
+    expect(grade({ b: [seen(safe), seen(live), seen(tidy)] }, { manifest }).searched).toEqual([]);
+    expect(grade({ b: [seen(live)] }, { manifest }).searched).toEqual(['a', 'b']);
+    const duties = [{ does: 'answers', rule: 'live', scenarios: ['b'] }];
+    const withDuty = { ...manifest, parts: manifest.parts.map((it) => (it.bonus ? { ...it, duties } : it)) };
+    expect(grade({ b: [seen(live)] }, { manifest: withDuty }).searched).toEqual([]);
+  });
+
+  test('a rare exception does not hide a safety violation in the same storm', () => {
+    const exception = { ...ofNodeError({ kind: 'threw', text: '' }), length: 1 };
+    expect(grade({ a: [exception], a3: [seen(safe)] }).points).toEqual([10, 20, 40]);
   });
 
   test.each<Asked>([{ quick: true }, { seed: 1 }, { seeds: 9 }, { test: 'b' }])('there are none with %j', (asked) => {

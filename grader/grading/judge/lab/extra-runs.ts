@@ -4,11 +4,12 @@
  * A bug that one run in a hundred exposes is seen by some storms and missed by others, and that would decide which
  * parts are capped. So the storms that run the same code, and could still change the points, get more batches of runs.
  * These have the same seeds for everybody. Two course keys then give different points only if one key's few runs find
- * something that all of the extra runs miss. The seeds need not be secret, because an extra run can earn nothing.
+ * something that all of the extra runs miss. The seeds need not be secret, because only their failures count.
  */
 import { givenFiles } from '../../course/manifest.ts';
 import { filesOf, type Storm, type Suite, type Test } from '../../course/suite.ts';
 import { failingSeedOf, severityOf, type TestFailure } from '../kinds/test-failure.ts';
+import type { PartResult } from '../report.ts';
 import { onOneRule, type RuleVerdict, worstOf } from '../verdict.ts';
 import { runsOf, wantedTests } from './judge-tests.ts';
 import { extraBatchesOf, type LabJob, withImported } from './lab-job.ts';
@@ -39,15 +40,15 @@ export function withExtraRuns(
   const batches = extraBatchesOf(job);
   if (batches.length === 0 || [...judged.values()].some(isStopped)) return judged;
   const tests = wantedTests(job, suite);
-  const triggers = triggersOf(tests, withWaiting(judged, job, suite), job);
-  if (triggers.length === 0) return judged;
-
   const merged = new Map(judged);
   const score = () => {
     const counted = withWaiting(merged, job, suite);
     return { counted, parts: scoreParts(job.manifest, tests, [...counted.values()]) };
   };
   let current = score();
+  const triggers = current.parts.flatMap((part) => triggersIn(part, tests, current.counted, job));
+  if (triggers.length === 0) return judged;
+
   // Earlier parts go first, because a rule that they pay for is no longer at stake in the later ones.
   for (const { id: part } of job.manifest.parts) {
     const storms = tests.filter((test): test is Storm => test.kind === 'storm' && test.part === part);
@@ -71,16 +72,16 @@ const isStopped = ({ result }: JudgedTest): boolean => result.verdict === 'stopp
 
 const isTodo = ({ verdict }: TestFailure): boolean => verdict === 'todo';
 
-/** Not after a Todo, an exception or an endless run, which also end a storm's own runs. */
+/** Not after a Todo or an endless run, which also end a storm's own runs. */
 const canContinue = ({ result, failures }: JudgedTest): boolean =>
-  result.runs.tried > 0 && failures.every(({ verdict }) => verdict === 'violated');
+  result.runs.tried > 0 && failures.every(({ verdict }) => verdict === 'violated' || verdict === 'threw');
 
 const studentFilesOf = (test: Test, { manifest, imports }: LabJob): string[] =>
   withImported(filesOf(test), imports).filter((file) => !givenFiles(manifest).includes(file));
 
 /**
- * A rare failure may be a symptom of any bug in the code that it ran. What a common one does is known, except for whether
- * other parts violate the same rule.
+ * A rare failure may be a symptom of any bug in the code that it ran. What a common one does is known, except for
+ * whether other parts violate the same rule.
  */
 function rulesInDoubt(storm: Storm, triggers: readonly Trigger[], job: LabJob): Storm['properties'] {
   const files = studentFilesOf(storm, job);
@@ -88,24 +89,32 @@ function rulesInDoubt(storm: Storm, triggers: readonly Trigger[], job: LabJob): 
   return storm.properties.filter((rule) => related.some(({ id, isRare }) => isRare || id === rule.id));
 }
 
+/** A program that leaves out a bonus part need not reach a Todo, because it may ignore an option or a request. */
+const isLeftOut = ({ bonus, cap, properties }: PartResult): boolean =>
+  bonus && (cap?.cause === 'gives-up' || properties.every(({ points }) => points === 0));
+
 /** An unfinished part has none, because missing code is not a bug. */
-function triggersOf(tests: readonly Test[], judged: ReadonlyMap<string, JudgedTest>, job: LabJob): Trigger[] {
-  return job.manifest.parts.flatMap(({ id: part }) => {
-    const own = tests.filter((test) => test.part === part);
-    const all = own.reduce((sum, test) => sum + (test.kind === 'storm' ? runsOf(test) : 0), 0);
-    const seen = own.flatMap((test) => failuresIn(test, judged.get(test.id)));
-    if (seen.some(({ failure }) => isTodo(failure))) return [];
-    const runs = new Map<string, number>();
-    for (const it of seen) runs.set(it.failure.id, (runs.get(it.failure.id) ?? 0) + it.runs);
-    const common = seen.filter(({ failure }) => (runs.get(failure.id) ?? 0) >= COMMON_SHARE * all);
-    return seen
-      .filter(({ test, failure }) => mayDependOnSeeds(test, failure))
-      .map(({ test, failure }) => ({
-        id: failure.id,
-        isRare: common.every((it) => it.failure.severity > failure.severity),
-        files: studentFilesOf(test, job),
-      }));
-  });
+function triggersIn(
+  part: PartResult,
+  tests: readonly Test[],
+  judged: ReadonlyMap<string, JudgedTest>,
+  job: LabJob,
+): Trigger[] {
+  if (isLeftOut(part)) return [];
+  const own = tests.filter((test) => test.part === part.id);
+  const all = own.reduce((sum, test) => sum + (test.kind === 'storm' ? runsOf(test) : 0), 0);
+  const seen = own.flatMap((test) => failuresIn(test, judged.get(test.id)));
+  if (seen.some(({ failure }) => isTodo(failure))) return [];
+  const runs = new Map<string, number>();
+  for (const it of seen) runs.set(it.failure.id, (runs.get(it.failure.id) ?? 0) + it.runs);
+  const common = seen.filter(({ failure }) => (runs.get(failure.id) ?? 0) >= COMMON_SHARE * all);
+  return seen
+    .filter(({ test, failure }) => mayDependOnSeeds(test, failure))
+    .map(({ test, failure }) => ({
+      id: failure.id,
+      isRare: common.every((it) => it.failure.severity > failure.severity),
+      files: studentFilesOf(test, job),
+    }));
 }
 
 /** Each failure of the test once, with the number of runs that have it. That is an estimate if the test ended early. */

@@ -5,7 +5,17 @@ import type { Manifest } from '../../course/manifest.ts';
 import { rulesOf } from '../../course/rules-of.ts';
 import type { Rule, Test } from '../../course/suite.ts';
 import { ofError, ofRule } from '../kinds/test-failure.ts';
-import { notEstablished, passed, type RuleVerdict, remark, stopped, violated, withError, worstOf } from '../verdict.ts';
+import {
+  notEstablished,
+  notRunAfter,
+  passed,
+  type RuleVerdict,
+  remark,
+  stopped,
+  violated,
+  withError,
+  worstOf,
+} from '../verdict.ts';
 import { isAtStake, type JudgedTest, scoreParts } from './score.ts';
 
 const parts = [
@@ -194,6 +204,12 @@ describe.each([
   test('earns nothing if no run ends', () => {
     expect(pointsFor({ a1: everywhere(found), a2: everywhere(found) })[0]).toBe(0);
   });
+});
+
+test('a part whose tests were not all run, after stops in another part, is capped too', () => {
+  const stop = everywhere(stopped('out-of-memory'));
+  const tests = [...suite, storm('b2', 'B', 'commit', 'progress')];
+  expect(pointsFor({ a2: stop, b2: everywhere(notRunAfter(2)) }, {}, tests)).toEqual([15, 20, 30, 15]);
 });
 
 describe('a flood', () => {

@@ -156,7 +156,9 @@ function causeOfCap(
   if (rule !== undefined) return { cause: 'safety', part, rule: rule.id };
   const results = grading.judged.flatMap(({ result }) => (result.part === part ? [result] : []));
   if (results.some(({ verdict }) => verdict === 'threw')) return { cause: 'exception', part, rule: null };
-  return grading.endless.includes(part) ? { cause: 'endless', part, rule: null } : undefined;
+  // A stop keeps the tests of other parts from running, so without a cap in each it would hide their bugs for free.
+  const isStopped = results.some(({ verdict }) => verdict === 'stopped');
+  return isStopped || grading.endless.includes(part) ? { cause: 'endless', part, rule: null } : undefined;
 }
 
 const didNotEnd = ({ verdict, why }: Pick<TestResult, 'verdict' | 'why'>): boolean =>
@@ -164,7 +166,7 @@ const didNotEnd = ({ verdict, why }: Pick<TestResult, 'verdict' | 'why'>): boole
 
 /** The test's verdict does not always show this, because a violation takes precedence. */
 const hasEndlessRun = ({ result, failures }: JudgedTest): boolean =>
-  didNotEnd(result) || failures.some(({ id }) => id === 'endless');
+  result.why === 'endless' || failures.some(({ id }) => id === 'endless');
 
 /**
  * A flood of messages reaches every part that runs its code, but it is one mistake. Of the parts that it reaches, it
