@@ -18,6 +18,7 @@ import { builtTests, type Selection } from '../../grading/loader/student-copy.ts
 import type { Content } from '../../student/hand-in/files.ts';
 import { forwarders } from './forwarders.ts';
 import { packageFiles } from './packages.ts';
+import { builtPolyfills, POLYFILLS } from './polyfills.ts';
 import { topFiles } from './top-files.ts';
 
 /** The command, and what a lab or a student's own tests may import. */
@@ -37,7 +38,7 @@ const TEACHER_COMMANDS = 'grader/cli/teacher/';
 /** Throws a CourseError. */
 export async function courseFiles(selection: Selection, root: string): Promise<Map<string, Content>> {
   const labs = selection.labs.map((id) => loadManifest(id, root));
-  const files = new Map<string, Content>(topFiles(labs, root));
+  const files = new Map<string, Content>(topFiles(labs, root)).set(POLYFILLS, await builtPolyfills());
   const read = (path: string) => readFileSync(join(rootFor(path, root), path));
   /** Adds these files and all that they import. */
   const follow = (paths: readonly string[], mayEnter: (path: string) => boolean) => {

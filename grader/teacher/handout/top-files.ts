@@ -7,6 +7,7 @@ import { kitOf, rootFor } from '../../grading/loader/root.ts';
 import { builtTests } from '../../grading/loader/student-copy.ts';
 import type { Files } from '../../student/hand-in/files.ts';
 import { guideFiles, releasedGuide } from '../course/guides.ts';
+import { POLYFILLS } from './polyfills.ts';
 
 export function topFiles(labs: readonly Manifest[], root: string): Files {
   const read = (name: string, folder = kitOf(root)) => readFileSync(join(folder, name), 'utf8').replace(/\r\n/g, '\n');
@@ -33,7 +34,7 @@ const vitestConfig = `export default {
     testTimeout: 120_000,
     hookTimeout: 120_000,
     // A test may call a program's functions directly, and they may use built-ins that this version of Node lacks.
-    setupFiles: ['grader/grading/sandbox/guest/load-polyfills.ts'],
+    setupFiles: ['${POLYFILLS}'],
     // A failure shows your line, not the grader's.
     onStackTrace: (_error: unknown, { file }: { file: string }) => file.includes('/labs/'),
   },
