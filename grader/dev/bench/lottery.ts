@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { allTests } from '../../grading/course/suite.ts';
 import type { Asked, CachedResults, Judge } from '../../grading/judge/api.ts';
 import { runsOf } from '../../grading/judge/lab/judge-tests.ts';
+import { officialKeyOf } from '../../grading/judge/lab/official.ts';
 import { openJudge } from '../../grading/judge/workers/open-judge.ts';
 import { labFolders } from '../../grading/loader/labs.ts';
 import { loadSuite } from '../../grading/loader/load-suite.ts';
@@ -24,7 +25,7 @@ interface RareVariant {
   readonly failing: number;
 }
 
-export async function rarestVariants(): Promise<RareVariant[]> {
+async function rarestVariants(): Promise<RareVariant[]> {
   const found: RareVariant[] = [];
   for (const lab of labFolders()) {
     const storms = allTests(await loadSuite(lab)).filter(({ kind }) => kind === 'storm');
@@ -42,7 +43,7 @@ async function lossesOf(judge: Judge, { lab, id }: RareVariant, cached: CachedRe
   const program = readProgram(lab, { kind: 'variant', id });
   const losses: number[] = [];
   for (const key of KEYS) {
-    const outcome = await judge.grade({ lab, program, cached, official: { key, student: 'x' }, show: 'none', ...asked });
+    const outcome = await judge.grade({ lab, program, cached, official: officialKeyOf(key), show: 'none', ...asked });
     if (outcome.kind !== 'graded') throw new Error(`${id} was not graded: ${JSON.stringify(outcome)}`);
     const { points, of, bonus, bonusOf } = outcome.report;
     losses.push(of + bonusOf - points - bonus);

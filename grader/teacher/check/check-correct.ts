@@ -1,6 +1,7 @@
 /** Checks that the skeleton earns nothing, and that the solution and every alternative earn everything. */
 
 import { affectedTests } from '../../grading/judge/lab/affected.ts';
+import { EXTRA_BATCHES } from '../../grading/judge/lab/lab-job.ts';
 import type { GradeReport, TestResult } from '../../grading/judge/report.ts';
 import { type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
 import type { Alternative } from '../../grading/loader/variants.ts';
@@ -40,6 +41,7 @@ export async function checkSolution(check: LabCheck): Promise<string[]> {
   const full = await accepted(check, { kind: 'solution' }, undefined, 'full');
   for (const test of full?.tests ?? []) {
     if (test.kind === 'storm') await checkIntensity(check, test);
+    if (test.kind === 'storm' && check.isFull) await checkExtraRuns(check, test);
     if (test.explored === null) continue;
     const { exhausted, states, transitions, depth } = test.explored;
     const size = `${states} states, ${transitions} steps, depth ${depth}`;
@@ -83,6 +85,14 @@ async function accepted(
   if (problems.length > 0) return undefined;
   say(true, `${report.program}: passes a ${run} run`);
   return report;
+}
+
+/** A false alarm in an extra run would hit every program that has an unrelated bug. */
+async function checkExtraRuns({ grade, say }: LabCheck, { id, runs }: TestResult): Promise<void> {
+  const seeds = (1 + EXTRA_BATCHES) * runs.tried;
+  const report = await grade({ kind: 'solution' }, { test: id, seeds });
+  const problem = typeof report === 'string' ? report : report.failures[0]?.because;
+  say(problem === undefined, `storm ${id}, with the solution and ${seeds} seeds: ${problem ?? 'no false alarm'}`);
 }
 
 const workOf = ({ intensity: { deliveries, events } }: TestResult) =>

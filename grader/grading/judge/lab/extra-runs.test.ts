@@ -40,7 +40,8 @@ describe('in a made-up lab', () => {
   function judgedOf({ id, part, properties }: Storm, failures: TestFailure[] = [], otherwise = passed) {
     const verdictOn = (rule: string) => (failures.some((it) => it.id === rule) ? violated('') : otherwise);
     const ruleVerdicts = new Map(properties.map((rule) => [rule.id, verdictOn(rule.id)]));
-    const verdict = failures[0]?.verdict === 'stopped' ? { verdict: 'stopped' } : worstOf(ruleVerdicts.values());
+    const error = failures.find((it) => it.verdict === 'stopped' || it.verdict === 'threw');
+    const verdict = error === undefined ? worstOf(ruleVerdicts.values()) : { verdict: error.verdict };
     const result = { id, part, ...verdict, runs: { tried: SEEDS, failed: failures.length } };
     return { result, ruleVerdicts, failures } as unknown as JudgedTest;
   }
@@ -83,6 +84,11 @@ describe('in a made-up lab', () => {
   test('a common failure sends them only to the storms that judge its rule', () => {
     expect(grade({ b: [seen(tidy, 40)] }).searched).toEqual([]);
     expect(grade({ b: [seen(live, 40), seen(tidy)] }).searched).toEqual(['a']);
+  });
+
+  test('a common exception sends them to the parts that it does not cap yet', () => {
+    const threw = { ...ofNodeError({ kind: 'threw', text: '' }), length: 1, runs: 40 };
+    expect(grade({ b: [threw], a2: [threw] })).toMatchObject({ points: [10, 20, 40], batches: ['a1', 'a2'] });
   });
 
   test('a common failure does not hide a rare one that is more serious', () => {

@@ -20,8 +20,7 @@ import { withWaiting } from './stand-ins.ts';
 const COMMON_SHARE = 1 / 5;
 
 /** A failure that is a reason for extra runs. */
-interface Trigger {
-  readonly id: string;
+interface Trigger extends Pick<TestFailure, 'id' | 'verdict'> {
   readonly isRare: boolean;
   /** The student's files that its test runs. */
   readonly files: readonly string[];
@@ -56,7 +55,7 @@ export function withExtraRuns(
       for (const storm of storms) {
         const before = current.counted.get(storm.id);
         if (before === undefined || !canContinue(before)) continue;
-        if (!rulesInDoubt(storm, triggers, job).some((rule) => isAtStake(current.parts, part, rule))) continue;
+        if (!isInDoubt(storm, triggers, current.parts, job)) continue;
         const extra = judgeBatch(storm, batch);
         merged.set(storm.id, withBatch(before, extra));
         if (isStopped(extra)) return merged;
@@ -80,13 +79,17 @@ const studentFilesOf = (test: Test, { manifest, imports }: LabJob): string[] =>
   withImported(filesOf(test), imports).filter((file) => !givenFiles(manifest).includes(file));
 
 /**
- * A rare failure may be a symptom of any bug in the code that it ran. What a common one does is known, except for
- * whether other parts violate the same rule.
+ * Whether more runs of the storm could change the points. A rare failure may be a symptom of any bug in the code that
+ * it ran. What a common one does is known, except for whether it happens in other parts too.
  */
-function rulesInDoubt(storm: Storm, triggers: readonly Trigger[], job: LabJob): Storm['properties'] {
+function isInDoubt(storm: Storm, triggers: readonly Trigger[], parts: readonly PartResult[], job: LabJob): boolean {
   const files = studentFilesOf(storm, job);
   const related = triggers.filter((it) => it.files.some((file) => files.includes(file)));
-  return storm.properties.filter((rule) => related.some(({ id, isRare }) => isRare || id === rule.id));
+  const isUncapped = parts.some(({ id, cap }) => id === storm.part && cap === null);
+  if (isUncapped && related.some(({ verdict }) => verdict === 'threw')) return true;
+  return storm.properties.some(
+    (rule) => related.some(({ id, isRare }) => isRare || id === rule.id) && isAtStake(parts, storm.part, rule),
+  );
 }
 
 /** A program that leaves out a bonus part need not reach a Todo, because it may ignore an option or a request. */
@@ -112,6 +115,7 @@ function triggersIn(
     .filter(({ test, failure }) => mayDependOnSeeds(test, failure))
     .map(({ test, failure }) => ({
       id: failure.id,
+      verdict: failure.verdict,
       isRare: common.every((it) => it.failure.severity > failure.severity),
       files: studentFilesOf(test, job),
     }));

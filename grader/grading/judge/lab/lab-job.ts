@@ -12,7 +12,7 @@ import type { Asked, CachedResult } from '../api.ts';
 export const isQuick = ({ quick, official }: Asked): boolean => quick === true && official === undefined;
 
 /** The most runs that a storm gets beyond its own (`extra-runs.ts`), as a multiple of their number. */
-const EXTRA_BATCHES = 8;
+export const EXTRA_BATCHES = 8;
 
 /**
  * The batches of extra runs that a storm may get. Batch 0 has the seeds of a local run, and the others continue from
