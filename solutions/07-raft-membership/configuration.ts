@@ -17,6 +17,12 @@ export const membersOf = (configuration: Configuration): NodeId[] => [
 export const without = (all: readonly NodeId[], some: readonly NodeId[]): NodeId[] =>
   all.filter((id) => !some.includes(id));
 
+const sameServers = (a: readonly NodeId[], b: readonly NodeId[]): boolean =>
+  a.length === b.length && a.every((id) => b.includes(id));
+
+export const sameConfiguration = (a: Configuration, b: Configuration): boolean =>
+  sameServers(a.voters, b.voters) && sameServers(a.next ?? [], b.next ?? []) && sameServers(a.learners, b.learners);
+
 /** The configuration that a change asks for, or its joint first step. Null if the change is not valid. */
 export function changed(configuration: Configuration, change: Change): Configuration | null {
   const { voters, learners } = configuration;

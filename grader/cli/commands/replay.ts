@@ -18,7 +18,13 @@ import { programFlags, programName, quoted, shortLab, sourceFolder } from '../..
 import { hang } from '../../views/reports/layout.ts';
 import { renderProblems } from '../../views/reports/problems.ts';
 import { plural, styleOf } from '../../views/reports/style.ts';
-import { renderCounterexample, renderFailure, renderOpenedRun, STAND_INS } from '../../views/reports/text.ts';
+import {
+  renderCounterexample,
+  renderFailure,
+  renderOpenedRun,
+  STAND_INS,
+  verdictOf,
+} from '../../views/reports/text.ts';
 import { renderCounterexamplePage, renderOpenedRunPage } from '../../web/report/html.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
@@ -238,7 +244,10 @@ function showLive(
   { terminal }: Context,
 ): ExitCode {
   const style = styleOf(terminal);
-  const same = transcript.property === null ? found?.verdict === 'threw' : found?.id === transcript.property;
+  // A failure that needs a liberty has the id of a convention, but its counterexample says what went wrong.
+  const shown = found?.counterexample;
+  const { id, verdict } = shown ? { id: shown.property, verdict: verdictOf(shown) } : (found ?? {});
+  const same = transcript.property === null ? verdict === 'threw' : id === transcript.property;
   const kind = found === undefined ? 'no-longer-breaks' : same ? 'still-breaks' : 'breaks-otherwise';
   const code = kind === 'no-longer-breaks' ? exit.ok : exit.missing;
   if (args.format === 'json') {

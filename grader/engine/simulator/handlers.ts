@@ -10,7 +10,7 @@ import { triggerFaults } from './faults.ts';
 import type { NodeState } from './node-state.ts';
 import { Entry } from './queue.ts';
 import { emptyChain, extended, type ReplyChain } from './reply-chain.ts';
-import type { WorldState } from './world-state.ts';
+import type { Interceptor, WorldState } from './world-state.ts';
 
 const WRITE = 0x57524954;
 
@@ -108,6 +108,7 @@ function handle(
   }
   world.setup.backend.handle(node, kind, subject, from);
   const { run, armed } = node;
+  if (world.interceptor !== undefined) run.effects = intercepted(world, node, world.interceptor);
   const { repeatsMax } = world.bounds;
   if (repeatsMax !== undefined) node.chain = chain ? extended(chain, node.index, subject, run.effects) : emptyChain;
   const kept = armed?.keep(run);
@@ -124,6 +125,14 @@ function handle(
   carryOut(world, node, run.effects, 0, before);
   if (repeatsMax !== undefined && node.chain.repeats > repeatsMax)
     world.outcome ??= { kind: 'events-max', max: repeatsMax, of: 'repeats of the same exchange of messages' };
+}
+
+function intercepted({ nodes }: WorldState, { id, run }: NodeState, interceptor: Interceptor): Effect[] {
+  return run.effects.flatMap((effect): Effect[] => {
+    if (effect.kind !== 'send') return [effect];
+    const to = nodes[effect.to] as NodeId; // an index into `nodes`
+    return interceptor.replace({ node: id, to, message: effect.message }).map((message) => ({ ...effect, message }));
+  });
 }
 
 /** Applies the effects from index `from` onwards, stopping at the end or at a durable write that takes time. */

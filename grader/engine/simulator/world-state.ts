@@ -37,6 +37,21 @@ export interface WorldSetup {
   readonly director?: Director | undefined;
   /** Where the run departs from what the seed says; whatever it leaves out is already removed from `plan`. */
   readonly deviations?: Deviations | undefined;
+  readonly newInterceptor?: (() => Interceptor) | undefined;
+}
+
+export interface Send<Message = Json> {
+  readonly node: NodeId;
+  readonly to: NodeId;
+  readonly message: Message;
+}
+
+/** Changes what nodes send, before any rule or script sees it. */
+export interface Interceptor {
+  /** The messages that the handler sends in place of this one. */
+  replace(send: Send): readonly Json[];
+  /** Called for each message that is really sent, which a crash may prevent. */
+  sent(send: Send): void;
 }
 
 /** A run with the default limit could not even process this many entries of the queue. */
@@ -105,6 +120,7 @@ type Recorded = TraceEvent extends infer E ? (E extends TraceEvent ? Omit<E, 'n'
 export abstract class WorldState implements WorldView {
   /** Changes only when a person takes over (`manual-world.ts`). */
   setup: WorldSetup;
+  readonly interceptor: Interceptor | undefined;
   readonly nodes: readonly NodeId[];
   readonly roles: readonly string[];
   readonly placeOf = new Map<NodeId, number>();
@@ -138,6 +154,7 @@ export abstract class WorldState implements WorldView {
   constructor(setup: WorldSetup) {
     const { plan, protocol, deviations } = setup;
     this.setup = setup;
+    this.interceptor = setup.newInterceptor?.();
     this.protocol = protocol;
     this.bounds = setup.bounds;
     this.wants = setup.observer.wants;

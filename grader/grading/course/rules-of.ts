@@ -2,11 +2,20 @@
  * The rules that a test judges, and the part that each belongs to. This is a separate file so that the judge's thread
  * can import it without the code that reads the disk.
  */
+
+import { libertiesOf } from './liberties.ts';
 import type { Manifest } from './manifest.ts';
 import type { Rule, Test } from './suite.ts';
 
-/** The properties of a test, and the rule that the test itself checks. */
+/** The properties of a test, the rule that the test itself checks, and the conventions of its liberties. */
 export function rulesOf(test: Test): readonly Rule[] {
+  let rules = statedRulesOf(test);
+  for (const { convention } of libertiesOf(test))
+    if (!rules.some(({ id }) => id === convention.id)) rules = [...rules, { ...convention, isUnscored: true }];
+  return rules;
+}
+
+function statedRulesOf(test: Test): readonly Rule[] {
   switch (test.kind) {
     case 'storm':
     case 'model-check':
@@ -26,7 +35,7 @@ export function rulesOf(test: Test): readonly Rule[] {
 
 /** Whether the test can show that a program obeys this rule. */
 export const establishes = (test: Test, ruleId: string): boolean =>
-  rulesOf(test).some(({ id, isUnscored }) => id === ruleId && !isUnscored);
+  statedRulesOf(test).some(({ id, isUnscored }) => id === ruleId && !isUnscored);
 
 /**
  * The part that a test's rule counts towards: the test's own, or else the first part that lists the rule.

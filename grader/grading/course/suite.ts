@@ -13,6 +13,7 @@ import type { AnyWorkload, WorldPlan } from '../../engine/simulator/plan.ts';
 import type { Step } from '../../engine/simulator/script.ts';
 import type { FactKind, Facts } from '../../engine/trace/facts.ts';
 import type { DrawPicture } from '../../engine/trace/picture.ts';
+import type { Liberty } from './liberties.ts';
 import { referenceName } from './manifest.ts';
 
 export type { Rule, RuleClass } from '../../engine/checkers/property.ts';
@@ -56,6 +57,8 @@ export interface Protocol {
   /** The messages between nodes of all roles: a union tagged by `type`. */
   readonly message: TSchema;
   readonly roles: { readonly [role: string]: Role };
+  /** What played and reference nodes do that some correct designs never do. Default: none. */
+  readonly liberties?: readonly Liberty[];
 }
 
 /**

@@ -11,6 +11,7 @@ import type { MessageMatch, Workload, WorldPlan } from '../../engine/simulator/p
 import type { Step, Watch } from '../../engine/simulator/script.ts';
 import type { ProtocolTypes } from '../../engine/trace/facts.ts';
 import { type Domain, domain } from './domain.ts';
+import type { Liberty } from './liberties.ts';
 import * as steps from './steps.ts';
 import type { Protocol, SingleMetricTest, StatisticalTest } from './suite.ts';
 
@@ -56,6 +57,7 @@ interface Typed<T extends ProtocolTypes> {
     <S>(definition: Fold<S, T> & { readonly metric: (state: S) => number | undefined }): SingleMetricTest['fold'];
     <S>(definition: Fold<S, T>): StatisticalTest['fold'];
   };
+  readonly liberty: <Memory>(definition: Liberty<Memory, T['message']>) => Liberty;
   readonly prune: <S>(definition: Prune<S, T>) => Prune;
   readonly workload: <S>(definition: Workload<S, T>) => Workload<S>;
   /** `S` is the state of the workload in the same world. */
@@ -78,6 +80,7 @@ const same = (definition: unknown) => definition;
 const untyped: { readonly [Name in keyof Typed<ProtocolTypes>]: unknown } = {
   property,
   fold: same,
+  liberty: same,
   prune: same,
   workload: same,
   endsWhen: same,

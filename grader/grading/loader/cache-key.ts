@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { libertiesOf } from '../course/liberties.ts';
 import type { Manifest } from '../course/manifest.ts';
 import type { Test } from '../course/suite.ts';
 import { importFromCourse } from './course-modules.ts';
 import { hashFiles, modulesOf } from './hash.ts';
 import { codeHashesOf, dependenciesOf } from './imports.ts';
-import { loadSuite, pictureEntry, suiteEntries } from './load-suite.ts';
+import { loadSuite, pictureEntry, publicEntry, suiteEntries } from './load-suite.ts';
 import { courseRoot, kitOf, kitRoot } from './root.ts';
 
 /** Whatever can affect a verdict is one of these files of `grader/`, or is imported by one. */
@@ -43,7 +44,9 @@ export async function testKeysOf(lab: Manifest, root = courseRoot): Promise<Reco
     const exported = new Set(Object.values(modules[place] ?? {}).flat(2));
     const defined = tests.filter((test) => exported.has(test) && !Object.hasOwn(keys, test.id));
     if (defined.length === 0) continue;
-    const key = keyOf(grader, [path], lab, root);
+    // A liberty names public tests, on which the result may depend.
+    const hasLiberties = defined.some((test) => libertiesOf(test).length > 0);
+    const key = keyOf(grader, hasLiberties ? [path, publicEntry(lab.id)] : [path], lab, root);
     for (const { id } of defined) keys[id] = key;
   }
   return keys;

@@ -2,7 +2,7 @@
  * The public tests. Their rules are in `rules/`. `npx lockstep grade 02` also runs hidden tests, which check the same
  * rules with more schedules.
  */
-import { steps, type Test, testsOf } from '#course';
+import { steps, type Test, testsOf, unscored } from '#course';
 import * as lab from './rules/index.ts';
 
 const { delay } = lab;
@@ -66,6 +66,43 @@ const gentleCommit = commit.storm({
   world: (draw) => lab.busy(draw, { lost: 0.1, doubled: 0.3, late: 0.3, pauses: 6 }, { transactions: 27 }),
 });
 
+/** p1 has to ask for the outcome. Copies of its yes and of its inquiry arrive long after it has acknowledged. */
+const withLateCopies = (coordinator: 'yours' | 'played') => {
+  const manner = { timeout: lab.patience * delay, asksWriters: false, forgetsCommits: true, lockedAt: {} };
+  const mannerOf = (node: string) => (node === 'c' && coordinator === 'played' ? manner : undefined);
+  const late = [lab.settle * delay, lab.settle * delay] as const;
+  return {
+    properties: [lab.ac1Agreement, lab.ac2NoReversal, lab.trueBalances].map(unscored),
+    ownRule: lab.ac5EverybodyDecides,
+    world: lab.calm(1, 3 * lab.settle, {
+      nodes: lab.castOf(['p1'], { 'p1.a': 100 }, delay, mannerOf),
+      network: {
+        delay: lab.brisk,
+        filters: [
+          { type: 'decision', window: [0, (lab.patience + 2) * delay], then: { kind: 'drop' } },
+          { type: ['vote', 'inquire'], nth: 1, then: { kind: 'duplicate', copies: 1, spread: late } },
+        ],
+      },
+    }),
+    script: [
+      lab.begins('t1', { p1: [lab.add('p1.a', 30)] }),
+      ...lab.expectDecided('The first decisions were lost', ['p1'], 't1', lab.patience + 2 + lab.settle),
+    ],
+  };
+};
+
+const lateQuestions = commit.scenario({
+  id: 'late-questions',
+  title: 'copies of a yes and of an inquiry arrive long after the commit',
+  ...withLateCopies('yours'),
+});
+
+const commitForgotten = testsOf('B', lab.playedProtocol).scenario({
+  id: 'commit-forgotten',
+  title: 'copies of a yes and of an inquiry reach a played coordinator that has forgotten the commit',
+  ...withLateCopies('played'),
+});
+
 // ── C. Recovery ─────────────────────────────────────────────────────────────────────────────────────────────────────
 
 const recovery = testsOf('C', lab.commitProtocol);
@@ -105,6 +142,8 @@ export const publicTests: readonly Test[] = [
   gentleDisks,
   firstTransfer,
   gentleCommit,
+  lateQuestions,
+  commitForgotten,
   coordinatorReturns,
   gentleCrashes,
 ];

@@ -3,7 +3,7 @@
  * rules are in `rules/`. `npx lockstep grade 04` also runs hidden tests, which check the same rules with more
  * schedules.
  */
-import { steps, type Test } from '#course';
+import { steps, type Test, unscored } from '#course';
 import * as paxos from './rules/index.ts';
 
 const { accepted, DELTA, eventually, learns, persuades, says } = paxos;
@@ -50,6 +50,28 @@ export const publicTests: readonly Test[] = [
     ],
   }),
 
+  /** a2 and a3 promise both numbers, so each proposer has its majority. */
+  paxos.partA.scenario({
+    id: 'accept-without-promise',
+    title: 'an acceptor misses a prepare and receives its accept; then older messages arrive',
+    properties: [paxos.promiseKept, paxos.acceptanceReported, paxos.survivesCrashes].map(unscored),
+    ownRule: paxos.acceptorAnswers,
+    world: paxos.calm({ scripted: 2 }, 100),
+    script: [
+      ...['a1', 'a2', 'a3'].flatMap((acceptor) => paxos.expectPromise('s1', 1, acceptor)),
+      ...['a2', 'a3'].flatMap((acceptor) => paxos.expectPromise('s2', 4, acceptor)),
+      says('s2', 'a1', paxos.accept(4, 'y')),
+      steps.wait(paxos.reaction),
+      says('s1', 'a1', paxos.accept(1, 'x')),
+      steps.wait(paxos.reaction),
+      ...paxos.expectPromise('s1', 5),
+      says('s1', 'a1', paxos.prepare(5)),
+      says('s2', 'a1', paxos.prepare(4)),
+      says('s2', 'a1', paxos.accept(4, 'y')),
+      steps.wait(paxos.reaction),
+    ],
+  }),
+
   // ── B. Proposer ───────────────────────────────────────────────────────────────────────────────────────────────────
 
   paxos.proposerIn('B').scenario({
@@ -85,6 +107,24 @@ export const publicTests: readonly Test[] = [
         eventually,
         'a1 and a2 refuse every number up to 7 and agree to any higher one, but p1 never got a proposal accepted.',
       ),
+    ],
+  }),
+
+  paxos.proposerIn('B').scenario({
+    id: 'changing-majority',
+    title: 'two acceptors promise, but the accepts are lost; then the third takes the place of one of them',
+    properties: [unscored(paxos.onlyProposed)],
+    ownRule: paxos.chosenInTheEnd,
+    world: paxos.withReplies({ proposers: 1 }, 500, (_, message) => agreement(message, null)),
+    script: [
+      steps.hold({ to: 'a3' }),
+      steps.hold({ type: 'accept' }),
+      ask('p1', paxos.propose('x')),
+      steps.wait(40 * DELTA),
+      steps.crash('a1'),
+      steps.discard({}),
+      steps.releaseAll,
+      expect(persuades('p1', 'x'), eventually, 'a2 and a3 agree to everything, but p1 never got x accepted.'),
     ],
   }),
 

@@ -46,6 +46,13 @@ export const publicTests: readonly Test[] = [
     script: [],
   }),
 
+  raft.partA.scenario({
+    ...raft.bothRefuse,
+    ownRule: raft.candidateAsks,
+    properties: [raft.candidateAsks, unscored(raft.electedByMajority)],
+    world: amongScripted(3, 500),
+  }),
+
   raft.partA.storm({
     id: 'vote-storm',
     title: 'one to seven servers crash, pause and are cut off; messages are lost, delayed and duplicated',

@@ -6,7 +6,7 @@
 import { steps, type Test } from '#course';
 import * as raft from './rules/index.ts';
 
-const { append, cas, commits, gets, mustApply, put, read, servers, settles } = raft;
+const { append, cas, commits, emptying, gets, mustApply, put, read, servers, settles } = raft;
 
 const leader = raft.scriptedLeader('p1', 2, [1, 2, 2]);
 const command = put('ann', 1, 'a');
@@ -44,6 +44,13 @@ export const publicTests: readonly Test[] = [
     features: ['small batches', 'stored logs'],
     world: (draw) =>
       raft.stormy(draw, { timeouts: [7, 30], crashes: false, clients: 3, operations: 4, replies: false }),
+  }),
+
+  ...raft.libertyScenarios({
+    scenario: raft.partA.scenario,
+    cluster: (log, played) => servers([{ term: log.at(-1) ?? 0, log }], played),
+    about: raft.ofInterface,
+    liveness: raft.appliedInTheEnd,
   }),
 
   raft.partB.scenario({
@@ -102,5 +109,34 @@ export const publicTests: readonly Test[] = [
       ...raft.times(2, (seq) => raft.asks('s1', append('cy', seq, 'c'))),
       ...raft.asks('s1', read('ann', 2)),
     ],
+  }),
+
+  raft.partD.scenario({
+    id: 'emptied-key',
+    title:
+      'a follower is cut off while a key is emptied; it installs a snapshot without a restart, and later takes its own',
+    about: raft.snapshotComplete,
+    nodes: servers(Array(3).fill({ compactAfter: 1 })),
+    script: [
+      raft.leads('s1'),
+      ...raft.asks('s1', raft.put('ann', 1, 'a')),
+      steps.wait(2 * raft.INTERVAL),
+      ...raft.cutOff('s2'),
+      ...raft.times(3, (seq) => raft.asks('s1', raft.put('bob', seq, ''))),
+      ...raft.reconnect,
+      steps.wait(2 * raft.INTERVAL),
+      ...raft.times(3, (seq) => raft.asks('s1', raft.put('cy', seq, 'c', 'y'))),
+      steps.wait(2 * raft.INTERVAL),
+    ],
+  }),
+
+  raft.partD.scenario({
+    id: 'key-left-out',
+    title: 'a follower installs a snapshot that omits an emptied key, and later takes its own',
+    about: raft.snapshotComplete,
+    nodes: servers([{ compactAfter: 1 }], 2),
+    script: [emptying.append(0, 1, 1), emptying.snapshot(2), emptying.append(2, 5, 5)].flatMap((it) =>
+      raft.says('p1', it),
+    ),
   }),
 ];

@@ -3,7 +3,7 @@
  * also runs hidden tests, which check the same rules with more schedules. Your servers are s1, s2, …; the test
  * simulates p1, p2, ….
  */
-import { steps, type Test } from '#course';
+import { steps, type Test, times } from '#course';
 import * as raft from './rules/index.ts';
 
 const { addLearner, change, configuration, machines, makes, promote, remove, serves, takesOffice } = raft;
@@ -63,6 +63,16 @@ export const publicTests: readonly Test[] = [
     seeds: 13,
     features: ['promotions', 'reads'],
     world: (draw) => raft.stormy(draw, { kinds: ['addLearner', 'promote'], checkQuorum: false, heals: true }),
+  }),
+
+  ...raft.libertyScenarios({
+    scenario: raft.partA.scenario,
+    cluster(log, played) {
+      const ids = ['s1', ...times(played, (i) => `p${i + 1}`)].join(' ');
+      return machines(ids, configuration(ids), { s1: { log } });
+    },
+    about: raft.earlierRules.safety,
+    liveness: raft.earlierRules.liveness,
   }),
 
   raft.partB.scenario({

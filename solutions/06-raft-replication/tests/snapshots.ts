@@ -3,16 +3,11 @@ import { steps, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { crashesInTurn } from './crashes-in-turn.ts';
 
-const { asks, cutOff, partD, scriptedLeader, reboots, says, servers, times } = raft;
+const { asks, emptying, partD, scriptedLeader, reboots, says, servers, times } = raft;
 
 const follower = (log: number[] = [], compactAfter = raft.promises.compactAfter.to) =>
   servers([{ term: 1, log, compactAfter }], 2);
 const leader = scriptedLeader('p1', 3, [1, 1, 2, 2, 2, 3, 3, 3]);
-/** Entry 1 sets the key x, and entry 2 empties it. */
-const emptying = raft.messagesOf(1, [1, 1, 1, 1, 1], undefined, (seq, term) => {
-  const op = { type: 'put', key: seq <= 2 ? 'x' : 'y', value: seq === 2 ? '' : 'a' } as const;
-  return { term, command: { type: 'client', client: 'ann', seq, op } };
-});
 
 export const snapshotTests: readonly Test[] = [
   /** openraft#531. */
@@ -119,32 +114,5 @@ export const snapshotTests: readonly Test[] = [
       steps.ask('s1', raft.put('ann', 3, 'c')),
       raft.mustApply('s2', raft.put('ann', 3, 'c'), raft.REPAIR),
     ],
-  }),
-
-  partD.scenario({
-    id: 'emptied-key',
-    title:
-      'a follower is cut off while a key is emptied; it installs a snapshot without a restart, and later takes its own',
-    about: raft.snapshotComplete,
-    nodes: servers(Array(3).fill({ compactAfter: 1 })),
-    script: [
-      raft.leads('s1'),
-      ...asks('s1', raft.put('ann', 1, 'a')),
-      steps.wait(2 * raft.INTERVAL),
-      ...cutOff('s2'),
-      ...times(3, (seq) => asks('s1', raft.put('bob', seq, ''))),
-      ...raft.reconnect,
-      steps.wait(2 * raft.INTERVAL),
-      ...times(3, (seq) => asks('s1', raft.put('cy', seq, 'c', 'y'))),
-      steps.wait(2 * raft.INTERVAL),
-    ],
-  }),
-
-  partD.scenario({
-    id: 'key-left-out',
-    title: 'a follower installs a snapshot that omits an emptied key, and later takes its own',
-    about: raft.snapshotComplete,
-    nodes: follower([], 1),
-    script: [emptying.append(0, 1, 1), emptying.snapshot(2), emptying.append(2, 5, 5)].flatMap((it) => says('p1', it)),
   }),
 ];

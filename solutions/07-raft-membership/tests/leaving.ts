@@ -158,6 +158,25 @@ export const leavingTests: readonly Test[] = [
   }),
 
   scenario({
+    id: 'outsider-wins-twice',
+    title: 'two to one: an outsider wins, and restarts before the other voter has received any entry from it',
+    about: raft.outsiderStands,
+    nodes: outsiderOfTwo,
+    script: [
+      hold({ type: 'appendEntries' }),
+      raft.mustLead('s1', 700),
+      wait(raft.MOMENT),
+      ...raft.reboots('s1', 's2'),
+      ...raft.reconnect,
+      steps.expect(
+        raft.becomes('s1', 'candidate'),
+        700,
+        's1 still does not know whether its removal is committed, but no longer stands for election.',
+      ),
+    ],
+  }),
+
+  scenario({
     id: 'removed-server-runs-on',
     title: 'a follower never hears of its removal, and keeps timing out',
     about: raft.removedServersIgnored,

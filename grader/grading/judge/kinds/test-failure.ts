@@ -33,6 +33,8 @@ export interface TestFailure extends Pick<Failure, 'id' | 'verdict' | 'because' 
   /** The run to shrink, if the failure is shown and `shown` is not known yet. */
   readonly run?: Run | undefined;
   readonly shown?: Shown | undefined;
+  /** If it counts as a convention's only because it needs a liberty: how its run really fails, and the explanation. */
+  readonly excused?: Pick<Failure, 'id' | 'verdict'> & { readonly diagnosis: string };
 }
 
 /** Most serious first. An error, such as an exception or an endless run, hides whatever would have followed it. */

@@ -52,7 +52,7 @@ export function failuresOf(
     const { id, verdict } = failure;
     if (best !== undefined && lengthOf(best) > 0) runs.add(runOf(best));
     if (best?.engineNote !== undefined) engineNotes.push({ failure: id, text: best.engineNote });
-    const { because, where } = best?.counterexample ?? failure;
+    const { because, where } = failure.excused ? failure : (best?.counterexample ?? failure);
     return {
       id,
       verdict,

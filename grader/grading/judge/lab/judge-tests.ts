@@ -23,6 +23,7 @@ import type { Runner } from '../workers/guest-runner.ts';
 import { onAllRuns } from './cut-short.ts';
 import { failsFast, isLong, isRedundant, severityIn } from './fail-fast.ts';
 import { isQuick, type LabJob, resultId, wantsPart } from './lab-job.ts';
+import { judgeWithLiberties } from './reliance.ts';
 import type { JudgedTest } from './score.ts';
 import { type Sharing, TestQueue } from './test-queue.ts';
 
@@ -119,7 +120,7 @@ export function judgeBatch(
   const progress = { place: wanted.indexOf(storm), tests: wanted.length, test: storm.id };
   session.progress(progress);
   const local = { ...job, official: undefined, firstSeed: 1 + batch * runsOf(storm) };
-  return { ...judgeOne(testJobOf(local, suite, storm, session, progress), local, session), batch };
+  return { ...judgeOne(testJobOf(local, suite, storm, session, progress), job, suite, session), batch };
 }
 
 function resultOf(job: LabJob, suite: Suite, test: Test, session: GradingSession, progress: TestProgress): JudgedTest {
@@ -129,7 +130,7 @@ function resultOf(job: LabJob, suite: Suite, test: Test, session: GradingSession
   if (cached !== undefined) return restored(cached, job);
   const problem = filesOf(test).flatMap((file) => job.unusable.get(file) ?? [])[0];
   if (problem !== undefined) return unjudged(testJob, rejected(problem));
-  return testJob.share?.size === 0 ? unjudged(testJob, leftOut()) : judgeOne(testJob, job, session);
+  return testJob.share?.size === 0 ? unjudged(testJob, leftOut()) : judgeOne(testJob, job, suite, session);
 }
 
 /** Adapts a cached result to this job. */
@@ -168,7 +169,10 @@ function testJobOf(job: LabJob, suite: Suite, test: Test, session: GradingSessio
   };
 }
 
-function judgeOne(testJob: TestJob, job: LabJob, session: GradingSession): JudgedTest {
+const judgeOne = (testJob: TestJob, job: LabJob, suite: Suite, session: GradingSession): JudgedTest =>
+  judgeWithLiberties(testJob, job, suite, (it) => judgeAsGiven(it, job, session));
+
+function judgeAsGiven(testJob: TestJob, job: LabJob, session: GradingSession): JudgedTest {
   const runner = session.runner();
   try {
     const found = judgeTest(testJob, runner);

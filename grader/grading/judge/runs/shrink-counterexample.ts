@@ -15,12 +15,13 @@ import { ReplayMismatch } from '../../../engine/simulator/node-error-bytes.ts';
 import type { ChoicePoint } from '../../../engine/simulator/observer.ts';
 import type { TraceEvent } from '../../../engine/trace/events.ts';
 import type { Choice } from '../../../engine/trace/transcript.ts';
+import { isForgoing } from '../../course/liberties.ts';
 import { type Run, type WorldTest, worldOf } from '../../course/make-world.ts';
 import { withOnly } from '../../course/rules-of.ts';
 import { GuestGone } from '../../sandbox/process/frames.ts';
 import type { Shown, TestFailure } from '../kinds/test-failure.ts';
 import type { Runner } from '../workers/guest-runner.ts';
-import { describeRun, type Origin, withTranscriptFields } from './counterexample.ts';
+import { describeRun, type Origin, withDiagnosis } from './counterexample.ts';
 import { type Ending, judgeRun } from './judge-run.ts';
 import { withNeeded } from './needed.ts';
 import { diagnosisOf, hasSameSchedule } from './unusual-values.ts';
@@ -59,18 +60,23 @@ export function show(shrinking: Shrinking, failure: TestFailure, runner: Runner)
     best = shrunk(job, run, original, runner) ?? best;
     best = { ...best, counterexample: withNeeded(best.counterexample, job.test, job.isNamed, runner) };
   });
-  return best;
+  return explained(best, failure);
 }
 
 /** Like `show`, but without shrinking. */
 export function record(shrinking: Shrinking, failure: TestFailure, runner: Runner): Shown | undefined {
   const { run, length } = failure;
   const job = narrowedTo(failure, shrinking);
-  return run && unlessStopped(job, runner, () => simulated(job, run, length, runner))?.shown;
+  const shown = run && unlessStopped(job, runner, () => simulated(job, run, length, runner))?.shown;
+  return shown && explained(shown, failure);
 }
 
+const explained = (shown: Shown, { excused }: TestFailure): Shown =>
+  excused ? { ...shown, counterexample: withDiagnosis(shown.counterexample, excused.diagnosis) } : shown;
+
 /** The test judges only the rule that the failure violates, if any. */
-function narrowedTo({ id, verdict }: TestFailure, shrinking: Shrinking): Shrinking {
+function narrowedTo(failure: TestFailure, shrinking: Shrinking): Shrinking {
+  const { id, verdict } = failure.excused ?? failure;
   return { ...shrinking, test: withOnly(shrinking.test, verdict === 'violated' ? id : null) };
 }
 
@@ -122,8 +128,8 @@ function shrunk(
   runner: Runner,
 ): Shown | undefined {
   const { test, bounds, isNamed } = job;
-  // A model check has already found a shortest path, and a run with choices is exactly the one that was asked for.
-  if (test.kind === 'model-check' || run.choices.length > 0) return undefined;
+  // A model check has already found a shortest path, and a run with other choices is the one that was asked for.
+  if (test.kind === 'model-check' || !run.choices.every(isForgoing)) return undefined;
   // A Todo says what to write next, not what went wrong.
   if (ending.kind === 'node-error' && ending.nodeError.kind === 'todo') return undefined;
   const scripted = test.kind === 'scenario';
@@ -135,11 +141,11 @@ function shrunk(
     choices,
     replays,
     trial: simplest,
-  } = shrink({ planOf, trial, scripted, isFixed: isFixed(test, ending) }, replayer(job, run.seed, runner), budget);
+  } = shrink({ planOf, trial, scripted, isFixed: isFixed(test, ending) }, replayer(job, run, runner), budget);
   // The reader knows what the script does, so change the run only if that saves events or takes a substitute.
   const isSimpler = simplest.events < trial.events || simplest.offers?.length !== trial.offers?.length;
   if (choices.length === 0 || (scripted && !isSimpler)) return diagnosed(job, run, trial, original, runner);
-  const smaller = { seed: run.seed, choices };
+  const smaller = { seed: run.seed, choices: [...run.choices, ...choices] };
   const shown = simulated(job, smaller, simplest.events, runner)?.shown;
   if (shown === undefined) return undefined;
   const counterexample = { ...shown.counterexample, shrunk: { fromEvents: trial.events, replays } };
@@ -164,14 +170,13 @@ function diagnosed(job: Shrinking, run: Run, trial: Trial, shown: Shown, runner:
   runner.end();
   if (judged?.ending.kind !== 'held') return shown;
   if (!hasSameSchedule(shown.counterexample, { nodes: judged.world.nodes, events })) return shown;
-  const diagnosis = diagnosisOf(values);
-  return { ...shown, counterexample: withTranscriptFields({ ...shown.counterexample, diagnosis }, { diagnosis }) };
+  return { ...shown, counterexample: withDiagnosis(shown.counterexample, diagnosisOf(values)) };
 }
 
 const replayer =
-  ({ test, bounds, alive }: Shrinking, seed: number, runner: Runner): Replay =>
+  ({ test, bounds, alive }: Shrinking, { seed, choices: kept }: Run, runner: Runner): Replay =>
   (candidates, failure, eventsMax) => {
-    const runs = candidates.map((choices): Run => ({ seed, choices, eventsMax }));
+    const runs = candidates.map((choices): Run => ({ seed, choices: [...kept, ...choices], eventsMax }));
     const size = eventsMax > BATCHED_MAX ? 1 : runs.length;
     let found: ReturnType<Replay>;
     for (const [place, run] of runs.entries()) {

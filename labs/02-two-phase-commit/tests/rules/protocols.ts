@@ -1,6 +1,7 @@
 /** What is graded: the classes, and the messages that each one uses. */
 import { type Protocol, roleOf, type TypesOf } from '#course';
 import * as messages from '../../messages.ts';
+import { presumesAbort } from './liberties.ts';
 
 /** Part A. */
 export const stableProtocol = {
@@ -38,6 +39,7 @@ export type CommitTypes = TypesOf<typeof commitProtocol, messages.CommitOptions>
 /** The same, with peers that the tests play. They list nothing in their status. */
 export const playedProtocol = {
   ...commitProtocol,
+  liberties: [presumesAbort('decision'), presumesAbort('answer')],
   roles: {
     ...commitProtocol.roles,
     playedCoordinator: roleOf('PlayedCoordinator', {

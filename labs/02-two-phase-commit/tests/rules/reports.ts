@@ -179,7 +179,8 @@ export const sameVoteAgain = property<Votes>({
   class: 'convention',
   rule:
     'A participant that has voted yes votes yes again until it has decided. ' +
-    'After a commit it no longer votes, and after an abort it does not vote yes.',
+    'After a commit it no longer votes, and after an abort it does not vote yes. It copes with the liberties of ' +
+    'other coordinators.',
   source: 'the handout',
   cause: [
     {

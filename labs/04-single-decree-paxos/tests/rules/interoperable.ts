@@ -1,5 +1,6 @@
 /** Part B: habits that are safe among some agents, but not among all those that the specification allows. */
 import { entry, type Facts, type NodeId, type Ref, typed, Violation } from '#course';
+import { ofInteroperable } from './liberties.ts';
 import { uniqueNumbers } from './proposer.ts';
 import { isProposer, type PaxosTypes } from './protocol.ts';
 
@@ -27,18 +28,7 @@ function sharedNumber(state: Owners, fact: Facts<PaxosTypes>['send'], ending: st
 
 /** Scenario scripts check the majorities. */
 export const interoperable = property<Owners>({
-  id: 'interoperable',
-  class: 'convention',
-  rule: 'No two proposers use the same number, and no agent takes exactly half of the acceptors for a majority.',
-  source: 'Lamport 2001, §2.2 and §2.5',
-  cause: [
-    {
-      saying: ['both use the number'],
-      text: 'The number does not depend on the proposer’s position among the proposers.',
-    },
-    'A majority is more than half: compare the count with > rather than ≥, and do not round up.',
-  ],
-  lecture: 'proposers',
+  ...ofInteroperable,
   ...twoNumbers,
   initial: () => ({ owner: {} }),
   on: { send: (state, fact) => sharedNumber(state, fact, '.') ?? state },

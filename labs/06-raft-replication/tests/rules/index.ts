@@ -15,6 +15,8 @@ export * from './followers.ts';
 export * from './history.ts';
 export * from './latency.ts';
 export * from './leaders.ts';
+export * from './liberties.ts';
+export * from './liberty-scenarios.ts';
 export * from './log-rule.ts';
 export * from './majorities.ts';
 export * from './parts.ts';

@@ -23,6 +23,7 @@ import { answeredInTime, appliedInTime, repairedInTime, repairGoesOn } from './d
 import * as followers from './followers.ts';
 import { commandsNotDeferred } from './latency.ts';
 import * as leaders from './leaders.ts';
+import { omitsEmptyKeys, replicationLiberties } from './liberties.ts';
 import { linearizableStore } from './linearizable.ts';
 import { appliedInTheEnd, clientsAnswered, eachRequestAnswered, followerRepaired, peersRepaired } from './progress.ts';
 import * as replies from './replies.ts';
@@ -45,6 +46,10 @@ export const protocol: Protocol = {
       output: raft.ReplicationMessage,
     }),
   },
+  liberties: [
+    ...replicationLiberties({ convention: answering.ofInterface, watchedIn: ['append-storm'] }),
+    omitsEmptyKeys(answering.ofInterface),
+  ],
 };
 
 const rulesA = [

@@ -46,6 +46,12 @@ export function scriptedLeader(id: NodeId, term: number, log: readonly number[])
   };
 }
 
+/** The messages of a leader whose entry 1 sets the key x, and whose entry 2 empties it. */
+export const emptying = messagesOf(1, [1, 1, 1, 1, 1], undefined, (seq, term) => {
+  const op = { type: 'put', key: seq <= 2 ? 'x' : 'y', value: seq === 2 ? '' : 'a' } as const;
+  return { term, command: { type: 'client', client: 'ann', seq, op } };
+});
+
 /** p1 sends one of these per heartbeat interval. If s1 times out, it violates the scenario's own rule. */
 export const keepsFollower = (messages: readonly raft.RaftMessage[]): Step[] =>
   messages.flatMap((message) => [

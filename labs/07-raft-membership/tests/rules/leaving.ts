@@ -1,7 +1,7 @@
 /** Rules for a leader that is being removed, and for servers that have been removed (thesis §4.2.2, §4.2.3). */
 import { type AnyProperty, Overdue, type Rule, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { isLeaving } from './quorums.ts';
+import { changeIndexOf, isLeaving } from './quorums.ts';
 import { leaderRule, statusIn } from './requests.ts';
 
 const isOutsider = ({ node, after }: raft.Handler): boolean => !raft.isVoter(statusIn(after).configuration, node);
@@ -30,7 +30,7 @@ export const leadsUntilCommitted = raft.handlerRule({
     if (!stepsDown) return after.role === 'leader';
     return (
       `${node} steps down with commitIndex ${statusIn(after).commitIndex}. ` +
-      `The entry that removes it is at index ${raft.configurationIndexOf(server.log)}.`
+      `The entry that removes it is at index ${changeIndexOf(server.log, statusIn(after).commitIndex)}.`
     );
   },
 });
@@ -66,7 +66,7 @@ export const outsiderStands: Rule = {
   source: 'thesis §4.2.2',
   cause:
     'The others may need your vote, and you refuse it because your log is longer. ' +
-    'Check the configuration before your latest one.',
+    'Check the configuration before your latest one, and skip any entries that only repeat the latest.',
   lecture: 'a-leader-that-is-removed',
 };
 

@@ -33,6 +33,18 @@ const server = roleOf('Server', {
   status: raft.MembershipStatus,
 });
 
+/** Among your own servers these conventions are only remarks, but here another program relies on them. */
+const wireFormat: Rule = {
+  id: 'wire-format',
+  class: 'convention',
+  rule:
+    'A server copes with the liberties of other designs. In a mixed cluster, hints, rounds and batches are as lab 06 ' +
+    'describes.',
+  source: 'the handout',
+  cause: 'Your servers agree with each other, but not with the handout.',
+  lecture: 'the-model',
+};
+
 export const protocol: Protocol = {
   id: 'raft-membership',
   message: raft.RaftMessage,
@@ -44,6 +56,7 @@ export const protocol: Protocol = {
       output: raft.RaftMessage,
     }),
   },
+  liberties: raft.replicationLiberties({ convention: wireFormat, watchedIn: ['growing-storm'] }),
 };
 
 const mixed = withReference({ ...protocol, id: 'raft-mixed', roles: { server, reference: server } }, 'reference');
@@ -176,16 +189,6 @@ const rulesC = [
 ];
 const rulesD = [changes.jointSteps, quorums.jointElected, quorums.jointCommits];
 const rulesE = [snapshotConfiguration, snapshotInForce];
-
-/** Among your own servers these conventions are only remarks, but here another program relies on them. */
-const wireFormat: Rule = {
-  id: 'wire-format',
-  class: 'convention',
-  rule: 'In a mixed cluster, hints, rounds and batches are as lab 06 describes.',
-  source: 'the handout',
-  cause: 'Your servers agree with each other, but not with the handout.',
-  lecture: 'the-model',
-};
 
 /** The guarantees, and the rules that say what a message means. Our server never throws when one is violated. */
 const ofMixed = [

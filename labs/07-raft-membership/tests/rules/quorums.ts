@@ -135,11 +135,24 @@ export const membersServed: AnyProperty = {
 };
 
 /**
+ * The index at which the latest configuration took effect. Later entries may repeat it, because some leaders begin
+ * their term with their configuration instead of a no-op. The search stops at the first committed one.
+ */
+export function changeIndexOf(log: raft.StoredLog, commitIndex: number): number {
+  const latest = raft.configurationOf(log);
+  const settled = Math.max(commitIndex, log.snapshotIndex);
+  let index = raft.configurationIndexOf(log);
+  while (index > settled && raft.sameConfiguration(raft.configurationOf(log, index - 1), latest))
+    index = raft.configurationIndexOf(log, index - 1);
+  return index;
+}
+
+/**
  * Whether the server was a voter before its latest configuration, which it does not know to be committed
  * (thesis §4.2.2).
  */
 export function isLeaving(node: NodeId, log: raft.StoredLog, commitIndex: number): boolean {
-  const index = raft.configurationIndexOf(log);
+  const index = changeIndexOf(log, commitIndex);
   return index > commitIndex && raft.isVoter(raft.configurationOf(log, index - 1), node);
 }
 

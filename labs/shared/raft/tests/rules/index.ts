@@ -12,6 +12,7 @@ export * from './domain.ts';
 export * from './figure-2.ts';
 export * from './handler-rule.ts';
 export * from './leaders.ts';
+export * from './liberties.ts';
 export * from './pre-vote.ts';
 export * from './safety.ts';
 export * from './scripts.ts';

@@ -1,0 +1,115 @@
+/**
+ * A liberty is something that a correct node may do, but that some designs never do. A program that cannot cope with
+ * one is still safe if its own nodes never take it. Our peers can therefore forgo each liberty that their protocol
+ * lists, and `judge/lab/reliance.ts` decides when they do.
+ */
+import type { Json, NodeId } from '#contract';
+import { type AnyProperty, property, type Rule, Violation } from '../../engine/checkers/property.ts';
+import type { Prune } from '../../engine/model-checker/model.ts';
+import type { NodePlan, WorldPlan } from '../../engine/simulator/plan.ts';
+import type { Interceptor, Send } from '../../engine/simulator/world-state.ts';
+import type { Choice } from '../../engine/trace/transcript.ts';
+import { referenceName } from './manifest.ts';
+import type { Protocol, Test } from './suite.ts';
+
+// biome-ignore lint/suspicious/noExplicitAny: only the liberty reads its memory
+export interface Liberty<Memory = any, Message = Json> {
+  /** Kebab-case; unique in its protocol. */
+  readonly id: string;
+  /** Completes "a peer that …". */
+  readonly does: string;
+  /** What a program violates if it relies on its peers never doing that. */
+  readonly convention: Rule;
+  /** The id of a public scenario in which a played peer takes it, and does little else. */
+  readonly triedIn: string;
+  /** The ids of public scenarios and storms in which the program's own nodes have every reason to take it. */
+  readonly watchedIn: readonly string[];
+  /** What `instead` needs to know about all earlier sends. It is JSON data, which `note` changes in place. */
+  readonly memory?: { readonly initial: () => Memory; readonly note: (memory: Memory, send: Send<Message>) => void };
+  /**
+   * Undefined unless this send takes the liberty. Otherwise, the messages that a correct node could send in its place,
+   * none of which takes it. `isFifo`: they will arrive in order.
+   */
+  readonly instead: (send: Send<Message>, memory: Memory, isFifo: boolean) => readonly Message[] | undefined;
+}
+
+/** A step's check has none, because it may assume the lesson's design. */
+export const libertiesOf = (test: Test): readonly Liberty[] =>
+  test.kind === 'property-test' || test.kind === 'statistical-test' || test.step !== undefined
+    ? []
+    : (test.protocol.liberties ?? []);
+
+/** The choice that makes our peers forgo this liberty throughout a run. */
+export const forgoing = ({ id }: Liberty): Choice => ({ identity: `liberty ${id}`, deviation: 'forgone' });
+
+export const isForgoing = ({ deviation }: Choice): boolean => deviation === 'forgone';
+
+/** Whether the test or the solution plays this role. */
+function isOurs(role: string, { roles }: Protocol): boolean {
+  const { isPlayed = false, file = '' } = roles[role] ?? {};
+  return isPlayed || file.startsWith(referenceName(''));
+}
+
+export const ourPeers = (nodes: readonly NodePlan[], protocol: Protocol): NodeId[] =>
+  nodes.filter(({ role }) => isOurs(role, protocol)).map(({ id }) => id);
+
+/** Undefined if the choices forgo no liberty. */
+export function interceptorOf(protocol: Protocol, plan: WorldPlan, choices: readonly Choice[]) {
+  const isChosen = (liberty: Liberty) => choices.some(({ identity }) => identity === forgoing(liberty).identity);
+  const forgone = protocol.liberties?.filter(isChosen) ?? [];
+  if (forgone.length === 0) return undefined;
+  const peers = ourPeers(plan.nodes, protocol);
+  const isFifo = plan.network.fifo === true;
+  return (): Interceptor => {
+    const memories = new Map(forgone.map((liberty) => [liberty, liberty.memory?.initial()]));
+    return {
+      sent(send) {
+        for (const [liberty, memory] of memories) liberty.memory?.note(memory, send);
+      },
+      replace(send) {
+        let messages = [send.message];
+        if (!peers.includes(send.node)) return messages;
+        for (const [{ instead }, memory] of memories)
+          messages = messages.flatMap((message) => instead({ ...send, message }, memory, isFifo) ?? [message]);
+        return messages;
+      },
+    };
+  };
+}
+
+interface Watching {
+  readonly memory: Json;
+  isTaken: boolean;
+}
+
+const unwatched = ({ memory }: Liberty): Watching => ({ memory: memory?.initial() ?? null, isTaken: false });
+
+function watch(liberty: Liberty, state: Watching, send: Send, counts: boolean): Watching {
+  state.isTaken ||= counts && liberty.instead(send, state.memory, false) !== undefined;
+  liberty.memory?.note(state.memory, send);
+  return state;
+}
+
+/** A model check tries every schedule, so it forgoes a liberty by ending the paths on which these peers take it. */
+export const pruneOf = (liberty: Liberty, peers: readonly NodeId[]): Prune<Watching> => ({
+  initial: () => unwatched(liberty),
+  on: { send: (state, send) => watch(liberty, state, send, peers.includes(send.node)) },
+  when: ({ isTaken }) => isTaken,
+});
+
+/** An invariant, with the liberty's id: no node takes it, except for these peers. */
+export const neverTaken = (liberty: Liberty, peers: readonly NodeId[]): AnyProperty =>
+  property<Watching>({
+    ...liberty.convention,
+    id: liberty.id,
+    kind: 'always',
+    goal: 'the run ends',
+    exercised: () => true,
+    initial: () => unwatched(liberty),
+    on: {
+      send(state, send) {
+        const { isTaken } = watch(liberty, state, send, !peers.includes(send.node));
+        return isTaken ? new Violation(`${send.node} ${liberty.does}.`, send.ref, send.ref) : state;
+      },
+    },
+  });

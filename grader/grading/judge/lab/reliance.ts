@@ -1,0 +1,163 @@
+/**
+ * Unsafe means unsafe among a program's own nodes. A program *relies* on its peers to forgo a liberty
+ * (`course/liberties.ts`) if both of these hold:
+ *
+ * 1. The liberty's scenario has a failure that goes away when our peers forgo it.
+ * 2. Its own nodes never take it in the runs that the liberty names.
+ *
+ * Those runs are fixed, so the answer depends on the program alone. Each test that such a program fails is judged again
+ * with peers that forgo the liberty. What fails then counts as usual, and the rest violates the liberty's convention.
+ */
+import {
+  forgoing,
+  isForgoing,
+  type Liberty,
+  libertiesOf,
+  neverTaken,
+  ourPeers,
+  pruneOf,
+} from '../../course/liberties.ts';
+import { worldOf } from '../../course/make-world.ts';
+import { isRemark } from '../../course/rules-of.ts';
+import { filesOf, type Scenario, type Storm, type Suite, type Test } from '../../course/suite.ts';
+import type { TestJob } from '../kinds/judge-test.ts';
+import { byClarity, ofRule, type TestFailure } from '../kinds/test-failure.ts';
+import { withDiagnosis } from '../runs/counterexample.ts';
+import { otherRuleViolated, remark, violated } from '../verdict.ts';
+import type { LabJob } from './lab-job.ts';
+import type { JudgedTest } from './score.ts';
+
+/** The program's own nodes are watched in this many runs of a storm. */
+const WATCHED_SEEDS = 40;
+
+type Judge = (job: TestJob) => JudgedTest;
+
+/** What the fixed runs say about a program and a liberty. `copes`: the liberty causes no failure in its scenario. */
+type Finding = 'copes' | 'may-take-it' | 'relies';
+
+/** By the liberty's id. */
+const findings = new WeakMap<LabJob, Map<string, Finding>>();
+
+/** `judge` judges one test as it is given. A program that passes causes no further runs. */
+export function judgeWithLiberties(job: TestJob, lab: LabJob, suite: Suite, judge: Judge): JudgedTest {
+  const found = judge(job);
+  if (mistakesIn(found).length === 0 || job.choices.some(isForgoing)) return found;
+  const known = findings.get(lab) ?? new Map<string, Finding>();
+  findings.set(lab, known);
+  const usesOtherFiles = (id: string) =>
+    filesOf(publicTest(suite, id)).some(
+      (file) => lab.manifest.handIn.includes(file) && !filesOf(job.test).includes(file),
+    );
+  const judgeRun = (test: Test, seed: number, forgone: readonly Liberty[]) =>
+    judge({ ...job, test, seeds: [seed], choices: forgone.map(forgoing), share: undefined });
+
+  const liberties = libertiesOf(job.test).filter(({ triedIn }) => !usesOtherFiles(triedIn));
+  for (const liberty of liberties)
+    if (!known.has(liberty.id)) known.set(liberty.id, findingOn(liberty, lab, suite, judgeRun));
+  const forgone = liberties.filter(({ id }) => known.get(id) === 'relies');
+  const judged = forgone.length === 0 ? found : judgeAgain(job, found, forgone, judge);
+  const watched = liberties.flatMap(({ id, watchedIn }) => (known.get(id) === 'copes' ? [] : watchedIn));
+  return watched.some(usesOtherFiles) ? { ...judged, dependsOnOtherFiles: true } : judged;
+}
+
+/** `loadSuite` has checked the ids that liberties name. */
+const publicTest = (suite: Suite, id: string) => suite.public.find((it) => it.id === id) as Scenario | Storm;
+
+/** A Todo is no mistake, and being stopped depends on the machine. */
+const mistakesIn = ({ failures }: JudgedTest): TestFailure[] =>
+  failures.filter(({ verdict }) => verdict !== 'todo' && verdict !== 'stopped');
+
+/** The mistakes of `before` that `after` does not have. */
+const goneIn = (after: JudgedTest, before: JudgedTest): TestFailure[] =>
+  mistakesIn(before).filter(({ id }) => !after.failures.some((it) => it.id === id));
+
+// ── What a program relies on ────────────────────────────────────────────────────────────────────────────────────────
+
+type JudgeRun = (test: Test, seed: number, forgone: readonly Liberty[]) => JudgedTest;
+
+function findingOn(liberty: Liberty, { unusable }: LabJob, suite: Suite, judgeRun: JudgeRun): Finding {
+  if (!causesFailure(liberty, publicTest(suite, liberty.triedIn), judgeRun)) return 'copes';
+  const isForgoneIn = (test: Scenario | Storm) =>
+    !filesOf(test).some((file) => unusable.has(file)) && isNeverTaken(liberty, test, judgeRun);
+  return liberty.watchedIn.every((id) => isForgoneIn(publicTest(suite, id))) ? 'relies' : 'may-take-it';
+}
+
+function causesFailure(liberty: Liberty, scenario: Test, judgeRun: JudgeRun): boolean {
+  const without = (...forgone: Liberty[]) => judgeRun(scenario, 1, forgone);
+  const found = without();
+  if (mistakesIn(found).length === 0) return false;
+  if (goneIn(without(liberty), found).length > 0) return true;
+  // Another liberty in the same scenario may cause the same failure.
+  const others = libertiesOf(scenario).filter(({ id }) => id !== liberty.id);
+  return others.length > 0 && goneIn(without(liberty, ...others), without(...others)).length > 0;
+}
+
+/** Unfinished nodes take no liberties either, so some run must reach its end. */
+function isNeverTaken(liberty: Liberty, test: Scenario | Storm, judgeRun: JudgeRun): boolean {
+  const seeds = test.kind === 'storm' ? WATCHED_SEEDS : 1;
+  let hasEnded = false;
+  for (let seed = 1; seed <= seeds; seed++) {
+    const peers = ourPeers(worldOf(test, seed).plan.nodes, test.protocol);
+    const { result, failures } = judgeRun({ ...test, properties: [neverTaken(liberty, peers)] }, seed, []);
+    if (failures.some(({ id }) => id === liberty.id || id === 'stopped')) return false;
+    if (result.why === 'endless') break; // each further run might take seconds too
+    hasEnded ||= result.verdict === 'passed';
+  }
+  return hasEnded;
+}
+
+// ── Judging a test without the liberties ────────────────────────────────────────────────────────────────────────────
+
+/** The same job, but our peers forgo these liberties. */
+function withForgone(job: TestJob, forgone: readonly Liberty[]): TestJob {
+  const { test } = job;
+  if (test.kind !== 'model-check') return { ...job, choices: [...job.choices, ...forgone.map(forgoing)] };
+  const prunes = forgone.map((liberty) => pruneOf(liberty, ourPeers(test.nodes, test.protocol)));
+  return { ...job, test: { ...test, prunes: [...(test.prunes ?? []), ...prunes] } };
+}
+
+/** `found`: the result with peers that take every liberty. */
+function judgeAgain(job: TestJob, found: JudgedTest, forgone: readonly Liberty[], judge: Judge): JudgedTest {
+  const again = leavingUnreached(judge(withForgone(job, forgone)));
+  const [gone] = goneIn(again, found).sort(byClarity);
+  if (gone === undefined || again.result.verdict === 'stopped') return again;
+  // A test that stops early may not have come to that run again.
+  const once = { ...job, seeds: [gone.run?.seed ?? 1] };
+  const cures = (some: readonly Liberty[]) => !judge(withForgone(once, some)).failures.some(({ id }) => id === gone.id);
+  const liberty = forgone.find((_, place) => cures(forgone.slice(0, place + 1)));
+  if (liberty === undefined) return again;
+
+  const failure = excused(gone, liberty);
+  const ruleVerdicts = new Map(again.ruleVerdicts);
+  if (isRemark(failure.id, job.manifest))
+    return { ...again, ruleVerdicts: ruleVerdicts.set(failure.id, remark(failure.because)) };
+  const ruleVerdict = violated(failure.because);
+  const failingSeed = job.test.kind === 'model-check' ? null : (gone.run?.seed ?? null);
+  return {
+    ruleVerdicts: ruleVerdicts.set(failure.id, ruleVerdict),
+    failures: [...again.failures, failure],
+    result: again.failures.length > 0 ? again.result : { ...found.result, ...ruleVerdict, failingSeed },
+  };
+}
+
+/** A test may need a liberty to reach a rule's goal, so it leaves that rule to the other tests. */
+function leavingUnreached(judged: JudgedTest): JudgedTest {
+  const ruleVerdicts = new Map(judged.ruleVerdicts);
+  for (const [id, { why }] of ruleVerdicts)
+    if (why === 'never-happened' || why === 'script-unfinished') ruleVerdicts.set(id, otherRuleViolated());
+  return { ...judged, ruleVerdicts };
+}
+
+/** The failure as a violation of the liberty's convention. Its counterexample still shows what really went wrong. */
+function excused({ id, verdict, length, run, shown }: TestFailure, { does, convention }: Liberty): TestFailure {
+  const diagnosis =
+    `This failure needs a peer that ${does}. A correct peer may do that, but your own nodes never did in our ` +
+    `tests, so it costs only the convention ${convention.id}.`;
+  return {
+    ...ofRule(convention, `Your program fails with a peer that ${does}, which your own nodes never did.`),
+    length,
+    run,
+    excused: { id, verdict, diagnosis },
+    ...(shown && { shown: { ...shown, counterexample: withDiagnosis(shown.counterexample, diagnosis) } }),
+  };
+}

@@ -1,0 +1,139 @@
+/**
+ * What the played servers do in replication, although some designs never would. `liberty-scenarios.ts` tries each.
+ * Lab 07 uses them too.
+ */
+import { type Liberty, type NodeId, type Rule, typed } from '#course';
+import * as raft from '#lab/shared/raft';
+import { ranges } from './domain.ts';
+import { acknowledged } from './log-rule.ts';
+
+const { liberty } = typed<raft.RaftTypes>();
+
+const endOf = ({ prevLogIndex, entries }: raft.AppendEntries): number => prevLogIndex + entries.length;
+
+const withLimitedCommit = (request: raft.AppendEntries): raft.AppendEntries => ({
+  ...request,
+  leaderCommit: Math.min(request.leaderCommit, endOf(request)),
+});
+
+/** The leader in Raft's TLA+ specification never does this, and its follower takes leaderCommit as it is. */
+const commitsAhead = (setting: raft.LibertySetting) =>
+  liberty({
+    ...setting,
+    id: 'commits-ahead',
+    does: 'sends a leaderCommit beyond the last index of its request',
+    triedIn: 'commit-ahead',
+    instead: ({ message }) =>
+      message.type === 'appendEntries' && message.leaderCommit > endOf(message)
+        ? [withLimitedCommit(message)]
+        : undefined,
+  });
+
+/** The leader in Raft's TLA+ specification sends one entry at a time. */
+const sendsMoreThan = (most: number, triedIn: string, setting: raft.LibertySetting) =>
+  liberty({
+    ...setting,
+    id: `sends-more-than-${most}`,
+    does: `sends more than ${most === 1 ? 'one entry' : `${most} entries`} in a request`,
+    triedIn,
+    instead({ message }, _, isFifo) {
+      if (message.type !== 'appendEntries' || message.entries.length <= most) return undefined;
+      const { prevLogIndex, prevLogTerm, entries } = message;
+      // A script relies on all entries arriving. In a storm, the leader sends the rest after the reply.
+      const end = isFifo ? entries.length : most;
+      const requests: raft.AppendEntries[] = [];
+      for (let start = 0; start < end; start += most) {
+        const previous = { prevLogIndex: prevLogIndex + start, prevLogTerm: entries[start - 1]?.term ?? prevLogTerm };
+        requests.push({ ...message, ...previous, entries: entries.slice(start, start + most) });
+      }
+      return requests;
+    },
+  });
+
+const keyOf = (follower: NodeId, term: number): string => `${term} ${follower}`;
+
+/** etcd's leader never does this, and its follower does not compare a heartbeat with its log. */
+const beatsAhead = (setting: raft.LibertySetting) =>
+  liberty<{ [followerInTerm: string]: number }>({
+    ...setting,
+    id: 'beats-ahead',
+    does: 'names an index in an empty request that the follower has not acknowledged',
+    triedIn: 'heartbeat-ahead',
+    memory: {
+      initial: () => ({}),
+      note(matches, { node, message }) {
+        const key = keyOf(node, message.term);
+        if (acknowledged(message) > (matches[key] ?? 0)) matches[key] = acknowledged(message);
+      },
+    },
+    instead({ to, message }, matches) {
+      if (message.type !== 'appendEntries' || message.entries.length > 0) return undefined;
+      const match = matches[keyOf(to, message.term)] ?? 0;
+      if (message.prevLogIndex > match) return [raft.heartbeat(message.term, message.round)];
+      return message.leaderCommit > match ? [withLimitedCommit(message)] : undefined;
+    },
+  });
+
+/** `blank`: a value of the field that tells a leader nothing. */
+const omitsHint = (field: 'conflictIndex' | 'conflictTerm', blank: number, setting: raft.LibertySetting) =>
+  liberty({
+    ...setting,
+    id: field === 'conflictIndex' ? 'omits-conflict-index' : 'omits-conflict-term',
+    does: `refuses a request without a ${field}`,
+    triedIn: 'hints-left-out',
+    instead: ({ message }) =>
+      message.type === 'appendReply' && !message.success && message[field] === undefined
+        ? [{ ...message, [field]: blank }]
+        : undefined,
+  });
+
+/** Splitting a request may put its leaderCommit ahead, so the order matters. */
+export const replicationLiberties = (setting: raft.LibertySetting): Liberty[] => [
+  sendsMoreThan(ranges.maxEntries.to, 'large-batch', setting),
+  sendsMoreThan(1, 'small-batches', setting),
+  commitsAhead(setting),
+  beatsAhead(setting),
+  omitsHint('conflictIndex', 1, setting),
+  omitsHint('conflictTerm', 0, setting),
+  raft.refusesVotes(setting),
+];
+
+/** The keys that a message has values or commands for, each with the index at which it does. */
+function keysIn(message: raft.RaftMessage): { key: string; index: number }[] {
+  if (message.type === 'installSnapshot')
+    return message.data.store.map(({ key }) => ({ key, index: message.lastIncludedIndex }));
+  if (message.type !== 'appendEntries') return [];
+  return message.entries.flatMap(({ command }, place) =>
+    command.type === 'client' ? { key: command.op.key, index: message.prevLogIndex + 1 + place } : [],
+  );
+}
+
+/** If no snapshot ever lacks a key, a follower can write it over its old store. */
+export const omitsEmptyKeys = (convention: Rule): Liberty =>
+  liberty<{ [quotedKey: string]: { key: string; index: number } }>({
+    id: 'omits-empty-keys',
+    does: 'leaves a key with an empty value out of its snapshot',
+    convention,
+    triedIn: 'key-left-out',
+    watchedIn: ['emptied-key'],
+    memory: {
+      initial: () => ({}),
+      note(firstUses, { message }) {
+        for (const use of keysIn(message)) {
+          const quoted = JSON.stringify(use.key); // it may be __proto__
+          if (use.index < (firstUses[quoted]?.index ?? Infinity)) firstUses[quoted] = use;
+        }
+      },
+    },
+    instead({ message }, firstUses) {
+      if (message.type !== 'installSnapshot') return undefined;
+      const { data, lastIncludedIndex } = message;
+      const listed = new Set(data.store.map(({ key }) => key));
+      const omitted = Object.values(firstUses).filter(
+        ({ key, index }) => index <= lastIncludedIndex && !listed.has(key),
+      );
+      if (omitted.length === 0) return undefined;
+      const store = [...data.store, ...omitted.map(({ key }) => ({ key, value: '' }))];
+      return [{ ...message, data: { ...data, store } }];
+    },
+  });

@@ -1,0 +1,24 @@
+/** What the played servers do in elections, although some designs never would. */
+import { type Liberty, type Step, typed } from '#course';
+import { says, stands, voteReply } from './scripts.ts';
+import type { RaftTypes } from './servers.ts';
+
+const { liberty } = typed<RaftTypes>();
+
+/** Each Raft lab has its own convention, and its own storm in which all servers are the student's. */
+export type LibertySetting = Pick<Liberty, 'convention' | 'watchedIn'>;
+
+export const refusesVotes = (setting: LibertySetting): Liberty =>
+  liberty({
+    ...setting,
+    id: 'refuses-votes',
+    does: 'refuses a vote with a reply instead of staying silent',
+    triedIn: 'both-refuse',
+    instead: ({ message }) => (message.type === 'voteReply' && !message.granted ? [] : undefined),
+  });
+
+export const bothRefuse: { readonly id: string; readonly title: string; readonly script: readonly Step[] } = {
+  id: 'both-refuse',
+  title: 'two servers tell a candidate that they will not vote for it',
+  script: [stands(1), ...says('p1', voteReply(1, false)), ...says('p2', voteReply(1, false))],
+};
