@@ -3,6 +3,7 @@
  * each rule's heading. It comes from the code that grades, so that the two cannot drift apart.
  */
 import type { AnyProperty } from '../../engine/checkers/property.ts';
+import { libertiesOf } from '../../grading/course/liberties.ts';
 import { domainTable } from '../../grading/course/domain.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import { rulesOf } from '../../grading/course/rules-of.ts';
@@ -78,7 +79,7 @@ function quoteOf(id: string, manifest: Manifest, tests: readonly Test[]): string
   );
   const sources = new Set(versions.map(({ source }) => source).filter((source) => source !== 'the handout'));
   const about = [`**${rule.class}**`, points.join(', '), ...sources].filter((it) => it !== '').join(' · ');
-  const paragraphs = [rule.rule, ...inheritedLists(versions, manifest.id), about];
+  const paragraphs = [rule.rule, ...inheritedLists(versions, manifest.id), ...libertyList(id, tests), about];
   return paragraphs.map(quoted).join('\n>\n');
 }
 
@@ -90,6 +91,16 @@ function inheritedLists(versions: readonly (Rule & Pick<AnyProperty, 'inherits'>
     const rules = inherited.flatMap(({ notes, properties }) => (notes === from ? properties : []));
     return `From ${name}: ${[...new Set(rules.map(({ id }) => `[\`${id}\`](${page}#${id})`))].join(', ')}.`;
   });
+}
+
+/** One sentence with the liberties that have this convention, if there are any. */
+function libertyList(id: string, tests: readonly Test[]): string[] {
+  const all = new Set(tests.flatMap(libertiesOf).flatMap(({ convention, does }) => (convention.id === id ? does : [])));
+  if (all.size === 0) return [];
+  return [
+    'A failure violates only this rule if it needs a [liberty](../README.md#points) that your own nodes never take. ' +
+      `Here, that means a peer that ${[...all].join('; or ')}.`,
+  ];
 }
 
 function quoted(paragraph: string): string {

@@ -57,7 +57,7 @@ const beatsAhead = (setting: raft.LibertySetting) =>
   liberty<{ [followerInTerm: string]: number }>({
     ...setting,
     id: 'beats-ahead',
-    does: 'names an index in an empty request that the follower has not acknowledged',
+    does: 'sends an empty request with an index that the follower has not acknowledged',
     triedIn: 'heartbeat-ahead',
     memory: {
       initial: () => ({}),
@@ -74,16 +74,32 @@ const beatsAhead = (setting: raft.LibertySetting) =>
     },
   });
 
-/** `blank`: a value of the field that tells a leader nothing. */
-const omitsHint = (field: 'conflictIndex' | 'conflictTerm', blank: number, setting: raft.LibertySetting) =>
+const isRefusal = (message: raft.RaftMessage): message is raft.AppendReply =>
+  message.type === 'appendReply' && !message.success;
+
+/** A played follower has no hint for a request from an older term. A hint to go back to the start is always true. */
+const omitsHint = (setting: raft.LibertySetting) =>
   liberty({
     ...setting,
-    id: field === 'conflictIndex' ? 'omits-conflict-index' : 'omits-conflict-term',
-    does: `refuses a request without a ${field}`,
+    id: 'omits-hint',
+    does: 'refuses a request without a hint',
     triedIn: 'hints-left-out',
     instead: ({ message }) =>
-      message.type === 'appendReply' && !message.success && message[field] === undefined
-        ? [{ ...message, [field]: blank }]
+      isRefusal(message) && message.conflictIndex === undefined
+        ? [{ ...message, conflictIndex: 1, conflictTerm: 0 }]
+        : undefined,
+  });
+
+/** Where a log is too short, some designs send 0, which is the term of no entry. */
+const omitsConflictTerm = (setting: raft.LibertySetting) =>
+  liberty({
+    ...setting,
+    id: 'omits-conflict-term',
+    does: 'sends a conflictIndex without a conflictTerm',
+    triedIn: 'hints-left-out',
+    instead: ({ message }) =>
+      isRefusal(message) && message.conflictIndex !== undefined && message.conflictTerm === undefined
+        ? [{ ...message, conflictTerm: 0 }]
         : undefined,
   });
 
@@ -93,8 +109,8 @@ export const replicationLiberties = (setting: raft.LibertySetting): Liberty[] =>
   sendsMoreThan(1, 'small-batches', setting),
   commitsAhead(setting),
   beatsAhead(setting),
-  omitsHint('conflictIndex', 1, setting),
-  omitsHint('conflictTerm', 0, setting),
+  omitsHint(setting),
+  omitsConflictTerm(setting),
   raft.refusesVotes(setting),
 ];
 

@@ -1,0 +1,65 @@
+/** A failure that needs a liberty which the program's own nodes never take costs a convention, and no other does. */
+import fc from 'fast-check';
+import { expect, onTestFinished, test } from 'vitest';
+import { isForgoing } from '../../grading/course/liberties.ts';
+import type { CachedResults } from '../../grading/judge/api.ts';
+import type { GradeReport } from '../../grading/judge/report.ts';
+import { runOf } from '../../grading/judge/runs/counterexample.ts';
+import { openJudge } from '../../grading/judge/workers/open-judge.ts';
+import type { Program } from '../../grading/loader/program.ts';
+import { gradingOf } from '../support/edited-solution.ts';
+import { expectLegalPeers } from './liberties.fixture.ts';
+
+const lab = '06-raft-replication';
+const { programOf, reportOf } = gradingOf(lab);
+const limiting = { kind: 'variant', id: 'leader-limits-commit' } as const;
+
+const failuresIn = ({ failures }: GradeReport) => failures.map(({ id }) => id);
+const capOf = ({ parts }: GradeReport) => parts[0]?.cap?.cause;
+
+test('a follower may trust a leader that limits leaderCommit, whatever the course key', async () => {
+  const isExcused = fc.asyncProperty(fc.string({ minLength: 1 }), async (key) => {
+    const asked = { tests: ['commit-ahead', 'rival-storm'], seeds: 3, official: { key, student: 'ada' } };
+    const report = await reportOf({ program: programOf(limiting), ...asked });
+    expect([failuresIn(report), capOf(report)]).toEqual([['interface-followed'], undefined]);
+    expect(report.failures[0]?.counterexample?.diagnosis).toMatch(/leaderCommit beyond.* only the convention/);
+  });
+  await fc.assert(isExcused, { seed: 1, numRuns: 2, endOnFailure: true });
+});
+
+test.each<[leader: string, edit: [string, string]]>([
+  ['sets no limit', ['prevLogIndex + entries.length)', 'Infinity)']],
+  ['sets a limit that is one too high', ['prevLogIndex + entries.length)', 'prevLogIndex + entries.length + 1)']],
+  ['does not work yet', ['this.term = term;', "throw new Error('later');"]],
+])('that follower is unsafe if its leader %s', async (_, edit) => {
+  const program = programOf(limiting, { 'leader.ts': [edit] });
+  expect(capOf(await reportOf({ program, test: 'stale-tail', show: 'none' }))).toBe('safety');
+});
+
+test('another bug in the same runs still counts, and is shown in a run without the liberty', async () => {
+  const program = programOf(limiting, { 'log.ts': [['if (this.matches(index, entry.term)) continue;', '']] });
+  const report = await reportOf({ program, tests: ['rival-storm'], seeds: 5, show: { id: 'matching-entries-kept' } });
+  const shown = report.failures.find(({ id }) => id === 'matching-entries-kept')?.counterexample;
+  expect(capOf(report)).toBe('safety');
+  expect(shown?.shrunk).toBeTruthy();
+  expect(shown && runOf(shown)?.choices.some(isForgoing)).toBe(true);
+});
+
+test('a cached verdict on the acceptor does not outlive the proposer that it relied on', async () => {
+  const lab = '04-single-decree-paxos';
+  const paxos = gradingOf(lab);
+  const judge = openJudge({ warm: true });
+  onTestFinished(() => judge.close());
+  const cached: CachedResults = new Map();
+  const failuresOf = async (program: Program) => {
+    const outcome = await judge.grade({ lab, program, tests: ['accept-without-promise'], cached });
+    return outcome.kind === 'graded' && failuresIn(outcome.report);
+  };
+  const relying = { kind: 'variant', id: 'to-those-acceptors' } as const;
+  const broadcasting = paxos.programOf(relying, { 'proposer.ts': [[' && acceptor in promises', '']] });
+  expect(await failuresOf(paxos.programOf(relying))).toEqual(['interoperable']);
+  expect(await failuresOf(broadcasting)).toEqual(['acceptance-reported']);
+  expect(await failuresOf(paxos.programOf(relying))).toEqual(['interoperable']);
+});
+
+test('our peers stay legal without their liberties', () => expectLegalPeers(lab, 10));
