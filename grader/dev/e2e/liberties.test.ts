@@ -45,6 +45,13 @@ test('another bug in the same runs still counts, and is shown in a run without t
   expect(shown && runOf(shown)?.choices.some(isForgoing)).toBe(true);
 });
 
+test('a bug that a liberty exposes, but that does not need it, is not excused', async () => {
+  const program = programOf({ kind: 'variant', id: 'only-length-checked' });
+  const report = await reportOf({ program, test: 'heartbeat-ahead', show: 'none' });
+  expect(capOf(report)).toBe('safety');
+  expect(failuresIn(report)).not.toContain('interface-followed');
+});
+
 test('a cached verdict on the acceptor does not outlive the proposer that it relied on', async () => {
   const lab = '04-single-decree-paxos';
   const paxos = gradingOf(lab);

@@ -20,7 +20,10 @@ export interface Liberty<Memory = any, Message = Json> {
   readonly does: string;
   /** What a program violates if it relies on its peers never doing that. */
   readonly convention: Rule;
-  /** The id of a public scenario in which a played peer takes it, and does little else. */
+  /**
+   * The id of a public scenario in which a played peer takes it. The scenario should also reach the same situations
+   * without it, so that a bug which does not need the liberty makes it fail either way.
+   */
   readonly triedIn: string;
   /** The ids of public scenarios and storms in which the program's own nodes have every reason to take it. */
   readonly watchedIn: readonly string[];

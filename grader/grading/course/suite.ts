@@ -57,7 +57,10 @@ export interface Protocol {
   /** The messages between nodes of all roles: a union tagged by `type`. */
   readonly message: TSchema;
   readonly roles: { readonly [role: string]: Role };
-  /** What played and reference nodes do that some correct designs never do. Default: none. */
+  /**
+   * What played and reference nodes do that some correct designs never do. Default: none. If the scenario of one also
+   * takes another, list that other one first.
+   */
   readonly liberties?: readonly Liberty[];
 }
 

@@ -66,6 +66,7 @@ export const publicTests: readonly Test[] = [
       steps.wait(paxos.reaction),
       ...paxos.expectPromise('s1', 5),
       says('s1', 'a1', paxos.prepare(5)),
+      says('s1', 'a1', paxos.accept(1, 'x')),
       says('s2', 'a1', paxos.prepare(4)),
       says('s2', 'a1', paxos.accept(4, 'y')),
       steps.wait(paxos.reaction),

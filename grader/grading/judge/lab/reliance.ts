@@ -2,7 +2,7 @@
  * Unsafe means unsafe among a program's own nodes. A program *relies* on its peers to forgo a liberty
  * (`course/liberties.ts`) if both of these hold:
  *
- * 1. The liberty's scenario has a failure that goes away when our peers forgo it.
+ * 1. The liberty's scenario has a failure, and none as serious when our peers forgo the liberty.
  * 2. Its own nodes never take it in the runs that the liberty names.
  *
  * Those runs are fixed, so the answer depends on the program alone. Each test that such a program fails is judged again
@@ -21,7 +21,7 @@ import { worldOf } from '../../course/make-world.ts';
 import { isRemark } from '../../course/rules-of.ts';
 import { filesOf, type Scenario, type Storm, type Suite, type Test } from '../../course/suite.ts';
 import type { TestJob } from '../kinds/judge-test.ts';
-import { byClarity, ofRule, type TestFailure } from '../kinds/test-failure.ts';
+import { byClarity, ofRule, severityOf, type TestFailure } from '../kinds/test-failure.ts';
 import { withDiagnosis } from '../runs/counterexample.ts';
 import { otherRuleViolated, remark, violated } from '../verdict.ts';
 import type { LabJob } from './lab-job.ts';
@@ -52,9 +52,12 @@ export function judgeWithLiberties(job: TestJob, lab: LabJob, suite: Suite, judg
     judge({ ...job, test, seeds: [seed], choices: forgone.map(forgoing), share: undefined });
 
   const liberties = libertiesOf(job.test).filter(({ triedIn }) => !usesOtherFiles(triedIn));
-  for (const liberty of liberties)
-    if (!known.has(liberty.id)) known.set(liberty.id, findingOn(liberty, lab, suite, judgeRun));
-  const forgone = liberties.filter(({ id }) => known.get(id) === 'relies');
+  const forgone: Liberty[] = [];
+  for (const liberty of liberties) {
+    const finding = known.get(liberty.id) ?? findingOn(liberty, forgone, lab, suite, judgeRun);
+    known.set(liberty.id, finding);
+    if (finding === 'relies') forgone.push(liberty);
+  }
   const judged = forgone.length === 0 ? found : judgeAgain(job, found, forgone, judge);
   const watched = liberties.flatMap(({ id, watchedIn }) => (known.get(id) === 'copes' ? [] : watchedIn));
   return watched.some(usesOtherFiles) ? { ...judged, dependsOnOtherFiles: true } : judged;
@@ -67,30 +70,36 @@ const publicTest = (suite: Suite, id: string) => suite.public.find((it) => it.id
 const mistakesIn = ({ failures }: JudgedTest): TestFailure[] =>
   failures.filter(({ verdict }) => verdict !== 'todo' && verdict !== 'stopped');
 
-/** The mistakes of `before` that `after` does not have. */
-const goneIn = (after: JudgedTest, before: JudgedTest): TestFailure[] =>
-  mistakesIn(before).filter(({ id }) => !after.failures.some((it) => it.id === id));
-
 // ── What a program relies on ────────────────────────────────────────────────────────────────────────────────────────
 
 type JudgeRun = (test: Test, seed: number, forgone: readonly Liberty[]) => JudgedTest;
 
-function findingOn(liberty: Liberty, { unusable }: LabJob, suite: Suite, judgeRun: JudgeRun): Finding {
-  if (!causesFailure(liberty, publicTest(suite, liberty.triedIn), judgeRun)) return 'copes';
+/** `relied`: the earlier liberties whose finding is `relies`. */
+function findingOn(
+  liberty: Liberty,
+  relied: readonly Liberty[],
+  lab: LabJob,
+  suite: Suite,
+  judgeRun: JudgeRun,
+): Finding {
+  if (!causesFailure(liberty, relied, publicTest(suite, liberty.triedIn), judgeRun)) return 'copes';
   const isForgoneIn = (test: Scenario | Storm) =>
-    !filesOf(test).some((file) => unusable.has(file)) && isNeverTaken(liberty, test, judgeRun);
+    !filesOf(test).some((file) => lab.unusable.has(file)) && isNeverTaken(liberty, test, judgeRun);
   return liberty.watchedIn.every((id) => isForgoneIn(publicTest(suite, id))) ? 'relies' : 'may-take-it';
 }
 
-function causesFailure(liberty: Liberty, scenario: Test, judgeRun: JudgeRun): boolean {
-  const without = (...forgone: Liberty[]) => judgeRun(scenario, 1, forgone);
-  const found = without();
-  if (mistakesIn(found).length === 0) return false;
-  if (goneIn(without(liberty), found).length > 0) return true;
-  // Another liberty in the same scenario may cause the same failure.
-  const others = libertiesOf(scenario).filter(({ id }) => id !== liberty.id);
-  return others.length > 0 && goneIn(without(liberty, ...others), without(...others)).length > 0;
+function causesFailure(liberty: Liberty, relied: readonly Liberty[], scenario: Test, judgeRun: JudgeRun): boolean {
+  // These could make the scenario fail either way.
+  const others = libertiesOf(scenario).filter(
+    (it) => it !== liberty && (it.triedIn === scenario.id || relied.includes(it)),
+  );
+  const before = worstIn(judgeRun(scenario, 1, others));
+  return before < Infinity && before < worstIn(judgeRun(scenario, 1, [...others, liberty]));
 }
+
+/** The severity of its most serious mistake, or Infinity. An exception may hide a safety violation, so they tie. */
+const worstIn = (judged: JudgedTest): number =>
+  Math.max(severityOf('safety'), Math.min(...mistakesIn(judged).map(({ severity }) => severity)));
 
 /** Unfinished nodes take no liberties either, so some run must reach its end. */
 function isNeverTaken(liberty: Liberty, test: Scenario | Storm, judgeRun: JudgeRun): boolean {
@@ -116,14 +125,18 @@ function withForgone(job: TestJob, forgone: readonly Liberty[]): TestJob {
   return { ...job, test: { ...test, prunes: [...(test.prunes ?? []), ...prunes] } };
 }
 
+const hasFailure = ({ failures }: JudgedTest, id: string): boolean => failures.some((it) => it.id === id);
+
 /** `found`: the result with peers that take every liberty. */
 function judgeAgain(job: TestJob, found: JudgedTest, forgone: readonly Liberty[], judge: Judge): JudgedTest {
   const again = leavingUnreached(judge(withForgone(job, forgone)));
-  const [gone] = goneIn(again, found).sort(byClarity);
+  const [gone] = mistakesIn(found)
+    .filter(({ id }) => !hasFailure(again, id))
+    .sort(byClarity);
   if (gone === undefined || again.result.verdict === 'stopped') return again;
   // A test that stops early may not have come to that run again.
   const once = { ...job, seeds: [gone.run?.seed ?? 1] };
-  const cures = (some: readonly Liberty[]) => !judge(withForgone(once, some)).failures.some(({ id }) => id === gone.id);
+  const cures = (some: readonly Liberty[]) => !hasFailure(judge(withForgone(once, some)), gone.id);
   const liberty = forgone.find((_, place) => cures(forgone.slice(0, place + 1)));
   if (liberty === undefined) return again;
 

@@ -55,12 +55,12 @@ export function show(shrinking: Shrinking, failure: TestFailure, runner: Runner)
   const job = narrowedTo(failure, shrinking);
   const original = unlessStopped(job, runner, () => simulated(job, run, length, runner));
   if (original === undefined) return undefined;
-  let best: Shown = original.shown;
+  let best = explained(original.shown, failure);
   unlessStopped(job, runner, () => {
-    best = shrunk(job, run, original, runner) ?? best;
+    best = explained(shrunk(job, run, original, runner) ?? best, failure);
     best = { ...best, counterexample: withNeeded(best.counterexample, job.test, job.isNamed, runner) };
   });
-  return explained(best, failure);
+  return best;
 }
 
 /** Like `show`, but without shrinking. */

@@ -44,7 +44,8 @@ const sendsMoreThan = (most: number, triedIn: string, setting: raft.LibertySetti
       const requests: raft.AppendEntries[] = [];
       for (let start = 0; start < end; start += most) {
         const previous = { prevLogIndex: prevLogIndex + start, prevLogTerm: entries[start - 1]?.term ?? prevLogTerm };
-        requests.push({ ...message, ...previous, entries: entries.slice(start, start + most) });
+        const request = { ...message, ...previous, entries: entries.slice(start, start + most) };
+        requests.push(endOf(request) < endOf(message) ? withLimitedCommit(request) : request);
       }
       return requests;
     },
@@ -103,7 +104,7 @@ const omitsConflictTerm = (setting: raft.LibertySetting) =>
         : undefined,
   });
 
-/** Splitting a request may put its leaderCommit ahead, so the order matters. */
+/** `heartbeat-ahead` commits ahead too, so the order matters. */
 export const replicationLiberties = (setting: raft.LibertySetting): Liberty[] => [
   sendsMoreThan(ranges.maxEntries.to, 'large-batch', setting),
   sendsMoreThan(1, 'small-batches', setting),

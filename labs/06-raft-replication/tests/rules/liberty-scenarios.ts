@@ -1,4 +1,4 @@
-/** The scenarios that try the liberties of `liberties.ts`. Each takes as few of the others as it can. */
+/** The scenarios that try the liberties of `liberties.ts`. */
 import { type NodePlan, type Rule, steps, type Test, typed } from '#course';
 import * as raft from '#lab/shared/raft';
 import { LARGE } from './domain.ts';
@@ -30,14 +30,22 @@ export function libertyScenarios(setting: Setting): Test[] {
     scenario({
       ...withStaleTail,
       id: 'commit-ahead',
-      title: 'a leader that has committed five entries sends them one by one to a follower with a stale tail',
-      script: [...sends(0, 1, 5), ...restart, ...sends(1, 1, 5), ...sends(1, 2, 5), ...sends(2, 3, 5)],
+      title: 'a leader sends entries that it has already committed, one by one, to a follower with a stale tail',
+      script: [...sends(0, 1, 3), ...restart, ...sends(1, 1, 3), ...sends(1, 2, 5), ...sends(2, 3, 5)],
     }),
     scenario({
       ...withStaleTail,
       id: 'heartbeat-ahead',
-      title: 'a leader probes a follower with a stale tail with empty requests',
-      script: [...sends(4, 4), ...sends(3, 3), ...sends(1, 1, 3), ...sends(1, 2, 2)],
+      title: 'a follower with a stale tail receives requests with one entry and with none, at several indices',
+      script: [
+        sends(4, 5),
+        sends(4, 4),
+        sends(3, 4),
+        sends(2, 2),
+        sends(0, 1, 3),
+        sends(1, 1, 3),
+        sends(1, 2, 2),
+      ].flat(),
     }),
     scenario({
       ...withStaleTail,
