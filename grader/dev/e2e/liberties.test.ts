@@ -37,7 +37,9 @@ test.each<[leader: string, edit: [string, string]]>([
 });
 
 test('another bug in the same runs still counts, and is shown in a run without the liberty', async () => {
-  const program = programOf(limiting, { 'log.ts': [['if (this.matches(index, entry.term)) continue;', '']] });
+  const program = programOf(limiting, {
+    'log.ts': [['entry.term)) continue;', 'entry.term) && entries.length < 2) continue;']],
+  });
   const report = await reportOf({ program, tests: ['rival-storm'], seeds: 5, show: { id: 'matching-entries-kept' } });
   const shown = report.failures.find(({ id }) => id === 'matching-entries-kept')?.counterexample;
   expect(capOf(report)).toBe('safety');

@@ -78,7 +78,7 @@ const beatsAhead = (setting: raft.LibertySetting) =>
 const isRefusal = (message: raft.RaftMessage): message is raft.AppendReply =>
   message.type === 'appendReply' && !message.success;
 
-/** A played follower has no hint for a request from an older term. A hint to go back to the start is always true. */
+/** A played follower has no hint for a request from an older term. A hint there means nothing, so any will do. */
 const omitsHint = (setting: raft.LibertySetting) =>
   liberty({
     ...setting,
@@ -87,7 +87,7 @@ const omitsHint = (setting: raft.LibertySetting) =>
     triedIn: 'hints-left-out',
     instead: ({ message }) =>
       isRefusal(message) && message.conflictIndex === undefined
-        ? [{ ...message, conflictIndex: 1, conflictTerm: 0 }]
+        ? [{ ...message, conflictIndex: 1, conflictTerm: message.term }]
         : undefined,
   });
 
