@@ -1,40 +1,13 @@
-/**
- * A liberty is something that a correct node may do, but that some designs never do. A program that cannot cope with
- * one is still safe if its own nodes never take it. Our peers can therefore forgo each liberty that their protocol
- * lists, and `judge/lab/reliance.ts` decides when they do.
- */
+/** Makes our peers forgo liberties, and watches whether a program's own nodes take one. */
 import type { Json, NodeId } from '#contract';
-import { type AnyProperty, property, type Rule, Violation } from '../../engine/checkers/property.ts';
+import { type AnyProperty, property, Violation } from '../../engine/checkers/property.ts';
 import type { Prune } from '../../engine/model-checker/model.ts';
 import type { NodePlan, WorldPlan } from '../../engine/simulator/plan.ts';
 import type { Interceptor, Send } from '../../engine/simulator/world-state.ts';
 import type { Choice } from '../../engine/trace/transcript.ts';
+import type { Liberty } from './liberty.ts';
 import { referenceName } from './manifest.ts';
 import type { Protocol, Test } from './suite.ts';
-
-// biome-ignore lint/suspicious/noExplicitAny: only the liberty reads its memory
-export interface Liberty<Memory = any, Message = Json> {
-  /** Kebab-case; unique in its protocol. */
-  readonly id: string;
-  /** Completes "a peer that …". */
-  readonly does: string;
-  /** What a program violates if it relies on its peers never doing that. */
-  readonly convention: Rule;
-  /**
-   * The id of a public scenario in which a played peer takes it. The scenario should also reach the same situations
-   * without it, so that a bug which does not need the liberty makes it fail either way.
-   */
-  readonly triedIn: string;
-  /** The ids of public scenarios and storms in which the program's own nodes have every reason to take it. */
-  readonly watchedIn: readonly string[];
-  /** What `instead` needs to know about all earlier sends. It is JSON data, which `note` changes in place. */
-  readonly memory?: { readonly initial: () => Memory; readonly note: (memory: Memory, send: Send<Message>) => void };
-  /**
-   * Undefined unless this send takes the liberty. Otherwise, the messages that a correct node could send in its place,
-   * none of which takes it. `isFifo`: they will arrive in order.
-   */
-  readonly instead: (send: Send<Message>, memory: Memory, isFifo: boolean) => readonly Message[] | undefined;
-}
 
 /** A step's check has none, because it may assume the lesson's design. */
 export const libertiesOf = (test: Test): readonly Liberty[] =>

@@ -13,7 +13,7 @@ import type { AnyWorkload, WorldPlan } from '../../engine/simulator/plan.ts';
 import type { Step } from '../../engine/simulator/script.ts';
 import type { FactKind, Facts } from '../../engine/trace/facts.ts';
 import type { DrawPicture } from '../../engine/trace/picture.ts';
-import type { Liberty } from './liberties.ts';
+import type { Liberty } from './liberty.ts';
 import { referenceName } from './manifest.ts';
 
 export type { Rule, RuleClass } from '../../engine/checkers/property.ts';

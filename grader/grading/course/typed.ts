@@ -11,7 +11,7 @@ import type { MessageMatch, Workload, WorldPlan } from '../../engine/simulator/p
 import type { Step, Watch } from '../../engine/simulator/script.ts';
 import type { ProtocolTypes } from '../../engine/trace/facts.ts';
 import { type Domain, domain } from './domain.ts';
-import type { Liberty } from './liberties.ts';
+import type { Liberty } from './liberty.ts';
 import * as steps from './steps.ts';
 import type { Protocol, SingleMetricTest, StatisticalTest } from './suite.ts';
 

@@ -1,6 +1,6 @@
 /**
  * Unsafe means unsafe among a program's own nodes. A program *relies* on its peers to forgo a liberty
- * (`course/liberties.ts`) if both of these hold:
+ * (`course/liberty.ts`) if both of these hold:
  *
  * 1. The liberty's scenario has a failure, and none as serious when our peers forgo the liberty.
  * 2. Its own nodes never take it in the runs that the liberty names.
@@ -8,15 +8,8 @@
  * Those runs are fixed, so the answer depends on the program alone. Each test that such a program fails is judged again
  * with peers that forgo the liberty. What fails then counts as usual, and the rest violates the liberty's convention.
  */
-import {
-  forgoing,
-  isForgoing,
-  type Liberty,
-  libertiesOf,
-  neverTaken,
-  ourPeers,
-  pruneOf,
-} from '../../course/liberties.ts';
+import { forgoing, isForgoing, libertiesOf, neverTaken, ourPeers, pruneOf } from '../../course/liberties.ts';
+import type { Liberty } from '../../course/liberty.ts';
 import { worldOf } from '../../course/make-world.ts';
 import { isRemark } from '../../course/rules-of.ts';
 import { filesOf, type Scenario, type Storm, type Suite, type Test } from '../../course/suite.ts';
