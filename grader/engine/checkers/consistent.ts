@@ -101,6 +101,7 @@ function consistent<S, I>(
       },
     },
     atEnd: (state) => violationOf(state, model, judge(state.operations)),
+    judgesStuckRuns: true,
     goal: 'two operations overlapped and both were answered',
     exercised: ({ operations }) => overlap(operations),
   });

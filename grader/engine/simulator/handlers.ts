@@ -79,6 +79,8 @@ export function fire(world: WorldState, node: NodeState, entry: Entry): void {
   if (!node.up || node.timers.get(name) !== entry) return; // replaced, cancelled, or from an earlier boot
   node.timers.delete(name);
   world.nextEvent();
+  if (world.wants.timer && world.emit('timer', { ref: refOf(world.event, 0), at: world.now, node: node.id }))
+    return world.record({ kind: 'handler', node: node.id, cause: { kind: 'timer', name }, effects: [] });
   handle(world, node, TIMER, name, -1, 0);
 }
 

@@ -42,6 +42,7 @@ const none = {
   request: false,
   send: false,
   deliver: false,
+  timer: false,
   output: false,
   write: false,
   put: false,

@@ -28,6 +28,8 @@ export interface Facts<T extends ProtocolTypes = JsonTypes> {
   readonly send: At & { readonly to: NodeId; readonly message: T['message'] };
   /** `sent` is the `ref` of the `send` fact. */
   readonly deliver: At & { readonly from: NodeId; readonly message: T['message']; readonly sent: Ref };
+  /** A timer fires; emitted before the effects of `onTimer`. */
+  readonly timer: At;
   readonly output: At & { readonly value: T['output'] };
   readonly write: At & { readonly op: WriteOp; readonly lazy: boolean };
   readonly put: At & { readonly copy: Copy; readonly page: number; readonly data: Json; readonly fate: PutFate };

@@ -245,6 +245,17 @@ export interface SingleMetricTest
 export interface ModelCheck extends TestBase, WorldModel {
   readonly kind: 'model-check';
   readonly protocol: Protocol;
+  /**
+   * For designs with too many states, such as those with timestamps or counters. If the search reaches its bound
+   * without a violation, these are tried in turn, and the first that concludes gives the verdict.
+   */
+  readonly fallbacks?: readonly Fallback[];
+}
+
+/** A subset of a model check's schedules. Its fields replace those of the model check. */
+export interface Fallback extends Partial<Pick<WorldModel, 'network' | 'prunes' | 'bounds'>> {
+  /** Follows "every schedule" in a report: "with at most one timeout". */
+  readonly restriction: string;
 }
 
 export type Test = Storm | Scenario | ModelCheck | PropertyTest | StatisticalTest;

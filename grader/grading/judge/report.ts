@@ -173,6 +173,8 @@ export const TestResult = Type.Object(
            * search.
            */
           exhausted: Type.Boolean(),
+          /** Set if the program had too many states, so that these figures are about only some of the schedules. */
+          restriction: Type.Optional(Type.String()),
           /** Distinct states. */
           states: Type.Integer(),
           /** Steps taken from them. */

@@ -43,7 +43,8 @@ export async function checkSolution(check: LabCheck): Promise<string[]> {
     if (test.kind === 'storm') await checkIntensity(check, test);
     if (test.kind === 'storm' && check.isFull) await checkExtraRuns(check, test);
     if (test.explored === null) continue;
-    const { exhausted, states, transitions, depth } = test.explored;
+    const { restriction, states, transitions, depth } = test.explored;
+    const exhausted = test.explored.exhausted && restriction === undefined;
     const size = `${states} states, ${transitions} steps, depth ${depth}`;
     check.say(exhausted, `model check ${test.id}: ${size}${exhausted ? '' : ', and the search did not finish'}`);
   }

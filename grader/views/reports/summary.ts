@@ -175,10 +175,12 @@ export function testRunWords({ seeds }: GradeReport, test: TestResult): string {
 }
 
 export function exploredWords(explored: NonNullable<TestResult['explored']>): string {
-  const { exhausted, states, transitions, depth, crashes } = explored;
+  const { exhausted, restriction, states, transitions, depth, crashes } = explored;
   const faults = crashes === 0 ? '' : `, with up to ${plural(crashes, 'crash', 'crashes')}`;
   const seen = `${plural(states, 'state')} and ${plural(transitions, 'step')}, up to ${plural(depth, 'step')} deep${faults}`;
-  return exhausted ? `Checked every schedule: ${seen}.` : `Checked some schedules: ${seen}.`;
+  if (!exhausted) return `Checked some schedules: ${seen}.`;
+  if (restriction === undefined) return `Checked every schedule: ${seen}.`;
+  return `Checked every schedule ${restriction}, and some of the others: ${seen}.`;
 }
 
 function verdictColumn(verdict: Standing, columns: Columns, style: Style): string {

@@ -1,7 +1,7 @@
 /** What observers see of a step. */
 import type { NodeId } from '#contract';
 import { type Micros, micros } from '../../base/time.ts';
-import { MESSAGE, REQUEST, START } from '../../simulator/effects.ts';
+import { MESSAGE, REQUEST, START, TIMER } from '../../simulator/effects.ts';
 import type { FactKind, Facts } from '../../trace/facts.ts';
 import type { Answer } from '../nodes/node-runner.ts';
 import type { ExploredEvent } from './event-numbers.ts';
@@ -37,6 +37,7 @@ export class Observations {
     const { wants } = this;
     const common = this.common(node);
     if (kind === START) return wants.has('boot') ? [{ kind: 'boot', fact: { boot: boot + 1, ...common } }] : [];
+    if (kind === TIMER) return wants.has('timer') ? [{ kind: 'timer', fact: common }] : [];
     if (kind === REQUEST) {
       const take: Observation = { kind: 'take', node };
       const up = wants.has('request') && state >= 0;

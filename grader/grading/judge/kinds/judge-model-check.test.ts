@@ -12,6 +12,7 @@ import { type AnyProperty, Overdue, property, Violation } from '../../../engine/
 import type { WorldModel } from '../../../engine/model-checker/model.ts';
 import type { Answer, NodeRunner } from '../../../engine/model-checker/nodes/node-runner.ts';
 import type { PathStep } from '../../../engine/model-checker/paths/path.ts';
+import type { Fallback } from '../../course/suite.ts';
 import { notEstablished, passed, violated } from '../verdict.ts';
 import { judgeModelCheck } from './judge-model-check.ts';
 
@@ -221,5 +222,52 @@ describe('a violation that cannot be reproduced is not a counterexample', () => 
     const because = expect.stringMatching(words);
     expect([...ruleVerdicts.values()]).toEqual([{ verdict: 'not-established', why: 'hidden-state', because }]);
     expect([counterexample, explored.exhausted]).toEqual([null, false]);
+  });
+});
+
+describe('fallbacks', () => {
+  const counter = program({
+    a: {
+      start: (node) => node.setTimer('t', 1),
+      timer(node) {
+        node.output(node.now());
+        node.setTimer('t', 1);
+      },
+    },
+  });
+
+  const upTo = (most: number): Fallback => ({
+    restriction: `with ${most} timeouts`,
+    bounds: { states: 50 },
+    prunes: [
+      {
+        initial: () => 0,
+        on: { timer: (count) => count + 1 },
+        when: (count) => count > most,
+        goal: { what: 'three timers fire', reached: (count) => count >= 3 },
+      },
+    ],
+  });
+
+  test.each([
+    ['the first that concludes decides', 1000, [100, 5, 4], undefined, 'passed', 'with 5 timeouts'],
+    ['one that misses its goal shows nothing', 1000, [1], undefined, 'not-established', undefined],
+    ['a violation in one counts', 20, [30, 5], undefined, 'violated', 'with 30 timeouts'],
+    ['none hides a violation', 8, [5], undefined, 'violated', undefined],
+    ['a quick run tries none', 1000, [5], 9, 'not-established', undefined],
+  ])('%s', (_, forbidden, timeouts, statesMax, verdict, restriction) => {
+    const rule = property<null>({
+      ...about('in-time'),
+      kind: 'always',
+      goal: 'it starts',
+      initial: () => null,
+      on: { output: (_, { value, ref }) => (value === forbidden ? new Violation('too late', ref, ref) : null) },
+      exercised: () => true,
+    });
+    const model: WorldModel = { nodes: nodes('a'), network: 'set', properties: [rule], bounds: { states: 10 } };
+    const test = { ...modelCheckOf(counter, model), fallbacks: timeouts.map(upTo) };
+    const found = judgeModelCheck({ test, bounds, statesMax }, nodeRunnerOf(model, counter), origin, () => {});
+    expect(found.ruleVerdicts.get('in-time')?.verdict).toBe(verdict);
+    expect(found.explored.restriction).toBe(restriction);
   });
 });

@@ -3,7 +3,7 @@
 import { Writer } from '../../../engine/base/bytes.ts';
 import type { AnyProperty } from '../../../engine/checkers/property.ts';
 import { type ModelCheck as Explored, type ExploreHooks, explore } from '../../../engine/model-checker/explore.ts';
-import { defaults } from '../../../engine/model-checker/model.ts';
+import { defaults, type WorldModel } from '../../../engine/model-checker/model.ts';
 import type { NodeRunner } from '../../../engine/model-checker/nodes/node-runner.ts';
 import type { PathStep } from '../../../engine/model-checker/paths/path.ts';
 import { StateBackend, Unreadable } from '../../../engine/model-checker/paths/state-backend.ts';
@@ -44,13 +44,12 @@ export function judgeModelCheck(
   origin: Origin,
   onProgress: (states: number) => void,
 ): JudgedModelCheck {
-  const of = Math.min(statesMax, test.bounds?.states ?? defaults.states);
-  const explored = explore(
-    { ...test, bounds: { ...test.bounds, states: of } },
-    compileProtocol(test.protocol),
-    nodeRunner,
-    { onProgress, statesAfterViolation },
-  );
+  const search = (model: WorldModel): Explored => {
+    const states = Math.min(statesMax, model.bounds?.states ?? defaults.states);
+    const bounded = { ...model, bounds: { ...model.bounds, states } };
+    return explore(bounded, compileProtocol(test.protocol), nodeRunner, { onProgress, statesAfterViolation });
+  };
+  const { explored, ...restricted } = searchWithFallbacks(test, search, statesMax);
   const { states, transitions, depth, resting, crashes, collisionBound, end } = explored;
   const metrics = { states, transitions, depth, resting, crashes, collisionBound };
   const counterexample = counterexampleOf(test, explored, nodeRunner, bounds, origin);
@@ -60,9 +59,28 @@ export function judgeModelCheck(
     because === undefined ? verdictOn(property, explored, statesMax) : notEstablished('hidden-state', because);
   return {
     ruleVerdicts: byRule(test.properties, ruleVerdict),
-    explored: { exhausted: end.kind === 'exhausted' && because === undefined, ...metrics },
+    explored: { exhausted: end.kind === 'exhausted' && because === undefined, ...restricted, ...metrics },
     failures: typeof counterexample === 'string' || counterexample === null ? [] : failuresOf(explored, counterexample),
   };
+}
+
+/** The search that gives the verdict. One that only the grade request has cut short, at `statesMax`, is final. */
+function searchWithFallbacks(
+  test: ModelCheck,
+  search: (model: WorldModel) => Explored,
+  statesMax: number,
+): { readonly explored: Explored; readonly restriction?: string } {
+  const whole = search(test);
+  const isTooLarge =
+    whole.end.kind === 'not-established' && whole.end.why === 'bound' && whole.end.statesMax !== statesMax;
+  if (!isTooLarge || whole.violated.length > 0) return { explored: whole };
+  for (const { restriction, ...smaller } of test.fallbacks ?? []) {
+    const explored = search({ ...test, ...smaller });
+    const { end, violated, missed } = explored;
+    const hasFailed = violated.length > 0 || end.kind === 'threw';
+    if (hasFailed || (end.kind === 'exhausted' && missed.length === 0)) return { explored, restriction };
+  }
+  return { explored: whole };
 }
 
 /** `counterexample`: that of the exception or, if there is none, of the first violation. */
