@@ -12,8 +12,10 @@ export class GroupHost extends Node<unknown, null, null, StoreOptions & { readon
 
   override onStart(): void {
     const stored = super.storage.get<{ snapshot: Json }>('group');
-    if (stored !== undefined) this.group.restore(stored.snapshot);
-    this.scheduleTick();
+    if (stored === undefined) return this.scheduleTick();
+    this.group.restore(stored.snapshot);
+    // What `restore` has dropped is gone, even if no other entry follows.
+    this.finishEntry();
   }
 
   override onMessage(from: NodeId, message: unknown): void {

@@ -87,3 +87,38 @@ test('a deadlock is pieced together from all groups, without the waits that only
   );
   expect(whoWaits(move(1, 'b', 'g1'), statuses)).toBe('No group serves shard b.');
 });
+
+async function violatedBy(program: typeof solution, test: string) {
+  const { failures } = await reportOf({ program, test, show: 'none' });
+  return failures.map(({ id }) => id).sort();
+}
+
+test.each([
+  ['transfer-not-restored', 'failover-in-move', ['answered', 'strictly-serializable']],
+  ['transfer-sent-once', 'failover-in-move', ['answered']],
+  ['commits-not-restored', 'failover-in-commit', ['answered']],
+])('a hang is unsafe only if data is gone: %s in %s violates %j', async (id, test, rules) => {
+  expect(await violatedBy(programOf({ kind: 'variant', id }), test)).toEqual(rules);
+});
+
+test('in part B, a stuck transfer that is only missing from the snapshot is not lost', async () => {
+  const edit: [string, string] = ['return this.state;', 'return { ...this.state, leaving: {} };'];
+  const program = programOf({ kind: 'variant', id: 'transfer-sent-once' }, { 'group.ts': [edit] });
+  expect(await violatedBy(program, 'old-acknowledgement')).toEqual(['answered']);
+});
+
+test('a shard is not lost while a stuck operator holds its only copy', async () => {
+  const step = "this.startStep([destination], { type: 'install', id, contents: reply.contents });";
+  const edit: [string, string] = [step, `this.send(from, { type: 'delete', id }); ${step.replace('destination', '')}`];
+  const program = programOf({ kind: 'alternative', id: 'on-ticks' }, { 'client.ts': [edit] });
+  expect(await violatedBy(program, 'failover-in-move')).toEqual(['answered']);
+});
+
+test('a model check concludes for a design with timestamps, and says what it has covered', async () => {
+  const { tests } = await reportOf({
+    program: programOf({ kind: 'alternative', id: 'timestamps' }),
+    test: 'write-skew',
+  });
+  const explored = { exhausted: true, restriction: 'with at most one timeout or tick' };
+  expect(tests).toMatchObject([{ verdict: 'passed', explored }]);
+});

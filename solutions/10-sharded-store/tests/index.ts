@@ -1,9 +1,10 @@
 /** Lab 10's hidden tests: more storms and model checks, and situations that a storm is too short or too small for. */
 import { pinned, type Test } from '#course';
-import { storeStorm } from '#lab/10-sharded-store';
+import { disturbedStorm, storeStorm } from '#lab/10-sharded-store';
 import { modelChecks } from './model-checks.ts';
 import { oldMessages } from './old-messages.ts';
 import { outages } from './outages.ts';
+import { silence } from './silence.ts';
 import { sizes } from './sizes.ts';
 import { specialCases } from './special-cases.ts';
 
@@ -14,6 +15,7 @@ export const hiddenTests: readonly Test[] = [
   ...specialCases,
   ...outages,
   ...oldMessages,
+  ...silence,
   ...sizes,
   ...modelChecks,
   storeStorm('A', 'more-retries', 'lost, late and duplicated messages', 10, {}),
@@ -22,5 +24,11 @@ export const hiddenTests: readonly Test[] = [
   pinned(commits, 37), // wound-sent-once: only a lost message turns its wait into a deadlock
   storeStorm('D', 'commits-and-moves', 'shards move during commits', 100, both),
   storeStorm('D', 'more-of-everything', 'commits, moves and failovers at once', 30, { ...both, hasFailovers: true }),
+  disturbedStorm('B', 'disturbed-moves', 'two disturbances within one move or transaction', 15, { hasMoves: true }),
+  disturbedStorm('C', 'disturbed-commits', 'two disturbances within one commit', 15, { crossesShards: true }),
+  disturbedStorm('D', 'disturbed-twice', 'moves, failovers and deaths, two within one operation', 60, {
+    ...both,
+    hasFailovers: true,
+  }),
   storeStorm('E', 'more-on-raft', 'commits and moves while servers crash', 8, { ...both, hasFailovers: true }),
 ];

@@ -1,6 +1,17 @@
 /** Copies of messages that arrive much later than in any storm, when a program may have forgotten all about them. */
 import { type MessageFilter, numbered, unscored } from '#course';
-import { append, get, PERIOD, remove, SETTLING, shardsPlaced, storeScenario } from '#lab/10-sharded-store';
+import {
+  append,
+  DEADLINE,
+  get,
+  PERIOD,
+  remove,
+  type Script,
+  SETTLING,
+  shardsPlaced,
+  storeScenario,
+} from '#lab/10-sharded-store';
+import { type Change, changesTo, threeGroups } from './changes.ts';
 
 /** In periods. */
 const MUCH_LATER = 300;
@@ -32,6 +43,7 @@ const repeatedMove = (id: string, link: { readonly from: string; readonly to?: s
   storeScenario('B', {
     id,
     title: 'the messages of a move arrive again while the same move is repeated, and its transfer is lost',
+    takesSnapshots: true,
     filters: lateCopies,
     script(s) {
       s.move('a', 'g2');
@@ -47,9 +59,111 @@ const repeatedMove = (id: string, link: { readonly from: string; readonly to?: s
     },
   });
 
+/** c2 meets c1's lock, and c3 does not hear its answer. In the end, shard a has nothing but what it remembers. */
+const oldAttempts = ({ id, title, change }: Change) =>
+  storeScenario('D', {
+    id: `old-attempts-after-${id}`,
+    title: `the messages of a commit and of its rival arrive again, after ${title}`,
+    owners: threeGroups,
+    filters: lateCopies,
+    script(s) {
+      s.start('c1', append('b/x'), append('a/x'));
+      s.waitForHops(2);
+      s.start('c2', append('a/x'));
+      s.finish();
+      s.settle();
+      s.start('c3', remove('a/x'));
+      s.waitForHops(1);
+      s.isolate('c3');
+      s.waitForHops(2);
+      change(s);
+      s.heal();
+      s.finish();
+      s.move('a', 'g1'); // where the copies will arrive
+      s.wait(MUCH_LATER);
+      s.commit('c3', append('a/x'), append('b/x'));
+    },
+  });
+
+/** g1 never hears that shard a has reached g2. The shard changes there, comes back by way of g3, and leaves again. */
+const oldCopy = (part: 'B' | 'D', id: string, what: string, begin: (script: Script) => void) =>
+  storeScenario(part, {
+    id,
+    title: `a shard returns to a group that still has an old copy of it${what}, and leaves again`,
+    owners: { a: 'g1', b: 'g3' },
+    takesSnapshots: true,
+    script(s) {
+      s.commit('c1', append('a/y'));
+      begin(s);
+      s.cut({ from: 'g2', to: ['g1', 'o1', 'c1'] });
+      s.startMove('a', 'g2');
+      for (const to of ['g3', 'g1', 'g4']) s.startNextMove('a', to);
+      s.wait(0.5);
+      s.start('c1', append('a/y'));
+      s.wait(2.5);
+      s.heal();
+      s.cut({ from: 'g2', to: 'g1' });
+      s.cut({ to: 'g4' });
+      s.isolate('c1');
+      s.wait(5);
+      s.heal();
+      s.wait(3 * DEADLINE); // `finish` allows for only one of the four moves
+      s.finish();
+      s.commit('c1', append('a/x'), get('a/y'));
+    },
+  });
+
+/** c1 meets c2's lock at g2, whose reply is slow. A retry finds the lock gone, and then g2 stops hearing from g1. */
+const oldRefusal = (hops: number) =>
+  storeScenario('C', {
+    id: `old-refusal-${hops}`,
+    title: `the reply to an attempt that met a lock arrives after message ${hops} of the retry`,
+    owners: threeGroups,
+    filters: [{ from: 'g2', to: ['g1', 'c1'], window: [0, PERIOD / 2], then: { kind: 'hold', until: 1.8 * PERIOD } }],
+    script(s) {
+      s.start('c2', append('b/x'), append('c/x'));
+      s.start('c1', append('a/x'), append('b/x'));
+      s.wait(1);
+      s.waitForHops(hops);
+      s.cut({ from: ['g1', 'g2'], to: ['g1', 'g2'] });
+      s.wait(1);
+      s.heal();
+      s.finish();
+      s.commit('c2', append('a/x'), append('b/x'));
+    },
+  });
+
 export const oldMessages = [
+  ...[2, 3].map(oldRefusal),
+  oldCopy('B', 'old-copy', '', () => {}),
+  oldCopy('D', 'old-copy-with-lock', ' with a lock', (s) => {
+    s.start('c2', append('b/x'), append('a/x'));
+    s.waitForHops(2);
+  }),
+  ...changesTo('a').map(oldAttempts),
   longAgo('A', ['a']),
   longAgo('C', ['a', 'b']),
+  storeScenario('D', {
+    id: 'old-commits-of-many',
+    title: 'the messages of a commit arrive again after those of 39 other clients, moves, failovers and many ticks',
+    owners: { a: 'g1', b: 'g2', c: 'g3' },
+    filters: lateCopies,
+    script(s) {
+      for (const client of clients) s.commit(client, append(`a/${client}`), append(`b/${client}`));
+      s.move('a', 'g2');
+      s.move('b', 'g1');
+      s.restart('g1', 'g2');
+      // A group can measure time only while it has something to do.
+      s.isolate('g3');
+      s.start('c39', append('a/x'), append('c/x'));
+      s.start('c40', append('b/x'), append('c/y'));
+      s.wait(MUCH_LATER / 2);
+      s.heal();
+      s.finish();
+      s.wait(MUCH_LATER / 2);
+      s.commit('c40', ...clients.slice(0, 15).flatMap((client) => [get(`a/${client}`), get(`b/${client}`)]));
+    },
+  }),
   storeScenario('B', {
     id: 'old-move',
     title: 'the messages of the first moves arrive again after 20 others',

@@ -1,10 +1,27 @@
 /** Many programs are correct only up to the size of some cache or batch. */
 import { numbered, times } from '#course';
-import { append, get, storeScenario } from '#lab/10-sharded-store';
+import { append, DEADLINE, get, PERIOD, remove, storeScenario } from '#lab/10-sharded-store';
 
 const clients = numbered('c', 40);
 
+/** A request's number or timestamp must rise even if the clock has hardly moved. */
+const burst = storeScenario('A', {
+  id: 'burst',
+  title: 'two clients make equal requests, many in each millisecond',
+  filters: [{ window: [0, PERIOD / 20], then: { kind: 'deliver', delay: 0.05 } }],
+  script(s) {
+    for (const client of ['c1', 'c2']) {
+      s.start(client, append('a/x'));
+      for (const op of [get, get, remove, remove, append, append, get]) s.startNext(client, op('a/x'));
+    }
+    s.wait(DEADLINE);
+    s.finish();
+    s.commit('c1', get('a/x'));
+  },
+});
+
 export const sizes = [
+  burst,
   storeScenario('B', {
     id: 'large-shard',
     title: 'a shard with 150 keys moves, while the replies to 40 clients are lost',

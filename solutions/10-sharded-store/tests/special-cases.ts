@@ -1,7 +1,6 @@
 /** In real databases the general path mostly holds. What fails is the case beside it: no write, or no such key. */
 import { append, get, remove, type Script, storeScenario } from '#lab/10-sharded-store';
-
-const threeGroups = { a: 'g1', b: 'g2', c: 'g3' };
+import { changesTo, threeGroups } from './changes.ts';
 
 /** c1's transaction has read b/x but cannot reach g3, while `meanwhile` happens and c2 replaces the list. */
 const recreated = (part: 'C' | 'D', id: string, what: string, meanwhile: (script: Script) => void) =>
@@ -43,11 +42,6 @@ const slowReader = (part: 'C' | 'D', id: string, what: string, meanwhile: (scrip
       s.finish();
     },
   });
-
-function moveB(s: Script): void {
-  s.startMove('b', 'g4');
-  s.wait(0.5);
-}
 
 export const specialCases = [
   storeScenario('B', {
@@ -124,9 +118,29 @@ export const specialCases = [
   }),
   ...Object.entries({ 'created-again': recreated, 'slow-reader': slowReader }).flatMap(([id, scenarioOf]) => [
     scenarioOf('C', id, '', () => {}),
-    scenarioOf('D', `${id}-after-failover`, ', after a failover', (s) => s.restart('g2')),
-    scenarioOf('D', `${id}-after-move`, ', after a move', moveB),
+    ...changesTo('b').map((it) => scenarioOf('D', `${id}-after-${it.id}`, `, after ${it.title}`, it.change)),
   ]),
+  slowReader('C', 'slow-reader-after-reader', ', after another reader has come and gone', (s) => {
+    s.start('c3', get('b/x'), get('a/x'));
+    s.wait(0.8);
+  }),
+  storeScenario('D', {
+    id: 'two-in-transit',
+    title: 'a group fails over while two of its shards are on their way',
+    owners: { a: 'g1', b: 'g1' },
+    script(s) {
+      s.commit('c1', append('a/x'));
+      s.commit('c1', append('b/x'));
+      s.cut({ to: 'g2' });
+      s.startMove('a', 'g2', 'o1');
+      s.startMove('b', 'g2', 'o2');
+      s.wait(1.5);
+      s.restart('g1');
+      s.heal();
+      s.finish();
+      s.commit('c1', get('a/x'), get('b/x'));
+    },
+  }),
   storeScenario('D', {
     id: 'group-without-shards',
     title: 'a group gives away its last shard, and fails over twice',

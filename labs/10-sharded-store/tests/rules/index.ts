@@ -1,4 +1,5 @@
 /** Lab 10's rules and worlds, for its tests, its playground and its chapter's figures. */
+export * from './disturbed.ts';
 export * from './models.ts';
 export * from './moves.ts';
 export * from './nodes.ts';

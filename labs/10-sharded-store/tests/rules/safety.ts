@@ -1,8 +1,10 @@
-/** The lab's one guarantee. It is judged on the clients' requests and answers alone. */
+/** The lab's one guarantee. Here it is judged on the clients' requests and answers; see also `durability.ts`. */
 import {
   checkStrictlySerializable,
+  type Facts,
   type NodeId,
   type Ref,
+  type Rule,
   showName,
   type Transaction,
   typed,
@@ -15,14 +17,14 @@ import { isSuccess, shardsIn } from './requests.ts';
 /** `at` counts requests and answers, because a model check has neither a clock nor refs. */
 type Moment = { readonly at: number; readonly ref: Ref };
 
-interface Call {
+export interface Call {
   readonly node: NodeId;
   readonly request: ClientRequest;
   readonly asked: Moment;
   answered?: Moment & { readonly answer: Answer };
 }
 
-interface History {
+export interface History {
   readonly calls: Call[];
   moments: number;
 }
@@ -38,7 +40,7 @@ function transactionsOf({ request, asked, answered }: Call): Transaction[] {
   return [{ ...open, answer: { at, results: answer.type === 'committed' ? answer.results : null } }];
 }
 
-function judge({ calls }: History) {
+export function judgeHistory({ calls }: History) {
   const result = checkStrictlySerializable(calls.flatMap(transactionsOf), { stepsMax: 200_000 });
   if (result.kind === 'ok') return undefined;
   if (result.kind === 'not-established') return { kind: 'ran-out', because: result.because } as const;
@@ -51,11 +53,32 @@ function judge({ calls }: History) {
 
 const answersMove = ({ type }: Answer): boolean => type === 'moved' || type === 'refused';
 
-export const strictlySerializable = typed<StoreTypes>().property<History>({
+export function noteRequest<S extends History>(history: S, { node, request, ref }: Facts<StoreTypes>['request']): S {
+  history.calls.push({ node, request, asked: { at: history.moments++, ref } });
+  return history;
+}
+
+export function noteAnswer<S extends History>(history: S, fact: Facts<StoreTypes>['output']): S | Violation {
+  const { node, value: answer, ref } = fact;
+  const id = showName(answer.id);
+  const call = history.calls.findLast((it) => it.request.id === answer.id && it.node === node);
+  if (call === undefined) return new Violation(`${node} answered ${id}, which it was never asked.`, ref, ref);
+  const { request, asked, answered } = call;
+  if (answersMove(answer) !== (request.type === 'move'))
+    return new Violation(`${id} is a ${request.type}, so its answer cannot be "${answer.type}".`, asked.ref, ref);
+  if (answered !== undefined) {
+    const agrees = answered.answer.type === 'unknown' || JSON.stringify(answered.answer) === JSON.stringify(answer);
+    return agrees ? history : new Violation(`${node} gave two different answers to ${id}.`, answered.ref, ref);
+  }
+  call.answered = { at: history.moments++, ref, answer };
+  const found = history.calls.length <= SHORT_HISTORY ? judgeHistory(history) : undefined;
+  return found instanceof Violation ? found : history;
+}
+
+export const serializabilityRule: Rule = {
   id: 'strictly-serializable',
   class: 'safety',
   isGuarantee: true,
-  kind: 'always',
   rule:
     'Each committed transaction takes effect exactly once, at one instant between its request and its answer. ' +
     'An aborted one never does.',
@@ -87,6 +110,17 @@ export const strictlySerializable = typed<StoreTypes>().property<History>({
       text: 'A result is the list after its op, perhaps because `push` changed it later.',
     },
     {
+      saying: ['Lost data'],
+      when: ['request move'],
+      text:
+        'The former owner freed its copy too early, perhaps on the acknowledgement of an earlier move. Or the new ' +
+        'owner acknowledged a transfer that it did not install.',
+    },
+    {
+      saying: ['Lost data'],
+      text: '`snapshot` or `restore` leaves something out, such as a shard that is on its way.',
+    },
+    {
       saying: ['Aborted read'],
       text:
         'The abort was not final: the client gave up on its own, or a copy of the request was executed later. ' +
@@ -109,29 +143,15 @@ export const strictlySerializable = typed<StoreTypes>().property<History>({
     'An op ignores a prepared transaction, perhaps in a shortcut for one shard or for reads.',
     'A participant drops its part of a commit, or a reply to an earlier request is taken for this one.',
   ],
+};
+
+export const strictlySerializable = typed<StoreTypes>().property<History>({
+  ...serializabilityRule,
+  kind: 'always',
   initial: () => ({ calls: [], moments: 0 }),
-  on: {
-    request(history, { node, request, ref }) {
-      history.calls.push({ node, request, asked: { at: history.moments++, ref } });
-      return history;
-    },
-    output(history, { node, value: answer, ref }) {
-      const id = showName(answer.id);
-      const call = history.calls.findLast((it) => it.request.id === answer.id && it.node === node);
-      if (call === undefined) return new Violation(`${node} answered ${id}, which it was never asked.`, ref, ref);
-      const { request, asked, answered } = call;
-      if (answersMove(answer) !== (request.type === 'move'))
-        return new Violation(`${id} is a ${request.type}, so its answer cannot be "${answer.type}".`, asked.ref, ref);
-      if (answered !== undefined) {
-        const agrees = answered.answer.type === 'unknown' || JSON.stringify(answered.answer) === JSON.stringify(answer);
-        return agrees ? history : new Violation(`${node} gave two different answers to ${id}.`, answered.ref, ref);
-      }
-      call.answered = { at: history.moments++, ref, answer };
-      const found = history.calls.length <= SHORT_HISTORY ? judge(history) : undefined;
-      return found instanceof Violation ? found : history;
-    },
-  },
-  atEnd: judge,
+  on: { request: noteRequest, output: noteAnswer },
+  atEnd: judgeHistory,
+  judgesStuckRuns: true,
   ...goalOf({}),
 });
 

@@ -2,11 +2,11 @@
 import type { AnyProperty, MessageFilter, NodeId, Rule, Step } from '#course';
 import { steps, typed, unscored } from '#course';
 import type { Answer, ClientRequest, Op, StoreOptions } from '../../messages.ts';
+import { safetyIn } from './durability.ts';
 import { DELAY, PERIOD, raftNodes, storeNodes, storeOptions } from './nodes.ts';
 import { answered, DEADLINE, SETTLING, shardsIndependent, succeedsAlone } from './progress.ts';
 import { type Part, type StoreTypes, testsFor } from './protocols.ts';
 import { ATTEMPTS_MAX, attemptAt, attemptIn, BACKOFF, isSuccess, move, transaction } from './requests.ts';
-import { strictlySerializable } from './safety.ts';
 import { type Statuses, whoWaits } from './waits.ts';
 
 const { workload, whereOutput } = typed<StoreTypes>();
@@ -44,9 +44,12 @@ export class Script {
 
   /** Starts a transaction as soon as the client has answered its open one, however long that takes. */
   startNext(client: NodeId, ...ops: readonly Op[]): void {
-    const next = transaction(++this.transactions, ops);
-    this.successors.set(this.open.get(client)?.id ?? '', next);
-    this.open.set(client, next);
+    this.askNext(client, transaction(++this.transactions, ops));
+  }
+
+  /** The same for a move. */
+  startNextMove(shard: string, to: NodeId, operator = 'o1'): void {
+    this.askNext(operator, move(++this.moves, shard, to));
   }
 
   startMove(shard: string, to: NodeId, operator = 'o1'): void {
@@ -112,6 +115,11 @@ export class Script {
   private ask(node: NodeId, request: ClientRequest): void {
     if (this.open.has(node)) throw new Error(`The script asks ${node} for ${request.id} while it may still be busy.`);
     this.add(steps.ask(node, request));
+    this.open.set(node, request);
+  }
+
+  private askNext(node: NodeId, request: ClientRequest): void {
+    this.successors.set(this.open.get(node)?.id ?? '', request);
     this.open.set(node, request);
   }
 
@@ -184,12 +192,14 @@ export function storeScenario(part: Part, scenario: StoreScenario) {
   scenario.script(script);
   const asked = script.steps.filter((step) => step.kind === 'request');
   const clients = [...new Set(asked.map(({ node }) => node))].sort();
-  const groups = new Set(['g1', 'g2', ...Object.values(owners), ...asked.flatMap((it) => Object(it.request).to ?? [])]);
+  const requests = [...asked.map(({ request }) => request), ...script.successors.values()];
+  const groups = new Set(['g1', 'g2', ...Object.values(owners), ...requests.flatMap((it) => Object(it).to ?? [])]);
   const options = storeOptions(owners, groups.size);
   const { takesSnapshots = script.steps.some(({ kind }) => kind === 'restart') } = scenario;
   const nodes = part === 'E' ? raftNodes(options, clients) : storeNodes(options, clients, takesSnapshots);
+  const safety = safetyIn(part, takesSnapshots);
   // In the scenarios of that rule, the faults never stop.
-  const usual = rule === shardsIndependent ? [strictlySerializable] : [strictlySerializable, answered, succeedsAlone];
+  const usual = rule === shardsIndependent ? [safety] : [safety, answered, succeedsAlone];
   return testsFor(part, takesSnapshots).scenario({
     id,
     title,

@@ -3,12 +3,13 @@ import type { Draw, Fault, FaultProfile, Json, MessageFilter, NodeId, PlannedWor
 import { drawFaults, numbered, times, typed, unscored, within } from '#course';
 import type { Op, StoreOptions } from '../../messages.ts';
 import { promises } from './domain.ts';
+import { safetyIn } from './durability.ts';
 import { shardsPlaced } from './moves.ts';
 import { membersOf, raftNodes, storeNodes, storeOptions } from './nodes.ts';
 import { answered, SETTLING, succeedsAlone } from './progress.ts';
 import { type Part, type StoreTypes, testsFor } from './protocols.ts';
 import { append, get, move, remove, transaction } from './requests.ts';
-import { type Demands, goalOf, strictlySerializable } from './safety.ts';
+import { type Demands, goalOf } from './safety.ts';
 import { inPhases, type Phase, type Planned, type Progress } from './workload.ts';
 
 export interface Mixture extends Demands {
@@ -51,16 +52,28 @@ interface Setting extends Mixture {
 }
 
 export function storeStorm(part: Part, id: string, title: string, seeds: number, mixture: Mixture) {
-  const isOnRaft = part === 'E';
-  const properties = [{ ...strictlySerializable, ...goalOf(mixture) }, answered, succeedsAlone];
-  return testsFor(part, mixture.hasFailovers ?? false).storm({
+  const { hasFailovers = false } = mixture;
+  return testsFor(part, hasFailovers).storm({
     id,
     title,
     seeds,
-    properties: mixture.hasMoves && !isOnRaft ? [...properties, unscored(shardsPlaced)] : properties,
-    world: (draw) => worldOf(settingOf(draw, mixture), isOnRaft),
+    properties: rulesFor(part, mixture, hasFailovers),
+    world: (draw) => worldOf(settingOf(draw, mixture), part === 'E'),
   });
 }
+
+export function rulesFor(part: Part, mixture: Mixture, takesSnapshots: boolean) {
+  const rules = [{ ...safetyIn(part, takesSnapshots), ...goalOf(mixture) }, answered, succeedsAlone];
+  return mixture.hasMoves && part !== 'E' ? [...rules, unscored(shardsPlaced)] : rules;
+}
+
+/** The fields of a plan that end its run `settling` periods after the last phase of its workload. */
+export const endingOf = (healAt: number, period: number, settling: number) => ({
+  healAt,
+  // The workload ends the run long before.
+  until: healAt + 10_000 * period,
+  endsWhen: typed<StoreTypes>().endsWhen<Progress>({ holds: (_, { isOver }) => isOver, for: settling * period }),
+});
 
 /** Chosen so that runs of all mixtures have about as many events. */
 function transactionCount({ crossesShards, hasMoves }: Mixture): number {
@@ -121,14 +134,8 @@ function worldOf(setting: Setting, isOnRaft: boolean): PlannedWorld {
         filters: [...focused, ...filters],
       },
       faults: [...faults, ...deaths],
-      healAt,
       up: ids.filter((id) => !dead.includes(id)),
-      // The workload ends the run long before.
-      until: healAt + 10_000 * period,
-      endsWhen: typed<StoreTypes>().endsWhen<Progress>({
-        holds: (_, { isOver }) => isOver,
-        for: (isOnRaft ? 1 : SETTLING) * period,
-      }),
+      ...endingOf(healAt, period, isOnRaft ? 1 : SETTLING),
     },
     workload: inPhases([load, ...auditOf(setting)], { healAt, period, dead }),
   };

@@ -12,6 +12,11 @@ export interface Planned {
   readonly thread?: string;
   /** In ms, after the thread's previous answer or the start of the phase. Default 0. */
   readonly after?: number;
+  /**
+   * Only in a storm's first phase: the request is made at this time, in ms, instead. If its thread is busy then, it is
+   * left out, along with those that would have followed its answer.
+   */
+  readonly at?: number;
 }
 
 /** Different threads make their requests concurrently. The next phase starts when all of them have been answered. */
@@ -49,6 +54,9 @@ export function inPhases(phases: readonly Phase[], healing?: Healing) {
   const { period = 0 } = healing ?? {};
   const plannedAt = ({ phase }: Progress, place: number) => phases[phase]?.[place] as Planned; // it was found there
 
+  const [load = []] = phases;
+  const timed = load.flatMap(({ at }, place) => (at === undefined ? [] : { key: `place ${place}`, after: at, place }));
+
   const deadlineOf = (id: string, after: number) => ({ key: id, after: after + DEADLINE * period });
 
   function ask(state: Progress, places: readonly number[], attempt = 1): WorkloadStep<Progress> {
@@ -67,7 +75,8 @@ export function inPhases(phases: readonly Phase[], healing?: Healing) {
     const threads = phases[phase]?.map(threadOf);
     if (threads === undefined) return { state: { ...state, isOver: true } };
     const places = [...new Set(threads)].map((thread) => threads.indexOf(thread));
-    return ask({ ...state, phase }, places);
+    const untimed = places.filter((place) => phases[phase]?.[place]?.at === undefined);
+    return ask({ ...state, phase }, untimed);
   }
 
   function retire(before: Progress, nodes: readonly NodeId[]): WorkloadStep<Progress> {
@@ -80,7 +89,13 @@ export function inPhases(phases: readonly Phase[], healing?: Healing) {
     const last = state.open[node]?.place ?? 0;
     const thread = threadOf(plannedAt(state, last));
     const next = phases[state.phase]?.findIndex((it, place) => place > last && threadOf(it) === thread) ?? -1;
-    return next < 0 || state.isHealed ? retire(state, [node]) : ask(without(state, [node]), [next]);
+    const follows = next >= 0 && !state.isHealed && plannedAt(state, next).at === undefined;
+    return follows ? ask(without(state, [node]), [next]) : retire(state, [node]);
+  }
+
+  function askUnlessBusy(state: Progress, place: number): WorkloadStep<Progress> {
+    const busy = Object.values(state.open).map((open) => threadOf(plannedAt(state, open.place)));
+    return busy.includes(threadOf(plannedAt(state, place))) ? { state } : ask(state, [place]);
   }
 
   function heal(state: Progress): WorkloadStep<Progress> {
@@ -94,7 +109,7 @@ export function inPhases(phases: readonly Phase[], healing?: Healing) {
   return typed<StoreTypes>().workload<Progress>({
     init: () => ({
       ...startPhase({ phase: 0, open: {}, isHealed: false, isOver: false }, 0),
-      wake: healing === undefined ? [] : [{ key: HEALED, after: healing.healAt }],
+      wake: healing === undefined ? [] : [{ key: HEALED, after: healing.healAt }, ...timed],
     }),
     onOutput(state, node, answer) {
       const open = state.open[node];
@@ -105,6 +120,8 @@ export function inPhases(phases: readonly Phase[], healing?: Healing) {
     onLeftOut: (state, { node }) => askNext(state, node),
     onTime(state, key) {
       if (key === HEALED) return heal(state);
+      const due = timed.find((it) => it.key === key);
+      if (due !== undefined) return askUnlessBusy(state, due.place);
       const isOverdue = Object.values(state.open).some(({ id }) => id === key);
       return { state: isOverdue ? { ...state, isOver: true } : state };
     },

@@ -1,0 +1,103 @@
+/**
+ * Work that must finish although nobody asks for it again. A client's retry, or any other commit at the same group,
+ * would hide that the group has stopped ticking.
+ */
+import { unscored } from '#course';
+import {
+  append,
+  DEADLINE,
+  dataFreed,
+  get,
+  PAYLOAD,
+  type Script,
+  shardsPlaced,
+  storeScenario,
+} from '#lab/10-sharded-store';
+import { type Change, changesTo, threeGroups } from './changes.ts';
+
+/** After two messages, the votes are under way, and only a living client can show what became of their results. */
+const stalledCommit = (shard: string, hops: 2 | 3, { id, title, change }: Change) =>
+  storeScenario('D', {
+    id: `stalled-${hops}-${shard}-${id}`,
+    title: `a client falls silent after message ${hops} of its commit, and shard ${shard} goes through ${title}`,
+    owners: threeGroups,
+    takesSnapshots: true,
+    script(s) {
+      s.commit('c1', append(`${shard}/x`));
+      s.settle();
+      s.start('c1', append('a/x'), append('b/x'));
+      s.waitForHops(hops);
+      if (hops === 2) s.isolate('c1');
+      else s.kill('c1');
+      s.cut({ from: ['g1', 'g2'], to: ['g1', 'g2'] });
+      s.waitForHops(2);
+      change(s);
+      s.heal();
+      s.finish();
+      s.commit('c2', append('b/x'));
+      s.commit('c2', append('a/x'));
+      s.commit('c2', get('b/x'));
+    },
+  });
+
+/** In most designs, c2's transaction locks b/x, and is then aborted because c1's holds c/x. g2 hears nothing more. */
+const abandonedAbort = (part: 'C' | 'D', shard: string, { id, title, change }: Change) =>
+  storeScenario(part, {
+    id: `abandoned-abort-${shard}-${id}`,
+    title: `a transaction meets a conflict, its client dies, and shard ${shard} goes through ${title}`,
+    owners: threeGroups,
+    script(s) {
+      s.start('c1', append('c/x'), append('a/y'));
+      s.start('c2', append('a/x'), append('b/x'), append('c/x'));
+      s.waitForHops(3);
+      s.kill('c2');
+      s.cut({ from: 'g1', to: 'g2' });
+      s.waitForHops(2);
+      change(s);
+      s.heal();
+      s.finish();
+      for (const key of ['b/x', 'c/x', 'a/x']) s.commit('c1', append(key));
+    },
+  });
+
+/** As in `passing-through`, g2 does not hear that shard a has arrived at g3. */
+const unconfirmedMove = (part: 'B' | 'D', id: string, title: string, change: (script: Script) => void) =>
+  storeScenario(part, {
+    id: `unconfirmed-${id}`,
+    title: `a former owner misses the acknowledgements of its transfer, ${title}`,
+    properties: [unscored(dataFreed), unscored(shardsPlaced)],
+    takesSnapshots: true,
+    script(s) {
+      s.commit('c1', append('a/x', PAYLOAD));
+      s.commit('c1', get('a/y'));
+      s.settle();
+      s.move('a', 'g2');
+      s.settle();
+      s.cut({ from: 'g3', to: 'g2' });
+      s.startMove('a', 'g3');
+      change(s);
+      s.heal();
+      s.finish();
+      s.move('a', 'g1');
+      s.wait(DEADLINE);
+    },
+  });
+
+export const silence = [
+  ...(['a', 'b'] as const).flatMap((shard) =>
+    changesTo(shard).flatMap((change) => [
+      stalledCommit(shard, 2, change),
+      stalledCommit(shard, 3, change),
+      abandonedAbort('D', shard, change),
+    ]),
+  ),
+  abandonedAbort('C', 'b', { id: 'outage', title: 'a long outage', change: (s) => s.wait(250) }),
+  unconfirmedMove('B', 'move', 'and the shard moves on', (s) => {
+    s.startNextMove('a', 'g1');
+    s.wait(2);
+  }),
+  unconfirmedMove('D', 'failover', 'and both ends fail over', (s) => {
+    s.wait(2);
+    s.restart('g2', 'g3');
+  }),
+];
