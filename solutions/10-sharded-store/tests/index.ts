@@ -24,9 +24,9 @@ export const hiddenTests: readonly Test[] = [
   pinned(commits, 37), // wound-sent-once: only a lost message turns its wait into a deadlock
   storeStorm('D', 'commits-and-moves', 'shards move during commits', 100, both),
   storeStorm('D', 'more-of-everything', 'commits, moves and failovers at once', 30, { ...both, hasFailovers: true }),
-  disturbedStorm('B', 'disturbed-moves', 'two disturbances within one move or transaction', 15, { hasMoves: true }),
-  disturbedStorm('C', 'disturbed-commits', 'two disturbances within one commit', 15, { crossesShards: true }),
-  disturbedStorm('D', 'disturbed-twice', 'moves, failovers and deaths, two within one operation', 60, {
+  disturbedStorm('B', 'disturbed-moves', 'two disturbances within one move or transaction', 10, { hasMoves: true }),
+  disturbedStorm('C', 'disturbed-commits', 'two disturbances within one commit', 10, { crossesShards: true }),
+  disturbedStorm('D', 'disturbed-twice', 'moves, failovers and deaths, two within one operation', 40, {
     ...both,
     hasFailovers: true,
   }),

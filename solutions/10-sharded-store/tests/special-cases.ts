@@ -125,6 +125,21 @@ export const specialCases = [
     s.wait(0.8);
   }),
   storeScenario('D', {
+    id: 'news-before-shard',
+    title: 'a group needs a shard for a commit, and may hear that it is the new owner before the transfer arrives',
+    takesSnapshots: true,
+    script(s) {
+      s.commit('c1', append('a/y'));
+      s.cut({ to: 'g2' });
+      s.startMove('a', 'g2');
+      s.waitForHops(3);
+      s.heal();
+      s.start('c1', append('b/x'), append('a/x'));
+      s.finish();
+      s.commit('c1', get('a/x'), get('a/y'));
+    },
+  }),
+  storeScenario('D', {
     id: 'two-in-transit',
     title: 'a group fails over while two of its shards are on their way',
     owners: { a: 'g1', b: 'g1' },

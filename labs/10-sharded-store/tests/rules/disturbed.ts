@@ -32,6 +32,12 @@ export function disturbedStorm(part: Part, id: string, title: string, seeds: num
   });
 }
 
+/** Chosen so that runs of all mixtures have about as many events. */
+function operationCount({ crossesShards, hasMoves }: Mixture): number {
+  if (!hasMoves) return 10;
+  return crossesShards ? 6 : 8;
+}
+
 class DisturbedStore {
   private readonly source: Draw;
   private readonly draw: Draw;
@@ -58,8 +64,7 @@ class DisturbedStore {
     const { period } = options;
     // Nobody reads these until the end, so no remembered answer has a copy of them.
     const firstWrites = shards.map((shard) => this.transaction('c1', [append(`${shard}/z`)]));
-    // So that runs of all mixtures have about as many events.
-    const starts = times(this.mixture.hasMoves ? 6 : 10, (i) => (i + 1) * SPACING * period);
+    const starts = times(operationCount(this.mixture), (i) => (i + 1) * SPACING * period);
     const operations = starts.map((start) => this.operation(start));
     const timed = operations
       .flatMap(({ requests }) => requests)
