@@ -11,11 +11,16 @@ import type { Codec, Layout } from '../base/codec.ts';
 import { inOriginalOrder, type JsonObject, reordered } from '../base/key-order.ts';
 import type { StoreContent } from '../trace/events.ts';
 import type { ProtocolCodecs } from './effects.ts';
-import type { LiveProgram } from './live-backend.ts';
 import { typeOf } from './messages.ts';
 import { frozen, type NodeState } from './node-state.ts';
 
-type Program = Pick<LiveProgram, 'classes' | 'literals'>;
+/** For each file whose nodes are the student's: the object literals in it and in what it imports. */
+export type Literals = { readonly [file: string]: readonly Layout[] };
+
+interface Program {
+  readonly classes: { readonly [role: string]: { readonly file: string } };
+  readonly literals?: Literals | undefined;
+}
 
 const known = new WeakMap<object, WeakMap<ProtocolCodecs, Inputs>>();
 

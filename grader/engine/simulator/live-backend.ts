@@ -3,14 +3,14 @@
  * `NodeError`.
  */
 import type { Json, NodeConstructor, Port } from '#contract';
-import { type Layout, REFUSED } from '../base/codec.ts';
+import { REFUSED } from '../base/codec.ts';
 import type { NodeError } from '../trace/events.ts';
 import type { NodeBackend, WorldView } from './backend.ts';
 import type { Closures } from './closures.ts';
 import { enter, SharedNode } from './current-node.ts';
 import { describeThrown, isStackOverflow, tooDeep } from './describe-thrown.ts';
 import { type CallKind, MESSAGE, REQUEST, START, TIMER } from './effects.ts';
-import { type Inputs, inputsFor } from './inputs.ts';
+import { type Inputs, inputsFor, type Literals } from './inputs.ts';
 import { NodeActions } from './node-actions.ts';
 import type { NodeState } from './node-state.ts';
 import { NodePort } from './port.ts';
@@ -59,11 +59,8 @@ export interface LiveProgram {
   readonly classes: {
     readonly [role: string]: { readonly file: string; readonly export: string; readonly hosts?: string };
   };
-  /**
-   * For each file whose nodes are the student's: the object literals in it and in what it imports. Without this, what
-   * the tests build keeps the order of its schema (`inputs.ts`).
-   */
-  readonly literals?: { readonly [file: string]: readonly Layout[] } | undefined;
+  /** Without these, what the tests build keeps the key order of its schema. */
+  readonly literals?: Literals | undefined;
   readonly where: (position: number) => NodeError['at'];
   /** Receives the JavaScript engine's own message for an exception. For terminal output only, since engines differ. */
   readonly engineNote?: (text: string) => void;

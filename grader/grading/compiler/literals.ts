@@ -1,6 +1,7 @@
 /** Finds the orders in which a program writes the keys of its objects, for `engine/simulator/inputs.ts`. */
 import type { AnyNode, ObjectExpression } from 'acorn';
 import type { Layout } from '../../engine/base/codec.ts';
+import type { Literals } from '../../engine/simulator/inputs.ts';
 import type { Prints } from './prints.ts';
 import type { BuiltProgram } from './program.ts';
 import type { SourceFile } from './source-file.ts';
@@ -11,7 +12,7 @@ export function literalsOf(
   { own, imports }: Pick<BuiltProgram, 'own' | 'imports'>,
   handedIn: readonly SourceFile[],
   prints: Prints,
-): NonNullable<BuiltProgram['literals']> {
+): Literals {
   const byFile = new Map(handedIn.map(({ name, ast }) => [name, literalsIn(ast, prints)]));
   const reachedFrom = (root: string): Layout[] => {
     const files = new Set([root]);

@@ -1,6 +1,6 @@
 /** What a build takes and returns. */
 
-import type { LiveProgram } from '../../engine/simulator/live-backend.ts';
+import type { Literals } from '../../engine/simulator/inputs.ts';
 import type { Problem } from '../loader/program.ts';
 
 export type { Problem, Program } from '../loader/program.ts';
@@ -25,7 +25,7 @@ export interface BuiltProgram {
   readonly prints: { readonly [file: string]: readonly number[] };
   /** File → the files from which it imports values. */
   readonly imports: { readonly [file: string]: readonly string[] };
-  readonly literals?: LiveProgram['literals'];
+  readonly literals?: Literals;
   /** True when nothing outside the program's nodes can change: see `stateless.ts`. */
   readonly stateless: boolean;
   /** By number. Empty unless the build measures coverage. */
