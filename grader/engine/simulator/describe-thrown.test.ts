@@ -17,3 +17,18 @@ test('a string that is too long is no stack overflow, and reads the same in ever
     expect(describeThrown(error, () => {})).toBe('threw a RangeError');
   }
 });
+
+test.each([
+  [() => Object(Object.freeze({ n: 0 })).n++, true],
+  [() => Object(Object.freeze([])).push(1), true],
+  [() => Object(Object.freeze([1])).pop(), true],
+  [() => Object({}).missing.n, false],
+])('only a change to a frozen value gets advice on constants: %s', (act, isAdvised) => {
+  const notes: string[] = [];
+  try {
+    act();
+  } catch (error) {
+    describeThrown(error, (note) => notes.push(note));
+  }
+  expect(notes.map((note) => note.includes('structuredClone'))).toEqual([isAdvised]);
+});

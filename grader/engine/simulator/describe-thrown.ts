@@ -4,6 +4,10 @@ const LONGEST = 300;
 /** An engine quotes the expression that failed, which may include a call or a variable that the build has added. */
 const GENERATED = /\$lockstep(?:_closures\.)?\w*(?:\(\.\.\.\))?/g;
 
+/** How the engines word a change to a frozen object. Plain Node may have allowed it, so it needs an explanation. */
+const FROZEN = /read[ -]?only|not extensible|Cannot delete property/;
+const FROZEN_ADVICE = '(Lockstep freezes constants outside the nodes. Change a copy from `structuredClone`.)';
+
 /** Quotes the student's own messages but not the engine's, because engines word the same error differently. */
 export function describeThrown(error: unknown, engineNote: (text: string) => void): string {
   if (typeof error === 'string') return `threw "${error.slice(0, LONGEST)}"`;
@@ -22,7 +26,7 @@ export function describeThrown(error: unknown, engineNote: (text: string) => voi
     error instanceof ReferenceError ||
     error instanceof SyntaxError;
   if (engines || name === 'URIError' || name === 'EvalError') {
-    engineNote(`${name}: ${message}`);
+    engineNote(FROZEN.test(message) ? `${name}: ${message}. ${FROZEN_ADVICE}` : `${name}: ${message}`);
     return `threw a ${/^[A-Za-z]+$/.test(name) ? name : 'TypeError'}`;
   }
   return message === '' ? 'threw an Error without a message' : `threw "${message}"`;

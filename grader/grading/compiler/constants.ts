@@ -17,6 +17,8 @@ interface Constant {
   readonly name: string;
   /** The code that makes it, if that is known. */
   readonly value: AnyNode | undefined;
+  /** If so, it is already frozen while this file loads. */
+  readonly isImported?: boolean;
 }
 
 /** Ends the search in `const a = b, b = a`. */
@@ -27,6 +29,16 @@ const frozenBuiltIn: Advice = {
   fix: 'Write a function of your own, such as `last(list)` instead of `list.last()`.',
 };
 
+const frozenConstant = ({ name }: Constant): Advice => ({
+  text: `\`${name}\` is declared outside the nodes and is frozen, so a node cannot store anything in it`,
+  fix: `Keep mutable state in a field of the node; \`${name}\` is read-only.`,
+});
+
+const frozenImport = ({ name }: Constant): Advice => ({
+  text: `\`${name}\` is frozen once its own file has run, so this file cannot change it`,
+  fix: 'Fill it in the file that declares it, or make a copy here.',
+});
+
 export function checkConstants(sources: ReadonlyMap<string, SourceFile>): Problem[] {
   const files = new Map([...sources.values()].map((source) => [source, namesOf(source.ast)]));
   const constants = new Constants(files);
@@ -34,12 +46,10 @@ export function checkConstants(sources: ReadonlyMap<string, SourceFile>): Proble
     const loading = loadingCodeOf(source.ast, names);
     return nodesIn(source.ast).flatMap((node) => {
       if (objectsChangedBy(node).some((it) => constants.isBuiltIn(it))) return problemAt(source, node, frozenBuiltIn);
-      const name = loading.has(node) ? undefined : constants.changedBy(node)?.name;
-      if (name === undefined) return [];
-      return problemAt(source, node, {
-        text: `\`${name}\` is declared outside the nodes and is frozen, so a node cannot store anything in it`,
-        fix: `Keep mutable state in a field of the node; \`${name}\` is read-only.`,
-      });
+      const constant = constants.changedBy(node);
+      if (constant === undefined) return [];
+      if (!loading.has(node)) return problemAt(source, node, frozenConstant(constant));
+      return constant.isImported ? problemAt(source, node, frozenImport(constant)) : [];
     });
   });
 }
@@ -98,7 +108,7 @@ class Constants {
   private changedByCall({ callee, arguments: [first] }: CallExpression): Constant | undefined {
     if (callee.type !== 'MemberExpression') return undefined;
     const method = keyName(callee) ?? '';
-    if (this.isGlobal(callee.object, 'Object') && method === 'assign') return first && this.of(first);
+    if (this.isGlobal(callee.object, 'Object') && method === 'assign') return first && this.knownOf(first);
     const constant = this.of(callee.object);
     return constant?.value && this.isMutator(constant.value, method) ? constant : undefined;
   }
@@ -126,10 +136,15 @@ class Constants {
     const declaration = this.meanings.get(node);
     if (declaration === undefined || aliases > ALIASES_MAX) return undefined;
     const value = this.values.get(declaration.id);
-    if (isTopLevel(declaration)) return { name: declaration.id.name, value: this.resolve(value, aliases) };
-    const alias = declaration.kind === 'const' && value ? this.of(value, aliases + 1) : undefined;
-    // An unknown member may be a getter that returns a new object.
-    return alias?.value && alias;
+    const isImported = declaration.kind === 'import';
+    if (isTopLevel(declaration)) return { name: declaration.id.name, value: this.resolve(value, aliases), isImported };
+    return declaration.kind === 'const' && value ? this.knownOf(value, aliases + 1) : undefined;
+  }
+
+  /** Like `of`, but not for an unknown member, which may be a getter that returns a new object. */
+  private knownOf(expression: AnyNode, aliases = 0): Constant | undefined {
+    const constant = this.of(expression, aliases);
+    return constant?.value && constant;
   }
 
   /** Looks through other names for a value, and through `Object.freeze`. */

@@ -94,9 +94,13 @@ class Instrumenter {
     }
     // at the end: a table may be filled by the statements that follow it
     this.text.append(constants.join('\n'));
+    const hardened = new Set(this.source.ast.body.flatMap(namesToHarden));
     // See `withDeadZones`. The first declaration may be in a block, so this takes two.
     for (const { kind, id, scope } of namesOf(this.source.ast).declarations)
-      if (kind === 'var' && scope.parent === undefined) this.text.append(`var ${id.name},${id.name};`);
+      if (kind === 'var' && scope.parent === undefined) {
+        this.text.append(`var ${id.name},${id.name};`);
+        if (!hardened.has(id.name)) this.text.append(`$lockstep_harden(${id.name});`);
+      }
     this.text.append('export{};'); // esbuild takes a file without imports and exports for CommonJS
   }
 

@@ -15,9 +15,11 @@ export function loadingCodeOf(program: Program, { references, meanings }: Names)
     for (const child of childrenOf(node)) visit(child);
     if (node.type !== 'CallExpression') return;
     const { callee } = node;
-    const [first] = node.arguments;
+    const [first, second] = node.arguments;
     visitCalled(bare(callee));
-    if (first && callee.type === 'MemberExpression' && callingAtOnce.has(keyName(callee) ?? '')) visitCalled(first);
+    const method = callee.type === 'MemberExpression' ? keyName(callee) : undefined;
+    if (first && callingAtOnce.has(method ?? '')) visitCalled(first);
+    if (second && (method === 'from' || method === 'groupBy')) visitCalled(second);
   }
 
   function visitCalled(callee: AnyNode): void {

@@ -8,7 +8,7 @@ import type { Advice } from './globals.ts';
 import { loadingCodeOf } from './loading-code.ts';
 import { capturedBy, type Declaration, type Names } from './scope.ts';
 import { type SourceFile, writtenName } from './source-file.ts';
-import { enumBody, nodesIn } from './syntax.ts';
+import { bare, enumBody, nodesIn } from './syntax.ts';
 
 export type Report = (at: AnyNode, what: Advice) => void;
 
@@ -46,11 +46,21 @@ function checkVariables(loading: ReadonlySet<AnyNode>, { names, report }: Contex
 const isVariable = ({ kind, id, init }: Declaration): boolean =>
   kind === 'let' || (kind === 'var' && !enumBody(id.name, init));
 
+/** A `namespace A` that adds to a class, function or enum becomes `(…)(A || (A = {}))`. Returns the last `A`. */
+function namespaceTargetOf(statement: AnyNode): AnyNode | undefined {
+  if (statement.type !== 'ExpressionStatement' || statement.expression.type !== 'CallExpression') return undefined;
+  const [argument] = statement.expression.arguments;
+  const fallback = argument?.type === 'LogicalExpression' ? bare(argument.right) : undefined;
+  return fallback?.type === 'AssignmentExpression' ? fallback.left : undefined;
+}
+
 function checkAssignments({ source, names, report }: Context): void {
+  const namespaces = new Set(source.ast.body.map(namespaceTargetOf));
   for (const { id, writes } of names.references) {
     const declaration = writes ? names.meanings.get(id) : undefined;
     if (declaration === undefined) continue;
     const { kind, scope } = declaration;
+    if (namespaces.has(id) && kind !== 'const' && kind !== 'import') continue;
     const isOutside = scope.parent === undefined;
     if (isOutside ? isVariable(declaration) : kind !== 'const') continue;
     report(id, {
@@ -62,10 +72,7 @@ function checkAssignments({ source, names, report }: Context): void {
 
 /** An instance is saved as the name of its class and its fields, so the class must not have variables of its own. */
 function checkInnerClass(node: Class, { source, names, report }: Context): void {
-  // `checkVariables` reports the variables of blocks outside all functions.
-  const variable = capturedBy(node.body, names).find(
-    ({ id, kind, scope }) => id !== node.id && (scope.fn !== undefined || (kind !== 'let' && kind !== 'var')),
-  );
+  const variable = capturedBy(node.body, names).find(({ id }) => id !== node.id);
   if (variable === undefined) return;
   const name = writtenName(source, variable.id);
   report(node.body, {

@@ -84,7 +84,9 @@ export function makeHarden(
     if (closures.isOn && hasPrivateMembers(thing))
       closures.moduleVariables.push({ name: 'constant', get: () => privateFieldsOf(thing) });
     if (!(thing instanceof Map || thing instanceof Set)) return;
-    if (Object.isExtensible(thing)) forbidChanges(thing);
+    // A subclass may have an `add` or a `set` that changes nothing.
+    const isPlain = [Map.prototype, Set.prototype].includes(Object.getPrototypeOf(thing));
+    if (isPlain && Object.isExtensible(thing)) forbidChanges(thing);
     else closures.moduleVariables.push({ name: 'constant', get: () => contentsOf(thing) });
     for (const [index, part] of contentsOf(thing).entries()) visit(part, `${name}<${index}>`);
   }
