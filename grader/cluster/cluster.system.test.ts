@@ -230,6 +230,42 @@ test.for(listLabs().slice(0, 5))('every part of $id answers its example, also af
   }
 });
 
+test('keys keep their order over a socket, in the log, and in a compacted log', async () => {
+  const lab = '00-warm-up';
+  const client = `import { Node } from '#contract';
+    export class Client extends Node {
+      status = { waiting: 0 };
+      onRequest({ id }) { this.send('s', { id, type: 'ask' }); }
+      onMessage(from, { id }) { this.output({ type: 'answered', id, ticket: 1 }); }
+    }`;
+  const server = `import { Node } from '#contract';
+    export class Server extends Node {
+      status = { tickets: 0 };
+      onMessage(from, message) {
+        if (!this.storage.get('first')) this.storage.set('first', { z: message, a: 1 });
+        this.send(from, { type: 'answer', id: JSON.stringify(this.storage.get('first')), ticket: 1 });
+      }
+    }`;
+  const solution = readProgram(lab, { kind: 'solution' });
+  const files = new Map([...solution.files, ['client.ts', client], ['server.ts', server]]);
+  const plan = await planCluster({ lab, part: 'D', servers: 1 }, { ...solution, files });
+  if (!('nodes' in plan)) throw new Error('The program does not build.');
+  const cluster = new Cluster(plan, { data: makeTempFolder(), program: 'solution' });
+  onTestFinished(() => cluster.stop());
+  await cluster.start();
+  // Each boot compacts the log, so the third one reads a checkpoint.
+  for (const boot of [1, 2, 3]) {
+    if (boot > 1) await new Shell(cluster, undefined, async () => true).run('restart all');
+    let answer: unknown;
+    cluster.links.once('output', (_, output) => (answer = output));
+    await eventually(() => {
+      cluster.links.request('c1', { type: 'ask', id: `${boot}` });
+      return answer;
+    });
+    expect(answer).toMatchObject({ id: '{"z":{"id":"1","type":"ask"},"a":1}' });
+  }
+});
+
 test('the nemesis passes the solution, and catches a store that forgets', async () => {
   const cwd = makeTempFolder();
   expect(await outputOf(cwd, 'cluster 07 --solution --nemesis 3')).toMatch(/^0 .*The history is linearizable/);

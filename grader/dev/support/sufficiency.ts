@@ -68,8 +68,8 @@ export async function failureOfVariant(
 
 /** Returns a function that makes a backend for one run of the program. */
 export async function backendsOf(lab: string, source: ProgramSource, test: WorldTest, cache: BuildCache) {
-  const { label, files } = readProgram(lab, source);
-  const built = await buildProgram({ files, entries: entriesIn(await loadSuite(lab)), cache });
+  const { label, files, given } = readProgram(lab, source);
+  const built = await buildProgram({ files, given, entries: entriesIn(await loadSuite(lab)), cache });
   if (built.kind === 'rejected') throw new Error(`The ${label} of ${lab} does not compile.`);
   const { program } = built;
   const start = loadUnsandboxed(program.code, program.stateless);

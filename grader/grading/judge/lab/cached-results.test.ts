@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
+import { buildProgram } from '../../compiler/build-program.ts';
 import { loadManifest } from '../../loader/load-manifest.ts';
 import type { Program } from '../../loader/program.ts';
 import { readProgram } from '../../loader/read-program.ts';
@@ -65,6 +66,21 @@ test('a key depends on exactly the files that its test can reach, in any graph o
       expect(keyWith('old') !== keyWith('new')).toBe(reaches('a', names.length));
     }),
   );
+});
+
+test('a key changes when an unrelated file changes the key order of what the nodes get', async () => {
+  const job = { manifest: loadManifest(lab), unusable: new Map() } as unknown as LabJob;
+  const tests = [{ id: 'test', part: 'A', kind: 'storm', files: ['a.ts'] }] as const;
+  const keyWith = async (other: string) => {
+    const own = 'export class A { onStart() { this.note({ y: this.count++, x: 1 }); } }';
+    const files = new Map(Object.entries({ 'a.ts': own, 'b.ts': `export class B { ${other} }` }));
+    const entries = [...'AB'].map((name) => ({ file: `${name.toLowerCase()}.ts`, export: name }));
+    const built = await buildProgram({ files, entries });
+    if (built.kind === 'rejected') throw new Error(JSON.stringify(built.problems));
+    return keysOf(job, tests, { label: '', files }, built.program, () => '').get('test');
+  };
+  expect(await keyWith('point = { x: 1, y: 2 };')).toBe(await keyWith(''));
+  expect(await keyWith('note(it) { this.last = it; }')).not.toBe(await keyWith(''));
 });
 
 test.each<Partial<GradeRequest>>([{ seeds: 3 }, { firstSeed: 9 }, { seed: 1 }, { states: 301 }, { quick: false }])(

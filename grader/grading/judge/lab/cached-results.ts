@@ -43,10 +43,12 @@ export function keysOf(
   const texts = new Map([...program.files].map(([name, text]) => [name, hashOf(text)]));
   const keyOf = ({ id, kind, files }: TestFiles, batch?: number) => {
     const sources = withImported(files, built.imports).map((name) => [name, texts.get(name), built.prints[name]]);
+    // Whether a literal is only printed can depend on a file that the test does not use.
+    const literals = files.map((name) => built.literals?.[name]);
     const failed = job.failedBefore?.filter(({ test }) => test === id) ?? [];
     // These are the same for every student.
     const drawnFrom = kind === 'scenario' || kind === 'model-check' ? undefined : (batch ?? job.official);
-    return hashOf([common, codeOf(id), drawnFrom, id, job.test === id, failed, sources]);
+    return hashOf([common, codeOf(id), drawnFrom, id, job.test === id, failed, sources, literals]);
   };
   const usable = tests.filter(({ files }) => !files.some((file) => job.unusable.has(file)));
   const keys = new Map(usable.map((test) => [test.id, keyOf(test)]));

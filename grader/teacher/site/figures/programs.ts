@@ -42,11 +42,11 @@ export function labProgram(lab: string, variant?: string): Promise<LabProgram> {
 
 async function build(lab: string, variant: string | undefined): Promise<LabProgram> {
   const manifest = loadManifest(lab);
-  const { label, files } = readProgram(lab, variant ? { kind: 'variant', id: variant } : { kind: 'solution' });
+  const { label, files, given } = readProgram(lab, variant ? { kind: 'variant', id: variant } : { kind: 'solution' });
   const suite = await loadSuite(lab);
   const cache = caches.get(lab) ?? new Map();
   caches.set(lab, cache);
-  const built = await buildProgram({ files, entries: entriesIn(suite), cache });
+  const built = await buildProgram({ files, given, entries: entriesIn(suite), cache });
   if (built.kind === 'rejected')
     throw new CourseError(`The ${label} of lab ${lab} cannot run: npx lockstep check ${lab}`);
   const { program } = built;
