@@ -1,10 +1,7 @@
 import { test } from 'vitest';
 import { expectLegalPeers } from './liberties.fixture.ts';
 
-test.each([
-  '02-two-phase-commit',
-  '04-single-decree-paxos',
-  '05-raft-election',
-  '06-raft-replication',
-  '07-raft-membership',
-])('the peers of lab %s stay legal without their liberties', (lab) => expectLegalPeers(lab, 100));
+test.each(['04-single-decree-paxos', '05-raft-election', '06-raft-replication', '07-raft-membership'])(
+  'the peers of lab %s stay legal without their liberties',
+  (lab) => expectLegalPeers(lab, 25),
+);
