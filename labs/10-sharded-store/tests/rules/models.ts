@@ -30,7 +30,7 @@ const atMost = (most: number, kind: 'timer' | 'deliver') =>
 const fallbacks: readonly Fallback[] = [
   { restriction: 'with at most one timeout or tick', prunes: [atMost(1, 'timer')] },
   { restriction: 'without timeouts, ticks or duplicates', network: 'multiset', prunes: [atMost(0, 'timer')] },
-  ...[14, 10].map(
+  ...[14, 8].map(
     (messages): Fallback => ({
       restriction: `of up to ${messages} messages without timeouts, ticks or duplicates`,
       network: 'multiset',
