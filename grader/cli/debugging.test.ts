@@ -119,6 +119,29 @@ describe('printing', () => {
     expect(notesIn(run?.events)).toEqual(statements.map(() => expect.stringMatching(/prints: true$/)));
   });
 
+  test('does not hide from the model checker that a callback uses the clock', async () => {
+    const work = 'const work = () => { if (this.now() > 0 && this.now() < 1e6) throw new Error(); }';
+    const program = onAnswer(`${work}; const show = (it) => console.log(it()); show(work)`);
+    const { tests } = await reportOf({ program, tests: ['two-questions'], states: 2_000, show: 'none' });
+    expect(tests[0]?.verdict).toBe('threw');
+  });
+
+  test('can be added to `this.send`, along with the clock and a status that might throw', async () => {
+    const wrapper = `onStart() {
+      const send = this.send.bind(this);
+      this.send = (to, message) => { console.log(this.status, this.now()); send(to, message); };
+    }
+    count() { if (!this.waiting) throw new Error(); return this.waiting.size; }`;
+    const program = programOf(solution, {
+      'client.ts': [
+        ['this.waiting.size', 'this.count()'],
+        ['get status', `${wrapper} get status`],
+      ],
+    });
+    const asked = { tests: ['two-questions'] };
+    expect((await inGuest(program, asked)).tests).toEqual((await inGuest(programOf(solution), asked)).tests);
+  });
+
   test('shows a page of an unreliable disk, without counting as a read', async () => {
     const { programOf, reportOf } = gradingOf('02-two-phase-commit');
     const READ = 'const read = this.disk.get(copy, page);';

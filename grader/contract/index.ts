@@ -217,6 +217,8 @@ export function nodeClass(current: () => Port): NodeConstructor {
     }
   }
   const { prototype } = Node;
+  for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(prototype)))
+    if (value !== undefined && name !== 'constructor') Object.defineProperty(prototype, name, overridable(name, value));
   for (const name of ['onStart', 'onRequest', 'onMessage', 'onTimer'])
     Object.defineProperty(prototype, name, overridable(name));
   for (const { value, get, set } of Object.values(Object.getOwnPropertyDescriptors(prototype))) {
@@ -227,13 +229,13 @@ export function nodeClass(current: () => Port): NodeConstructor {
 }
 
 /**
- * A default handler that does nothing. It is an accessor so that an instance can assign its own (`this.onTimer = …`)
- * even though the prototype is frozen.
+ * A method, which by default does nothing. It is an accessor so that an instance can assign its own
+ * (`this.onTimer = …`) even though the prototype is frozen.
  */
-function overridable(name: string): PropertyDescriptor {
-  const nothing = Object.freeze(() => {});
+function overridable(name: string, method: object = () => {}): PropertyDescriptor {
+  Object.freeze(method);
   return {
-    get: () => nothing,
+    get: () => method,
     set(this: object, own: unknown) {
       Object.defineProperty(this, name, { value: own, writable: true, enumerable: true, configurable: true });
     },

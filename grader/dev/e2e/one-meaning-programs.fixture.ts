@@ -33,6 +33,12 @@ export const regressions = [
   'see(none?.name.localeCompare("a")); see(box?.name.localeCompare("a"));',
   'see([none?.a.sort().b.sort(), list?.slice().sort().slice().sort(), box?.inner.n.toString(2)]); box?.missing.bind();',
   'const it = { stack: [2] }; it.stack.push(1); see(it?.stack.sort()); it.stack = 2; it.stack **= 2; see(it.stack);',
+  'see(none?.().bind()); see(twice?.(1).sort()); half?.().bind();',
+  'see(none?.a.sort()[5].localeCompare("a")); list?.slice().sort()[5].localeCompare("a");',
+  // Work that costs steps.
+  'see(new [...[Waiting]][0]().next());',
+  // Keys that every object inherits.
+  'for (const key of ["constructor", "toLocaleString", "toString"]) box[key] = 1; see(Object.keys(box));',
   // Control flow.
   'throw (see(1), 2);',
   `function* inner() { try { yield 1; } finally { yield 2; } }

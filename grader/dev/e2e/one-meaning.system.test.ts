@@ -41,6 +41,7 @@ describe.each(Object.entries(tools))('%s', (_, run) => {
 
   test.each([
     'function f() { class A { reset() { A = null; } } return A; }',
+    'function f(n) { switch (n) { case 0: function g() {} case 1: g(); } }',
     'const f = () => { console.log(1); return Date.now(); };',
     'const f = () => console.log(new Date().getHours());',
   ])('refuses %s at its line', async (line) => {
@@ -71,3 +72,15 @@ test.each(['[1].slice().missing()', '({}).sort()', '({}).bind()', '[...(1 ** 2)]
     expect(said).not.toContain('$lockstep');
   },
 );
+
+test.each([
+  ['const log = 1; export const outcomes = (log = []) => log.missing();', 'log'],
+  ['class Log { static f() { Log.missing(); } } export const outcomes = () => Log.f();', 'Log'],
+])('the error of %s shows the name as it was written', async (main, name) => {
+  expect(await tools.grade(comparing(onlyMain(main), []))).toContain(`TypeError: ${name}.missing is not`);
+});
+
+test('an instance can be given a `constructor`', async () => {
+  const files = filesOf(['see(Object.assign(new Tracker(), { constructor: 1 }).constructor);']);
+  expect(await tools.grade(comparing(files))).toContain('all 1 agree');
+});

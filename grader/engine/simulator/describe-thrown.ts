@@ -8,8 +8,15 @@ const GENERATED = /\$lockstep(?:_closures\.)?\w*(?:\(\.\.\.\))?/g;
 const FROZEN = /read[ -]?only|not extensible|Cannot delete property/;
 const FROZEN_ADVICE = '(Lockstep freezes constants outside the nodes. Change a copy from `structuredClone`.)';
 
-/** Quotes the student's own messages but not the engine's, because engines word the same error differently. */
-export function describeThrown(error: unknown, engineNote: (text: string) => void): string {
+/**
+ * Quotes the student's own messages but not the engine's, because engines word the same error differently.
+ * `writtenNames`: see `BootedProgram`.
+ */
+export function describeThrown(
+  error: unknown,
+  engineNote: (text: string) => void,
+  writtenNames: { readonly [name: string]: string } = {},
+): string {
   if (typeof error === 'string') return `threw "${error.slice(0, LONGEST)}"`;
   if (!(error instanceof Error))
     return `threw ${error === null ? 'null' : typeof error === 'object' ? 'an object' : `a ${typeof error}`}`;
@@ -26,7 +33,9 @@ export function describeThrown(error: unknown, engineNote: (text: string) => voi
     error instanceof ReferenceError ||
     error instanceof SyntaxError;
   if (engines || name === 'URIError' || name === 'EvalError') {
-    engineNote(FROZEN.test(message) ? `${name}: ${message}. ${FROZEN_ADVICE}` : `${name}: ${message}`);
+    const written = new Map(Object.entries(writtenNames));
+    const note = `${name}: ${message.replace(/[\w$]+/g, (word) => written.get(word) ?? word)}`;
+    engineNote(FROZEN.test(message) ? `${note}. ${FROZEN_ADVICE}` : note);
     return `threw a ${/^[A-Za-z]+$/.test(name) ? name : 'TypeError'}`;
   }
   return message === '' ? 'threw an Error without a message' : `threw "${message}"`;

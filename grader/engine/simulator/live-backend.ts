@@ -32,6 +32,8 @@ export interface BootedProgram extends StepCounter {
   readonly closures?: Closures;
   /** Where each field is declared: "Client.waiting" → "client.ts:7". */
   readonly fieldPlaces?: { readonly [field: string]: string };
+  /** The variables that the build has renamed: "log2" → "log". */
+  readonly writtenNames?: { readonly [name: string]: string };
 }
 
 export interface LoadHooks {
@@ -304,7 +306,7 @@ export class LiveBackend implements NodeBackend {
     if (run.nodeError === undefined) {
       let text = 'threw something that cannot be shown';
       try {
-        text = describeThrown(error, (words) => this.program.engineNote?.(words));
+        text = describeThrown(error, (words) => this.program.engineNote?.(words), boot.program?.writtenNames);
       } catch {
         // the value threw when it was read: keep the text above
       }

@@ -81,7 +81,7 @@ export class NodeActions {
     if (isPrinting()) {
       // A real read could use up the one good try that the program is promised. Any disk may answer without an error.
       const { data, bad } = disk.at(copy, page);
-      return bad ? { status: 'looksBad' } : { status: 'good', data: this.json('disk.get', data) };
+      return bad ? { status: 'looksBad' } : { status: 'good', data: this.copyOut(data) };
     }
     if (this.mode !== 'handler') this.notHere();
     const read = disk.get(copy, page);

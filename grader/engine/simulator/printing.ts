@@ -62,6 +62,11 @@ export function whilePrinting<T>(code: () => T): T {
   }
 }
 
+/** The guess was wrong: the rest of the current print is ordinary code. */
+export function endPrint(): void {
+  isInPrint = false;
+}
+
 const methodOf = (method: ConsoleMethod) =>
   Object.freeze((...values: readonly unknown[]): void => listener?.print(method, values));
 

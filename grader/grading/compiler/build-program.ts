@@ -1,6 +1,6 @@
 /** Builds hand-in files into one function: read, check, instrument, bundle. Nothing here runs the student's code. */
 import { missingFile } from '../loader/program.ts';
-import { bundleProgram, bundlingProblems } from './bundle-program.ts';
+import { bundleProgram, bundlingProblems, writtenNames } from './bundle-program.ts';
 import { checkConstants } from './constants.ts';
 import { checkDates } from './dates.ts';
 import { evade } from './evade.ts';
@@ -148,6 +148,7 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
   const { code, startLines } = wrap(
     new Map([...linked].map(([file, each]) => [file, evade(each.code)])),
     fieldPlaces(handedIn),
+    writtenNames([...linked.values()], handedIn),
   );
   const stateless = [...sources.values()].every((source) => isStateless(source.ast));
   const own = files.filter((name) => isOwn(name) || isHost(name));

@@ -76,6 +76,20 @@ function withDeadZones(code: string): string {
   return text.toString();
 }
 
+/** See `BootedProgram`. To keep names apart, esbuild appends digits, or puts `_` before the name of a class. */
+export function writtenNames(bundles: readonly BundledFile[], sources: readonly SourceFile[]): Record<string, string> {
+  const wordsIn = (text: string) => text.match(/[A-Za-z_$][\w$]*/g) ?? [];
+  const written = new Set(sources.flatMap(({ text }) => wordsIn(text)));
+  const names: Record<string, string> = {};
+  for (const word of new Set(bundles.flatMap(({ code }) => wordsIn(code)))) {
+    let name = word;
+    while (!written.has(name) && /\d$/.test(name)) name = name.slice(0, -1);
+    const original = [name, word.replace(/^_/, ''), name.replace(/^_/, '')].find((it) => written.has(it));
+    if (original !== undefined && original !== word) names[word] = original;
+  }
+  return names;
+}
+
 /** Reads members of `import * as`, so that a name that the file does not export is `undefined`, not an error. */
 function entryText(file: string, wanted: ReadonlyMap<string, readonly string[]>): string {
   const members = (wanted.get(file) ?? []).map((name) => `[${JSON.stringify(name)}]: file[${JSON.stringify(name)}]`);

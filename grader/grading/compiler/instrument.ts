@@ -147,6 +147,8 @@ class Instrumenter {
         // From the outside in: the call is charged, its receiver is replaced, and the real receiver is charged.
         this.chargeSizes(node, (part) => part === node);
         replaceMethod(node, this.text);
+        // Otherwise `new` would apply to a call that we add, as in `new [...classes][0]()`.
+        if (node.type === 'NewExpression' && node.callee.type !== 'Identifier') this.wrap(node.callee, '(', ')');
         if (this.options.prints.printed.has(node)) listIterator(node, this.text);
         this.chargeSizes(node, (part) => part !== node);
         for (const child of childrenOf(node)) this.visit(child, fn);
@@ -231,16 +233,23 @@ class Instrumenter {
 
   private function(fn: FunctionNode): void {
     for (const parameter of fn.params) this.parameter(parameter);
-    const pause = this.options.isForDebugger ? 'if($lockstep_boot.pauses){$lockstep_boot.pauses=false;debugger}' : '';
-    if (fn.body.type === 'BlockStatement') this.text.appendLeft(fn.body.start + 1, pause);
+    const prologue = this.prologue(fn);
+    if (fn.body.type === 'BlockStatement') this.text.appendLeft(fn.body.start + 1, prologue);
     if (isInert(fn)) return this.visit(fn.body, undefined);
     const enter = this.enter(fn);
-    if (fn.body.type !== 'BlockStatement') return this.expressionBody(fn.body, pause + enter, fn);
+    if (fn.body.type !== 'BlockStatement') return this.expressionBody(fn.body, prologue + enter, fn);
     const last = fn.body.body.at(-1);
     this.text.appendLeft(fn.body.start + 1, enter);
     this.statements(fn.body.body, fn);
     if (last?.type !== 'ReturnStatement' && last?.type !== 'ThrowStatement')
       this.text.prependLeft(fn.body.end - 1, this.leave(fn));
+  }
+
+  /** At most one statement, because a debugger stops at each. */
+  private prologue(fn: FunctionNode): string {
+    const calls = this.options.prints.changing.has(fn) ? ['$lockstep_endPrint()'] : [];
+    if (!this.options.isForDebugger) return calls.map((call) => `${call};`).join('');
+    return `if(${[...calls, '$lockstep_boot.pauses'].join()}){$lockstep_boot.pauses=false;debugger}`;
   }
 
   private enter(fn: FunctionNode | AnyNode): string {

@@ -4,7 +4,7 @@
  * read the clock without adding states to a model check, and a disk without soft errors.
  *
  * This is a heuristic: it misses a side effect in a `toString`, or in a function that is stored under a computed name.
- * So it must never decide whether code runs.
+ * So it must never decide whether code runs, and a print that reaches such a function stops counting as one.
  */
 import type { AnyNode, CallExpression, MemberExpression, Program } from 'acorn';
 import { assertMembers } from './built-in-modules.ts';
@@ -53,6 +53,8 @@ export interface Prints {
   readonly regions: ReadonlySet<AnyNode>;
   /** The arguments of the calls of `console` and `this.note`. */
   readonly printed: ReadonlySet<AnyNode>;
+  /** The functions that may change something. If a region calls one after all, it does more than print. */
+  readonly changing: ReadonlySet<AnyNode>;
   /** File → where its regions start. Every file that prints has an entry. */
   readonly offsets: { readonly [file: string]: readonly number[] };
 }
@@ -62,7 +64,7 @@ export function printsIn(sources: readonly SourceFile[]): Prints {
   const printed = new Set<AnyNode>();
   const offsets: { [file: string]: number[] } = {};
   const mayPrint = ({ js }: SourceFile) => /\bconsole\b|\.note\(/.test(js);
-  if (!sources.some(mayPrint)) return { regions, printed, offsets };
+  if (!sources.some(mayPrint)) return { regions, printed, changing: new Set(), offsets };
   const analysis = new Analysis(sources.map(({ ast }) => ast));
   for (const source of sources) {
     const nodes = nodesIn(source.ast);
@@ -73,7 +75,7 @@ export function printsIn(sources: readonly SourceFile[]): Prints {
     for (const value of nodes.flatMap((node) => analysis.printedBy(node))) printed.add(value);
     if (found.size > 0 || mayPrint(source)) offsets[source.name] = [...found].map(({ start }) => start);
   }
-  return { regions, printed, offsets };
+  return { regions, printed, changing: analysis.changingOutside(regions), offsets };
 }
 
 class Analysis {
@@ -121,6 +123,29 @@ class Analysis {
       for (const node of nodesIn(init)) printing.add(node);
     }
     return values;
+  }
+
+  /** See `Prints.changing`. A callback within harmless code changes only that code's own variables. */
+  changingOutside(regions: ReadonlySet<AnyNode>): Set<AnyNode> {
+    const functions = [...this.dependents.keys()];
+    const harmless = functions.filter((fn) => this.effects.get(fn) !== CHANGES);
+    const exempt = new Set([...regions, ...harmless, ...this.functionsOfStatus()].flatMap(nodesIn));
+    return new Set(functions.filter((fn) => !exempt.has(fn)));
+  }
+
+  /** The getters called `status`, which the contract forbids to change anything, and whatever they may call. */
+  private functionsOfStatus(): AnyNode[] {
+    const found = new Set(this.callees.of('get status'));
+    // The loop also visits the functions that it adds.
+    for (const fn of found)
+      for (const node of typeof fn === 'object' ? nodesIn(fn) : []) {
+        const callees =
+          node.type === 'MemberExpression'
+            ? [...this.methodsOf(node), ...this.callees.of(`get ${keyName(node)}`)]
+            : this.callees.of(node);
+        for (const callee of callees) found.add(callee);
+      }
+    return [...found].filter((it) => typeof it === 'object');
   }
 
   printedBy(node: AnyNode): readonly AnyNode[] {

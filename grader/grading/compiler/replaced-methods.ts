@@ -21,9 +21,10 @@ export function replaceMethod(node: AnyNode, text: MagicString): void {
   const standIn = standInFor(node);
   if (standIn === undefined || node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return;
   const { object, optional, computed } = node.callee;
-  if (optional || !mayEndEarly(object)) return surround(text, object, `${standIn}(`, ')');
+  surround(text, object, `${standIn}(`, ')');
+  if (optional || !mayEndEarly(object)) return;
   // The parenthesis ends an optional chain, so a new one must start after it.
-  surround(text, object, `${standIn}(`, computed ? ')?.' : ')?');
+  text.appendRight(object.end, computed ? '?.' : '?');
   // That chain must not hide the TypeError of `a?.missing.sort()`.
   const link = lastOptionalIn(object);
   if (link === undefined) return;
@@ -41,13 +42,14 @@ function standInFor(node: AnyNode): string | undefined {
   return isExact || name === 'bind' || name === 'localeCompare' ? standIns.get(name) : undefined;
 }
 
-/** The `a` of `a?.b.c()`. Undefined if it cannot be wrapped: a method would lose `this`, or rewrites would cross. */
+/** The `a` of `a?.b.c()`. Undefined for `a.f?.()`, where a wrapped `a.f` would lose its `this`. */
 function lastOptionalIn(node: AnyNode): AnyNode | undefined {
   if (node.type === 'MemberExpression') return node.optional ? node.object : lastOptionalIn(node.object);
-  if (node.type !== 'CallExpression' || node.optional) return undefined;
+  if (node.type !== 'CallExpression') return undefined;
   const { callee } = node;
-  const isReplaced = callee.type === 'MemberExpression' && !callee.optional && standIns.has(keyName(callee));
-  return isReplaced ? undefined : lastOptionalIn(callee);
+  if (node.optional) return callee.type === 'Identifier' || callee.type === 'CallExpression' ? callee : undefined;
+  const startsNewChain = callee.type === 'MemberExpression' && standInFor(node) !== undefined;
+  return startsNewChain ? callee.object : lastOptionalIn(callee);
 }
 
 function hideStack(member: MemberExpression, text: MagicString): void {

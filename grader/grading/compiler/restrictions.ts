@@ -3,13 +3,13 @@
  * is not visible in the source is left to the seal (`guest/load-sealed.ts`) and to the model checker's replays, because
  * a restriction that guesses would reject innocent programs.
  */
-import type { AnyNode, Identifier } from 'acorn';
+import type { AnyNode, Identifier, SwitchCase } from 'acorn';
 import { cannotEvade } from './evade.ts';
 import { type Advice, adviceForGlobal, adviceForMember, adviceForMethod } from './globals.ts';
 import { checkModules } from './module-restrictions.ts';
 import type { Problem } from './program.ts';
 import type { Names } from './scope.ts';
-import { problemAt, type SourceFile } from './source-file.ts';
+import { problemAt, type SourceFile, writtenName } from './source-file.ts';
 import { type Context, checkState, type Report } from './state-restrictions.ts';
 import { childrenOf, isFunction, keyName } from './syntax.ts';
 import { fixesForUndeclared } from './undeclared.ts';
@@ -73,6 +73,20 @@ function checkFinally(node: AnyNode, inLoop: boolean, report: Report): void {
   for (const child of childrenOf(node)) checkFinally(child, inner, report);
 }
 
+/** esbuild turns a function that a case declares into a `let`, which is not initialised in the other cases. */
+function checkCase({ consequent, start, end }: SwitchCase, { source, names, report }: Context): void {
+  const variables = consequent.flatMap((it) =>
+    it.type === 'VariableDeclaration' && it.kind === 'let' ? it.declarations : [],
+  );
+  for (const variable of variables.filter(({ init }) => init?.type === 'FunctionExpression'))
+    for (const { id } of names.references)
+      if (names.meanings.get(id)?.id === variable.id && (id.start < start || id.start >= end))
+        report(id, {
+          text: `the function \`${writtenName(source, id)}\` is declared in another case of this \`switch\``,
+          fix: 'Declare it before the `switch`.',
+        });
+}
+
 const atOneInstant = 'a handler runs to completion in a single instant';
 const continueLater = 'Remove it. Send a message or set a timer, and continue in `onMessage` or `onTimer`.';
 
@@ -84,6 +98,8 @@ function checkNode(node: AnyNode, fn: AnyNode | undefined, context: Context): vo
     case 'ArrowFunctionExpression':
       if (node.async) report(node, { text: `\`async\`: ${atOneInstant}`, fix: continueLater });
       return;
+    case 'SwitchCase':
+      return checkCase(node, context);
     case 'TryStatement':
       if (node.finalizer) checkFinally(node.finalizer, false, report);
       return;

@@ -17,6 +17,7 @@ export function isStateless(program: Program): boolean {
 function usesPrototypes(node: AnyNode): boolean {
   if (node.type === 'AssignmentExpression' && node.left.type === 'MemberExpression')
     return keyName(node.left) === 'constructor';
+  if (node.type === 'Property') return keyName(node) === 'constructor'; // it may be for `Object.assign`
   return ['__proto__', 'getPrototypeOf', 'prototype'].includes(nameOf(node));
 }
 

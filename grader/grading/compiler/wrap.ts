@@ -51,6 +51,7 @@ const optionalHelpers: Readonly<Record<string, string>> = {
         if ($lockstep_s >= 0) $lockstep_o = pinned;
       }
     };`,
+  $lockstep_endPrint: 'const $lockstep_endPrint = $lockstep.endPrint;',
   $lockstep_named: 'const $lockstep_named = $lockstep.named;',
   $lockstep_toKey: 'let $lockstep_k; const $lockstep_toKey = (value) => Reflect.ownKeys({ [value]: 0 })[0];',
   $lockstep_numeral: 'const $lockstep_numeral = $lockstep.numeral;',
@@ -95,14 +96,15 @@ export interface Wrapped {
   readonly startLines: ReadonlyMap<string, number>;
 }
 
-/** `fieldPlaces`: see `BootedProgram`. */
-export function wrap(linked: ReadonlyMap<string, string>, fieldPlaces: object): Wrapped {
+/** `fieldPlaces` and `writtenNames`: see `BootedProgram`. */
+export function wrap(linked: ReadonlyMap<string, string>, fieldPlaces: object, writtenNames: object): Wrapped {
   const startLines = new Map<string, number>();
   const texts = [...linked.values()];
   const helpers = Object.keys(optionalHelpers).filter((name) => texts.some((text) => text.includes(name)));
   let code =
     `(function ($lockstep_language) { "use strict"; const { ${languageGlobals.join(', ')} } = $lockstep_language; ` +
     `const $lockstep_fieldPlaces = ${evade(`(${JSON.stringify(fieldPlaces)})`)}; ` +
+    `const $lockstep_writtenNames = ${JSON.stringify(writtenNames)}; ` +
     `return function ($lockstep) { ${prelude(helpers.map((name) => optionalHelpers[name]).join(' '))}`;
   for (const [file, text] of linked) {
     code += `\n$lockstep_add(${JSON.stringify(file)}, () => { let $lockstep_found;\n`;
@@ -134,6 +136,7 @@ function prelude(helpers: string): string {
     const $lockstep_boot = {
       exports: { __proto__: null },
       fieldPlaces: $lockstep_fieldPlaces,
+      writtenNames: $lockstep_writtenNames,
       reset(steps) {
         $lockstep_s = steps; $lockstep_spare = ${PRINT_STEPS}; $lockstep_d = 0; $lockstep_p = $lockstep_o = -1;
         $lockstep.onReset();

@@ -145,8 +145,10 @@ export class HandlerRunner {
     ]);
     // A program may keep our methods too, as in `this.send.bind(this)`.
     for (const [owner, object] of Object.entries({ Node: SharedNode.prototype, storage: port.storage }))
-      for (const [key, { value }] of Object.entries(Object.getOwnPropertyDescriptors(object)))
-        if (typeof value === 'function') names.set(value, `${owner}.${key}`);
+      for (const [key, { value, get, set }] of Object.entries(Object.getOwnPropertyDescriptors(object))) {
+        const method = set === undefined ? value : get?.(); // a method that an instance can replace is an accessor
+        if (typeof method === 'function') names.set(method, `${owner}.${key}`);
+      }
     const add = (value: Json, name: string): void => {
       if (typeof value !== 'object' || value === null) return;
       names.set(value, name);

@@ -27,6 +27,7 @@ function call(start: StartBoot, program: BuiltProgram, command: CallCommand): Ca
   let nodeError: NodeError | undefined;
   let engineNote: string | undefined;
   let position = -1;
+  let writtenNames: Record<string, string> | undefined;
   const stop = (kind: NodeError['kind'], text: string): never => {
     nodeError ??= { kind, text };
     throw new Error(text);
@@ -39,6 +40,7 @@ function call(start: StartBoot, program: BuiltProgram, command: CallCommand): Ca
         stop('overrun', kind === 'depth' ? tooDeep(command.export) : tooLong(command.export, command.bounds.stepsMax)),
       steps: command.bounds.stepsMax,
     });
+    writtenNames = booted.writtenNames;
     booted.reset(command.bounds.stepsMax); // a shared program still has the counters from the previous call
     const found = booted.exports[command.file]?.[command.export];
     if (typeof found !== 'function')
@@ -57,9 +59,13 @@ function call(start: StartBoot, program: BuiltProgram, command: CallCommand): Ca
     if (nodeError === undefined) {
       let text = 'threw something that cannot be shown';
       try {
-        text = describeThrown(error, (message) => {
-          engineNote = message;
-        });
+        text = describeThrown(
+          error,
+          (message) => {
+            engineNote = message;
+          },
+          writtenNames,
+        );
       } catch {
         // reading the value threw again: keep the text above
       }

@@ -1,7 +1,7 @@
 /** Boots a loaded program and passes it the loader's hooks. `compiler/wrap.ts` generates the program's side. */
 import { classFiles } from '../../../engine/simulator/class-files.ts';
 import type { BootedProgram, LoadHooks, StartBoot } from '../../../engine/simulator/live-backend.ts';
-import { whilePrinting } from '../../../engine/simulator/printing.ts';
+import { endPrint, whilePrinting } from '../../../engine/simulator/printing.ts';
 import { registerPrivateFields } from '../../../engine/simulator/private-fields.ts';
 import { makeAssert } from '../library/assert.ts';
 import { makeDate } from '../library/date.ts';
@@ -71,6 +71,7 @@ export function makeStart(
       reach: guard((probe: number) => currentHooks().reach?.(probe)),
       now: () => currentHooks().now?.() ?? 0,
       whilePrinting,
+      endPrint,
       named,
       listable,
       numeral,

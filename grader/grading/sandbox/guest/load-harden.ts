@@ -72,7 +72,9 @@ export function makeHarden(
       // Two symbols may have the same description.
       const path = typeof key === 'symbol' ? `${name}[${index}]` : `${name}.${key}`;
       if (typeof key === 'symbol') visit(key, `${path} key`);
-      visit(dataOf(thing, key), path);
+      const { value, get, set } = Object.getOwnPropertyDescriptor(thing, key) ?? {};
+      visit(value, path);
+      for (const accessor of [get, set]) Object.freeze(accessor);
     }
   }
 

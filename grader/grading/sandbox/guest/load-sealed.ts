@@ -88,7 +88,7 @@ function makeFast(target: object): void {
 /** The built-in members that programs assign to, as in `counts[word] = 1` and `this.name = 'Timeout'`. */
 function allowOverrides(): void {
   const plan: readonly (readonly [object, readonly string[]])[] = [
-    [Object.prototype, ['constructor', 'hasOwnProperty', 'isPrototypeOf', 'propertyIsEnumerable', 'valueOf']],
+    [Object.prototype, Object.getOwnPropertyNames(Object.prototype)],
     ...[Error, AggregateError, EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError].map(
       (each) => [each.prototype, ['constructor', 'name', 'message', 'toString']] as const,
     ),
