@@ -54,6 +54,18 @@ test('a bug that a liberty exposes, but that does not need it, is not excused', 
   expect(failuresIn(report)).not.toContain('interface-followed');
 });
 
+test('believing a late abort is unsafe even if the coordinator forgets commits only in a crash', async () => {
+  const commit = gradingOf('02-two-phase-commit');
+  const edits: [string, string][] = [
+    ['  private outcomeOf(', '  private ended = new Set<string>();\n  private outcomeOf('],
+    ["!== undefined) return 'commit'", "!== undefined || this.ended.has(tx)) return 'commit'"],
+    ['\n    delete this.committed[tx];', '\n    delete this.committed[tx];\n    this.ended.add(tx);'],
+  ];
+  const program = commit.programOf({ kind: 'variant', id: 'last-word-counts' }, { 'coordinator.ts': edits });
+  const report = await commit.reportOf({ program, test: 'commit-forgotten', show: 'none' });
+  expect(failuresIn(report)).toContain('ac2-no-reversal');
+});
+
 test('a cached verdict on the acceptor does not outlive the proposer that it relied on', async () => {
   const lab = '04-single-decree-paxos';
   const paxos = gradingOf(lab);

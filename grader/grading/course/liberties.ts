@@ -15,6 +15,9 @@ export const libertiesOf = (test: Test): readonly Liberty[] =>
     ? []
     : (test.protocol.liberties ?? []);
 
+/** The ids of all tests in which the program's own nodes are watched. */
+export const watchedTestsOf = ({ watchedIn, alsoWatchedIn = [] }: Liberty) => [...watchedIn, ...alsoWatchedIn];
+
 /** The choice that makes our peers forgo this liberty throughout a run. */
 export const forgoing = ({ id }: Liberty): Choice => ({ identity: `liberty ${id}`, deviation: 'forgone' });
 

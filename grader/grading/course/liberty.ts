@@ -22,6 +22,8 @@ export interface Liberty<Memory = any, Message = Json> {
   readonly triedIn: string;
   /** The ids of public scenarios and storms in which the program's own nodes have every reason to take it. */
   readonly watchedIn: readonly string[];
+  /** The same from later parts, whose code may take it too. Unlike those, they need not run to their end. */
+  readonly alsoWatchedIn?: readonly string[];
   /** What `instead` needs to know about all earlier sends. It is JSON data, which `note` changes in place. */
   readonly memory?: { readonly initial: () => Memory; readonly note: (memory: Memory, send: Send<Message>) => void };
   /**

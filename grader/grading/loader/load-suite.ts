@@ -7,7 +7,7 @@ import type { DrawPicture } from '../../engine/trace/picture.ts';
 import type { Domain } from '../course/domain.ts';
 import { CourseError } from '../course/errors.ts';
 import type { Features } from '../course/features.ts';
-import { libertiesOf } from '../course/liberties.ts';
+import { libertiesOf, watchedTestsOf } from '../course/liberties.ts';
 import { givenFiles, type Manifest } from '../course/manifest.ts';
 import { establishes, rulesOf } from '../course/rules-of.ts';
 import { allTests, filesOf, type Rule, type StepCheck, type Suite, type Test } from '../course/suite.ts';
@@ -166,12 +166,13 @@ function suiteProblems(suite: Suite, manifest: Manifest): string[] {
 function libertyProblems(suite: Suite, tests: readonly Test[]): string[] {
   const problems: string[] = [];
   const kindOf = (id: string) => suite.public.find((test) => test.id === id)?.kind;
-  for (const { id, convention, triedIn, watchedIn } of new Set(tests.flatMap(libertiesOf))) {
+  for (const liberty of new Set(tests.flatMap(libertiesOf))) {
+    const { id, convention, triedIn, watchedIn } = liberty;
     const say = (text: string) => problems.push(`the liberty "${id}" ${text}.`);
     if (convention.class !== 'convention') say(`names "${convention.id}", which is not a convention`);
     if (kindOf(triedIn) !== 'scenario') say(`is tried in "${triedIn}", but no public scenario has that name`);
     if (watchedIn.length === 0) say('needs a test under `watchedIn`');
-    for (const test of watchedIn)
+    for (const test of watchedTestsOf(liberty))
       if (kindOf(test) !== 'scenario' && kindOf(test) !== 'storm')
         say(`is watched in "${test}", but no public scenario or storm has that name`);
   }

@@ -2,7 +2,7 @@
  * The public tests. Their rules are in `rules/`. `npx lockstep grade 02` also runs hidden tests, which check the same
  * rules with more schedules.
  */
-import { steps, type Test, testsOf, unscored } from '#course';
+import { type Step, steps, type Test, testsOf, unscored } from '#course';
 import * as lab from './rules/index.ts';
 
 const { delay } = lab;
@@ -67,7 +67,7 @@ const gentleCommit = commit.storm({
 });
 
 /** p1 has to ask for the outcome. Copies of its yes and of its inquiry arrive long after it has acknowledged. */
-const withLateCopies = (coordinator: 'yours' | 'played') => {
+const withLateCopies = (coordinator: 'yours' | 'played', meanwhile: readonly Step[] = []) => {
   const manner = { timeout: lab.patience * delay, asksWriters: false, forgetsCommits: true, lockedAt: {} };
   const mannerOf = (node: string) => (node === 'c' && coordinator === 'played' ? manner : undefined);
   const late = [lab.settle * delay, lab.settle * delay] as const;
@@ -87,6 +87,7 @@ const withLateCopies = (coordinator: 'yours' | 'played') => {
     script: [
       lab.begins('t1', { p1: [lab.add('p1.a', 30)] }),
       ...lab.expectDecided('The first decisions were lost', ['p1'], 't1', lab.patience + 2 + lab.settle),
+      ...meanwhile,
     ],
   };
 };
@@ -127,6 +128,19 @@ const coordinatorReturns = recovery.scenario({
   ],
 });
 
+/** The second commit forces whatever the coordinator has logged lazily about the first. */
+const questionsAfterRestart = recovery.scenario({
+  id: 'questions-after-restart',
+  title: 'copies of a yes and of an inquiry arrive after the commit, and after the coordinator has restarted',
+  ...withLateCopies('yours', [
+    steps.wait(5 * delay),
+    lab.begins('t2', { p1: [lab.add('p1.a', 1)] }),
+    steps.wait(10 * delay),
+    steps.crash('c'),
+    steps.restart('c'),
+  ]),
+});
+
 const gentleCrashes = recovery.storm({
   id: 'gentle-crashes',
   title: 'nodes occasionally crash inside a handler and restart; some runs have no faults',
@@ -145,5 +159,6 @@ export const publicTests: readonly Test[] = [
   lateQuestions,
   commitForgotten,
   coordinatorReturns,
+  questionsAfterRestart,
   gentleCrashes,
 ];

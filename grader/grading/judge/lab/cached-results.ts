@@ -63,7 +63,7 @@ export function cacheResults(
   keys: ReadonlyMap<string, string>,
   judged: readonly JudgedTest[],
 ): void {
-  for (const { result, ruleVerdicts, failures, batch } of judged.filter((it) => !it.dependsOnOtherFiles)) {
+  for (const { result, ruleVerdicts, failures, batch } of judged.filter((it) => !it.isUncacheable)) {
     const key = keys.get(resultId(result.id, batch));
     if (key === undefined || result.verdict === 'stopped' || result.why === 'skipped') continue;
     cached.delete(key);

@@ -8,7 +8,15 @@
  * Those runs are fixed, so the answer depends on the program alone. Each test that such a program fails is judged again
  * with peers that forgo the liberty. What fails then counts as usual, and the rest violates the liberty's convention.
  */
-import { forgoing, isForgoing, libertiesOf, neverTaken, ourPeers, pruneOf } from '../../course/liberties.ts';
+import {
+  forgoing,
+  isForgoing,
+  libertiesOf,
+  neverTaken,
+  ourPeers,
+  pruneOf,
+  watchedTestsOf,
+} from '../../course/liberties.ts';
 import type { Liberty } from '../../course/liberty.ts';
 import { worldOf } from '../../course/make-world.ts';
 import { isRemark } from '../../course/rules-of.ts';
@@ -31,18 +39,26 @@ type Finding = 'copes' | 'may-take-it' | 'relies';
 /** By the liberty's id. */
 const findings = new WeakMap<LabJob, Map<string, Finding>>();
 
+/** The jobs in which one of the further runs was stopped, so that their findings depend on the machine. */
+const stoppedJobs = new WeakSet<LabJob>();
+
 /** `judge` judges one test as it is given. A program that passes causes no further runs. */
 export function judgeWithLiberties(job: TestJob, lab: LabJob, suite: Suite, judge: Judge): JudgedTest {
   const found = judge(job);
-  if (mistakesIn(found).length === 0 || job.choices.some(isForgoing)) return found;
+  if (job.choices.some(isForgoing) || !mistakesIn(found).some((it) => mayNeedLiberty(it, job.test))) return found;
   const known = findings.get(lab) ?? new Map<string, Finding>();
   findings.set(lab, known);
   const usesOtherFiles = (id: string) =>
     filesOf(publicTest(suite, id)).some(
       (file) => lab.manifest.handIn.includes(file) && !filesOf(job.test).includes(file),
     );
+  const judgeFurther: Judge = (further) => {
+    const judged = judge(further);
+    if (judged.result.verdict === 'stopped') stoppedJobs.add(lab);
+    return judged;
+  };
   const judgeRun = (test: Test, seed: number, forgone: readonly Liberty[]) =>
-    judge({ ...job, test, seeds: [seed], choices: forgone.map(forgoing), share: undefined });
+    judgeFurther({ ...job, test, seeds: [seed], choices: forgone.map(forgoing), share: undefined });
 
   const liberties = libertiesOf(job.test).filter(({ triedIn }) => !usesOtherFiles(triedIn));
   const forgone: Liberty[] = [];
@@ -51,9 +67,16 @@ export function judgeWithLiberties(job: TestJob, lab: LabJob, suite: Suite, judg
     known.set(liberty.id, finding);
     if (finding === 'relies') forgone.push(liberty);
   }
-  const judged = forgone.length === 0 ? found : judgeAgain(job, found, forgone, judge);
-  const watched = liberties.flatMap(({ id, watchedIn }) => (known.get(id) === 'copes' ? [] : watchedIn));
-  return watched.some(usesOtherFiles) ? { ...judged, dependsOnOtherFiles: true } : judged;
+  const judged = forgone.length === 0 ? found : judgeAgain(job, found, forgone, judgeFurther);
+  const watched = liberties.flatMap((it) => (known.get(it.id) === 'copes' ? [] : watchedTestsOf(it)));
+  return watched.some(usesOtherFiles) || stoppedJobs.has(lab) ? { ...judged, isUncacheable: true } : judged;
+}
+
+/** Nothing excuses a failure in a run without our peers. */
+function mayNeedLiberty({ run }: TestFailure, test: Test): boolean {
+  if (test.kind === 'property-test' || libertiesOf(test).length === 0) return false;
+  const nodes = test.kind === 'model-check' ? test.nodes : worldOf(test, run?.seed ?? 1).plan.nodes;
+  return ourPeers(nodes, test.protocol).length > 0;
 }
 
 /** `loadSuite` has checked the ids that liberties name. */
@@ -78,7 +101,7 @@ function findingOn(
   if (!causesFailure(liberty, relied, publicTest(suite, liberty.triedIn), judgeRun)) return 'copes';
   const isForgoneIn = (test: Scenario | Storm) =>
     !filesOf(test).some((file) => lab.unusable.has(file)) && isNeverTaken(liberty, test, judgeRun);
-  return liberty.watchedIn.every((id) => isForgoneIn(publicTest(suite, id))) ? 'relies' : 'may-take-it';
+  return watchedTestsOf(liberty).every((id) => isForgoneIn(publicTest(suite, id))) ? 'relies' : 'may-take-it';
 }
 
 function causesFailure(liberty: Liberty, relied: readonly Liberty[], scenario: Test, judgeRun: JudgeRun): boolean {
@@ -87,14 +110,16 @@ function causesFailure(liberty: Liberty, relied: readonly Liberty[], scenario: T
     (it) => it !== liberty && (it.triedIn === scenario.id || relied.includes(it)),
   );
   const before = worstIn(judgeRun(scenario, 1, others));
-  return before < Infinity && before < worstIn(judgeRun(scenario, 1, [...others, liberty]));
+  if (before === Infinity) return false;
+  const after = judgeRun(scenario, 1, [...others, liberty]);
+  return after.result.verdict !== 'stopped' && before < worstIn(after);
 }
 
 /** The severity of its most serious mistake, or Infinity. An exception may hide a safety violation, so they tie. */
 const worstIn = (judged: JudgedTest): number =>
   Math.max(severityOf('safety'), Math.min(...mistakesIn(judged).map(({ severity }) => severity)));
 
-/** Unfinished nodes take no liberties either, so some run must reach its end. */
+/** Unfinished nodes take no liberties either, so some run of each test in `watchedIn` must reach its end. */
 function isNeverTaken(liberty: Liberty, test: Scenario | Storm, judgeRun: JudgeRun): boolean {
   const seeds = test.kind === 'storm' ? WATCHED_SEEDS : 1;
   let hasEnded = false;
@@ -105,7 +130,7 @@ function isNeverTaken(liberty: Liberty, test: Scenario | Storm, judgeRun: JudgeR
     if (result.why === 'endless') break; // each further run might take seconds too
     hasEnded ||= result.verdict === 'passed';
   }
-  return hasEnded;
+  return hasEnded || !liberty.watchedIn.includes(test.id);
 }
 
 // ── Judging a test without the liberties ────────────────────────────────────────────────────────────────────────────

@@ -26,8 +26,8 @@ export interface JudgedTest {
   readonly failures: readonly TestFailure[];
   /** Present if this is only one batch of a storm's extra runs. */
   readonly batch?: number;
-  /** It also depends on nodes that the test does not run (`reliance.ts`), so it must not be cached. */
-  readonly dependsOnOtherFiles?: boolean;
+  /** It also depends on nodes that the test does not run, or on a run that was stopped (`reliance.ts`). */
+  readonly isUncacheable?: boolean;
 }
 
 /** The default for `safetyCap`, in percent. */

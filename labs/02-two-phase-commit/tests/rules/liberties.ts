@@ -16,6 +16,7 @@ export const presumesAbort = (type: 'decision' | 'answer'): Liberty =>
     convention: sameVoteAgain,
     triedIn: 'commit-forgotten',
     watchedIn: ['late-questions', 'gentle-commit'],
+    alsoWatchedIn: ['questions-after-restart'],
     memory: {
       initial: () => ({}),
       note(committed, { message }) {

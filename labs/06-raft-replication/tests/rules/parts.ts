@@ -47,7 +47,11 @@ export const protocol: Protocol = {
     }),
   },
   liberties: [
-    ...replicationLiberties({ convention: answering.ofInterface, watchedIn: ['append-storm'] }),
+    ...replicationLiberties({
+      convention: answering.ofInterface,
+      watchedIn: ['append-storm'],
+      alsoWatchedIn: ['follower-returns', 'each-operation', 'emptied-key'],
+    }),
     omitsEmptyKeys(answering.ofInterface),
   ],
 };

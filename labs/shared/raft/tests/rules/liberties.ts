@@ -6,7 +6,7 @@ import type { RaftTypes } from './servers.ts';
 const { liberty } = typed<RaftTypes>();
 
 /** Each Raft lab has its own convention, and its own storm in which all servers are the student's. */
-export type LibertySetting = Pick<Liberty, 'convention' | 'watchedIn'>;
+export type LibertySetting = Pick<Liberty, 'convention' | 'watchedIn' | 'alsoWatchedIn'>;
 
 export const refusesVotes = (setting: LibertySetting): Liberty =>
   liberty({
