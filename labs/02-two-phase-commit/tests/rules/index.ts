@@ -14,6 +14,7 @@ export * from './ledger.ts';
 export * from './locks.ts';
 export * from './no-failures.ts';
 export * from './played.ts';
+export * from './played-protocol.ts';
 export * from './progress.ts';
 export * from './protocols.ts';
 export * from './records.ts';
