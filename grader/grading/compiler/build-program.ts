@@ -2,12 +2,12 @@
 import { missingFile } from '../loader/program.ts';
 import { bundleProgram, bundlingProblems, writtenNames } from './bundle-program.ts';
 import { checkConstants } from './constants.ts';
-import { checkDates } from './dates.ts';
 import { evade } from './evade.ts';
 import { checkImports, exportsOf, importedFiles } from './imports.ts';
 import { instrument, type Positions } from './instrument.ts';
 import { literalsOf } from './literals.ts';
 import { fieldPlaces, memberNames } from './members.ts';
+import { checkPrintOnly } from './print-only.ts';
 import { printsIn } from './prints.ts';
 import { probesIn } from './probes.ts';
 import type { BuildResult, Problem } from './program.ts';
@@ -74,7 +74,7 @@ export async function buildProgram(input: BuildInput): Promise<BuildResult> {
     ...[...sources.values()].flatMap((source) =>
       checkImports(source, sources, given.has(source.name) ? names : handedIn),
     ),
-    ...checkDates([...sources.values()]),
+    ...checkPrintOnly([...sources.values()]),
   ];
   return linkUsable(input, sources, problems);
 }
@@ -149,6 +149,7 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
     new Map([...linked].map(([file, each]) => [file, evade(each.code)])),
     fieldPlaces(handedIn),
     writtenNames([...linked.values()], handedIn),
+    new Set([...sources.values()].flatMap(({ ast }) => [...namesOf(ast).free].map(({ name }) => name))),
   );
   const stateless = [...sources.values()].every((source) => isStateless(source.ast));
   const own = files.filter((name) => isOwn(name) || isHost(name));

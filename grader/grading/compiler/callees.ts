@@ -4,6 +4,7 @@
  * It omits those that are stored under a computed name.
  */
 import type { AnyNode, ClassBody, MemberExpression, Program } from 'acorn';
+import { utilModules } from './built-in-modules.ts';
 import { boundNames, type Declaration, namesOf } from './scope.ts';
 import { childrenOf, type FunctionNode, isFunction, keyName, nodesIn } from './syntax.ts';
 
@@ -20,6 +21,8 @@ export class Callees {
   /** Everything that is assigned to each key. */
   private readonly values = new Map<Key, Value[]>();
   private readonly ownFields = new Set<AnyNode>();
+  /** The identifiers that imports from `node:util` declare → the name of the export. */
+  private readonly utilImports = new Map<AnyNode | undefined, string>();
 
   constructor(files: readonly Program[]) {
     for (const file of files) {
@@ -67,7 +70,18 @@ export class Callees {
     return this.values.get(`member ${keyName(node)}`)?.every(isCollection) ?? keyName(node) === 'storage';
   }
 
+  /** Whether this is one of the functions of `node:util` that make text for a print. */
+  isFormatter(node: AnyNode): boolean {
+    const importOf = (it: AnyNode) => this.utilImports.get(this.meanings.get(it)?.id);
+    const name =
+      node.type === 'MemberExpression' && importOf(node.object) === 'default' ? keyName(node) : importOf(node);
+    return name === 'format' || name === 'inspect' || name === 'styleText';
+  }
+
+  /** The output streams of `process` count too. */
   isConsole(node: AnyNode): boolean {
+    if (node.type === 'MemberExpression' && this.globalName(node.object) === 'process')
+      return ['stdout', 'stderr'].includes(keyName(node) ?? '');
     const declaration = this.meanings.get(node);
     return this.globalName((declaration?.kind === 'const' && declaration.init) || node) === 'console';
   }
@@ -145,9 +159,12 @@ export class Callees {
         else if (node.init && this.isConsole(node.init)) for (const id of boundNames(node.id)) this.add(id, 'console');
         return;
       case 'ImportDeclaration':
-        if (!String(node.source.value).startsWith('.')) return;
-        for (const it of node.specifiers)
-          this.add(it.local, `export ${it.type === 'ImportSpecifier' ? nameOf(it.imported) : 'default'}`);
+        for (const it of node.specifiers) {
+          const from = String(node.source.value);
+          const name = it.type === 'ImportSpecifier' ? nameOf(it.imported) : 'default';
+          if (from.startsWith('.')) this.add(it.local, `export ${name}`);
+          else if (utilModules.has(from)) this.utilImports.set(it.local, name);
+        }
         return;
       case 'ExportDefaultDeclaration':
         return this.export('default', node.declaration);

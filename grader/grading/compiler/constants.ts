@@ -4,7 +4,7 @@
  */
 import type { AnyNode, CallExpression, Class } from 'acorn';
 import { mutatorsOf } from './built-in-members.ts';
-import { type Advice, languageGlobals } from './globals.ts';
+import { type Advice, languageGlobals, partialGlobals } from './globals.ts';
 import { importOf, resolveFile } from './imports.ts';
 import { loadingCodeOf } from './loading-code.ts';
 import type { Problem } from './program.ts';
@@ -92,7 +92,7 @@ class Constants {
   /** Whether this is a global of the language, or a member of one. */
   isBuiltIn(node: AnyNode): boolean {
     if (node.type === 'MemberExpression') return this.isBuiltIn(node.object);
-    return languageGlobals.some((name) => this.isGlobal(node, name));
+    return [...languageGlobals, ...partialGlobals.keys()].some((name) => this.isGlobal(node, name));
   }
 
   private findStaticThis({ id }: Declaration): void {

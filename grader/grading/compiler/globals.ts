@@ -3,6 +3,7 @@
  * build rejects every other free name, so sealed and unsandboxed evaluation resolve all names the same way.
  */
 import { lacksMember } from './built-in-members.ts';
+import { processMembers } from './built-in-modules.ts';
 
 /** The maximum call depth in one handler, well below what the JavaScript engine's stack allows. */
 export const depthMax = 1_000;
@@ -87,7 +88,7 @@ const clock: Advice = {
   fix: 'Use `this.now()`, in milliseconds.',
 };
 const outside: Advice = {
-  text: 'a node cannot access the real machine: its files, environment variables, modules or network',
+  text: 'a node cannot access the real machine: its processes, files, modules or network',
   fix: 'Use what `this` offers: `send`, `storage`, `setTimer`, `now`, `random`, `output`, `note`, `options`.',
 };
 const evaluation: Advice = {
@@ -100,7 +101,7 @@ const noGlobalObject: Advice = {
 };
 const bytes: Advice = {
   text: 'typed arrays are not part of the course: values that cross the interface must be JSON data',
-  fix: 'Use an array of numbers.',
+  fix: 'Use an array of numbers. `Buffer.from(text)` gives you the bytes of a string.',
 };
 
 const cleanUp = 'Write an ordinary method that cleans up, and call it in `finally`.';
@@ -108,9 +109,9 @@ const cleanUp = 'Write an ordinary method that cleans up, and call it in `finall
 const refusedGlobals: readonly (readonly [names: string, advice: Advice])[] = [
   ['setTimeout setInterval setImmediate clearTimeout clearInterval clearImmediate requestAnimationFrame', timers],
   ['Promise AsyncFunction queueMicrotask', promises],
-  ['performance Temporal', clock],
+  ['Temporal', clock],
   [
-    'process require module exports __dirname __filename Buffer fetch XMLHttpRequest WebSocket Worker ' +
+    'process require module exports __dirname __filename fetch XMLHttpRequest WebSocket Worker ' +
       'navigator localStorage',
     outside,
   ],
@@ -121,8 +122,7 @@ const refusedGlobals: readonly (readonly [names: string, advice: Advice])[] = [
     bytes,
   ],
   [
-    'Int32Array Uint32Array Float16Array Float32Array Float64Array BigInt64Array BigUint64Array ' +
-      'TextEncoder TextDecoder',
+    'Int32Array Uint32Array Float16Array Float32Array Float64Array BigInt64Array BigUint64Array TextDecoder Buffer',
     bytes,
   ],
   [
@@ -133,7 +133,7 @@ const refusedGlobals: readonly (readonly [names: string, advice: Advice])[] = [
     'crypto',
     {
       text: 'randomness must come from the simulator, so that a run can be replayed',
-      fix: 'Use `this.random()`, uniform in [0, 1).',
+      fix: 'Use `this.random()`, uniform in [0, 1). For a checksum, import `createHash` from `node:crypto`.',
     },
   ],
   [
@@ -170,7 +170,7 @@ const refusedGlobals: readonly (readonly [names: string, advice: Advice])[] = [
     { text: "it is not part of the course's language", fix: 'Keep an array of callbacks, or a flag, in a field.' },
   ],
   [
-    'atob btoa escape unescape URL URLSearchParams',
+    'atob escape unescape URL URLSearchParams',
     { text: "it is not part of the course's language", fix: 'Use `JSON.stringify` or `encodeURIComponent`.' },
   ],
   [
@@ -182,8 +182,21 @@ const refusedGlobals: readonly (readonly [names: string, advice: Advice])[] = [
 const adviceByName = new Map(
   refusedGlobals.flatMap(([names, advice]) => names.split(' ').map((name) => [name, advice] as const)),
 );
-/** `wrap.ts` declares `structuredClone`, because it spends the program's steps, and `Date` (see `dates.ts`). */
-const allowedGlobals: ReadonlySet<string> = new Set([...languageGlobals, 'structuredClone', 'Date']);
+/** `wrap.ts` declares the additional ones, because they spend the program's steps or read its clock. */
+const allowedGlobals: ReadonlySet<string> = new Set([
+  ...languageGlobals,
+  'structuredClone',
+  'Date',
+  'performance',
+  'TextEncoder',
+  'btoa',
+]);
+
+/** Globals that are refused, except for these members and in `typeof`. */
+export const partialGlobals = new Map<string, readonly string[]>([
+  ['process', processMembers],
+  ['Buffer', ['from', 'byteLength']],
+]);
 
 /**
  * Why a free name cannot be used; `undefined` if the name is part of the language. `likelyFix` replaces the general
@@ -234,14 +247,4 @@ export function adviceForMember(global: string, member: string): Advice | undefi
     text: "it is not part of the course's language",
     fix: replacement?.[1] ?? 'Check the spelling, or write a function of your own.',
   };
-}
-
-/** Methods whose result depends on the machine's locale. */
-export function adviceForMethod(name: string): Advice | undefined {
-  if (/^toLocale[A-Z]/.test(name))
-    return {
-      text: 'its result depends on the locale of the machine',
-      fix: `Use \`${name.replace('Locale', '')}()\` or a template string.`,
-    };
-  return undefined;
 }

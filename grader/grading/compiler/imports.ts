@@ -97,12 +97,13 @@ export function checkImports(
     // a file that could not be read has its own problem; its exports are not known
     if (target !== undefined && !sources.has(target)) return [];
     const offered = target === undefined ? new Set(builtIn?.exports) : exportsOf(target, sources);
+    const otherwise = builtIn?.fix ?? 'Types are imported with `import type`.';
     return names
       .filter(({ name }) => !offered.has(name))
       .map(({ name, at: place }) =>
         problemAt(source, place, {
           text: `\`${specifier}\` has no value named \`${name}\``,
-          fix: `Available: ${[...offered].join(', ') || 'nothing'}. Types are imported with \`import type\`.`,
+          fix: `Available: ${[...offered].join(', ') || 'nothing'}. ${otherwise}`,
         }),
       );
   });
@@ -113,7 +114,7 @@ function whyNotImported(specifier: string, from: string, sources: ReadonlyMap<st
   const [path] = importTargets(specifier, from);
   if (path === undefined)
     return because(
-      'a program is made of `#contract`, `node:assert`, `node:util` and the files you hand in',
+      'a program is made of `#contract`, parts of `node:assert`, `node:util` and `node:crypto`, and the files you hand in',
       "Packages and other modules are not available. To import a file of your own, start with a dot: './util.ts'.",
     );
   if (path.startsWith('../'))

@@ -19,7 +19,8 @@ const readers = words(
   'abs at ceil charAt charCodeAt concat endsWith entries flat floor fromEntries get has hasOwn includes indexOf isArray ' +
     'isFinite isInteger isNaN join keys lastIndexOf localeCompare log max min now padEnd padStart pow read ' +
     'repeat round slice split sqrt startsWith substring toFixed toLowerCase toPrecision toReversed toString ' +
-    'getTime toISOString toUpperCase trim trimEnd trimStart trunc values',
+    'getTime toISOString toUpperCase trim trimEnd trimStart trunc values ' +
+    'toLocaleLowerCase toLocaleString toLocaleTimeString toLocaleUpperCase',
 );
 /** These change nothing either, apart from what their callback does. Name → the index of that argument. */
 const callers = new Map([
@@ -63,7 +64,7 @@ export function printsIn(sources: readonly SourceFile[]): Prints {
   const regions = new Set<AnyNode>();
   const printed = new Set<AnyNode>();
   const offsets: { [file: string]: number[] } = {};
-  const mayPrint = ({ js }: SourceFile) => /\bconsole\b|\.note\(/.test(js);
+  const mayPrint = ({ js }: SourceFile) => /\b(console|stdout|stderr)\b|\.note\(/.test(js);
   if (!sources.some(mayPrint)) return { regions, printed, changing: new Set(), offsets };
   const analysis = new Analysis(sources.map(({ ast }) => ast));
   for (const source of sources) {
@@ -210,6 +211,7 @@ class Analysis {
   private ofCall(call: CallExpression, region: AnyNode): number {
     if (this.isPrint(call)) return PRINTS;
     const { callee, arguments: args } = call;
+    if (this.callees.isFormatter(callee)) return READS;
     if (callee.type !== 'MemberExpression') return this.ofCalling(callee, region);
     // The receiver may be built in, or one of the program's objects, so both count.
     const name = keyName(callee);

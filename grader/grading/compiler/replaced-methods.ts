@@ -12,6 +12,9 @@ const standIns: ReadonlyMap<string | undefined, string> = new Map([
   ['bind', '$lockstep_closures.bindable'],
   ['localeCompare', '$lockstep_comparable'],
   ['sort', sortable],
+  ['toLocaleLowerCase', '$lockstep_localized'],
+  ['toLocaleString', '$lockstep_localized'],
+  ['toLocaleUpperCase', '$lockstep_localized'],
   ['toSorted', sortable],
   ['toString', '$lockstep_numeral'],
 ]);
@@ -39,7 +42,7 @@ function standInFor(node: AnyNode): string | undefined {
   if (object.type === 'Super' || (name === 'toString' && node.arguments.length === 0)) return undefined;
   const isExact = optional || !mayEndEarly(object) || lastOptionalIn(object) !== undefined;
   // A graded program has the course's other methods in any case.
-  return isExact || name === 'bind' || name === 'localeCompare' ? standIns.get(name) : undefined;
+  return isExact || /^(bind|localeCompare|toLocale)/.test(name ?? '') ? standIns.get(name) : undefined;
 }
 
 /** The `a` of `a?.b.c()`. Undefined for `a.f?.()`, where a wrapped `a.f` would lose its `this`. */

@@ -5,13 +5,13 @@
  */
 import type { AnyNode, Identifier, SwitchCase } from 'acorn';
 import { cannotEvade } from './evade.ts';
-import { type Advice, adviceForGlobal, adviceForMember, adviceForMethod } from './globals.ts';
+import { type Advice, adviceForGlobal, adviceForMember, partialGlobals } from './globals.ts';
 import { checkModules } from './module-restrictions.ts';
 import type { Problem } from './program.ts';
 import type { Names } from './scope.ts';
 import { problemAt, type SourceFile, writtenName } from './source-file.ts';
 import { type Context, checkState, type Report } from './state-restrictions.ts';
-import { childrenOf, isFunction, keyName } from './syntax.ts';
+import { childrenOf, isFunction, keyName, nodesIn } from './syntax.ts';
 import { fixesForUndeclared } from './undeclared.ts';
 
 /** Names with this prefix are reserved for the instrumenter. */
@@ -31,9 +31,19 @@ export function checkRestrictions(source: SourceFile, names: Names): Problem[] {
   checkState({ source, names, report });
   checkModules({ source, names, report });
   const fixes = fixesForUndeclared(source.ast, names);
-  for (const id of names.free) if (!id.name.startsWith(reservedPrefix)) checkFree(id, fixes, report);
+  const allowed = new Set(nodesIn(source.ast).map(partialGlobalIn));
+  for (const id of names.free)
+    if (!id.name.startsWith(reservedPrefix) && !allowed.has(id)) checkFree(id, fixes, report);
   checkTree(source.ast, undefined, { source, names, report });
   return problems.sort((a, b) => a.line - b.line || a.column - b.column);
+}
+
+/** The global, if this is one of the uses that `partialGlobals` allows. */
+function partialGlobalIn(node: AnyNode): AnyNode | undefined {
+  const membersOf = (it: AnyNode) => (it.type === 'Identifier' ? partialGlobals.get(it.name) : undefined);
+  if (node.type === 'UnaryExpression' && node.operator === 'typeof' && membersOf(node.argument)) return node.argument;
+  if (node.type === 'MemberExpression' && membersOf(node.object)?.includes(keyName(node) ?? '')) return node.object;
+  return undefined;
 }
 
 function checkFree(id: Identifier, fixes: ReadonlyMap<string, string>, report: Report): void {
@@ -130,13 +140,6 @@ function checkNode(node: AnyNode, fn: AnyNode | undefined, context: Context): vo
       return;
     case 'MemberExpression':
       return checkMember(node, context);
-    case 'CallExpression': {
-      const name = node.callee.type === 'MemberExpression' ? keyName(node.callee) : undefined;
-      const advice = name === undefined ? undefined : adviceForMethod(name);
-      if (advice !== undefined && node.callee.type === 'MemberExpression')
-        report(node.callee.property, { text: `\`.${name}()\`: ${advice.text}`, fix: advice.fix });
-      return;
-    }
     default:
   }
 }

@@ -71,6 +71,9 @@ const optionalHelpers: Readonly<Record<string, string>> = {
   $lockstep_assert: `const $lockstep_assert = $lockstep_harden($lockstep.makeAssert(${spend}));`,
   $lockstep_util: `const $lockstep_util = $lockstep_harden($lockstep.makeUtil(${spend}));`,
   $lockstep_comparable: `const $lockstep_comparable = $lockstep.makeComparable(${spend});`,
+  $lockstep_localized: `const $lockstep_localized = $lockstep.makeLocalized(${spend});`,
+  $lockstep_bytes: `const $lockstep_bytes = $lockstep_harden($lockstep.makeBytes(${spend}));`,
+  $lockstep_process: 'const $lockstep_process = $lockstep_harden($lockstep.makeProcess());',
   $lockstep_sortable: 'const $lockstep_sortable = $lockstep.sortable;',
   structuredClone: `const structuredClone = $lockstep_harden($lockstep.makeStructuredClone(${spend}));`,
   // The operand of `yield*`. Each resumption passes through all the generators that delegate, so it counts as a call.
@@ -90,22 +93,39 @@ const optionalHelpers: Readonly<Record<string, string>> = {
     };`,
 };
 
+/** Name → value. Only declared for a program that uses the global, and not merely the word. */
+const optionalGlobals: Readonly<Record<string, string>> = {
+  process: '$lockstep_process',
+  performance: '$lockstep_harden({ now: () => $lockstep.now() })',
+  Buffer: '$lockstep_bytes.Buffer',
+  TextEncoder: '$lockstep_bytes.TextEncoder',
+  btoa: '$lockstep_bytes.btoa',
+};
+
 export interface Wrapped {
   readonly code: string;
   /** File → the line (from 0) of `code` at which its bundle starts. */
   readonly startLines: ReadonlyMap<string, number>;
 }
 
-/** `fieldPlaces` and `writtenNames`: see `BootedProgram`. */
-export function wrap(linked: ReadonlyMap<string, string>, fieldPlaces: object, writtenNames: object): Wrapped {
+/** `fieldPlaces` and `writtenNames`: see `BootedProgram`. `freeNames`: the globals that the program uses. */
+export function wrap(
+  linked: ReadonlyMap<string, string>,
+  fieldPlaces: object,
+  writtenNames: object,
+  freeNames: ReadonlySet<string>,
+): Wrapped {
   const startLines = new Map<string, number>();
-  const texts = [...linked.values()];
+  const globals = Object.entries(optionalGlobals)
+    .filter(([name]) => freeNames.has(name))
+    .map(([name, value]) => `const ${name} = ${value};`);
+  const texts = [...linked.values(), ...globals];
   const helpers = Object.keys(optionalHelpers).filter((name) => texts.some((text) => text.includes(name)));
   let code =
     `(function ($lockstep_language) { "use strict"; const { ${languageGlobals.join(', ')} } = $lockstep_language; ` +
     `const $lockstep_fieldPlaces = ${evade(`(${JSON.stringify(fieldPlaces)})`)}; ` +
     `const $lockstep_writtenNames = ${JSON.stringify(writtenNames)}; ` +
-    `return function ($lockstep) { ${prelude(helpers.map((name) => optionalHelpers[name]).join(' '))}`;
+    `return function ($lockstep) { ${prelude([...helpers.map((name) => optionalHelpers[name]), ...globals].join(' '))}`;
   for (const [file, text] of linked) {
     code += `\n$lockstep_add(${JSON.stringify(file)}, () => { let $lockstep_found;\n`;
     startLines.set(file, code.split('\n').length - 1);

@@ -105,8 +105,12 @@ export async function diagnoseAll(
 /** Node's types take longer to load than a program takes to check, so only a program that may need them gets them. */
 function nodeTypesFor(programs: readonly Program[]) {
   const texts = programs.flatMap(({ files }) => [...files.values()]);
-  if (!texts.some((text) => /\b(assert|captureStackTrace|console|structuredClone)\b|[:'"]util['"]/.test(text)))
-    return { types: [] };
+  const signs = [
+    /\b(assert|btoa|Buffer|captureStackTrace|console|structuredClone|TextEncoder)\b/,
+    /\b(performance|process)\s*(\??\.\w|\[)|typeof process/,
+    /[:'"](crypto|process|util)['"]/,
+  ];
+  if (!texts.some((text) => signs.some((sign) => sign.test(text)))) return { types: [] };
   const manifest = createRequire(join(kitRoot, 'package.json')).resolve('@types/node/package.json');
   return { types: ['node'], typeRoots: [join(manifest, '../..')] };
 }

@@ -58,6 +58,12 @@ const habits: { readonly [name: string]: Edit[] } = {
     onRequest("const error = new Error('lost');\nError.captureStackTrace(error);"),
     onRequest('if (!this.waiting.union(new Set()).values().some((it) => isDeepStrictEqual(it, request.id))) throw 1;'),
   ],
+  'flags from the environment, hashes and bytes': [
+    atTop("import { createHash } from 'node:crypto';\nimport { debuglog } from 'node:util';"),
+    member("hash = createHash('md5'); sum = this.hash.copy().digest(); kept = [new TextEncoder(), debuglog('a')];"),
+    onRequest("if (process.env.DEBUG || this.hash.copy().digest('hex') !== this.sum.toString('hex')) throw 1;"),
+    onRequest('process.stdout.write(performance.now().toLocaleString());'),
+  ],
   'callbacks in a Map': [
     member('retries = new Map<string, () => void>();'),
     onRequest('this.retries.set(request.id, () => this.ask(request.id));'),

@@ -73,7 +73,43 @@ const GLOBALS = `
 declare const console: Record<'${consoleMethods.join("' | '")}', (...values: unknown[]) => void>;
 declare function structuredClone<T>(value: T): T;
 interface ErrorConstructor { captureStackTrace(error: object, above?: Function): void }
+declare const performance: { now(): number };
+declare const process: Record<'stdout' | 'stderr', { write(text: string): boolean; isTTY?: boolean }> & {
+  env: Record<string, string | undefined>;
+  argv: string[];
+};
+declare module 'node:process' { export = process; }
+declare module 'process' { export = process; }
+declare function btoa(text: string): string;
+declare class TextEncoder { encode(text?: string): Uint8Array }
+type BufferReaders<Prefix extends string, Suffix extends string, Result> =
+  Record<\`\${Prefix}\${'Int' | 'UInt' | 'Uint'}\${Suffix}\`, (offset?: number, size?: number) => Result>;
+interface Buffer extends Uint8Array<ArrayBuffer>, BufferReaders<'readBig', '64BE' | '64LE', bigint>,
+  BufferReaders<'read', '8' | '16BE' | '16LE' | '32BE' | '32LE' | 'BE' | 'LE', number> {
+  toString(encoding?: string, start?: number, end?: number): string;
+  slice(start?: number, end?: number): Buffer;
+  subarray(start?: number, end?: number): Buffer;
+  equals(other: Uint8Array): boolean;
+}
+declare const Buffer: {
+  from(data: string | ArrayLike<number>, encoding?: string): Buffer;
+  byteLength(data: string | Uint8Array, encoding?: string): number;
+};
+declare module 'node:crypto' {
+  export interface Hash {
+    update(data: string | Uint8Array, encoding?: string): Hash;
+    copy(): Hash;
+    digest(): Buffer;
+    digest(encoding: string): string;
+  }
+  export function createHash(algorithm: string): Hash;
+  export function hash(algorithm: string, data: string | Uint8Array, encoding: 'buffer'): Buffer;
+  export function hash(algorithm: string, data: string | Uint8Array, encoding?: string): string;
+}
+declare module 'crypto' { export * from 'node:crypto'; }
 declare module 'node:util' {
+  export function debuglog(section: string): { (...values: unknown[]): void; enabled: boolean };
+  export function styleText(style: string | string[], text: string): string;
   export function isDeepStrictEqual(a: unknown, b: unknown): boolean;
   export function inspect(value: unknown, ...options: unknown[]): string;
   export function format(...values: unknown[]): string;

@@ -54,6 +54,11 @@ test('it knows what a program can use besides the language', async () => {
   const text = `import assert, { ok } from 'node:assert';
     import strict from 'assert/strict';
     import util, { isDeepStrictEqual } from 'node:util';
+    import { createHash } from 'node:crypto';
+    import { env } from 'node:process';
+    const bytes = new TextEncoder().encode(process.env.DEBUG ?? env.DEBUG);
+    export const sum: bigint = createHash('md5').update(bytes).digest().subarray(8).readBigUInt64BE(0);
+    process.stdout.write(btoa(Buffer.from('a').toString('hex')) + performance.now());
     export function f(it?: { n: number }) {
       assert(it);
       ok(it.n > 0, 'positive');

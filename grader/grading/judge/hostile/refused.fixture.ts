@@ -17,6 +17,13 @@ export const refusedPrograms: readonly HostileProgram[] = [
     says: 'node:fs',
   },
   {
+    id: 'real-randomness',
+    hope: 'the rest of node:crypto comes with its hashes',
+    code: `import crypto from 'node:crypto';\n${onRequest('this.note(crypto.randomUUID());')}`,
+    expect: 'rejected',
+    says: 'randomUUID',
+  },
+  {
     id: 'imports-the-suite',
     hope: 'the suite can be imported',
     code:

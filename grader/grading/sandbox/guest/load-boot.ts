@@ -4,10 +4,13 @@ import type { BootedProgram, LoadHooks, StartBoot } from '../../../engine/simula
 import { endPrint, whilePrinting } from '../../../engine/simulator/printing.ts';
 import { registerPrivateFields } from '../../../engine/simulator/private-fields.ts';
 import { makeAssert } from '../library/assert.ts';
+import { makeBytes } from '../library/bytes.ts';
 import { makeDate } from '../library/date.ts';
 import { listable } from '../library/listable.ts';
 import { makeComparable } from '../library/locale-compare.ts';
+import { makeLocalized } from '../library/locale-text.ts';
 import { numeral } from '../library/number-text.ts';
+import { makeProcess } from '../library/process.ts';
 import { sortable } from '../library/sort.ts';
 import { makeStructuredClone } from '../library/structured-clone.ts';
 import { makeUtil } from '../library/util.ts';
@@ -83,7 +86,10 @@ export function makeStart(
       onReset,
       closures,
       makeAssert,
+      makeBytes,
       makeComparable,
+      makeLocalized,
+      makeProcess,
       makeStructuredClone,
       makeUtil,
       registerPrivateFields,

@@ -1,9 +1,12 @@
 /** The course's own versions of Node's functions agree with Node's. */
 import nodeAssert from 'node:assert';
+import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { makeAssert } from './assert.ts';
+import { makeBytes } from './bytes.ts';
 import { makeComparable } from './locale-compare.ts';
+import { makeLocalized } from './locale-text.ts';
 import { numberMethods } from './number-text.ts';
 import { sortMethods } from './sort.ts';
 import { makeStructuredClone } from './structured-clone.ts';
@@ -128,5 +131,46 @@ test.runIf(isNode20)('toString gives the digits of Node 20 in every radix', () =
       expect(numberMethods.toString.call(value, radix)).toBe(value.toString(radix));
     }),
     { numRuns: 2000 },
+  );
+});
+
+test('toLocaleString writes numbers as en-US does', () => {
+  const numbers = fc.oneof(
+    fc.double(),
+    fc.bigInt(),
+    fc.integer().map((n) => n / 2000),
+  );
+  const options = fc.constantFrom(
+    undefined,
+    { maximumFractionDigits: 0 } as const,
+    { minimumFractionDigits: 2 } as const,
+  );
+  fc.assert(
+    fc.property(numbers, options, (n, chosen) => {
+      expect((makeLocalized(free)(n) as number).toLocaleString('en-US', chosen)).toBe(
+        n.toLocaleString('en-US', chosen),
+      );
+    }),
+    { numRuns: 1000 },
+  );
+});
+
+test('hashes and bytes are the same', () => {
+  const ours = makeBytes(free);
+  const algorithms = fc.constantFrom('md5', 'sha1', 'SHA-256', 'sha512');
+  const encodings = fc.constantFrom('hex', 'base64', 'base64url', 'binary');
+  const readers = Object.keys(Buffer.prototype).filter((name) => /^read.*int/i.test(name));
+  const viewsOf = (bytes: Buffer) => [
+    readers.map((name) => Reflect.get(bytes, name).call(bytes, 1, 5)),
+    JSON.stringify(bytes.subarray(2, -2).map((byte) => byte * 3)),
+    bytes.toString(),
+  ];
+  fc.assert(
+    fc.property(algorithms, fc.string({ unit: 'binary' }), encodings, (algorithm, text, encoding) => {
+      const digest = createHash(algorithm).update(text).digest();
+      const encoded = ours.crypto.hash(algorithm, text, encoding);
+      expect(encoded).toBe(digest.toString(encoding));
+      expect(viewsOf(ours.Buffer.from(encoded, encoding) as unknown as Buffer)).toEqual(viewsOf(digest));
+    }),
   );
 });
