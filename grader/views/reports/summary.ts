@@ -180,7 +180,7 @@ export function exploredWords(explored: NonNullable<TestResult['explored']>): st
   const seen = `${plural(states, 'state')} and ${plural(transitions, 'step')}, up to ${plural(depth, 'step')} deep${faults}`;
   if (!exhausted) return `Checked some schedules: ${seen}.`;
   if (restriction === undefined) return `Checked every schedule: ${seen}.`;
-  return `Checked every schedule ${restriction}, and some of the others: ${seen}.`;
+  return `Checked every schedule ${restriction}: ${seen}. The full search had too many states.`;
 }
 
 function verdictColumn(verdict: Standing, columns: Columns, style: Style): string {

@@ -107,6 +107,32 @@ test('in part B, a stuck transfer that is only missing from the snapshot is not 
   expect(await violatedBy(program, 'old-acknowledgement')).toEqual(['answered']);
 });
 
+test('in part B, a shard may leave the status first, and the snapshot only when it is sent', async () => {
+  const edits: [string, string][] = [
+    ['  snapshot(): State {', '  hasSent = false;\n  snapshot(): State {'],
+    ['return this.state;', 'return this.hasSent ? { ...this.state, leaving: {} } : this.state;'],
+    ['      this.send(to, install);', ''],
+    ['  onTick(): void {', '  onTick(): void { this.hasSent = Object.keys(this.state.leaving).length > 0;'],
+    ['return this.handleInstall(from, message);', 'return;'],
+  ];
+  const program = programOf({ kind: 'solution' }, { 'group.ts': edits });
+  expect(await violatedBy(program, 'old-copy')).toEqual(['answered']);
+});
+
+test.each([
+  ['values', 'news-from-third-group'],
+  ['install', 'failover-in-move'],
+])('a stuck store whose snapshots encode the field `%s` has lost nothing', async (field, test) => {
+  const mapped = (data: string, value: string) =>
+    `JSON.parse(JSON.stringify(${data}), (key, value) => (key === '${field}' ? ${value} : value))`;
+  const edits: [string, string][] = [
+    ['return this.state;', `return ${mapped('this.state', "JSON.stringify(value).split('')")};`],
+    ['this.state = snapshot;', `this.state = ${mapped('snapshot', "JSON.parse(value.join(''))")};`],
+  ];
+  const program = programOf({ kind: 'variant', id: 'transfer-sent-once' }, { 'group.ts': edits });
+  expect(await violatedBy(program, test)).toEqual(['answered']);
+});
+
 test('a shard is not lost while a stuck operator holds its only copy', async () => {
   const step = "this.startStep([destination], { type: 'install', id, contents: reply.contents });";
   const edit: [string, string] = [step, `this.send(from, { type: 'delete', id }); ${step.replace('destination', '')}`];

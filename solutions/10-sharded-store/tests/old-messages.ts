@@ -164,6 +164,27 @@ export const oldMessages = [
       s.commit('c40', ...clients.slice(0, 15).flatMap((client) => [get(`a/${client}`), get(`b/${client}`)]));
     },
   }),
+  storeScenario('D', {
+    id: 'news-from-third-group',
+    title: 'a transfer is lost, and a third group that has heard of the move answers an old message of its sender',
+    owners: { a: 'g1', b: 'g3', c: 'g3' },
+    takesSnapshots: true,
+    filters: lateCopies,
+    script(s) {
+      s.commit('c1', append('a/x'), append('c/x'));
+      s.move('c', 'g1');
+      s.commit('c1', append('c/y'));
+      s.settle();
+      s.cut({ to: 'g2' });
+      s.startMove('c', 'g2');
+      s.wait(0.5);
+      s.start('c2', append('b/x'), append('c/x'));
+      s.wait(MUCH_LATER);
+      s.heal();
+      s.finish();
+      s.commit('c1', get('c/x'), get('c/y'));
+    },
+  }),
   storeScenario('B', {
     id: 'old-move',
     title: 'the messages of the first moves arrive again after 20 others',

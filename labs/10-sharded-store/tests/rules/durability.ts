@@ -16,6 +16,8 @@ import {
   strictlySerializable,
 } from './safety.ts';
 
+type Message = Facts<StoreTypes>['deliver']['message'];
+
 interface Snapshot {
   readonly group: NodeId;
   readonly ref: Ref;
@@ -29,7 +31,9 @@ interface Stored extends History {
   readonly snapshots: Snapshot[];
   readonly served: { [group: NodeId]: readonly string[] };
   /** What each operator has received since its latest request. */
-  readonly carried: { [operator: NodeId]: Facts<StoreTypes>['deliver']['message'][] };
+  readonly carried: { [operator: NodeId]: Message[] };
+  /** What the groups have sent, and how many snapshots there were by then. Only in tests without failovers. */
+  readonly sent: { readonly message: Message; readonly snapshots: number }[];
 }
 
 interface Append {
@@ -88,18 +92,38 @@ function lossOf(value: string, { calls, snapshots, carried }: Stored): Snapshot 
   return losses.sort((a, b) => a.ref - b.ref).at(-1);
 }
 
+/** The shard was still served, or the snapshot did not shrink. So the value may only have changed its form. */
+function mayBeEncoded(shard: string, loss: Snapshot, { snapshots, served }: Stored): boolean {
+  const place = snapshots.indexOf(loss);
+  const listsSince = [...snapshots.slice(place + 1).map((later) => later.served), ...Object.values(served)];
+  if (listsSince.some((shards) => shards.includes(shard))) return true;
+  const before = snapshots.slice(0, place).findLast(({ group }) => group === loss.group) as Snapshot; // it had the value
+  return JSON.stringify(loss.content).length >= JSON.stringify(before.content).length;
+}
+
+/** The value left along with its shard, or was still being sent. So it may be in a field that no snapshot covers. */
+function mayBeInTransfer(shard: string, value: string, loss: Snapshot, { snapshots, sent }: Stored): boolean {
+  const place = snapshots.indexOf(loss);
+  return loss.served.includes(shard) || sent.some((it) => it.snapshots >= place && contains(it.message, value));
+}
+
 function lostWrite(state: Stored, hasFailovers: boolean): Violation | undefined {
   for (const { id, key, value, ref } of unreachableAppends(state.calls)) {
     const loss = lossOf(value, state);
-    if (loss === undefined) continue;
-    // Without failovers, a shard that has just left may be in a field that the snapshot does not cover yet.
-    if (!hasFailovers && loss.served.includes(key.charAt(0))) continue;
+    const shard = key.charAt(0);
+    if (loss === undefined || mayBeEncoded(shard, loss, state)) continue;
+    if (!hasFailovers && mayBeInTransfer(shard, value, loss, state)) continue;
     const because =
       `Lost data: ${id} committed ${value} to ${showName(key)}, but ${loss.group} dropped the last copy. ` +
       "No group's snapshot contains it any more.";
     return new Violation(because, Math.min(ref, loss.ref), Math.max(ref, loss.ref));
   }
   return undefined;
+}
+
+function noteSend(state: Stored, { node, message }: Facts<StoreTypes>['send']): Stored {
+  if (node in state.served) state.sent.push({ message, snapshots: state.snapshots.length });
+  return state;
 }
 
 /** `strictlySerializable`, which also looks for lost data if the test's groups store snapshots. */
@@ -111,8 +135,9 @@ export function safetyIn(part: Part, takesSnapshots: boolean) {
     ...goalOf({}),
     kind: 'always',
     judgesStuckRuns: true,
-    initial: () => ({ calls: [], moments: 0, snapshots: [], served: {}, carried: {} }),
+    initial: () => ({ calls: [], moments: 0, snapshots: [], served: {}, carried: {}, sent: [] }),
     on: {
+      ...(!hasFailovers && { send: noteSend }),
       output: noteAnswer,
       request(state, fact) {
         if (fact.request.type === 'move') state.carried[fact.node] = [];
