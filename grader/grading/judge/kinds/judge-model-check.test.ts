@@ -270,4 +270,25 @@ describe('fallbacks', () => {
     expect(found.ruleVerdicts.get('in-time')?.verdict).toBe(verdict);
     expect(found.explored.restriction).toBe(restriction);
   });
+
+  test('a path that was found on another network is replayed on that of the test', () => {
+    const pingPong = program({
+      a: { request: (node) => node.send('b', 1), message: (node, count) => node.send('b', Number(count) + 1) },
+      b: { message: (node, count) => (count === 9 ? node.output(count) : node.send('a', count)) },
+    });
+    const rule = property<null>({
+      ...about('silent'),
+      kind: 'always',
+      goal: 'it starts',
+      initial: () => null,
+      on: { output: (_, { ref }) => new Violation('it spoke', ref, ref) },
+      exercised: () => true,
+    });
+    const model: WorldModel = { nodes: nodes('a', 'b'), network: 'set', requests: asked, properties: [rule] };
+    const fallback: Fallback = { restriction: 'without duplicates', network: 'multiset', bounds: { states: 50 } };
+    const test = { ...modelCheckOf(pingPong, model), bounds: { states: 5 }, fallbacks: [fallback] };
+    const { explored, failures } = judgeModelCheck({ test, bounds }, nodeRunnerOf(model, pingPong), origin, () => {});
+    expect(explored.restriction).toBe('without duplicates');
+    expect(failures[0]?.shown?.counterexample?.property).toBe('silent');
+  });
 });
