@@ -3,8 +3,8 @@
  * each rule's heading. It comes from the code that grades, so that the two cannot drift apart.
  */
 import type { AnyProperty } from '../../engine/checkers/property.ts';
-import { libertiesOf } from '../../grading/course/liberties.ts';
 import { domainTable } from '../../grading/course/domain.ts';
+import { libertiesOf } from '../../grading/course/liberties.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import { rulesOf } from '../../grading/course/rules-of.ts';
 import { allTests, type Rule, type Test } from '../../grading/course/suite.ts';
