@@ -112,11 +112,11 @@ function triggersIn(
   for (const it of seen) runs.set(it.failure.id, (runs.get(it.failure.id) ?? 0) + it.runs);
   const common = seen.filter(({ failure }) => (runs.get(failure.id) ?? 0) >= COMMON_SHARE * all);
   return seen
-    .filter(({ test, failure }) => mayDependOnSeeds(test, failure))
+    .filter(({ test, failure }) => mayDependOnSeeds(test, failure) || mayHideBug(failure))
     .map(({ test, failure }) => ({
       id: failure.id,
       verdict: failure.verdict,
-      isRare: common.every((it) => it.failure.severity > failure.severity),
+      isRare: mayHideBug(failure) || common.every((it) => it.failure.severity > failure.severity),
       files: studentFilesOf(test, job),
     }));
 }
@@ -138,6 +138,10 @@ function failuresIn(test: Test, found: JudgedTest | undefined) {
  */
 const mayDependOnSeeds = ({ kind }: Test, { severity, excused }: TestFailure): boolean =>
   (kind === 'storm' && excused === undefined) || severity <= severityOf('liveness');
+
+/** Whether a rare failure was blamed on a liberty that is not known to cause it. */
+const mayHideBug = ({ unexplainedShares = [] }: TestFailure): boolean =>
+  unexplainedShares.some((share) => share < COMMON_SHARE);
 
 /** Only the failures of the extra runs count. They neither establish a rule nor leave one open. */
 function withBatch(before: JudgedTest, extra: JudgedTest): JudgedTest {

@@ -34,7 +34,11 @@ const WATCHED_SEEDS = 40;
 type Judge = (job: TestJob) => JudgedTest;
 
 /** What the fixed runs say about a program and a liberty. `copes`: the liberty causes no failure in its scenario. */
-type Finding = 'copes' | 'may-take-it' | 'relies';
+interface Finding {
+  readonly kind: 'copes' | 'may-take-it' | 'relies';
+  /** The ids of the failures that the liberty causes in its scenario. */
+  readonly symptoms: readonly string[];
+}
 
 /** By the liberty's id. */
 const findings = new WeakMap<LabJob, Map<string, Finding>>();
@@ -65,10 +69,11 @@ export function judgeWithLiberties(job: TestJob, lab: LabJob, suite: Suite, judg
   for (const liberty of liberties) {
     const finding = known.get(liberty.id) ?? findingOn(liberty, forgone, lab, suite, judgeRun);
     known.set(liberty.id, finding);
-    if (finding === 'relies') forgone.push(liberty);
+    if (finding.kind === 'relies') forgone.push(liberty);
   }
-  const judged = forgone.length === 0 ? found : judgeAgain(job, found, forgone, judgeFurther);
-  const watched = liberties.flatMap((it) => (known.get(it.id) === 'copes' ? [] : watchedTestsOf(it)));
+  const symptoms = forgone.flatMap(({ id }) => known.get(id)?.symptoms ?? []);
+  const judged = forgone.length === 0 ? found : judgeAgain(job, found, forgone, symptoms, judgeFurther);
+  const watched = liberties.flatMap((it) => (known.get(it.id)?.kind === 'copes' ? [] : watchedTestsOf(it)));
   return watched.some(usesOtherFiles) || stoppedJobs.has(lab) ? { ...judged, isUncacheable: true } : judged;
 }
 
@@ -98,21 +103,24 @@ function findingOn(
   suite: Suite,
   judgeRun: JudgeRun,
 ): Finding {
-  if (!causesFailure(liberty, relied, publicTest(suite, liberty.triedIn), judgeRun)) return 'copes';
+  const symptoms = symptomsOf(liberty, relied, publicTest(suite, liberty.triedIn), judgeRun);
+  if (symptoms.length === 0) return { kind: 'copes', symptoms };
   const isForgoneIn = (test: Scenario | Storm) =>
     !filesOf(test).some((file) => lab.unusable.has(file)) && isNeverTaken(liberty, test, judgeRun);
-  return watchedTestsOf(liberty).every((id) => isForgoneIn(publicTest(suite, id))) ? 'relies' : 'may-take-it';
+  const relies = watchedTestsOf(liberty).every((id) => isForgoneIn(publicTest(suite, id)));
+  return { kind: relies ? 'relies' : 'may-take-it', symptoms };
 }
 
-function causesFailure(liberty: Liberty, relied: readonly Liberty[], scenario: Test, judgeRun: JudgeRun): boolean {
+function symptomsOf(liberty: Liberty, relied: readonly Liberty[], scenario: Test, judgeRun: JudgeRun): string[] {
   // These could make the scenario fail either way.
   const others = libertiesOf(scenario).filter(
     (it) => it !== liberty && (it.triedIn === scenario.id || relied.includes(it)),
   );
-  const before = worstIn(judgeRun(scenario, 1, others));
-  if (before === Infinity) return false;
+  const before = judgeRun(scenario, 1, others);
+  if (mistakesIn(before).length === 0) return [];
   const after = judgeRun(scenario, 1, [...others, liberty]);
-  return after.result.verdict !== 'stopped' && before < worstIn(after);
+  const isCause = after.result.verdict !== 'stopped' && worstIn(before) < worstIn(after);
+  return isCause ? mistakesIn(before).map(({ id }) => id) : [];
 }
 
 /** The severity of its most serious mistake, or Infinity. An exception may hide a safety violation, so they tie. */
@@ -145,12 +153,17 @@ function withForgone(job: TestJob, forgone: readonly Liberty[]): TestJob {
 
 const hasFailure = ({ failures }: JudgedTest, id: string): boolean => failures.some((it) => it.id === id);
 
-/** `found`: the result with peers that take every liberty. */
-function judgeAgain(job: TestJob, found: JudgedTest, forgone: readonly Liberty[], judge: Judge): JudgedTest {
+/** `found`: the result with peers that take every liberty. `symptoms`: those of the forgone liberties. */
+function judgeAgain(
+  job: TestJob,
+  found: JudgedTest,
+  forgone: readonly Liberty[],
+  symptoms: readonly string[],
+  judge: Judge,
+): JudgedTest {
   const again = leavingUnreached(judge(withForgone(job, forgone)));
-  const [gone] = mistakesIn(found)
-    .filter(({ id }) => !hasFailure(again, id))
-    .sort(byClarity);
+  const allGone = mistakesIn(found).filter(({ id }) => !hasFailure(again, id));
+  const [gone] = allGone.toSorted(byClarity);
   if (gone === undefined || again.result.verdict === 'stopped') return again;
   // A test that stops early may not have come to that run again.
   const once = { ...job, seeds: [gone.run?.seed ?? 1] };
@@ -158,7 +171,10 @@ function judgeAgain(job: TestJob, found: JudgedTest, forgone: readonly Liberty[]
   const liberty = forgone.find((_, place) => cures(forgone.slice(0, place + 1)));
   if (liberty === undefined) return again;
 
-  const failure = excused(gone, liberty);
+  const unexplainedShares = allGone
+    .filter(({ id }) => !symptoms.includes(id))
+    .map(({ runs = 1 }) => runs / found.result.runs.tried);
+  const failure = { ...excused(gone, liberty), ...(job.test.kind === 'storm' && { unexplainedShares }) };
   const ruleVerdicts = new Map(again.ruleVerdicts);
   if (isRemark(failure.id, job.manifest))
     return { ...again, ruleVerdicts: ruleVerdicts.set(failure.id, remark(failure.because)) };
