@@ -36,6 +36,23 @@ test.each<[leader: string, edit: [string, string]]>([
   expect(capOf(await reportOf({ program, test: 'stale-tail', show: 'none' }))).toBe('safety');
 });
 
+const heartbeatOfRead = `for (const { id, matchIndex: prevLogIndex } of this.followers) {
+  const { term, round, replica: { commitIndex: leaderCommit } } = this;
+  const prevLogTerm = this.log.termAt(prevLogIndex);
+  this.node.send(id, { type: 'appendEntries', term, round, prevLogIndex, prevLogTerm, entries: [], leaderCommit });
+}`;
+
+test.each<[occasion: string, variant: string, test: string, file: string, edit: [string, string]]>([
+  ['a long backlog', 'first-hundred-stored', 'large-batch', 'leader.ts', ['node.options.maxEntries', 'Infinity']],
+  ['a read', limiting.id, 'commit-ahead', 'leader.ts', ['this.heartbeat();', heartbeatOfRead]],
+  ['an old snapshot', 'old-requests-ignored', 'old-round-refused', 'server.ts', ["'round' in", "'entries' in"]],
+  ['an old append', 'old-requests-ignored', 'old-round-refused', 'server.ts', ["'round' in", "'data' in"]],
+])('a program is not excused if only %s makes it take the liberty', async (_, id, test, file, edit) => {
+  const program = programOf({ kind: 'variant', id }, { [file]: [edit] });
+  const { parts } = await reportOf({ program, test, show: 'none' });
+  expect(parts.map(({ cap }) => cap?.cause)).toContain('safety');
+});
+
 test('another bug in the same runs still counts, and is shown in a run without the liberty', async () => {
   const program = programOf(limiting, {
     'log.ts': [['entry.term)) continue;', 'entry.term) && entries.length < 2) continue;']],

@@ -20,7 +20,10 @@ export interface Liberty<Memory = any, Message = Json> {
    * without it, so that a bug which does not need the liberty makes it fail either way.
    */
   readonly triedIn: string;
-  /** The ids of public scenarios and storms in which the program's own nodes have every reason to take it. */
+  /**
+   * The ids of public scenarios and storms in which the program's own nodes are watched. Together with `alsoWatchedIn`,
+   * they must give those nodes every kind of occasion to take it. Otherwise an unsafe program is excused.
+   */
   readonly watchedIn: readonly string[];
   /** The same from later parts, whose code may take it too. Unlike those, they need not run to their end. */
   readonly alsoWatchedIn?: readonly string[];

@@ -53,6 +53,14 @@ export const publicTests: readonly Test[] = [
     liveness: raft.appliedInTheEnd,
   }),
 
+  raft.partA.scenario({
+    ...raft.longBacklog,
+    about: raft.interfaceFollowed,
+    nodes: servers([{ term: 1, log: raft.backlog }, { term: 1, log: raft.backlog }, {}]),
+  }),
+
+  raft.partA.scenario({ ...raft.oldRequests, about: raft.ofInterface, nodes: servers([{ term: 2 }], 2) }),
+
   raft.partB.scenario({
     id: 'follower-returns',
     title: 'a follower misses two commands while it is down; later it restarts again',
@@ -92,6 +100,19 @@ export const publicTests: readonly Test[] = [
       ...gets('s1', cas('ann', 9, '', 'f', 'y')),
     ],
   }),
+
+  raft.partC.scenario({
+    id: 'read-with-backlog',
+    title: 'a client reads while a follower lacks several batches of committed entries',
+    about: raft.readConfirmed,
+    nodes: servers([[1, 1, 1], [1, 1, 1], []].map((log) => ({ term: 1, log, maxEntries: 2 }))),
+    script: [
+      ...raft.returnsToBacklog(raft.times(3, (nth) => [steps.ask('s1', read(`c${nth}`, 1)), steps.wait(raft.DELAY)])),
+      ...raft.asks('s1', read('bob', 1)),
+    ],
+  }),
+
+  raft.oldRoundRefused(raft.partC.scenario),
 
   raft.partD.scenario({
     id: 'first-snapshot',
@@ -138,5 +159,13 @@ export const publicTests: readonly Test[] = [
     script: [emptying.append(0, 1, 1), emptying.snapshot(2), emptying.append(2, 5, 5)].flatMap((it) =>
       raft.says('p1', it),
     ),
+  }),
+
+  raft.partD.scenario({
+    id: 'old-snapshots',
+    title: 'a server receives snapshots from the leader of an earlier term',
+    about: raft.earlierRules.safety,
+    nodes: servers([{ term: 2, compactAfter: 1 }], 2),
+    script: raft.fromOldLeader([emptying.snapshot(1)]),
   }),
 ];

@@ -10,6 +10,7 @@ const { addLearner, change, configuration, machines, makes, promote, remove, ser
 
 const leader = raft.leaderOf('p1', 1, [1, change(1, 'p1 p2', 's1'), change(1, 'p1 p2 s1'), 1, change(1, 'p1 s1')]);
 const leaves = remove(1, 's1');
+const withBacklog = machines('s1 s2 s3', configuration('s1 s2 s3'), { all: { log: raft.backlog }, s3: { log: [] } });
 
 export const publicTests: readonly Test[] = [
   raft.partA.scenario({
@@ -75,12 +76,28 @@ export const publicTests: readonly Test[] = [
     liveness: raft.earlierRules.liveness,
   }),
 
+  raft.partA.scenario({ ...raft.longBacklog, about: raft.earlierRules.safety, nodes: withBacklog }),
+
   raft.partB.scenario({
     id: 'hands-over',
     title: 'a leader hands over to a follower that has its whole log',
     about: raft.transferCompletes,
     nodes: machines('s1 s2 s3', configuration('s1 s2 s3'), { s1: raft.timeout(500) }),
     script: [...takesOffice('s1'), steps.ask('s1', raft.transfer(1, 's3')), raft.mustLead('s3')],
+  }),
+
+  raft.partB.scenario({
+    id: 'hands-over-backlog',
+    title: 'a leader is asked to hand over to a follower that lacks several batches of committed entries',
+    about: raft.earlierRules.safety,
+    nodes: withBacklog,
+    script: raft.returnsToBacklog([steps.ask('s1', raft.transfer(1, 's3'))]),
+  }),
+
+  raft.partC.scenario({
+    ...raft.oldRequests,
+    about: raft.earlierRules.safety,
+    nodes: machines('s1 p1 p2', configuration('s1 p1 p2'), { s1: { term: 2, checkQuorum: true } }),
   }),
 
   raft.partC.scenario({

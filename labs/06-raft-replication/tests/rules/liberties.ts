@@ -115,6 +115,34 @@ export const replicationLiberties = (setting: raft.LibertySetting): Liberty[] =>
   raft.refusesVotes(setting),
 ];
 
+/**
+ * Such a refusal pairs the follower's term with a round from an earlier one. If followers stay silent, any reply
+ * of the leader's term can confirm a read. Lab 07 lacks this liberty, because `checkQuorum` requires the refusal.
+ */
+export const refusesOldRequests = (convention: Rule): Liberty =>
+  liberty<{ [request: string]: true }>({
+    id: 'refuses-old-requests',
+    does: 'refuses a request from an earlier term instead of staying silent',
+    convention,
+    triedIn: 'old-round-refused',
+    watchedIn: ['old-requests'],
+    alsoWatchedIn: ['old-snapshots'],
+    memory: {
+      initial: () => ({}),
+      note(requests, { node, to, message }) {
+        if (message.type === 'appendEntries' || message.type === 'installSnapshot')
+          requests[`${node} ${to} ${message.term} ${message.round}`] = true;
+      },
+    },
+    instead({ node, to, message }, requests) {
+      if (message.type !== 'appendReply' && message.type !== 'snapshotReply') return undefined;
+      // A script's replies have round 0, whatever they answer.
+      const isOld = message.round !== 0 && !requests[`${to} ${node} ${message.term} ${message.round}`];
+      const refuses = message.type === 'appendReply' ? !message.success : message.matchIndex === 0;
+      return isOld && refuses ? [] : undefined;
+    },
+  });
+
 /** The keys that a message has values or commands for, each with the index at which it does. */
 function keysIn(message: raft.RaftMessage): { key: string; index: number }[] {
   if (message.type === 'installSnapshot')

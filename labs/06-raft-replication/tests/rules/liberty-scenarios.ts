@@ -1,12 +1,31 @@
-/** The scenarios that try the liberties of `liberties.ts`. */
-import { type NodePlan, type Rule, steps, type Test, typed } from '#course';
+/** The scenarios that try the liberties of `liberties.ts`, or give a program the occasion to take them. */
+import { type NodePlan, type Rule, type Step, steps, type Test, typed } from '#course';
 import * as raft from '#lab/shared/raft';
-import { LARGE } from './domain.ts';
+import { LARGE, ranges } from './domain.ts';
 import type { ReplicationTypes } from './log-rule.ts';
 import type { part } from './parts.ts';
 import { PlayedServer } from './played-server.ts';
-import { leads, messagesOf, mustApply, put, REPAIR, reboots, scriptedLeader } from './scripts.ts';
-import { INTERVAL } from './worlds.ts';
+import { readConfirmed } from './replies.ts';
+import {
+  applies,
+  asks,
+  commits,
+  cutOff,
+  EVENTUALLY,
+  isOfTerm,
+  leads,
+  MOMENT,
+  messagesOf,
+  mustApply,
+  PATIENCE,
+  put,
+  REPAIR,
+  read,
+  reboots,
+  reconnect,
+  scriptedLeader,
+} from './scripts.ts';
+import { INTERVAL, servers } from './worlds.ts';
 
 /** A played server outputs the messages that it receives. */
 const { workload } = typed<Omit<ReplicationTypes, 'output'> & { readonly output: raft.RaftMessage }>();
@@ -66,16 +85,11 @@ export function libertyScenarios(setting: Setting): Test[] {
 
 function hintsLeftOut({ scenario, cluster, liveness }: Setting): Test {
   const command = put('ann', 1, 'a');
-  const ids = ['s1', 'p1', 'p2'];
-  // With `cluster` among its options, a played server passes on what it receives.
-  const nodes = cluster([1, 1], 2).map((node) =>
-    node.id === 'p1' ? { ...node, options: { ...(node.options as raft.ReplicationOptions), cluster: ids } } : node,
-  );
-  const test = scenario({
+  return withPlayedFollower(scenario, {
     id: 'hints-left-out',
     title: 'one follower refuses a request from the leader’s earlier term, and the other’s log is too short',
     about: liveness,
-    nodes,
+    nodes: cluster([1, 1], 2),
     script: [
       steps.releaseAll,
       leads('s1'),
@@ -85,6 +99,42 @@ function hintsLeftOut({ scenario, cluster, liveness }: Setting): Test {
       steps.wait(INTERVAL),
     ],
   });
+}
+
+export const oldRoundRefused = (scenario: Setting['scenario']): Test =>
+  withPlayedFollower(scenario, {
+    id: 'old-round-refused',
+    title: 'a leader restarts and wins again; a follower refuses its old requests, and that arrives after a read',
+    about: readConfirmed,
+    nodes: servers([{ term: 1 }], 2),
+    script: [
+      steps.releaseAll,
+      leads('s1'),
+      ...asks('s1', put('ann', 1, 'a')),
+      ...raft.times(3, (seq) => asks('s1', read('bob', seq))),
+      steps.hold({ from: 's1', where: isOfTerm(2) }),
+      ...asks('s1', read('bob', 4)),
+      ...reboots('s1'),
+      leads('s1'),
+      ...asks('s1', put('ann', 2, 'b')),
+      steps.releaseAll,
+      steps.hold({ from: 'p1' }),
+      steps.wait(MOMENT),
+      steps.ask('s1', read('cy', 1)),
+      steps.wait(INTERVAL + MOMENT),
+      steps.releaseAll,
+      steps.wait(2 * INTERVAL),
+    ],
+  });
+
+/** A scenario in which p1 answers s1 as a correct follower. It starts in term 1, with an empty log. */
+function withPlayedFollower(scenario: Setting['scenario'], definition: Parameters<typeof scenario>[0]): Test {
+  const cluster = definition.nodes.map(({ id }) => id);
+  // With `cluster` among its options, a played server passes on what it receives.
+  const nodes = definition.nodes.map((node) =>
+    node.id === 'p1' ? { ...node, options: { ...(node.options as raft.ReplicationOptions), cluster } } : node,
+  );
+  const test = scenario({ ...definition, nodes });
   const follower = workload<PlayedServer>({
     init: () => ({ state: new PlayedServer('p1', messagesOf(1, []).snapshot(0), 1) }),
     onOutput(state, node, request) {
@@ -94,3 +144,42 @@ function hintsLeftOut({ scenario, cluster, liveness }: Setting): Test {
   });
   return { ...test, world: { ...test.world, workload: follower } };
 }
+
+// ── Occasions to take a liberty ─────────────────────────────────────────────────────────────────────────────────────
+
+/** The terms of a log that does not fit into two of the largest batches. */
+export const backlog: readonly number[] = Array(2 * ranges.maxEntries.to + 1).fill(1);
+
+/** s1 and s2 commit their logs while s3 is cut off. `meanwhile` starts when s3 is back, and has yet to catch up. */
+export function returnsToBacklog(meanwhile: readonly Step[] = []): Step[] {
+  const command = put('ann', 1, 'a');
+  return [
+    ...cutOff('s3'),
+    leads('s1'),
+    ...commits('s1', command),
+    ...reconnect,
+    ...meanwhile,
+    steps.may(applies('s3', command), EVENTUALLY),
+  ];
+}
+
+export const longBacklog = {
+  id: 'long-backlog',
+  title: `a follower returns, and lacks over ${backlog.length} committed entries`,
+  script: returnsToBacklog(),
+};
+
+/** s1 starts in term 2. It receives these messages of term 1 without a leader, with one, and as a candidate. */
+export function fromOldLeader(messages: readonly raft.RaftMessage[]): Step[] {
+  const arrive = [...messages.flatMap((it) => raft.says('p1', it)), steps.wait(MOMENT)];
+  const timesOut = steps.may(raft.becomes('s1', 'candidate'), PATIENCE);
+  return [...arrive, ...raft.says('p2', raft.heartbeat(2)), ...arrive, timesOut, ...arrive];
+}
+
+const oldLeader = messagesOf(1, [1, 1]);
+
+export const oldRequests = {
+  id: 'old-requests',
+  title: 'a server receives requests from the leader of an earlier term',
+  script: fromOldLeader([raft.heartbeat(1, 7), oldLeader.append(0, 1), oldLeader.append(1, 2)]),
+};

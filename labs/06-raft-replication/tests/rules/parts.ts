@@ -23,7 +23,7 @@ import { answeredInTime, appliedInTime, repairedInTime, repairGoesOn } from './d
 import * as followers from './followers.ts';
 import { commandsNotDeferred } from './latency.ts';
 import * as leaders from './leaders.ts';
-import { omitsEmptyKeys, replicationLiberties } from './liberties.ts';
+import { omitsEmptyKeys, refusesOldRequests, replicationLiberties } from './liberties.ts';
 import { linearizableStore } from './linearizable.ts';
 import { appliedInTheEnd, clientsAnswered, eachRequestAnswered, followerRepaired, peersRepaired } from './progress.ts';
 import * as replies from './replies.ts';
@@ -49,9 +49,10 @@ export const protocol: Protocol = {
   liberties: [
     ...replicationLiberties({
       convention: answering.ofInterface,
-      watchedIn: ['append-storm'],
-      alsoWatchedIn: ['follower-returns', 'each-operation', 'emptied-key'],
+      watchedIn: ['long-backlog', 'old-requests', 'append-storm'],
+      alsoWatchedIn: ['follower-returns', 'each-operation', 'read-with-backlog', 'emptied-key'],
     }),
+    refusesOldRequests(answering.ofInterface),
     omitsEmptyKeys(answering.ofInterface),
   ],
 };

@@ -56,7 +56,11 @@ export const protocol: Protocol = {
       output: raft.RaftMessage,
     }),
   },
-  liberties: raft.replicationLiberties({ convention: wireFormat, watchedIn: ['growing-storm'] }),
+  liberties: raft.replicationLiberties({
+    convention: wireFormat,
+    watchedIn: ['long-backlog', 'growing-storm'],
+    alsoWatchedIn: ['hands-over-backlog', 'old-requests', 'leader-removed', 'three-to-five-at-once'],
+  }),
 };
 
 const mixed = withReference({ ...protocol, id: 'raft-mixed', roles: { server, reference: server } }, 'reference');
