@@ -37,7 +37,7 @@ export interface TestFailure extends Pick<Failure, 'id' | 'verdict' | 'because' 
   readonly excused?: Pick<Failure, 'id' | 'verdict'> & { readonly diagnosis: string };
   /**
    * With `excused`: the share of a storm's runs, from 0 to 1, of each failure that went away but that no liberty's
-   * scenario shows. Forgoing a liberty changes the schedule, so an unrelated bug may go away by chance.
+   * scenario explains. Forgoing a liberty changes the schedule, so an unrelated bug may go away by chance.
    */
   readonly unexplainedShares?: readonly number[];
 }

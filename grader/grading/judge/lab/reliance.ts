@@ -171,8 +171,10 @@ function judgeAgain(
   const liberty = forgone.find((_, place) => cures(forgone.slice(0, place + 1)));
   if (liberty === undefined) return again;
 
+  // A known symptom has consequences under other ids, so it explains whatever is no more serious.
+  const known = allGone.filter(({ id }) => symptoms.includes(id));
   const unexplainedShares = allGone
-    .filter(({ id }) => !symptoms.includes(id))
+    .filter(({ severity }) => known.every((it) => it.severity > severity))
     .map(({ runs = 1 }) => runs / found.result.runs.tried);
   const failure = { ...excused(gone, liberty), ...(job.test.kind === 'storm' && { unexplainedShares }) };
   const ruleVerdicts = new Map(again.ruleVerdicts);
