@@ -177,4 +177,20 @@ export const publicTests: readonly Test[] = [
       ),
     ],
   }),
+
+  paxos.proposerIn('D').scenario({
+    id: 'head-start-of-two',
+    title: 'a proposer leads, two of three acceptors promise, and only then does the value arrive',
+    properties: [],
+    ownRule: paxos.stableProposer,
+    world: paxos.withReplies({ proposers: 1 }, 500, (acceptor, message) =>
+      acceptor === 'a3' ? undefined : agreement(message, null),
+    ),
+    script: [
+      ask('p1', paxos.lead),
+      steps.wait(6 * DELTA),
+      ask('p1', paxos.propose('x')),
+      expect(persuades('p1', 'x'), eventually, 'a1 and a2 agree to everything, but p1 never got x accepted.'),
+    ],
+  }),
 ];

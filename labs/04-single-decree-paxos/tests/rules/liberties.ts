@@ -35,6 +35,7 @@ export const skipsPromise = liberty<{ [acceptorAndNumber: string]: true }>({
   convention: ofInteroperable,
   triedIn: 'accept-without-promise',
   watchedIn: ['earlier-proposals', 'changing-majority'],
+  alsoWatchedIn: ['head-start-of-two'],
   memory: {
     initial: () => ({}),
     note(promises, { node, message }) {
