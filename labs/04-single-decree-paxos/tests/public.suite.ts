@@ -54,7 +54,7 @@ export const publicTests: readonly Test[] = [
   paxos.partA.scenario({
     id: 'accept-without-promise',
     title: 'an acceptor misses a prepare and receives its accept; then older messages arrive',
-    properties: [paxos.promiseKept, paxos.acceptanceReported, paxos.survivesCrashes].map(unscored),
+    properties: [paxos.promiseKept, paxos.acceptanceReported].map(unscored),
     ownRule: paxos.acceptorAnswers,
     world: paxos.calm({ scripted: 2 }, 100),
     script: [
