@@ -16,8 +16,8 @@ const rules = [
   { id: 'status', class: 'convention' },
 ] as Rule[];
 const tests = [
-  { id: 'storm', kind: 'storm', part: 'A', properties: rules },
-  { id: 'scenario', kind: 'scenario', part: 'A', ownRule: rules[0], properties: [] },
+  { id: 'storm', kind: 'storm', part: 'A', protocol: {}, properties: rules },
+  { id: 'scenario', kind: 'scenario', part: 'A', protocol: {}, ownRule: rules[0], properties: [] },
 ] as unknown as Test[];
 const manifestOf = (...parts: object[]) => ({ parts: parts.map((points) => ({ points })) }) as Manifest;
 const variant = (breaks: string, more: Partial<Variant> = {}) => ({ id: 'v', breaks, ...more }) as Variant;
