@@ -17,7 +17,7 @@ afterAll(() => judge.close());
 
 const solution = readProgram(lab, { kind: 'solution' });
 const commented = (text: string) => `// changed\n${text}`;
-const edited = ({ files, given }: Program, file: string, edit = commented): Program => ({
+const edited = ({ files, given = [] }: Program, file: string, edit = commented): Program => ({
   given,
   label: 'edited',
   files: new Map([...files, [file, edit(files.get(file) ?? '')]]),

@@ -97,7 +97,8 @@ function mayBeEncoded(shard: string, loss: Snapshot, { snapshots, served }: Stor
   const place = snapshots.indexOf(loss);
   const listsSince = [...snapshots.slice(place + 1).map((later) => later.served), ...Object.values(served)];
   if (listsSince.some((shards) => shards.includes(shard))) return true;
-  const before = snapshots.slice(0, place).findLast(({ group }) => group === loss.group) as Snapshot; // it had the value
+  // it had the value
+  const before = snapshots.slice(0, place).findLast(({ group }) => group === loss.group) as Snapshot;
   return JSON.stringify(loss.content).length >= JSON.stringify(before.content).length;
 }
 
