@@ -68,7 +68,7 @@ export const nothingRolledBack = property<Outputs>({
     'An older entry overwrites a newer one. Check the order of the arguments of `newer`.',
     {
       when: ['request update'],
-      text: 'An update gets too early a stamp. It must be later than every stamp stored so far, even before a restart.',
+      text: 'An update’s stamp is too early. It must be later than every stamp that the site has ever stored.',
     },
   ],
   lecture: 'the-database-and-its-stamps',
