@@ -40,7 +40,9 @@ import { roleOf, testsOf, Type, typed, type TypesOf } from '#course';
 import { properties, protocol as ring } from '#lab/20-name';
 import { Message, type Options } from '../messages.ts';
 const [node, id, asked] = ['p1', 'q1', { ref: 'start' }] as const;
-const { whereMessage } = typed<Omit<TypesOf<typeof ring>, 'message'> & { message: { type: 'clone' } }>();
+type Sent = { type: 'clone' } | { type: 'refused' };
+const { liberty, whereMessage } = typed<Omit<TypesOf<typeof ring>, 'message'> & { message: Sent }>();
+const ofInteroperable = properties[0]!;
 `;
 
 test("the code in the author's guide compiles and runs in a new lab", { timeout: 600_000 }, async () => {
@@ -48,7 +50,7 @@ test("the code in the author's guide compiles and runs in a new lab", { timeout:
   expect(await lockstepIn(root, 'new 20-name')).toMatch(succeeds);
   const examples = examplesIn('grader/docs/writing-a-lab.md', 'ts');
   // `init.test.ts` checks that those about registers are quoted from the ABD lab.
-  const [protocol, cause, overdue, world, trigger, hidden = '', picture = '', ...untested] = examples.filter(
+  const [protocol, cause, overdue, world, trigger, hidden = '', liberty, picture = '', ...untested] = examples.filter(
     (code) => !/register/i.test(code),
   );
   expect(untested).toEqual([]);
@@ -56,7 +58,10 @@ test("the code in the author's guide compiles and runs in a new lab", { timeout:
   const tests = 'labs/20-name/tests';
   const rule = `const rule: Pick<(typeof properties)[0], 'cause'> = { ${cause} };`;
   const passages = new Map(
-    [protocol, rule, overdue, world, trigger].map((code, i) => [`${tests}/passage-${i}.ts`, surroundings + code]),
+    [protocol, rule, overdue, world, trigger, liberty].map((code, i) => [
+      `${tests}/passage-${i}.ts`,
+      surroundings + code,
+    ]),
   );
   const suite = readFileSync(join(root, tests, 'public.suite.ts'), 'utf8');
   writeFiles(
