@@ -233,7 +233,7 @@ test('a program that never returns is stopped, and the page stays usable', async
 });
 
 test('a move that the world rules out is disabled, and a program has only the built-ins of the course', async () => {
-  const edits: Changes['edits'] = { 'client.ts': [['this.ask(id);', "Object(new Set())['union'](new Set());"]] };
+  const edits: Changes['edits'] = { 'client.ts': [['this.ask(id);', "Object(Math)['sin'](1);"]] };
   const page = await visitSolution('00-warm-up', { edits });
   expect(await page.getByRole('button', { name: 'Crash' }).isDisabled()).toBe(true);
   await page.keyboard.press('c');
