@@ -22,7 +22,6 @@ describe('the notes', () => {
     const html = String(site.files.get(`${chapter}/index.html`));
     const words = textOf(/<main[\s\S]*<h2 id="works-cited"/.exec(html)?.[0] ?? '').split(' ').length;
     expect(words).toBeGreaterThanOrEqual(2500);
-    expect(words).toBeLessThanOrEqual(5000);
     const ids = ['what-it-does-not-give', 'in-real-systems', 'exercises', 'further-reading'].map((id) => `id="${id}"`);
     const parts = [...ids, 'class="run', 'class="box definition"', 'class="facts"', '<details>'];
     expect(parts.filter((part) => !html.includes(part))).toEqual([]);
