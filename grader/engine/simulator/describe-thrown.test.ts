@@ -23,6 +23,7 @@ test.each([
   [() => Object(Object.freeze([])).push(1), true],
   [() => Object(Object.freeze([1])).pop(), true],
   [() => Object({}).missing.n, false],
+  [() => (('text' as unknown as string[])[0] = 'x'), false],
 ])('only a change to a frozen value gets advice on constants: %s', (act, isAdvised) => {
   const notes: string[] = [];
   try {
@@ -31,4 +32,18 @@ test.each([
     describeThrown(error, (note) => notes.push(note));
   }
   expect(notes.map((note) => note.includes('structuredClone'))).toEqual([isAdvised]);
+});
+
+test.each([
+  ['s2.s2 is not a function', 's.s2 is not a function'],
+  ['s2 is not iterable', 's is not iterable'],
+  ["Cannot access 's2' before initialization", "Cannot access 's' before initialization"],
+  ["Cannot destructure property 's2' of 's2' as it is null.", "Cannot destructure property 's2' of 's' as it is null."],
+  ['can\'t access property "s2", s2 is undefined', 'can\'t access property "s2", s is undefined'],
+  ["Cannot read properties of undefined (reading 's2')", "Cannot read properties of undefined (reading 's2')"],
+  ['unknown peer s2', 'unknown peer s2'],
+])('a renamed variable gets its name back, but a node id stays: %s', (message, shown) => {
+  const notes: string[] = [];
+  describeThrown(new TypeError(message), (note) => notes.push(note), { s2: 's' });
+  expect(notes).toEqual([`TypeError: ${shown}`]);
 });

@@ -5,8 +5,14 @@ const LONGEST = 300;
 const GENERATED = /\$lockstep(?:_closures\.)?\w*(?:\(\.\.\.\))?/g;
 
 /** How the engines word a change to a frozen object. Plain Node may have allowed it, so it needs an explanation. */
-const FROZEN = /read[ -]?only|not extensible|Cannot delete property/;
-const FROZEN_ADVICE = '(Lockstep freezes constants outside the nodes. Change a copy from `structuredClone`.)';
+const FROZEN = /read[ -]?only(?!.* of string)|not extensible|Cannot delete property/;
+const FROZEN_ADVICE =
+  '(If this is a constant outside the nodes, Lockstep has frozen it, so change a copy from `structuredClone`.)';
+
+/** Where the engines quote code. The rest of a message may quote data, such as the id `s2`, which must stay as it is. */
+const QUOTED_CODE =
+  /\S+(?= is not (?:a function|a constructor|iterable)| is (?:undefined|null)$| as it is | before init)/g;
+const VARIABLE = /(?<![.\w$])[\w$]+/g;
 
 /**
  * Quotes the student's own messages but not the engine's, because engines word the same error differently.
@@ -34,7 +40,8 @@ export function describeThrown(
     error instanceof SyntaxError;
   if (engines || name === 'URIError' || name === 'EvalError') {
     const written = new Map(Object.entries(writtenNames));
-    const note = `${name}: ${message.replace(/[\w$]+/g, (word) => written.get(word) ?? word)}`;
+    const asWritten = (code: string) => code.replace(VARIABLE, (word) => written.get(word) ?? word);
+    const note = `${name}: ${message.replace(QUOTED_CODE, asWritten)}`;
     engineNote(FROZEN.test(message) ? `${note}. ${FROZEN_ADVICE}` : note);
     return `threw a ${/^[A-Za-z]+$/.test(name) ? name : 'TypeError'}`;
   }
