@@ -4,7 +4,7 @@
  * It omits those that are stored under a computed name.
  */
 import type { AnyNode, ClassBody, MemberExpression, Program } from 'acorn';
-import { utilModules } from './built-in-modules.ts';
+import { builtInModules } from './built-in-modules.ts';
 import { boundNames, type Declaration, namesOf } from './scope.ts';
 import { childrenOf, type FunctionNode, isFunction, keyName, nodesIn } from './syntax.ts';
 
@@ -21,8 +21,8 @@ export class Callees {
   /** Everything that is assigned to each key. */
   private readonly values = new Map<Key, Value[]>();
   private readonly ownFields = new Set<AnyNode>();
-  /** The identifiers that imports from `node:util` declare → the name of the export. */
-  private readonly utilImports = new Map<AnyNode | undefined, string>();
+  /** The identifiers that imports from Node's modules declare → what they stand for: `util` or `util.format`. */
+  private readonly builtInImports = new Map<AnyNode | undefined, string>();
 
   constructor(files: readonly Program[]) {
     for (const file of files) {
@@ -72,18 +72,22 @@ export class Callees {
 
   /** Whether this is one of the functions of `node:util` that make text for a print. */
   isFormatter(node: AnyNode): boolean {
-    const importOf = (it: AnyNode) => this.utilImports.get(this.meanings.get(it)?.id);
-    const name =
-      node.type === 'MemberExpression' && importOf(node.object) === 'default' ? keyName(node) : importOf(node);
-    return name === 'format' || name === 'inspect' || name === 'styleText';
+    return /^util\.(format|inspect|styleText)$/.test(this.pathOf(node) ?? '');
   }
 
   /** The output streams of `process` count too. */
   isConsole(node: AnyNode): boolean {
-    if (node.type === 'MemberExpression' && this.globalName(node.object) === 'process')
-      return ['stdout', 'stderr'].includes(keyName(node) ?? '');
+    if (/^process\.(stdout|stderr)$/.test(this.pathOf(node) ?? '')) return true;
     const declaration = this.meanings.get(node);
     return this.globalName((declaration?.kind === 'const' && declaration.init) || node) === 'console';
+  }
+
+  /** Such as `process.stdout`, whether that is written out or imported. */
+  private pathOf(node: AnyNode): string | undefined {
+    if (node.type !== 'MemberExpression')
+      return this.globalName(node) ?? this.builtInImports.get(this.meanings.get(node)?.id);
+    const object = this.pathOf(node.object);
+    return object && `${object}.${keyName(node)}`;
   }
 
   private sourcesOf(key: Key, followsCalls: boolean): readonly Value[] {
@@ -100,6 +104,7 @@ export class Callees {
       case 'CallExpression': {
         const { callee } = key;
         if (callee.type === 'MemberExpression' && keyName(callee) === 'bind') return [callee.object];
+        if (this.pathOf(callee) === 'util.debuglog') return ['console'];
         // A function that makes a function, such as `makeLogger('client')`.
         if (!followsCalls) return ['unknown'];
         return this.of(callee, false).flatMap<Value>((it) => (typeof it === 'object' ? resultsOf(it) : 'unknown'));
@@ -162,8 +167,10 @@ export class Callees {
         for (const it of node.specifiers) {
           const from = String(node.source.value);
           const name = it.type === 'ImportSpecifier' ? nameOf(it.imported) : 'default';
-          if (from.startsWith('.')) this.add(it.local, `export ${name}`);
-          else if (utilModules.has(from)) this.utilImports.set(it.local, name);
+          const module = from.replace('node:', '');
+          if (builtInModules.has(from))
+            this.builtInImports.set(it.local, name === 'default' ? module : `${module}.${name}`);
+          else this.add(it.local, `export ${name}`);
         }
         return;
       case 'ExportDefaultDeclaration':

@@ -26,7 +26,7 @@ const ALIASES_MAX = 20;
 
 const frozenBuiltIn: Advice = {
   text: 'built-in objects are frozen, because all nodes use the same ones',
-  fix: 'Write a function of your own, such as `last(list)` instead of `list.last()`.',
+  fix: 'Use a constant or a function of your own, such as `last(list)` instead of `list.last()`.',
 };
 
 const frozenConstant = ({ name }: Constant): Advice => ({

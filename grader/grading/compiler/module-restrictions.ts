@@ -13,7 +13,13 @@ export function checkModules(context: Context): void {
     }
     if (node.type === 'MemberExpression') {
       checkAssertion(node, context);
-      checkExport(node, context);
+      checkExport(node, exportBehind(node, context), context);
+    }
+    if (node.type === 'VariableDeclarator' && node.id.type === 'ObjectPattern' && node.init) {
+      const found = importBehind(node.init, context);
+      if (found?.name !== '*' && found?.name !== 'default') continue;
+      for (const it of node.id.properties)
+        if (it.type === 'Property') checkExport(it, { from: found.from, name: keyName(it) }, context);
     }
   }
 }
@@ -49,10 +55,14 @@ export function exportBehind(node: AnyNode, context: Pick<Context, 'names' | 'so
   return name === undefined ? undefined : { from: found.from, name };
 }
 
-function checkExport(node: AnyNode, context: Context): void {
-  const { from = '', name = '' } = exportBehind(node, context) ?? {};
+function checkExport(
+  node: AnyNode,
+  used: { from: string; name: string | undefined } | undefined,
+  context: Context,
+): void {
+  const { from = '', name } = used ?? {};
   const module = builtInModules.get(from);
-  if (module?.fix === undefined || module.exports.includes(name)) return;
+  if (module?.fix === undefined || name === undefined || module.exports.includes(name)) return;
   context.report(node, {
     text: `\`${from.replace('node:', '')}.${name}\` is not available in a node`,
     fix: module.fix,

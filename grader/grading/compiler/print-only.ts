@@ -6,7 +6,7 @@ import type { AnyNode, CallExpression } from 'acorn';
 import { utilModules } from './built-in-modules.ts';
 import type { Advice } from './globals.ts';
 import { exportBehind } from './module-restrictions.ts';
-import { printsIn } from './prints.ts';
+import { type Prints, printsIn } from './prints.ts';
 import type { Problem } from './program.ts';
 import { type Names, namesOf } from './scope.ts';
 import { problemAt, type SourceFile } from './source-file.ts';
@@ -14,6 +14,9 @@ import { bare, isFunction, keyName, nodesIn } from './syntax.ts';
 
 /** Those of `library/date.ts`. */
 const timestampMethods = ['getTime', 'toISOString', 'toLocaleString', 'toLocaleTimeString'];
+
+/** JavaScript calls these without naming them, as in a template string. */
+const implicitMethods = ['toJSON', 'toString', 'valueOf'];
 
 interface File {
   readonly source: SourceFile;
@@ -26,9 +29,9 @@ interface File {
 export function checkPrintOnly(sources: readonly SourceFile[]): Problem[] {
   const suspects = sources.filter(({ js }) => /\b(Date|performance|toLocale\w+)\b|[":]util"/.test(js));
   if (suspects.length === 0) return [];
-  const { regions, printed } = printsIn(sources);
-  const printing = withHelpers([...regions, ...printed], sources);
-  const clocks = new Set([...[...printing].map(classOfTimestamp), ...[...printed].map(classOfNew)]);
+  const prints = printsIn(sources);
+  const printing = withHelpers(prints, sources);
+  const clocks = new Set([...[...printing].map(classOfTimestamp), ...[...prints.printed].map(classOfNew)]);
   return suspects.flatMap((source) => {
     const file = { source, names: namesOf(source.ast), printing };
     return nodesIn(source.ast).flatMap((node) => {
@@ -38,22 +41,29 @@ export function checkPrintOnly(sources: readonly SourceFile[]): Problem[] {
   });
 }
 
-/** The syntax of `prints`, and of each function whose name appears only there, such as a `timestamp()`. */
-function withHelpers(prints: readonly AnyNode[], sources: readonly SourceFile[]): Set<AnyNode> {
-  const printing = new Set(prints.flatMap(nodesIn));
+/**
+ * The syntax of the prints, and of each function that changes nothing and whose name appears only there, such as a
+ * `timestamp()`.
+ */
+function withHelpers({ regions, printed, kept, changing }: Prints, sources: readonly SourceFile[]): Set<AnyNode> {
+  const printing = new Set([...regions, ...printed].flatMap(nodesIn));
+  for (const node of [...kept].flatMap(nodesIn)) printing.delete(node);
   const nodes = sources.flatMap(({ ast }) => nodesIn(ast));
   const exported = new Set(nodes.filter(({ type }) => type === 'ExportSpecifier').flatMap(nodesIn));
   const variables = sources.flatMap(({ ast }) => namesOf(ast).references.map(({ id }) => id));
   const members = nodes.filter((it) => it.type === 'MemberExpression');
   const usesOf = (node: AnyNode): AnyNode[] => {
-    if (node.type === 'MethodDefinition') return members.filter((it) => keyName(it) === keyName(node));
+    if (node.type === 'MethodDefinition')
+      return implicitMethods.includes(keyName(node) ?? '') ? [] : members.filter((it) => keyName(it) === keyName(node));
     const isNamed =
       node.type === 'FunctionDeclaration' || (node.type === 'VariableDeclarator' && node.init && isFunction(node.init));
     if (!isNamed || node.id?.type !== 'Identifier') return [];
     const { name } = node.id;
     return variables.filter((it) => it.name === name && !exported.has(it));
   };
-  const helpers = nodes.map((node) => ({ node, uses: usesOf(node) })).filter(({ uses }) => uses.length > 0);
+  const helpers = nodes
+    .map((node) => ({ node, uses: usesOf(node) }))
+    .filter(({ node, uses }) => uses.length > 0 && !nodesIn(node).some((it) => changing.has(it)));
   for (;;) {
     const next = helpers.find(({ node, uses }) => !printing.has(node) && uses.every((it) => printing.has(it)));
     if (next === undefined) return printing;
@@ -111,7 +121,7 @@ function isOnlyShown(part: AnyNode, context: File, followed = new Set<AnyNode>()
   const { source, names, printing } = context;
   if (printing.has(part)) return true;
   const around = nodesIn(source.ast).filter(({ start, end }) => start <= part.start && part.end <= end);
-  if (around.some(showsArguments)) return true;
+  if (around.some(isNewError)) return true;
   const constant = around.findLast((it) => it.type === 'VariableDeclarator');
   if (constant === undefined) return false;
   if (followed.has(constant)) return true;
@@ -120,9 +130,5 @@ function isOnlyShown(part: AnyNode, context: File, followed = new Set<AnyNode>()
   return uses.length > 0 && uses.every(({ id }) => isOnlyShown(id, context, followed));
 }
 
-function showsArguments(node: AnyNode): boolean {
-  if (node.type === 'NewExpression') return node.callee.type === 'Identifier' && node.callee.name.endsWith('Error');
-  if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return false;
-  const { object } = node.callee;
-  return keyName(node.callee) === 'note' || (object.type === 'Identifier' && object.name === 'console');
-}
+const isNewError = (node: AnyNode): boolean =>
+  node.type === 'NewExpression' && node.callee.type === 'Identifier' && node.callee.name.endsWith('Error');

@@ -54,6 +54,8 @@ export interface Prints {
   readonly regions: ReadonlySet<AnyNode>;
   /** The arguments of the calls of `console` and `this.note`. */
   readonly printed: ReadonlySet<AnyNode>;
+  /** The parts of those that the program also keeps, such as the `b` of `console.log((a = b))`. */
+  readonly kept: ReadonlySet<AnyNode>;
   /** The functions that may change something. If a region calls one after all, it does more than print. */
   readonly changing: ReadonlySet<AnyNode>;
   /** File → where its regions start. Every file that prints has an entry. */
@@ -64,8 +66,8 @@ export function printsIn(sources: readonly SourceFile[]): Prints {
   const regions = new Set<AnyNode>();
   const printed = new Set<AnyNode>();
   const offsets: { [file: string]: number[] } = {};
-  const mayPrint = ({ js }: SourceFile) => /\b(console|stdout|stderr)\b|\.note\(/.test(js);
-  if (!sources.some(mayPrint)) return { regions, printed, changing: new Set(), offsets };
+  const mayPrint = ({ js }: SourceFile) => /\b(console|debuglog|stdout|stderr)\b|\.note\(/.test(js);
+  if (!sources.some(mayPrint)) return { regions, printed, kept: new Set(), changing: new Set(), offsets };
   const analysis = new Analysis(sources.map(({ ast }) => ast));
   for (const source of sources) {
     const nodes = nodesIn(source.ast);
@@ -76,7 +78,8 @@ export function printsIn(sources: readonly SourceFile[]): Prints {
     for (const value of nodes.flatMap((node) => analysis.printedBy(node))) printed.add(value);
     if (found.size > 0 || mayPrint(source)) offsets[source.name] = [...found].map(({ start }) => start);
   }
-  return { regions, printed, changing: analysis.changingOutside(regions), offsets };
+  const kept = new Set([...printed].flatMap((value) => analysis.keptIn(value)));
+  return { regions, printed, kept, changing: analysis.changingOutside(regions), offsets };
 }
 
 class Analysis {
@@ -155,6 +158,17 @@ class Analysis {
     const isNote =
       object.type === 'ThisExpression' && this.isPrint(node) && this.callees.of('member note').length === 0;
     return isNote || this.callees.globalName(object) === 'console' ? node.arguments : [];
+  }
+
+  /** The values within this one that are assigned, or passed to a named function that may change something. */
+  keptIn(value: AnyNode): AnyNode[] {
+    return nodesIn(value).flatMap((node) => {
+      if (this.ofItself(node, value) !== CHANGES) return [];
+      if (node.type === 'AssignmentExpression') return node.right;
+      const isNamedCall =
+        node.type === 'CallExpression' && (node.callee.type === 'Identifier' || methodOf(node) !== '');
+      return isNamedCall ? node.arguments : [];
+    });
   }
 
   /** `console.anything(…)` or `this.note(…)`. */
