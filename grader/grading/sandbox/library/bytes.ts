@@ -6,6 +6,7 @@ import { md5, sha1 } from '@noble/hashes/legacy.js';
 import { sha256, sha512 } from '@noble/hashes/sha2.js';
 import { hashAlgorithmOf, hashAlgorithms } from '../../compiler/built-in-modules.ts';
 import { binaryOf, bytesOf, fromText, toText } from './encodings.ts';
+import { sortMethods } from './sort.ts';
 import type { Spend } from './spend.ts';
 
 const hashes = { md5, sha1, sha256, sha512 };
@@ -26,12 +27,22 @@ export function makeBytes(spend: Spend) {
       spend(data.length >>> 2);
       return fromText(data, encoding);
     }
-    if (!Array.isArray(data)) throw new TypeError('Expected a string or bytes. Convert it with `JSON.stringify`.');
-    const { length } = data;
+    if (data instanceof ByteArray) return binaryOfList(data);
+    throw new TypeError('Expected a string or bytes. Convert it with `JSON.stringify`.');
+  }
+
+  function binaryOfList(list: readonly unknown[]): string {
+    const { length } = list;
     spend(length);
     let binary = '';
-    for (let i = 0; i < length; i++) binary += String.fromCharCode(data[i] & 0xff);
+    for (let i = 0; i < length; i++) binary += String.fromCharCode((list[i] as number) & 0xff);
     return binary;
+  }
+
+  /** Unlike a hash, `Buffer.from` also takes an array of numbers, and the result of a Buffer's `toJSON`. */
+  function bufferFrom(data: unknown, encoding?: string): ByteArray {
+    const list = Object(data).type === 'Buffer' ? Object(data).data : data;
+    return filled(new ByteBuffer(), Array.isArray(list) ? binaryOfList(list) : binaryFrom(data, encoding));
   }
 
   function filled(bytes: ByteArray, binary: string): ByteArray {
@@ -41,8 +52,12 @@ export function makeBytes(spend: Spend) {
     return bytes;
   }
 
+  const plain = (values: readonly unknown[]) => filled(new ByteArray(), binaryOfList(values));
   const like = (original: ByteArray, values: readonly unknown[]) =>
-    filled(original instanceof ByteBuffer ? new ByteBuffer() : new ByteArray(), binaryFrom(values));
+    original instanceof ByteBuffer ? bufferFrom(values) : plain(values);
+
+  /** A Buffer can be searched for one byte, for a string, or for other bytes. */
+  const patternOf = (wanted: unknown) => (typeof wanted === 'number' ? binaryOfList([wanted]) : binaryFrom(wanted));
 
   class ByteArray extends Array<number> {
     get byteLength(): number {
@@ -62,6 +77,22 @@ export function makeBytes(spend: Spend) {
       return like(this, super.map(change, self)) as unknown as T[];
     }
 
+    override filter(keeps: (byte: number, index: number, all: number[]) => unknown, self?: unknown): number[] {
+      return like(this, super.filter(keeps, self));
+    }
+
+    override toSorted(compare = (a: number, b: number) => a - b): number[] {
+      return plain(sortMethods.toSorted.call(this, compare));
+    }
+
+    override toReversed(): number[] {
+      return plain(super.toReversed());
+    }
+
+    override with(index: number, value: number): number[] {
+      return plain(super.with(index, value));
+    }
+
     toJSON(): object {
       spend(this.length >>> 0);
       return { ...this };
@@ -75,6 +106,19 @@ export function makeBytes(spend: Spend) {
 
     override toJSON(): object {
       return { type: 'Buffer', data: [...bytesOf(binaryFrom(this))] };
+    }
+
+    override indexOf(wanted: unknown, start = 0): number {
+      return binaryFrom(this).indexOf(patternOf(wanted), start < 0 ? this.length + start : start);
+    }
+
+    override lastIndexOf(wanted: unknown, start = this.length): number {
+      const last = start < 0 ? this.length + start : start;
+      return last < 0 ? -1 : binaryFrom(this).lastIndexOf(patternOf(wanted), last);
+    }
+
+    override includes(wanted: unknown, start?: number): boolean {
+      return this.indexOf(wanted, start) >= 0;
     }
 
     equals(other: unknown): boolean {
@@ -99,6 +143,10 @@ export function makeBytes(spend: Spend) {
       return this;
     }
 
+    toJSON(): object {
+      return {};
+    }
+
     copy(): StreamingHash {
       return new StreamingHash(this.algorithm, inputOf(this));
     }
@@ -118,6 +166,10 @@ export function makeBytes(spend: Spend) {
     }
   }
 
+  // Messages show these names, which must be Node's.
+  const named = { Uint8Array: ByteArray, Buffer: ByteBuffer, Hash: StreamingHash, TextEncoder: Utf8Encoder };
+  for (const [value, type] of Object.entries(named)) Object.defineProperty(type, 'name', { value });
+
   const createHash = (algorithm: string) => new StreamingHash(algorithm, '');
   return {
     classes: [ByteArray, ByteBuffer, StreamingHash],
@@ -126,7 +178,7 @@ export function makeBytes(spend: Spend) {
       hash: (algorithm: string, data: unknown, encoding = 'hex') => createHash(algorithm).update(data).digest(encoding),
     },
     Buffer: {
-      from: (data: unknown, encoding?: string) => filled(new ByteBuffer(), binaryFrom(data, encoding)),
+      from: bufferFrom,
       byteLength: (data: unknown, encoding?: string) => binaryFrom(data, encoding).length,
     },
     TextEncoder: Utf8Encoder,

@@ -25,10 +25,11 @@ export function binaryOf(bytes: Iterable<number>): string {
 
 /** Like `Buffer.from(text, encoding)`, which tolerates malformed text. */
 export function fromText(text: string, encoding = 'utf8'): string {
-  switch (encoding) {
+  switch (encoding.toLowerCase()) {
     case 'utf8':
     case 'utf-8':
       return isAscii(text) ? text : binaryOf(encoder.encode(text));
+    case 'ascii':
     case 'latin1':
     case 'binary':
       return binaryOf(bytesOf(text));
@@ -47,10 +48,12 @@ export function fromText(text: string, encoding = 'utf8'): string {
 
 /** Like `buffer.toString(encoding)`. */
 export function toText(binary: string, encoding = 'utf8'): string {
-  switch (encoding) {
+  switch (encoding.toLowerCase()) {
     case 'utf8':
     case 'utf-8':
       return isAscii(binary) ? binary : decoder.decode(bytesOf(binary));
+    case 'ascii':
+      return binaryOf(bytesOf(binary).map((byte) => byte & 0x7f));
     case 'latin1':
     case 'binary':
       return binary;
@@ -66,4 +69,6 @@ export function toText(binary: string, encoding = 'utf8'): string {
 }
 
 const unknown = (encoding: string) =>
-  new Error(`The encoding '${encoding}' is not available in a node. Use utf8, latin1, hex, base64 or base64url.`);
+  new Error(
+    `The encoding '${encoding}' is not available in a node. Use utf8, ascii, latin1, hex, base64 or base64url.`,
+  );

@@ -3,6 +3,7 @@ import nodeAssert from 'node:assert';
 import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { builtInMembers, mutatorsOf } from '../../compiler/built-in-members.ts';
 import { makeAssert } from './assert.ts';
 import { makeBytes } from './bytes.ts';
 import { makeComparable } from './locale-compare.ts';
@@ -158,12 +159,14 @@ test('toLocaleString writes numbers as en-US does', () => {
 test('hashes and bytes are the same', () => {
   const ours = makeBytes(free);
   const algorithms = fc.constantFrom('md5', 'sha1', 'SHA-256', 'sha512');
-  const encodings = fc.constantFrom('hex', 'base64', 'base64url', 'binary');
+  const encodings = fc.constantFrom('hex', 'HEX' as 'hex', 'base64', 'base64url', 'binary');
   const readers = Object.keys(Buffer.prototype).filter((name) => /^read.*int/i.test(name));
   const viewsOf = (bytes: Buffer) => [
     readers.map((name) => Reflect.get(bytes, name).call(bytes, 1, 5)),
     JSON.stringify(bytes.subarray(2, -2).map((byte) => byte * 3)),
     bytes.toString(),
+    bytes.toString('ascii'),
+    bytes.constructor.name,
   ];
   fc.assert(
     fc.property(algorithms, fc.string({ unit: 'binary' }), encodings, (algorithm, text, encoding) => {
@@ -173,4 +176,34 @@ test('hashes and bytes are the same', () => {
       expect(viewsOf(ours.Buffer.from(encoded, encoding) as unknown as Buffer)).toEqual(viewsOf(digest));
     }),
   );
+});
+
+test('each method that a Buffer shares with arrays gives the same result, unless it would change the bytes', () => {
+  const ours = makeBytes(free);
+  const names = builtInMembers['Array.prototype']?.split(' ') ?? [];
+  const shared = names.filter((it) => it in Buffer.prototype && !/^(length|constructor|toString)$/.test(it));
+  const readers = shared.filter((it) => !mutatorsOf.Array.includes(it));
+  const index = fc.integer({ min: -3, max: 3 });
+  const argumentsOf = (name: string): fc.Arbitrary<unknown[]> => {
+    if (/^(includes|indexOf|lastIndexOf)$/.test(name)) return fc.tuple(fc.constantFrom(9, 256 + 9, 'd', '\nd'), index);
+    if (/^(at|slice|with)$/.test(name)) return fc.tuple(index, fc.integer({ min: -300, max: 300 }));
+    return fc.constant(/^(join|toSorted)$/.test(name) ? [] : [(byte: number) => byte % 2]);
+  };
+  const bytes = fc.array(fc.constantFrom(9, 10, 100), { minLength: 4 });
+  for (const name of readers)
+    fc.assert(
+      fc.property(bytes, argumentsOf(name), (list, args) => {
+        const resultOf = (buffer: object) => {
+          const result = Reflect.get(buffer, name).apply(buffer, args);
+          return typeof result === 'object' ? [String(result), ...result] : result;
+        };
+        expect(resultOf(ours.Buffer.from(list)), name).toEqual(resultOf(Buffer.from(list)));
+      }),
+    );
+});
+
+test('a hash takes no array, but `Buffer.from` takes its own JSON', () => {
+  const ours = makeBytes(free);
+  expect(() => ours.crypto.hash('md5', ['a', 'b'])).toThrow(TypeError);
+  expect(String(ours.Buffer.from(JSON.parse(JSON.stringify(ours.Buffer.from('ab')))))).toBe('ab');
 });

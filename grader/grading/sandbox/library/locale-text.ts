@@ -3,6 +3,8 @@ import type { Spend } from './spend.ts';
 
 type Options = Pick<Intl.NumberFormatOptions, 'minimumFractionDigits' | 'maximumFractionDigits'>;
 
+const methodNames = ['toLocaleString', 'toLocaleLowerCase', 'toLocaleUpperCase'];
+
 /** Returns the function that stands in for `value` in `value.toLocale…(…)`; see `compiler/replaced-methods.ts`. */
 export function makeLocalized(spend: Spend) {
   function charged(text: string): string {
@@ -23,12 +25,14 @@ export function makeLocalized(spend: Spend) {
 
   return (value: unknown): unknown => {
     if (value === null || value === undefined) return value;
-    const methods = {
-      toLocaleString: (_locales?: unknown, options?: Options) => textOf(value, options),
-      toLocaleLowerCase: () => charged((value as string).toLowerCase()),
-      toLocaleUpperCase: () => charged((value as string).toUpperCase()),
+    if (methodNames.some((name) => hasOwnVersion(value, name))) return value;
+    const ofAnyValue = { toLocaleString: (_locales?: unknown, options?: Options) => textOf(value, options) };
+    if (typeof value !== 'string' && !(value instanceof String)) return ofAnyValue;
+    return {
+      ...ofAnyValue,
+      toLocaleLowerCase: () => charged(value.toLowerCase()),
+      toLocaleUpperCase: () => charged(value.toUpperCase()),
     };
-    return Object.keys(methods).some((name) => hasOwnVersion(value, name)) ? value : methods;
   };
 }
 
