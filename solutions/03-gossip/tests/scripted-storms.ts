@@ -56,6 +56,16 @@ const mail = gossip.scriptedA.storm({
   },
 });
 
+/**
+ * Gives each time a fraction of its own. A design whose own times are unique needs no tie-break to converge, so for
+ * lacking one it pays only `last-writer-wins`, in the tests that do have ties.
+ */
+const withoutTies = (history: readonly gossip.Entry[]): gossip.Entry[] =>
+  history.map(({ stamp, ...entry }, i) => {
+    const time = Math.min(stamp.time, gossip.promises.times.to - 1) + (2 * i + 1) / 4096;
+    return { ...entry, stamp: { ...stamp, time } };
+  });
+
 const contents = gossip.scriptedB.storm({
   id: 'scripted-contents',
   title: 'scripted sites send two sites small and large contents; crashes; then the copies differ by single updates',
@@ -67,7 +77,7 @@ const contents = gossip.scriptedB.storm({
     const exchange = draw.pick(gossip.exchangeForms, 'exchange');
     const keys = keysOf(draw, isLarge(draw) ? draw.integer(101, 140, 'keys') : draw.integer(1, 6, 'keys'));
     const times = instants(draw, isLarge(draw) ? 12 : 175, 3);
-    const history = historyOf(draw, peers, keys, Math.max(keys.length + 10, times.length / 2));
+    const history = withoutTies(historyOf(draw, peers, keys, Math.max(keys.length + 10, times.length / 2)));
     const requests = times.flatMap((at, i) => {
       const site = draw.pick(two, 'site', i);
       const kind = draw.chance('kind', i);
