@@ -46,6 +46,13 @@ test.each<[occasion: string, variant: string, test: string, file: string, edit: 
   ['a long backlog', 'first-hundred-stored', 'large-batch', 'leader.ts', ['node.options.maxEntries', 'Infinity']],
   ['a read', limiting.id, 'commit-ahead', 'leader.ts', ['this.heartbeat();', heartbeatOfRead]],
   ['an old snapshot', 'old-requests-ignored', 'old-round-refused', 'server.ts', ["'round' in", "'entries' in"]],
+  [
+    'a vote',
+    'old-requests-ignored',
+    'old-round-refused',
+    'server.ts',
+    ["'round' in", "[null, this.self].includes(this.votedFor) && 'round' in"],
+  ],
   ['an old append', 'old-requests-ignored', 'old-round-refused', 'server.ts', ["'round' in", "'data' in"]],
 ])('a program is not excused if only %s makes it take the liberty', async (_, id, test, file, edit) => {
   const program = programOf({ kind: 'variant', id }, { [file]: [edit] });
@@ -81,6 +88,38 @@ test('believing a late abort is unsafe even if the coordinator forgets commits o
   const program = commit.programOf({ kind: 'variant', id: 'last-word-counts' }, { 'coordinator.ts': edits });
   const report = await commit.reportOf({ program, test: 'commit-forgotten', show: 'none' });
   expect(failuresIn(report)).toContain('ac2-no-reversal');
+});
+
+test.each<[mistake: string, lab: string, variant: string, test: string, file: string, edit: [string, string]]>([
+  [
+    'a sentinel says "up" about another server',
+    '08-redis',
+    'every-reply-agrees',
+    'others-say-up',
+    'sentinel.ts',
+    ['if (!isDown) return;', 'if (!isDown && message.master === master) return;'],
+  ],
+  [
+    'a master does not wait for the lease',
+    '09-mapreduce-gfs-bigtable',
+    'old-writes-fill-gaps',
+    'version-during-lease',
+    'master.ts',
+    ['if (needsMembers && this.holder !== undefined) return;', ''],
+  ],
+  [
+    'a primary acknowledges after its lease',
+    '09-mapreduce-gfs-bigtable',
+    'old-writes-fill-gaps',
+    'version-during-lease',
+    'chunkserver.ts',
+    ['if (this.lease === undefined || this.now() >= this.lease.endsAt) return;', ''],
+  ],
+])('a design that needs a convention is unsafe if %s', async (_, lab, id, test, file, edit) => {
+  const grading = gradingOf(lab);
+  const program = grading.programOf({ kind: 'variant', id }, { [file]: [edit] });
+  const { parts } = await grading.reportOf({ program, test, show: 'none' });
+  expect(parts.map(({ cap }) => cap?.cause)).toContain('safety');
 });
 
 test('a cached verdict on the acceptor does not outlive the proposer that it relied on', async () => {

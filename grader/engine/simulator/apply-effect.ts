@@ -78,7 +78,7 @@ function send(
 ): { fate: Fate; copies: number } {
   const to = world.states[effect.to] as NodeState; // `NodeActions` only produces valid indices
   const sent = world.network.identify(node, to, effect.message);
-  world.interceptor?.sent({ node: node.id, to: to.id, message: effect.message });
+  world.interceptor?.sent({ node: node.id, to: to.id, message: effect.message, at: world.now });
   const { director } = world.setup;
   if (world.wants.send || director !== undefined) {
     const fact = { ref, at: world.now, node: node.id, to: to.id, message: effect.message };

@@ -129,11 +129,13 @@ function handle(
     world.outcome ??= { kind: 'events-max', max: repeatsMax, of: 'repeats of the same exchange of messages' };
 }
 
-function intercepted({ nodes }: WorldState, { id, run }: NodeState, interceptor: Interceptor): Effect[] {
+function intercepted({ nodes, now }: WorldState, { id, run }: NodeState, interceptor: Interceptor): Effect[] {
   return run.effects.flatMap((effect): Effect[] => {
     if (effect.kind !== 'send') return [effect];
     const to = nodes[effect.to] as NodeId; // an index into `nodes`
-    return interceptor.replace({ node: id, to, message: effect.message }).map((message) => ({ ...effect, message }));
+    return interceptor
+      .replace({ node: id, to, message: effect.message, at: now })
+      .map((message) => ({ ...effect, message }));
   });
 }
 

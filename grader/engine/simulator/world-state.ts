@@ -5,7 +5,7 @@
 import type { Json, NodeId } from '#contract';
 import { finish, mix, unit } from '../base/draw.ts';
 import { Heap } from '../base/heap.ts';
-import { micros, toMicros } from '../base/time.ts';
+import { type Micros, micros, toMicros } from '../base/time.ts';
 import type { Awaited } from '../trace/awaited.ts';
 import type { NodeError, Ref, TraceEffect, TraceEvent } from '../trace/events.ts';
 import type { FactKind, Facts } from '../trace/facts.ts';
@@ -44,6 +44,8 @@ export interface Send<Message = Json> {
   readonly node: NodeId;
   readonly to: NodeId;
   readonly message: Message;
+  /** Always 0 in a model check. */
+  readonly at: Micros;
 }
 
 /** Changes what nodes send, before any rule or script sees it. */

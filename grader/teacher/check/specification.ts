@@ -79,8 +79,8 @@ function quoteOf(id: string, manifest: Manifest, tests: readonly Test[]): string
   );
   const sources = new Set(versions.map(({ source }) => source).filter((source) => source !== 'the handout'));
   const about = [`**${rule.class}**`, points.join(', '), ...sources].filter((it) => it !== '').join(' · ');
-  const paragraphs = [rule.rule, ...inheritedLists(versions, manifest.id), ...libertyList(id, tests), about];
-  return paragraphs.map(quoted).join('\n>\n');
+  const paragraphs = [rule.rule, ...inheritedLists(versions, manifest.id)].map(quoted);
+  return [...paragraphs, ...libertyList(id, tests), quoted(about)].join('\n>\n');
 }
 
 /** One sentence for each lab that states some of the inherited rules, with links to their sections. */
@@ -93,14 +93,14 @@ function inheritedLists(versions: readonly (Rule & Pick<AnyProperty, 'inherits'>
   });
 }
 
-/** One sentence with the liberties that have this convention, if there are any. */
+/** The quoted paragraphs about the liberties that have this convention, if there are any. */
 function libertyList(id: string, tests: readonly Test[]): string[] {
   const all = new Set(tests.flatMap(libertiesOf).flatMap(({ convention, does }) => (convention.id === id ? does : [])));
   if (all.size === 0) return [];
-  return [
+  const introduction =
     'A failure violates only this rule if it needs a [liberty](../README.md#points) that your own nodes never take. ' +
-      `Here, that means a peer that ${[...all].join('; or ')}.`,
-  ];
+    'Here, that means a peer that:';
+  return [quoted(introduction), [...all].map((does) => quoted(`- ${does}`)).join('\n')];
 }
 
 function quoted(paragraph: string): string {

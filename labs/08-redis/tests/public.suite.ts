@@ -4,6 +4,7 @@ import { cap } from './cap.ts';
 import { duties } from './duties.ts';
 import { failoverTimes } from './failover-times.ts';
 import { losses } from './losses.ts';
+import { opinions } from './opinions.ts';
 import * as redis from './rules/index.ts';
 
 const { ask, expect, output, wait } = steps;
@@ -132,6 +133,7 @@ export const publicTests: readonly Test[] = [
     ],
   }),
   ...duties.B,
+  ...opinions,
   redis.stormOf('B', 'sentinels', 6),
 
   propertyTest({

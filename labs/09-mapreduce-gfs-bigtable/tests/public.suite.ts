@@ -175,6 +175,13 @@ const gfs = [
     world: { plan: { ...lab.calmChunk(lab.gfsOptions(3, 2), 115).plan, endsWhen: survivorsAgree } },
     script: [...appends('c1', 'a', 30), crash('s2')],
   }),
+  lab.chunkserversOfB.scenario({
+    id: 'version-during-lease',
+    title: 'a scripted master replaces a primary, whose writes then arrive during its lease and after it',
+    ownRule: lab.interoperable,
+    properties: [unscored(lab.appendsReplicated)],
+    ...lab.versionDuringLease,
+  }),
   lab.chunkserversOfB.modelCheck({
     id: 'replaced-primary',
     title: 'a scripted master replaces a primary that is still alive: every schedule',

@@ -127,7 +127,7 @@ function failuresIn(test: Test, found: JudgedTest | undefined) {
   const { failures, result } = found;
   const scale = test.kind === 'storm' ? runsOf(test) / result.runs.tried : 1;
   return failures
-    .filter(({ id }, place) => failures.findIndex((it) => it.id === id) === place)
+    .filter((failure, place) => mayHideBug(failure) || failures.findIndex(({ id }) => id === failure.id) === place)
     .map((failure) => ({ test, failure, runs: (failure.runs ?? 1) * scale }));
 }
 

@@ -18,6 +18,7 @@ import type { GfsMessage, GfsOptions } from '../../messages.ts';
 import { promises } from './domain.ts';
 import { clockOf, healthy, PERIOD, sends, someOf, stall } from './faults.ts';
 import { type Acknowledged, clientsAnswered, completeReplicas, gfsSafety, reReplicated } from './gfs.ts';
+import { LEASE } from './liberties.ts';
 import { type GfsTypes, partB } from './protocols.ts';
 
 const { workload, endsWhen } = typed<GfsTypes>();
@@ -28,7 +29,7 @@ export const gfsOptions = (servers: number, replicas: number, more: Partial<GfsO
   replicas: numbered('s', replicas),
   period: PERIOD,
   timeout: 3 * PERIOD,
-  lease: 6 * PERIOD,
+  lease: LEASE,
   drift: 0.1,
   ...more,
 });

@@ -5,6 +5,7 @@ export * from './gfs.ts';
 export * from './gfs-worlds.ts';
 export * from './job-worlds.ts';
 export * from './jobs.ts';
+export * from './liberties.ts';
 export * from './mapreduce.ts';
 export * from './models.ts';
 export * from './protocols.ts';

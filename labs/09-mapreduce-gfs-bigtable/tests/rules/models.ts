@@ -2,12 +2,14 @@
  * The small worlds that the model checks and the playground's challenges explore. Timers fire at any time in them,
  * so they judge only what must hold under any timing.
  */
-import { entry, type NodeId, type RequestPlan, typed } from '#course';
+import { entry, type Json, type NodeId, type RequestPlan, steps, typed } from '#course';
 import type { GfsMessage, Of, TabletMessage } from '../../messages.ts';
 import type { ScriptedStep } from '../services.ts';
+import { PERIOD } from './faults.ts';
 import { gfsNodes, gfsOptions } from './gfs-worlds.ts';
 import { jobNodes, jobOptions } from './job-worlds.ts';
 import { application } from './jobs.ts';
+import { LEASE } from './liberties.ts';
 import type { GfsTypes, Job, JobTypes, TabletTypes } from './protocols.ts';
 import { type Operation, requestOf } from './tablet-clients.ts';
 import { tabletNodes, tabletOptions } from './tablet-worlds.ts';
@@ -46,26 +48,33 @@ const lease = (version: number, secondary: NodeId): GfsMessage =>
   ({ type: 'lease', version, secondaries: [secondary], sentAt: 0 }) as const;
 const append = (id: string): GfsMessage => ({ type: 'append', record: { id, data: id } });
 
+/** Once s2 has version 2, it is copied to s3, and both get version 3. */
+const copying: ScriptedStep[] = [
+  { version: 2, reported: ['s2'], sends: [to('s2', { type: 'clone', version: 2, to: 's3' })] },
+  { version: 2, reported: ['s3'], sends: ['s2', 's3'].map((it) => to(it, { type: 'newVersion', version: 3 })) },
+];
+
+const withScriptedMaster = (script: readonly ScriptedStep[]) => [
+  ...gfsNodes(gfsOptions(3, 2), []).filter(({ role }) => role === 'chunkserver'),
+  { id: 'm', role: 'scripted', options: { steps: script.map((it) => ({ ...it })) } },
+];
+
 /**
  * A correct master gives up on the primary s1, and replaces it with s3. The messages of each step may arrive at any
  * time. As in the paper, the new lease has a version of its own, because a student's chunkserver may rely on that.
  */
-const steps: ScriptedStep[] = [
+const replacing: ScriptedStep[] = [
   {
     version: 1,
     reported: ['s1', 's2'],
     sends: [to('s1', lease(1, 's2')), to('s1', append('a')), to('s2', { type: 'newVersion', version: 2 })],
   },
-  { version: 2, reported: ['s2'], sends: [to('s2', { type: 'clone', version: 2, to: 's3' })] },
-  { version: 2, reported: ['s3'], sends: ['s2', 's3'].map((it) => to(it, { type: 'newVersion', version: 3 })) },
+  ...copying,
   { version: 3, reported: ['s2', 's3'], sends: [to('s2', lease(3, 's3')), to('s2', append('b'))] },
 ];
 
 export const replacedPrimary = {
-  nodes: [
-    ...gfsNodes(gfsOptions(3, 2), []).filter(({ role }) => role === 'chunkserver'),
-    { id: 'm', role: 'scripted', options: { steps: steps.map((it) => ({ ...it })) } },
-  ],
+  nodes: withScriptedMaster(replacing),
   network: 'set',
   prunes: [
     // One heartbeat for each version, and two appends.
@@ -81,6 +90,52 @@ export const replacedPrimary = {
       },
       when: ({ over }) => over === 1,
     }),
+  ],
+} as const;
+
+const masterSends = (node: NodeId, message: GfsMessage) => steps.ask('m', { type: 'send', ...to(node, message) });
+const writeOf = (id: string) => ({ type: 'write', where: (message: Json) => Object(message).record.id === id });
+const reportsLastVersion = (node: NodeId) =>
+  steps.given(
+    steps.sends(node, 'm', { type: 'heartbeat', version: 3 }),
+    20 * PERIOD,
+    `${node} never reported version 3.`,
+  );
+
+/**
+ * The same replacement on a clock, for the liberty `interrupts-lease`. The write of a arrives during the old lease, and
+ * that of b after it, so a chunkserver that is unsafe even with a patient master fails without the liberty too.
+ */
+export const versionDuringLease = {
+  world: { plan: { nodes: withScriptedMaster(copying), network: { delay: 2 }, until: 80 * PERIOD } },
+  script: [
+    steps.hold({ type: 'write' }),
+    steps.wait(1.1 * PERIOD),
+    masterSends('s1', lease(1, 's2')),
+    steps.wait(PERIOD / 10),
+    masterSends('s1', append('a')),
+    steps.wait(PERIOD / 10),
+    masterSends('s1', append('b')),
+    masterSends('s2', { type: 'newVersion', version: 2 }),
+    steps.wait(2.5 * PERIOD),
+    steps.release(writeOf('a')),
+    steps.wait(LEASE),
+    masterSends('s2', { type: 'newVersion', version: 2 }),
+    reportsLastVersion('s2'),
+    reportsLastVersion('s3'),
+    steps.wait(PERIOD / 10),
+    masterSends('s2', lease(3, 's3')),
+    steps.releaseAll,
+    steps.never(
+      steps.output('m', { id: 'b' }),
+      PERIOD,
+      's1 acknowledged b, although its secondary had a later version.',
+    ),
+    // A replica is judged when its status appears.
+    steps.crash('s3'),
+    steps.restart('s3'),
+    steps.wait(PERIOD),
+    { kind: 'end' },
   ],
 } as const;
 

@@ -1,0 +1,24 @@
+/** What the played sentinels do, although some designs never would. `../opinions.ts` has the scenarios. */
+import { type Rule, typed } from '#course';
+import type { Message } from '../../messages.ts';
+import { about } from './statements.ts';
+
+// `SentinelTypes` is inferred from the protocol, which lists this liberty.
+const { liberty } = typed<{ message: Message; request: unknown; output: unknown; status: unknown; options: unknown }>();
+
+export const interoperable: Rule = about('sentinel', 'convention', {
+  id: 'interoperable',
+  rule: 'A sentinel copes with the liberties of other designs.',
+  cause:
+    'A downReply counts as agreement even if it says `isDown: false`, or such a reply does not withdraw an opinion.',
+});
+
+export const saysUp = liberty({
+  id: 'says-up',
+  does: 'answers `isDown: false` instead of staying silent',
+  convention: interoperable,
+  triedIn: 'others-say-up',
+  watchedIn: ['asked-about-everybody'],
+  alsoWatchedIn: ['sentinels'],
+  instead: ({ message }) => (message.type === 'downReply' && !message.isDown ? [] : undefined),
+});

@@ -1,0 +1,44 @@
+/** What the scripted master does, although some designs never would. */
+import { type Rule, typed } from '#course';
+import type { GfsMessage } from '../../messages.ts';
+import { PERIOD } from './faults.ts';
+
+// `GfsTypes` is inferred from the protocol, which lists this liberty.
+const { liberty } = typed<{
+  message: GfsMessage;
+  request: unknown;
+  output: unknown;
+  status: unknown;
+  options: unknown;
+}>();
+
+/** The length of a lease in scenarios and model checks, in ms. */
+export const LEASE = 6 * PERIOD;
+
+export const interoperable: Rule = {
+  id: 'interoperable',
+  class: 'convention',
+  rule: 'A chunkserver copes with the liberties of other designs.',
+  source: 'GFS §4.5',
+  cause: 'A secondary accepts a write of an older version, because your own master waits for the old lease to end.',
+  lecture: 'stale-replicas',
+};
+
+/**
+ * If the master always waits for the lease to end, and a primary acknowledges nothing after that, no write of an old
+ * version can be acknowledged once a new one exists. No time passes in a model check, so there a lease never ends.
+ */
+export const interruptsLease = liberty<{ endsAt: number }>({
+  id: 'interrupts-lease',
+  does: 'announces a new version while a lease is still running',
+  convention: interoperable,
+  triedIn: 'version-during-lease',
+  watchedIn: ['primary-dies', 'stale-replica', 'idle-repair', 'master-restarts', 'replicas-restart'],
+  memory: {
+    initial: () => ({ endsAt: 0 }),
+    note(lease, { message, at }) {
+      if (message.type === 'lease') lease.endsAt = at + 1000 * LEASE;
+    },
+  },
+  instead: ({ message, at }, { endsAt }) => (message.type === 'newVersion' && at < endsAt ? [] : undefined),
+});
