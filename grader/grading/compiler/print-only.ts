@@ -42,12 +42,12 @@ export function checkPrintOnly(sources: readonly SourceFile[]): Problem[] {
 }
 
 /**
- * The syntax of the prints, and of each function that changes nothing and whose name appears only there, such as a
+ * The syntax of the prints, and of each function that keeps no value and whose name appears only there, such as a
  * `timestamp()`.
  */
-function withHelpers({ regions, printed, kept, changing }: Prints, sources: readonly SourceFile[]): Set<AnyNode> {
+function withHelpers({ regions, printed, keptIn }: Prints, sources: readonly SourceFile[]): Set<AnyNode> {
   const printing = new Set([...regions, ...printed].flatMap(nodesIn));
-  for (const node of [...kept].flatMap(nodesIn)) printing.delete(node);
+  for (const node of [...printed].flatMap(keptIn).flatMap(nodesIn)) printing.delete(node);
   const nodes = sources.flatMap(({ ast }) => nodesIn(ast));
   const exported = new Set(nodes.filter(({ type }) => type === 'ExportSpecifier').flatMap(nodesIn));
   const variables = sources.flatMap(({ ast }) => namesOf(ast).references.map(({ id }) => id));
@@ -61,11 +61,11 @@ function withHelpers({ regions, printed, kept, changing }: Prints, sources: read
     const { name } = node.id;
     return variables.filter((it) => it.name === name && !exported.has(it));
   };
-  const helpers = nodes
-    .map((node) => ({ node, uses: usesOf(node) }))
-    .filter(({ node, uses }) => uses.length > 0 && !nodesIn(node).some((it) => changing.has(it)));
+  const helpers = nodes.map((node) => ({ node, uses: usesOf(node) })).filter(({ uses }) => uses.length > 0);
   for (;;) {
-    const next = helpers.find(({ node, uses }) => !printing.has(node) && uses.every((it) => printing.has(it)));
+    const next = helpers.find(
+      ({ node, uses }) => !printing.has(node) && uses.every((it) => printing.has(it)) && keptIn(node).length === 0,
+    );
     if (next === undefined) return printing;
     for (const node of nodesIn(next.node)) printing.add(node);
   }

@@ -39,6 +39,8 @@ const actions = words(
   'append apply broadcast call cancelTimer discardBefore exec next output put random reduceRight return send ' +
     `setTimer test throw truncateFrom ${assertMembers.join(' ')}`,
 );
+/** The methods of either kind that keep an argument, or pass it on. */
+const keepers = words('add append assign broadcast fill output push put send set setTimer splice unshift');
 /** Names of built-in methods that programs commonly give to data, such as the `entries` of a message. */
 const nouns = words('at entries from keys log map max min note now round values');
 
@@ -54,8 +56,8 @@ export interface Prints {
   readonly regions: ReadonlySet<AnyNode>;
   /** The arguments of the calls of `console` and `this.note`. */
   readonly printed: ReadonlySet<AnyNode>;
-  /** The parts of those that the program also keeps, such as the `b` of `console.log((a = b))`. */
-  readonly kept: ReadonlySet<AnyNode>;
+  /** The assignments and calls in some code that keep a value beyond it, as in `console.log((this.last = time))`. */
+  readonly keptIn: (code: AnyNode) => AnyNode[];
   /** The functions that may change something. If a region calls one after all, it does more than print. */
   readonly changing: ReadonlySet<AnyNode>;
   /** File → where its regions start. Every file that prints has an entry. */
@@ -67,7 +69,7 @@ export function printsIn(sources: readonly SourceFile[]): Prints {
   const printed = new Set<AnyNode>();
   const offsets: { [file: string]: number[] } = {};
   const mayPrint = ({ js }: SourceFile) => /\b(console|debuglog|stdout|stderr)\b|\.note\(/.test(js);
-  if (!sources.some(mayPrint)) return { regions, printed, kept: new Set(), changing: new Set(), offsets };
+  if (!sources.some(mayPrint)) return { regions, printed, keptIn: () => [], changing: new Set(), offsets };
   const analysis = new Analysis(sources.map(({ ast }) => ast));
   for (const source of sources) {
     const nodes = nodesIn(source.ast);
@@ -78,8 +80,8 @@ export function printsIn(sources: readonly SourceFile[]): Prints {
     for (const value of nodes.flatMap((node) => analysis.printedBy(node))) printed.add(value);
     if (found.size > 0 || mayPrint(source)) offsets[source.name] = [...found].map(({ start }) => start);
   }
-  const kept = new Set([...printed].flatMap((value) => analysis.keptIn(value)));
-  return { regions, printed, kept, changing: analysis.changingOutside(regions), offsets };
+  const keptIn = (code: AnyNode) => nodesIn(code).filter((node) => analysis.keeps(node, code));
+  return { regions, printed, keptIn, changing: analysis.changingOutside(regions), offsets };
 }
 
 class Analysis {
@@ -160,14 +162,18 @@ class Analysis {
     return isNote || this.callees.globalName(object) === 'console' ? node.arguments : [];
   }
 
-  /** The values within this one that are assigned, or passed to a named function that may change something. */
-  keptIn(value: AnyNode): AnyNode[] {
-    return nodesIn(value).flatMap((node) => {
-      if (this.ofItself(node, value) !== CHANGES) return [];
-      if (node.type === 'AssignmentExpression') return node.right;
-      const isNamedCall =
-        node.type === 'CallExpression' && (node.callee.type === 'Identifier' || methodOf(node) !== '');
-      return isNamedCall ? node.arguments : [];
+  /** Whether the node keeps a value beyond `code`. `searched`: the functions that need no second look. */
+  keeps(node: AnyNode, code: AnyNode, searched = new Set<AnyNode>()): boolean {
+    if (node.type === 'AssignmentExpression')
+      return node.right.type !== 'Literal' && this.ofAssigning(node.left, code) === CHANGES;
+    if (node.type !== 'CallExpression' || node.arguments.length === 0) return false;
+    const { callee } = node;
+    if (callee.type === 'MemberExpression' && keepers.has(methodOf(node))) return !this.isNew(callee.object, code);
+    const callees = callee.type === 'MemberExpression' ? this.methodsOf(callee) : this.callees.of(callee);
+    return callees.some((fn) => {
+      if (typeof fn === 'string' || searched.has(fn)) return false;
+      searched.add(fn);
+      return nodesIn(fn).some((it) => this.keeps(it, fn, searched));
     });
   }
 

@@ -68,6 +68,8 @@ const forbidden: readonly (readonly [program: string, line: number, fix: string]
   // values that would outlive their print
   ['class A {\n  lap() { return (this.t = Date.now()); }\n}\nconsole.log(new A().lap());', 2, 'this.now()'],
   ['export const main = (a) => console.log((a.t = Date.now()));', 1, 'this.now()'],
+  ['export const main = (a) => console.log(Object.assign(a, { t: Date.now() }));', 1, 'this.now()'],
+  ['const keep = (a, t) => (a.t = t);\nexport const main = (a) => console.log(keep(a, Date.now()));', 2, 'this.now()'],
   ['export const main = (times) => console.log(times.push(Date.now()));', 1, 'this.now()'],
   ["export const main = (a) => console.log((a.text = a.n.toLocaleString('de')));", 1, 'toString()'],
   ['class A {\n  toString() { return String(Date.now()); }\n}\nconsole.log(new A().toString());', 2, 'this.now()'],

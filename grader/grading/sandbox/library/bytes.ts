@@ -25,7 +25,7 @@ export function makeBytes(spend: Spend) {
   function binaryFrom(data: unknown, encoding?: string): string {
     if (typeof data === 'string') {
       spend(data.length >>> 2);
-      return fromText(data, encoding);
+      return fromText(data, encoding || 'utf8');
     }
     if (data instanceof ByteArray) return binaryOfList(data);
     throw new TypeError('Expected a string or bytes. Convert it with `JSON.stringify`.');
@@ -57,7 +57,8 @@ export function makeBytes(spend: Spend) {
     original instanceof ByteBuffer ? bufferFrom(values) : plain(values);
 
   /** A Buffer can be searched for one byte, for a string, or for other bytes. */
-  const patternOf = (wanted: unknown) => (typeof wanted === 'number' ? binaryOfList([wanted]) : binaryFrom(wanted));
+  const patternOf = (wanted: unknown, encoding?: string) =>
+    typeof wanted === 'number' ? binaryOfList([wanted]) : binaryFrom(wanted, encoding);
 
   class ByteArray extends Array<number> {
     get byteLength(): number {
@@ -108,17 +109,21 @@ export function makeBytes(spend: Spend) {
       return { type: 'Buffer', data: [...bytesOf(binaryFrom(this))] };
     }
 
-    override indexOf(wanted: unknown, start = 0): number {
-      return binaryFrom(this).indexOf(patternOf(wanted), start < 0 ? this.length + start : start);
+    override indexOf(wanted: unknown, from?: number | string, encoding?: string): number {
+      if (typeof from === 'string') return this.indexOf(wanted, 0, from);
+      const start = from ?? 0;
+      return binaryFrom(this).indexOf(patternOf(wanted, encoding), start < 0 ? this.length + start : start);
     }
 
-    override lastIndexOf(wanted: unknown, start = this.length): number {
+    override lastIndexOf(wanted: unknown, from?: number | string, encoding?: string): number {
+      if (typeof from === 'string') return this.lastIndexOf(wanted, this.length, from);
+      const start = from ?? this.length;
       const last = start < 0 ? this.length + start : start;
-      return last < 0 ? -1 : binaryFrom(this).lastIndexOf(patternOf(wanted), last);
+      return last < 0 ? -1 : binaryFrom(this).lastIndexOf(patternOf(wanted, encoding), last);
     }
 
-    override includes(wanted: unknown, start?: number): boolean {
-      return this.indexOf(wanted, start) >= 0;
+    override includes(wanted: unknown, from?: number | string, encoding?: string): boolean {
+      return this.indexOf(wanted, from, encoding) >= 0;
     }
 
     equals(other: unknown): boolean {

@@ -24,7 +24,7 @@ export function binaryOf(bytes: Iterable<number>): string {
 }
 
 /** Like `Buffer.from(text, encoding)`, which tolerates malformed text. */
-export function fromText(text: string, encoding = 'utf8'): string {
+export function fromText(text: string, encoding: string): string {
   switch (encoding.toLowerCase()) {
     case 'utf8':
     case 'utf-8':

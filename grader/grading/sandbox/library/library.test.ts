@@ -184,8 +184,9 @@ test('each method that a Buffer shares with arrays gives the same result, unless
   const shared = names.filter((it) => it in Buffer.prototype && !/^(length|constructor|toString)$/.test(it));
   const readers = shared.filter((it) => !mutatorsOf.Array.includes(it));
   const index = fc.integer({ min: -3, max: 3 });
-  const argumentsOf = (name: string): fc.Arbitrary<unknown[]> => {
-    if (/^(includes|indexOf|lastIndexOf)$/.test(name)) return fc.tuple(fc.constantFrom(9, 256 + 9, 'd', '\nd'), index);
+  const argumentsOf = (name: string): fc.Arbitrary<readonly unknown[]> => {
+    if (/^(includes|indexOf|lastIndexOf)$/.test(name))
+      return fc.oneof(fc.tuple(fc.constantFrom(9, 256 + 9, 'd', '\nd'), index), fc.constant(['0a64', 'hex']));
     if (/^(at|slice|with)$/.test(name)) return fc.tuple(index, fc.integer({ min: -300, max: 300 }));
     return fc.constant(/^(join|toSorted)$/.test(name) ? [] : [(byte: number) => byte % 2]);
   };
