@@ -169,11 +169,15 @@ export const longBacklog = {
   script: returnsToBacklog(),
 };
 
-/** s1 starts in term 2. It receives these messages of term 1 without a leader, with one, and as a candidate. */
+/**
+ * s1 starts in term 2. It receives these messages of term 1 without a leader, after a vote, with a leader, and as a
+ * candidate.
+ */
 export function fromOldLeader(messages: readonly raft.RaftMessage[]): Step[] {
   const arrive = [...messages.flatMap((it) => raft.says('p1', it)), steps.wait(MOMENT)];
   const timesOut = steps.may(raft.becomes('s1', 'candidate'), PATIENCE);
-  return [...arrive, ...raft.says('p2', raft.heartbeat(2)), ...arrive, timesOut, ...arrive];
+  const votes = raft.says('p2', { type: 'requestVote', term: 2, lastLogIndex: 0, lastLogTerm: 0 });
+  return [...arrive, ...votes, ...arrive, ...raft.says('p2', raft.heartbeat(2)), ...arrive, timesOut, ...arrive];
 }
 
 const oldLeader = messagesOf(1, [1, 1]);
