@@ -108,12 +108,12 @@ test.each<[mistake: string, lab: string, variant: string, test: string, file: st
     ['if (needsMembers && this.holder !== undefined) return;', ''],
   ],
   [
-    'a primary acknowledges after its lease',
+    'a primary acknowledges shortly after its lease',
     '09-mapreduce-gfs-bigtable',
     'old-writes-fill-gaps',
     'version-during-lease',
     'chunkserver.ts',
-    ['if (this.lease === undefined || this.now() >= this.lease.endsAt) return;', ''],
+    ['this.now() >= this.lease.endsAt', 'this.now() >= this.lease.endsAt + this.options.period / 2'],
   ],
 ])('a design that needs a convention is unsafe if %s', async (_, lab, id, test, file, edit) => {
   const grading = gradingOf(lab);

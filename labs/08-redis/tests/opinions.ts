@@ -55,7 +55,7 @@ export const opinions: readonly Test[] = [
   ),
   scenario(
     'asked-about-everybody',
-    'a sentinel is asked about each server, while they fail, return and are replaced',
+    'a sentinel is asked about each server while the servers fail, return and are replaced',
     unscored(redis.rules['quorum-detects']),
     [
       ...questions,

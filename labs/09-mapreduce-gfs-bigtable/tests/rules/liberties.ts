@@ -26,7 +26,8 @@ export const interoperable: Rule = {
 
 /**
  * If the master always waits for the lease to end, and a primary acknowledges nothing after that, no write of an old
- * version can be acknowledged once a new one exists. No time passes in a model check, so there a lease never ends.
+ * version can be acknowledged once a new one exists. No time passes in a model check, so there a lease never ends, and
+ * `replaced-primary` has no schedule without this liberty. A program that relies on that is left to the other tests.
  */
 export const interruptsLease = liberty<{ endsAt: number }>({
   id: 'interrupts-lease',

@@ -54,8 +54,8 @@ const copying: ScriptedStep[] = [
   { version: 2, reported: ['s3'], sends: ['s2', 's3'].map((it) => to(it, { type: 'newVersion', version: 3 })) },
 ];
 
-const withScriptedMaster = (script: readonly ScriptedStep[]) => [
-  ...gfsNodes(gfsOptions(3, 2), []).filter(({ role }) => role === 'chunkserver'),
+const withScriptedMaster = (script: readonly ScriptedStep[], options = gfsOptions(3, 2)) => [
+  ...gfsNodes(options, []).filter(({ role }) => role === 'chunkserver'),
   { id: 'm', role: 'scripted', options: { steps: script.map((it) => ({ ...it })) } },
 ];
 
@@ -93,6 +93,8 @@ export const replacedPrimary = {
   ],
 } as const;
 
+const MOMENT = PERIOD / 50;
+
 const masterSends = (node: NodeId, message: GfsMessage) => steps.ask('m', { type: 'send', ...to(node, message) });
 const writeOf = (id: string) => ({ type: 'write', where: (message: Json) => Object(message).record.id === id });
 const reportsLastVersion = (node: NodeId) =>
@@ -104,37 +106,42 @@ const reportsLastVersion = (node: NodeId) =>
 
 /**
  * The same replacement on a clock, for the liberty `interrupts-lease`. The write of a arrives during the old lease, and
- * that of b after it, so a chunkserver that is unsafe even with a patient master fails without the liberty too.
+ * that of b just after it, so a primary that acknowledges late fails without the liberty too. Without drift, the
+ * primary has no reason to end its lease early.
  */
 export const versionDuringLease = {
-  world: { plan: { nodes: withScriptedMaster(copying), network: { delay: 2 }, until: 80 * PERIOD } },
+  world: {
+    plan: {
+      nodes: withScriptedMaster(copying, gfsOptions(3, 2, { drift: 0 })),
+      network: { delay: 1 },
+      until: 80 * PERIOD,
+    },
+  },
   script: [
     steps.hold({ type: 'write' }),
-    steps.wait(1.1 * PERIOD),
+    steps.wait(MOMENT),
     masterSends('s1', lease(1, 's2')),
-    steps.wait(PERIOD / 10),
-    masterSends('s1', append('a')),
-    steps.wait(PERIOD / 10),
-    masterSends('s1', append('b')),
+    ...['a', 'b'].flatMap((id) => [steps.wait(MOMENT), masterSends('s1', append(id))]),
     masterSends('s2', { type: 'newVersion', version: 2 }),
-    steps.wait(2.5 * PERIOD),
+    steps.wait(LEASE / 2),
     steps.release(writeOf('a')),
-    steps.wait(LEASE),
+    steps.wait(LEASE / 2),
     masterSends('s2', { type: 'newVersion', version: 2 }),
+    steps.may(steps.delivered({ type: 'copy' }), 3 * PERIOD),
+    steps.releaseAll,
     reportsLastVersion('s2'),
     reportsLastVersion('s3'),
-    steps.wait(PERIOD / 10),
+    steps.wait(MOMENT),
     masterSends('s2', lease(3, 's3')),
-    steps.releaseAll,
+    // A replica is judged when its status appears.
+    steps.wait(MOMENT),
+    steps.crash('s3'),
+    steps.restart('s3'),
     steps.never(
       steps.output('m', { id: 'b' }),
       PERIOD,
       's1 acknowledged b, although its secondary had a later version.',
     ),
-    // A replica is judged when its status appears.
-    steps.crash('s3'),
-    steps.restart('s3'),
-    steps.wait(PERIOD),
     { kind: 'end' },
   ],
 } as const;
