@@ -7,6 +7,7 @@ import { outages } from './outages.ts';
 import { silence } from './silence.ts';
 import { sizes } from './sizes.ts';
 import { specialCases } from './special-cases.ts';
+import { stalledCommits } from './stalls.ts';
 
 const both = { hasMoves: true, crossesShards: true };
 const commits = storeStorm('C', 'more-commits', 'transactions compete across groups', 70, { crossesShards: true });
@@ -30,5 +31,7 @@ export const hiddenTests: readonly Test[] = [
     ...both,
     hasFailovers: true,
   }),
+  stalledCommits,
+  pinned(stalledCommits, 27), // release-by-directory: a shard leaves and returns while a lock is on its way
   storeStorm('E', 'more-on-raft', 'commits and moves while servers crash', 8, { ...both, hasFailovers: true }),
 ];

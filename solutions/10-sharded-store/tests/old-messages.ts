@@ -3,6 +3,7 @@ import { type MessageFilter, numbered, unscored } from '#course';
 import {
   append,
   DEADLINE,
+  DELAY,
   get,
   PERIOD,
   remove,
@@ -85,6 +86,48 @@ const oldAttempts = ({ id, title, change }: Change) =>
     },
   });
 
+/** Shard b has since seen a later transaction of c1, which is no reason to forget the earlier one. */
+const oldRequestOfSameClient = ({ id, title, change }: Change) =>
+  storeScenario('D', {
+    id: `old-request-after-${id}`,
+    title: `a request arrives again after its client's commit across groups, and after ${title}`,
+    owners: threeGroups,
+    filters: lateCopies,
+    script(s) {
+      s.commit('c1', append('b/x'));
+      s.commit('c1', append('a/x'), append('b/y'));
+      s.settle();
+      change(s);
+      s.heal();
+      s.finish();
+      s.move('b', 'g2'); // where the copies will arrive
+      s.wait(MUCH_LATER);
+      s.commit('c2', get('b/x'), get('b/y'));
+    },
+  });
+
+/** In most designs, c1's first transaction meets c2's lock, and g1 never hears that g2 knows of the abort. */
+const unfinishedAbort = ({ id, title, change }: Change) =>
+  storeScenario('D', {
+    id: `unfinished-abort-and-${id}`,
+    title: `an abort is not yet acknowledged when the reply to its client's next request is lost, before ${title}`,
+    owners: threeGroups,
+    filters: [{ from: 'g2', to: 'g1', window: [0.3 * PERIOD, 4 * PERIOD], then: { kind: 'drop' } }],
+    script(s) {
+      s.start('c2', append('b/x'), append('c/x'));
+      s.start('c1', append('a/x'), append('b/x'));
+      s.startNext('c1', append('a/y'));
+      s.waitForHops(5);
+      s.cut({ to: 'c1' });
+      s.waitForHops(2);
+      change(s);
+      s.heal();
+      s.wait(DEADLINE + 4); // `finish` allows for only one of c1's requests
+      s.finish();
+      s.commit('c2', get('a/y'));
+    },
+  });
+
 /** g1 never hears that shard a has reached g2. The shard changes there, comes back by way of g3, and leaves again. */
 const oldCopy = (part: 'B' | 'D', id: string, what: string, begin: (script: Script) => void) =>
   storeScenario(part, {
@@ -140,7 +183,33 @@ export const oldMessages = [
     s.start('c2', append('b/x'), append('a/x'));
     s.waitForHops(2);
   }),
+  storeScenario('D', {
+    id: 'old-copy-and-newer-route',
+    title: 'a group that still has an old copy of a shard learns of its next move, which is stalled, and fails over',
+    owners: { a: 'g1', b: 'g1' },
+    // Between two of g1's ticks, only the reply to c2's commit gets through from g2.
+    filters: [
+      { from: 'g2', to: 'g1', window: [1.15 * PERIOD, 1.5 * PERIOD], then: { kind: 'deliver', delay: DELAY } },
+      { from: 'g2', to: ['g1', 'g3'], window: [0, 4 * PERIOD], then: { kind: 'drop' } },
+    ],
+    script(s) {
+      s.wait(0.5);
+      s.startMove('a', 'g2');
+      s.startNextMove('a', 'g3');
+      s.waitForHops(1);
+      s.start('c1', append('a/x'));
+      s.waitForHops(5);
+      s.start('c2', append('b/x'), append('a/y'));
+      s.waitForHops(5);
+      s.restart('g1');
+      s.wait(DEADLINE); // `finish` allows for only one of the two moves
+      s.finish();
+      s.commit('c1', get('a/x'));
+    },
+  }),
   ...changesTo('a').map(oldAttempts),
+  ...changesTo('a').map(unfinishedAbort),
+  ...changesTo('b').map(oldRequestOfSameClient),
   longAgo('A', ['a']),
   longAgo('C', ['a', 'b']),
   storeScenario('D', {
@@ -267,6 +336,18 @@ export const oldMessages = [
       s.move('b', 'g2');
       s.wait(MUCH_LATER);
       s.commit('c2', append('a/x'), append('b/x'));
+    },
+  }),
+  storeScenario('B', {
+    id: 'old-misrouted-move',
+    title: 'a move to the current owner first goes to the former one, and arrives there again when the shard is back',
+    properties: [unscored(shardsPlaced)],
+    filters: lateCopies,
+    script(s) {
+      s.move('a', 'g2', 'o1');
+      s.move('a', 'g2', 'o2');
+      s.move('a', 'g1', 'o1');
+      s.wait(MUCH_LATER + SETTLING);
     },
   }),
   storeScenario('B', {

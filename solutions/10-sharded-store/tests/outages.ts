@@ -5,6 +5,7 @@
 import { steps, unscored } from '#course';
 import {
   append,
+  DEADLINE,
   get,
   PERIOD,
   type Script,
@@ -15,12 +16,14 @@ import {
 
 /** In periods. */
 const OUTAGE = 250;
+/** If a wait that keeps doubling happens to end soon after the shorter outage, it misses the deadline after this one. */
+const LONGER_OUTAGE = OUTAGE + DEADLINE + 10;
 const groups = ['g1', 'g2'];
 const both = [append('a/x'), append('b/x')];
 
 /** Other clients can still reach both groups, and try both keys near the end of the outage. */
-function outlast(s: Script): void {
-  s.wait(OUTAGE);
+function outlast(s: Script, outage = OUTAGE): void {
+  s.wait(outage);
   s.start('c2', append('a/x'));
   s.start('c3', append('b/x'));
   s.wait(3);
@@ -39,7 +42,7 @@ const commitOutage = (hops: number, hasFailover: boolean) =>
       s.isolate('c1');
       s.waitForHops(2);
       if (hasFailover) s.restart(...groups);
-      outlast(s);
+      outlast(s, hasFailover && hops % 2 === 1 ? LONGER_OUTAGE : OUTAGE);
       s.commit('c2', ...both);
     },
   });
@@ -73,7 +76,7 @@ const moveOutage = (hops: number) =>
       s.cut({ from: groups, to: groups });
       s.wait(1);
       s.start('c1', append('a/x'));
-      outlast(s);
+      outlast(s, hops % 2 === 0 ? LONGER_OUTAGE : OUTAGE);
       s.commit('c1', append('a/x'));
       s.commit('c2', get('a/x'));
       s.settle();
@@ -95,16 +98,19 @@ const clientDies = (hops: number) =>
     },
   });
 
-/** After "unknown", a client has two transactions under way. One that never gives up simply runs them in turn. */
-const clientMovesOn = (shard: string, hops: number) =>
+/**
+ * After "unknown", a client has two transactions under way. One that never gives up simply runs them in turn. If the
+ * second `isUnrelated`, it can commit first. Otherwise it needs a key of the first, and may be refused or have to wait.
+ */
+const clientMovesOn = (shard: string, hops: number, isUnrelated = false) =>
   storeScenario('C', {
-    id: `client-moves-on-${shard}-${hops}`,
+    id: `client-moves-on-${shard}-${hops}${isUnrelated ? '-unrelated' : ''}`,
     title: 'a commit finishes after its client may have given up, while the next reply to that client is lost',
     script(s) {
       s.cut({ from: groups, to: groups });
       s.start('c1', ...both);
-      s.startNext('c1', append(`${shard}/x`));
-      s.add(steps.may(steps.output('c1'), 60 * PERIOD));
+      s.startNext('c1', append(`${shard}/${isUnrelated ? 'y' : 'x'}`));
+      s.add(steps.may(steps.output('c1'), (DEADLINE + 1) * PERIOD));
       s.waitForHops(hops);
       s.cut({ to: 'c1' });
       for (let hop = 0; hop < 4; hop++) {
@@ -113,7 +119,7 @@ const clientMovesOn = (shard: string, hops: number) =>
       }
       s.heal();
       s.finish();
-      s.commit('c2', ...both);
+      s.commit('c2', ...both, get(`${shard}/y`));
     },
   });
 
@@ -182,6 +188,7 @@ export const outages = [
   ...[2, 4].flatMap((hops) => [blockedDrain('ab', hops), blockedDrain('ba', hops)]),
   ...[1, 2].map(slowCommitOutage),
   ...[1, 3].flatMap((hops) => [clientMovesOn('a', hops), clientMovesOn('b', hops)]),
+  ...[1, 3].flatMap((hops) => [clientMovesOn('a', hops, true), clientMovesOn('b', hops, true)]),
   ...[1, 2, 3, 4].flatMap((hops) => [moveOutage(hops), clientDies(hops)]),
   ...[1, 2, 3, 4, 5].map((hops) => commitOutage(hops, false)),
   ...[2, 3, 5].map((hops) => commitOutage(hops, true)),

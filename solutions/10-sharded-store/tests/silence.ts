@@ -60,6 +60,52 @@ const abandonedAbort = (part: 'C' | 'D', shard: string, { id, title, change }: C
     },
   });
 
+/** Two shards of g2 are asked to leave while one commit has locked both, so its decision must let both of them go. */
+const twoBehindCommit = (order: 'abc' | 'bca', hops: number) =>
+  storeScenario('D', {
+    id: `two-moves-behind-${order}-${hops}`,
+    title: `two shards of one group move while a commit on both is stalled after message ${hops}`,
+    owners: { a: 'g1', b: 'g2', c: 'g2' },
+    properties: [unscored(shardsPlaced)],
+    script(s) {
+      s.start('c1', ...[...order].map((shard) => append(`${shard}/x`)));
+      s.waitForHops(hops);
+      s.cut({ from: ['g1', 'g2'], to: ['g1', 'g2'] });
+      s.waitForHops(2);
+      s.startMove('b', 'g1', 'o1');
+      s.startMove('c', 'g3', 'o2');
+      s.wait(0.5);
+      s.heal('late');
+      s.finish();
+      s.settle();
+    },
+  });
+
+/** A group's only clock is its ticks, so a time that moves with a shard means nothing at its new owner. */
+const movedToIdleGroup = storeScenario('D', {
+  id: 'moved-to-idle-group',
+  title: 'a stalled commit moves from groups that have had many ticks to groups that have had few',
+  owners: threeGroups,
+  script(s) {
+    s.isolate('g3');
+    s.start('c1', append('a/y'), append('c/x'));
+    s.start('c2', append('b/y'), append('c/y'));
+    s.wait(2.2 * DEADLINE);
+    s.heal();
+    s.finish();
+    s.settle();
+    s.cut({ from: ['g1', 'g2'], to: ['g1', 'g2'] });
+    s.start('c1', append('a/x'), append('b/x'));
+    s.wait(0.5);
+    s.startMove('a', 'g4', 'o1');
+    s.startMove('b', 'g3', 'o2');
+    s.wait(0.5);
+    s.heal();
+    s.finish();
+    s.commit('c2', append('a/x'), append('b/x'));
+  },
+});
+
 /** As in `passing-through`, g2 does not hear that shard a has arrived at g3. */
 const unconfirmedMove = (part: 'B' | 'D', id: string, title: string, change: (script: Script) => void) =>
   storeScenario(part, {
@@ -91,6 +137,8 @@ export const silence = [
       abandonedAbort('D', shard, change),
     ]),
   ),
+  ...[2, 3, 4, 5].flatMap((hops) => [twoBehindCommit('abc', hops), twoBehindCommit('bca', hops)]),
+  movedToIdleGroup,
   abandonedAbort('C', 'b', { id: 'outage', title: 'a long outage', change: (s) => s.wait(250) }),
   unconfirmedMove('B', 'move', 'and the shard moves on', (s) => {
     s.startNextMove('a', 'g1');

@@ -1,9 +1,15 @@
 /** In real databases the general path mostly holds. What fails is the case beside it: no write, or no such key. */
-import { append, get, remove, type Script, storeScenario } from '#lab/10-sharded-store';
-import { changesTo, threeGroups } from './changes.ts';
+import type { MessageFilter, NodeId } from '#course';
+import { append, get, mentionsAny, PERIOD, remove, type Script, storeScenario } from '#lab/10-sharded-store';
+import { type Change, changesTo, threeGroups } from './changes.ts';
 
-/** c1's transaction has read b/x but cannot reach g3, while `meanwhile` happens and c2 replaces the list. */
-const recreated = (part: 'C' | 'D', id: string, what: string, meanwhile: (script: Script) => void) =>
+type Steps = (script: Script) => void;
+
+/**
+ * c1's transaction has read b/x but cannot reach g3, while others replace the list. `meanwhile` happens before that,
+ * and `whileMissing` between the delete and the append.
+ */
+const recreated = (part: 'C' | 'D', id: string, what: string, meanwhile: Steps, whileMissing?: Steps) =>
   storeScenario(part, {
     id,
     title: `a key is deleted and created again under an open transaction${what}`,
@@ -17,6 +23,7 @@ const recreated = (part: 'C' | 'D', id: string, what: string, meanwhile: (script
       meanwhile(s);
       s.start('c2', remove('b/x'));
       s.wait(0.5);
+      whileMissing?.(s);
       s.start('c3', append('b/x'));
       s.wait(0.5);
       s.heal('late');
@@ -26,7 +33,7 @@ const recreated = (part: 'C' | 'D', id: string, what: string, meanwhile: (script
   });
 
 /** c1's transaction has read b/x but not yet c/x, while `meanwhile` happens and c2 writes to both. */
-const slowReader = (part: 'C' | 'D', id: string, what: string, meanwhile: (script: Script) => void) =>
+const slowReader = (part: 'C' | 'D', id: string, what: string, meanwhile: Steps) =>
   storeScenario(part, {
     id,
     title: `a writer overtakes a transaction that only reads${what}`,
@@ -38,6 +45,66 @@ const slowReader = (part: 'C' | 'D', id: string, what: string, meanwhile: (scrip
       meanwhile(s);
       s.start('c2', append('b/x'), append('c/x'));
       s.wait(2.5);
+      s.heal('late');
+      s.finish();
+    },
+  });
+
+/** Holds up the messages about a client or its transaction that are sent to a group between two times, in periods. */
+const stalled = (ids: readonly string[], to: NodeId, from: number, until: number): MessageFilter => ({
+  to,
+  where: mentionsAny(ids),
+  window: [from * PERIOD, until * PERIOD],
+  then: { kind: 'hold', until: until * PERIOD },
+});
+
+/** c1 and c2 have both read a/x, and only c2 finishes before c3 writes to the keys of c1. */
+const twoReaders = (first: 'c1' | 'c2', { id, title, change }: Change) =>
+  storeScenario('D', {
+    id: `two-readers-${first}-${id}`,
+    title: `two transactions have read a key, ${first}'s first, and a writer overtakes one of them after ${title}`,
+    owners: threeGroups,
+    filters: [
+      stalled(['c1', first === 'c1' ? 't1' : 't2'], 'g2', 0, 8),
+      stalled(['c2', first === 'c1' ? 't2' : 't1'], 'g3', 0, 3),
+    ],
+    script(s) {
+      for (const client of first === 'c1' ? ['c1', 'c2'] : ['c2', 'c1']) {
+        s.start(client, get('a/x'), get(client === 'c1' ? 'b/x' : 'c/x'));
+        s.wait(0.4);
+      }
+      change(s);
+      s.wait(3.5);
+      s.start('c3', append('a/x'), append('b/x'));
+      s.wait(4);
+      s.heal('late');
+      s.finish();
+    },
+  });
+
+/**
+ * c2's commit has only reached g1, and c3's overtakes it to g2. To break that deadlock, g1 must still tell them apart
+ * by age, although the last commit that it has seen is c4's, which is older than both.
+ */
+const overtaken = ({ id, title, change }: Change) =>
+  storeScenario('D', {
+    id: `overtaken-after-${id}`,
+    title: `a commit overtakes a stalled one on the same keys, after ${title}`,
+    owners: threeGroups,
+    filters: [
+      stalled(['c4', 't2'], 'g1', 0, 1.3),
+      stalled(['c4', 't2'], 'g1', 1.3, 5),
+      stalled(['c2', 't3'], 'g2', 0, 5),
+    ],
+    script(s) {
+      s.start('c1', append('a/x'));
+      s.start('c4', append('b/y'), append('a/y'));
+      s.wait(0.8);
+      s.start('c2', append('a/x'), append('b/x'));
+      s.wait(1);
+      change(s);
+      s.start('c3', append('a/x'), append('b/x'));
+      s.wait(4);
       s.heal('late');
       s.finish();
     },
@@ -120,6 +187,10 @@ export const specialCases = [
     scenarioOf('C', id, '', () => {}),
     ...changesTo('b').map((it) => scenarioOf('D', `${id}-after-${it.id}`, `, after ${it.title}`, it.change)),
   ]),
+  ...changesTo('b').map(({ id, title, change }) =>
+    recreated('D', `missing-during-${id}`, `, with ${title} in between`, () => {}, change),
+  ),
+  ...changesTo('a').flatMap((change) => [twoReaders('c1', change), twoReaders('c2', change), overtaken(change)]),
   slowReader('C', 'slow-reader-after-reader', ', after another reader has come and gone', (s) => {
     s.start('c3', get('b/x'), get('a/x'));
     s.wait(0.8);

@@ -259,18 +259,26 @@ function lossBetweenGroups({ draw }: Setting, servers: readonly NodeId[]): Messa
   ];
 }
 
-/** Nearly every design names the request or its client in a message. If one does not, it only meets fewer faults. */
-function stragglers({ draw, options }: Setting, servers: readonly NodeId[], load: Phase): MessageFilter[] {
-  const names = new Set(load.flatMap(({ node, request }) => (node === STRAGGLER ? [node, request.id] : [])));
+/**
+ * Matches the messages about these clients and requests. Nearly every design names one or the other. If a design does
+ * not, it only meets fewer faults.
+ */
+export function mentionsAny(ids: readonly string[]): (message: Json) => boolean {
+  const names = new Set(ids);
   // Deeper mentions are more likely to be in the state of a shard that is moving.
   const mentions = (value: Json, depth = 2): boolean => {
     if (typeof value === 'string') return value.split(/\W/).some((word) => names.has(word));
     return depth > 0 && Object.values(value ?? {}).some((part) => mentions(part, depth - 1));
   };
+  return (message) => mentions(message);
+}
+
+function stragglers({ draw, options }: Setting, servers: readonly NodeId[], load: Phase): MessageFilter[] {
+  const names = load.flatMap(({ node, request }) => (node === STRAGGLER ? [node, request.id] : []));
   const slowest = draw.pick([0.9, 2, 3], 'straggling') * options.period;
   const to = draw.oneIn(2, 'one receiver') ? draw.pick(servers, 'receiver') : servers;
   const then = { kind: 'deliver', delay: [slowest / 4, slowest] } as const;
-  return [{ from: servers, to, where: (message) => mentions(message), then }];
+  return [{ from: servers, to, where: mentionsAny(names), then }];
 }
 
 /** The replies to clients stay unreliable, so that they are still asking when the old transactions finish. */
