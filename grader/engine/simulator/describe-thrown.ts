@@ -9,7 +9,7 @@ const FROZEN = /read[ -]?only(?!.* of string)|not extensible|Cannot delete prope
 const FROZEN_ADVICE =
   '(If this is a constant outside the nodes, Lockstep has frozen it, so change a copy from `structuredClone`.)';
 
-/** Where the engines quote code. The rest of a message may quote data, such as the id `s2`, which must stay as it is. */
+/** Where the engines quote code. The rest of a message may quote data, such as the id `s2`, which must not change. */
 const QUOTED_CODE =
   /\S+(?= is not (?:a function|a constructor|iterable)| is (?:undefined|null)$| as it is | before init)/g;
 const VARIABLE = /(?<![.\w$])[\w$]+/g;

@@ -25,7 +25,7 @@ export interface Liberty<Memory = any, Message = Json> {
    * they must give those nodes every kind of occasion to take it. Otherwise an unsafe program is excused.
    */
   readonly watchedIn: readonly string[];
-  /** More such tests, which need not run to their end: those of later parts, for example, whose code may take it too. */
+  /** More such tests, which need not run to their end. The code of a later part, for example, may take it too. */
   readonly alsoWatchedIn?: readonly string[];
   /** What `instead` needs to know about all earlier sends. It is JSON data, which `note` changes in place. */
   readonly memory?: { readonly initial: () => Memory; readonly note: (memory: Memory, send: Send<Message>) => void };

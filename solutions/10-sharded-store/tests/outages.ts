@@ -16,7 +16,7 @@ import {
 
 /** In periods. */
 const OUTAGE = 250;
-/** If a wait that keeps doubling happens to end soon after the shorter outage, it misses the deadline after this one. */
+/** A wait that keeps doubling may end just after the shorter outage, but then it misses the deadline of this one. */
 const LONGER_OUTAGE = OUTAGE + DEADLINE + 10;
 const groups = ['g1', 'g2'];
 const both = [append('a/x'), append('b/x')];

@@ -1,7 +1,7 @@
 /**
- * A storm in which several transactions are stalled at once, each at its own step, and then resume one by one. Meanwhile
- * the groups fail over, shards move, and other clients use the same keys. In the other storms a lock is held for a few
- * messages, so a failover or a move rarely meets two holders, or outlasts a whole rival.
+ * A storm in which several transactions are stalled at once, each at its own step, and then resume one by one.
+ * Meanwhile the groups fail over, shards move, and other clients use the same keys. In the other storms a lock is held
+ * for only a few messages, so a failover or a move rarely meets two holders.
  */
 import type { Draw, Fault, MessageFilter, NodeId, PlannedWorld } from '#course';
 import { crashOf, numbered, within } from '#course';
@@ -28,7 +28,7 @@ const otherClients = ['c4', 'c5'];
 /** `return`: a move to another group and back. */
 type Change = 'failover' | 'move' | 'return';
 
-/** Each run repeats one of these, because a bug that needs a change at one exact moment would rarely get it otherwise. */
+/** Each run keeps repeating one of these, so that a bug which needs a change at one exact moment gets it. */
 const changeLists: readonly (readonly Change[])[] = [
   ['failover'],
   ['failover'],
