@@ -3,7 +3,7 @@
  * the current program runs on the same schedule, which shows whether the bug is fixed.
  */
 import { basename, resolve } from 'node:path';
-import { describeInFull } from '../../engine/trace/describe.ts';
+import { describeInFull, describeUntimed } from '../../engine/trace/describe.ts';
 import { harmlessJson } from '../../engine/trace/text.ts';
 import type { Transcript } from '../../engine/trace/transcript.ts';
 import { CourseError, UsageError } from '../../grading/course/errors.ts';
@@ -189,7 +189,8 @@ function heading({ lab, test, seed, choices, program }: Transcript, { ink, dot }
 }
 
 /** Every event of the run, one per line. The diagram shows only those that matter. */
-const everyEvent = ({ events }: Pick<Counterexample, 'events'>): string => events.map(describeInFull).join('\n');
+const everyEvent = ({ events, isUntimed }: Pick<Counterexample, 'events' | 'isUntimed'>): string =>
+  events.map(isUntimed ? describeUntimed : describeInFull).join('\n');
 
 async function replayLive(
   args: ReplayArguments,

@@ -7,7 +7,7 @@ import type { Program } from '../../grading/loader/program.ts';
 import { shownInKit } from '../../grading/loader/root.ts';
 import { playCommand, shortLab } from '../../views/reports/commands.ts';
 import { count, plural, styleOf } from '../../views/reports/style.ts';
-import { renderFailure, scoreWords } from '../../views/reports/text.ts';
+import { renderBriefly, scoreWords } from '../../views/reports/text.ts';
 import { exitCodeOf } from '../commands/grade.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
@@ -60,12 +60,9 @@ export async function demo(args: DemoArguments, context: Context): Promise<ExitC
     terminal.out(`${paragraph(terminal, `${variant.title}.`, '    ')}\n`);
     const failed = await grade(wrong, { test: variant.caughtBy, show: { id: variant.breaks } });
     if (failed === undefined) return exit.interrupted;
-    const failure = failed.failures.find(({ counterexample }) => counterexample !== null);
-    if (failure === undefined) throw new CourseError(`${variant.caughtBy} finds no counterexample. ${advice}`);
-    terminal.out(`${renderFailure(failure, lookOf(terminal))}\n`);
-    // The start of the counterexample has scrolled off most screens by now.
-    const recap = `With ${change}, Lockstep found the run above: ${failure.because}`;
-    terminal.out(`${ink.red(paragraph(terminal, recap, `  ${mark('violated')} `))}\n`);
+    const failure = failed.failures.find(({ counterexample }) => counterexample !== null)?.counterexample;
+    if (!failure) throw new CourseError(`${variant.caughtBy} finds no counterexample. ${advice}`);
+    terminal.out(`${renderBriefly(failure, lookOf(terminal))}\n`);
   } finally {
     terminal.status(null);
     await judge.close();

@@ -44,8 +44,12 @@ describe.each(readdirSync(join(courseRoot, 'labs')).filter((it) => /^\d/.test(it
 
   test('a cause that speaks of a fault is shown only in runs that have it', () => {
     expect(causes).not.toEqual([]);
-    const unconditional = causes.filter(({ text, when }) =>
-      faults.some(([words, circumstance]) => words.test(text) && !when?.every((it) => circumstance.test(it))),
+    const unconditional = causes.filter(
+      ({ text, when, if: condition }) =>
+        // A function or an `if` looks at the run itself.
+        typeof text === 'string' &&
+        condition === undefined &&
+        faults.some(([words, circumstance]) => words.test(text) && !when?.every((it) => circumstance.test(it))),
     );
     expect(unconditional).toEqual([]);
   });

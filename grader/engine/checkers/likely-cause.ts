@@ -1,6 +1,8 @@
 /** Chooses, among the usual causes of a rule's violations, those that fit one violation in one run. */
 import type { Ref, TraceEffect, TraceEvent } from '../trace/events.ts';
+import type { JsonTypes, ProtocolTypes } from '../trace/facts.ts';
 import { typeOf } from '../trace/short.ts';
+import type { FailingRun } from './failing-run.ts';
 
 /**
  * Something that a run contains.
@@ -24,9 +26,12 @@ export type Circumstance =
   | 'disk fault'
   | `${'request' | 'message' | 'second' | 'duplicate'} ${string}`;
 
-export interface LikelyCause {
-  /** One or two sentences. If another cause can come before it, it must read well after "Or". */
-  readonly text: string;
+export interface LikelyCause<T extends ProtocolTypes = JsonTypes> {
+  /**
+   * A string is a guess: one or two sentences, which must read well after "Or" if another guess can come first. A
+   * function looks for evidence in the run, and describes what it finds. A finding is shown alone, without any guess.
+   */
+  readonly text: string | ((run: FailingRun<T>) => string | undefined);
   /**
    * It explains only the violations whose sentence contains one of these phrases. The causes without `saying` explain
    * all the remaining violations.
@@ -36,6 +41,8 @@ export interface LikelyCause {
   readonly when?: readonly Circumstance[];
   /** … and none of these. */
   readonly unless?: readonly Circumstance[];
+  /** Any other condition. It must be false if the run refutes the cause. */
+  readonly if?: (run: FailingRun<T>) => boolean;
 }
 
 /** The most likely comes first. A string is a cause without conditions. */
@@ -45,21 +52,41 @@ export const listOfCauses = (causes: LikelyCauses): LikelyCause[] =>
   [causes].flat().map((it) => (typeof it === 'string' ? { text: it } : it));
 
 /**
- * The causes that fit, as one paragraph, or null if none does. `because` is the violation's sentence. Without a `run`,
- * a cause that depends on one does not fit.
+ * The first finding, or else the guesses that fit as one paragraph; null if there is neither. `because` is the
+ * violation's sentence. A cause that depends on `circumstances` or on the `run` does not fit without them.
  */
-export function likelyCause(causes: LikelyCauses, because: string, run?: ReadonlySet<Circumstance>): string | null {
+export function likelyCause(
+  causes: LikelyCauses,
+  because: string,
+  circumstances?: ReadonlySet<Circumstance>,
+  run?: FailingRun,
+): string | null {
   const all = listOfCauses(causes);
   const specific = all.filter(({ saying }) => saying?.some((phrase) => because.includes(phrase)));
   const candidates = specific.length > 0 ? specific : all.filter(({ saying }) => saying === undefined);
-  const [first, ...others] = candidates.filter((it) => fits(it, run)).map(({ text }) => text);
-  return first === undefined ? null : [first, ...others.map(asAlternative)].join(' ');
+  const fitting = candidates.filter((it) => fits(it, circumstances) && (it.if === undefined || askOf(run, it.if)));
+  const guesses: string[] = [];
+  for (const { text } of fitting) {
+    const finding = typeof text === 'string' ? undefined : askOf(run, text);
+    if (finding !== undefined) return finding;
+    if (typeof text === 'string') guesses.push(guesses.length === 0 ? text : asAlternative(text));
+  }
+  return guesses.length === 0 ? null : guesses.join(' ');
 }
 
-function fits({ when, unless }: LikelyCause, run: ReadonlySet<Circumstance> | undefined): boolean {
-  if (run === undefined) return when === undefined && unless === undefined;
-  if (unless?.some((it) => run.has(it))) return false;
-  return when === undefined || when.some((it) => run.has(it));
+function fits({ when, unless }: LikelyCause, circumstances: ReadonlySet<Circumstance> | undefined): boolean {
+  if (circumstances === undefined) return when === undefined && unless === undefined;
+  if (unless?.some((it) => circumstances.has(it))) return false;
+  return when === undefined || when.some((it) => circumstances.has(it));
+}
+
+/** A wrong program may do what the question's author never expected. That must not cost the student the report. */
+function askOf<Answer>(run: FailingRun | undefined, question: (run: FailingRun) => Answer): Answer | undefined {
+  try {
+    return run && question(run);
+  } catch {
+    return undefined;
+  }
 }
 
 /** A word such as "WAIT" keeps its capitals. */

@@ -130,9 +130,10 @@ function output(world: WorldState, node: NodeState, value: Json, ref: Ref): void
   if (world.wants.output || director !== undefined) {
     const fact = { ref, at: world.now, node: node.id, value };
     director?.output(fact);
-    if (world.wants.output && world.emit('output', fact)) return;
+    if (world.wants.output) world.emit('output', fact);
   }
-  if (workload?.onOutput !== undefined) applyStep(world, workload.onOutput(world.workload, node.id, value));
+  if (workload?.onOutput !== undefined && world.outcome === undefined)
+    applyStep(world, workload.onOutput(world.workload, node.id, value));
 }
 
 function setTimer(world: WorldState, node: NodeState, name: string, ms: number): void {

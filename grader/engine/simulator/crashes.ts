@@ -22,7 +22,7 @@ export function crashInside(
 ): void {
   const { run } = node;
   let place = 0;
-  for (; place < Math.min(keep, run.effects.length) && world.outcome === undefined; place++) {
+  for (; place < Math.min(keep, run.effects.length) && world.finishesHandler; place++) {
     const effect = run.effects[place] as Effect; // place < length
     applyEffect(world, node, effect, refOf(world.event, place + 1));
   }

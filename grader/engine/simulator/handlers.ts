@@ -18,21 +18,17 @@ export function start(world: WorldState, node: NodeState): void {
   node.beginBoot();
   node.disk?.boot(world.now);
   world.nextEvent();
+  if (world.outcome !== undefined) return;
   if (world.wants.boot)
     world.emit('boot', { ref: refOf(world.event, 0), at: world.now, node: node.id, boot: node.boot });
-  if (world.outcome === undefined) handle(world, node, START, null, -1, 0);
+  handle(world, node, START, null, -1, 0);
 }
 
 export function deliverRequest(world: WorldState, node: NodeState, request: Json): void {
   world.nextEvent();
   if (!node.up) return world.record({ kind: 'lost-request', node: node.id, request });
   world.setup.director?.requested?.(node.id);
-  if (
-    world.wants.request &&
-    world.emit('request', { ref: refOf(world.event, 0), at: world.now, node: node.id, request })
-  ) {
-    return world.record({ kind: 'handler', node: node.id, cause: { kind: 'request', request }, effects: [] });
-  }
+  if (world.wants.request) world.emit('request', { ref: refOf(world.event, 0), at: world.now, node: node.id, request });
   handle(world, node, REQUEST, request, -1, 0);
 }
 
@@ -62,14 +58,7 @@ export function deliverMessage(world: WorldState, node: NodeState, entry: Entry)
       sent: entry.ref,
     };
     world.setup.director?.delivered(from, node, fact);
-    if (world.wants.deliver && world.emit('deliver', fact)) {
-      return world.record({
-        kind: 'handler',
-        node: node.id,
-        cause: { kind: 'deliver', from: from.id, message: entry.subject, sent: entry.ref },
-        effects: [],
-      });
-    }
+    if (world.wants.deliver) world.emit('deliver', fact);
   }
   handle(world, node, MESSAGE, entry.subject, entry.from, entry.ref, entry.chain);
 }
@@ -79,8 +68,7 @@ export function fire(world: WorldState, node: NodeState, entry: Entry): void {
   if (!node.up || node.timers.get(name) !== entry) return; // replaced, cancelled, or from an earlier boot
   node.timers.delete(name);
   world.nextEvent();
-  if (world.wants.timer && world.emit('timer', { ref: refOf(world.event, 0), at: world.now, node: node.id }))
-    return world.record({ kind: 'handler', node: node.id, cause: { kind: 'timer', name }, effects: [] });
+  if (world.wants.timer) world.emit('timer', { ref: refOf(world.event, 0), at: world.now, node: node.id });
   handle(world, node, TIMER, name, -1, 0);
 }
 
@@ -145,11 +133,11 @@ function carryOut(world: WorldState, node: NodeState, effects: readonly Effect[]
   for (let place = from; place < effects.length; place++) {
     const effect = effects[place] as Effect; // place < length
     applyEffect(world, node, effect, refOf(event, place + 1));
-    if (world.outcome !== undefined) break;
-    if (effect.kind === 'write' && !effect.lazy && node.plan.writeLatency !== undefined)
-      return waitForWrite(world, node, effects, place + 1, before);
+    if (!world.finishesHandler) break;
+    const takesTime = effect.kind === 'write' && !effect.lazy && node.plan.writeLatency !== undefined;
+    if (takesTime && world.outcome === undefined) return waitForWrite(world, node, effects, place + 1, before);
   }
-  if (world.outcome === undefined) finishHandler(world, node, before);
+  if (world.finishesHandler) finishHandler(world, node, before);
   world.draft = undefined;
 }
 
@@ -157,7 +145,7 @@ function finishHandler(world: WorldState, node: NodeState, before: Json): void {
   const { nodeError } = node.run;
   if (nodeError !== undefined) {
     if (world.draft !== undefined) world.draft.nodeError = nodeError;
-    world.outcome = { kind: 'node-error', node: node.id, event: world.event, nodeError };
+    world.outcome ??= { kind: 'node-error', node: node.id, event: world.event, nodeError };
     return;
   }
   if (node.status !== before) showStatus(world, node, before);

@@ -59,7 +59,12 @@ export interface LiveProgram {
   /** Re-evaluates the program on every call. Present only if `start` shares one evaluation among all boots. */
   readonly fresh?: StartBoot;
   readonly classes: {
-    readonly [role: string]: { readonly file: string; readonly export: string; readonly hosts?: string };
+    readonly [role: string]: {
+      readonly file: string;
+      readonly export: string;
+      readonly hosts?: string;
+      readonly hostedFields?: readonly string[];
+    };
   };
   /** Without these, what the tests build keeps the key order of its schema. */
   readonly literals?: Literals | undefined;

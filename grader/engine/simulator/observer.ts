@@ -30,7 +30,7 @@ export type ChoicePoint =
 
 export interface Observer {
   readonly wants: { readonly [K in FactKind]: boolean };
-  /** Returns true to end the run at this fact. */
+  /** Returns true to end the run with the event of this fact. */
   fact<K extends FactKind>(kind: K, fact: Facts[K]): boolean;
   /** Receives every event, for diagrams and reports. Without it the world records none. */
   event?(event: TraceEvent): void;

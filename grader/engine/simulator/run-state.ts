@@ -24,22 +24,23 @@ export class RunState {
   }
 
   /** Never throws: if `draw` does, the result is the default picture, with the error as its legend. */
-  picture(draw?: DrawPicture): Picture {
-    return pictureOf(this.nodes, draw);
+  picture(draw?: DrawPicture, violation?: string): Picture {
+    return pictureOf(this.nodes, draw, violation);
   }
 }
 
-/** The picture after each of the `wanted` events, which are given by number. */
+/** The picture after each of the `wanted` events, which are given by number. `violation`: see `DrawPicture`. */
 export function picturesAfter(
   wanted: ReadonlySet<number>,
   draw: DrawPicture | undefined,
   plans: readonly NodePlan[],
   events: readonly TraceEvent[],
+  violation?: string,
 ): { event: number; picture: Picture }[] {
   const state = new RunState(plans);
   return events.flatMap((event) => {
     state.add(event);
-    return wanted.has(event.n) ? { event: event.n, picture: state.picture(draw) } : [];
+    return wanted.has(event.n) ? { event: event.n, picture: state.picture(draw, violation) } : [];
   });
 }
 

@@ -7,6 +7,7 @@ import { toMicros } from '../base/time.ts';
 import type { Awaited } from '../trace/awaited.ts';
 import { type Ref, refOf } from '../trace/events.ts';
 import type { Facts } from '../trace/facts.ts';
+import { short } from '../trace/short.ts';
 import { release } from './apply-effect.ts';
 import { crash, restart } from './crashes.ts';
 import { changePage, pause, resume } from './faults.ts';
@@ -22,6 +23,7 @@ type Seen =
   | { readonly kind: 'output' | 'status'; readonly ref: Ref; readonly node: string; readonly value: Json };
 
 export class ScriptRunner implements Director {
+  readonly discarded = new Set<Ref>();
   private readonly steps: readonly Step[];
   private world!: WorldState; // set by `begin`, before anything happens
   private at = 0;
@@ -194,7 +196,7 @@ export class ScriptRunner implements Director {
     }
     if (step.kind === 'expect') {
       const since = this.lastRequests.get(step.sinceRequestTo) ?? this.lastRef;
-      const awaited: Awaited = { ...dutyOf(step.what), since: since === 0 ? 'start' : since };
+      const awaited = awaitedBy(step.what, since === 0 ? 'start' : since, this.lastRef);
       const wasEarly = step.what.kind === 'output' && this.takeEarly();
       const note = wasEarly ? ' There was such an output before the test began to wait, which does not count.' : '';
       const statuses = world.states.filter(({ up }) => up).map(({ id, status }) => [id, status]);
@@ -258,29 +260,45 @@ export class ScriptRunner implements Director {
     const wanted = action.kind === 'release-all' ? () => true : matcher(action.match);
     for (const item of this.heldBack) {
       if (!wanted(item.sent, this.world.now)) stillHeld.push(item);
-      else if (action.kind !== 'discard') release(this.world, item.sent, item.ref);
+      else if (action.kind === 'discard') this.discarded.add(item.ref);
+      else release(this.world, item.sent, item.ref);
     }
     this.heldBack = stillHeld;
   }
 }
 
-/** A predicate cannot be put into words, so the step's sentence has to say what "the expected" means. */
-function dutyOf(what: Watch): Pick<Awaited, 'nodes' | 'duty'> {
+/** A predicate cannot be put into words. Without `fields`, the step's sentence has to say what "the expected" means. */
+function awaitedBy(what: Watch, since: Awaited['since'], after: Ref): Awaited {
   switch (what.kind) {
     case 'sent':
     case 'delivered': {
-      const { from = [], to, type = 'message' } = what.match;
-      const receivers = to === undefined ? '' : ` to ${[to].flat().join(' or ')}`;
-      return { nodes: [from].flat(), duty: `send the expected ${[type].flat().join(' or ')}${receivers}` };
+      const { from = [], to, type = [] } = what.match;
+      const types = [type].flat();
+      const wanted = what.fields === undefined ? `the expected ${anyOf(types) || 'message'}` : short(what.fields, 80);
+      const duty = `send ${wanted}${to === undefined ? '' : ` to ${anyOf([to].flat())}`}`;
+      // A message that is not delivered may well have been sent.
+      return {
+        nodes: [from].flat(),
+        duty,
+        since,
+        ...(what.kind === 'sent' && { expected: { kind: 'send', types, after } }),
+      };
     }
-    case 'output':
-      return { nodes: what.node === undefined ? [] : [what.node], duty: 'produce the expected output' };
+    case 'output': {
+      const { node, fields } = what;
+      const duty = fields === undefined ? 'produce the expected output' : `output ${short(fields, 80)}`;
+      return { nodes: node === undefined ? [] : [node], duty, since, expected: { kind: 'output', fields, after } };
+    }
     case 'status':
-      return { nodes: [what.node], duty: 'reach the expected status' };
+      return { nodes: [what.node], duty: 'reach the expected status', since, expected: { kind: 'status', after } };
     default:
       return what satisfies never;
   }
 }
+
+/** "a1, a2 or a3" */
+const anyOf = (names: readonly string[]): string =>
+  names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} or ${names.at(-1)}`;
 
 function fitting(what: Watch): (seen: Seen) => boolean {
   switch (what.kind) {

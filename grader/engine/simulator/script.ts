@@ -5,10 +5,19 @@
 import type { Json, NodeId } from '#contract';
 import type { MessageMatch } from './plan.ts';
 
-/** What a step waits for: a fact since the last action, or within the bound. Each fact satisfies at most one step. */
+/**
+ * What a step waits for: a fact since the last action, or within the bound. Each fact satisfies at most one step.
+ * `fields`: what every message or output that fits has in common, such as `{ type: 'reply', seq: 4 }`. It only tells a
+ * report what was expected, and which request was waiting for it.
+ */
 export type Watch =
-  | { readonly kind: 'sent' | 'delivered'; readonly match: MessageMatch }
-  | { readonly kind: 'output'; readonly node?: NodeId; readonly where?: (value: Json) => boolean }
+  | { readonly kind: 'sent' | 'delivered'; readonly match: MessageMatch; readonly fields?: Json }
+  | {
+      readonly kind: 'output';
+      readonly node?: NodeId;
+      readonly where?: (value: Json) => boolean;
+      readonly fields?: Json;
+    }
   | { readonly kind: 'status'; readonly node: NodeId; readonly where: (status: Json) => boolean };
 
 export type ScriptAction =

@@ -50,11 +50,27 @@ export const contentsOfLog = LogBounds.contentsOf;
 const copyOut = (actions: NodeActions, value: Json | undefined) =>
   value === undefined ? undefined : actions.copyOut(value);
 
+let onRead: ((key: string) => void) | undefined;
+
+/** Passes each key that a program reads during `work` to `listener`. Handlers run one at a time. */
+export function watchingReads<T>(listener: (key: string) => void, work: () => T): T {
+  onRead = listener;
+  try {
+    return work();
+  } finally {
+    onRead = undefined;
+  }
+}
+
 export function storageFor(actions: NodeActions, store: Store): Storage {
   const key = (value: unknown) => actions.text('a storage key', value);
   const logs = new Map<string, Log>();
   return deepFreeze({
-    get: (name: unknown) => copyOut(actions, store.get(key(name))),
+    get: (name: unknown) => {
+      const text = key(name);
+      onRead?.(text);
+      return copyOut(actions, store.get(text));
+    },
     set: (name: unknown, value: unknown, options?: WriteOptions) =>
       actions.write({ kind: 'set', key: key(name), value: actions.json('storage.set', value) }, isLazy(options)),
     delete: (name: unknown, options?: WriteOptions) =>

@@ -92,6 +92,8 @@ export interface Director {
   sent(sent: Sent, fact: Facts['send']): 'held' | 'sent' | undefined;
   /** The messages that it has not yet allowed to arrive. */
   held(): readonly HeldMessage[];
+  /** The sends whose messages it held back, and then dropped. */
+  readonly discarded?: ReadonlySet<Ref>;
   delivered(from: NodeState, to: NodeState, fact: Facts['deliver']): void;
   output(fact: Facts['output']): void;
   status(fact: Facts['status']): void;
@@ -204,11 +206,17 @@ export abstract class WorldState implements WorldView {
       this.outcome ??= { kind: 'events-max', max: PENDING_MAX, of: 'messages and timers pending' };
   }
 
-  /** Passes a fact to the observer; returns true if the run ends there. */
-  emit<K extends FactKind>(kind: K, fact: Facts[K]): boolean {
-    if (this.outcome !== undefined || !this.setup.observer.fact(kind, fact)) return false;
-    this.outcome = { kind: 'stopped' };
-    return true;
+  /** Passes a fact to the observer, which may end the run. It sees no fact after that. */
+  emit<K extends FactKind>(kind: K, fact: Facts[K]): void {
+    if (this.outcome === undefined && this.setup.observer.fact(kind, fact)) this.outcome = { kind: 'stopped' };
+  }
+
+  /**
+   * Whether the current handler takes effect to its end. It does even if the observer has just ended the run, because
+   * a node that has done half of a handler is in a state that no real run has.
+   */
+  get finishesHandler(): boolean {
+    return this.outcome === undefined || this.outcome.kind === 'stopped';
   }
 
   record(event: Recorded): void {

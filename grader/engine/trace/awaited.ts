@@ -1,5 +1,5 @@
 /** What a rule or a script waited for in vain. */
-import type { NodeId } from '#contract';
+import type { Json, NodeId } from '#contract';
 import type { Ref, TraceEvent } from './events.ts';
 
 /** A report reads it as "Waiting for NODES to DUTY since SINCE". */
@@ -12,7 +12,16 @@ export interface Awaited {
   readonly since: Ref | 'start' | 'last-fault';
   /** The fact that ended the wait too late, if there is one. */
   readonly until?: Ref;
+  /** For a step of a script. A report then says what the nodes did instead. */
+  readonly expected?: Expected;
 }
+
+/** What kind of fact a script waited for. `after`: the last fact that the script had caused or accepted. */
+export type Expected = { readonly after: Ref } /** `types` is empty if any would do. */ & (
+  | { readonly kind: 'send'; readonly types: readonly string[] }
+  | { readonly kind: 'output'; readonly fields: Json | undefined }
+  | { readonly kind: 'status' }
+);
 
 /** Whether a fault begins or ends with this event. A lost message does not count. */
 export function isFault(event: TraceEvent): boolean {

@@ -44,8 +44,15 @@ export const describeEvent = (event: TraceEvent): string => numbered(event, brie
 /** The same with long values and all effects. */
 export const describeInFull = (event: TraceEvent): string => numbered(event, full);
 
+/** The same without the time, for a model check. */
+export const describeUntimed = (event: TraceEvent): string => `#${event.n} ${sentenceOf(event, full)}`;
+
 const numbered = (event: TraceEvent, limits: Limits): string =>
   `#${event.n} ${timeOf(event.at)} ${sentenceOf(event, limits)}`;
+
+/** The numbers of the events that a sentence cites, as in "sent in #4". */
+export const citedEvents = (sentence: string): number[] =>
+  Array.from(sentence.matchAll(/(?<=\s|\()#(\d+)\b/g), ([, n]) => Number(n));
 
 /** One fact of an event: the event itself (0), or its k-th effect. An index past the last effect means the status. */
 export function describeFact(event: TraceEvent, effectIndex: number): string {
@@ -181,9 +188,11 @@ export function describeCut(event: HandlerEvent): string {
   return lost === 0 ? 'crashes after the last effect' : `crashes after ${done} of ${done + lost} effects`;
 }
 
-export function describeNodeError(nodeError: NodeError): string {
+/** `said`: a sentence that the reader has just seen, and that is not repeated. */
+export function describeNodeError(nodeError: NodeError, said?: string): string {
   const where = nodeError.at === undefined ? '' : ` (${harmless(nodeError.at.file)}:${nodeError.at.line})`;
-  return `${nodeErrorWords[nodeError.kind]}: ${quoted(nodeError.text)}${where}`;
+  const text = nodeError.text === said ? '' : `: ${quoted(nodeError.text)}`;
+  return nodeErrorWords[nodeError.kind] + text + where;
 }
 
 const nodeErrorWords: { readonly [K in NodeError['kind']]: string } = {

@@ -1,10 +1,10 @@
 /**
- * What a handler printed, and how it changed its node's fields. Rules never see these details: `engine/tracer/`
- * collects them by running the program again, and only for a run that is shown.
+ * What a handler printed, how it changed its node's fields, and which lines it executed. Rules never see these details.
+ * They are collected by running the program again, and only for a run that is shown.
  */
 import type { HandlerEvent, Note, TraceEvent } from './events.ts';
 
-export type Details = Pick<HandlerEvent, 'notes' | 'changes' | 'file'>;
+export type Details = Pick<HandlerEvent, 'notes' | 'changes' | 'file' | 'ran' | 'unread' | 'unreached'>;
 
 /** The details of each event that has any, with its number. */
 export type RunDetails = readonly (Details & { readonly n: number })[];
@@ -51,6 +51,17 @@ const isNote: Check = (value) => isRecord(value, { text: isString, after: Number
 const isPath: Check = (value) => isList(value, isString) && (value as unknown[]).length <= DEPTH_MAX + 1;
 const isChange: Check = (value) => isRecord(value, { path: isPath }, { value: isValue, text: isString });
 
+const listOf =
+  (check: Check): Check =>
+  (value) =>
+    isList(value, check);
+const rangeFields = { file: isString, from: Number.isSafeInteger, to: Number.isSafeInteger };
+const isRanFunction: Check = (it) =>
+  isRecord(it, { ...rangeFields, name: isString, lines: listOf(Number.isSafeInteger) });
+const isUnread: Check = (it) => isRecord(it, { keys: listOf(isString), readers: listOf(isString) });
+const isUnreached: Check = (it) =>
+  isRecord(it, { ranges: listOf((range) => isRecord(range, rangeFields)), prints: listOf(isPlace) });
+
 /** Notes and details come from guests and from files, and neither is trusted. */
 export const areNotes = (value: unknown): value is readonly Note[] => isList(value, isNote);
 
@@ -59,6 +70,13 @@ export const areDetails = (value: unknown): value is RunDetails =>
     isRecord(
       event,
       { n: Number.isSafeInteger },
-      { file: isString, notes: areNotes, changes: (it) => isList(it, isChange) },
+      {
+        file: isString,
+        notes: areNotes,
+        changes: listOf(isChange),
+        ran: listOf(isRanFunction),
+        unread: isUnread,
+        unreached: isUnreached,
+      },
     ),
   );

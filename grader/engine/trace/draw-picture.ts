@@ -1,15 +1,16 @@
 /** Turns the nodes of a run into a picture that any view can draw safely: harmless, short and of a bounded size. */
 import type { Json } from '#contract';
-import type { Box, Colour, DrawPicture, NodeView, Picture } from './picture.ts';
+import type { Box, Colour, DrawPicture, NodeView, Picture, PictureRow } from './picture.ts';
 import { short } from './short.ts';
-import { harmless, shorten } from './text.ts';
+import { harmless, mentions, shorten } from './text.ts';
 
 const ROWS_MAX = 32;
 const COLUMNS_MAX = 40;
 
-export function pictureOf(nodes: readonly NodeView[], draw: DrawPicture | undefined): Picture {
+/** `violation`: as in `DrawPicture`. */
+export function pictureOf(nodes: readonly NodeView[], draw: DrawPicture | undefined, violation = ''): Picture {
   try {
-    return bounded(draw?.(nodes) ?? defaultPicture(nodes), nodes);
+    return bounded(draw?.(nodes, violation) ?? defaultPicture(nodes), nodes, violation);
   } catch (error) {
     // A picture is part of a report, and the messages of built-in errors depend on the version of Node.js.
     const reason = error instanceof Error ? (error.name === 'Error' ? error.message : error.name) : 'it threw';
@@ -20,7 +21,7 @@ export function pictureOf(nodes: readonly NodeView[], draw: DrawPicture | undefi
 /** One column for each field of the statuses, if there are any. Equal values in a column get the same colour. */
 function defaultPicture(nodes: readonly NodeView[]): Picture {
   const hasStatus = nodes.some(({ status }) => status !== null);
-  const statuses = nodes.slice(0, ROWS_MAX).map((it) => (hasStatus ? fieldsOf(it.status) : latestOf(it)));
+  const statuses = nodes.map((it) => (hasStatus ? fieldsOf(it.status) : latestOf(it)));
   const columns = [...new Set(statuses.flatMap((fields) => [...fields.keys()]))].slice(0, 8);
   const seen = columns.map((): string[] => []);
   const hasRoles = nodes.some(({ role }) => role !== nodes[0]?.role);
@@ -51,22 +52,34 @@ function fieldsOf(status: Json): ReadonlyMap<string, Json> {
   return new Map(typeof status === 'object' && !Array.isArray(status) ? Object.entries(status) : [['status', status]]);
 }
 
-function bounded({ legend, columns, rows }: Picture, nodes: readonly NodeView[]): Picture {
+/** At most `max` rows, in their order. Those of the `wanted` nodes are the last to go, and empty ones the first. */
+export function someRows(rows: readonly PictureRow[], max: number, wanted: (node: string) => boolean): PictureRow[] {
+  const rankOf = ({ node, isHighlighted, boxes }: PictureRow) => {
+    if (wanted(node)) return 0;
+    return isHighlighted ? 1 : boxes.length > 0 ? 2 : 3;
+  };
+  const kept = new Set(rows.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, max));
+  return rows.filter((row) => kept.has(row));
+}
+
+function bounded({ legend, columns, rows }: Picture, nodes: readonly NodeView[], violation = ''): Picture {
   const down = new Set(nodes.filter(({ isUp }) => !isUp).map(({ node }) => node));
   const width = Math.min(columns.length, COLUMNS_MAX);
-  const more = rows.length > ROWS_MAX ? ` The first ${ROWS_MAX} of ${rows.length} nodes are shown.` : '';
+  const more = rows.length > ROWS_MAX ? ` Only ${ROWS_MAX} of the ${rows.length} nodes are shown.` : '';
   return {
     legend: clipped(legend, 200) + more,
     columns: columns.slice(0, width).map((heading) => clipped(heading, 24)),
-    rows: rows.slice(0, ROWS_MAX).map(({ node, summary, badge, colour, isHighlighted, boxes }) => ({
-      node: clipped(node, 24),
-      summary: clipped(summary, 48),
-      ...(badge !== undefined && { badge: clipped(badge, 3) }),
-      ...coloured(colour),
-      ...(isHighlighted && { isHighlighted }),
-      ...(down.has(node) && { isDown: true }),
-      boxes: boundedBoxes(boxes, width),
-    })),
+    rows: someRows(rows, ROWS_MAX, (node) => mentions(violation, node)).map(
+      ({ node, summary, badge, colour, isHighlighted, boxes }) => ({
+        node: clipped(node, 24),
+        summary: clipped(summary, 48),
+        ...(badge !== undefined && { badge: clipped(badge, 3) }),
+        ...coloured(colour),
+        ...(isHighlighted && { isHighlighted }),
+        ...(down.has(node) && { isDown: true }),
+        boxes: boundedBoxes(boxes, width),
+      }),
+    ),
   };
 }
 

@@ -54,6 +54,32 @@ export interface Note {
   readonly after: number;
 }
 
+/** A function of the student's, and the part of it that one handler executed. Lines count from 1. */
+export interface RanFunction {
+  /** "Server.onTimer" */
+  readonly name: string;
+  readonly file: string;
+  /** Its first and last line. */
+  readonly from: number;
+  readonly to: number;
+  /** The lines that ran, at least in part, in ascending order. */
+  readonly lines: readonly number[];
+}
+
+/** The student's code that no handler of a whole run executed. */
+export interface Unreached {
+  readonly ranges: readonly { readonly file: string; readonly from: number; readonly to: number }[];
+  /** The statements that print. */
+  readonly prints: readonly { readonly file: string; readonly line: number }[];
+}
+
+/** What a node found in its storage after a crash, and never read, although it had lost such fields. */
+export interface Unread {
+  readonly keys: readonly string[];
+  /** The functions in the node's file that read the storage, and never ran. */
+  readonly readers: readonly string[];
+}
+
 /** What the network did with a message. */
 export type Fate = 'sent' | 'dropped' | 'cut' | 'held';
 
@@ -91,11 +117,17 @@ export type TraceEvent = { readonly n: number; readonly at: OrPlain<Micros> } & 
       /** The status that the node reported afterwards, if it changed. */
       readonly status?: Json;
       readonly nodeError?: NodeError;
-      /** These three are only in a run that is shown; see `details.ts`. */
+      /** The rest are only in a run that is shown; see `details.ts`. */
       readonly notes?: readonly Note[];
       readonly changes?: readonly FieldChange[];
       /** At a boot: the file with the node's class. */
       readonly file?: string;
+      /** In the order in which they were first entered. In a long run, only some events have it. */
+      readonly ran?: readonly RanFunction[];
+      /** At a restart. */
+      readonly unread?: Unread;
+      /** In the last handler of the student's nodes. */
+      readonly unreached?: Unreached;
     }
   /** A message that was not delivered: the link was cut, the node was down, or a person dropped it. */
   | {

@@ -7,7 +7,7 @@ import type { Json, NodeId } from '#contract';
 import type { JsonTypes, ProtocolTypes } from './facts.ts';
 
 export interface Picture {
-  /** How to read the boxes, in one short sentence. */
+  /** How to read the boxes, in one short sentence. A terminal replaces "dashed" with "in round brackets". */
   readonly legend: string;
   /** The headings above the boxes, such as log indices. */
   readonly columns: readonly string[];
@@ -77,7 +77,11 @@ export interface NodeView<T extends ProtocolTypes = JsonTypes> {
 
 /**
  * A pure function that must cope with any program, however wrong, and with every protocol of its lab. It returns
- * undefined to get the default picture.
+ * undefined to get the default picture. `violation` is the sentence of a counterexample, or else ''. If not everything
+ * fits, the picture must keep the keys or indices that this sentence names.
  */
 // biome-ignore lint/suspicious/noExplicitAny: only the lab knows the types of its protocols
-export type DrawPicture<T extends ProtocolTypes = any> = (nodes: readonly NodeView<T>[]) => Picture | undefined;
+export type DrawPicture<T extends ProtocolTypes = any> = (
+  nodes: readonly NodeView<T>[],
+  violation: string,
+) => Picture | undefined;

@@ -267,3 +267,12 @@ function headOf(text: string, max: number): string {
 }
 
 export const padEnd = (text: string, width: number): string => text + ' '.repeat(Math.max(0, width - widthOf(text)));
+
+/** Whether the sentence has this name as a whole word: "t1 and t10" mentions t1, but "t10" does not. */
+export function mentions(sentence: string, name: string): boolean {
+  if (name === '') return false;
+  const isInWord = (place: number) => /\w/.test(sentence.charAt(place));
+  for (let at = sentence.indexOf(name); at >= 0; at = sentence.indexOf(name, at + 1))
+    if (!isInWord(at - 1) && !isInWord(at + name.length)) return true;
+  return false;
+}

@@ -37,7 +37,7 @@ export interface Transcript {
   readonly answers: Uint8Array;
   readonly details?: RunDetails;
   /** As in the counterexample. It takes another run of the program, so a replay cannot work it out. */
-  readonly diagnosis?: string;
+  readonly diagnosis?: string | undefined;
 }
 
 type TranscriptHeader = Omit<Transcript, 'answers'>;

@@ -22,14 +22,42 @@ const GETTER = Symbol();
 /** A value that is printed. A log from `storage` shows its entries. */
 export const snapshotOf = (value: unknown): Value => new Snapshot(true).of(value);
 
-/** A node's own fields, apart from its methods. `parts`: how many values that took. */
-export function fieldsOf(node: object): { readonly fields: Composite; readonly parts: number } {
+interface Fields {
+  readonly fields: Composite;
+  /** How many values had to be read. */
+  readonly parts: number;
+}
+
+type Property = readonly [key: string, value: unknown];
+
+const propertiesOf = (owner: object): Property[] => [
+  ...Object.keys(owner).map((key): Property => [key, propertyOf(owner, key)]),
+  ...privateFieldsOf(owner),
+];
+
+/**
+ * A node's own fields, apart from its methods. `hosted`: as `Role.hostedFields`. If there is only one, the result has
+ * the fields of that object, under the names that its own code uses.
+ */
+export function fieldsOf(node: object, hosted?: readonly string[]): Fields {
+  const all = propertiesOf(node);
+  if (hosted === undefined) return snapshotsOf(all, new Map([[node, '[this]']]));
+  const ofHost = [node, ...all.flatMap(([key, value]) => (hosted.includes(key) ? [] : [value]))];
+  const names = new Map<unknown, string>(ofHost.map((it) => [it, '[host]']));
+  const own = all.filter(([key]) => hosted.includes(key));
+  const only = own.length === 1 ? own[0]?.[1] : undefined;
+  if (typeof only !== 'object' || only === null) return snapshotsOf(own, names);
+  return snapshotsOf(propertiesOf(only), names.set(only, '[this]'));
+}
+
+/**
+ * Helper objects often point to the node and to each other. Following those would list each change several times, so
+ * an object in `names` is only named.
+ */
+function snapshotsOf(properties: readonly Property[], names: Map<unknown, string>): Fields {
   const entries: Entry[] = [];
-  // Helper objects often point to the node and to each other. Following those would list each change several times.
-  const names = new Map<unknown, string>([[node, '[this]']]);
   let parts = 0;
-  const properties = Object.keys(node).map((key) => [key, propertyOf(node, key)] as const);
-  for (const [key, field] of [...properties, ...privateFieldsOf(node)]) {
+  for (const [key, field] of properties) {
     if (parts > NODE_PARTS_MAX) break;
     // Writes to storage are shown as effects, so they need not appear as changes too.
     const snapshot = new Snapshot(false, names);

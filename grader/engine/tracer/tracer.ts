@@ -24,6 +24,7 @@ export interface Tracing {
 interface TracedNode {
   boot: Readonly<Boot>;
   printer: Printer;
+  readonly hosted: readonly string[] | undefined;
   /** What the changes so far add up to. */
   fields: Composite;
   /** A handler has run since `fields` was read. */
@@ -90,7 +91,7 @@ export class Tracer implements NodeBackend {
   /** The node's fields now. Undefined if it has not booted, or is not the student's. */
   fieldsOf(node: NodeId): Composite | undefined {
     const traced = this.nodes.get(node);
-    return traced?.isStale ? fieldsOf(traced.boot.instance ?? {}).fields : traced?.fields;
+    return traced?.isStale ? fieldsOf(traced.boot.instance ?? {}, traced.hosted).fields : traced?.fields;
   }
 
   /** The object of the node's latest boot, if it is the student's. */
@@ -123,11 +124,13 @@ export class Tracer implements NodeBackend {
     const place = () => ({ at: this.program.where(boot.program?.position() ?? -1), after: node.run.effects.length });
     const printer = new Printer(place, () => this.world.now);
     // A restart is compared with the state before the crash, which shows what the node has forgotten.
-    this.nodes.set(node.id, { boot, printer, fields: this.nodes.get(node.id)?.fields ?? noFields, isStale: true });
+    const fields = this.nodes.get(node.id)?.fields ?? noFields;
+    const hosted = this.program.classes[node.role]?.hostedFields;
+    this.nodes.set(node.id, { boot, printer, hosted, fields, isStale: true });
   }
 
   private update(node: TracedNode): { readonly changes: FieldChange[]; readonly parts: number } {
-    const { fields, parts } = fieldsOf(node.boot.instance ?? {});
+    const { fields, parts } = fieldsOf(node.boot.instance ?? {}, node.hosted);
     const changes = changesBetween(node.fields, fields);
     node.fields = fields;
     node.isStale = false;

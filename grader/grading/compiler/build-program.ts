@@ -9,7 +9,7 @@ import { literalsOf } from './literals.ts';
 import { fieldPlaces, memberNames } from './members.ts';
 import { checkPrintOnly } from './print-only.ts';
 import { printsIn } from './prints.ts';
-import { probesIn } from './probes.ts';
+import { probesIn, reach, withoutProbes } from './probes.ts';
 import type { BuildResult, Problem } from './program.ts';
 import { checkRestrictions } from './restrictions.ts';
 import { namesOf } from './scope.ts';
@@ -31,7 +31,7 @@ export interface BuildInput {
   readonly cache?: BuildCache | undefined;
   /** URL of the folder the files come from (`file:///…/labs/01-lamport-clock/`): adds a source map for a debugger. */
   readonly sourceRoot?: string | undefined;
-  /** Adds probes to the files that are handed in. */
+  /** Adds `BuiltProgram.probed`, with probes in the files that are handed in. */
   readonly measuresCoverage?: boolean;
 }
 
@@ -125,8 +125,12 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
   const handedIn = [...sources.values()].filter(({ name }) => isOwn(name));
   const prints = printsIn(handedIn);
   const ownMembers = new Set([...sources.values()].flatMap(memberNames));
-  const probed = input.measuresCoverage ? handedIn.flatMap((source) => [...probesIn(source, prints.regions)]) : [];
-  const probes = new Map(probed.map(([node], number) => [node, number]));
+  // Removing the probes would also change a string that looks like one.
+  const isProbed = input.measuresCoverage && ![...sources.values()].some(({ js }) => js.includes(reach));
+  const found = isProbed ? handedIn.map((source) => probesIn(source, prints.regions)) : [];
+  const ordinary = found.flatMap((it) => [...it.probes]);
+  const printing = found.flatMap((it) => [...it.prints]);
+  const probes = new Map([...ordinary, ...printing].map(([node], number) => [node, number]));
   files.forEach((name, file) => {
     const source = sources.get(name)!; // `files` are its keys
     const instrumented = instrument(source, isHost(name) ? noPositions : positionsIn(file, positions), {
@@ -154,7 +158,7 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
   const stateless = [...sources.values()].every((source) => isStateless(source.ast));
   const own = files.filter((name) => isOwn(name) || isHost(name));
   const program = {
-    code,
+    code: isProbed ? withoutProbes(code) : code,
     positions,
     files,
     own,
@@ -162,7 +166,7 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
     imports,
     literals: literalsOf({ own, imports }, handedIn, prints),
     stateless,
-    probes: probed.map(([, it]) => it),
+    ...(isProbed && { probed: { code, probes: ordinary.map(([, it]) => it), prints: printing.map(([, it]) => it) } }),
   };
   if (input.sourceRoot === undefined) return program;
   const maps = [...linked].map(([file, { map }]) => ({ map: map ?? '', line: startLines.get(file) ?? 0 }));

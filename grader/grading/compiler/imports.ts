@@ -100,13 +100,30 @@ export function checkImports(
     const otherwise = builtIn?.fix ?? 'Types are imported with `import type`.';
     return names
       .filter(({ name }) => !offered.has(name))
-      .map(({ name, at: place }) =>
-        problemAt(source, place, {
+      .map(({ name, at: place }) => {
+        const keyword = target === undefined ? undefined : keywordOf(name, sources.get(target));
+        if (keyword !== undefined)
+          return problemAt(source, place, {
+            text: `\`${specifier}\` does not export \`${name}\``,
+            fix: `Write \`export\` before \`${keyword} ${name}\` in ${target}.`,
+          });
+        return problemAt(source, place, {
           text: `\`${specifier}\` has no value named \`${name}\``,
           fix: `Available: ${[...offered].join(', ') || 'nothing'}. ${otherwise}`,
-        }),
-      );
+        });
+      });
   });
+}
+
+/** The keyword with which the file declares this name at its top level, if it does. */
+function keywordOf(name: string, source: SourceFile | undefined): string | undefined {
+  for (const node of source?.ast.body ?? []) {
+    if (node.type === 'FunctionDeclaration' && node.id.name === name) return 'function';
+    if (node.type === 'ClassDeclaration' && node.id.name === name) return 'class';
+    if (node.type !== 'VariableDeclaration') continue;
+    if (node.declarations.some(({ id }) => id.type === 'Identifier' && id.name === name)) return node.kind;
+  }
+  return undefined;
 }
 
 function whyNotImported(specifier: string, from: string, sources: ReadonlyMap<string, SourceFile>) {

@@ -19,6 +19,7 @@ import { measureOf, visitSized } from './native-work.ts';
 import { rewritePow } from './power-operator.ts';
 import type { Prints } from './prints.ts';
 import { revealPrivateFields } from './private-members.ts';
+import { reach } from './probes.ts';
 import { listIterator, replaceMethod } from './replaced-methods.ts';
 import { boundNames, namesOf } from './scope.ts';
 import { isInert, mayRun, mayThrow, movesPosition, throwsFirst } from './side-effects.ts';
@@ -33,7 +34,6 @@ const callerPosition = '$lockstep_q';
 const result = '$lockstep_r';
 const temporary = '$lockstep_t';
 const over = '$lockstep_over';
-const reach = '$lockstep_reach';
 const leave = `${depth}=${ownDepth}-1;${position}=${callerPosition};`;
 const leaveUnmoved = `${depth}=${ownDepth}-1;`;
 

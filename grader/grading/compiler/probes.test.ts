@@ -23,15 +23,16 @@ function* count(n: number) { while (n-- > 0) n % 2 ? yield n : yield* [n, n]; }
 class Parent { pick = (n: number) => (n > 4 && n ** 2) || -n; }
 class Child extends Parent { constructor() { super(); this.check(); } check() { return; } }`;
 
-async function load(options: { measuresCoverage?: boolean; given?: string[] }) {
+async function load(options: { measuresCoverage?: boolean; given?: string[]; source?: string }, isProbed = true) {
   const entries = [{ file: 'main.ts', export: 'main' }];
-  const built = await buildProgram({ files: new Map([['main.ts', SOURCE]]), entries, ...options });
+  const built = await buildProgram({ files: new Map([['main.ts', options.source ?? SOURCE]]), entries, ...options });
   if (built.kind !== 'built') return expect.unreachable(JSON.stringify(built.problems));
-  const { code, probes = [] } = built.program;
+  const { code, probes, prints } = (isProbed && built.program.probed) || { ...built.program, probes: [], prints: [] };
   const start = loadUnsandboxed(code);
   const call = (n: number) => {
     const lines: (number | undefined)[] = [];
-    const reach = (probe: number) => void lines.push(probes[probe]?.line);
+    const reach = (probe: number) =>
+      void lines.push(probes[probe]?.line ?? -(prints[probe - probes.length]?.line ?? 0));
     const booted = start({
       Node: SharedNode,
       todo: expect.unreachable,
@@ -47,16 +48,20 @@ async function load(options: { measuresCoverage?: boolean; given?: string[] }) {
 
 const plain = await load({});
 const probed = await load({ measuresCoverage: true });
+const stripped = await load({ measuresCoverage: true }, false);
 
 test('probes change neither a result nor the number of steps', () => {
-  const holds = (n: number) => void expect(probed.call(n).outcome).toEqual(plain.call(n).outcome);
+  const holds = (n: number) => {
+    expect(probed.call(n).outcome).toEqual(plain.call(n).outcome);
+    expect(stripped.call(n)).toEqual(plain.call(n));
+  };
   fc.assert(fc.property(fc.integer({ min: -1, max: 20 }), holds));
 });
 
-test('they report the lines that run, except those that only print', () => {
+test('they report the lines that run, and those that print apart from the others', () => {
   expect(probed.call(-1).lines).toEqual([2, 3]);
   expect(probed.call(0).lines).toEqual([2, 4, 5]);
-  expect(probed.call(1).lines.slice(0, 3)).toEqual([2, 4, 7]);
+  expect(probed.call(1).lines.slice(0, 4)).toEqual([2, 4, -6, 7]);
 });
 
 test('each belongs to the outermost function around it', () => {
@@ -74,4 +79,9 @@ test('an ordinary build has none, and neither has a given file', async () => {
   expect(probed.code).toContain('$lockstep_reach');
   expect(plain.code).not.toContain('$lockstep_reach');
   expect((await load({ measuresCoverage: true, given: ['main.ts'] })).code).not.toContain('$lockstep_reach');
+});
+
+test('a string that looks like a probe keeps its value', async () => {
+  const source = "export const main = () => '$lockstep_' + 'reach(1)';";
+  expect((await load({ measuresCoverage: true, source }, false)).call(0).outcome[0]).toBe('$lockstep_reach(1)');
 });

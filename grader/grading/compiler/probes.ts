@@ -2,23 +2,39 @@
 import type { AnyNode } from 'acorn';
 import type { Probe } from './program.ts';
 import { placeOf, type SourceFile } from './source-file.ts';
-import { childrenOf, isFunction, keyName } from './syntax.ts';
+import { childrenOf, isFunction, keyName, nodesIn } from './syntax.ts';
 
-/** `skipped`: the code that only prints, which is not where to look for a bug. */
-export function probesIn(source: SourceFile, skipped: ReadonlySet<AnyNode>): Map<AnyNode, Probe> {
-  const probes = new Map<AnyNode, Probe>();
+export interface Probes {
+  readonly probes: Map<AnyNode, Probe>;
+  /** The calls that print. They are apart from the others, because they are not where to look for a bug. */
+  readonly prints: Map<AnyNode, Pick<Probe, 'file' | 'line'>>;
+}
+
+/** The name of the function that a probe calls. */
+export const reach = '$lockstep_reach';
+
+/** Turns each probe into a constant, which costs nothing. No string in the code may contain `reach`. */
+export const withoutProbes = (code: string): string => code.replace(/\$lockstep_reach\(\d+\)/g, '0');
+
+/** `printing`: the code that only prints. */
+export function probesIn(source: SourceFile, printing: ReadonlySet<AnyNode>): Probes {
+  const { name: file } = source;
+  const found: Probes = { probes: new Map(), prints: new Map() };
   const lineAt = (offset: number) => placeOf(source, offset).line;
 
-  const addProbes = (node: AnyNode, owner: Probe['function']) => {
-    if (skipped.has(node)) return;
+  const addProbes = (node: AnyNode, owner: Probe['function'], isInPrint = false) => {
     for (const part of probedParts(node)) {
-      if (part.type === 'BlockStatement' || skipped.has(part.type === 'ExpressionStatement' ? part.expression : part))
-        continue;
+      const code = part.type === 'ExpressionStatement' ? part.expression : part;
       // esbuild gives the `if` of an `else if` no source position of its own.
       const line = lineAt(part.type === 'IfStatement' ? part.test.start : part.start);
-      probes.set(part, { file: source.name, line, function: owner });
+      if (printing.has(code) && code.type === 'CallExpression') found.prints.set(part, { file, line });
+      if (part.type === 'BlockStatement' || isInPrint || printing.has(code)) continue;
+      const end = endOfHead(part);
+      const readsStorage = source.js.slice(part.start, end).includes('storage.get(');
+      const lastLine = Math.max(line, lineAt(end - 1));
+      found.probes.set(part, { file, line, lastLine, ...(readsStorage && { readsStorage }), function: owner });
     }
-    for (const child of childrenOf(node)) addProbes(child, owner);
+    for (const child of childrenOf(node)) addProbes(child, owner, isInPrint || printing.has(child));
   };
 
   const findFunctions = (node: AnyNode, outerNames: readonly string[]) => {
@@ -29,7 +45,16 @@ export function probesIn(source: SourceFile, skipped: ReadonlySet<AnyNode>): Map
   };
 
   findFunctions(source.ast, []);
-  return probes;
+  return found;
+}
+
+/** Where the code of a statement ends, or else where the first statement inside it begins. */
+function endOfHead(node: AnyNode): number {
+  const isNested = (it: AnyNode) => it !== node && it.type.endsWith('Statement');
+  if (node.type === 'SwitchStatement') return node.discriminant.end;
+  if (node.type === 'IfStatement') return node.test.end;
+  const nested = nodesIn(node).filter(isNested);
+  return nested.length === 0 ? node.end : Math.min(...nested.map(({ start }) => start)) + 1;
 }
 
 function probedParts(node: AnyNode): readonly AnyNode[] {

@@ -9,8 +9,21 @@ export type { Problem, Program } from '../loader/program.ts';
 export interface Probe {
   readonly file: string;
   readonly line: number;
+  /** The last line of its code, not counting a block that it has, such as the body of a loop. */
+  readonly lastLine: number;
+  /** Set if it calls `storage.get`. */
+  readonly readsStorage?: boolean;
   /** The outermost function around it, such as "Server.onTimer", with its first and last line. */
   readonly function: { readonly name: string; readonly from: number; readonly to: number };
+}
+
+/** The same program, but it reports each probe that it reaches (`LoadHooks.reach`), and so runs more slowly. */
+export interface ProbedProgram {
+  readonly code: string;
+  /** By number. */
+  readonly probes: readonly Probe[];
+  /** The statements that print. Their numbers follow those of `probes`. */
+  readonly prints: readonly Pick<Probe, 'file' | 'line'>[];
 }
 
 export interface BuiltProgram {
@@ -28,8 +41,8 @@ export interface BuiltProgram {
   readonly literals?: Literals;
   /** True when nothing outside the program's nodes can change: see `stateless.ts`. */
   readonly stateless: boolean;
-  /** By number. Empty unless the build measures coverage. */
-  readonly probes?: readonly Probe[];
+  /** Only in a build that measures coverage. */
+  readonly probed?: ProbedProgram;
 }
 
 export type BuildResult =

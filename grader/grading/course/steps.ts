@@ -25,14 +25,17 @@ export const releaseAll: Step = { kind: 'release-all' };
 /** A message that matches leaves its sender. */
 export const sent = (match: MessageMatch): Watch => ({ kind: 'sent', match });
 /** A message that has these fields leaves `from` for `to`: `sends('a1', 'p1', { type: 'promise', n: 5 })`. */
-export const sends = (from: Ends, to: Ends, fields: Fields & { readonly type: string }): Watch =>
-  sent({ from, to, type: fields.type, where: (message) => fits(fields, message) });
+export const sends = (from: Ends, to: Ends, fields: Fields & { readonly type: string }): Watch => ({
+  kind: 'sent',
+  match: { from, to, type: fields.type, where: (message) => fits(fields, message) },
+  fields,
+});
 export const delivered = (match: MessageMatch): Watch => ({ kind: 'delivered', match });
 /** An output with these fields, or any output if none are given. */
 export const output = (node: NodeId, fields?: Fields): Watch => ({
   kind: 'output',
   node,
-  ...(fields !== undefined && { where: (value: Json) => fits(fields, value) }),
+  ...(fields !== undefined && { where: (value: Json) => fits(fields, value), fields }),
 });
 export const status = (node: NodeId, where: (status: Json) => boolean): Watch => ({ kind: 'status', node, where });
 

@@ -9,7 +9,7 @@ import { type Draw, drawFrom } from '../../engine/base/draw.ts';
 import { noSubstitutes, type Substitutes } from '../../engine/base/substitutes.ts';
 import { type AnyProperty, type PropertyContext, type Rule, unscored } from '../../engine/checkers/property.ts';
 import type { WorldModel } from '../../engine/model-checker/model.ts';
-import type { AnyWorkload, WorldPlan } from '../../engine/simulator/plan.ts';
+import type { AnyWorkload, NodePlan, WorldPlan } from '../../engine/simulator/plan.ts';
 import type { Step } from '../../engine/simulator/script.ts';
 import type { FactKind, Facts } from '../../engine/trace/facts.ts';
 import type { DrawPicture } from '../../engine/trace/picture.ts';
@@ -27,6 +27,8 @@ export interface Role<Request = TSchema, Output = TSchema, Status = TSchema> {
   readonly status: Status;
   /** If `file` only runs a class of the student's: the file of that class, whose handlers a page then shows. */
   readonly hosts?: string;
+  /** In such a host: the fields that hold the student's objects. A report shows no others. Default: all. */
+  readonly hostedFields?: readonly string[];
   /** Only the test plays it. A report may leave out its events, and shows its messages where they arrive. */
   readonly isPlayed?: boolean;
 }
@@ -62,6 +64,11 @@ export interface Protocol {
    * takes another, list that other one first.
    */
   readonly liberties?: readonly Liberty[];
+  /**
+   * A sentence for the report if the options of these nodes take away the program's randomness, as a range with only
+   * one value does. Default: they never do.
+   */
+  readonly fixedRandomness?: (nodes: readonly NodePlan[]) => string | undefined;
 }
 
 /**

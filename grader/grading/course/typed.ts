@@ -5,6 +5,7 @@
  */
 import type { Static } from '@sinclair/typebox';
 import type { Json, NodeId } from '#contract';
+import type { LikelyCause } from '../../engine/checkers/likely-cause.ts';
 import { type Fold, type Property, property } from '../../engine/checkers/property.ts';
 import type { Prune } from '../../engine/model-checker/model.ts';
 import type { MessageMatch, Workload, WorldPlan } from '../../engine/simulator/plan.ts';
@@ -57,6 +58,8 @@ interface Typed<T extends ProtocolTypes> {
     <S>(definition: Fold<S, T> & { readonly metric: (state: S) => number | undefined }): SingleMetricTest['fold'];
     <S>(definition: Fold<S, T>): StatisticalTest['fold'];
   };
+  /** A likely cause that looks at the run. */
+  readonly cause: (definition: LikelyCause<T>) => LikelyCause;
   readonly liberty: <Memory>(definition: Liberty<Memory, T['message']>) => Liberty;
   readonly prune: <S>(definition: Prune<S, T>) => Prune;
   readonly workload: <S>(definition: Workload<S, T>) => Workload<S>;
@@ -80,6 +83,7 @@ const same = (definition: unknown) => definition;
 const untyped: { readonly [Name in keyof Typed<ProtocolTypes>]: unknown } = {
   property,
   fold: same,
+  cause: same,
   liberty: same,
   prune: same,
   workload: same,

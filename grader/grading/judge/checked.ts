@@ -119,6 +119,7 @@ const Cause = Type.Union([
   object({ kind: oneOf('timer'), name: Type.String() }),
 ]);
 
+const range = { file: Type.String(), from: Type.Integer(), to: Type.Integer() };
 const moment = { n: Type.Integer(), at: Type.Number() };
 
 export const TraceEvent = schemaOf<EngineTraceEvent>()(
@@ -135,6 +136,9 @@ export const TraceEvent = schemaOf<EngineTraceEvent>()(
       notes: Type.Optional(Type.Array(Note)),
       changes: Type.Optional(Type.Array(FieldChange)),
       file: Type.Optional(Type.String()),
+      ran: Type.Optional(Type.Array(object({ ...range, name: Type.String(), lines: Type.Array(Type.Integer()) }))),
+      unread: Type.Optional(object({ keys: Ids, readers: Ids })),
+      unreached: Type.Optional(object({ ranges: Type.Array(object(range)), prints: Type.Array(Where) })),
     }),
     object({
       ...moment,
@@ -214,10 +218,12 @@ export const Choice = schemaOf<EngineChoice>()(object({ identity: Type.String(),
 
 export const Problem = schemaOf<loader.Problem>()(published.GradeReport.properties.problems.items);
 
+const PictureAfter = object({ event: Type.Integer(), picture: Picture });
+
 /** The properties of a run that the published schema leaves open. */
 const run = {
   events: Type.Array(TraceEvent),
-  pictures: Type.Optional(Type.Array(object({ event: Type.Integer(), picture: Picture }))),
+  pictures: Type.Optional(Type.Array(PictureAfter)),
   call: Type.Optional(object({ args: Type.Array(Json), notes: Type.Array(Note) })),
 };
 
@@ -229,7 +235,7 @@ function stricter<S extends TSchema & { readonly properties: TProperties }>(
   return Type.Unsafe<Static<S>>(object({ ...schema.properties, ...properties } as TProperties));
 }
 
-export const Counterexample = stricter(published.Counterexample, run);
+export const Counterexample = stricter(published.Counterexample, { ...run, earlier: Type.Optional(PictureAfter) });
 export const OpenedRun = stricter(published.OpenedRun, run);
 export const Failure = stricter(published.Failure, { counterexample: nullable(Counterexample) });
 export const TestResult = stricter(published.TestResult, { demonstration: Type.Optional(nullable(Counterexample)) });

@@ -57,6 +57,8 @@ const PictureOfState = Type.Unsafe<Picture>(
   Type.Object({ legend: Type.String(), columns: Type.Array(Type.String()), rows: Type.Array(Type.Object({})) }, closed),
 );
 
+const PictureAfter = Type.Object({ event: Type.Integer(), picture: PictureOfState }, closed);
+
 /** One side of the contradiction, or the event of an exception. */
 const FactText = Type.Object(
   { ref: Type.Integer(), event: Type.Integer(), atMicros: Type.Integer(), text: Type.String() },
@@ -83,6 +85,8 @@ const Wait = Type.Object(
     duty: Type.String(),
     /** The number of the event with which the wait began; null if it began with the run. */
     since: nullable(Type.Integer()),
+    /** For a step of a script: what the nodes did instead, as a sentence. */
+    instead: Type.Optional(Type.String()),
     /** When the run ended; null if its timers do not follow the clock, as in a model check. */
     endMicros: nullable(Type.Number()),
     /** In a model check: the events from this number on can repeat forever. */
@@ -114,12 +118,21 @@ export const Counterexample = Type.Object(
     /** How the run was shrunk; null if it was not. */
     shrunk: nullable(Type.Object({ fromEvents: Type.Integer(), replays: Type.Integer() }, closed)),
     facts: Type.Array(FactText),
-    /** Set if the failure is that something did not happen. `facts` then cites where the wait began. */
+    /**
+     * Set if the failure is that something did not happen. `facts` then cites where the wait began,
+     * and what happened instead or too late.
+     */
     wait: Type.Optional(Wait),
     nodes: Type.Array(Type.String()),
     /** The nodes that the test plays (`Role.isPlayed`). Absent if there are none. */
     played: Type.Optional(Ids),
-    /** The run up to the violation; empty for a property test. */
+    /** Set for a path of a model check. Its events have an order but no times: `at` only counts the steps. */
+    isUntimed: Type.Optional(Type.Boolean()),
+    /** How the test departs from an ordinary run, in sentences: it has no clock, or it fixes the random numbers. */
+    caveat: Type.Optional(Type.String()),
+    /** The number of the event whose handler broke the rule. Absent if no single handler is to blame. */
+    focus: Type.Optional(Type.Integer()),
+    /** The run to the end of the handler with the violation; empty for a property test. */
     events: Type.Array(
       Type.Unsafe<TraceEvent>(Type.Object({ n: Type.Integer(), at: Type.Integer(), kind: Type.String() })),
     ),
@@ -137,7 +150,9 @@ export const Counterexample = Type.Object(
      * The state of the nodes after each of the last events that changed it, oldest first. See
      * `engine/trace/picture.ts`.
      */
-    pictures: Type.Optional(Type.Array(Type.Object({ event: Type.Integer(), picture: PictureOfState }, closed))),
+    pictures: Type.Optional(Type.Array(PictureAfter)),
+    /** The node of the first fact, as it was after that event. Absent if the last picture still shows the same. */
+    earlier: Type.Optional(PictureAfter),
     call: Type.Optional(Call),
     /** A sentence that names the test's unusual values, if the failure goes away with ordinary ones. */
     diagnosis: Type.Optional(Type.String()),
@@ -157,7 +172,8 @@ export const OpenedRun = Type.Object(
     isNamed: Type.Boolean(),
     /** How it ends, in one sentence. */
     ending: Type.String(),
-    ...Type.Pick(Counterexample, ['nodes', 'played', 'events', 'pictures', 'call', 'transcript']).properties,
+    ...Type.Pick(Counterexample, ['nodes', 'played', 'isUntimed', 'caveat', 'events', 'pictures', 'call', 'transcript'])
+      .properties,
   },
   closed,
 );

@@ -17,6 +17,7 @@ import { countRepeats } from '../../views/reports/layout.ts';
 import { plainPage, shown as printable } from '../../views/reports/style.ts';
 import { renderText } from '../../views/reports/text.ts';
 import { type Caught, type LabCheck, rulesIn, sourceOf } from './lab-check.ts';
+import { untruthsIn } from './report-invariants.ts';
 import { variantLine } from './verdicts.ts';
 
 /** In lines: the report of one test without its diagrams, and the part of it that must say what went wrong. */
@@ -76,7 +77,11 @@ export async function checkVariant(
     // Render it as `grade --test` does, without marking parts as not started.
     const asNamed = { ...own, asked: { part: null, test: caughtBy }, unstarted: [] };
     const text = renderText(asNamed, { ...plainPage, show: failure.id, showsRun: false });
-    for (const problem of [...reportProblems(text, shown), ...(await runProblems(shown, check, correct))])
+    for (const problem of [
+      ...reportProblems(text, shown),
+      ...untruthsIn(shown),
+      ...(await runProblems(shown, check, correct)),
+    ])
       fail(problem);
   }
   const caught = { variant, report: quick };

@@ -10,6 +10,8 @@ import { isCited, type RowContext } from './row.ts';
 const CHANGES_MAX = 6;
 /** How many are always shown in a cited event, and in a restart, where they say what the node has forgotten. */
 const CHANGES_MIN = 4;
+/** How many further fields a restart names. */
+const LOST_MAX = 20;
 /** A change of up to this many columns stays on one line. */
 const UNBROKEN = 36;
 
@@ -25,18 +27,18 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
   const isRestart = cause.kind === 'start' && cause.boot > 1;
   if (isRestart) listed.sort((a, b) => Number(isNothing(b.value)) - Number(isNothing(a.value)));
   const wording = (most: number, write: (change: FieldChange) => string) =>
-    `changes ${someOf(listed.map(write).map(withoutSameParent).map(unbroken), most)}`;
+    `${isRestart ? 'across the crash:' : 'changes'} ${someOf(listed.map(write).map(withoutSameParent).map(unbroken), most)}`;
   if (context.verbose) return [{ topic: 'changes', wordings: [wording(listed.length, wholeText)] }];
   const isDetailed = isCited(event, context) || isRestart;
   const wordings: string[] = [];
   for (let most = isDetailed ? CHANGES_MIN : 1; most <= CHANGES_MAX; most++) {
     if (!isDetailed && most <= listed.length) wordings.push(wording(most, newValueText));
-    wordings.push(wording(most, wholeText));
-    // Which other fields changed says more than the old values do.
+    // Which other fields changed says more than the old values do. A restart always names them.
     const others = [...new Set(listed.slice(most).map(fieldName))];
+    if (!isRestart || others.length === 0) wordings.push(wording(most, wholeText));
     if (others.length > 0)
       wordings.push(
-        `${wording(most, isDetailed ? wholeText : newValueText).slice(0, -1)}also ${someOf(others, CHANGES_MAX)}`,
+        `${wording(most, isDetailed ? wholeText : newValueText).slice(0, -1)}also ${someOf(others, isRestart ? LOST_MAX : CHANGES_MAX)}`,
       );
   }
   return [{ topic: 'changes', wordings }];

@@ -10,11 +10,12 @@ import { asciiOf, shortenMiddle, takeColumns, widthOf } from '../../engine/trace
 import { asciiPen, drawRow, type Pen, type Scene, unicodePen } from './canvas.ts';
 import { isQuietStart, type Shown } from './excerpt.ts';
 import { flightsOf } from './flights.ts';
+import { idsIn } from './ids.ts';
 import { type Layout, Lifelines, layoutOf, timeText } from './lifelines.ts';
 import { Past } from './past.ts';
 import { fit, type Phrase } from './phrases.ts';
 import { isCited, type RowContext } from './row.ts';
-import { phrasesOf, startsPhrase } from './rows.ts';
+import { briefPhrasesOf, phrasesOf, startsPhrase } from './rows.ts';
 
 export interface DiagramOptions {
   /** The maximum width of a line, in terminal columns. Default: 80. */
@@ -31,6 +32,10 @@ export interface DiagramOptions {
   readonly detailed?: ReadonlySet<number> | undefined;
   /** Every effect on a line of its own, with all its fields, and exact times. Default false. */
   readonly verbose?: boolean | undefined;
+  /** Only why each handler ran, and how the status changed. For a reader who has not seen the program. */
+  readonly isBrief?: boolean | undefined;
+  /** The events have no times, as in a model check. */
+  readonly isUntimed?: boolean | undefined;
 }
 
 /** The lines that an event may fill with optional details. */
@@ -40,7 +45,8 @@ const linesMax = { usual: 2, cited: 5 };
 export function diagram(shown: readonly Shown[], nodes: readonly NodeId[], options: DiagramOptions = {}): string[] {
   const { width = 80, facts = [], unicode = true, played = [], because = '', verbose = false } = options;
   const pen = unicode ? unicodePen : asciiPen;
-  const layout = layoutOf(shown, nodes, { facts, width, verbose }, pen);
+  const { isBrief = false, isUntimed = false } = options;
+  const layout = layoutOf(shown, nodes, { facts, width, verbose, isUntimed, because }, pen);
   // "commits" also names the field `commitIndex`.
   const named = new Set(
     because
@@ -50,7 +56,19 @@ export function diagram(shown: readonly Shown[], nodes: readonly NodeId[], optio
   );
   const past = new Past();
   const { detailed = new Set<number>() } = options;
-  const context: RowContext = { nodes, played, facts, detailed, named, verbose, flights: flightsOf(shown), past };
+  const context: RowContext = {
+    nodes,
+    played,
+    facts,
+    because,
+    detailed,
+    named,
+    ids: idsIn(because, shown, nodes),
+    verbose,
+    isUntimed,
+    flights: flightsOf(shown),
+    past,
+  };
   const lifelines = new Lifelines(shown, layout);
   const lines = [header(layout, pen)];
   for (let i = 0; i < shown.length; ) {
@@ -68,7 +86,8 @@ export function diagram(shown: readonly Shown[], nodes: readonly NodeId[], optio
     }
     const starts = quietStarts(shown, i, facts);
     const events = starts.length > 0 ? starts : [item];
-    const phrases = starts.length > 0 ? [startsPhrase(starts, nodes)] : phrasesOf(item, context);
+    const phrases =
+      starts.length > 0 ? [startsPhrase(starts, nodes)] : (isBrief ? briefPhrasesOf : phrasesOf)(item, context);
     for (const event of events) lifelines.enter(event);
     lines.push(...linesOf(phrases, item, lifelines.scene(), layout, pen, context));
     for (const event of events) {
@@ -131,7 +150,8 @@ function line(
   words: string,
 ) {
   const mark = marks.map((which) => pen.marks[which - 1] ?? '').join('');
-  const gutter = `${mark.padEnd(layout.markWidth)}${number.padStart(layout.numberWidth)} ${time.padStart(layout.timeWidth)}`;
+  const times = layout.timeWidth === 0 ? '' : ` ${time.padStart(layout.timeWidth)}`;
+  const gutter = mark.padEnd(layout.markWidth) + number.padStart(layout.numberWidth) + times;
   return `${gutter}  ${picture}  ${words}`;
 }
 

@@ -26,6 +26,7 @@ import {
   widths,
 } from './fields.ts';
 import type { Landing } from './flights.ts';
+import { withIds } from './ids.ts';
 import { applyWrites } from './past.ts';
 import type { Phrase } from './phrases.ts';
 import { isCited, marksAt, point, type RowContext } from './row.ts';
@@ -166,8 +167,9 @@ function timerWordings({ effects }: Group, event: HandlerEvent, context: RowCont
     const before = context.past.durationOf(event.node, name);
     return before !== undefined && ms < 2 * before && before < 2 * ms;
   });
-  if (!isRoutine || isCited(event, context)) return [whole];
   const names = list(({ name }) => idText(name));
+  if (context.isUntimed) return [`sets timer ${names}`];
+  if (!isRoutine || isCited(event, context)) return [whole];
   // An id such as "w3" would not read as a timer.
   if (/\d/.test(names)) return [`sets timer ${names}`, whole];
   return [`sets ${names}`, `sets timer ${names}`, whole];
@@ -237,22 +239,19 @@ function outputPhrases(group: Group, event: HandlerEvent, context: RowContext): 
             counted(foldedText(values)),
             values.length > UNFOLDED_MAX ? counted(foldedText(values)) : listText(values, widths.usual),
           ];
-    const wordings = texts.slice(leastDetail(group, event, context)).map((text) => `outputs ${text}`);
+    const wordings = texts
+      .slice(leastDetail(group, event, context))
+      .map((text) => `outputs ${values.length === 1 ? withIds(text, first, context.ids) : text}`);
     return { topic: 'output', wordings, strokes: [point(node, 'output', type)] };
   });
 }
 
 /** A message's fields are written where it arrives. They are written here if that is not drawn, or if this is cited. */
 function sendPhrase(group: Group, event: HandlerEvent, context: RowContext): Phrase {
-  const { flights, played, verbose } = context;
+  const { flights, verbose, ids } = context;
   const sends = group.effects
     .filter((effect) => effect.kind === 'send')
-    .map((send, i): Flight => {
-      const landings = flights.landings(refOf(event.n, group.start + 1 + i));
-      // That is only how a test collects the messages to the nodes that it plays.
-      const isCollected = send.fate === 'held' && played.includes(send.to) && landings.length === 0;
-      return { ...send, fate: isCollected ? 'sent' : send.fate, landings };
-    });
+    .map((send, i): Flight => ({ ...send, landings: flights.landings(refOf(event.n, group.start + 1 + i)) }));
   const messages = sends.map(({ message }) => message);
   const [first = null] = messages;
   const strokes = sends.map(
@@ -264,9 +263,10 @@ function sendPhrase(group: Group, event: HandlerEvent, context: RowContext): Phr
   const isBroadcast = messages.every((message) => isSame(message, first));
   const times = new Set(sends.map((send) => send.to)).size < sends.length ? `${sends.length}${glue}×${glue}` : '';
   const wording = (width: number, keeps?: (field: Field) => boolean) => {
-    if (isBroadcast) return `${times}${recordText(first, width, keeps)} ${to(sends)}`;
+    const textOf = (message: Json) => withIds(recordText(message, width, keeps), message, ids);
+    if (isBroadcast) return `${times}${textOf(first)} ${to(sends)}`;
     if (sends.length > UNFOLDED_MAX) return `${times}${foldedText(messages)} ${to(sends)}`;
-    return sends.map((send) => `${recordText(send.message, width, keeps)} ${to([send])}`).join('; ');
+    return sends.map((send) => `${textOf(send.message)} ${to([send])}`).join('; ');
   };
   const whole = [wording(widths.usual), wording(widths.wide)];
   if (isCited(event, context)) return { topic: 'send', wordings: whole.slice(group.marks.length > 0 ? 1 : 0), strokes };
@@ -278,7 +278,8 @@ function sendPhrase(group: Group, event: HandlerEvent, context: RowContext): Phr
   if (flights.timesSent(typeOf(first)) <= RARE_MAX) return { topic: 'send', wordings: whole, strokes };
   // A flag, such as whether a vote is granted, says the most for its size.
   const isFlag = ([, value]: Field) => typeof value === 'boolean';
-  const least = fieldsOf(first).some(isFlag) ? wording(widths.narrow, isFlag) : `${bare} ${to(sends)}`;
+  const hasId = messages.some((message) => withIds('', message, ids) !== '');
+  const least = hasId || fieldsOf(first).some(isFlag) ? wording(widths.narrow, isFlag) : `${bare} ${to(sends)}`;
   const named = wording(widths.narrow, (field) => isFlag(field) || context.named.has(field[0].toLowerCase()));
   const filled = wording(widths.narrow, ([, value]) => !isEmpty(value));
   return { topic: 'send', wordings: [least, ...(isBroadcast ? [named] : []), filled, ...whole], strokes };

@@ -1,13 +1,16 @@
 /** Chooses the events of a counterexample that its diagram draws. */
 
+import { groupBy } from '../../engine/base/groups.ts';
 import { isFault } from '../../engine/trace/awaited.ts';
-import { eventOf, sentOf } from '../../engine/trace/events.ts';
+import { eventOf, sentOf, type TraceEvent } from '../../engine/trace/events.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
+import { citedIn } from './cited.ts';
 import { excerpt } from './excerpt.ts';
+import { stepsOf } from './kinds.ts';
 import { waitEvents } from './wait-events.ts';
 
 export type DrawnRun = Pick<Counterexample, 'events' | 'facts' | 'nodes' | 'played' | 'needed' | 'wait'> &
-  Partial<Pick<Counterexample, 'because'>>;
+  Partial<Pick<Counterexample, 'because' | 'isUntimed' | 'caveat' | 'focus' | 'cause'>>;
 
 export interface KeyEvents {
   readonly numbers: ReadonlySet<number>;
@@ -26,8 +29,9 @@ export function drawnEvents(run: DrawnRun): ReadonlySet<number> {
 }
 
 /** For a run in which something went wrong, as opposed to a wait. */
-export function keyEvents({ events, facts, played = [], needed }: DrawnRun): KeyEvents {
-  const cited = facts.map(({ event }) => event);
+export function keyEvents(run: DrawnRun): KeyEvents {
+  const { events, facts, played = [], needed } = run;
+  const cited = citedIn(run);
   const candidates = events.filter((event) => {
     if (cited.includes(event.n) || isFault(event)) return true;
     if (needed !== undefined) return needed.includes(event.n);
@@ -36,9 +40,22 @@ export function keyEvents({ events, facts, played = [], needed }: DrawnRun): Key
   if (candidates.length <= (needed === undefined ? eventsMax.others : eventsMax.needed))
     return { numbers: new Set(candidates.map(({ n }) => n)), kind: needed === undefined ? 'all' : 'needed' };
   const refs = facts.map(({ ref }) => ref);
-  const nearest = excerpt(candidates, refs, eventsMax.others).flatMap((it) => (it.kind === 'hidden' ? [] : it));
+  const nearest = excerpt(withoutRepeats(candidates, cited), refs, eventsMax.others).flatMap((it) =>
+    it.kind === 'hidden' ? [] : it,
+  );
   const faults = candidates.filter(isFault).slice(-eventsMax.others);
-  return { numbers: new Set([...nearest, ...faults].map(({ n }) => n)), kind: 'nearest' };
+  return { numbers: new Set([...[...nearest, ...faults].map(({ n }) => n), ...cited]), kind: 'nearest' };
+}
+
+/** How many steps of one kind at one node are worth drawing, at each end of their series. */
+const REPEATS_MAX = 2;
+
+/** A hundred ticks may all be needed, but they would crowd out everything else. */
+function withoutRepeats(events: readonly TraceEvent[], cited: readonly number[]): TraceEvent[] {
+  const timers = stepsOf(events, []).filter(({ event }) => event.kind === 'handler' && event.cause.kind === 'timer');
+  const series = [...groupBy(timers, ({ localKind }) => localKind).values()];
+  const repeats = new Set(series.flatMap((steps) => steps.slice(REPEATS_MAX, -REPEATS_MAX).map(({ n }) => n)));
+  return events.filter(({ n }) => !repeats.has(n) || cited.includes(n));
 }
 
 /**

@@ -6,7 +6,7 @@ import type { NodeId } from '#contract';
 import { name } from '../../engine/trace/describe.ts';
 import { eventOf, type Ref, type TraceEvent } from '../../engine/trace/events.ts';
 import { typeOf } from '../../engine/trace/short.ts';
-import { widthOf } from '../../engine/trace/text.ts';
+import { mentions, widthOf } from '../../engine/trace/text.ts';
 import type { Life, Pen, Scene } from './canvas.ts';
 import { eachEvent, isQuietStart, type Shown } from './excerpt.ts';
 
@@ -29,16 +29,26 @@ export interface Layout {
   readonly gap: number;
   readonly markWidth: number;
   readonly numberWidth: number;
+  /** 0 if there are no times. */
   readonly timeWidth: number;
   /** For the times, which are in ms. */
   readonly decimals: number;
   readonly textWidth: number;
 }
 
+/** As in `DiagramOptions`. */
+interface LayoutOptions {
+  readonly facts: readonly Ref[];
+  readonly width: number;
+  readonly verbose: boolean;
+  readonly isUntimed: boolean;
+  readonly because: string;
+}
+
 export function layoutOf(
   shown: readonly Shown[],
   nodes: readonly NodeId[],
-  { facts, width, verbose }: { readonly facts: readonly Ref[]; readonly width: number; readonly verbose: boolean },
+  { facts, width, verbose, isUntimed, because }: LayoutOptions,
   pen: Pen,
 ): Layout {
   let last = 0;
@@ -53,13 +63,13 @@ export function layoutOf(
   const markWidth = facts.length === 0 ? 0 : widthOf(pen.marks[0] ?? '') + 1;
   const numberWidth = String(n).length;
   const decimals = verbose ? 3 : decimalsOf(drawn.map(({ at }) => at));
-  const timeWidth = Math.max(timeText(last, decimals).length, 2);
+  const timeWidth = isUntimed ? 0 : Math.max(timeText(last, decimals).length, 2);
   const free = width - markWidth - numberWidth - timeWidth - 5;
   const textMin = Math.max(12, Math.floor(width * 0.5));
   // A few lifelines with legible names are better than many with illegible ones.
   const nameGap = Math.max(gapMin, ...nodes.slice(0, -1).map((node) => Math.min(widthOf(name(node)), 8) + 1));
   const columnsMax = Math.max(2, Math.floor((free - 1 - textMin) / nameGap) + 1);
-  const columns = choose(shown, nodes, facts, columnsMax);
+  const columns = choose(shown, nodes, facts, because, columnsMax);
   const others = columns.length < involved(shown, nodes, facts).length;
   const spread = columns.length + (others ? 1 : 0) - 1;
   const gapLeaving = (text: number) => Math.floor((free - 1 - text) / Math.max(1, spread));
@@ -101,11 +111,12 @@ function labelWidth(event: TraceEvent): number {
   return Math.max(0, event.cause.kind === 'deliver' ? typeOf(event.cause.message).length : 0, ...outputs);
 }
 
-/** As many of the nodes involved as fit, starting with the nodes of the two facts. */
+/** As many of the nodes involved as fit, starting with those of the two facts, and those that `because` names. */
 function choose(
   shown: readonly Shown[],
   nodes: readonly NodeId[],
   facts: readonly Ref[],
+  because: string,
   max: number,
 ): readonly NodeId[] {
   const some = involved(shown, nodes, facts);
@@ -117,6 +128,7 @@ function choose(
     add(item.node, facts.some((fact) => eventOf(fact) === item.n) ? 1_000_000 : 1);
     if (item.kind === 'handler' && item.cause.kind === 'deliver') add(item.cause.from, 1);
   }
+  for (const node of some) if (mentions(because, node)) add(node, 100_000);
   const heavy = [...some].sort((a, b) => (weight.get(b) ?? 0) - (weight.get(a) ?? 0)).slice(0, max - 1);
   return some.filter((node) => heavy.includes(node));
 }

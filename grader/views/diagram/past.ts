@@ -6,6 +6,8 @@ import { typeOf } from '../../engine/trace/short.ts';
 export class Past {
   /** By type: the last message whose arrival was drawn. */
   readonly messages = new Map<string, Json>();
+  /** The last status of each node. */
+  readonly statuses = new Map<NodeId, Json>();
   /** The number of the last event that was drawn. */
   lastDrawn: number | undefined;
   private readonly durations = new Map<string, Map<NodeId, number>>();
@@ -29,6 +31,7 @@ export class Past {
     // A crash may undo writes, so the next value of each key is shown whole.
     if (event.kind === 'crash') this.stores.delete(event.node);
     if (event.kind === 'handler') applyWrites(this.storeOf(event.node), event.effects);
+    if (event.kind === 'handler' && event.status !== undefined) this.statuses.set(event.node, event.status);
     if (!isDrawn) return;
     this.lastDrawn = event.n;
     if (event.kind === 'lost') this.messages.set(typeOf(event.message), event.message);

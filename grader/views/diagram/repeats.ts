@@ -8,6 +8,9 @@ const TIMES_MIN = 3;
 /** It has stopped if the run goes on without it for this many of its longest gaps, which allows for backoff. */
 const GAPS_MAX = 2.5;
 
+/** A round is looked for among this many of the last steps that repeat. */
+const STARTS_MAX = 400;
+
 /** The steps whose kind keeps occurring at their node until the time `end`, in µs. */
 export function repeating(steps: readonly Step[], end: number): Step[] {
   const groups = [...groupBy(steps, ({ localKind }) => localKind).values()].filter((group) => {
@@ -27,9 +30,32 @@ function chainOf(last: Step, among: ReadonlySet<Step>): Step[] {
 }
 
 /**
- * One late step of each kind among `repeats`, with the steps that led to it: about `max`. What involves more of the
- * `stuck` nodes comes first, and a node that is listed twice counts twice. Then comes whatever began last, because
- * heartbeats were there all along.
+ * The last complete round: one step for each thing that each node keeps doing, with the steps that led to it. Undefined
+ * if that takes more than `max` steps.
+ */
+export function wholeRoundOf(repeats: readonly Step[], max: number): Step[] | undefined {
+  const kinds = new Set(repeats.map(({ localKind }) => localKind)).size;
+  if (kinds > max) return undefined;
+  const among = new Set(repeats);
+  const isRoot = ({ parent }: Step) => parent === undefined || !among.has(parent);
+  // Nodes that only answer each other have no root, so any step can begin their round.
+  const starts = repeats.slice(-STARTS_MAX).filter((step, _, last) => isRoot(step) || !last.some(isRoot));
+  for (const start of starts.toReversed()) {
+    const later = new Set<Step>();
+    for (const step of repeats)
+      if (step === start || (step.n > start.n && (isRoot(step) || later.has(step.parent as Step)))) later.add(step);
+    const firsts = distinct([...later], ({ localKind }) => localKind);
+    if (firsts.length < kinds) continue;
+    const round = [...new Set(firsts.flatMap((step) => chainOf(step, later)))].sort((a, b) => a.n - b.n);
+    return round.length <= max ? round : undefined;
+  }
+  return undefined;
+}
+
+/**
+ * A part of a round: one late step of each kind among `repeats`, with the steps that led to it, about `max` in all.
+ * What involves more of the `stuck` nodes comes first, and a node that is listed twice counts twice. Then comes
+ * whatever began last, because heartbeats were there all along.
  */
 export function roundOf(repeats: readonly Step[], all: readonly Step[], stuck: readonly NodeId[], max: number): Step[] {
   const among = new Set(repeats);

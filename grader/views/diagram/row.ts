@@ -16,8 +16,13 @@ export interface RowContext {
   readonly nodes: readonly NodeId[];
   readonly played: readonly NodeId[];
   readonly facts: readonly Ref[];
-  /** The words of the sentence that says what went wrong. Fields with these names are preferred. */
+  /** The sentence that says what went wrong. */
+  readonly because: string;
+  /** Its words. Fields with these names are preferred. */
   readonly named: ReadonlySet<string>;
+  /** The ids and keys that it names, which shortening never hides. */
+  readonly ids: ReadonlySet<string>;
+  readonly isUntimed: boolean;
   readonly detailed: ReadonlySet<number>;
   readonly verbose: boolean;
   readonly flights: Flights;

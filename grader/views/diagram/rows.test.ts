@@ -173,6 +173,6 @@ test('a restart shows first what became empty', () => {
     { path: ['store', 'keys'], value: { kind: 'array', type: '', entries: [] }, text: 'store.keys [1] → []' },
   ];
   expect(texts([handler(0, [], { cause: { kind: 'start', boot: 2 }, changes })]).join()).toContain(
-    'changes store.keys',
+    'across the crash: store.keys',
   );
 });

@@ -17,7 +17,8 @@ import { glue } from '../../engine/trace/text.ts';
 import type { Stroke } from './canvas.ts';
 import { changePhrases } from './changes.ts';
 import { effectPhrases } from './effects.ts';
-import { type Field, fieldOf, fieldsOf, idText, isEmpty, isSame, recordText, widths } from './fields.ts';
+import { brief, type Field, fieldOf, fieldsOf, idText, isEmpty, isSame, recordText, widths } from './fields.ts';
+import { withIds } from './ids.ts';
 import type { Phrase } from './phrases.ts';
 import { isCited, marksAt, point, type RowContext } from './row.ts';
 
@@ -38,12 +39,28 @@ export function phrasesOf(event: TraceEvent, context: RowContext): Phrase[] {
   if (event.cut !== undefined && !context.flights.crashFollows(event.n))
     phrases.push(alone(describeCut(event), point(event.node, 'crash')));
   if (event.nodeError !== undefined)
-    phrases.push(alone(describeNodeError(event.nodeError), point(event.node, 'crash')));
+    phrases.push(alone(describeNodeError(event.nodeError, context.because), point(event.node, 'crash')));
   // The status mostly repeats the changed fields, so it gives way to them unless it is one of the facts.
   const isRepeated = event.changes?.some(({ text }) => text !== undefined) && last.length === 0;
   if (event.status !== undefined && isCited(event, context) && !isRepeated)
     phrases.push({ ...alone(`status ${statusText(event.status, event, context)}`), marks: last });
   return phrases;
+}
+
+/** The cause with its flags, and the fields of the status that have changed. */
+export function briefPhrasesOf(event: TraceEvent, context: RowContext): Phrase[] {
+  if (event.kind !== 'handler') return phrasesOf(event, context);
+  const { cause, node, n } = event;
+  const isFlag = ([, value]: Field) => typeof value === 'boolean';
+  const why =
+    cause.kind === 'deliver'
+      ? `${recordText(cause.message, widths.narrow, isFlag).replace(', …)', ')')} ← ${name(cause.from)}`
+      : (causeWordings(event, context)[0] ?? '');
+  const before = context.past.statuses.get(node);
+  const changed = fieldsOf(event.status ?? null).filter(([field, value]) => !isSame(value, fieldOf(before, field)));
+  const now = changed.map(([field, value]) => `${field}=${brief(value, widths.narrow)}`).join(', ');
+  const marks = context.facts.flatMap((fact, i) => (eventOf(fact) === n ? [i + 1] : []));
+  return [{ topic: 'cause', wordings: [now === '' ? why : `${why}: ${now}`], strokes: causeStrokes(event), marks }];
 }
 
 const alone = (text: string, ...strokes: Stroke[]): Phrase => ({
@@ -102,10 +119,11 @@ function contents(
 ): string[] {
   if (context.verbose) return [recordText(value, widths.verbose)];
   const whole = [recordText(value, widths.usual), recordText(value, widths.wide)];
-  if (isCited(event, context)) return whole;
+  const kept = (texts: readonly string[]) => texts.map((text) => withIds(text, value, context.ids));
+  if (isCited(event, context)) return kept(whole);
   const least = recordText(value, widths.narrow, matters);
   const isBare = least === typeOf(value) && fieldsOf(value).length > 0;
-  return [isBare ? `${least}(…)` : least, recordText(value, widths.narrow), ...whole];
+  return kept([isBare ? `${least}(…)` : least, recordText(value, widths.narrow), ...whole]);
 }
 
 type Arrival = Pick<Extract<TraceEvent, { kind: 'lost' }>, 'n' | 'from' | 'node' | 'sent' | 'message'>;

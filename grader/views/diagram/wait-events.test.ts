@@ -56,7 +56,7 @@ test('what has stopped is not said to repeat, and the timer that was not set aga
   const last = run.handler('a', { kind: 'timer', name: 'beat' }, []);
   const { history, round } = waitEvents(drawn(run), { ...waiting, endMicros: 1_000_000 });
   expect([[...history], [...round]]).toEqual([[last], []]);
-  expect(endRows(drawn(run), waiting)[0]?.sentences).toEqual(['Nothing is in flight, and no node has a timer.']);
+  expect(endRows(drawn(run), waiting)[0]?.sentences).toEqual(['Nothing is in flight. No node has a timer.']);
 });
 
 test('of several timeouts, the one about the node that has come back is drawn', () => {

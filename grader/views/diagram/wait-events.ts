@@ -9,11 +9,12 @@ import { eventOf, refOf, sentOf, type TraceEffect, type TraceEvent } from '../..
 import type { FieldChange } from '../../engine/trace/values.ts';
 import type { Counterexample, Wait } from '../../grading/judge/report.ts';
 import { isNothing } from './changes.ts';
+import { type CitingRun, citedIn } from './cited.ts';
 import { printing } from './excerpt.ts';
 import { distinct, effectsOf, type Step, shapeOf, stepsOf, timerKind } from './kinds.ts';
-import { repeating, roundOf } from './repeats.ts';
+import { repeating, roundOf, wholeRoundOf } from './repeats.ts';
 
-export type WaitingRun = Pick<Counterexample, 'events' | 'facts' | 'nodes' | 'played'>;
+export type WaitingRun = CitingRun & Pick<Counterexample, 'nodes' | 'played'>;
 
 /** Numbers of events. No event is in both `history` and `round`. */
 export interface WaitEvents {
@@ -21,6 +22,8 @@ export interface WaitEvents {
   readonly history: ReadonlySet<number>;
   /** One round of what it does from then on. Empty if nothing repeats, or if the whole run is drawn. */
   readonly round: ReadonlySet<number>;
+  /** False if `round` is only a part of what repeats. */
+  readonly isWholeRound: boolean;
   /** The few that are most likely to show the mistake, and so are drawn with their details. */
   readonly detailed: ReadonlySet<number>;
 }
@@ -32,6 +35,8 @@ const eventsMax = {
   answer: 7,
   round: 10,
   chosen: 28,
+  /** A round that is no longer than this is drawn whole. */
+  wholeRound: 24,
   /** How many unusual steps are drawn in detail. */
   rarest: 2,
   /** These do not count towards the limits above. */
@@ -47,7 +52,7 @@ export function waitEvents(run: WaitingRun, wait: Wait): WaitEvents {
   const { events, facts, played = [] } = run;
   const steps = stepsOf(events, played);
   const faults = events.filter(isFault).slice(-eventsMax.faults);
-  const history = new Set([...facts.map(({ event }) => event), ...numbersOf(faults)]);
+  const history = new Set([...citedIn(run), ...numbersOf(faults)]);
   const { cycleFrom } = wait;
   const forgetting = removals(steps, wait.since);
   // A model check finds a shortest path, and knows exactly what repeats.
@@ -57,6 +62,7 @@ export function waitEvents(run: WaitingRun, wait: Wait): WaitEvents {
     return {
       history: new Set(all.filter((n) => !repeats(n))),
       round: new Set(all.filter(repeats)),
+      isWholeRound: true,
       detailed: new Set(numbersOf(forgetting)),
     };
   }
@@ -68,7 +74,8 @@ export function waitEvents(run: WaitingRun, wait: Wait): WaitEvents {
     steps.filter(({ n }) => n > calmFrom),
     wait.endMicros ?? events.at(-1)?.at ?? 0,
   );
-  const round = roundOf(repeats, steps, [...wait.nodes, ...stuck], eventsMax.round);
+  const whole = wholeRoundOf(repeats, eventsMax.wholeRound);
+  const round = whole ?? roundOf(repeats, steps, [...wait.nodes, ...stuck], eventsMax.round);
   const news = newsAmong(steps, repeats);
   const answers = answersAbout(run, wait, { steps, faults, news, repeats, round });
   const disturbed = steps.filter((step) => effectsOf(step).some(isDisturbed));
@@ -83,9 +90,13 @@ export function waitEvents(run: WaitingRun, wait: Wait): WaitEvents {
   const chosen = [...new Set([...best, ...links])].filter((step) => !history.has(step.n) && !round.includes(step));
   for (const { n } of chosen.slice(0, eventsMax.chosen - Math.min(round.length, eventsMax.round))) history.add(n);
   for (const n of printingEvents(events, [...history, ...numbersOf(round)], news)) history.add(n);
+  // A round would have a gap if one of its steps were drawn among the others. But a fact must be in the history.
+  for (const { n } of round) if (!facts.some(({ event }) => event === n)) history.delete(n);
+  const rest = numbersOf(round).filter((n) => !history.has(n));
   return {
     history,
-    round: new Set(numbersOf(round).filter((n) => !history.has(n))),
+    round: new Set(rest),
+    isWholeRound: whole?.length === rest.length,
     detailed: new Set(numbersOf(suspects)),
   };
 }

@@ -1,19 +1,29 @@
 /** Draws a picture as text: `[1]` is a box, and `(1)` is one that is dashed. */
 
+import { nodeList } from '../../engine/trace/describe.ts';
+import { someRows } from '../../engine/trace/draw-picture.ts';
 import type { Box, Picture, PictureRow } from '../../engine/trace/picture.ts';
 import { asciiOf, padEnd, shorten, widthOf, wrap } from '../../engine/trace/text.ts';
 import { columnWidths, extentOf } from './columns.ts';
 
 const ROWS_MAX = 9;
 
+interface Look {
+  readonly width: number;
+  readonly unicode: boolean;
+  /** The nodes that must keep their rows. Default: none. */
+  readonly isWanted?: (node: string) => boolean;
+}
+
 /**
  * Lines of at most `width` columns. A picture that is too wide first loses the details of its boxes, then the gaps
  * between them, and then continues below.
  */
-export function pictureLines(whole: Picture, { width, unicode }: { width: number; unicode: boolean }): string[] {
+export function pictureLines(whole: Picture, { width, unicode, isWanted = () => false }: Look): string[] {
   const spelt = (text: string) => (unicode ? text : asciiOf(text));
   const cut = (text: string, max: number) => shorten(text, max, spelt('…'));
-  const picture = { ...whole, columns: whole.columns.map(spelt), rows: whole.rows.slice(0, ROWS_MAX) };
+  const most = Math.max(ROWS_MAX, whole.rows.filter(({ node }) => isWanted(node)).length);
+  const picture = { ...whole, columns: whole.columns.map(spelt), rows: someRows(whole.rows, most, isWanted) };
   const { columns, rows } = picture;
   const names = Math.max(0, ...rows.map(({ node }) => widthOf(spelt(node))));
   const labelOf = ({ node, isDown, summary }: PictureRow) =>
@@ -69,11 +79,11 @@ export function pictureLines(whole: Picture, { width, unicode }: { width: number
     from = to;
   } while (from < columns.length);
 
-  const isDashed = rows.some(({ boxes }) => boxes.some(({ isTentative }) => isTentative));
+  const omitted = whole.rows.filter((row) => !rows.includes(row)).map(({ node }) => node);
   const legend = [
-    whole.legend,
-    ...(isDashed ? ['Dashed boxes are in (round brackets).'] : []),
-    ...(whole.rows.length > ROWS_MAX ? [`Only ${ROWS_MAX} nodes fit here.`] : []),
+    whole.legend.replaceAll('dashed', 'in round brackets').replaceAll('Dashed', 'In round brackets'),
+    ...(omitted.length === 0 ? [] : [`Not shown: ${nodeList(omitted)}.`]),
   ];
-  return [...lines, ...wrap(spelt(legend.join(' ')), width, 4, spelt('…'))].map((line) => cut(line.trimEnd(), width));
+  const text = spelt(legend.join(' ').trim());
+  return [...lines, ...(text === '' ? [] : wrap(text, width, 4, spelt('…')))].map((line) => cut(line.trimEnd(), width));
 }

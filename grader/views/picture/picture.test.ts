@@ -25,7 +25,7 @@ test('as text, boxes line up under their headings', () => {
     '             1       2       3',
     's1  leader  [2 x=1] [2 x=1] (2 x=1)',
     's2  down            [both         ]',
-    'Logs. Dashed boxes are in (round brackets).',
+    'Logs.',
   ]);
 });
 

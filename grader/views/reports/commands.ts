@@ -30,7 +30,10 @@ export function gradeCommand({ lab, program, seeds }: GradeReport, flags: string
 }
 
 /** Repeats the report's own request, but shows this failure. */
-export function showCommand(report: GradeReport, id: string): string {
+export const showCommand = (report: GradeReport, id: string): string => repeatCommand(report, `--show ${id}`);
+
+/** Repeats the report's own request, with more flags. */
+export function repeatCommand(report: GradeReport, more: string): string {
   const { asked, seeds } = report;
   const limits = {
     seed: seeds.only,
@@ -38,8 +41,8 @@ export function showCommand(report: GradeReport, id: string): string {
     states: seeds.perModelCheck,
     runs: seeds.perStatisticalTest,
   };
-  const flags = Object.entries({ ...asked, ...limits, show: id }).filter(([, value]) => value !== null);
-  return gradeCommand(report, flags.map(([name, value]) => `--${name} ${value}`).join(' '));
+  const flags = Object.entries({ ...asked, ...limits }).filter(([, value]) => value !== null);
+  return gradeCommand(report, [...flags.map(([name, value]) => `--${name} ${value}`), more].join(' '));
 }
 
 /** Shows a failure by running only its test and its seed. It needs no course key, even after an official run. */

@@ -25,12 +25,12 @@ test('the direct predecessors of the last cited event are drawn in detail', () =
   expect(runLines(drawn, styleOf(terminal)).join()).toContain('vote(term=2) → b');
 });
 
-test('the caption of the last picture says if the run stopped inside a handler', () => {
+test('the caption of the last picture says if a node did not finish its handler', () => {
   const run = new Run();
-  const last = run.ask('a', { type: 'go' }, [store('x', 1)]);
-  const caption = (effect: number) => stateCaption({ events: run.events, facts: [fact(last, effect)] });
-  expect(caption(1)).toContain("in #0 (a's status is from before");
-  expect(caption(2)).toBe('State when the run stopped');
+  run.ask('a', { type: 'go' }, [store('x', 1)]);
+  const interrupted = run.events.map((event) => ({ ...event, cut: { lost: 1 } }));
+  expect(stateCaption(run)).toBe('State at the end');
+  expect(stateCaption({ events: interrupted })).toContain('a did not finish #0');
 });
 
 test('a screen reader gets the final state of a wait, which does not count towards the length of a report', () => {

@@ -6,21 +6,24 @@
 import { isFault } from '../../engine/trace/awaited.ts';
 import { clientLines } from '../../engine/trace/client-lines.ts';
 import { cycleLines } from '../../engine/trace/cycle.ts';
-import { describeNote, name, nodeList, timeOf } from '../../engine/trace/describe.ts';
-import { effectOf, type NodeError } from '../../engine/trace/events.ts';
+import { describeNote, name, nodeList } from '../../engine/trace/describe.ts';
+import type { NodeError, TraceEvent } from '../../engine/trace/events.ts';
+import type { Picture } from '../../engine/trace/picture.ts';
 import { quorumLines } from '../../engine/trace/quorums.ts';
+import { mentions } from '../../engine/trace/text.ts';
 import type { Counterexample, Failure, GradeReport, TestResult, Verdict, Wait } from '../../grading/judge/report.ts';
-import { diagram } from '../diagram/diagram.ts';
+import { type DiagramOptions, diagram } from '../diagram/diagram.ts';
 import { only, type Shown } from '../diagram/excerpt.ts';
-import { type DrawnRun, type KeyEvents, keyEvents, predecessors } from '../diagram/key-events.ts';
+import { type DrawnRun, drawnEvents, type KeyEvents, keyEvents, predecessors } from '../diagram/key-events.ts';
 import { waitEvents } from '../diagram/wait-events.ts';
 import { pictureLines } from '../picture/lines.ts';
 import { gradeCommand } from './commands.ts';
 import { type Entry, entry, placeText } from './entries.ts';
+import { ranEntries, unprintedWords, unreadWords } from './executed.ts';
 import { clip, countRepeats, hang, padEnd } from './layout.ts';
 import { metricWords } from './metrics.ts';
 import { count, plural, type Style, shown } from './style.ts';
-import { endRows, waitCaptions, waitWords } from './wait-words.ts';
+import { endRows, roundCaption, waitCaptions, waitWords } from './wait-words.ts';
 
 /** A view of a test that takes its verdict from one of its failures. */
 export type FailedTest = TestResult & { readonly failure: string; readonly counterexample: Counterexample };
@@ -63,11 +66,23 @@ export function counterexampleLines(
 ): string[] {
   return [
     ...entryLines([...claimEntries(counterexample, verdict), ...callEntries(counterexample.call)], style, folder),
+    ...entryLines(causeEntries(counterexample), style, folder),
     ...(counterexample.events.length === 0 ? [] : ['', ...runLines(counterexample, style), '']),
     ...drawingLines(counterexample, style),
-    ...factLines(counterexample, style),
     ...stateLines(counterexample, style),
-    ...entryLines([...causeEntries(counterexample), ...readEntries(counterexample)], style),
+    ...entryLines(readEntries(counterexample), style),
+  ];
+}
+
+/** The run with one line for each event, and then the verdict, which is where a terminal leaves the reader. */
+export function briefLines(run: Counterexample, verdict: Verdict, style: Style): string[] {
+  const drawn = drawnEvents(run);
+  const isBoot = (it: TraceEvent) => it.kind === 'handler' && it.cause.kind === 'start' && !isFault(it);
+  const numbers = new Set(run.events.filter((it) => drawn.has(it.n) && !isBoot(it)).map(({ n }) => n));
+  const diagram = numbers.size === 0 ? [] : diagramLines(only(run.events, numbers), run, style, { isBrief: true });
+  return [
+    ...(diagram.length === 0 ? [] : [...captionLines(run.caveat, style), ...diagram, '']),
+    ...entryLines([...claimEntries(run, verdict), ...entry.sentence('Likely cause', run.cause)], style),
   ];
 }
 
@@ -78,6 +93,7 @@ export function claimEntries(counterexample: Counterexample, verdict: Verdict, e
     ...entry.sentence('Rule', rule && ruleWords(rule, source)),
     ...entry.sentence(labelOf(verdict, counterexample), because, verdict),
     ...entry.sentence('Waiting', wait && waitWords(counterexample, wait)),
+    ...entry.sentence('Instead', wait?.instead),
     ...(property === null ? engineNote : []),
     ...entry.source('Where', where),
     ...entry.sentence('Diagnosis', diagnosis),
@@ -96,7 +112,12 @@ export function callEntries(call: Counterexample['call']): Entry[] {
 export const ruleWords = (rule: string, source: string | null): string =>
   source === null ? rule : `${rule.replace(/\.$/, '')} (${source}).`;
 
-export const causeEntries = ({ cause }: Counterexample): Entry[] => entry.sentence('Likely cause', cause);
+/** Why it may have happened, and where to look. What the run shows for certain takes the place of a guess. */
+export function causeEntries(run: Counterexample): Entry[] {
+  const unread = unreadWords(run);
+  const cause = unread === undefined ? entry.sentence('Likely cause', run.cause) : entry.sentence('Diagnosis', unread);
+  return [...cause, ...ranEntries(run), ...entry.sentence('Not printed', unprintedWords(run))];
+}
 
 export const readEntries = ({ lecture, spec }: Counterexample): Entry[] => [
   ...(spec === undefined ? [] : entry.document('Exact rule', `labs/${spec}`)),
@@ -112,55 +133,65 @@ export function drawingLines({ drawing }: Counterexample, { width, unicode }: St
   return indented(clientLines(drawing, look));
 }
 
-type PicturedRun = Pick<Counterexample, 'pictures' | 'events'> & Partial<Pick<Counterexample, 'facts'>>;
+type PicturedRun = Pick<Counterexample, 'pictures' | 'events'> &
+  Partial<Pick<Counterexample, 'facts' | 'because' | 'earlier' | 'wait'>>;
 
-/** An exception, or an effect that violates a rule, stops the run before the node can report its new status. */
-export function stateCaption({ events, facts = [] }: PicturedRun): string {
-  const caption = 'State when the run stopped';
+/** After an exception or a crash in the middle of a handler, the node does not report its new status. */
+export function stateCaption({ events }: PicturedRun): string {
+  const caption = 'State at the end';
   const last = events.at(-1);
-  if (last?.kind !== 'handler' || last.status !== undefined) return caption;
-  const citesEffect = facts.some(({ event, ref }) => event === last.n && last.effects[effectOf(ref) - 1] !== undefined);
-  if (!citesEffect && last.nodeError === undefined) return caption;
-  return `${caption} in #${last.n} (${name(last.node)}'s status is from before that event)`;
+  if (last?.kind !== 'handler' || (last.nodeError === undefined && last.cut === undefined)) return caption;
+  return `${caption} (${name(last.node)} did not finish #${last.n}, so its status is from before)`;
 }
 
-/** The last picture of state. */
+export const earlierCaption = ({ event }: NonNullable<Counterexample['earlier']>): string => `State after #${event}`;
+
+/** The last picture of state, and before it the one of the first fact. */
 export function stateLines(run: PicturedRun, style: Style): string[] {
-  const { width, unicode } = style;
+  const { events, facts = [], because = '', earlier, wait } = run;
   const last = run.pictures?.at(-1);
   if (last === undefined) return [];
-  const lines = pictureLines(last.picture, { width: width - 2, unicode });
-  return [...captionLines(stateCaption(run), style), ...lines.map((it) => `  ${it}`), ''];
+  const cited = events.flatMap((it) => ('node' in it && facts.some(({ event }) => event === it.n) ? it.node : []));
+  const isWanted = (node: string) => mentions(because, node) || [...cited, ...(wait?.nodes ?? [])].includes(node);
+  const drawn = (caption: string, picture: Picture) => [
+    ...captionLines(caption, style),
+    ...pictureLines(picture, { width: style.width - 2, unicode: style.unicode, isWanted }).map((it) => `  ${it}`),
+  ];
+  return [
+    ...(earlier === undefined ? [] : drawn(earlierCaption(earlier), { ...earlier.picture, legend: '' })),
+    ...drawn(stateCaption(run), last.picture),
+    '',
+  ];
 }
 
 /** The diagram of a counterexample, below a caption if it leaves out events. However long it is, nothing is cut. */
 export function runLines(run: DrawnRun, style: Style): string[] {
-  if (run.wait !== undefined) return waitLines(run, run.wait, style);
+  if (run.wait !== undefined) return [...captionLines(run.caveat, style), ...waitLines(run, run.wait, style)];
   const key = keyEvents(run);
-  const caption = captionOf(key, run);
   return [
-    ...(caption === undefined ? [] : captionLines(caption, style)),
-    ...diagramLines(only(run.events, key.numbers), run, style, predecessors(run, key.numbers)),
+    ...captionLines(run.caveat, style),
+    ...captionLines(captionOf(key, run), style),
+    ...diagramLines(only(run.events, key.numbers), run, style, { detailed: predecessors(run, key.numbers) }),
   ];
 }
 
-const captionLines = (caption: string, { width, ink }: Style): string[] =>
-  hang('  ', caption, width).map((line) => ink.dim(line));
+export const captionLines = (caption: string | undefined, { width, ink }: Style): string[] =>
+  caption === undefined ? [] : hang('  ', caption, width).map((line) => ink.dim(line));
 
 /** How the run got stuck, one round of what it does from then on, and its final state. */
 function waitLines(run: DrawnRun, wait: Wait, style: Style): string[] {
-  const { history, round, detailed } = waitEvents(run, wait);
-  const share = `${count(history.size)} of ${plural(run.events.length, 'event')}`;
-  const mark = wait.since === null ? '' : `; the wait begins at ${style.circled(1)}`;
+  const { history, round, isWholeRound, detailed } = waitEvents(run, wait);
   const undrawn = run.events.filter((event) => isFault(event) && !history.has(event.n) && !round.has(event.n));
   const more = undrawn.length === 0 ? '' : `; the faults up to #${undrawn.at(-1)?.n} are left out`;
+  const isWhole = history.size + round.size === run.events.length;
+  const share = isWhole ? '' : ` (${count(history.size)} of ${plural(run.events.length, 'event')}${more})`;
   const drawn = (caption: string, numbers: ReadonlySet<number>) =>
     numbers.size === 0
       ? []
-      : [...captionLines(caption, style), ...diagramLines(only(run.events, numbers), run, style, detailed), ''];
+      : [...captionLines(caption, style), ...diagramLines(only(run.events, numbers), run, style, { detailed }), ''];
   return [
-    ...drawn(`${waitCaptions.history} (${share}${mark}${more}):`, history),
-    ...drawn(`${waitCaptions.round}:`, round),
+    ...drawn(`${waitCaptions.history}${share}:`, history),
+    ...drawn(`${roundCaption(isWholeRound)}:`, round),
     ...finalStateLines(run, style),
   ];
 }
@@ -179,7 +210,7 @@ function captionOf({ kind, numbers }: KeyEvents, { events, played = [] }: DrawnR
   const share = `${count(numbers.size)} of ${plural(events.length, 'event')}`;
   switch (kind) {
     case 'all':
-      return `The test plays ${nodeList(played)}, whose messages appear where they arrive.`;
+      return `The test plays ${nodeList(played)}, whose own events are left out.`;
     case 'needed':
       return `${share}: those that the failure needs${events.some(isFault) ? ', and the faults' : ''}.`;
     case 'nearest':
@@ -193,9 +224,9 @@ export function diagramLines(
   shown: readonly Shown[],
   run: DrawnRun,
   style: Style,
-  detailed?: ReadonlySet<number>,
+  { detailed, isBrief }: Pick<DiagramOptions, 'detailed' | 'isBrief'> = {},
 ): string[] {
-  const { facts, nodes, played, because } = run;
+  const { facts, nodes, played, because, isUntimed } = run;
   const { ink, circled, unicode, width, verbose } = style;
   const refs = facts.map((fact) => fact.ref);
   const [heading = '', ...lines] = diagram(shown, nodes, {
@@ -204,6 +235,8 @@ export function diagramLines(
     played,
     because,
     detailed,
+    isBrief,
+    isUntimed,
     verbose,
     unicode,
   });
@@ -269,13 +302,9 @@ export function runWords(test: FailedTest): string {
       `${plural(counterexample.events.length, 'event')}`
     );
   const events = eventWords(counterexample);
-  if (test.kind === 'model-check')
-    return (
-      `a shortest failing schedule, ${events}; ` +
-      'the ms column counts steps, and now() advances only when a timer fires'
-    );
+  if (test.kind === 'model-check') return `a shortest failing schedule, ${events}`;
   if (test.pinnedFrom !== undefined)
-    return `a random schedule from the storm ${test.pinnedFrom}, the same in every grading; ${events}`;
+    return `a random schedule from the test ${test.pinnedFrom}, the same in every grading; ${events}`;
   if (test.kind === 'scenario') return `a hand-written schedule, ${events}`;
   const seed = counterexample.seed === null ? '' : `seed ${counterexample.seed}, `;
   const among = runs.tried === 1 ? 'the only run' : `${count(runs.failed)} of ${count(runs.tried)} runs failed`;
@@ -294,13 +323,11 @@ function eventWords(counterexample: Counterexample): string {
   );
 }
 
-export function factLines(counterexample: Counterexample, style: Style): string[] {
-  const widest = Math.max(0, ...counterexample.facts.map((fact) => timeOf(fact.atMicros).length));
-  const lines = counterexample.facts.flatMap((fact, i) => {
-    const mark = style.circled(i === 0 ? 1 : 2);
-    const lead = `  ${mark} ${timeOf(fact.atMicros).padStart(widest)}  `;
-    return hang(lead, fact.text, style.width);
-  });
+/** The two facts in words, for a reader who does not get the diagram. */
+export function factLines({ facts }: Counterexample, style: Style): string[] {
+  const lines = facts.flatMap(({ event, text }, i) =>
+    hang(`  ${style.circled(i === 0 ? 1 : 2)} #${event}  `, text, style.width),
+  );
   return lines.length === 0 ? [] : [...lines, ''];
 }
 

@@ -5,6 +5,7 @@ import type { Failure, GradeReport } from '../../grading/judge/report.ts';
 import { sourceFolder } from './commands.ts';
 import { entryLines, header } from './counterexample.ts';
 import { type Entry, entry } from './entries.ts';
+import { mayHaveRun } from './executed.ts';
 import { clip } from './layout.ts';
 import { plural, type Style, shown } from './style.ts';
 
@@ -20,19 +21,17 @@ type Place = Pick<Warning, 'file' | 'line'>;
 
 const isAt = (it: Place, where: Place | null | undefined): boolean => it.file === where?.file && it.line === where.line;
 
-/** These ask for an annotation, and say nothing about what the code does. */
+/** These ask for an annotation or for narrowing, and say nothing about what the code does. */
 const isFormality = ({ text }: TypeProblem): boolean =>
-  /implicitly has|of type 'unknown'|[tT]ype '[^']*\bJson\b/.test(text);
+  /implicitly has|of type 'unknown'|[tT]ype '[^']*\bJson\b|on type '(never|\{\}|object)'/.test(text);
 
-/** A misspelt name is `undefined` at run time, which can break anything. */
-const isTypo = ({ text }: TypeProblem): boolean => /does not exist (on|in) type/.test(text);
-
-/** Lower for an error that is more likely to be a bug. A value that may be missing usually is not. */
-function rankOf(error: TypeProblem): number {
-  if (isFormality(error)) return 3;
-  if (isTypo(error)) return 0;
-  return /is possibly '|\| (undefined|null)' is not assignable|Cannot find name/.test(error.text) ? 2 : 1;
-}
+/**
+ * Most type errors are in code that works. These are not: a misspelt name, which is `undefined` at run time, a missing
+ * argument, and a condition whose result is always the same.
+ */
+const isLikelyBug = (error: TypeProblem): boolean =>
+  !isFormality(error) &&
+  /does not exist (on|in) type|Expected \d.* arguments?, but got|have no overlap|will always return/.test(error.text);
 
 /** Those in the file of `where` come first, and of those, the nearest. */
 function nearestFirst<T extends Place>(all: readonly T[], where: Place | null | undefined): T[] {
@@ -43,11 +42,14 @@ function nearestFirst<T extends Place>(all: readonly T[], where: Place | null | 
 export interface DiagnosticEntries {
   /** A section that goes before the failure, if a type error explains it. */
   readonly cause: Entry[];
-  /** For the topic's own section: the warnings, and any other type error. */
+  /** For the topic's own section: the warnings, and a type error that is likely to be a bug. */
   readonly others: Entry[];
 }
 
-/** A type error counts as the cause only if the program threw at its line. Elsewhere, it may never have run. */
+/**
+ * A type error counts as the cause only if the program threw at its line. Nothing is said about a line that the
+ * failure's run does not execute.
+ */
 export function diagnosticEntries(
   report: GradeReport,
   typeErrors: readonly TypeProblem[],
@@ -55,19 +57,22 @@ export function diagnosticEntries(
   style: Pick<Style, 'unicode' | 'ellipsis'>,
 ): DiagnosticEntries {
   const where = failure?.where;
-  const warnings = nearestFirst(report.warnings ?? [], where);
+  const hasRun = (it: Place) => mayHaveRun(failure?.counterexample ?? { events: [] }, it);
+  const warnings = nearestFirst((report.warnings ?? []).filter(hasRun), where);
   const others = warningEntries(warnings, WARNINGS_MAX, style);
   // A warning says more than a type error on the same line does.
-  const errors = nearestFirst(shown(typeErrors, style.unicode), where)
-    .filter((it) => !warnings.slice(0, WARNINGS_MAX).some((warning) => isAt(it, warning)))
-    .sort((a, b) => rankOf(a) - rankOf(b));
+  const errors = nearestFirst(shown(typeErrors, style.unicode), where).filter(
+    (it) => !warnings.slice(0, WARNINGS_MAX).some((warning) => isAt(it, warning)),
+  );
+  const textOf = ({ text }: TypeProblem) => clip(text, TEXT_MAX, style.ellipsis);
   const cause = errors.find((it) => failure?.verdict === 'threw' && isAt(it, where) && !isFormality(it));
-  const error = cause ?? errors[0];
-  if (error === undefined) return { cause: [], others };
-  const more = errors.length === 1 ? '' : ` (and ${plural(errors.length - 1, 'more type error')})`;
-  const text = clip(error.text, TEXT_MAX, style.ellipsis) + more;
-  if (cause === undefined) return { cause: [], others: [...others, ...entry.source('Type error', error, text)] };
-  return { cause: [...entry.sentence('TypeScript', text, 'threw'), ...entry.source('Where', error)], others };
+  if (cause !== undefined)
+    return {
+      cause: [...entry.sentence('TypeScript', textOf(cause), 'threw'), ...entry.source('Where', cause)],
+      others,
+    };
+  const likely = failure && errors.find((it) => isLikelyBug(it) && hasRun(it));
+  return { cause: [], others: [...others, ...(likely ? entry.source('Type error', likely, textOf(likely)) : [])] };
 }
 
 /** Spells out the first `most`, and names the lines of the others. */
@@ -81,17 +86,23 @@ function warningEntries(warnings: readonly Warning[], most: number, { ellipsis }
 
 export const WARNINGS = 'Warnings, which cost nothing';
 
-/** The warnings apart from any topic, after a blank line. Empty if there are none. */
-export function warningSection(given: GradeReport, style: Style, most = 1): string[] {
-  if (given.warnings === undefined) return [];
+/**
+ * The first `most` warnings apart from any topic, and then the type errors, after a blank line. Empty if there are
+ * none.
+ */
+export function warningSection(
+  given: GradeReport,
+  style: Style,
+  most = 1,
+  typeErrors: readonly TypeProblem[] = [],
+): string[] {
   const report = shown(given, style.unicode);
-  return [
-    '',
-    header(WARNINGS, style),
-    ...entryLines(
-      warningEntries(report.warnings ?? [], most, style),
-      style,
-      sourceFolder(report.lab.id, report.program),
+  const entries = [
+    ...warningEntries(report.warnings ?? [], most, style),
+    ...shown(typeErrors, style.unicode).flatMap((it) =>
+      entry.source('Type error', it, clip(it.text, TEXT_MAX, style.ellipsis)),
     ),
   ];
+  if (entries.length === 0) return [];
+  return ['', header(WARNINGS, style), ...entryLines(entries, style, sourceFolder(report.lab.id, report.program))];
 }

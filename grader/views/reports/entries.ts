@@ -1,4 +1,5 @@
 /** What a report says about a topic, as labelled entries. A terminal shows them as lines, and a page as a list. */
+import type { RanFunction } from '../../engine/trace/events.ts';
 import type { Verdict } from '../../grading/judge/report.ts';
 
 /** A place in the program's source. Without a line, it is the whole file. */
@@ -11,7 +12,8 @@ export interface Place {
 /** An entry whose label is empty continues the one before it. */
 export type Entry = { readonly label: string } & (
   | { readonly kind: 'sentence'; readonly text: string; readonly verdict?: Verdict | undefined }
-  | { readonly kind: 'source'; readonly place: Place; readonly text?: string | undefined }
+  /** `ran`: the function at that place, which a page quotes with the lines that ran. */
+  | { readonly kind: 'source'; readonly place: Place; readonly text?: string | undefined; readonly ran?: RanFunction }
   /** `path`: a Markdown file of the course, perhaps with a `#section`. */
   | { readonly kind: 'document'; readonly path: string }
   | { readonly kind: 'command'; readonly text: string }

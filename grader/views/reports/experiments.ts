@@ -2,16 +2,7 @@
 import { widthOf } from '../../engine/trace/text.ts';
 import type { Counterexample, GradeReport, TestResult } from '../../grading/judge/report.ts';
 import { gradeCommand } from './commands.ts';
-import {
-  command,
-  diagramLines,
-  entryLines,
-  factLines,
-  header,
-  labelled,
-  readEntries,
-  stateLines,
-} from './counterexample.ts';
+import { command, diagramLines, entryLines, header, labelled, readEntries, stateLines } from './counterexample.ts';
 import { hang, padEnd, padStart, wrap } from './layout.ts';
 import type { Style } from './style.ts';
 
@@ -43,7 +34,6 @@ const demonstrationLines = (title: string, run: Counterexample, style: Style): s
   '',
   ...diagramLines(run.events, run, style),
   '',
-  ...factLines(run, style),
   ...stateLines(run, style),
   ...labelled('Why', run.cause ?? '', style),
   ...entryLines(readEntries(run), style),

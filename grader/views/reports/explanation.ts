@@ -23,6 +23,7 @@ export function explanationOf(
     ...row('Rule', rule && ruleWords(rule, source)),
     ...row(labelOf(verdict ?? verdictOf(counterexample), counterexample), because),
     ...row('Waiting', wait && waitWords(counterexample, wait)),
+    ...row('Instead', wait?.instead),
     ...row('Where', where && `${folder ? `${folder}/` : ''}${where.file}:${where.line}`),
     ...row('Diagnosis', counterexample.diagnosis),
     ...facts.map(({ event, text }) => ({ term: '①②'.charAt(marks.indexOf(event)), text, event })),

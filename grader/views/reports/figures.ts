@@ -6,9 +6,9 @@ import { markupOf } from '../picture/markup.ts';
 import { pictureShape } from '../picture/svg.ts';
 import { spaceTimeOf } from '../viewer/space-time.ts';
 import { escaped, svgOf } from '../viewer/svg.ts';
-import { drawingLines, stateCaption } from './counterexample.ts';
+import { drawingLines, earlierCaption, stateCaption } from './counterexample.ts';
 import { plainPage, shown, styleOf } from './style.ts';
-import { waitCaptions } from './wait-words.ts';
+import { roundCaption } from './wait-words.ts';
 
 /** Few monospaced fonts have circled digits, and a wider one would shift its line of a diagram. */
 export const preOf = (text: string): string =>
@@ -20,24 +20,26 @@ export const preOf = (text: string): string =>
  */
 export function counterexampleFigures(given: Counterexample, room?: number): string {
   const counterexample = shown(given, true);
-  const { nodes, events, facts, pictures, wait } = counterexample;
+  const { nodes, events, facts, pictures, earlier, wait, isUntimed, caveat } = counterexample;
   const kept = drawnEvents(counterexample);
   const figure = (svg: string, caption: string) =>
     `<figure tabindex="0" style="--width:${/ width="([\d.]+)"/.exec(svg)?.[1]}">${svg}` +
     `<figcaption>${caption}</figcaption></figure>`;
   const waiting = wait && waitEvents(counterexample, wait);
   const marks = [...new Set(facts.map(({ event }) => event))];
-  const run = spaceTimeOf({ nodes, events, marks, shown: kept.size < events.length ? kept : undefined });
+  const run = spaceTimeOf({ nodes, events, marks, isUntimed, shown: kept.size < events.length ? kept : undefined });
   const alt = `Space-time diagram. ${run.rows.map(({ lines }) => lines.join(', ')).join('. ')}.`;
   const captions = [
     ...facts.map(({ event, text }) => `${'①②'.charAt(marks.indexOf(event))} ${escaped(text)}`),
-    ...(waiting?.round.size ? [`${waitCaptions.round}: #${[...waiting.round].join(', #')}.`] : []),
+    ...(waiting?.round.size ? [`${roundCaption(waiting.isWholeRound)}: #${[...waiting.round].join(', #')}.`] : []),
     ...(kept.size < events.length ? [`The diagram shows ${kept.size} of ${events.length} events.`] : []),
+    ...(caveat === undefined ? [] : [escaped(caveat)]),
   ];
   const last = pictures?.at(-1);
   return (
     figure(svgOf(run, alt, [], room), captions.join('<br>')) +
     preOf(drawingLines(counterexample, styleOf(plainPage)).join('\n')) +
+    (earlier === undefined ? '' : figure(markupOf(pictureShape(earlier.picture)), earlierCaption(earlier))) +
     (last === undefined ? '' : figure(markupOf(pictureShape(last.picture)), escaped(stateCaption(counterexample))))
   );
 }

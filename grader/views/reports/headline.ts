@@ -38,7 +38,7 @@ export function summaryOf(report: GradeReport, topic: Topic): TopicSummary {
       const ids = openRules(topic.part).map(({ id }) => id);
       return {
         standing: 'not-established',
-        title: `${plural(ids.length, 'rule')} not established`,
+        title: `${plural(ids.length, 'rule')} untested`,
         text: ids.join(', '),
       };
     }

@@ -44,9 +44,14 @@ function checkEntries({ failure, check }: NextStep, engineNote: Entry[]): Entry[
   const { id, verdict, because, where, counterexample } = failure;
   if (verdict === 'todo') return entry.sentence('Not yet', 'The check of this step stops at a todo.');
   const isOwnRule = check.id.startsWith(id);
-  if (isOwnRule || counterexample === null) return entry.sentence('Not yet', because);
+  if (counterexample === null) return entry.sentence('Not yet', because);
+  const instead = entry.sentence('Instead', counterexample.wait?.instead);
+  // The cause of a step's own rule only points to the lesson.
+  if (isOwnRule)
+    return [...entry.sentence('Not yet', because), ...instead, ...causeEntries({ ...counterexample, cause: null })];
   return [
     ...entry.sentence(labelOf(verdict, counterexample), because, verdict),
+    ...instead,
     ...engineNote,
     ...entry.source('Where', where),
     ...causeEntries(counterexample),

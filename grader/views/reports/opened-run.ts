@@ -4,7 +4,17 @@ import type { Note } from '../../engine/trace/events.ts';
 import type { GradeReport, OpenedRun } from '../../grading/judge/report.ts';
 import { excerpt } from '../diagram/excerpt.ts';
 import { gradeCommand } from './commands.ts';
-import { callEntries, command, diagramLines, entryLines, header, labelled, stateLines } from './counterexample.ts';
+import {
+  callEntries,
+  captionLines,
+  command,
+  diagramLines,
+  entryLines,
+  header,
+  labelled,
+  stateLines,
+} from './counterexample.ts';
+import { unprintedWords } from './executed.ts';
 import { clip, hang } from './layout.ts';
 import { plural, type Style } from './style.ts';
 import { failureOf, type Topic } from './topics.ts';
@@ -16,7 +26,9 @@ export function openedRunLines(run: OpenedRun, style: Style, room: number): stri
     header(`Test ${run.test} ${style.dot} seed ${run.seed}`, style),
     ...labelled('Result', ending, style),
     ...entryLines(callEntries(call), style),
-    ...(events.length === 0 ? [] : ['', ...fittedLines(run, style, room), '', ...stateLines(run, style)]),
+    ...(events.length === 0
+      ? []
+      : ['', ...captionLines(run.caveat, style), ...fittedLines(run, style, room), '', ...stateLines(run, style)]),
   ];
 }
 
@@ -105,7 +117,8 @@ export function undrawnLines(
   const run = runOfTopic(report, topic);
   if (run === undefined) return [];
   const notes = notesOf(run);
-  if (notes.length === 0 && report.run !== undefined) return ['', 'Your program prints nothing in this run.'];
+  if (notes.length === 0 && report.run !== undefined && unprintedWords(run) === undefined)
+    return ['', 'Your program prints nothing in this run.'];
   const printed = notes.filter(([, { at }]) => at !== undefined);
   if (drawn.filter((line) => line.includes(' prints:')).length >= printed.length) return [];
   return ['', header('Printed in this run', style), ...firstAndLast(notes, style)];

@@ -30,24 +30,31 @@ export const hasRules = ({ properties, charges }: PartResult): boolean => proper
 export function standingOfPart(report: GradeReport, part: PartResult): Standing {
   const tests = testsOfPart(report, part);
   const worst = worstStanding(tests.map((test) => standingIn(report, test)));
-  if (worst !== 'passed' && worst !== 'not-established') return worst;
-  // A test that establishes nothing does not always cost points, and a cap may come from another part.
-  if (part.points === part.of) return tests.some(({ why }) => why === 'skipped') ? 'not-yet' : 'passed';
+  // A test of this part may fail because of a rule whose points are in another.
+  if (part.points === part.of && worst !== 'not-yet')
+    return tests.some(({ why }) => why === 'skipped') ? 'not-yet' : 'passed';
+  // If all of its tests pass, it is capped because of another part.
   return worst === 'passed' ? 'not-yet' : worst;
 }
+
+const capNotes = { safety: 'unsafe', 'gives-up': 'gives up', exception: 'throws', endless: 'does not end' };
 
 /** What goes with a part's points: "at step A2, so far". */
 export function partNote(report: GradeReport, part: PartResult): string {
   const notes: string[] = [];
   if (isUnstarted(report, part)) notes.push(todosOf(report, part).length > 0 ? 'not started' : 'optional');
   else if (isUnfinished(report, part.id)) notes.push(`at step ${nextStepOf(report, part.id)?.id}`);
-  else if (cappedPoints(part) > 0) notes.push('capped');
+  else if (part.cap !== null && cappedPoints(part) > 0)
+    notes.push(part.cap.part === part.id ? capNotes[part.cap.cause] : `limited by part ${part.cap.part}`);
   if (testsOfPart(report, part).some(({ why }) => why === 'skipped') && part.points > 0) notes.push('so far');
   return notes.join(', ');
 }
 
-/** `withMetrics`: if a part or a test was asked for by name, also shows what was measured. */
-export function overview(report: GradeReport, withMetrics: boolean, style: Style): string[] {
+/**
+ * `isAllWell`: there is nothing to fix. The tests are then counted and, if a part or a test was asked for by name, what
+ * was measured is shown.
+ */
+export function overview(report: GradeReport, isAllWell: boolean, style: Style): string[] {
   const parts = report.parts.filter(hasRules).map((part) => {
     const standing = standingOfPart(report, part);
     const points = `${partNote(report, part)}  ${`${part.points} of ${part.of}`.padStart(8)}`;
@@ -58,8 +65,8 @@ export function overview(report: GradeReport, withMetrics: boolean, style: Style
   return [
     '',
     ...parts,
-    ...hang('  ', `${testWords(report)} (--verbose lists them).`, style.width).map(style.ink.dim),
-    ...(withMetrics && isNamed ? [...metricLines(report, style), ...experimentLines(report, report.tests, style)] : []),
+    ...(isAllWell ? hang('  ', `${testWords(report)} (--verbose lists them).`, style.width).map(style.ink.dim) : []),
+    ...(isAllWell && isNamed ? [...metricLines(report, style), ...experimentLines(report, report.tests, style)] : []),
   ];
 }
 

@@ -22,7 +22,7 @@ import { renderJson } from './json.ts';
 import { renderProblems } from './problems.ts';
 import { shortened } from './shortened.ts';
 import { styleOf } from './style.ts';
-import { type ReportTextOptions, renderText } from './text.ts';
+import { type ReportTextOptions, renderCounterexample, renderText } from './text.ts';
 
 const ajvOptions = { strict: true, code: { optimize: false } };
 /** It compiles each schema only once. */
@@ -175,7 +175,9 @@ test('a type error comes first only if the program threw at its line, and the co
   const textOf = (report: typeof threw, ...typeErrors: (typeof there)[]) =>
     renderText(report, { ...plainTerminal, typeErrors });
   expect(textOf(threw, elsewhere, there)).toMatch(RegExp(`fix this first.*:${there.line}:.*Exception`, 's'));
-  for (const text of [textOf(threw, elsewhere), textOf(threw, formality), textOf(sampleReport(halfWay), there)]) {
+  expect(textOf(threw, formality)).not.toContain('Type error');
+  expect(renderText(threw, { ...plainTerminal, typeErrors: [formality], verbose: true })).toContain('Type error');
+  for (const text of [textOf(threw, elsewhere), textOf(sampleReport(halfWay), there)]) {
     expect(text).not.toMatch(/^Type error/m);
     expect(text).toMatch(/counterexample.* {2}Type error.*Rerun/s);
   }
@@ -207,15 +209,10 @@ test('a bonus part that has not been started is not red', () => {
   expect(renderText(asked, { ...plainTerminal, color: true })).toContain(red);
 });
 
-test('the diagram of a model check says that its times are steps', () => {
-  const report = sampleReport({ 'grants-storm': halfWay['grants-storm']! });
-  const tests = report.tests.map((it) => (it.id === 'grants-storm' ? { ...it, kind: 'model-check' as const } : it));
-  const text = renderText({ ...report, tests }, plainTerminal).replace(/\s+/g, ' ');
-  expect(text).toContain(
-    'Run a shortest failing schedule, shrunk from 412 events to 6 in 230 replays; ' +
-      'the ms column counts steps, and now() advances only when a timer fires',
-  );
-  expect(renderText(report, plainTerminal)).not.toContain('now()');
+test('a model check shows no times', () => {
+  const timed = sampleReport({ 'grants-storm': halfWay['grants-storm']! }).failures[0]!.counterexample!;
+  expect(renderCounterexample(timed)).toMatch(/# +ms /);
+  expect(renderCounterexample({ ...timed, isUntimed: true })).not.toMatch(/\bms\b/);
 });
 
 describe('as JSON', () => {

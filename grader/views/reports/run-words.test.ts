@@ -8,5 +8,5 @@ const scenario = { ...failedTestOf(report, report.failures[0]!)!, kind: 'scenari
 
 test('a scenario is hand-written, unless a storm drew its world', () => {
   expect(runWords(scenario)).toMatch(/^a hand-written schedule, shrunk from .* replays$/);
-  expect(runWords({ ...scenario, pinnedFrom: 'leases' })).toMatch(/^a random schedule from the storm leases, /);
+  expect(runWords({ ...scenario, pinnedFrom: 'leases' })).toMatch(/^a random schedule from the test leases, /);
 });

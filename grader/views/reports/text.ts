@@ -5,8 +5,24 @@
 
 import { widthOf } from '../../engine/trace/text.ts';
 import type { Counterexample, Failure, GradeReport, OpenedRun, Verdict } from '../../grading/judge/report.ts';
-import { failureCommand, gradeCommand, hintCommand, quoted, showCommand, transcriptPath } from './commands.ts';
-import { command, counterexampleLines, failedTestOf, header, nodeErrorOf, rerunCommand } from './counterexample.ts';
+import {
+  failureCommand,
+  gradeCommand,
+  hintCommand,
+  quoted,
+  repeatCommand,
+  showCommand,
+  transcriptPath,
+} from './commands.ts';
+import {
+  briefLines,
+  command,
+  counterexampleLines,
+  failedTestOf,
+  header,
+  nodeErrorOf,
+  rerunCommand,
+} from './counterexample.ts';
 import { scoreSentences } from './deductions.ts';
 import { warningSection } from './diagnostics.ts';
 import { firstSteps } from './first-steps.ts';
@@ -14,17 +30,7 @@ import { clip, countRepeats, hang, padEnd } from './layout.ts';
 import { isExpected } from './next-step.ts';
 import { openedRunLines, printedLines, undrawnLines } from './opened-run.ts';
 import { hasRules, overview } from './overview.ts';
-import {
-  plainPage,
-  plural,
-  type Standing,
-  type Style,
-  shown,
-  standingOf,
-  styleOf,
-  type TextOptions,
-  verdictWords,
-} from './style.ts';
+import { plainPage, plural, type Standing, type Style, shown, standingOf, styleOf, type TextOptions } from './style.ts';
 import { heading, summary } from './summary.ts';
 import { type TopicOptions, topicLines } from './topic-lines.ts';
 import { failureOf, openRules, type Topic, topicsOf } from './topics.ts';
@@ -48,7 +54,7 @@ export interface ReportTextOptions extends TextOptions, Pick<TopicOptions, 'engi
 /** The length of a report that is not verbose, apart from its diagrams, which take what the cause needs. */
 const LINES_MAX = 80;
 /** Failures beyond this number are only counted. */
-const OTHERS_MAX = 14;
+const OTHERS_MAX = 5;
 /** The lines around their list: a blank one, a heading, the count and a command. */
 const OTHERS_FRAME = 4;
 
@@ -76,7 +82,7 @@ export function renderText(given: GradeReport, options: ReportTextOptions): stri
   const points = options.verbose ? summary(report, style) : overview(report, topics.length === 0, style);
   // A topic has the most relevant warnings among its own lines.
   const brief = topic === undefined ? warningSection(given, style) : [];
-  const warnings = options.verbose ? warningSection(given, style, Number.POSITIVE_INFINITY) : brief;
+  const warnings = options.verbose ? warningSection(given, style, Number.POSITIVE_INFINITY, options.typeErrors) : brief;
   const bottom = [...warnings, ...points, '', ...closing(report, topic ?? topics[0], style)];
   const first = (showsRun: boolean) =>
     topic ? ['', ...topicLines(given, topic, { ...options, showsRun }), ...replay] : [];
@@ -160,7 +166,7 @@ function otherLines(report: GradeReport, first: Topic | undefined, most: number,
     ...[
       ...topics.flatMap((topic) => (topic.kind === 'open' ? openRules(topic.part) : [])),
       ...rules.filter(({ id, verdict }) => verdict === 'remark' && rules.find((it) => it.id === id)?.of === 0),
-    ].map((it) => ({ ...it, kind: verdictWords[it.verdict] })),
+    ].map((it) => ({ ...it, kind: it.verdict === 'remark' ? 'remark' : 'untested' })),
   ].filter(({ id }, place, all) => all.findIndex((it) => it.id === id) === place);
   if (rows.length === 0) return [];
   const listed = rows.slice(0, most);
@@ -203,6 +209,10 @@ export function renderCounterexample(
   );
 }
 
+/** Formats a counterexample for a reader who has not seen the program: `briefLines`. */
+export const renderBriefly = (counterexample: Counterexample, options: TextOptions): string =>
+  finish(briefLines(shown(counterexample, options.unicode), verdictOf(counterexample), styleOf(options)));
+
 /** Its counterexample, or else just its explanation and location. */
 export function renderFailure(
   failure: Failure,
@@ -235,7 +245,10 @@ function closing(report: GradeReport, topic: Topic | undefined, style: Style): s
   const isQuick = seeds.kind === 'quick' && asked.test === null;
   const isDone = topic === undefined || (topic.part?.bonus === true && report.of > 0 && report.points === report.of);
   const full = gradeCommand(report, asked.part === null ? '--full' : `--part ${asked.part} --full`);
-  const lines = [...scoreSentences(report), ...requestSentences(report)].flatMap((it) => hang('', it, style.width));
+  // A student cannot repeat an official run, so its report has to explain the points at once.
+  const explainsPoints = style.verbose || seeds.kind === 'official' || topic === undefined;
+  const sentences = [...(explainsPoints ? scoreSentences(report) : []), ...requestSentences(report)];
+  const lines = sentences.flatMap((it) => hang('', it, style.width));
   if (isQuick && isDone) lines.push(next('Before you hand in', full));
   if (topic?.part === undefined || topic.kind === 'bonus' || seeds.kind === 'official') return lines;
   const isRule = topic.kind === 'failure' && topic.failure.verdict === 'violated' && hasRules(topic.part);
@@ -245,22 +258,21 @@ function closing(report: GradeReport, topic: Topic | undefined, style: Style): s
       ? [next(`Grade only part ${topic.part.id}`, gradeCommand(report, `--part ${topic.part.id}`))]
       : []),
     next('Get a hint', hintCommand(lab.id, isRule ? topic.id : topic.part.id)),
+    ...(explainsPoints ? [] : [next('Explain the points', repeatCommand(report, '--verbose'))]),
   ];
 }
 
 /** How this report differs from the one that decides the points. `namesFlags`: the reader has a command line. */
 export function requestSentences(report: GradeReport, namesFlags = true): string[] {
-  const { asked, seeds, tests } = report;
+  const { asked, seeds } = report;
   const limit = (value: number | null, words: (value: number) => string) => (value === null ? [] : [words(value)]);
   const limits = [
     ...limit(seeds.only, (seed) => `seed ${seed}`),
-    ...limit(seeds.perStorm, (n) => `${plural(n, 'seed')} per storm`),
+    ...limit(seeds.perStorm, (n) => `${plural(n, 'seed')} per randomized test`),
     ...limit(seeds.perModelCheck, (n) => `up to ${plural(n, 'state')} per model check`),
     ...limit(seeds.perStatisticalTest, (n) => `up to ${plural(n, 'run')} per statistical test`),
   ];
-  const skipped = tests.filter(({ why }) => why === 'skipped').length;
-  const quick = `Quick run: ${skipped === 0 ? 'a few seeds per storm' : `${plural(skipped, 'long test')} skipped`}.`;
-  const full = `Your points come from a full run${namesFlags ? ' (--full)' : ''}.`;
+  const quick = `This was a quick run. Your points come from a full one${namesFlags ? ' (--full)' : ''}.`;
   return [
     ...standInSentences(report),
     ...(asked.test === null || !report.parts.some(hasRules)
@@ -268,7 +280,7 @@ export function requestSentences(report: GradeReport, namesFlags = true): string
       : [`Only the points that depend on ${asked.test} are counted.`]),
     ...(limits.length === 0 ? [] : [`Only ${limits.join(', ')}, as requested.`]),
     ...(seeds.kind === 'official' ? ['This was an official run, with seeds derived from the course key.'] : []),
-    ...(seeds.kind === 'quick' && asked.test === null ? [`${quick} ${full}`] : []),
+    ...(seeds.kind === 'quick' && asked.test === null ? [quick] : []),
   ];
 }
 

@@ -78,7 +78,7 @@ export function topicEntries(
       return { ...noEntries, typeError: cause, claim: stepEntries(report, step, engineNoteOf(step.check.id), others) };
     }
     case 'failure': {
-      const { id, part, verdict, because, where } = topic.failure;
+      const { id, verdict, because, where } = topic.failure;
       const { cause, others } = diagnose(topic.failure);
       const test = failedTestOf(report, topic.failure);
       if (test === undefined) {
@@ -88,7 +88,7 @@ export function topicEntries(
       return {
         typeError: cause,
         claim: claimEntries(test.counterexample, verdict, engineNoteOf(id)),
-        advice: [...others, ...causeEntries(test.counterexample), ...progressEntries(report, part)],
+        advice: [...others, ...causeEntries(test.counterexample), ...failedStepEntries(report, topic.failure)],
         about: aboutEntries(test),
       };
     }
@@ -100,12 +100,20 @@ export function topicEntries(
 /** The maximum number of Todos or open rules to spell out. More would not help. */
 const listedMax = 3;
 
-/** For a part without todos: how far its steps work, which narrows down where the mistake is. */
+/** How far a part has got. */
 function progressEntries(report: GradeReport, part: string): Entry[] {
   const step = nextStepOf(report, part);
-  if (step === undefined) return [];
-  const caveat = step.done.length > 0 ? ' The checks are simple, so the mistake may also be in an earlier step.' : '';
-  return entry.sentence('Steps', `${stepWords(step)} ${step.title}.${caveat}`);
+  return entry.sentence('Steps', step && `${stepWords(step)} ${step.title}.`);
+}
+
+/**
+ * The first step whose check fails, which narrows down where the mistake is. If the failure only needs a liberty, its
+ * program has a design of its own, and the steps do not apply.
+ */
+function failedStepEntries(report: GradeReport, { id, part, verdict, counterexample }: Failure): Entry[] {
+  const step = nextStepOf(report, part);
+  if (step === undefined || (verdict === 'violated' && counterexample?.property !== id)) return [];
+  return entry.sentence('Lesson', `Step ${step.id} (${step.title}) is the first whose check does not pass.`);
 }
 
 /** Lists the Todos that the tests reached as the next things to write. These are not mistakes. */
@@ -156,9 +164,12 @@ function openEntries(report: GradeReport, part: PartResult): Entry[] {
   ];
 }
 
+/** The entry that says how the run was found. A terminal leaves it to `--verbose`. */
+export const RUN_LABEL = 'Run';
+
 const aboutEntries = (test: FailedTest): Entry[] => [
   ...entry.sentence('Test', `${test.id}: ${test.title}`),
-  ...(test.counterexample.events.length === 0 ? [] : entry.sentence('Run', runWords(test))),
+  ...(test.counterexample.events.length === 0 ? [] : entry.sentence(RUN_LABEL, runWords(test))),
   ...publishedEntries(test),
   ...readEntries(test.counterexample),
 ];

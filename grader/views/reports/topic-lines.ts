@@ -20,7 +20,7 @@ import { hang } from './layout.ts';
 import { stepWords } from './next-step.ts';
 import { cannotRunWords, problemSection } from './problems.ts';
 import { type Style, shown, styleOf, type TextOptions } from './style.ts';
-import { type ReportNotes, topicEntries } from './topic-entries.ts';
+import { type ReportNotes, RUN_LABEL, topicEntries } from './topic-entries.ts';
 import type { Topic } from './topics.ts';
 import { isUntouched } from './unstarted.ts';
 
@@ -53,7 +53,7 @@ export function topicLines(given: GradeReport, givenTopic: Topic, options: Topic
     case 'todo':
       return [headerOf('still to do'), ...linesOf(claim), ...welcome, ...linesOf(advice)];
     case 'open':
-      return [headerOf('not established'), ...linesOf(claim, advice)];
+      return [headerOf('untested'), ...linesOf(claim, advice)];
     case 'next-step':
       return [
         ...first,
@@ -73,10 +73,8 @@ export function topicLines(given: GradeReport, givenTopic: Topic, options: Topic
         counterexampleHeader(topic.failure, test, style),
         ...linesOf(claim, callEntries(test.counterexample.call), advice),
         '',
-        // The diagram ends with the violation, which is often below the first screen, so the facts come before it.
-        ...factLines(test.counterexample, style),
         ...failingRunLines(test.counterexample, style, options),
-        ...linesOf(about),
+        ...linesOf(style.verbose ? about : about.filter(({ label }) => label !== RUN_LABEL)),
       ];
     }
     default:
@@ -93,7 +91,8 @@ function checkLines(run: Counterexample | null, style: Style, options: TopicOpti
 }
 
 function failingRunLines(run: Counterexample, style: Style, options: TopicOptions): string[] {
-  if (run.events.length === 0 || options.showsRun === false) return [];
-  if (options.diagrams === false) return finalStateLines(run, style);
+  if (run.events.length === 0) return [];
+  if (options.showsRun === false) return factLines(run, style);
+  if (options.diagrams === false) return [...factLines(run, style), ...finalStateLines(run, style)];
   return [...drawingLines(run, style), ...runLines(run, style), '', ...stateLines(run, style)];
 }

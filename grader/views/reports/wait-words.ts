@@ -33,9 +33,11 @@ export function waitWords({ events }: WaitingRun, { nodes, duty, since, endMicro
 /** The captions of the parts of a report. */
 export const waitCaptions = {
   history: 'How it came about',
-  round: 'One round of what repeats until the end',
   end: 'At the end of the run',
 };
+
+export const roundCaption = (isWhole: boolean): string =>
+  `${isWhole ? 'One round' : 'Part'} of what repeats until the end`;
 
 export interface EndRow {
   /** A node, or "Network". */
@@ -64,15 +66,15 @@ export function endRows(run: WaitingRun, wait: Wait): EndRow[] {
     const outage = outageAt(node);
     const state = [
       ...(outage === undefined ? [] : [`${outage.kind === 'crash' ? 'Down' : 'Paused'} since #${outage.n}.`]),
-      ...(outage?.kind === 'crash' ? [] : [timerWords(node, handlers, wait)]),
+      ...(outage?.kind === 'crash' || wait.timers.length === 0 ? [] : [timerWords(node, handlers, wait)]),
       ...storedWords(handlers),
     ];
-    return {
-      term: name(node),
-      sentences: [state.join(' '), ...(withFields.includes(node) ? fieldWords(handlers) : [])],
-    };
+    const sentences = [state.join(' '), ...(withFields.includes(node) ? fieldWords(handlers) : [])];
+    return { term: name(node), sentences: sentences.filter((it) => it !== '') };
   });
-  return [{ term: 'Network', sentences: [[flightWords(events, wait), ...partitionWords(events)].join(' ')] }, ...rows];
+  const idle = wait.timers.length === 0 ? ['No node has a timer.'] : [];
+  const network = [flightWords(events, wait), ...partitionWords(events), ...idle].join(' ');
+  return [{ term: 'Network', sentences: [network] }, ...rows.filter(({ sentences }) => sentences.length > 0)];
 }
 
 /** The crash or the pause from which a node has not come back. `own`: its events. */
@@ -82,8 +84,8 @@ function outageOf(own: readonly TraceEvent[]): TraceEvent | undefined {
   return [life, pause].find((event) => event?.kind === 'crash' || event?.kind === 'pause');
 }
 
-function flightWords(events: readonly TraceEvent[], { inFlight, timers }: Wait): string {
-  if (inFlight.length === 0) return `Nothing is in flight${timers.length === 0 ? ', and no node has a timer' : ''}.`;
+function flightWords(events: readonly TraceEvent[], { inFlight }: Wait): string {
+  if (inFlight.length === 0) return 'Nothing is in flight.';
   const byNumber = new Map(events.map((event) => [event.n, event]));
   const messages = inFlight.flatMap((ref) => {
     const event = byNumber.get(eventOf(ref));
@@ -167,7 +169,7 @@ function fieldWords(handlers: readonly HandlerEvent[]): string[] {
 function flattened({ entries }: Composite, parent: readonly string[] = []): { path: string[]; value: Value }[] {
   return entries.flatMap(([key, value]) => {
     const path = [...parent, key];
-    if (typeof value === 'string') return /^(\[this|storage\.)/.test(value) ? [] : { path, value };
+    if (typeof value === 'string') return /^(\[this|\[host|storage\.)/.test(value) ? [] : { path, value };
     const isLarge = parent.length === 0 && value.entries.length > most.items;
     return value.kind === 'object' && (value.type !== '' || isLarge) ? flattened(value, path) : { path, value };
   });

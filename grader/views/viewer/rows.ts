@@ -19,7 +19,7 @@ export interface PictureAfter {
 export interface Row {
   /** The event's number in the run. */
   readonly n: number;
-  /** "13.2" */
+  /** "13.2", or '' if the run has no times. */
   readonly ms: string;
   /** −1 for a network event. */
   readonly lane: number;

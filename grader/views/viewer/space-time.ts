@@ -1,7 +1,7 @@
 /** Turns the events of a run into the rows of its diagram. */
 import type { Json, NodeId } from '#contract';
 import { describeNodeError } from '../../engine/trace/describe.ts';
-import { eventOf, type HandlerEvent, refOf, sentOf, type TraceEvent } from '../../engine/trace/events.ts';
+import { eventOf, type HandlerEvent, refOf, type Send, sentOf, type TraceEvent } from '../../engine/trace/events.ts';
 import { short, typeOf } from '../../engine/trace/short.ts';
 import { harmless, shorten, widthOf } from '../../engine/trace/text.ts';
 import type { PictureAfter, Row, SpaceTime, Span } from './rows.ts';
@@ -18,6 +18,10 @@ export interface ShownRun {
   readonly stateAfter?: ReadonlyMap<number, object> | undefined;
   readonly label?: ((message: Json) => string) | undefined;
   readonly operations?: boolean | undefined;
+  /** The events have no times, as in a model check. */
+  readonly isUntimed?: boolean | undefined;
+  /** A row also names the messages whose arrival has no row. */
+  readonly namesEverySend?: boolean | undefined;
   /** Oldest first. */
   readonly pictures?: readonly PictureAfter[] | undefined;
 }
@@ -43,6 +47,8 @@ function namedNodes({ nodes, events, marks }: ShownRun): readonly NodeId[] {
   return nodes.filter((node) => kept.includes(node));
 }
 
+type Unarrived = Pick<Send, 'to' | 'message'> & { readonly fate: 'sent' | 'dropped' | 'held' | 'undrawn' };
+
 class Builder {
   private readonly run: ShownRun;
   private readonly words: Words;
@@ -51,7 +57,9 @@ class Builder {
   private readonly spans: Span[] = [];
   /** Spans that have not ended, by kind and lane. */
   private readonly open = new Map<string, Span>();
+  /** The sends whose messages have arrived or been lost: all, and those where that has a row. */
   private readonly landed: ReadonlySet<number | undefined>;
+  private readonly drawn: ReadonlySet<number | undefined>;
   /** Event number → its row, or the place between two rows where it was left out. */
   private readonly places = new Map<number, number>();
   /** The latest rows in the past of each event, and of each node's next event. */
@@ -65,6 +73,7 @@ class Builder {
     this.words = words;
     this.named = namedNodes(run);
     this.landed = new Set(run.events.map(sentOf));
+    this.drawn = new Set(run.events.filter(({ n }) => run.shown?.has(n) ?? true).map(sentOf));
   }
 
   result(): SpaceTime {
@@ -97,7 +106,7 @@ class Builder {
     const lines = this.words.lines(event);
     this.rows.push({
       n: event.n,
-      ms: String(Math.round(event.at / 100) / 10),
+      ms: this.run.isUntimed ? '' : String(Math.round(event.at / 100) / 10),
       lane: 'node' in event ? this.laneOf(event.node) : -1,
       sign,
       cause: shorten(harmless(isShared ? `${event.node}: ${cause}` : cause), ROW_MAX - widthOf(result)),
@@ -184,12 +193,18 @@ class Builder {
     return { lane: this.laneOf(delivery.from), row, label: typeOf(delivery.message) };
   }
 
-  /** Messages that are merely in flight are shown only in a complete run, which may end abruptly. */
+  /**
+   * The messages that get no arrow. Unless `namesEverySend`, those that are merely in flight are shown only in a
+   * complete run, which may end abruptly.
+   */
   private unarrived(event: TraceEvent) {
     if (event.kind !== 'handler') return [];
-    return event.effects.flatMap((effect, i) => {
-      if (effect.kind !== 'send' || this.landed.has(refOf(event.n, i + 1))) return [];
-      if (effect.fate === 'sent' && this.run.shown !== undefined) return [];
+    return event.effects.flatMap((effect, i): Unarrived[] => {
+      const { namesEverySend, shown } = this.run;
+      const ref = refOf(event.n, i + 1);
+      if (effect.kind !== 'send' || this.drawn.has(ref)) return [];
+      if (this.landed.has(ref)) return namesEverySend ? [{ ...effect, fate: 'undrawn' as const }] : [];
+      if (effect.fate === 'sent' && shown !== undefined && !namesEverySend) return [];
       return [{ ...effect, fate: effect.fate === 'cut' ? ('dropped' as const) : effect.fate }];
     });
   }

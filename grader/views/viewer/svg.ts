@@ -20,14 +20,14 @@ export function svgOf(run: SpaceTime, alt: string, inside: readonly Shape[] = []
   return markupOf(svgShape('space-time', layout, alt, content));
 }
 
-export function namesOf({ lanes }: SpaceTime, layout: Layout): Shape[] {
+export function namesOf({ lanes, rows }: SpaceTime, layout: Layout): Shape[] {
   const y = yOf(layout, -0.5) - 11;
   const names = lanes.map((name, lane) => {
     const x = xOf(layout, lane);
     if (!layout.isSlanted) return text('name', x, y, name);
     return shape('text', { class: 'name slanted', transform: `translate(${x} ${y + 4}) rotate(-55)` }, [name]);
   });
-  return [text('ms', layout.times, y, 'ms'), ...names];
+  return rows[0]?.ms === '' ? names : [text('ms', layout.times, y, 'ms'), ...names];
 }
 
 /**

@@ -17,7 +17,18 @@ import type { StepperWords } from './rows.ts';
 export const languages = ['en', 'zh'] as const;
 export type Language = (typeof languages)[number];
 
-type Signed = 'start' | 'restart' | 'timer' | 'request' | 'lost' | 'output' | 'dropped' | 'held' | 'sent' | 'others';
+type Signed =
+  | 'start'
+  | 'restart'
+  | 'timer'
+  | 'request'
+  | 'lost'
+  | 'output'
+  | 'dropped'
+  | 'held'
+  | 'sent'
+  | 'undrawn'
+  | 'others';
 type OfWorld = Exclude<TraceEvent['kind'], 'handler' | 'lost' | 'lost-request'>;
 
 export interface Words {
@@ -37,7 +48,8 @@ const en: Words = {
     lost: 'lost:',
     output: 'outputs',
     dropped: 'lost on the way to',
-    held: 'never reaches',
+    held: 'held back from',
+    undrawn: 'sent to',
     sent: 'on its way to',
     others: 'others',
     crash: 'crashes',
@@ -81,7 +93,8 @@ const zh: Words = {
     lost: '丢失：',
     output: '输出',
     dropped: '途中丢失，未到',
-    held: '始终未到',
+    held: '被延迟，未到',
+    undrawn: '发给',
     sent: '正发往',
     others: '其他',
     crash: '崩溃',

@@ -13,7 +13,8 @@ const cache: BuildCache = new Map();
 answerCommands(async (command: CompilerCommand) => {
   if (command.kind === 'load') return initialize({ wasmModule: command.wasm, worker: false });
   const { files, problems: unread, given } = command.program;
-  const built = await buildProgram({ files, problems: unread, given, entries: command.entries, cache });
+  const { entries } = command;
+  const built = await buildProgram({ files, problems: unread, given, entries, cache, measuresCoverage: true });
   const { program, problems, unusable } = usablePart(built);
   // `crypto.subtle` would not do: a site without HTTPS lacks it.
   const sourceHash = bytesToHex(sha256(utf8ToBytes(hashedText(files))));

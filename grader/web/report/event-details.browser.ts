@@ -4,8 +4,9 @@ import { describeCut, describeEffect, describeFact, describeNodeError } from '..
 import type { HandlerEvent, Note, TraceEvent } from '../../engine/trace/events.ts';
 import type { Picture } from '../../engine/trace/picture.ts';
 import { noFields, withChanges } from '../../engine/trace/values.ts';
-import { nodeErrorOf, stateCaption } from '../../views/reports/counterexample.ts';
+import { earlierCaption, nodeErrorOf, stateCaption } from '../../views/reports/counterexample.ts';
 import { factsOf, type Run } from '../../views/reports/event-filter.ts';
+import { mainFunctionOf } from '../../views/reports/executed.ts';
 import { branchOf, filesOfNodes, handlerNames, type Method, methodsOf } from '../../views/reports/handlers.ts';
 import { plural } from '../../views/reports/style.ts';
 import { type SpaceTime, statesAt } from '../../views/viewer/rows.ts';
@@ -27,7 +28,7 @@ export const markBadge = (run: Run, event: number) =>
 export function eventAccount(run: Run, event: TraceEvent, ms: string, around: Surroundings) {
   const isMarked = marksOf(run).includes(event.n);
   return html`<div class="event" aria-live="polite">
-    <h2>${isMarked ? markBadge(run, event.n) : nothing}<span class="when">#${event.n} · ${ms} ms</span>
+    <h2>${isMarked ? markBadge(run, event.n) : nothing}<span class="when">#${event.n}${ms === '' ? '' : ` · ${ms} ms`}</span>
       ${describeFact(event, 0)}</h2>
     ${event.kind === 'handler' ? effectList(event, around) : nothing}
   </div>`;
@@ -60,9 +61,12 @@ function printedLine({ at, text }: Note, around: Surroundings) {
 export function stateAfter(run: Run, event: TraceEvent, spaceTime: SpaceTime, row: number, room: number) {
   const drawn = (title: string, picture: Picture) =>
     html`<h3>${title}</h3><div class="state">${pictureElement(picture, room)}</div>`;
-  const title = event.n === run.events.at(-1)?.n ? stateCaption(run) : `State after #${event.n}`;
+  const isLast = event.n === run.events.at(-1)?.n;
+  const title = isLast ? stateCaption(run) : `State after #${event.n}`;
   const current = run.pictures?.findLast((it) => it.event <= event.n);
-  if (current !== undefined) return drawn(title, current.picture);
+  const earlier = isLast && 'earlier' in run ? run.earlier : undefined;
+  const before = earlier && drawn(earlierCaption(earlier), { ...earlier.picture, legend: '' });
+  if (current !== undefined) return html`${drawn(title, current.picture)}${before}`;
   if (statesAt(spaceTime, row).some((state) => state.size > 0))
     return html`<h3>${title}</h3><table class="statuses">${statusRows(spaceTime, row)}</table>`;
   const last = run.pictures?.at(-1);
@@ -86,7 +90,8 @@ export interface HandlerSource {
 }
 
 /**
- * The handler, the method to which it passes this kind of event, and any other in which it threw or printed.
+ * The functions that ran, with the lines that they executed. If the run is too long to say that of this event: the
+ * handler, the method to which it passes this kind of event, and any other in which it threw or printed.
  * Undefined if the page has no source, or if the run does not say which file belongs to which node.
  */
 export function handlerSource(run: Run, event: TraceEvent, around: Surroundings): HandlerSource | undefined {
@@ -106,6 +111,18 @@ export function handlerSource(run: Run, event: TraceEvent, around: Surroundings)
   const isTick = event.cause.kind === 'timer' && !has('onTimer') && has('onTick');
   const name = isTick ? 'onTick' : handlerNames[event.cause.kind];
   const places = [event.nodeError?.at, ...(event.notes ?? []).map(({ at }) => at)].filter((it) => it !== undefined);
+  const contentOf = (it: Method & { file: string }, ran?: readonly number[]) => {
+    const marked = places.filter((place) => place.file === it.file).map(({ line }) => line);
+    const code = excerptListing(sourceOf(it.file, around) ?? '', it.first, it.last, marked, ran);
+    const link = placeLink({ file: it.file, line: it.first }, { ...around, folder: '' });
+    return html`<div><h3><code>${it.name}</code> ${link}</h3>${clickable(code, it.file, around)}</div>`;
+  };
+  const main = mainFunctionOf(event);
+  if (main !== undefined) {
+    const functions = [main, ...(event.ran ?? []).filter((it) => it !== main)];
+    const content = functions.map(({ from, to, lines, ...it }) => contentOf({ ...it, first: from, last: to }, lines));
+    return { content, line: places[0]?.line ?? main.from };
+  }
   const excerpts: (Method & { file: string })[] = [];
   const isShown = (place: { file: string; line: number }) =>
     excerpts.some((it) => it.file === place.file && it.first <= place.line && place.line <= it.last);
@@ -121,11 +138,6 @@ export function handlerSource(run: Run, event: TraceEvent, around: Surroundings)
   }
   if (excerpts.length === 0) return remark(`${file} has no \`${name}\` of its own.`);
 
-  const content = excerpts.map((it) => {
-    const marked = places.filter((place) => place.file === it.file).map(({ line }) => line);
-    const code = excerptListing(sourceOf(it.file, around) ?? '', it.first, it.last, marked);
-    const link = placeLink({ file: it.file, line: it.first }, { ...around, folder: '' });
-    return html`<div><h3><code>${it.name}</code> ${link}</h3>${clickable(code, it.file, around)}</div>`;
-  });
+  const content = excerpts.map((it) => contentOf(it));
   return { content, line: places[0]?.line ?? branch?.callee?.first ?? branch?.line };
 }

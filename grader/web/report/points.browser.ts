@@ -30,9 +30,9 @@ export function scoreBoard(report: GradeReport) {
   return html`<h2 class="score"><b>${points}</b>${rest}</h2><ul class="parts">${parts}</ul>`;
 }
 
-/** Caps, and how this grading differs from the one that counts. */
+/** How this grading differs from the one that counts. */
 export function scoreNotes(report: GradeReport, around: Surroundings) {
-  const sentences = [...scoreSentences(report), ...requestSentences(report, showsCommands(around))];
+  const sentences = requestSentences(report, showsCommands(around));
   return sentences.length === 0 ? nothing : html`<p class="quiet">${sentences.join(' ')}</p>`;
 }
 
@@ -64,7 +64,8 @@ export function ruleList(report: GradeReport) {
     return html`<h3>${partName(part)} · ${part.title}</h3><ul class="result-list">${rows}</ul>`;
   });
   if (sections.length === 0) return nothing;
-  return html`<details class="section"><summary>Points for each rule</summary>${sections}</details>`;
+  const sentences = scoreSentences(report).map((it) => html`<p>${it}</p>`);
+  return html`<details class="section"><summary>Points for each rule</summary>${sentences}${sections}</details>`;
 }
 
 /** `open`: shows a run of the test. */

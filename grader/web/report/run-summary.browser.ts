@@ -7,7 +7,7 @@ import { drawingLines } from '../../views/reports/counterexample.ts';
 import { entry } from '../../views/reports/entries.ts';
 import { factsOf, type Run } from '../../views/reports/event-filter.ts';
 import { plainPage, plural, styleOf } from '../../views/reports/style.ts';
-import { endRows, waitCaptions } from '../../views/reports/wait-words.ts';
+import { endRows, roundCaption, waitCaptions } from '../../views/reports/wait-words.ts';
 import { markBadge } from './event-details.browser.ts';
 import { entryList, prose, type Surroundings } from './words.browser.ts';
 
@@ -41,12 +41,13 @@ export function drawingOf(run: Counterexample) {
 /** What a stuck run keeps doing, and its final state. */
 export function waitSummary(run: Counterexample, goTo: GoTo, around: Surroundings) {
   if (run.wait === undefined || run.events.length === 0) return nothing;
-  const round = [...waitEvents(run, run.wait).round].sort((a, b) => a - b);
+  const drawn = waitEvents(run, run.wait);
+  const round = [...drawn.round].sort((a, b) => a - b);
   const buttons = round.map((n) => html` <button type="button" class="link" @click=${() => goTo(n)}>#${n}</button>`);
   const end = endRows(run, run.wait).flatMap(({ term, sentences }) =>
     sentences.flatMap((text, i) => entry.sentence(i === 0 ? term : '', text)),
   );
-  return html`${round.length === 0 ? nothing : html`<p>${waitCaptions.round}:${buttons}</p>`}
+  return html`${round.length === 0 ? nothing : html`<p>${roundCaption(drawn.isWholeRound)}:${buttons}</p>`}
     <details><summary>${waitCaptions.end}</summary>${entryList(end, around)}</details>`;
 }
 

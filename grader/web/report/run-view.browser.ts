@@ -2,6 +2,7 @@
 import { html, nothing } from 'lit-html';
 import { live } from 'lit-html/directives/live.js';
 import type { TraceEvent } from '../../engine/trace/events.ts';
+import type { Counterexample } from '../../grading/judge/report.ts';
 import { EventFilter, type Filter, type Run, type Scope } from '../../views/reports/event-filter.ts';
 import { count, plural } from '../../views/reports/style.ts';
 import { spaceTimeOf } from '../../views/viewer/space-time.ts';
@@ -60,10 +61,7 @@ export class RunView {
       if (this.reading && isSame(this.reading.run, run)) return this.draw(this.reading);
       const filters = new EventFilter(run);
       this.reading = { run, filters, filter: filters.initial, events: [], row: 0 };
-      // A wait is marked where it began, and what went wrong comes after that.
-      const isWait = 'wait' in run && run.wait !== undefined;
-      const start = isWait ? marksOf(run)[0] : marksOf(run).at(-1);
-      this.refilter(this.reading, {}, start ?? ('ending' in run ? firstPrinted(run) : Number.POSITIVE_INFINITY));
+      this.refilter(this.reading, {}, 'ending' in run ? firstPrinted(run) : openingOf(run));
     });
   }
 
@@ -97,7 +95,8 @@ export class RunView {
     reading.filter = { ...reading.filter, ...change };
     reading.events = reading.filters.apply(reading.filter);
     const shown = reading.events.length < run.events.length ? new Set(reading.events.map(({ n }) => n)) : undefined;
-    const spaceTime = spaceTimeOf({ nodes: run.nodes, events: run.events, marks: marksOf(run), shown });
+    const { nodes, events, isUntimed } = run;
+    const spaceTime = spaceTimeOf({ nodes, events, isUntimed, marks: marksOf(run), shown, namesEverySend: true });
     // The diagram needs its element, and the details need the diagram's rows.
     delete reading.diagram;
     if (!this.surface.element.querySelector('.scroller')) this.draw(reading);
@@ -245,6 +244,14 @@ export class RunView {
 }
 
 const isSame = (a: Run, b: Run): boolean => a === b || JSON.stringify(a) === JSON.stringify(b);
+
+/** The handler that broke the rule, if there is one. A wait opens at its first event that is not the test's. */
+function openingOf({ focus, facts, wait, events, played = [] }: Counterexample): number {
+  if (focus !== undefined) return focus;
+  if (wait === undefined) return facts.at(-1)?.event ?? Number.POSITIVE_INFINITY;
+  const since = facts[0]?.event ?? Number.POSITIVE_INFINITY;
+  return events.find((it) => it.n >= since && !('node' in it && played.includes(it.node)))?.n ?? since;
+}
 
 /** A run that does not fail starts at its first printed line, which is usually why it was opened. */
 const firstPrinted = ({ events }: Run): number => events.find((it) => it.kind === 'handler' && it.notes)?.n ?? 0;

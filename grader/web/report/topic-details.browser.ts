@@ -52,7 +52,7 @@ export function explanation(
     ${entryList(advice, around)}
     ${failed && waitSummary(failed, goTo, around)}
     ${actions}
-    <div class="small-print">${entryList(about, around)}</div>`;
+    <div class="small-print">${entryList([...entry.sentence('Setup', run?.caveat), ...about], around)}</div>`;
 }
 
 function commandEntries({ report, runsFolder }: ShownReport, failure: Failure): Entry[] {

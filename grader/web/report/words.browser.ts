@@ -1,5 +1,6 @@
 /** The small pieces that a report's page is made of: sentences, links, entries and marks. */
 import { html, nothing, render, type TemplateResult } from 'lit-html';
+import type { RanFunction } from '../../engine/trace/events.ts';
 import { sentenceMax } from '../../views/reports/counterexample.ts';
 import { type Entry, type Place, placeText } from '../../views/reports/entries.ts';
 import { clip, countRepeats } from '../../views/reports/layout.ts';
@@ -89,7 +90,7 @@ function valueOfEntry(it: Entry, around: Surroundings, hasSource: boolean) {
       const { file, line } = it.place;
       const source = hasSource ? sourceOf(file, around) : undefined;
       // A todo's line says the same as its text.
-      const code = source && line && it.label !== 'Write' ? excerptListing(source, line, line) : undefined;
+      const code = source && line && it.label !== 'Write' ? quotation(source, line, it.ran) : undefined;
       return html`<dd>${placeLink(it.place, around)}<p>${prose(it.text ?? '')}</p></dd>
         ${code ? html`<dd class="wide">${clickable(code, file, around)}</dd>` : nothing}`;
     }
@@ -100,6 +101,16 @@ function valueOfEntry(it: Entry, around: Surroundings, hasSource: boolean) {
     default:
       return it satisfies never;
   }
+}
+
+/** A card has room for this many lines of a function. The Run pane has all of it. */
+const QUOTED_MAX = 14;
+
+/** The line or, if it begins a function that ran, that function up to the last line that it executed. */
+function quotation(source: string, line: number, ran: RanFunction | undefined): TemplateResult {
+  if (ran === undefined) return excerptListing(source, line, line);
+  const last = ran.to - ran.from < QUOTED_MAX ? ran.to : (ran.lines.at(-1) ?? ran.to);
+  return excerptListing(source, Math.max(ran.from, last - QUOTED_MAX + 1), last, [], ran.lines);
 }
 
 /** An element whose content is drawn from data that may be forged. */

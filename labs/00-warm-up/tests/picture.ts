@@ -11,7 +11,7 @@ export const picture: DrawPicture<WarmUpTypes> = (nodes) => {
   const share = Math.max(1, Math.floor(COLUMNS_MAX / clients.length));
   const columns = clients.flatMap(({ requests }) => requests.slice(-share).map(({ request }) => request.id));
   return {
-    legend: 'The tickets for each question. A dashed box is a question that is still waiting.',
+    legend: 'The tickets for each question. Dashed: the question is still waiting.',
     columns,
     rows: nodes.map((view) => (clients.includes(view) ? clientRow : serverRow)(view, columns)),
   };

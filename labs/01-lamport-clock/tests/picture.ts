@@ -103,7 +103,7 @@ function vectors(nodes: readonly NodeView<VectorTypes>[]): Picture {
   const lists = nodes.map((view) => broadcastsAt(view, ids));
   const { columns, boxes } = newest(lists, Math.max(2, COLUMNS_MAX - ids.length), ids.length, 'no.');
   return {
-    legend: 'Each vector clock, then the broadcasts in the order of delivery. A dashed one is held back.',
+    legend: 'Each vector clock, then the broadcasts in the order of delivery. Dashed: held back.',
     columns: [...ids, ...columns],
     rows: nodes.map(({ node, status }, place) => {
       const held = lists[place]?.filter((it) => it.isTentative).length ?? 0;

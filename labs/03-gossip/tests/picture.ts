@@ -40,7 +40,7 @@ export const picture: DrawPicture<GossipTypes> = (nodes) => {
   }
 
   return {
-    legend: 'One column for each key, one colour for each update. Dashed: another site has a later entry.',
+    legend: 'One column for each key. Dashed: another site has a later entry.',
     columns: keys,
     rows: nodes.map(rowOf),
   };

@@ -8,12 +8,11 @@ const { append, cas, gets, INTERVAL, MOMENT, mustApply, PATIENCE, put, read, REP
 
 const named = (id: string) => testNamed(publicTests, id);
 
-/** Deliveries to the scripted servers would only clutter the report. */
 const check = (nodes: readonly NodePlan[], properties: readonly AnyProperty[], script: Step[]) => ({
   protocol: raft.protocol,
   world: raft.calm(nodes, 100_000, { network: { delay: raft.DELAY, fifo: true } }),
   properties,
-  script: [hold({ to: nodes.map(({ id }) => id).filter((id) => !raft.isJudged(id)) }), ...script],
+  script,
 });
 
 const leads = [

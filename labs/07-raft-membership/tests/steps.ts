@@ -12,12 +12,11 @@ const TIMEOUT = 200;
 
 const named = (id: string) => testNamed(publicTests, id);
 
-/** Deliveries to the scripted servers would only clutter the report. */
 const check = (nodes: readonly NodePlan[], properties: readonly AnyProperty[], script: Step[]) => ({
   protocol: raft.protocol,
   world: raft.calm(nodes, 100_000, { network: { delay: raft.DELAY, fifo: true } }),
   properties,
-  script: [hold({ to: nodes.map(({ id }) => id).filter((id) => !raft.isJudged(id)) }), ...script],
+  script,
 });
 
 /** Two property tests of `isQuorum`: one looks for a wrong yes, and the other for a wrong no. */

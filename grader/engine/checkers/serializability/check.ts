@@ -2,7 +2,7 @@
 import { checkLinearizable } from '../consistency/check.ts';
 import type { Limits } from '../consistency/history.ts';
 import type { Model } from '../consistency/model.ts';
-import { explainCycle, explainFork } from './explain.ts';
+import { explainCycle, explainFork, explainInterleaving } from './explain.ts';
 import { findCycle } from './graph.ts';
 import {
   type Anomaly,
@@ -60,7 +60,9 @@ function checkWhole(history: readonly Transaction[], limits: Limits): Serializab
   for (const transaction of history) {
     const results = transaction.answer?.results;
     const wrong = results ? keys.addResults(transaction, results) : undefined;
-    if (wrong !== undefined) return wrong.kind === 'fork' ? explainFork(wrong) : wrong;
+    if (wrong?.kind === 'fork') return explainFork(wrong);
+    if (wrong?.kind === 'interleaving') return explainInterleaving(wrong);
+    if (wrong !== undefined) return wrong;
   }
   const cycle = findCycle(history, keys.all);
   if (cycle !== undefined) return explainCycle(cycle, keys);

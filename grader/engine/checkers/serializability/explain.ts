@@ -1,7 +1,10 @@
-/** Names a cycle as the literature does (Berenson et al. 1995; Bailis et al. 2014), and explains each of its edges. */
+/**
+ * Names a cycle as the literature does (Berenson et al. 1995; Adya 1999; Fekete, O'Neil and O'Neil 2004; Bailis et al.
+ * 2014), and explains each of its edges.
+ */
 import { short, word } from '../../trace/short.ts';
 import { type Anomaly, anomaly, showList, showOp, showSeen, type Transaction } from './history.ts';
-import type { Fork, KeyHistories, KeyHistory } from './key-history.ts';
+import type { Fork, Interleaving, KeyHistories, KeyHistory } from './key-history.ts';
 
 /** Why one transaction must come before another. Adya calls the first three wr, rw and ww. */
 interface Dependency {
@@ -18,7 +21,7 @@ export function explainCycle(cycle: readonly Transaction[], keys: KeyHistories):
     if (edge === undefined) throw new Error(`The dependency graph has an edge from ${before.name} without a reason.`);
     return edge;
   });
-  return drawn(...nameOf(edges), edges);
+  return drawn(...(intermediateRead(edges, keys) ?? nameOf(edges)), edges);
 }
 
 export function explainFork({ history, versions: [one, other] }: Fork): Anomaly {
@@ -39,6 +42,27 @@ export function explainFork({ history, versions: [one, other] }: Fork): Anomaly 
   const lists = [one, other].map(({ list, witness }) => `${showList(list)} in ${witness.name}`).join(' and ');
   const what = `${key} was ${lists}, but neither list can grow into the other.`;
   return anomaly('Incompatible order', what, [one.witness, other.witness]);
+}
+
+/** P2 and P4 of Berenson et al. 1995: a write of one transaction falls between two ops of another. */
+export function explainInterleaving({ reader, writer, op, value, earlier, later }: Interleaving): Anomaly {
+  const key = word(op.key);
+  const written = `${writer.name}'s ${short(value, 20)}`;
+  const first = `${reader.name} first had ${key} = ${showList(earlier)}, without ${written}`;
+  const edges: Dependency[] = [
+    { kind: 'missed', before: reader, after: writer, reason: first },
+    { kind: 'seen', before: writer, after: reader, reason: `then ${showSeen(reader, op.key, later)}, with ${written}` },
+  ];
+  const [own] = reader.ops.filter((it) => it.key === op.key);
+  if (op.type !== 'get' && own?.type === 'get')
+    return drawn(
+      'Lost update',
+      `${writer.name} wrote ${key} after ${reader.name} read it, and before ${reader.name} wrote it.`,
+      edges,
+    );
+  if (op.type !== 'get')
+    return drawn('Dirty write', `${writer.name} wrote ${key} between two writes of ${reader.name}.`, edges);
+  return drawn('Non-repeatable read', `${writer.name} changed ${key} between two ops of ${reader.name}.`, edges);
 }
 
 function drawn(name: string, what: string, edges: readonly Dependency[]): Anomaly {
@@ -105,17 +129,37 @@ function isAppendedFirst(value: string, other: string, history: KeyHistory): boo
   return order.includes(other) ? order.indexOf(value) < order.indexOf(other) : !history.mayBeDeleted;
 }
 
+/** G1b of Adya 1999: a transaction saw one value that another appends to a key, but not that one's next. */
+function intermediateRead(edges: readonly Dependency[], keys: KeyHistories): [name: string, what: string] | undefined {
+  for (const { before: reader, after: writer } of edges.length === 2 ? edges : []) {
+    for (const op of writer.ops) {
+      const { appends, reads } = keys.of(op.key);
+      const follows = op.type === 'append' ? appends.get(op.value)?.follows : undefined;
+      if (follows !== undefined && reads.get(reader)?.at(-1) === follows)
+        return ['Intermediate read', `${reader.name} saw ${word(op.key)} between two writes of ${writer.name}.`];
+    }
+  }
+  return undefined;
+}
+
+function listOf(names: readonly string[]): string {
+  const sorted = names.toSorted();
+  return `${sorted.slice(0, -1).join(', ')} and ${sorted.at(-1)}`;
+}
+
 function nameOf(edges: readonly Dependency[]): [name: string, what: string] {
   const misses = edges.filter(({ kind }) => kind === 'missed');
-  const names = edges.map(({ before }) => before.name).sort();
-  const all = `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+  const all = listOf(edges.map(({ before }) => before.name));
   const [miss] = misses;
   if (miss === undefined) return ['Circular information flow', `each of ${all} builds on another of them.`];
   if (misses.length > 1) {
     const isAdjacent = misses.some(({ after }) => misses.some(({ before }) => before === after));
-    return isAdjacent
-      ? ['Write skew', `${all} took effect, although they missed each other's writes.`]
-      : ['Long fork', `${all} disagree about which of two writes came first.`];
+    if (!isAdjacent) return ['Long fork', `${all} disagree about which of two writes came first.`];
+    const readOnly = misses.find(({ before }) => before.ops.every(({ type }) => type === 'get'));
+    if (readOnly !== undefined)
+      return ['Read-only anomaly', `${readOnly.before.name} only reads, but sees a state that no order of ${all} has.`];
+    const missers = listOf(misses.map(({ before }) => before.name));
+    return ['Write skew', `${missers} took effect, although each missed a write of another transaction.`];
   }
   const reader = miss.before.name;
   const writer = miss.after.name;

@@ -1,6 +1,6 @@
 /** What a history says about each key on its own: who wrote and who saw which values, and in which order they came. */
 import { short, word } from '../../trace/short.ts';
-import type { Anomaly, List, Transaction } from './history.ts';
+import type { Anomaly, List, ListOp, Transaction } from './history.ts';
 import { anomaly, isPrefix, isSameList, listAfter, showList, showSeen } from './history.ts';
 
 /** A list that the key held at some time, according to a committed transaction. */
@@ -76,6 +76,18 @@ export class KeyHistory {
     return undefined;
   }
 
+  /**
+   * `op` found `later`, although the transaction's own ops had left `earlier`. Undefined unless that is because another
+   * transaction appended in between.
+   */
+  interleaving(reader: Transaction, op: ListOp, earlier: List, later: List): Interleaving | undefined {
+    const value = isPrefix(earlier, later) ? later[earlier.length] : undefined;
+    const writer = this.writerOf(value);
+    if (value === undefined || writer === undefined || writer === reader || writer.answer?.results === null)
+      return undefined;
+    return { kind: 'interleaving', reader, writer, op, value, earlier, later };
+  }
+
   private generationOf(list: List): string | undefined {
     return this.mayBeDeleted ? list[0] : undefined;
   }
@@ -86,6 +98,18 @@ export interface Fork {
   readonly kind: 'fork';
   readonly history: KeyHistory;
   readonly versions: readonly [Version, Version];
+}
+
+/** `writer` appended `value` between two ops of `reader` on the same key. `op` is the second of those. */
+export interface Interleaving {
+  readonly kind: 'interleaving';
+  readonly reader: Transaction;
+  readonly writer: Transaction;
+  readonly op: ListOp;
+  readonly value: string;
+  /** The list that the reader's earlier ops left, and the one that `op` found. */
+  readonly earlier: List;
+  readonly later: List;
 }
 
 export class KeyHistories {
@@ -118,7 +142,7 @@ export class KeyHistories {
     return history;
   }
 
-  addResults(witness: Transaction, results: readonly List[]): Anomaly | Fork | undefined {
+  addResults(witness: Transaction, results: readonly List[]): Anomaly | Fork | Interleaving | undefined {
     const { name, ops } = witness;
     if (results.length !== ops.length) {
       const what = `${name} needs one result for each op, which makes ${ops.length}, but it has ${results.length}.`;
@@ -133,6 +157,8 @@ export class KeyHistories {
         const wrong = history.addRead(witness, result);
         if (wrong !== undefined) return wrong;
       } else if (!isSameList(expected, result)) {
+        const interleaved = history.interleaving(witness, op, expected, result);
+        if (interleaved !== undefined) return interleaved;
         const left = `its earlier ops left ${word(op.key)} = ${showList(expected)}`;
         return anomaly('Wrong result', `op ${place + 1} of ${name} returned ${showList(result)}, but ${left}.`, [
           witness,

@@ -24,6 +24,8 @@ export interface TestFailure extends Pick<Failure, 'id' | 'verdict' | 'because' 
   readonly isGuarantee?: boolean | undefined;
   /** It is probably a symptom of something that went wrong earlier in the same run. */
   readonly isConsequence?: boolean | undefined;
+  /** For a liveness violation: the conventions that the same run breaks within `EVENTS_SHRINKABLE` events. */
+  readonly follows?: readonly string[] | undefined;
   /** The number of events up to the failure. */
   readonly length: number;
   /** How many runs of the test have this failure. Default 1. */
@@ -79,9 +81,13 @@ export const ofError = (id: 'endless' | 'stopped', because: string): FailureKind
 export const readingLength = (length: number, { isStuckEarly }: Pick<TestFailure, 'isStuckEarly'>): number =>
   isStuckEarly ? Math.min(length, EVENTS_SHRINKABLE) : length;
 
+/** Of the failures that need a liberty, a violated rule says more than the exception that comes of it. */
+const isSymptom = ({ isConsequence = false, excused }: TestFailure): boolean =>
+  isConsequence || excused?.verdict === 'threw';
+
 /** Causes before their consequences, and then the shorter run. */
 export const byClarity = (a: TestFailure, b: TestFailure): number =>
-  Number(a.isConsequence ?? false) - Number(b.isConsequence ?? false) ||
+  Number(isSymptom(a)) - Number(isSymptom(b)) ||
   readingLength(a.length, a) - readingLength(b.length, b) ||
   a.length - b.length;
 

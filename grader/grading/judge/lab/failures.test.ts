@@ -52,7 +52,7 @@ describe('the order of failures', () => {
       expect(groupsOf(samples).map(({ all }) => all[0].failure.id)).toEqual(['x', 'y']);
   });
 
-  test('the simplest test comes first, whatever fails in harder tests, unless an earlier part fails', () => {
+  test('the simplest test comes first, unless an earlier part fails, or it shows only a cost or a convention', () => {
     const kinds: Kind[] = ['error', 'safety', 'liveness', 'result', 'cost', 'convention'];
     const judgedOf = (sample: Sample, kind: TestResult['kind']) => {
       const { test, failure } = groupsOf([sample])[0]!.all[0];
@@ -64,26 +64,47 @@ describe('the order of failures', () => {
         .id;
     for (const own of kinds) {
       for (const other of kinds)
-        for (const part of 'BC')
-          expect(firstOf(['B', 'simple', own], [part, 'hard', other, { length: 1 }])).toBe('simple');
+        for (const part of 'BC') {
+          const isMinor = ['cost', 'convention'].includes(own) && kinds.indexOf(other) < kinds.indexOf(own);
+          expect(firstOf(['B', 'simple', own], [part, 'hard', other, { length: 1 }])).toBe(isMinor ? 'hard' : 'simple');
+        }
       expect(firstOf(['B', 'simple', own], ['A', 'hard', own])).toBe('hard');
     }
   });
 
-  test('a long wait comes after a lesser rule that the same test breaks in a short run; a safety violation does not', () => {
-    const firstOf = (kind: Kind, length: number) => {
-      const [long] = groupsOf([['A', 'long', kind, { length: 900 }]]);
-      const [short] = groupsOf([['A', 'short', 'cost', { length }]]);
-      const { test: result, failure } = long!.all[0];
-      const judged = { result, ruleVerdicts: new Map(), failures: [failure, short!.all[0].failure] };
-      return byImportance([judged], { parts, unstarted: [] })[0]?.all[0].failure.id;
-    };
-    expect([firstOf('liveness', 14), firstOf('liveness', 300), firstOf('safety', 14)]).toEqual([
-      'short',
-      'long',
-      'long',
-    ]);
+  test('a long wait comes after a convention only if each of its runs breaks that first', () => {
+    const firstOf = (...follows: string[][]) =>
+      groupsOf([
+        ...follows.map((ids): Sample => ['A', 'wait', 'liveness', { length: 900, follows: ids }]),
+        ['A', 'step', 'convention'],
+      ])[0]?.all[0].failure.id;
+    expect([firstOf(['step'], ['step']), firstOf(['step'], []), firstOf([])]).toEqual(['step', 'wait', 'wait']);
   });
+
+  test.each(['error', 'liveness'] as const)(
+    'a broken step in a script comes before a failure of the kind %s',
+    (kind) => {
+      const firstOf = (step: Partial<TestFailure>) => {
+        const samples: Sample[] = [
+          ['A', 'symptom', kind],
+          ['B', 'step', 'safety', step],
+        ];
+        const judged = samples.map((sample, place) => {
+          const { test, failure } = groupsOf([sample])[0]!.all[0];
+          const isStorm = kind === 'error' && place === 0;
+          const intensity = { events: 9, deliveries: 9, faults: 0 };
+          const result: TestResult = { ...test, kind: isStorm ? 'storm' : 'scenario', intensity };
+          return { result, ruleVerdicts: new Map(), failures: [failure] };
+        });
+        return byImportance(judged, { parts, unstarted: [] })[0]?.all[0].failure.id;
+      };
+      expect([firstOf({}), firstOf({ isGuarantee: true }), firstOf({ length: 900 })]).toEqual([
+        'step',
+        'symptom',
+        'symptom',
+      ]);
+    },
+  );
 
   /** Each run shrinks to as many events as `lengths` gives for its test. */
   function shown(samples: readonly Sample[], lengths: readonly number[], show?: 'all' | { id: string }) {

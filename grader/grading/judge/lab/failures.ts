@@ -4,7 +4,9 @@ import type { EngineNote } from '../api.ts';
 import { judgeTest, type TestJob } from '../kinds/judge-test.ts';
 import { EVENTS_AIM, EVENTS_SHRINKABLE, readingLength, type Shown, type TestFailure } from '../kinds/test-failure.ts';
 import type { Counterexample, Failure } from '../report.ts';
+import { withoutDiagnosis } from '../runs/counterexample.ts';
 import { show } from '../runs/shrink-counterexample.ts';
+import { blamesValue } from '../runs/unusual-values.ts';
 import type { Runner } from '../workers/guest-runner.ts';
 import { byImportance, type Occurrence, type Occurrences } from './importance.ts';
 import type { LabJob } from './lab-job.ts';
@@ -67,6 +69,32 @@ export function failuresOf(
   return { failures, engineNotes, made };
 }
 
+/** How many other failing runs are tried with ordinary values. */
+const WITNESSES_MAX = 12;
+
+/**
+ * One run may need an unusual value by chance. So a diagnosis blames a value only if none of the shortest other failing
+ * runs has ordinary ones. `groups`: those that `failures` were made from.
+ */
+export function withCheckedDiagnoses(
+  failures: readonly Failure[],
+  groups: readonly Occurrences[],
+  isOrdinary: (it: Occurrence) => boolean,
+): Failure[] {
+  let hasWitness: boolean | undefined;
+  return failures.map((failure) => {
+    const { counterexample } = failure;
+    if (!counterexample || !blamesValue(counterexample.diagnosis)) return failure;
+    hasWitness ??= groups
+      .flatMap((group) => (isTodo(group) ? [] : group.all))
+      .filter(({ test }) => test.kind === 'storm' || test.kind === 'scenario')
+      .sort((a, b) => a.failure.length - b.failure.length)
+      .slice(0, WITNESSES_MAX)
+      .some(isOrdinary);
+    return hasWitness ? { ...failure, counterexample: withoutDiagnosis(counterexample) } : failure;
+  });
+}
+
 /** A Todo needs no run, because the next step is known. */
 const isTodo = ({ all }: Occurrences): boolean => all[0].failure.verdict === 'todo';
 
@@ -105,7 +133,7 @@ export function firstCounterexample(
 }
 
 /** What is left of a counterexample without its run: the rule, the violation and the cause. */
-function withoutEvents({ needed, wait, pictures, ...rest }: Counterexample): Counterexample {
+function withoutEvents({ needed, wait, pictures, earlier, focus, ...rest }: Counterexample): Counterexample {
   return { ...rest, events: [], facts: [], shrunk: null, transcript: null };
 }
 

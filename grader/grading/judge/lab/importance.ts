@@ -2,13 +2,13 @@
  * Merges the failures of all tests, and puts first the one that the student should fix next:
  *
  * 1. A bonus part, or a part that has reached a Todo, waits until the parts before it work.
- * 2. While a part's simplest test fails, that comes first (`simplestFailing`).
+ * 2. While a part's simplest test fails, that comes first (`simplestFailing`), unless it may be only a symptom.
  * 3. Otherwise exceptions come first, then safety violations, the next Todo, and the other classes of rules.
- * 4. Causes come before symptoms: the first violation in a run before later ones, and a step before a guarantee.
- *    A long wait even comes after a lesser rule that its test breaks in a short run (`rankOf`).
+ * 4. Causes come before symptoms: the first violation in a run before later ones, a step before a guarantee, and a
+ *    broken step before an exception or a long wait (`rankOf`).
  * 5. Then come the earlier part and the shorter run.
  */
-import { byClarity, EVENTS_SHRINKABLE, severityOf, type TestFailure } from '../kinds/test-failure.ts';
+import { byClarity, EVENTS_AIM, EVENTS_SHRINKABLE, severityOf, type TestFailure } from '../kinds/test-failure.ts';
 import type { GradeReport, TestResult, Verdict } from '../report.ts';
 import type { JudgedTest } from './score.ts';
 
@@ -45,7 +45,7 @@ export function byImportance(
     judged,
     found.toSorted((a, b) => placeOf(a) - placeOf(b)),
   );
-  const isSimplest = (it: Occurrence) => it.test === simplest && it.failure.verdict !== 'todo';
+  const isSimplest = (it: Occurrence) => it.test === simplest?.test && isBasic(it, simplest.isFirst, found);
   const bySimplicity = (a: Occurrence, b: Occurrence) => flag(isSimplest(b)) - flag(isSimplest(a));
   const ordered = all.toSorted(
     (a, b) =>
@@ -74,31 +74,55 @@ export function byImportance(
  * without faults. A program that fails there has a basic mistake, and whatever it does in harder tests only distracts
  * from that. `found`: in the order of the parts.
  */
-function simplestFailing(judged: readonly JudgedTest[], found: readonly Occurrence[]): TestResult | undefined {
+function simplestFailing(judged: readonly JudgedTest[], found: readonly Occurrence[]) {
   const mistakes = found.filter(({ failure }) => failure.verdict !== 'todo');
   const tests = judged.map(({ result }) => result).filter(({ part }) => part === mistakes[0]?.test.part);
   const written = tests.filter(({ kind }) => kind === 'scenario' || kind === 'property-test');
   const faultFree = written.find(({ kind, intensity }) => kind === 'scenario' && intensity.faults === 0);
-  return [written[0], faultFree].find((it) => mistakes.some(({ test }) => test === it));
+  const test = [written[0], faultFree].find((it) => mistakes.some((mistake) => mistake.test === it));
+  return test && { test, isFirst: test === written[0] };
 }
 
 /**
+ * Whether this failure of the simplest test should come before those of the others. A cost or a convention never comes
+ * before something more serious. A hang does not come before a broken step, nor before a wrong result in a hand-written
+ * test of its part, unless the hang is in the part's first test (`isFirst`).
+ */
+function isBasic({ test, failure }: Occurrence, isFirst: boolean, all: readonly Occurrence[]): boolean {
+  if (failure.verdict === 'todo') return false;
+  if (failure.severity < severityOf('liveness')) return true;
+  const worse = all.filter((it) => it.failure.verdict !== 'todo' && it.failure.severity < failure.severity);
+  if (failure.severity > severityOf('result')) return worse.length === 0;
+  return !worse.some(
+    (it) => isBrokenStep(it) || (!isFirst && it.test.part === test.part && it.test.kind === 'scenario'),
+  );
+}
+
+/** Whether a short, hand-written test shows that the program gets a step of the protocol wrong, in an unsafe way. */
+const isBrokenStep = ({ test, failure }: Occurrence): boolean =>
+  test.kind === 'scenario' &&
+  failure.verdict === 'violated' &&
+  failure.severity === severityOf('safety') &&
+  !failure.isGuarantee &&
+  !failure.isConsequence &&
+  failure.length <= EVENTS_AIM;
+
+/**
+ * An exception is often thrown by code that is right, about a state that is wrong. So a broken step comes first.
+ *
  * Hundreds of events in which something fails to happen say little about why. If no test shows the liveness violation
- * in a short run, but one of its tests shows a lesser violation in one, that is probably the cause.
+ * in a short run, and each of its runs first breaks the same convention, that is probably the cause.
  */
 function rankOf(
   { failure: own }: Occurrence,
   all: readonly Occurrence[],
 ): Pick<TestFailure, 'severity' | 'isConsequence'> {
-  const { id, severity } = own;
-  if (severity !== severityOf('liveness')) return own;
-  const same = all.filter(({ failure }) => failure.id === id);
-  if (same.some(({ failure }) => failure.length <= EVENTS_SHRINKABLE)) return own;
-  const cause = all.find(
-    ({ test, failure }) =>
-      failure.severity >= severity && failure.length <= EVENTS_SHRINKABLE && same.some((one) => one.test === test),
-  );
-  return cause ? { severity: cause.failure.severity, isConsequence: true } : own;
+  if (own.verdict === 'threw' && all.some(isBrokenStep)) return { severity: severityOf('safety'), isConsequence: true };
+  if (own.severity !== severityOf('liveness')) return own;
+  const same = all.filter(({ failure }) => failure.id === own.id).map(({ failure }) => failure);
+  if (same.some(({ length }) => length <= EVENTS_SHRINKABLE)) return own;
+  const hasCause = own.follows?.some((id) => same.every(({ follows }) => follows?.includes(id)));
+  return hasCause ? { severity: severityOf('convention'), isConsequence: true } : own;
 }
 
 /** The verdicts for a node that does nothing: it reaches a Todo, never answers, or never gets to be tested. */

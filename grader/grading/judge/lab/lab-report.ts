@@ -5,11 +5,11 @@ import { allTests, filesOf, type Suite, type Test, testsAndChecks } from '../../
 import type { EngineNote } from '../api.ts';
 import { unjudged } from '../kinds/judge-test.ts';
 import type { GradeReport, PartResult } from '../report.ts';
-import { record, show } from '../runs/shrink-counterexample.ts';
+import { failsWithOrdinaryValues, record, show } from '../runs/shrink-counterexample.ts';
 import { notRunAfter, type RuleVerdict, skipped } from '../verdict.ts';
 import { withExtraRuns } from './extra-runs.ts';
 import { failsFast, isRedundant, severityIn } from './fail-fast.ts';
-import { failuresOf, withRecordedRuns } from './failures.ts';
+import { failuresOf, withCheckedDiagnoses, withRecordedRuns } from './failures.ts';
 import { byImportance, type Occurrence, unstartedParts } from './importance.ts';
 import {
   checkCancelled,
@@ -75,12 +75,15 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   const groups = byImportance(counted, { parts, unstarted }).sort(
     (a, b) => unfinishedUpTo(a.part, steps) - unfinishedUpTo(b.part, steps),
   );
-  const runBy = (describe: typeof show) => (it: Occurrence) => {
-    const test = wanted.find(({ id }) => id === it.test.id);
-    if (test === undefined || test.kind === 'property-test') return undefined;
-    return describe({ ...shrinking, test, isNamed: job.test === test.id }, it.failure, session.runner());
-  };
-  const { failures, engineNotes, made } = failuresOf(groups, job.show, runBy(show), job.showsMore);
+  const runBy =
+    <T>(describe: (...args: Parameters<typeof show>) => T) =>
+    (it: Occurrence) => {
+      const test = wanted.find(({ id }) => id === it.test.id);
+      if (test === undefined || test.kind === 'property-test') return undefined;
+      return describe({ ...shrinking, test, isNamed: job.test === test.id }, it.failure, session.runner());
+    };
+  const { failures: shrunk, engineNotes, made } = failuresOf(groups, job.show, runBy(show), job.showsMore);
+  const failures = withCheckedDiagnoses(shrunk, groups, (it) => runBy(failsWithOrdinaryValues)(it) ?? false);
   const report: GradeReport = {
     format: 7,
     lab: { id: manifest.id, title: manifest.title },

@@ -62,7 +62,7 @@ export function spectrumOf(job: SpectrumJob, suite: Suite, runner: GuestRunner):
   }
 
   const probes = shown.coverage.flatMap(([number]) => {
-    const probe = program.probes?.[number];
+    const probe = program.probed?.probes[number];
     const countIn = (runs: readonly Set<number>[]) => runs.filter((run) => run.has(number)).length;
     return probe === undefined ? [] : { ...probe, failing: countIn(failing), passing: countIn(passing) };
   });

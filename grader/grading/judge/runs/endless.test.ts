@@ -15,12 +15,12 @@ afterAll(() => judge.close());
 
 /** Asks again immediately, twice, whatever the server answers. */
 async function restless() {
-  const { files } = readProgram(LAB, { kind: 'solution' });
+  const { files, given = [] } = readProgram(LAB, { kind: 'solution' });
   const client = (files.get('client.ts') ?? '').replace(
     'if (!this.waiting.delete(id)) return;',
     `if (!this.waiting.has(id)) return;\n    this.ask(id);\n    this.ask(id);\n    if (id !== '') return;`,
   );
-  return { label: 'restless', files: new Map([...files, ['client.ts', client]]) };
+  return { label: 'restless', given, files: new Map([...files, ['client.ts', client]]) };
 }
 
 const options = { width: 100, color: false, unicode: true };

@@ -10,7 +10,7 @@ import { typeOf, word } from '../../../engine/trace/short.ts';
 import { shorten } from '../../../engine/trace/text.ts';
 import { makeWorld, type Run, type WorldTest } from '../../course/make-world.ts';
 import type { Counterexample } from '../report.ts';
-import { nodesOf, withoutRun } from './counterexample.ts';
+import { setupOf, withoutRun } from './counterexample.ts';
 
 /** How many of the last events are counted: enough to see what repeats. At most twice as many are kept. */
 const COUNTED = 2000;
@@ -32,7 +32,7 @@ export function describeEndless(test: WorldTest, run: Run, answers: Uint8Array, 
   return {
     ...withoutRun(`${drawn ? `Seed ${run.seed}: a` : 'A'} ${what}: ${whatRepeats(last.slice(-COUNTED))}.`),
     seed: drawn ? run.seed : null,
-    ...nodesOf(test, world),
+    ...setupOf(test, world),
     events: last.slice(-SHOWN),
   };
 }

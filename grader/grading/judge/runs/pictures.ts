@@ -3,7 +3,8 @@
 import type { NodePlan } from '../../../engine/simulator/plan.ts';
 import { picturesAfter } from '../../../engine/simulator/run-state.ts';
 import type { TraceEvent } from '../../../engine/trace/events.ts';
-import type { DrawPicture } from '../../../engine/trace/picture.ts';
+import type { Box, DrawPicture, Picture } from '../../../engine/trace/picture.ts';
+import { mentions } from '../../../engine/trace/text.ts';
 import type { Counterexample } from '../report.ts';
 
 /** Only the end of a long run is drawn, because a picture takes a few kilobytes of the report. */
@@ -15,11 +16,36 @@ export function picturesOf(
   plans: readonly NodePlan[],
   events: readonly TraceEvent[],
   draw?: DrawPicture,
+  violation = '',
   eventsMax = EVENTS_MAX,
 ): Pick<Counterexample, 'pictures'> {
-  const all = picturesAfter(new Set(events.slice(-eventsMax).map(({ n }) => n)), draw, plans, events);
+  const all = picturesAfter(new Set(events.slice(-eventsMax).map(({ n }) => n)), draw, plans, events, violation);
   const texts = all.map(({ picture }) => JSON.stringify(picture));
   const pictures = all.filter((_, i) => texts[i] !== texts[i - 1]);
   const isEmpty = pictures.every(({ picture }) => picture.columns.length === 0);
   return isEmpty ? {} : { pictures: pictures.slice(-PICTURES_MAX) };
+}
+
+/** The node of the first fact as it was then, if that state is gone by the end, as a leader's is after a crash. */
+export function earlierOf(
+  plans: readonly NodePlan[],
+  { events, because, facts, pictures }: Pick<Counterexample, 'events' | 'because' | 'facts' | 'pictures'>,
+  draw?: DrawPicture,
+): Pick<Counterexample, 'earlier'> {
+  const last = pictures?.at(-1)?.picture;
+  const event = events.find(({ n }) => n === facts[0]?.event);
+  // A node that crashes inside a handler reports no new status.
+  if (last === undefined || facts.length < 2 || event?.kind !== 'handler' || event.cut !== undefined) return {};
+  const [then] = picturesAfter(new Set([event.n]), draw, plans, events.slice(0, events.indexOf(event) + 1), because);
+  const rowIn = ({ rows }: Picture) => rows.find(({ node }) => node === event.node);
+  const row = then && rowIn(then.picture);
+  if (then === undefined || row === undefined || row.boxes.length === 0) return {};
+  const now = rowIn(last);
+  const remains = ({ column, text, detail }: Box) =>
+    now?.boxes.some(
+      (it) =>
+        last.columns[it.column] === then.picture.columns[column] && it.detail === detail && mentions(it.text, text),
+    );
+  if (now !== undefined && !now.isDown && now.summary === row.summary && row.boxes.every(remains)) return {};
+  return { earlier: { event: event.n, picture: { ...then.picture, rows: [row] } } };
 }

@@ -173,6 +173,28 @@ function diagnosed(job: Shrinking, run: Run, trial: Trial, shown: Shown, runner:
   return { ...shown, counterexample: withDiagnosis(shown.counterexample, diagnosisOf(values)) };
 }
 
+/** Whether the failure's run has no unusual values, or fails in the same way with ordinary ones in their place. */
+export function failsWithOrdinaryValues(shrinking: Shrinking, failure: TestFailure, runner: Runner): boolean {
+  const { run, length } = failure;
+  if (run === undefined) return false;
+  const job = narrowedTo(failure, shrinking);
+  const trialOf = (choices: readonly Choice[], eventsMax: number) => {
+    const changed = { seed: run.seed, choices: [...run.choices, ...choices], eventsMax };
+    runner.begin(job.test, [changed]);
+    const backend = runner.next();
+    const trial = ifPossible(() => tried(job.test, changed, backend, job.bounds));
+    runner.end();
+    return trial;
+  };
+  const isOrdinary = unlessStopped(job, runner, () => {
+    const trial = trialOf([], length);
+    if (trial === undefined) return false;
+    if (!trial.offers?.some((it) => it.kind === 'unusual')) return true;
+    return trialOf(ordinaryValues(trial), length + CONFIRMING_MAX)?.failure === trial.failure;
+  });
+  return isOrdinary ?? false;
+}
+
 const replayer =
   ({ test, bounds, alive }: Shrinking, { seed, choices: kept }: Run, runner: Runner): Replay =>
   (candidates, failure, eventsMax) => {

@@ -3,7 +3,15 @@ import { type AnyProperty, ruleClasses } from '../../../engine/checkers/property
 import { eventOf, type NodeError } from '../../../engine/trace/events.ts';
 import type { Run, WorldTest } from '../../course/make-world.ts';
 import type { Rule } from '../../course/suite.ts';
-import { byClarity, EVENTS_AIM, ofNodeError, ofRule, severityOf, type TestFailure } from '../kinds/test-failure.ts';
+import {
+  byClarity,
+  EVENTS_AIM,
+  EVENTS_SHRINKABLE,
+  ofNodeError,
+  ofRule,
+  severityOf,
+  type TestFailure,
+} from '../kinds/test-failure.ts';
 import {
   judgeRule,
   neverHappened,
@@ -123,11 +131,18 @@ export class Tally {
       return { ...ofRule(rule, violation.because), length: eventOf(violation.found) + 1, isStuckEarly };
     });
     if (ending.kind === 'node-error') found.push({ ...ofNodeError(ending.nodeError), length: events });
+    const conventions = found.filter(
+      (it) => it.severity === severityOf('convention') && it.length <= EVENTS_SHRINKABLE,
+    );
     return found.map((failure) => {
       // After a safety violation, even an exception may be only a symptom.
       const least = Math.max(failure.severity, severityOf('safety'));
-      const isConsequence = found.some(({ length, severity }) => length < failure.length && severity <= least);
-      return isConsequence ? { ...failure, isConsequence, severity: least } : failure;
+      // A handler takes its effects before it throws.
+      const last = failure.verdict === 'threw' ? failure.length : failure.length - 1;
+      const isConsequence = found.some((it) => it !== failure && it.length <= last && it.severity <= least);
+      if (isConsequence) return { ...failure, isConsequence, severity: least };
+      const isWait = failure.severity === severityOf('liveness') && conventions.length > 0;
+      return isWait ? { ...failure, follows: conventions.map(({ id }) => id) } : failure;
     });
   }
 

@@ -9,14 +9,19 @@ import type { TraceEvent } from '../../../engine/trace/events.ts';
 const NAMED_MAX = 3;
 const CHARACTERS_MAX = 24;
 
+const OPENING = 'This failure goes away with';
+
+/** Whether a counterexample's diagnosis comes from `diagnosisOf`. */
+export const blamesValue = (diagnosis = ''): boolean => diagnosis.startsWith(OPENING);
+
 /** The sentence for `Counterexample.diagnosis`. Of many values, it names those that the test came to last. */
 export function diagnosisOf(values: readonly UnusualValue[]): string {
   const names = values.slice(-NAMED_MAX).map(({ what, value }) => `the ${what} ${literalOf(value)}`);
   if (values.length > NAMED_MAX) names.push(`${values.length - NAMED_MAX} more`);
   const last = names.pop();
   return names.length === 0
-    ? `This failure goes away with an ordinary value in place of ${last}.`
-    : `This failure goes away with ordinary values in place of ${names.join(', ')} and ${last}.`;
+    ? `${OPENING} an ordinary value in place of ${last}.`
+    : `${OPENING} ordinary values in place of ${names.join(', ')} and ${last}.`;
 }
 
 const literalOf = (value: string | number): string =>

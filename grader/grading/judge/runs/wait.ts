@@ -1,9 +1,50 @@
 /** What a counterexample says about something that did not happen. */
 
+import type { NodeId } from '#contract';
 import type { World } from '../../../engine/simulator/world.ts';
 import { type Awaited, isFault } from '../../../engine/trace/awaited.ts';
-import { eventOf, type Ref, refOf, type TraceEvent } from '../../../engine/trace/events.ts';
+import { eventOf, type HandlerEvent, type Ref, refOf, type TraceEvent } from '../../../engine/trace/events.ts';
 import type { Wait } from '../report.ts';
+import { insteadOf, requestFor } from './expectation.ts';
+
+export interface Waited {
+  readonly wait: Wait;
+  /** The facts to mark: none, one or two. */
+  readonly cited: readonly Ref[];
+  /** As in `Counterexample`. */
+  readonly focus: number | undefined;
+}
+
+/** `world` has ended, after these events. */
+export function waitOf(
+  awaited: Awaited,
+  world: World,
+  events: readonly TraceEvent[],
+  played: readonly NodeId[] = [],
+): Waited {
+  const { outcome, states, queue, setup } = world;
+  const handlers = events.filter((it): it is HandlerEvent => it.kind === 'handler' && !played.includes(it.node));
+  const request = requestFor(awaited, handlers);
+  const since = request === undefined ? beginningOf(awaited, events) : refOf(request.n, 0);
+  const instead = insteadOf(awaited, handlers, request);
+  const end = awaited.until ?? instead?.ref;
+  const entries = [...queue.all, ...states.flatMap(({ deferred }) => deferred)];
+  const messages = [...entries.filter(({ kind }) => kind === 'message'), ...(setup.director?.held() ?? [])];
+  const wait = {
+    nodes: [...awaited.nodes],
+    duty: awaited.duty,
+    since: since === undefined ? null : eventOf(since),
+    ...(instead && { instead: instead.text }),
+    endMicros: world.firesTimers ? world.now : null,
+    ...(outcome?.kind === 'finished' && outcome.again && { cycleFrom: outcome.again.from }),
+    timers: states.flatMap(({ id, timers }) =>
+      Array.from(timers, ([name, { time }]) => ({ node: id, name, dueMicros: time })),
+    ),
+    inFlight: [...new Set(messages.map(({ ref }) => ref))].sort((a, b) => a - b),
+  };
+  const focus = instead?.ref === undefined ? onlyChance(awaited, handlers) : eventOf(instead.ref);
+  return { wait, cited: [since, end].filter((ref) => ref !== undefined), focus };
+}
 
 /** Undefined if the wait began with the run. */
 function beginningOf({ since }: Awaited, events: readonly TraceEvent[]): Ref | undefined {
@@ -12,25 +53,9 @@ function beginningOf({ since }: Awaited, events: readonly TraceEvent[]): Ref | u
   return fault && refOf(fault.n, 0);
 }
 
-/** The facts to mark: none, one or two. */
-export const citedBy = (awaited: Awaited, events: readonly TraceEvent[]): Ref[] =>
-  [beginningOf(awaited, events), awaited.until].filter((ref) => ref !== undefined);
-
-/** `world` has ended, after these events. */
-export function waitOf(awaited: Awaited, world: World, events: readonly TraceEvent[]): Wait {
-  const { outcome, states, queue, setup } = world;
-  const since = beginningOf(awaited, events);
-  const entries = [...queue.all, ...states.flatMap(({ deferred }) => deferred)];
-  const messages = [...entries.filter(({ kind }) => kind === 'message'), ...(setup.director?.held() ?? [])];
-  return {
-    nodes: [...awaited.nodes],
-    duty: awaited.duty,
-    since: since === undefined ? null : eventOf(since),
-    endMicros: world.firesTimers ? world.now : null,
-    ...(outcome?.kind === 'finished' && outcome.again && { cycleFrom: outcome.again.from }),
-    timers: states.flatMap(({ id, timers }) =>
-      Array.from(timers, ([name, { time }]) => ({ node: id, name, dueMicros: time })),
-    ),
-    inFlight: [...new Set(messages.map(({ ref }) => ref))].sort((a, b) => a - b),
-  };
+/** The handler that should have met a script's expectation, if its node ran only one while the script waited. */
+function onlyChance({ nodes, expected }: Awaited, handlers: readonly HandlerEvent[]): number | undefined {
+  if (expected === undefined) return undefined;
+  const chances = handlers.filter(({ n, node }) => n >= eventOf(expected.after) && nodes.includes(node));
+  return chances.length === 1 ? chances[0]?.n : undefined;
 }

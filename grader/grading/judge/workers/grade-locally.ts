@@ -34,6 +34,7 @@ export async function gradeLocally(
     problems: given.problems,
     given: given.given,
     entries: entriesIn(suite),
+    measuresCoverage: true,
     ...build,
   });
   const { program, ...rejected } = usablePart(built);

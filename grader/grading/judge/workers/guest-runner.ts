@@ -36,7 +36,7 @@ export interface Runner {
   answers(): Uint8Array;
   /** No more runs of this test are wanted. */
   end(): void;
-  /** What the program prints in a run, and how its fields change. Call it between tests. */
+  /** What the program prints in a run, how its fields change and which lines it executes. Call it between tests. */
   trace(test: WorldTest, request: TraceRequest): RunDetails;
   /** The numbers of the events that a run's failure needs; see `findNeeded`. Call it between tests. */
   needed(test: WorldTest, request: NeededRequest): number[] | null;
@@ -270,6 +270,7 @@ export const localRunner = (
     load(program.code, program.stateless),
     boundsOf(manifest),
     program.stateless ? load(program.code) : undefined,
+    load,
   );
 
 /** Runs the program in the judge's own thread, so only for the course's programs, or for a visitor's own. */
@@ -278,13 +279,22 @@ export class LocalRunner implements Runner {
   private readonly start: StartBoot;
   /** Evaluates the program afresh for each boot. Present only if `start` shares one evaluation among all boots. */
   private readonly fresh: StartBoot | undefined;
+  private readonly load: ((code: string) => StartBoot) | undefined;
   private readonly bounds: Bounds;
   private test: WorldTest | undefined;
   private runs: readonly Run[] = [];
   private taken = 0;
   private notes: string[] = [];
 
-  constructor(program: BuiltProgram, start: StartBoot, bounds: Bounds, fresh?: StartBoot) {
+  /** `load`: for the program with probes. Without it, a trace does not say which lines ran. */
+  constructor(
+    program: BuiltProgram,
+    start: StartBoot,
+    bounds: Bounds,
+    fresh?: StartBoot,
+    load?: (code: string) => StartBoot,
+  ) {
+    this.load = load;
     this.program = program;
     this.start = start;
     this.bounds = bounds;
@@ -320,8 +330,10 @@ export class LocalRunner implements Runner {
   discard(): void {}
 
   trace(test: WorldTest, request: TraceRequest): RunDetails {
-    const program = { ...this.live(test, () => {}), start: this.fresh ?? this.start };
-    return traceRun(test, request, program, { bounds: this.bounds, files: this.program.own });
+    const { probed, ...plain } = this.program;
+    const withProbes = probed && this.load?.(probed.code);
+    const program = { ...this.live(test, () => {}), start: withProbes ?? this.fresh ?? this.start };
+    return traceRun(test, request, program, { bounds: this.bounds, built: withProbes ? this.program : plain });
   }
 
   needed(test: WorldTest, request: NeededRequest): number[] | null {

@@ -112,7 +112,7 @@ export function openJudge(options: JudgeOptions = {}): Judge {
       const [{ entries, tests }] = chosen.workers;
       const { files, problems, given } = program;
       const { program: built, ...rejected } = usablePart(
-        await buildProgram({ files, problems, given, entries, cache }),
+        await buildProgram({ files, problems, given, entries, cache, measuresCoverage: true }),
       );
       const hashes = { sourceHash: sourceHash(program), suiteHash: suiteHash(lab) };
       const job: LabJob = {

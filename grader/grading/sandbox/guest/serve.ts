@@ -48,6 +48,7 @@ export function serveGuest(suite: Suite): void {
 interface Loaded {
   readonly start: StartBoot;
   fresh?: StartBoot;
+  probed?: StartBoot;
   readonly program: BuiltProgram;
 }
 
@@ -113,6 +114,15 @@ class Server {
     return loaded.fresh;
   }
 
+  /** The program with probes, if it has any. It too is evaluated again at each call. */
+  private probed(): StartBoot {
+    const loaded = this.program();
+    const { probed } = loaded.program;
+    if (probed === undefined) return this.fresh();
+    loaded.probed ??= loadSealed(probed.code);
+    return loaded.probed;
+  }
+
   private worldTest(id: string): WorldTest {
     const test = this.tests.get(id);
     if (test === undefined || test.kind === 'property-test') throw new Error(`no world for ${id}`);
@@ -122,9 +132,10 @@ class Server {
   private cover(id: string, run: Run, bounds: Bounds, events: ReadonlySet<number>): void {
     const coverage: [probe: number, event: number][] = [];
     const lastListed = new Map<number, number>();
+    const { probes = [] } = this.program().program.probed ?? {};
     this.simulate(id, [run], bounds, (probe, { event, outcome }) => {
       // The handler of the event that exceeds a run's bound is not part of the run.
-      if (outcome !== undefined) return;
+      if (outcome !== undefined || probes[probe] === undefined) return;
       const last = lastListed.get(probe);
       if (last !== undefined && (last === event || !events.has(event))) return;
       lastListed.set(probe, event);
@@ -143,7 +154,7 @@ class Server {
     let world: World;
     let live = this.liveProgram(test, onProbe === undefined ? Number.MAX_SAFE_INTEGER : 0);
     if (onProbe !== undefined) {
-      const { start } = live;
+      const start = this.probed();
       live = { ...live, start: (hooks) => start({ ...hooks, reach: (probe) => onProbe(probe, world) }) };
     }
     const { channel, writer } = this;
@@ -171,8 +182,8 @@ class Server {
     const { channel } = this;
     const test = this.worldTest(id);
     const pause = this.signsOfLife();
-    const program = { ...this.liveProgram(test, 0), start: this.fresh() };
-    const details = traceRun(test, request, program, { bounds, files: this.program().program.own, pause });
+    const program = { ...this.liveProgram(test, 0), start: this.probed() };
+    const details = traceRun(test, request, program, { bounds, built: this.program().program, pause });
     channel.write(frameKinds.runEnd, utf8.encode(JSON.stringify(details)));
   }
 

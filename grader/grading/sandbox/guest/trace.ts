@@ -1,4 +1,4 @@
-/** Runs the program once more on a run that is shown, to collect what it prints and how its fields change. */
+/** Runs the program once more on a run that is shown, to collect its details (`engine/trace/details.ts`). */
 
 import { Writer } from '../../../engine/base/bytes.ts';
 import { Recorder } from '../../../engine/simulator/answers.ts';
@@ -9,7 +9,9 @@ import type { World } from '../../../engine/simulator/world.ts';
 import type { Details, RunDetails } from '../../../engine/trace/details.ts';
 import type { Note } from '../../../engine/trace/events.ts';
 import { Tracer } from '../../../engine/tracer/tracer.ts';
+import type { BuiltProgram } from '../../compiler/program.ts';
 import { backendOf, makeWorld, type Run, type WorldTest } from '../../course/make-world.ts';
+import { Executions } from './executions.ts';
 
 export interface TraceRequest {
   readonly run: Run;
@@ -26,6 +28,8 @@ export interface TraceRequest {
 }
 
 const LAST_EVENTS = 60;
+/** Of a longer run, only the last and the important events can list the lines that they executed. */
+const EVENTS_WITH_LINES = 1000;
 /** Reading this many values counts as one character, which bounds the time for a large state that seldom changes. */
 const PARTS_PER_CHARACTER = 2;
 
@@ -34,12 +38,12 @@ const GAP = 'from here until near the end, most fields are left out, and so are 
 /** Whether the fields are incomplete from this note on. */
 export const isGap = ({ text }: Note): boolean => text === GAP;
 
-/** `files`: as in `Tracing`. `pause` is called between handlers. */
+/** If `built` has probes, `program` must be the one with them. `pause` is called between handlers. */
 export function traceRun(
   test: WorldTest,
   { run, first, last, size, important = [] }: TraceRequest,
   program: LiveProgram,
-  { bounds, files, pause }: { bounds: Bounds; files: readonly string[]; pause?: () => void },
+  { bounds, built, pause }: { bounds: Bounds; built: BuiltProgram; pause?: () => void },
 ): RunDetails {
   const found = new Map<number, Details>();
   const used = { usual: 0, important: 0, notes: 0 };
@@ -60,10 +64,15 @@ export function traceRun(
     used[budget] += JSON.stringify(details).length + parts / PARTS_PER_CHARACTER;
     if (Object.keys(details).length > 0) found.set(world.event, details);
   };
-  const tracer = new Tracer(program, (it) => backendOf(test, it, bounds), { files, wants, wantsNotes, onDetails });
-  const world: World = makeWorld(test, run, new Recorder(tracer, new Writer(), pause), () => blind, bounds);
+  const keepsLines = (n: number) => n >= first && (n > last - EVENTS_WITH_LINES || important.includes(n));
+  const executions = new Executions(built, () => world.event, keepsLines);
+  const tracing = { files: built.own, wants, wantsNotes, onDetails };
+  const tracer = new Tracer(executions.probing(program), (it) => backendOf(test, it, bounds), tracing);
+  const recorder = new Recorder(executions.watching(tracer, program), new Writer(), pause);
+  const world: World = makeWorld(test, run, recorder, () => blind, bounds);
   world.begin();
   while (world.outcome === undefined && world.event < last) world.advance();
+  for (const [n, more] of executions.details(important, 0.5 * size, found)) found.set(n, { ...found.get(n), ...more });
   if (gapAt !== undefined) found.set(gapAt, { notes: [...(found.get(gapAt)?.notes ?? []), { text: GAP, after: 0 }] });
   return [...found].map(([n, it]) => ({ n, ...it })).sort((a, b) => a.n - b.n);
 }

@@ -177,7 +177,7 @@ interface Code {
 function codeIn(probes: readonly number[], { program, sources }: SurveyJob): Code {
   const executed = probes.flatMap((number) => {
     const source = sources[number];
-    return source === undefined ? [] : { ...source, name: program.probes?.[number]?.function.name ?? '' };
+    return source === undefined ? [] : { ...source, name: program.probed?.probes[number]?.function.name ?? '' };
   });
   const inHandler = executed.filter(({ name }) => !name.endsWith('.status'));
   return {

@@ -64,7 +64,7 @@ async function questionsFrom(request: QuizRequest, worker: QuizWorker): Promise<
   const handedOut = new Set(
     manifest.handIn.flatMap((file) => linesOf(shippedSkeleton(lab, file)).map((it) => it.trim())),
   );
-  const sources = (built.probes ?? []).map(({ file, line, function: { from, to } }) => {
+  const sources = (built.probed?.probes ?? []).map(({ file, line, function: { from, to } }) => {
     const all = lines.get(file) ?? [];
     const text = all[line - 1] ?? '';
     return { line: text, function: all.slice(from - 1, to).join('\n'), isOwn: !handedOut.has(text.trim()) };
@@ -101,7 +101,7 @@ function candidatesOf({ mutations, seed }: QuizRequest, { program, sources }: Su
   const draw = drawFrom(seed);
   const sorted = survey.samples.toSorted((a, b) => a.tier - b.tier || a.length - b.length);
   const byLine = new Map<string, Omit<Candidate, 'mutation'>>();
-  for (const [number, probe] of (program.probes ?? []).entries()) {
+  for (const [number, probe] of (program.probed?.probes ?? []).entries()) {
     const key = `${probe.file}:${probe.line}`;
     const { isOwn, line = '' } = sources[number] ?? {};
     if (byLine.has(key) || !isOwn || line.length > LINE_MAX || probe.function.name.endsWith('.status')) continue;

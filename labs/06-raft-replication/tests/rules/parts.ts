@@ -46,6 +46,7 @@ export const protocol: Protocol = {
       output: raft.ReplicationMessage,
     }),
   },
+  fixedRandomness: raft.fixedTimeouts,
   liberties: [
     ...replicationLiberties({
       convention: answering.ofInterface,
@@ -155,20 +156,13 @@ export function part(id: string, rules: readonly AnyProperty[], roles = protocol
     scenario({ about, also = [], nodes, delay = raft.DELAY, requests = [], until = 100_000, script, ...test }: Script) {
       const own = 'kind' in about && about.kind === 'always' ? [about, ...also] : also;
       const others = rules.filter((rule) => !own.some((it) => isFormOf(it, rule))).map(unscored);
-      const ids = nodes.map((node) => node.id);
       return scenario({
         ...test,
         ownRule: about,
         properties: [...own, ...others],
         world: raft.calm(nodes, until, { requests, network: { delay, fifo: true } }),
-        // Deliveries to scripted servers would only clutter the report. The final crashes are needed because a running
-        // cluster never falls silent.
-        script: [
-          steps.hold({ to: ids.filter((it) => !raft.isJudged(it)) }),
-          ...script,
-          steps.wait(1),
-          ...ids.map(steps.crash),
-        ],
+        // The final crashes are needed because a running cluster never falls silent.
+        script: [...script, steps.wait(1), ...nodes.map(({ id }) => steps.crash(id))],
       });
     },
   };

@@ -56,6 +56,7 @@ export const protocol: Protocol = {
       output: raft.RaftMessage,
     }),
   },
+  fixedRandomness: raft.fixedTimeouts,
   liberties: raft.replicationLiberties({
     convention: wireFormat,
     watchedIn: ['long-backlog', 'growing-storm'],

@@ -11,7 +11,14 @@ export const client = roleOf('Client', { request: ClientRequest, output: Answer 
 const store = {
   id: 'sharded-store',
   message,
-  roles: { client, group: { ...roleOf('GroupHost', { output: Answer, status: GroupStatus }), hosts: 'group.ts' } },
+  roles: {
+    client,
+    group: {
+      ...roleOf('GroupHost', { output: Answer, status: GroupStatus }),
+      hosts: 'group.ts',
+      hostedFields: ['group'],
+    },
+  },
 } satisfies Protocol;
 
 export const MemberStatus = record({ ...GroupStatus.properties, role: Type.String(), term: Type.Integer() });
@@ -20,8 +27,12 @@ const onRaft = {
   id: 'sharded-store-on-raft',
   message,
   roles: {
-    client: { ...client, file: 'raft-host.ts', export: 'MemberClient', hosts: 'client.ts' },
-    member: { ...roleOf('Member', { output: Answer, status: MemberStatus }), file: 'raft-host.ts' },
+    client: { ...client, file: 'raft-host.ts', export: 'MemberClient', hosts: 'client.ts', hostedFields: ['client'] },
+    member: {
+      ...roleOf('Member', { output: Answer, status: MemberStatus }),
+      file: 'raft-host.ts',
+      hostedFields: ['raft', 'group'],
+    },
   },
 } satisfies Protocol;
 

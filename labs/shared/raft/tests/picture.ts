@@ -34,9 +34,9 @@ function logOf(view: NodeView): Log {
 const termAt = ({ entries, first }: Log, index: number): number => countOf(fieldsOf(entries[index - first]).term);
 
 /** Lab 05: each server's term and vote, and its log if the test prepared one. */
-export const elections: DrawPicture = (nodes) => {
+export const elections: DrawPicture = (nodes, violation) => {
   const logs = serversOf(nodes).map(logOf);
-  const indices = indicesOf(logs, 0);
+  const indices = indicesOf(logs, 0, violation);
   const legend = 'A term or a vote is dashed until the server has stored it.';
   return {
     legend: indices.length === 0 ? legend : `${legend} Each log entry shows its term.`,
@@ -61,9 +61,9 @@ export const elections: DrawPicture = (nodes) => {
 };
 
 /** Labs 06 and 07: entries, commit marks, snapshots and configurations. */
-export function logs(nodes: readonly NodeView[], least = INDICES_MIN): Picture {
+export function logs(nodes: readonly NodeView[], violation = '', least = INDICES_MIN): Picture {
   const all = serversOf(nodes).map(logOf);
-  const indices = indicesOf(all, least);
+  const indices = indicesOf(all, least, violation);
   const later = Math.max(0, ...all.map(({ last }) => last)) > (indices.at(-1) ?? 0);
   const rows = all.map((log) => rowOf(log.view, boxesOf(log, indices)));
   const hasSets = rows.some(({ boxes }) => boxes.some(({ detail }) => detail?.startsWith('{')));
@@ -77,7 +77,7 @@ export function logs(nodes: readonly NodeView[], least = INDICES_MIN): Picture {
 
 /** Only the terms of the entries, as in Figures 7 and 8. */
 export const termsOfLogs: DrawPicture = (nodes) => {
-  const { columns, rows } = logs(nodes, 3);
+  const { columns, rows } = logs(nodes, '', 3);
   return {
     legend: `An entry shows its term, and ${dashed}`,
     columns,
@@ -90,8 +90,11 @@ const dashed = 'is dashed until its server knows it is committed.';
 /** A test may play some servers itself. Those have no state to show. */
 const serversOf = (nodes: readonly NodeView[]) => nodes.filter(({ role }) => role === 'server' || role === 'reference');
 
-/** The last indices, unless the logs first conflict before those: then the indices around that conflict. */
-function indicesOf(all: readonly Log[], least: number): number[] {
+/**
+ * The last indices, unless the logs first conflict before those: then the indices around that conflict. The first index
+ * that the violation names is always among them, if a log reaches that far.
+ */
+function indicesOf(all: readonly Log[], least: number, violation: string): number[] {
   const end = Math.max(least, ...all.map(({ last }) => last));
   let from = Math.max(1, end - INDICES_MAX + 1);
   for (const [i, a] of all.entries())
@@ -101,6 +104,8 @@ function indicesOf(all: readonly Log[], least: number): number[] {
       while (index <= shared && termAt(a, index) === termAt(b, index)) index++;
       if (index <= shared) from = Math.max(1, index - 2);
     }
+  const named = Number(/\b(?:index|entry) (\d+)/.exec(violation)?.[1]);
+  if (named >= 1 && named <= end && (named < from || named >= from + INDICES_MAX)) from = Math.max(1, named - 2);
   return Array.from({ length: Math.min(INDICES_MAX, end - from + 1) }, (_, i) => from + i);
 }
 

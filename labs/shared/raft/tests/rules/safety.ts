@@ -1,10 +1,10 @@
 /** Safety properties that span servers and crashes. They look at single effects, so model checks can use them too. */
-import { type Facts, type NodeId, type PropertyContext, type Ref, typed, Violation } from '#course';
+import { type Facts, type FailingRun, type NodeId, type PropertyContext, type Ref, typed, Violation } from '#course';
 import type { HardState } from '../../messages.ts';
 import { figure2 } from './figure-2.ts';
 import { describeState, hardStateOf, isFromLeader, isJudged, isYes, preparedState, type RaftTypes } from './servers.ts';
 
-const { property } = typed<RaftTypes>();
+const { cause, property } = typed<RaftTypes>();
 
 interface Leaders {
   [term: number]: { readonly node: NodeId; readonly ref: Ref };
@@ -17,15 +17,36 @@ function leads(leaders: Leaders, { node, ref }: Facts['crash'], term: number): L
   return new Violation(`${first.node} and ${node} are both leaders of term ${term}.`, first.ref, ref);
 }
 
+/** Finds a server that voted for two candidates in the term that has two leaders. */
+function secondVote({ handlers, second }: FailingRun<RaftTypes>): string | undefined {
+  const term = second?.after?.term;
+  const firstVotes = new Map<NodeId, { readonly candidate: NodeId; readonly n: number; readonly boot: number }>();
+  for (const { node, n, boot, sends } of handlers) {
+    for (const { to, message } of sends) {
+      const isVote = message.type === 'requestVote' || (message.type === 'voteReply' && message.granted);
+      if (!isVote || message.term !== term || !isJudged(node)) continue;
+      const candidate = message.type === 'requestVote' ? node : to;
+      const first = firstVotes.get(node) ?? { candidate, n, boot };
+      firstVotes.set(node, first);
+      if (first.candidate === candidate) continue;
+      const then = first.boot === boot ? 'then' : 'after a restart';
+      return `${node} voted twice in term ${term}: for ${first.candidate} in #${first.n}, and ${then} for ${candidate} in #${n}.`;
+    }
+  }
+  return undefined;
+}
+
 export const electionSafety = property<Leaders>({
   id: 'election-safety',
   class: 'safety',
   isGuarantee: true,
   rule: 'At most one leader is elected per term.',
   source: 'Raft §5.2, Figure 3',
-  cause:
+  cause: [
+    cause({ text: secondVote }),
     'Any two majorities have a server in common, so either a server voted twice in this term, or one of the two ' +
-    'leaders had no majority. Count the votes that reached each of them.',
+      'leaders had no majority. Count the votes that reached each of them.',
+  ],
   lecture: 'why-one-leader',
   kind: 'always',
   initial: () => ({}),

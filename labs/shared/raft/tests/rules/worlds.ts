@@ -49,6 +49,17 @@ export const cluster = (...setups: readonly Setup[]): NodePlan[] => setups.map((
 /** A timeout without randomness, so that a script knows who times out when. */
 export const timeout = (ms: number): Setup => ({ electionTimeoutMin: ms, electionTimeoutMax: ms });
 
+/** `Protocol.fixedRandomness` */
+export function fixedTimeouts(nodes: readonly NodePlan[]): string | undefined {
+  const fixed = nodes.filter(({ options }) => {
+    const { electionTimeoutMin, electionTimeoutMax } = Object(options);
+    return electionTimeoutMin !== undefined && electionTimeoutMin === electionTimeoutMax;
+  });
+  if (fixed.length === 0) return undefined;
+  const whose = fixed.map(({ id }) => id).join(', ');
+  return `The election timeout of ${whose} is not random here: the test makes its minimum and maximum equal.`;
+}
+
 /** Timeouts whose range is much wider than the margin of the rules. */
 export const wideRange = { electionTimeoutMin: 600, electionTimeoutMax: 1200, heartbeatInterval: 20 };
 
@@ -60,14 +71,10 @@ export const calm = (nodes: readonly NodePlan[], until: number, more: Partial<Wo
   plan: { nodes, network: { delay: DELAY }, until, ...more },
 });
 
-/**
- * s1 in a cluster of this size, with scripted peers. It times out after 200 ms, unless `setup` says otherwise. Messages
- * to scripted servers are dropped, because their arrival would only clutter the report.
- */
+/** s1 in a cluster of this size, with scripted peers. It times out after 200 ms, unless `setup` says otherwise. */
 export function amongScripted(size: number, until: number, setup: Setup = {}): PlannedWorld {
   const scripted = Array.from({ length: size - 1 }, (_, i) => server(`p${i + 1}`));
-  const network = { delay: DELAY, filters: [{ from: 's1', then: { kind: 'drop' } }] } as const;
-  return calm([server('s1', { ...timeout(200), ...setup }), ...scripted], until, { network });
+  return calm([server('s1', { ...timeout(200), ...setup }), ...scripted], until);
 }
 
 interface Rough extends Partial<Pick<ElectionOptions, 'preVote' | 'checkQuorum'>> {

@@ -1,0 +1,51 @@
+/** A failing run as a likely cause examines it. It has what any rule can see, and never the program's own fields. */
+import type { NodeId } from '#contract';
+import type { Fate, HandlerEvent, TraceEvent, WriteOp } from '../trace/events.ts';
+import type { JsonTypes, ProtocolTypes } from '../trace/facts.ts';
+import type { NodeView } from '../trace/picture.ts';
+
+export interface FailingRun<T extends ProtocolTypes = JsonTypes> {
+  /** The violation's sentence. */
+  readonly because: string;
+  readonly events: readonly TraceEvent[];
+  /** Every handler that ran, in order. */
+  readonly handlers: readonly RanHandler<T>[];
+  /** Those of the facts ① and ②, which are the same if there is one fact. Undefined if the event is not a handler. */
+  readonly first: RanHandler<T> | undefined;
+  readonly second: RanHandler<T> | undefined;
+  /** The nodes at the end of the run. */
+  readonly nodes: readonly NodeView<T>[];
+  /** Set if something did not happen. */
+  readonly wait: Waiting | undefined;
+}
+
+/** A part of `Wait` in the report's schema. */
+interface Waiting {
+  /** Empty if any node could have ended the wait. */
+  readonly nodes: readonly NodeId[];
+  /** The number of the event with which it began; null if it began with the run. */
+  readonly since: number | null;
+  /** Those that are set when the run ends. */
+  readonly timers: readonly { readonly node: NodeId; readonly name: string }[];
+}
+
+export interface RanHandler<T extends ProtocolTypes = JsonTypes> {
+  /** The number of its event, which a sentence cites as `#7`. */
+  readonly n: number;
+  readonly node: NodeId;
+  /** Counts from 1. */
+  readonly boot: number;
+  /** Why it ran. At a boot, none of these is set. */
+  readonly request?: T['request'];
+  readonly from?: NodeId;
+  readonly message?: T['message'];
+  readonly timer?: string;
+  readonly sends: readonly { readonly to: NodeId; readonly message: T['message']; readonly fate: Fate }[];
+  readonly outputs: readonly T['output'][];
+  readonly writes: readonly { readonly op: WriteOp; readonly lazy: boolean }[];
+  /** The node's status. At a restart, `before` is its last one before the crash. */
+  readonly before: T['status'] | null;
+  readonly after: T['status'] | null;
+  /** For everything else, such as timers and the order of the effects. */
+  readonly event: HandlerEvent;
+}

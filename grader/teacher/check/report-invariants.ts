@@ -1,0 +1,127 @@
+/**
+ * What must be true of every report (`grader/docs/decisions.md`), as far as a program can tell. `check` applies this to
+ * the report of every variant, so a lab's author hears of a test that would show a student something false.
+ */
+
+import { citedEvents } from '../../engine/trace/describe.ts';
+import { effectOf, eventOf, type HandlerEvent, type Send, sentOf } from '../../engine/trace/events.ts';
+import { typeOf } from '../../engine/trace/short.ts';
+import { mentions } from '../../engine/trace/text.ts';
+import type { Counterexample } from '../../grading/judge/report.ts';
+import { idsIn } from '../../views/diagram/ids.ts';
+import { drawnEvents } from '../../views/diagram/key-events.ts';
+import { runLines, stateLines } from '../../views/reports/counterexample.ts';
+import { plainPage, shown, styleOf } from '../../views/reports/style.ts';
+
+/** Each result continues "variant ID: …". Empty if all is well. */
+export function untruthsIn(run: Counterexample): string[] {
+  return [
+    ...impossibleDeliveries(run),
+    ...unheardPeers(run),
+    ...wrongTimes(run),
+    ...undrawnCitations(run),
+    ...hiddenNames(run),
+    ...privateTerms(run),
+  ];
+}
+
+const handlersOf = ({ events }: Counterexample): HandlerEvent[] => events.filter((it) => it.kind === 'handler');
+
+const sentencesOf = ({ rule, because, wait, diagnosis, cause }: Counterexample): string[] =>
+  [rule, because, wait?.duty, wait?.instead, diagnosis, cause].filter((it) => typeof it === 'string');
+
+/** A message has one fate. */
+function impossibleDeliveries(run: Counterexample): string[] {
+  const byNumber = new Map(handlersOf(run).map((event) => [event.n, event]));
+  return run.events.flatMap((event) => {
+    const sent = sentOf(event);
+    const send = sent === undefined ? undefined : byNumber.get(eventOf(sent))?.effects[effectOf(sent) - 1];
+    if (send?.kind !== 'send' || send.fate === 'sent' || send.fate === 'held') return [];
+    return `in its run, a ${typeOf(send.message)} is ${send.fate}, and yet it arrives in #${event.n}`;
+  });
+}
+
+/** A scripted peer must not seem to answer what it never received. In a storm, it also speaks unprompted. */
+function unheardPeers(run: Counterexample): string[] {
+  const { played = [] } = run;
+  const sends = new Map<string, Send[]>();
+  const heard = new Set<string>();
+  for (const { n, node, cause, effects } of handlersOf(run)) {
+    if (cause.kind === 'deliver') heard.add(`${cause.from} ${node}`);
+    for (const send of effects.filter((it) => it.kind === 'send')) {
+      const back = `${send.to} ${node}`;
+      const unheard = heard.has(back) ? [] : (sends.get(back) ?? []);
+      const isAnswer = unheard.some(({ message }) => mayAnswer(typeOf(send.message), typeOf(message)));
+      if (played.includes(node) && isAnswer && unheard.every(({ fate }) => fate !== 'sent'))
+        return [`in #${n} of its run, the scripted ${node} answers ${send.to}, whose messages never reached it`];
+      sends.set(`${node} ${send.to}`, [...(sends.get(`${node} ${send.to}`) ?? []), send]);
+    }
+  }
+  return [];
+}
+
+/** Two nodes may well send each other the same kind of request, as candidates do. */
+const mayAnswer = (type: string, request: string): boolean => type !== request;
+
+/** A model check shows no times. In any other run, no timer fires early, unless a clock is off. */
+function wrongTimes(run: Counterexample): string[] {
+  if (run.isUntimed) {
+    const { rule, ...rest } = run;
+    const timed = [...sentencesOf({ ...rest, rule: null }), ...drawnLines(run)].find((it) => /\d ms\b|# +ms/.test(it));
+    return timed === undefined ? [] : [`its model check has no clock, but the report says "${timed.trim()}"`];
+  }
+  const due = new Map<string, number>();
+  for (const { n, at, node, cause, effects } of handlersOf(run)) {
+    if (cause.kind === 'timer' && at < (due.get(`${node} ${cause.name}`) ?? 0))
+      return run.events.some(({ kind }) => kind === 'clock') ? [] : [`in #${n} of its run, a timer fires early`];
+    for (const it of effects) if (it.kind === 'set-timer') due.set(`${node} ${it.name}`, at + it.ms * 1000 * SLOWEST);
+  }
+  return [];
+}
+
+/** A clock may run fast from the start, which no event shows. A timer takes at least this share of its time. */
+const SLOWEST = 0.5;
+
+/** The reader can find every event that the report points to, and the code that it quotes is the student's. */
+function undrawnCitations(run: Counterexample): string[] {
+  const { facts, focus, played = [] } = run;
+  const drawn = drawnEvents(run);
+  const cited = [...facts.map(({ event }) => event), ...sentencesOf(run).flatMap(citedEvents), focus ?? []].flat();
+  const blamed = handlersOf(run).find(({ n }) => n === focus);
+  return [
+    ...[...new Set(cited)].flatMap((n) => (drawn.has(n) ? [] : `its report cites #${n}, which is not drawn`)),
+    ...(blamed && played.includes(blamed.node) ? [`its report blames #${focus}, a handler of the test's own`] : []),
+  ];
+}
+
+const drawnLines = (run: Counterexample): string[] => runLines(shown(run, true), styleOf(plainPage));
+
+/** Shortening keeps the nodes, requests and keys that the violation names. */
+function hiddenNames(run: Counterexample): string[] {
+  const { because, events, nodes, pictures } = run;
+  const style = styleOf(plainPage);
+  const picture = stateLines(shown(run, true), style);
+  const diagram = drawnLines(run).join('\n');
+  // A long or unusual name is quoted and cut in its own way.
+  const isPlain = (name: string) => /^[a-z]\w{0,11}$/.test(name);
+  const named = nodes.filter((it) => isPlain(it) && mentions(because, it));
+  const pictured = pictures?.at(-1)?.picture.rows.map(({ node }) => node) ?? [];
+  const ids = [...idsIn(because, events, nodes)].filter((it) => isPlain(it) && /\d/.test(it));
+  return [
+    ...named.flatMap((node) =>
+      pictured.includes(node) && !picture.some((line) => `${line} `.startsWith(`  ${node} `))
+        ? `its picture leaves out ${node}, which the violation names`
+        : [],
+    ),
+    ...ids.flatMap((id) => (mentions(diagram, id) ? [] : `its diagram hides ${id}, which the violation names`)),
+    ...(picture.some((line) => line.includes('own picture failed')) ? ["the lab's picture throws on its run"] : []),
+  ];
+}
+
+/** A student has not met these words. The id of a test, such as `vote-storm`, is only a name. */
+function privateTerms(run: Counterexample): string[] {
+  return sentencesOf(run).flatMap((sentence) => {
+    const [term] = /(?<![\w-])(storms?|dut(y|ies)|not established)(?![\w-])/i.exec(sentence) ?? [];
+    return term === undefined ? [] : `its report uses our own term "${term}": ${sentence}`;
+  });
+}

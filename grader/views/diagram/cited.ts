@@ -1,0 +1,12 @@
+/** The events that a report's words point to, and that its diagram must therefore draw. */
+import { citedEvents } from '../../engine/trace/describe.ts';
+import type { Counterexample } from '../../grading/judge/report.ts';
+
+export type CitingRun = Pick<Counterexample, 'events' | 'facts' | 'focus' | 'wait'> &
+  Partial<Pick<Counterexample, 'cause'>>;
+
+export function citedIn({ events, facts, focus, wait, cause }: CitingRun): number[] {
+  const inWords = [cause, wait?.instead].flatMap((sentence) => citedEvents(sentence ?? ''));
+  const numbers = new Set([...facts.map(({ event }) => event), focus, ...inWords]);
+  return events.flatMap(({ n }) => (numbers.has(n) ? n : []));
+}
