@@ -58,14 +58,14 @@ test('tasks compared with ==', async () => {
   expect(screen).toContain(`Warning ${place}`);
 });
 
-test('the likely cause speaks of dead workers only if one died', async () => {
+test('the likely cause of a job that hangs says where it has stopped', async () => {
   const noFile = await gradeWith(MAP_REDUCE, 'worker.ts', [['from === 0 || from <', 'from <']], {
     test: 'jobs',
     seed: 5,
   });
-  expect(noFile.screen).toContain('Likely cause A task is never started, finished or reported');
+  expect(noFile.screen).toMatch(/Likely cause The file system answers w\d's `rename` of \S+ with `missing`/);
   const noEnd = await gradeWith(MAP_REDUCE, 'coordinator.ts', [["this.output({ type: 'finished' })", 'void 0']], {
     test: 'output-lost',
   });
-  expect(noEnd.screen).toContain('Likely cause Map output dies');
+  expect(noEnd.screen).toMatch(/Likely cause By #\d+, co has heard of every reduce task, but it does not output/);
 });

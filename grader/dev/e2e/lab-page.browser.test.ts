@@ -96,7 +96,7 @@ test('a student finishes lab 00, reloading midway, and `class` gives the zip the
   await openFiles(page, {
     'client.ts': solution['client.ts']?.replace('if (!this.waiting.delete(id)) return;', '') ?? '',
   });
-  expect(await grade(page)).toContain('c1 reported both answers to q1');
+  expect(await grade(page)).toContain('c1 reported the answer to q1 twice');
   await page.getByRole('button', { name: 'Step through the run' }).click();
   await page.locator('#pane-run').getByText('override on').first().waitFor();
   expect(await barriers(page)).toEqual([]);

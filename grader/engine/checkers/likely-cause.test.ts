@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { Run, send, unsent } from '#dev/run-builder';
+import type { FailingRun } from './failing-run.ts';
 import { type Circumstance, circumstancesOf, type LikelyCauses, likelyCause } from './likely-cause.ts';
 
 const causes: LikelyCauses = [
@@ -17,6 +18,23 @@ test.each<[string, Circumstance[] | undefined, string | null]>([
   ['a boots with no vote.', [], null],
 ])('"%s" in a run with %j', (because, run, expected) => {
   expect(likelyCause(causes, because, run && new Set(run))).toBe(expected);
+});
+
+test('a finding is shown alone, a guess only if the run allows it, and neither without a run or if it throws', () => {
+  const run = { because: 'a wins.' } as FailingRun;
+  const broken = () => {
+    throw new Error('unexpected');
+  };
+  const guesses = [
+    { if: () => false, text: 'Refuted.' },
+    { if: broken, text: 'Broken.' },
+    { text: broken },
+    'A guess.',
+  ];
+  const found = [...guesses, { text: () => undefined }, { text: ({ because }: FailingRun) => `Found: ${because}` }];
+  expect(likelyCause(guesses, run.because, new Set(), run)).toBe('A guess.');
+  expect(likelyCause(found, run.because, new Set(), run)).toBe('Found: a wins.');
+  expect(likelyCause(found, run.because)).toBe('A guess.');
 });
 
 test('a plain string always fits', () => {

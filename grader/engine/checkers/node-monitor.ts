@@ -125,7 +125,12 @@ export abstract class NodeMonitor<
     for (const to of recipients) {
       const last = this.told.get(to) ?? this.boot;
       if (to !== this.self && this.now.at - Math.max(last.at, this.resumedAt) > this.periods(1.5))
-        this.overdue(rule, `sent ${to} no ${what} for ${showMs(this.age(last))}`, `send ${to} its next ${what}`, last);
+        this.overdue(
+          rule,
+          `sent no ${what} to ${to} for ${showMs(this.age(last))}`,
+          `send ${to} its next ${what}`,
+          last,
+        );
     }
   }
 }

@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
 import { generatedHistory, runOps } from '#dev/transactions';
+import { drawFrom } from '../base/draw.ts';
 import { cycleLines } from '../trace/cycle.ts';
 import { widthOf } from '../trace/text.ts';
 import { checkStrictlySerializable } from './serializability/check.ts';
-import type { ListOp, Transaction } from './serializability/history.ts';
+import { type List, type ListOp, listAfter, type Transaction } from './serializability/history.ts';
 
 /** The definition itself: tries every order of the committed transactions and of any of the unanswered ones. */
 function hasSerialOrder(history: readonly Transaction[], lists = new Map<string, readonly string[]>()): boolean {
@@ -57,6 +58,17 @@ test.each([
   ['Stale read', 3, historyOf([0, 0, 'x+a'], [2, 3, 'x', 'a'], [4, 5, 'x', '_'])],
   ['Long fork', 4, historyOf([0, 9, 'x+a', '_'], [0, 9, 'y+b', '_'], [1, 8, 'x y', 'a _'], [1, 8, 'x y', '_ b'])],
   ['Circular information flow', 2, historyOf([0, 5, 'x+a y', '_ b'], [1, 6, 'y+b x', '_ a'])],
+  ['Non-repeatable read', 0, historyOf([0, 1, 'x+a', '_'], [2, 5, 'x-', 'a'], [3, 6, 'x x', 'a _'])],
+  ['Non-repeatable read', 0, historyOf([0, 0, 'x+a'], [1, 6, 'x x', 'a _'])],
+  ['Dirty write', 2, historyOf([0, 5, 'x+a'], [1, 6, 'x+b x', '_ ba'])],
+  ['Dirty write', 2, historyOf([0, 5, 'x+a'], [1, 6, 'x x+b x+c', '_ _ ba'])],
+  ['Dirty write', 0, historyOf([0, 5, 'x-', 'a'], [1, 6, 'x+a x', '_ _'])],
+  ['Dirty write', 0, historyOf([0, 0, 'x+a x+b'], [0, 0, 'x-'], [1, 2, 'x', 'b'])],
+  ['Aborted read', 0, historyOf([0, 5, 'x+a', 'aborted'], [1, 6, 'x x', '_ a'])],
+  ['Wrong result', 0, historyOf([0, 1, 'x+a', '_'], [2, 3, 'x x', '_ a'])],
+  ['Wrong result', 0, historyOf([0, 5, 'x+a', '_'], [1, 6, 'x- x', 'a a'])],
+  ['Wrong result', 0, historyOf([0, 1, 'x+a', '_'], [2, 6, 'x+b x', 'a ba'], [2, 0, 'x-'])],
+  ['Wrong result', 0, historyOf([0, 0, 'x+a x+b'], [1, 2, 'x', 'b'])],
   ['Duplicate write', 0, historyOf([0, 1, 'x+a', '_'], [2, 3, 'x', 'aa'])],
   ['Duplicate write', 0, historyOf([0, 1, 'x+a', 'a'])],
   ['Aborted read', 0, historyOf([0, 1, 'x+a', 'aborted'], [2, 3, 'x', 'a'])],
@@ -70,6 +82,87 @@ test.each([
   const result = checkStrictlySerializable(history);
   expect(result).toMatchObject({ name });
   expect(result.kind === 'anomaly' && (result.cycle?.steps.length ?? 0)).toBe(length);
+});
+
+test.each([
+  ['Non-repeatable read: t1 wrote x between two reads of t2.', historyOf([0, 5, 'x+a', '_'], [1, 6, 'x x', '_ a'])],
+  [
+    'Lost update: t1 wrote x after t2 read it, and before t2 wrote it.',
+    historyOf([0, 5, 'x+a', '_'], [1, 6, 'x x+b', '_ a']),
+  ],
+  [
+    'Read-only anomaly: t3 only reads, but no valid order of t1, t2 and t3 fits what it saw.',
+    historyOf([0, 9, 'x y+a', '_ _'], [0, 9, 'x+b', '_'], [0, 9, 'x y', 'b _']),
+  ],
+  [
+    'Dirty write: t1 wrote x between a write of t2 and its next op.',
+    historyOf([0, 7, 'x+a', 'b'], [1, 6, 'x+b x+c', '_ ba']),
+  ],
+  [
+    'Intermediate read: t2 saw x with only some of the values that t1 appends to it.',
+    historyOf([0, 5, 'x+a x+b', '_ a'], [1, 6, 'x', 'a']),
+  ],
+])('a cycle through every transaction explains "%s"', (because, history) => {
+  expect(checkStrictlySerializable(history)).toMatchObject({ because, cycle: { steps: { length: history.length } } });
+});
+
+type Isolation = 'read committed' | 'read uncommitted' | 'no isolation';
+
+/**
+ * Interleaves the ops of a few transactions, each of which is correct on its own. With any isolation, a write locks its
+ * key until the transaction ends, and a transaction may be rolled back.
+ */
+function weakHistory(seed: number, isolation: Isolation): Transaction[] {
+  const draw = drawFrom(seed).sequence('weak');
+  const types = ['get', 'get', 'append', 'append', seed % 2 === 0 ? 'delete' : 'get'] as const;
+  const running = Array.from({ length: draw.integer(2, 5) }, (_, nth) => {
+    const ops = Array.from({ length: draw.integer(1, 4) }, (_, place): ListOp => {
+      const [type, key] = [draw.pick(types), draw.pick(['x', 'x', 'y'])];
+      return type === 'append' ? { type, key, value: `v${nth}-${place}` } : { type, key };
+    });
+    return { name: `t${nth}`, ops, asked: Infinity, results: [] as List[], written: new Map<string, List>() };
+  });
+  const lists = new Map<string, List>();
+  const history: Transaction[] = [];
+  for (let at = 0; running.length > 0; at++) {
+    const next = draw.pick(running);
+    next.asked = Math.min(next.asked, at);
+    const { name, ops, asked, results, written } = next;
+    const op = ops[results.length];
+    const holder = running.find((it) => op !== undefined && it.written.has(op.key));
+    const isBlocked = op?.type !== 'get' && holder !== undefined && holder !== next;
+    // This also ends deadlocks.
+    const aborts = isolation !== 'no isolation' && draw.oneIn(isBlocked ? 4 : 12);
+    if (op === undefined || aborts) {
+      if (!aborts) for (const [key, list] of written) lists.set(key, list);
+      running.splice(running.indexOf(next), 1);
+      history.push({ name, ops, asked, ...(!draw.oneIn(6) && { answer: { at, results: aborts ? null : results } }) });
+    } else if (!isBlocked) {
+      const visible = isolation === 'read uncommitted' ? holder?.written : written;
+      const list = visible?.get(op.key) ?? lists.get(op.key) ?? [];
+      results.push(list);
+      if (op.type !== 'get') (isolation === 'no isolation' ? lists : written).set(op.key, listAfter(op, list));
+    }
+  }
+  return draw.shuffle(history);
+}
+
+test.each([
+  ['read committed', ['Non-repeatable read', 'Lost update'], ['Dirty write', 'Intermediate read', 'Aborted read']],
+  ['read uncommitted', ['Non-repeatable read', 'Intermediate read', 'Aborted read'], ['Dirty write']],
+  ['no isolation', ['Dirty write', 'Intermediate read'], ['Aborted read']],
+] as const)('correct ops with %s never give a "Wrong result"', (isolation, expected, prevented) => {
+  const impossible = ['Wrong result', 'Garbage read', 'Duplicate write', ...prevented];
+  const names = new Set<string>();
+  for (let seed = 1; seed <= 4000; seed++) {
+    const history = weakHistory(seed, isolation);
+    const result = checkStrictlySerializable(history);
+    expect(result.kind, `seed ${seed}`).toBe(hasSerialOrder(history) ? 'ok' : 'anomaly');
+    if (result.kind !== 'anomaly') continue;
+    expect(impossible, `seed ${seed}: ${result.because}`).not.toContain(result.name);
+    names.add(result.name);
+  }
+  expect([...names]).toEqual(expect.arrayContaining([...expected]));
 });
 
 test('a cycle through a long history is found, and drawn without its detours', () => {

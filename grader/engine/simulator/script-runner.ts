@@ -7,7 +7,7 @@ import { toMicros } from '../base/time.ts';
 import type { Awaited } from '../trace/awaited.ts';
 import { type Ref, refOf } from '../trace/events.ts';
 import type { Facts } from '../trace/facts.ts';
-import { short } from '../trace/short.ts';
+import { short, status, typeOf } from '../trace/short.ts';
 import { release } from './apply-effect.ts';
 import { crash, restart } from './crashes.ts';
 import { changePage, pause, resume } from './faults.ts';
@@ -281,12 +281,16 @@ function awaitedBy(what: Watch, since: Awaited['since'], after: Ref): Awaited {
         nodes: [from].flat(),
         duty,
         since,
-        ...(what.kind === 'sent' && { expected: { kind: 'send', types, after } }),
+        ...(what.kind === 'sent' && {
+          expected: { kind: 'send', types, to: [to ?? []].flat(), fields: what.fields, after },
+        }),
       };
     }
     case 'output': {
       const { node, fields } = what;
-      const duty = fields === undefined ? 'produce the expected output' : `output ${short(fields, 80)}`;
+      const wanted =
+        typeOf(fields ?? null) === '' ? `a value with ${status(fields ?? null, 80)}` : short(fields ?? null, 80);
+      const duty = fields === undefined ? 'produce the expected output' : `output ${wanted}`;
       return { nodes: node === undefined ? [] : [node], duty, since, expected: { kind: 'output', fields, after } };
     }
     case 'status':

@@ -16,12 +16,16 @@ export interface Awaited {
   readonly expected?: Expected;
 }
 
-/** What kind of fact a script waited for. `after`: the last fact that the script had caused or accepted. */
-export type Expected = { readonly after: Ref } /** `types` is empty if any would do. */ & (
-  | { readonly kind: 'send'; readonly types: readonly string[] }
-  | { readonly kind: 'output'; readonly fields: Json | undefined }
-  | { readonly kind: 'status' }
-);
+/** What a script waited for, as far as its `Watch` says. */
+export interface Expected {
+  readonly kind: 'send' | 'output' | 'status';
+  /** The last fact that the script had caused or accepted. */
+  readonly after: Ref;
+  readonly fields?: Json | undefined;
+  /** For a message: its possible types and receivers. Each is empty if any would do. */
+  readonly types?: readonly string[];
+  readonly to?: readonly NodeId[];
+}
 
 /** Whether a fault begins or ends with this event. A lost message does not count. */
 export function isFault(event: TraceEvent): boolean {

@@ -113,6 +113,20 @@ test('a file that could not be read has the problem that reading found, and no o
   expect(built).toMatchObject({ kind: 'rejected', problems: [unread] });
 });
 
+test.each([
+  ['function half() {}', 'function half'],
+  ['const third = 3, half = 2;', 'const half'],
+  ['class half {}', 'class half'],
+])('importing what a file declares but does not export says where `export` goes: %s', async (source, place) => {
+  const own = new Map([
+    ['main.ts', "import { half } from './utils.ts'; export const main = () => half;"],
+    ['utils.ts', source],
+  ]);
+  expect(await buildProgram({ files: own, entries: [{ file: 'main.ts', export: 'main' }] })).toMatchObject({
+    problems: [{ fix: `Write \`export\` before \`${place}\` in utils.ts.` }],
+  });
+});
+
 test('importing an unknown name lists what the file exports', async () => {
   const result = await buildProgram({
     files: new Map([...files, ['clock.ts', clock.replaceAll('before', 'earlier')]]),

@@ -25,7 +25,7 @@ export function lessonStep(
     class: 'result',
     rule: `The program does what step ${id}, "${title}", asks for.`,
     source: 'the lesson',
-    cause: `Step ${id} is not finished, or differs from what the lesson describes.`,
+    cause: [],
   };
   return checks.map((check, place) => {
     const common = {

@@ -69,7 +69,7 @@ describe('in lab 00', () => {
   test('a check can be run by name, and earns nothing', async () => {
     const report = await reportOf({ program: edited(before('B2')), test: 'step-b2' });
     expect(report.of).toBe(0);
-    expect(textOf(report)).toMatch(/earns no points.*c1 reported both answers/s);
+    expect(textOf(report)).toMatch(/earns no points.*c1 reported the answer to q1 twice/s);
   });
 });
 

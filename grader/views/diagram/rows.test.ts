@@ -176,3 +176,14 @@ test('a restart shows first what became empty', () => {
     'across the crash: store.keys',
   );
 });
+
+test('however much a message is shortened, it keeps the transaction that the violation names', () => {
+  fc.assert(
+    fc.property(fc.dictionary(fc.stringMatching(/^[a-h]{3,9}$/), fc.nat()), (padding) => {
+      const prepare = { type: 'prepare', attempt: { ...padding, tx: 't7' } };
+      const asked = handler(0, [send(prepare)], { cause: { kind: 'request', request: { type: 'begin', id: 't7' } } });
+      const shown = only([asked, arrival(1, prepare), arrival(2, prepare)], new Set([1, 2]));
+      expect(texts(shown, { because: 't7 is lost.' }).join().match(/t7/g)).toHaveLength(2);
+    }),
+  );
+});

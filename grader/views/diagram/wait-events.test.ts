@@ -143,3 +143,19 @@ test('a list in the last write ends with at most one ellipsis', () => {
   run.ask('a', { type: 'save' }, [store('cluster', { currentEpoch: 4, slots, votedEpoch: 4 })]);
   expect(endRows(drawn(run), waiting)[1]?.sentences[0]).toContain('[{epoch:1,owner:a1},…]');
 });
+
+test('a round has every step that repeats, at every node, or else it is not called a round', () => {
+  const roundOf = (followers: number) => {
+    const run = new Run();
+    const ids = Array.from({ length: followers }, (_, i) => `f${i}`);
+    for (let i = 0; i < 20; i++) {
+      run.at(100 * i);
+      const pings = ids.map((id) => send(id, { type: 'ping' }));
+      const sent = run.handler('a', { kind: 'timer', name: 'beat' }, pings);
+      for (const id of ids) run.deliver(run.deliver(sent, id, [send('a', { type: 'pong' })]), 'a');
+    }
+    const { round, isWholeRound } = waitEvents({ ...drawn(run), nodes: ['a', ...ids] }, waiting);
+    return isWholeRound ? round.size : 'a part';
+  };
+  expect([1, 4, 11, 12].map(roundOf)).toEqual([3, 9, 23, 'a part']);
+});

@@ -7,6 +7,7 @@ import { asciiOf, padEnd, shorten, widthOf, wrap } from '../../engine/trace/text
 import { columnWidths, extentOf } from './columns.ts';
 
 const ROWS_MAX = 9;
+const NO_DETAILS = 'There is room here only for the first part of each box.';
 
 interface Look {
   readonly width: number;
@@ -82,6 +83,7 @@ export function pictureLines(whole: Picture, { width, unicode, isWanted = () => 
   const omitted = whole.rows.filter((row) => !rows.includes(row)).map(({ node }) => node);
   const legend = [
     whole.legend.replaceAll('dashed', 'in round brackets').replaceAll('Dashed', 'In round brackets'),
+    ...(words === brief && rows.some(({ boxes }) => boxes.some(({ detail }) => detail)) ? [NO_DETAILS] : []),
     ...(omitted.length === 0 ? [] : [`Not shown: ${nodeList(omitted)}.`]),
   ];
   const text = spelt(legend.join(' ').trim());

@@ -81,3 +81,10 @@ test('text on every colour has the contrast that WCAG AA requires, in both theme
     expect(Math.min(light / darkInk, lightInk / dark), String(colour)).toBeGreaterThanOrEqual(4.5);
   }
 });
+
+test('as text, a wanted node keeps its row however many there are', () => {
+  const rows = Array.from({ length: 14 }, (_, i) => ({ node: `g${i}`, summary: '', boxes: [] }));
+  const look = { width: 60, unicode: true, isWanted: (node: string) => node === 'g13' };
+  const lines = pictureLines({ legend: '', columns: [], rows }, look);
+  expect(lines.slice(-2)).toEqual(['g13', 'Not shown: g8, g9, g10, g11, g12.']);
+});

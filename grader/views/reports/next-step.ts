@@ -46,9 +46,7 @@ function checkEntries({ failure, check }: NextStep, engineNote: Entry[]): Entry[
   const isOwnRule = check.id.startsWith(id);
   if (counterexample === null) return entry.sentence('Not yet', because);
   const instead = entry.sentence('Instead', counterexample.wait?.instead);
-  // The cause of a step's own rule only points to the lesson.
-  if (isOwnRule)
-    return [...entry.sentence('Not yet', because), ...instead, ...causeEntries({ ...counterexample, cause: null })];
+  if (isOwnRule) return [...entry.sentence('Not yet', because), ...instead, ...causeEntries(counterexample)];
   return [
     ...entry.sentence(labelOf(verdict, counterexample), because, verdict),
     ...instead,

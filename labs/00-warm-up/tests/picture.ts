@@ -1,35 +1,46 @@
 /** The picture of state: one column per question, with what its client has reported and what the server has issued. */
-import type { Box, DrawPicture, NodeView, PictureRow } from '#course';
+import { type Box, type DrawPicture, mentions, type NodeView, type PictureRow, showName } from '#course';
 import type { WarmUpTypes } from './rules/protocols.ts';
 
 type View = NodeView<WarmUpTypes>;
 
 const COLUMNS_MAX = 8;
 
-export const picture: DrawPicture<WarmUpTypes> = (nodes) => {
+export const picture: DrawPicture<WarmUpTypes> = (nodes, violation) => {
   const clients = nodes.filter(({ role }) => role === 'client');
   const share = Math.max(1, Math.floor(COLUMNS_MAX / clients.length));
-  const columns = clients.flatMap(({ requests }) => requests.slice(-share).map(({ request }) => request.id));
+  const columns = [...new Set(clients.flatMap((view) => questionsOf(view, share, violation)))];
   return {
-    legend: 'The tickets for each question. Dashed: the question is still waiting.',
+    legend: 'The tickets that clients reported and the server sent: T2 is ticket 2. Dashed: none is reported yet.',
     columns,
     rows: nodes.map((view) => (clients.includes(view) ? clientRow : serverRow)(view, columns)),
   };
 };
 
-const listed = (tickets: readonly unknown[]): string =>
-  tickets.length > 2 ? `#${tickets[0]} … #${tickets.at(-1)}` : tickets.map((ticket) => `#${ticket}`).join(' ');
+/** The questions that the violation names, and as many of the newest as there is room for. */
+function questionsOf({ requests, outputs }: View, room: number, violation: string): string[] {
+  const ids = [...new Set([...requests.map(({ request }) => request.id), ...outputs.map(({ value }) => value.id)])];
+  const named = ids.filter((id) => mentions(violation, showName(id)));
+  const shown = [...new Set([...named, ...ids.toReversed()])].slice(0, Math.max(room, named.length));
+  return ids.filter((id) => shown.includes(id));
+}
+
+/** Not `#2`, which in a report is the number of an event. */
+const listed = (tickets: readonly number[]): string =>
+  tickets.length > 2 ? `T${tickets[0]} … T${tickets.at(-1)}` : tickets.map((ticket) => `T${ticket}`).join(' ');
 
 function clientRow({ node, status, requests, outputs, sent }: View, ids: readonly string[]): PictureRow {
   const boxes = ids.flatMap((id, column): Box[] => {
-    if (!requests.some(({ request }) => request.id === id)) return [];
-    const asks = sent.filter(({ message }) => message.id === id).length;
-    const detail = asks === 1 ? '1 ask' : `${asks} asks`;
     const tickets = outputs.filter(({ value }) => value.id === id).map(({ value }) => value.ticket);
+    if (tickets.length === 0 && !requests.some(({ request }) => request.id === id)) return [];
+    const asks = sent.filter(({ message }) => message.type === 'ask' && message.id === id).length;
+    const detail = asks === 1 ? '1 ask' : `${asks} asks`;
+    // A scripted client has no status, and reports nothing.
+    if (status === null) return [{ column, text: detail }];
     if (tickets.length === 0) return [{ column, text: '?', detail, isTentative: true }];
     return [{ column, text: listed(tickets), detail, colour: tickets.length === 1 ? 'good' : 'bad' }];
   });
-  return { node, summary: `${status?.waiting ?? 0} waiting`, colour: 2, boxes };
+  return { node, summary: status === null ? 'client' : `${status.waiting} waiting`, colour: 2, boxes };
 }
 
 function serverRow({ node, status, sent }: View, ids: readonly string[]): PictureRow {

@@ -125,7 +125,7 @@ export const playground: Playground = {
         at: 69,
         caption: 'Neither can tell which happened, so both ask again. The server issues a second ticket for q2.',
       },
-      { at: 100, caption: 'Each client reports one ticket. When #1 finally arrives, c2 ignores it.' },
+      { at: 100, caption: 'Each client reports one ticket. When ticket 1 finally arrives, c2 ignores it.' },
     ],
     alt:
       'Two clients each ask twice. The server issues ticket 2 for question q1, and tickets 1 and 3 for q2. ' +

@@ -2,7 +2,7 @@
 import { type Fault, type MessageFilter, maybe, propertyTest, steps, type Test } from '#course';
 import * as warmUp from './rules/index.ts';
 
-const { about, answered, anyTicketBut, anyWorld, asks, end, GRACE, partA, partB, reports, scriptedD, world } = warmUp;
+const { answered, anyTicketBut, anyWorld, asks, end, GRACE, gives, partA, partB, reports, scriptedD, world } = warmUp;
 const { expect, given, hold, never, releaseAll, sent, wait } = steps;
 
 export const hello = partA.scenario({
@@ -13,7 +13,7 @@ export const hello = partA.scenario({
   world: world(1, { until: 3 * GRACE }),
   script: [
     asks('c1', 'q1'),
-    given(answered('c1', 'q1'), GRACE, 'No answer to q1 arrived: c1 never asked the server.'),
+    given(answered('c1', 'q1'), GRACE, 'No ask for q1 reached the server, so no answer reached c1.'),
     expect(reports('c1', 'q1'), GRACE, 'The answer to q1 reached c1, but c1 did not report it.'),
     wait(1000),
     end,
@@ -35,7 +35,7 @@ export const threeClients = partA.scenario({
   script: [
     wait(100),
     asks('c3', 'c3-q4'),
-    given(answered('c3', 'c3-q4'), GRACE, 'No answer to c3-q4 arrived: c3 never asked the server.'),
+    given(answered('c3', 'c3-q4'), GRACE, 'No ask for c3-q4 reached the server, so no answer reached c3.'),
     expect(reports('c3', 'c3-q4'), GRACE, 'The answer to c3-q4 reached c3, but c3 did not report it.'),
     wait(1000),
     end,
@@ -50,32 +50,32 @@ export const lostAsk = partB.scenario({
   world: world(1, { filters: [{ type: 'ask', window: [0, 20], then: { kind: 'drop' } }], until: 3000 }),
   script: [
     asks('c1', 'q1'),
-    given(sent({ from: 'c1', type: 'ask' }), 500, 'c1 never asked.'),
+    given(sent({ from: 'c1', type: 'ask' }), 500, 'c1 sent no ask for q1.'),
     wait(20),
     expect(
-      sent({ from: 'c1', to: 's', type: 'ask' }),
+      steps.sends('c1', 's', { type: 'ask' }),
       500,
-      'The ask for q1 was lost, and c1 did not ask again within 500 ms.',
+      'Asks are lost for the first 20 ms, and c1 did not repeat q1 to the server within the next 500 ms.',
     ),
-    given(answered('c1', 'q1'), 100, 'c1 asked q1 again, but no answer arrived.'),
-    expect(reports('c1', 'q1'), 100, 'c1 asked q1 again and got an answer, but did not report it.'),
+    given(answered('c1', 'q1'), 100, 'c1 sent another ask, but no answer to q1 arrived.'),
+    expect(reports('c1', 'q1'), 100, 'The answer to q1 reached c1, but c1 did not report it.'),
   ],
 });
 
 export const lateAnswers = partB.scenario({
   id: 'late-answers',
-  title: 'two answers to one question arrive together, late',
+  title: 'the answers to a question are held back, and then arrive together',
   properties: [],
   ownRule: warmUp.lateAnswersAreToldOnce,
   world: world(1, { until: 4 * GRACE }),
   script: [
     hold({ from: 's', type: 'answer' }),
     asks('c1', 'q1'),
-    given(sent({ from: 's', type: 'answer' }), GRACE, 'c1 never asked.'),
-    given(sent({ from: 's', type: 'answer' }), GRACE, 'c1 never asked a second time, so there was no second answer.'),
+    given(sent({ from: 's', type: 'answer' }), GRACE, 'No ask for q1 reached the server.'),
+    given(sent({ from: 's', type: 'answer' }), GRACE, 'No second ask for q1 reached the server.'),
     releaseAll,
-    given(reports('c1', 'q1'), GRACE, 'Both answers to q1 reached c1, but it reported neither.'),
-    never(reports('c1', 'q1'), 500, 'c1 reported both answers to q1.'),
+    given(reports('c1', 'q1'), GRACE, 'The test released two answers, but c1 did not then report q1.'),
+    never(reports('c1', 'q1'), 500, 'c1 reported the answer to q1 twice.'),
     end,
   ],
 });
@@ -129,12 +129,10 @@ export const workedExample = propertyTest({
     answer === 'sequential' ? undefined : 'the handout explains, below the diagram, why a different model is correct.',
 });
 
-const gives = (id: string, ticket?: number) => sent({ from: 's', type: 'answer', where: about(id, ticket) });
-
 /** The client is scripted, so this test does not depend on yours. */
 export const restartedServer = scriptedD.scenario({
   id: 'restarted-server',
-  title: 'the server crashes after answering, and is asked again',
+  title: 'the server is asked two questions, crashes, and is asked again',
   properties: [],
   ownRule: warmUp.sameTicketAfterCrash,
   world: world(1, { until: 5 * GRACE }),
@@ -151,9 +149,9 @@ export const restartedServer = scriptedD.scenario({
     asks('c1', 'q3'),
     never(anyTicketBut('q3', 3), 1000, 'After the crash, the next question (q3) did not get the next ticket (3).'),
     asks('c1', 'q2'),
-    given(gives('q2', 2), GRACE, 'After the crash, c1 asked q2 again and got no answer.'),
+    given(gives('q2', 2), GRACE, 'After the crash, c1 asked q2 once more and did not get ticket 2.'),
     asks('c1', 'q3'),
-    given(gives('q3', 3), GRACE, 'After the crash, the next question (q3) got no answer.'),
+    given(gives('q3', 3), GRACE, 'After the crash, c1 asked q3 once more and did not get ticket 3.'),
     end,
   ],
 });

@@ -1,18 +1,39 @@
 /** The checks of the lesson's steps. They earn no points, and tell you which step is next. */
-import { lessonStep, steps } from '#course';
+import { type FailingRun, lessonStep, steps, typed, type Watch } from '#course';
 import { hello, lateAnswers, lostAsk, restartedServer, threeClients, workedExample } from './public.suite.ts';
-import { about, asks, partB, reports, scriptedD, world } from './rules/index.ts';
+import * as warmUp from './rules/index.ts';
 
-const { expect, hold, never, sent } = steps;
+const { about, asks, gives, partB, reports, scriptedD, world } = warmUp;
+const { expect, hold, never } = steps;
+const { cause } = typed<warmUp.WarmUpTypes>();
 
-const asksFor = (id: string) => sent({ from: 'c1', type: 'ask', where: about(id) });
-const gives = (id: string, ticket: number) => sent({ from: 's', type: 'answer', where: about(id, ticket) });
+const asksFor = (id: string): Watch => ({
+  kind: 'sent',
+  match: { from: 'c1', type: 'ask', where: about(id) },
+  fields: { type: 'ask', id },
+});
 const calm = world(1, { until: 5000 });
 
-export const stepChecks = [
-  ...lessonStep('A1', 'Report the answer', 'client.ts', [hello, threeClients]),
+type Run = FailingRun<warmUp.WarmUpTypes>;
 
-  ...lessonStep('B1', 'Ask again', 'client.ts', [
+/** A step's script fails either because something did not happen, or because something wrong did. */
+function inClient(run: Run): string | undefined {
+  return run.wait ? warmUp.stuckQuestion(run) : (warmUp.secondReport(run) ?? warmUp.needlessAsk(run));
+}
+
+const inServer = (run: Run): string | undefined => warmUp.wrongTicket(run) ?? warmUp.silentServer(run);
+
+/** Like `lessonStep`, but a failed check says what `finding` sees in its run. */
+const explainedStep = (finding: typeof inClient, ...step: Parameters<typeof lessonStep>) =>
+  lessonStep(...step).map((check) => ({
+    ...check,
+    ownRule: { ...check.ownRule, cause: [cause({ text: finding })] },
+  }));
+
+export const stepChecks = [
+  ...explainedStep(inClient, 'A1', 'Report the answer', 'client.ts', [hello, threeClients]),
+
+  ...explainedStep(inClient, 'B1', 'Ask again', 'client.ts', [
     lostAsk,
     {
       protocol: partB.protocol,
@@ -22,12 +43,12 @@ export const stepChecks = [
         asks('c1', 'q1'),
         expect(asksFor('q1'), 500, 'c1 never asked q1.'),
         asks('c1', 'q2'),
-        expect(asksFor('q1'), 500, 'While q1 and q2 were both unanswered, c1 did not ask q1 again.'),
+        expect(asksFor('q1'), 500, 'While two questions were unanswered, c1 did not ask q1 again.'),
         expect(asksFor('q1'), 1000, 'c1 asked q1 twice without an answer, but not a third time.'),
       ],
     },
   ]),
-  ...lessonStep('B2', 'Report once', 'client.ts', [
+  ...explainedStep(inClient, 'B2', 'Report once', 'client.ts', [
     lateAnswers,
     {
       protocol: partB.protocol,
@@ -36,14 +57,14 @@ export const stepChecks = [
         asks('c1', 'q1'),
         expect(asksFor('q1'), 500, 'c1 never asked q1.'),
         expect(reports('c1', 'q1'), 100, 'c1 did not report the answer to q1.'),
-        never(asksFor('q1'), 500, 'c1 asked q1 again, although it had the answer.'),
+        never(asksFor('q1'), 500, 'c1 asked q1 again, after it had reported the answer.'),
       ],
     },
   ]),
 
   ...lessonStep('C1', 'Classify the histories', 'histories.ts', [workedExample]),
 
-  ...lessonStep('D1', 'Remember the tickets', 'server.ts', [
+  ...explainedStep(inServer, 'D1', 'Remember the tickets', 'server.ts', [
     {
       protocol: scriptedD.protocol,
       world: calm,
@@ -57,5 +78,5 @@ export const stepChecks = [
       ],
     },
   ]),
-  ...lessonStep('D2', 'Survive a crash', 'server.ts', [restartedServer]),
+  ...explainedStep(inServer, 'D2', 'Survive a crash', 'server.ts', [restartedServer]),
 ];

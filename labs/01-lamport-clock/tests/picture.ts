@@ -1,28 +1,49 @@
 /** The pictures of state: events along logical time, request queues, vectors with deliveries, and clock readings. */
-import type { Box, DrawPicture, NodeId, NodeView, Picture } from '#course';
-import type { AnyPartTypes, ClockTypes, MutexTypes, PhysicalTypes, VectorTypes } from './rules/protocols.ts';
+import { type Box, type DrawPicture, mentions, type NodeId, type NodeView, type Picture, showName } from '#course';
+import {
+  type AnyPartTypes,
+  type ClockTypes,
+  isPlayed,
+  type MutexTypes,
+  type PhysicalTypes,
+  type VectorTypes,
+} from './rules/protocols.ts';
+import { round } from './rules/rounding.ts';
 
 const COLUMNS_MAX = 8;
 
-export const picture: DrawPicture<AnyPartTypes> = (nodes) => {
+export const picture: DrawPicture<AnyPartTypes> = (nodes, violation) => {
   const status = nodes.find((it) => it.status !== null)?.status;
   if (status === undefined || status === null) return undefined;
   // All processes of a world follow one protocol, which their options or the shape of a status identify.
   const views: readonly unknown[] = nodes;
-  if (nodes.some(({ options }) => options.tau !== undefined)) return readings(views as NodeView<PhysicalTypes>[]);
-  if ('queue' in status) return queues(views as NodeView<MutexTypes>[]);
-  if (Array.isArray(status.time)) return vectors(views as NodeView<VectorTypes>[]);
-  return events(views as NodeView<ClockTypes>[]);
+  if (nodes.some(({ options }) => options.tau !== undefined))
+    return readings(views as NodeView<PhysicalTypes>[], violation);
+  if ('queue' in status) return queues(views as NodeView<MutexTypes>[], violation);
+  if (Array.isArray(status.time)) return vectors(views as NodeView<VectorTypes>[], violation);
+  return events(views as NodeView<ClockTypes>[], violation);
 };
 
 const badgeOf = (time: number): string => (time < 1000 ? `${time}` : '…');
 
-function events(nodes: readonly NodeView<ClockTypes>[]): Picture {
+/** The wanted numbers, and as many of the largest others as there is room for, in ascending order. */
+function kept(all: readonly number[], wanted: readonly number[], room: number): number[] {
+  const descending = (numbers: readonly number[]) => numbers.toSorted((a, b) => b - a);
+  return [...new Set([...descending(wanted), ...descending(all)])].slice(0, room).sort((a, b) => a - b);
+}
+
+function events(nodes: readonly NodeView<ClockTypes>[], violation: string): Picture {
   const outputs = nodes.map((view) => view.outputs.map(({ value }) => value));
-  const stamps = [...new Set(outputs.flat().map(({ stamp }) => stamp))].sort((a, b) => a - b).slice(-COLUMNS_MAX);
+  const all = outputs.flat();
+  const named = all.filter(({ id }) => mentions(violation, showName(id)));
+  const stamps = kept(
+    all.map(({ stamp }) => stamp),
+    named.map(({ stamp }) => stamp),
+    COLUMNS_MAX,
+  );
   const senderOf = (id: string) => outputs.findIndex((own) => own.some((it) => it.kind === 'send' && it.id === id));
   return {
-    legend: 'Each event is drawn under its stamp. A send and its receive have the colour of the sender.',
+    legend: 'Each event is drawn under its stamp. A send and its receive have the same id.',
     columns: stamps.map(String),
     rows: nodes.map(({ node, status }, place) => ({
       node,
@@ -32,8 +53,11 @@ function events(nodes: readonly NodeView<ClockTypes>[]): Picture {
       boxes: stamps.flatMap((stamp, column): Box[] => {
         const [event, ...others] = outputs[place]?.filter((it) => it.stamp === stamp) ?? [];
         if (event === undefined) return [];
-        if (others.length > 0) return [{ column, text: `${others.length + 1}`, detail: 'events', colour: 'bad' }];
         const { id, kind } = event;
+        if (others.length > 0)
+          return [
+            { column, text: `${id}, ${others.at(-1)?.id}`, detail: `${others.length + 1} events`, colour: 'bad' },
+          ];
         const sender = senderOf(id);
         return [{ column, text: id, detail: kind, ...(sender >= 0 && { colour: sender + 1 }) }];
       }),
@@ -41,14 +65,14 @@ function events(nodes: readonly NodeView<ClockTypes>[]): Picture {
   };
 }
 
-function queues(nodes: readonly NodeView<MutexTypes>[]): Picture {
+function queues(nodes: readonly NodeView<MutexTypes>[], violation: string): Picture {
   const ids = nodes.map(({ node }) => node);
   const places = Math.min(ids.length, COLUMNS_MAX);
-  const senders = 2 * ids.length <= COLUMNS_MAX ? ids : [];
+  const senders = 2 * ids.length <= COLUMNS_MAX ? ids : ids.filter((id) => mentions(violation, id)).slice(0, 2);
   return {
     legend:
-      'Each queue in the order ⇒, with its own request dashed until granted' +
-      (senders.length > 0 ? '; then the latest time received from each process.' : '.'),
+      'Each queue, sorted here by ⇒, with its own request dashed until granted' +
+      (senders.length > 0 ? '; then the latest time received from a process.' : '.'),
     columns: [...ids.slice(0, places).map((_, i) => (i === 0 ? 'queue' : '')), ...senders.map((id) => `from ${id}`)],
     rows: nodes.map(({ node, status, received }, place) => {
       const { time = 0, holding = false, requested = null, queue = [] } = status ?? {};
@@ -80,17 +104,20 @@ function queues(nodes: readonly NodeView<MutexTypes>[]): Picture {
 
 type Item = Omit<Box, 'column'>;
 
-/** Lays out the last `count` positions of some lists, from column `first` on. Equal positions share a column. */
-function newest(lists: readonly (readonly Item[])[], count: number, first: number, heading: string) {
+/** Lays out `count` positions of some lists from column `first` on: the wanted ones, and then the last. */
+function newest(lists: readonly (readonly Item[])[], wanted: number[], count: number, first: number, heading: string) {
   const longest = Math.max(...lists.map(({ length }) => length));
-  const skipped = Math.max(0, longest - count);
+  const places = kept([...Array(longest).keys()], wanted, count);
   return {
-    columns: Array.from({ length: longest - skipped }, (_, i) => `${heading} ${skipped + i + 1}`),
-    boxes: lists.map((list) => list.slice(skipped).map((item, i): Box => ({ ...item, column: first + i }))),
+    columns: places.map((place) => `${heading} ${place + 1}`),
+    boxes: lists.map((list) =>
+      places.flatMap((place, i): Box[] => (list[place] ? [{ ...list[place], column: first + i }] : [])),
+    ),
   };
 }
 
-function broadcastsAt({ outputs, received }: NodeView<VectorTypes>, ids: readonly NodeId[]): Item[] {
+function broadcastsAt({ options, outputs, received }: NodeView<VectorTypes>, ids: readonly NodeId[]): Item[] {
+  if (isPlayed(options)) return []; // it takes no part in broadcasts
   const item = (id: string, origin: NodeId) => ({ text: id, detail: origin, colour: ids.indexOf(origin) + 1 });
   const delivered = outputs.flatMap(({ value }) => (value.type === 'deliver' ? [item(value.id, value.origin)] : []));
   const done = new Set(delivered.map(({ text }) => text));
@@ -98,19 +125,22 @@ function broadcastsAt({ outputs, received }: NodeView<VectorTypes>, ids: readonl
   return [...delivered, ...held.map(({ from, message }) => ({ ...item(message.id, from), isTentative: true }))];
 }
 
-function vectors(nodes: readonly NodeView<VectorTypes>[]): Picture {
+function vectors(nodes: readonly NodeView<VectorTypes>[], violation: string): Picture {
   const ids = nodes.map(({ node }) => node);
   const lists = nodes.map((view) => broadcastsAt(view, ids));
-  const { columns, boxes } = newest(lists, Math.max(2, COLUMNS_MAX - ids.length), ids.length, 'no.');
+  // Keep the broadcasts that the violation names, at the processes that it names.
+  const named = lists.filter((_, place) => mentions(violation, ids[place] ?? ''));
+  const wanted = named.flatMap((list) => list.flatMap(({ text }, i) => (mentions(violation, showName(text)) ? i : [])));
+  const { columns, boxes } = newest(lists, wanted, Math.max(2, COLUMNS_MAX - ids.length), ids.length, 'no.');
   return {
-    legend: 'Each vector clock, then the broadcasts in the order of delivery. Dashed: held back.',
+    legend: 'Each vector clock, then the broadcasts in the order of delivery. Dashed: arrived, but not delivered.',
     columns: [...ids, ...columns],
     rows: nodes.map(({ node, status }, place) => {
       const held = lists[place]?.filter((it) => it.isTentative).length ?? 0;
       const counts = (status?.time ?? []).slice(0, ids.length).map((count, column) => ({ column, text: `${count}` }));
       return {
         node,
-        summary: held > 0 ? `${held} held back` : `${lists[place]?.length} delivered`,
+        summary: held > 0 ? `${held} undelivered` : `${lists[place]?.length} delivered`,
         colour: place + 1,
         boxes: [...counts, ...(boxes[place] ?? [])],
       };
@@ -119,17 +149,19 @@ function vectors(nodes: readonly NodeView<VectorTypes>[]): Picture {
 }
 
 /** Shows readings rather than statuses, which date from different moments and so cannot be compared. */
-function readings(nodes: readonly NodeView<PhysicalTypes>[]): Picture {
+function readings(nodes: readonly NodeView<PhysicalTypes>[], violation: string): Picture {
   const lists = nodes.map(({ outputs }) =>
     outputs.map(({ value: { time } }, i): Item => {
-      const text = time.toFixed(0);
+      const text = violation === '' ? time.toFixed(0) : `${round(time)}`; // as in the sentence
       const previous = outputs[i - 1]?.value.time;
       if (previous === undefined) return { text };
       const step = Math.abs(time - previous).toFixed(1);
       return time < previous ? { text, detail: `−${step}`, colour: 'bad' } : { text, detail: `+${step}` };
     }),
   );
-  const { columns, boxes } = newest(lists, 6, 0, 'read');
+  const named = nodes.filter(({ node }) => mentions(violation, node));
+  const wanted = named.flatMap(({ outputs }) => [...outputs.keys()].slice(-2));
+  const { columns, boxes } = newest(lists, wanted, violation === '' ? 6 : 4, 0, 'read');
   return {
     legend: 'The readings of each clock in ms, and how far it advanced since the previous one.',
     columns,

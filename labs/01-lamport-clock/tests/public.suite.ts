@@ -69,7 +69,11 @@ const equalTimes = partB.scenario({
     clocks.mutexWorkload({ n10: [turn], n2: [turn], n1: [turn] }, { optional: false }),
   ),
   script: ['n10', 'n2', 'n1'].map((node) =>
-    steps.expect(steps.output(node), 200, `${node} requested the resource but was not granted it within 200 ms.`),
+    steps.expect(
+      steps.output(node, { type: 'granted' }),
+      200,
+      `${node} requested the resource but was not granted it within 200 ms.`,
+    ),
   ),
 });
 
@@ -98,7 +102,7 @@ const gentleMutex = partB.storm({
  */
 const overtaken = partC.scenario({
   id: 'overtaken',
-  title: 'a reply arrives before the broadcast that it replies to',
+  title: 'a broadcast is held back on its way to one process, but the reply to it is not',
   properties: [clocks.deliveredEverywhere],
   ownRule: clocks.causalDelivery,
   world: clocks.unhurried(named(3)),
@@ -109,7 +113,7 @@ const overtaken = partC.scenario({
     steps.never(
       steps.output('p3', { type: 'deliver', id: 'b2' }),
       100,
-      'p3 delivered b2 while b1, which p2 had delivered before it broadcast b2, was still on its way to p3.',
+      'p2 had delivered b1 before it broadcast b2, but p3 delivered b2 while all messages from p1 were held back.',
     ),
     steps.releaseAll,
   ],

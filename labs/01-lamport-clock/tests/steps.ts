@@ -21,7 +21,7 @@ const { expect, hold, never, output, releaseAll, sends, sent, status, wait } = s
 const named = (id: string) => testNamed(publicTests, id);
 
 const outputs = (node: string, kind: string, id: string) =>
-  expect(output(node, { kind, id }), 20, `${node} did not output an event of kind '${kind}' for ${id}.`);
+  expect(output(node, { type: 'event', kind, id }), 20, `${node} did not output an event of kind '${kind}' for ${id}.`);
 
 /** By the id of a send: the stamp of its message or of its output, whichever came first. */
 type Stamps = { [id: string]: { readonly stamp: number; readonly ref: Ref } };
@@ -91,6 +91,7 @@ const mutex = (script: Step[], count = 3) => ({
   script,
 });
 
+const granted = (node: string) => output(node, { type: 'granted' });
 const isIdle = (it: Json) => Object(it).requested === null && !Object(it).holding;
 const hasRequested = (it: Json) => Object(it).requested !== null;
 
@@ -112,7 +113,7 @@ const partB = [
       expect(
         sent({ from: 'p2', to: 'p1', type: 'acknowledge', where: (it) => Object(it).time > 1 }),
         20,
-        "p2 did not answer p1's request with an acknowledgement that has a later time.",
+        'p1 was asked for the resource, but p2 sent it no acknowledgement with a time later than 1.',
       ),
       wait(10),
     ]),
@@ -124,19 +125,23 @@ const partB = [
       asks('p2', 'request', 'r2'),
       never(output('p1'), 20, 'p1 entered before it had heard from p3.'),
       releaseAll,
-      expect(output('p1', { id: 'r1' }), 20, 'p1 was first and had heard from everyone, but did not output `granted`.'),
+      expect(
+        output('p1', { type: 'granted', id: 'r1' }),
+        20,
+        'p1 was asked first, and no message is held back any more, but it did not output `granted` for r1.',
+      ),
       wait(20),
     ]),
-    mutex([asks('p1', 'request', 'r1'), expect(output('p1'), 20, 'p1 is alone, but did not output `granted`.')], 1),
+    mutex([asks('p1', 'request', 'r1'), expect(granted('p1'), 20, 'p1 is alone, but did not output `granted`.')], 1),
   ]),
   ...lessonStep('B5', 'Release', 'mutual-exclusion.ts', [
     mutex([
       asks('p1', 'request', 'r1'),
       asks('p2', 'request', 'r2'),
-      expect(output('p1'), 50, 'p1 did not enter.'),
+      expect(granted('p1'), 50, 'p1 did not enter.'),
       asks('p1', 'release', 'r1'),
       expect(sends('p1', 'p2', { type: 'release' }), 20, 'p1 released the resource, but did not tell p2.'),
-      expect(output('p2'), 20, 'p2 was next and heard of the release, but did not enter.'),
+      expect(granted('p2'), 20, 'p1 sent p2 a release, but p2 did not enter.'),
     ]),
     named('equal-times'),
   ]),
@@ -150,7 +155,7 @@ const vector = (script: Step[], properties: AnyProperty[] = []) => ({
 });
 
 const delivers = (node: string, id: string) =>
-  expect(output(node, { type: 'deliver', id }), 20, `${node} could have delivered ${id}, but did not.`);
+  expect(output(node, { type: 'deliver', id }), 20, `${node} did not deliver ${id}.`);
 
 const partC = [
   ...lessonStep('C1', 'Events', 'vector-clock.ts', [
@@ -214,7 +219,7 @@ const physical = (script: Step[]) => ({
 const readsAbout = (node: string, time: number, why: string) => [
   asks(node, 'read', `at ${node}`),
   expect(
-    { kind: 'output', node, where: (it) => Math.abs(Object(it).time - time) < 5 },
+    { kind: 'output', node, where: (it) => Math.abs(Object(it).time - time) < 5, fields: { type: 'reading' } },
     1,
     `${node} did not output a reading of about ${time}, ${why}.`,
   ),
@@ -236,12 +241,12 @@ const partD = [
     physical([wait(10), ...readsAbout('p1', 1010, 'which is what its local clock shows')]),
   ]),
   ...lessonStep('D3', 'Set forward', 'physical-clock.ts', [
-    physical([wait(250), ...readsAbout('p2', 1248, "which is what p1's clock shows")]),
+    physical([wait(250), ...readsAbout('p2', 1248, "which is what p1's local clock shows")]),
     physical([
       expect(
         sent({ from: 'p2', where: (it) => Object(it).time > 1000 }),
         3 * TAU,
-        'p2 was set forward, but its messages do not carry the new time.',
+        "p1's local clock started at 1000, but p2 sent no message with a time above that.",
       ),
     ]),
   ]),

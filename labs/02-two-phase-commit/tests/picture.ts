@@ -1,5 +1,15 @@
 /** The two copies of each page in part A; each process's transactions, records and locks in parts B and C. */
-import { type Box, type DrawPicture, type Json, type Loose, type NodeView, own, type Picture } from '#course';
+import {
+  type Box,
+  type DrawPicture,
+  type Json,
+  type Loose,
+  mentions,
+  type NodeView,
+  own,
+  type Picture,
+  showName,
+} from '#course';
 import { done, type Tx } from './rules/ledger.ts';
 import type { CommitTypes, StableTypes } from './rules/protocols.ts';
 
@@ -10,11 +20,13 @@ const PAGES_MAX = 4;
 const TRANSACTIONS_MAX = 4;
 const ACCOUNTS_MAX = 3;
 
-export const picture: DrawPicture = (nodes) => (nodes[0]?.role === 'storage' ? pages(nodes[0]) : bank(nodes));
+export const picture: DrawPicture = (nodes, violation) =>
+  nodes[0]?.role === 'storage' ? pages(nodes[0], violation) : bank(nodes, violation);
 
-function pages({ node, pages, requests, status }: Storage): Picture {
+function pages({ node, pages, requests, status }: Storage, violation: string): Picture {
   const asked = requests.flatMap(({ request }) => ('page' in request ? [request.page] : []));
-  const shown = last([...pages.keys(), ...asked], PAGES_MAX).sort((a, b) => a - b);
+  const named = Array.from(violation.matchAll(/page (\d+)/gi), ([, page]) => Number(page));
+  const shown = last([...pages.keys(), ...asked, ...named], PAGES_MAX).sort((a, b) => a - b);
   const lost = status?.lost ?? [];
   const boxes = shown.flatMap((page, i) => {
     const texts = [0, 1].map((copy) => JSON.stringify(pages.get(page)?.[copy] ?? null));
@@ -23,15 +35,14 @@ function pages({ node, pages, requests, status }: Storage): Picture {
       (text, copy): Box => ({
         column: 2 * i + copy,
         text,
-        detail: `copy ${copy}`,
         ...(texts[0] === texts[1] ? { colour } : { isTentative: true }),
       }),
     );
   });
   return {
-    legend: 'What was last written successfully to each copy. Dashed: the two copies differ.',
-    columns: shown.flatMap((page) => [`page ${page}`, `page ${page}`]),
-    rows: [{ node, summary: lost.length === 0 ? 'nothing lost' : `lost: ${lost.join(', ')}`, boxes }],
+    legend: 'The last successful write to each copy, even if the copy has gone bad since. Dashed: the two differ.',
+    columns: shown.flatMap((page) => [`page ${page}, copy 0`, `page ${page}, copy 1`]),
+    rows: [{ node, summary: lost.length === 0 ? 'lists no page as lost' : `lists as lost: ${lost.join(', ')}`, boxes }],
   };
 }
 
@@ -43,24 +54,27 @@ const looks: { readonly [state: string]: Pick<Box, 'colour' | 'isTentative'> } =
   'voted no': { colour: 'bad' },
 };
 
-function bank(nodes: readonly Process[]): Picture {
+function bank(nodes: readonly Process[], violation: string): Picture {
+  const isNamed = (name: string) => mentions(violation, showName(name));
   const begun = nodes.flatMap(({ requests }) => requests.filter(({ request }) => request.type === 'begin'));
   const holders = nodes.flatMap(({ status }) => Object.values(status?.locks ?? {}));
   const open = [...nodes.flatMap(inDoubt), ...holders];
   const all = begun.map(({ request }) => request.tx);
   // A transaction that is still in doubt, or holds a lock, matters more than the ones that began after it.
-  const chosen = last([...all, ...open], TRANSACTIONS_MAX);
+  const chosen = last([...all, ...open, ...all.filter(isNamed)], TRANSACTIONS_MAX);
   const shown = all.filter((tx) => chosen.includes(tx));
-  const accounts = nodes.map(accountsOf);
+  const accounts = nodes.map((process) => accountsOf(process, isNamed));
   const width = Math.max(0, ...accounts.map(({ length }) => length));
   return {
-    legend: 'Each account with its lock, then each transaction with its number of log records. Dashed: undecided.',
+    legend: 'Balances and locks, then the state of each transaction. Dashed: undecided.',
     columns: [...Array.from({ length: width }, () => 'account'), ...shown],
     rows: nodes.map((process, i) => {
       const transactions = shown.flatMap((tx, column): Box[] => {
         const text = stateOf(process, tx);
         if (text === undefined) return [];
-        return [{ column: width + column, text, detail: recordsOf(process, tx), ...looks[text] }];
+        // The peers that the test plays need no log.
+        const records = !process.role.startsWith('played') && { detail: recordsOf(process, tx) };
+        return [{ column: width + column, text, ...records, ...looks[text] }];
       });
       const role = /coordinator/i.test(process.role) ? 'coordinator' : 'participant';
       const boxes = [...(accounts[i] ?? []), ...transactions];
@@ -76,10 +90,11 @@ const last = <T>(values: readonly T[], most: number): T[] => [...new Set([...val
 const inDoubt = (process: Process): Tx[] =>
   Object.keys(process.status?.tx ?? {}).filter((tx) => stateOf(process, tx) === 'prepared');
 
-/** If there are too many accounts to show, the locked ones come first. */
-function accountsOf({ status }: Process): Box[] {
+/** If there are too many accounts to show, those that the violation names come first, then the locked ones. */
+function accountsOf({ status }: Process, isNamed: (name: string) => boolean): Box[] {
   const { balances = {}, locks = {} }: Loose<CommitTypes['status']> = status ?? { tx: {} };
-  const names = last([...Object.keys(balances).reverse(), ...Object.keys(locks)], ACCOUNTS_MAX).sort();
+  const all = Object.keys(balances).reverse();
+  const names = last([...all, ...Object.keys(locks), ...all.filter(isNamed)], ACCOUNTS_MAX).sort();
   return names.map((name, column) => {
     const text = `${name}: ${own(balances, name) ?? '?'}`;
     const holder = own(locks, name);
@@ -94,8 +109,8 @@ function accountsOf({ status }: Process): Box[] {
 function stateOf({ status, outputs, sent, requests, isUp, boot }: Process, tx: Tx): string | undefined {
   const listed = own<string>(status?.tx, tx);
   const decided = outputs.findLast(({ value }) => value.tx === tx);
-  // A run may end at an output that violates a rule, before the status has caught up.
-  const isStale = listed === 'prepared' ? decided?.boot === boot : listed === 'collecting' && !isUp;
+  // A node that crashes inside a handler reports no new status.
+  const isStale = !isUp && (listed === 'prepared' ? decided?.boot === boot : listed === 'collecting');
   if (listed !== undefined && !isStale) return listed;
   if (decided !== undefined) return done(decided.value.outcome);
   const message = sent.findLast(({ message }) => message.type === 'vote' && message.tx === tx)?.message;

@@ -26,7 +26,7 @@ const badLuck = storage.scenario({
     ...lab.ask(lab.put('r2', 1, 'b')),
     { kind: 'disk-outcomes', node: 'd1', softGets: [true] },
     steps.ask('d1', lab.get('r3', 1)),
-    steps.expect(steps.output('d1', { data: 'b' }), 10, 'Both copies of page 1 are good, but r3 does not return "b".'),
+    steps.expect(steps.output('d1', { data: 'b' }), 10, 'r2 put "b" on page 1, but r3 does not return it.'),
   ],
 });
 
@@ -86,7 +86,7 @@ const withLateCopies = (coordinator: 'yours' | 'played', meanwhile: readonly Ste
     }),
     script: [
       lab.begins('t1', { p1: [lab.add('p1.a', 30)] }),
-      ...lab.expectDecided('The first decisions were lost', ['p1'], 't1', lab.patience + 2 + lab.settle),
+      ...lab.expectDecided('Decisions were lost only at the start', ['p1'], 't1', lab.patience + 2 + lab.settle),
       ...meanwhile,
     ],
   };
@@ -94,7 +94,7 @@ const withLateCopies = (coordinator: 'yours' | 'played', meanwhile: readonly Ste
 
 const lateQuestions = commit.scenario({
   id: 'late-questions',
-  title: 'copies of a yes and of an inquiry arrive long after the commit',
+  title: 'decisions are lost at first; copies of the first vote and inquiry arrive much later',
   ...withLateCopies('yours'),
 });
 
@@ -124,14 +124,14 @@ const coordinatorReturns = recovery.scenario({
     steps.wait(5 * delay),
     steps.releaseAll,
     steps.restart('c'),
-    ...lab.expectDecided('c has restarted, its log says that t1 is committed', ['c', 'p1', 'p2'], 't1', 60, 'commit'),
+    ...lab.expectDecided('c committed t1 and has since restarted', ['c', 'p1', 'p2'], 't1', 60, 'commit'),
   ],
 });
 
 /** The second commit forces whatever the coordinator has logged lazily about the first. */
 const questionsAfterRestart = recovery.scenario({
   id: 'questions-after-restart',
-  title: 'copies of a yes and of an inquiry arrive after the commit, and after the coordinator has restarted',
+  title: 'decisions are lost at first; copies of the first vote and inquiry reach a restarted coordinator',
   ...withLateCopies('yours', [
     steps.wait(5 * delay),
     lab.begins('t2', { p1: [lab.add('p1.a', 1)] }),

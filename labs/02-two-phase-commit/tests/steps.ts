@@ -18,7 +18,7 @@ const dataWritten = typed<lab.StableTypes>().property<{ readonly pages: Pages; d
   class: 'safety',
   rule: 'When a put is answered, the page holds its data.',
   source: 'the lesson',
-  cause: 'A write can silently do nothing. Read the copy back, and compare its data with yours.',
+  cause: 'Write the data before you answer. A write can silently do nothing, so read it back and compare.',
   goal: 'a put is requested',
   exercised: ({ data }) => data !== null,
   initial: () => ({ pages: {}, data: null }),
@@ -54,7 +54,9 @@ const repairs = (cleanup: (id: string) => Step[], when: string) =>
     decay(1),
     ...cleanup('c2'),
     decay(0),
-    ...findsData(`The copies of page 0 decayed one at a time, but d1 did not repair them ${when}.`),
+    ...findsData(
+      `The copies of page 0 decayed in turn. d1 had to repair them ${when}, but the get did not return "a".`,
+    ),
   ]);
 
 const storage = [
@@ -68,11 +70,11 @@ const storage = [
     disks([
       decay(1),
       { kind: 'disk-outcomes', node: 'd1', softGets: [true] },
-      ...findsData('Copy 0 of page 0 looked bad only once, but the get did not return "a".'),
+      ...findsData('Copy 1 of page 0 has decayed, and one read of a good copy fails. The get did not return "a".'),
     ]),
     disks([
       decay(0),
-      ...findsData('Copy 1 of page 0 is good, but the get did not return "a".'),
+      ...findsData('Only copy 0 of page 0 has decayed, but the get did not return "a".'),
       decay(0),
       decay(1),
       ask('d1', lab.get('r3', 0)),
@@ -117,7 +119,11 @@ const votes = (tx: string, vote: string, why: string) =>
   expect(sends('p1', 'c', { type: 'vote', tx, vote }), SOON, `${why}, but p1 did not vote ${vote} on ${tx}.`);
 const tells = (to: string, outcome: string) => sends('c', to, { type: 'decision', outcome });
 const inquires = (to: string) =>
-  expect(sends('p1', to, { type: 'inquire' }), LATER, `p1 was in doubt, but did not ask ${to} at every timeout.`);
+  expect(
+    sends('p1', to, { type: 'inquire' }),
+    LATER,
+    `p1 was not told the outcome of t1, but did not keep asking ${to}.`,
+  );
 
 const commit = [
   ...lessonStep('B1', 'State', 'participant.ts', [
@@ -147,7 +153,7 @@ const commit = [
       transfer,
       votes('t1', 'yes', 'p1.a has enough money'),
       begins('t3', lab.transfer(1, 'p1.a', 'p2.b')),
-      votes('t3', 'no', 't1 has locked p1.a'),
+      votes('t3', 'no', 'p1 voted yes on t1, which touches p1.a'),
     ]),
     bank([
       hold({ type: 'vote' }),
@@ -161,16 +167,16 @@ const commit = [
     bank([
       hold({ type: 'decision' }),
       transfer,
-      ...expectDecided('Everyone voted yes', ['c'], 't1', 3, 'commit'),
+      ...expectDecided('No participant had a reason to vote no', ['c'], 't1', 3, 'commit'),
       ...both.map((to) => expect(tells(to, 'commit'), delay, `c committed t1, but did not tell ${to}.`)),
       overdraft,
-      ...expectDecided('p1 voted no', ['c'], 't2', 3, 'abort'),
+      ...expectDecided('p1 cannot pay', ['c'], 't2', 3, 'abort'),
       expect(tells('p2', 'abort'), delay, 'c aborted t2, but did not tell p2.'),
     ]),
     duplicating([
       hold({ to: 'p2' }),
       transfer,
-      never(decides('c', 't1', 'commit'), SOON, 'c committed on two copies of one vote.'),
+      never(decides('c', 't1', 'commit'), SOON, 'c committed t1, although p2 has not received its prepare.'),
     ]),
   ]),
   ...lessonStep('B5', 'Time out', 'coordinator.ts', [
@@ -178,18 +184,20 @@ const commit = [
     bank([
       hold({ type: ['decision', 'inquire'] }),
       transfer,
-      ...times(3, () => expect(tells('p1', 'commit'), LATER, 'p1 never acknowledged, but c did not keep resending.')),
+      ...times(3, () =>
+        expect(tells('p1', 'commit'), LATER, 'No decision reached p1, but c did not keep sending it the commit.'),
+      ),
     ]),
   ]),
   ...lessonStep('B6', 'Finish', 'participant.ts', [
     bank([
       transfer,
-      ...expectDecided('c sent its decision', both, 't1', 4, 'commit'),
+      ...expectDecided('Nothing failed', both, 't1', 4, 'commit'),
       expect(hasBalance(70), delay, 'p1 committed a transfer of 30, but its status does not show 70 in p1.a.'),
       expect(sends('p1', 'c', { type: 'acknowledge' }), delay, 'p1 committed t1, but did not acknowledge it.'),
       overdraft,
-      ...expectDecided('c sent its decision', ['p2'], 't2', 4, 'abort'),
-      never(tells('p1', 'commit'), LATER, 'Everyone had acknowledged t1, but c sent its commit again.'),
+      ...expectDecided('p1 cannot pay', ['p2'], 't2', 4, 'abort'),
+      never(tells('p1', 'commit'), LATER, 'p1 had acknowledged t1, but c sent it the commit again.'),
     ]),
     duplicating([transfer, ...expectDecided('Messages were only duplicated', both, 't1', 4, 'commit'), wait(SOON)]),
   ]),
@@ -209,7 +217,7 @@ const commit = [
       hold({ type: 'decision' }),
       hold({ type: 'inquire', to: both }),
       overdraft,
-      ...expectDecided('The abort was lost, so p2 had to ask c', ['p2'], 't2', 25, 'abort'),
+      ...expectDecided('p1 cannot pay, and p2 can learn that only by asking c', ['p2'], 't2', 25, 'abort'),
     ]),
   ]),
 ];
@@ -228,7 +236,7 @@ const recovery = [
         discard({}),
         restart('p1'),
         releaseAll,
-        ...expectDecided('p1 restarted while it was prepared', ['p1'], 't1', 25, 'commit'),
+        ...expectDecided('c committed t1, and p1 has since restarted', ['p1'], 't1', 25, 'commit'),
         crash('p1'),
         restart('p1'),
         wait(SOON),
@@ -243,7 +251,7 @@ const recovery = [
       wait(2 * delay),
       crash('c'),
       ...times(2, () => inquires('p2')),
-      never(decides('p1', 't1'), delay, 'p1 decided, although every writer was in doubt.'),
+      never(decides('p1', 't1'), delay, 'p1 decided t1, although c crashed before any vote reached it.'),
     ]),
   ]),
   ...lessonStep('C3', 'Answer other participants', 'participant.ts', [
@@ -252,14 +260,14 @@ const recovery = [
       transfer,
       lab.givenCommit('p2', 't1', 10),
       crash('c'),
-      ...expectDecided('c was down, but p2 knew the outcome', ['p1'], 't1', 25, 'commit'),
+      ...expectDecided('c is down and p2 has committed t1', ['p1'], 't1', 25, 'commit'),
     ]),
     bank([
       hold({ from: 'c', to: 'p2' }),
       transfer,
       lab.givenYes('p1'),
       crash('c'),
-      ...expectDecided('c was down, but p2 had never voted', ['p1'], 't1', 25, 'abort'),
+      ...expectDecided('c is down and p2 never received its prepare', ['p1'], 't1', 25, 'abort'),
     ]),
   ]),
 ];

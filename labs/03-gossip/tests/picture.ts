@@ -1,61 +1,119 @@
 /** Each site's copy of the database, and where each entry came from, which shows how an update spreads. */
 import type { Box, DrawPicture, NodeView, PictureRow } from '#course';
-import { compare, entriesOf, isSame, type Told } from './rules/entries.ts';
+import { compare, entriesOf, isSame, keyIn, type Told } from './rules/entries.ts';
 import { type GossipTypes, isScripted } from './rules/protocols.ts';
 
 type Site = NodeView<GossipTypes>;
 
 const KEYS_MAX = 6;
 
-export const picture: DrawPicture<GossipTypes> = (nodes) => {
+export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
+  // `nodes` is in the order of `this.nodes`, which breaks ties between stamps.
   const ids = nodes.map(({ node }) => node);
-  const updates = nodes.flatMap(storedBy).sort((a, b) => compare(a.stamp, b.stamp, ids));
-  const held = nodes.flatMap((site) => [...copyAt(site).values()]).sort((a, b) => compare(a.stamp, b.stamp, ids));
-  const latest = new Map(held.map((it) => [it.key, it]));
-  const keys = [...new Set(updates.map(({ key }) => key).reverse())].slice(0, KEYS_MAX).sort();
+  const copies = new Map(nodes.map((site) => [site.node, copyAt(site)]));
+  const updates = updatesIn(nodes).sort((a, b) => compare(a.stamp, b.stamp, ids));
+  // A deletion that every site has discarded is over, unless a report is about to explain that its item is back.
+  const isHeld = (it: Told) => [...copies.values()].some((copy) => nameOf(copy.get(it.key)) === nameOf(it));
+  const counted = updates.filter((it) => it.value !== null || violation !== '' || isHeld(it));
+  const latest = new Map(counted.map((it) => [it.key, it]));
+  const known = [...updates.map(({ key }) => key).reverse(), ...nodes.flatMap(keysAt)];
+  const named = keyIn(violation, new Set(known));
+  const keys = [...new Set(named === undefined ? known : [named, ...known])].slice(0, KEYS_MAX).sort();
   const colours = new Map([...new Set(updates.map(nameOf))].map((name, i) => [name, i]));
 
   function rowOf(site: Site): PictureRow {
     const { node } = site;
-    if (isScripted(node)) return { node, summary: 'scripted', boxes: [] };
-    const copy = copyAt(site);
-    const isCurrent = (key: string) => nameOf(copy.get(key)) === nameOf(latest.get(key));
+    const copy = copies.get(node);
+    if (isScripted(node) || copy === undefined) return { node, summary: 'scripted', boxes: [] };
+    function isCurrent(key: string): boolean {
+      const [own, last] = [copy?.get(key), latest.get(key)];
+      return own === undefined ? (last?.value ?? null) === null : nameOf(own) === nameOf(last);
+    }
     const hot = site.isUp && site.status !== null && 'hot' in site.status ? site.status.hot : [];
     const boxes = keys.flatMap((key, column): Box[] => {
       const entry = copy.get(key);
-      const text = entry && textOf(site, entry);
-      if (entry === undefined || text === undefined) return [];
-      const colour = colours.get(nameOf(entry)) ?? 0;
-      return [{ column, text, detail: sourceOf(site, entry), colour, isTentative: !isCurrent(key) }];
+      const isTentative = !isCurrent(key);
+      if (entry === undefined) return key === named ? [{ column, text: 'no entry', isTentative }] : [];
+      const { time, site: origin } = entry.stamp;
+      const detail = key === named && violation.includes('stamp') ? `stamp ${time}, ${origin}` : sourceOf(site, entry);
+      return [
+        { column, text: textOf(site, entry) ?? '', detail, colour: colours.get(nameOf(entry)) ?? 0, isTentative },
+      ];
     });
-    const isBehind = ![...latest.keys()].every(isCurrent);
+    const isBehind = ![...latest.keys(), ...copy.keys()].every(isCurrent);
     return {
       node,
       summary: hot.length > 0 ? 'has a hot rumour' : isBehind ? 'out of date' : 'up to date',
       ...(hot.length > 0 && { badge: 'hot', isHighlighted: true }),
       // The circles take on the colour of the newest update as it reaches them.
-      ...(!isBehind && colours.size > 0 && { colour: colours.get(nameOf(held.at(-1))) ?? 0 }),
+      ...(!isBehind && colours.size > 0 && { colour: colours.get(nameOf(counted.at(-1))) ?? 0 }),
       boxes,
     };
   }
 
   return {
-    legend: 'One column for each key. Dashed: another site has a later entry.',
-    columns: keys,
+    legend: 'What each site last output for each key. Dashed: not the latest update.',
+    // Two keys may differ only by a space at the end.
+    columns: keys.map((key) => (key === key.trim() ? key : `"${key}"`)),
     rows: nodes.map(rowOf),
   };
 };
 
-const storedBy = ({ outputs }: Site): Told[] =>
-  outputs.flatMap(({ value }) => (value.type === 'stored' ? [value] : []));
+const keysAt = ({ requests }: Site): string[] =>
+  requests.flatMap(({ request }) => ('key' in request ? request.key : []));
 
-/** Key → the entry that the site has now. A discarded certificate leaves none. */
-function copyAt(site: Site): Map<string, Told> {
-  const last = new Map(storedBy(site).map((it) => [it.key, it]));
-  return new Map([...last].filter(([, entry]) => textOf(site, entry) !== undefined));
+/** The entries in a site's outputs, oldest first. */
+function toldBy({ requests, outputs }: Site): Told[] {
+  const changes = new Map(requests.flatMap(({ request }) => ('key' in request ? [[request.id, request]] : [])));
+  return outputs.flatMap(({ value: output }): Told[] => {
+    if (output.stamp === null) return [];
+    const { stamp } = output;
+    if (output.type !== 'updated') return [{ key: output.key, value: output.value, stamp }];
+    const change = changes.get(output.id);
+    return change ? [{ key: change.key, value: change.type === 'update' ? change.value : null, stamp }] : [];
+  });
 }
 
-const nameOf = (entry: Told | undefined) => entry && `${entry.stamp.time} ${entry.stamp.site}`;
+/** The real updates. An entry that a site has invented, or given a new stamp, must not count as the latest. */
+function updatesIn(nodes: readonly Site[]): Told[] {
+  const originOf = (site: string, key: string, value: string | null) => JSON.stringify([site, key, value]);
+  const requested = new Map<string, number>();
+  for (const { node, requests } of nodes)
+    for (const { request } of requests) {
+      if (request.type !== 'update' && request.type !== 'delete') continue;
+      const origin = originOf(node, request.key, request.type === 'update' ? request.value : null);
+      requested.set(origin, (requested.get(origin) ?? 0) + 1);
+    }
+  const arrived = nodes.flatMap(({ received }) =>
+    received.flatMap(({ from, message }) => (isScripted(from) ? entriesOf(message) : [])),
+  );
+  const made = new Map(nodes.flatMap(toldBy).map((it) => [nameOf(it), it]));
+  const own = [...made.values()]
+    .sort((a, b) => a.stamp.time - b.stamp.time)
+    .filter(({ key, value, stamp }) => {
+      const origin = originOf(stamp.site, key, value);
+      const left = requested.get(origin) ?? 0;
+      requested.set(origin, left - 1);
+      return left > 0;
+    });
+  return [...new Map(arrived.map((it) => [nameOf(it), it])).values(), ...own];
+}
+
+/** Key → the entry that the site has now. A get shows what a crash has lost. A discarded certificate leaves none. */
+function copyAt(site: Site): Map<string, Told> {
+  const copy = new Map<string, Told>();
+  for (const { value: output } of site.outputs) {
+    if (output.type === 'updated') continue;
+    const { key, value, stamp } = output;
+    if (stamp !== null) copy.set(key, { key, value, stamp });
+    else if (copy.get(key)?.value !== null) copy.delete(key);
+  }
+  return new Map([...copy].filter(([, entry]) => textOf(site, entry) !== undefined));
+}
+
+/** Two entries with one stamp are still different if their values are. */
+const nameOf = (entry: Told | undefined) =>
+  entry && `${entry.stamp.time} ${entry.stamp.site} ${entry.key} ${entry.value}`;
 
 /** No output announces that a certificate is dormant or discarded, but the counts in the status can show it. */
 function textOf({ status }: Site, { value }: Told): string | undefined {

@@ -146,7 +146,7 @@ const twoSites = gossip.partC.scenario({
     steps.expect(
       gossip.stores('b', value),
       150,
-      `a has a hot rumour, ${value}, and only one partner, but the rumour did not reach b in cycle 1.`,
+      `${value} was assigned at a, whose only partner is b, but b did not store it in cycle 1.`,
     ),
   ]),
 });

@@ -69,7 +69,7 @@ const directMail = [
     mail([
       update('a', 'v1'),
       expect(sends('a', 'b', { type: 'mail' }), SOON, 'a did not mail its update to b.'),
-      expect(stores('b', 'v1'), SOON, 'b received a new entry, but did not output `stored`.'),
+      expect(stores('b', 'v1'), SOON, 'a mailed b, but b did not output `stored` for x = v1.'),
     ]),
     named('mail-order'),
   ]),
@@ -87,7 +87,7 @@ const sendsContents = (how: gossip.Exchange, from: string) =>
       expect(
         steps.sent({ from, type: 'contents' }),
         SOON,
-        `a began an exchange (${how}) and the sums differed, but ${from} did not send its contents.`,
+        `Only ${from} has x, and a was asked to start a cycle (${how}), but ${from} did not send its contents.`,
       ),
     ],
     { exchange: how },
@@ -99,7 +99,12 @@ const antiEntropy = [
       update('a', 'v1'),
       shows('a', 'items', 1, 'a has stored one item, but `items` in its status is not 1.'),
       gossip.ask(gossip.update(0, 'a', 'x', 'v1', 'again')),
-      shows('a', 'items', 1, "x got a new stamp, but `sum` in a's status did not change."),
+      shows(
+        'a',
+        'items',
+        1,
+        "x was updated again with the same value, but a's status did not show one item with a new `sum`.",
+      ),
     ]),
   ]),
   ...lessonStep('B2', 'Begin', 'anti-entropy.ts', [
@@ -134,7 +139,7 @@ const answers = (needed: boolean) =>
   expect(
     sends('b', 'a', { type: 'feedback', entries: [{ key: 'x', needed }] }),
     SOON,
-    `b did not answer ${needed ? 'news' : 'a rumour from an earlier cycle'} with \`needed: ${needed}\`.`,
+    `In cycle ${needed ? 1 : 2}, a should tell b about x. No answer with \`needed: ${needed}\` came from b.`,
   );
 const round = (n: number) => [cycle('b', n), cycle('a', n)];
 
@@ -163,14 +168,21 @@ const rumours = [
       hold({ from: 'b' }),
       update('a', 'v1'),
       ...round(1),
-      expect(isHot('b'), SOON, 'A rumour was news to b, but did not become hot there.'),
+      expect(isHot('b'), SOON, 'a had a cycle to tell b about x, but x did not become hot at b.'),
       answers(true),
       ...round(2),
       answers(false),
     ]),
-    rumour([update('a', 'v1'), ...round(1), expect(tells, SOON, 'b asked for rumours, but a did not send its own.')], {
-      exchange: 'pull',
-    }),
+    rumour(
+      [
+        update('a', 'v1'),
+        ...round(1),
+        expect(tells, SOON, 'In pull, b should ask for rumours in cycle 1, and a should send x. It did not.'),
+      ],
+      {
+        exchange: 'pull',
+      },
+    ),
   ]),
   ...lessonStep('C4', 'Lose interest', 'rumour-mongering.ts', [
     rumour([
@@ -178,10 +190,10 @@ const rumours = [
       ...round(1),
       wait(PERIOD),
       ...round(2),
-      expect(tells, SOON, 'a stopped telling a rumour that had been needed.'),
+      expect(tells, SOON, 'x was news to b in cycle 1, but a did not tell it again in cycle 2.'),
       wait(PERIOD),
       ...round(3),
-      never(tells, SOON, 'k is 1 and cycle 2 was unnecessary, but a told the rumour again.'),
+      never(tells, SOON, 'k is 1 and b should have had x before cycle 2, but a told it again in cycle 3.'),
     ]),
     named('two-sites'),
   ]),
@@ -213,7 +225,12 @@ const deletes = [
 
 const certificates = [
   ...lessonStep('D1', 'Delete', 'death-certificates.ts', [
-    certificate([...deletes, cycle('a', 2), wait(SOON), ...gets('b', null, 'a deleted x and began an exchange')]),
+    certificate([
+      ...deletes,
+      cycle('a', 2),
+      wait(SOON),
+      ...gets('b', null, 'a deleted x and was asked to start a cycle'),
+    ]),
   ]),
   ...lessonStep('D2', 'Expire', 'death-certificates.ts', [
     certificate(
@@ -232,7 +249,7 @@ const certificates = [
       ...deletes,
       wait(TAU + PERIOD),
       ...[2, 3].flatMap((n) => [cycle('a', n), wait(SOON)]),
-      ...gets('b', null, "b's old x met a's dormant certificate, which should have awakened and spread"),
+      ...gets('b', null, "b's old x should have awakened a's dormant certificate in two exchanges"),
     ]),
   ]),
 ];

@@ -7,6 +7,9 @@ type Agent = NodeView<PaxosTypes>;
 
 const COLUMNS_MAX = 6;
 
+/** A sentence has other numbers too, such as counts and times. */
+const NAMED_NUMBER = /\b(?:number|proposal|promise[sd]?|prepare[sd]|refuses) (\d+)/g;
+
 const short = (value: string): string => ([...value].length <= 6 ? value : `${[...value].slice(0, 5).join('')}…`);
 
 /** Depends only on the value, so that it keeps its colour for the whole run. */
@@ -35,11 +38,13 @@ function chosenAmong(agents: readonly Agent[]): Map<string, Proposal> {
   return chosen;
 }
 
-/** The latest numbers, and the first with which each value was chosen, since those explain the rest. */
-function numbersToShow(agents: readonly Agent[], chosen: readonly Proposal[]): number[] {
+/** The numbers that the violation names, the first with which each value was chosen, and then the latest ones. */
+function numbersToShow(agents: readonly Agent[], chosen: readonly Proposal[], violation: string): number[] {
   const used = agents.flatMap(({ sent }) => sent.flatMap(({ message }) => ('n' in message ? message.n : [])));
   const firsts = new Map([...chosen].sort((a, b) => b.n - a.n).map(({ n, value }) => [value, n]));
-  const byImportance = new Set([...firsts.values(), ...[...new Set(used)].sort((a, b) => b - a)]);
+  const latest = [...new Set(used)].sort((a, b) => b - a);
+  const named = Array.from(violation.matchAll(NAMED_NUMBER), ([, n]) => Number(n)).filter((n) => latest.includes(n));
+  const byImportance = new Set([...named, ...firsts.values(), ...latest]);
   return [...byImportance].slice(0, COLUMNS_MAX).sort((a, b) => a - b);
 }
 
@@ -62,9 +67,9 @@ function labelsOf({ role, status }: Agent): Omit<PictureRow, 'node' | 'boxes'> {
   return { summary: `learned ${short(learned)}`, badge, colour: colourOf(learned), isHighlighted: true };
 }
 
-export const picture: DrawPicture<PaxosTypes> = (agents) => {
+export const picture: DrawPicture<PaxosTypes> = (agents, violation) => {
   const chosen = chosenAmong(agents);
-  const numbers = numbersToShow(agents, [...chosen.values()]);
+  const numbers = numbersToShow(agents, [...chosen.values()], violation);
 
   const boxOf = (proposal: Proposal, detail: string): Omit<Box, 'column'> => ({
     text: short(proposal.value),
@@ -97,7 +102,7 @@ export const picture: DrawPicture<PaxosTypes> = (agents) => {
   }
 
   return {
-    legend: 'Columns are proposal numbers. A box becomes solid when a majority has accepted its proposal.',
+    legend: 'Columns are proposal numbers. A box is dashed unless it shows a proposal that a majority has accepted.',
     columns: numbers.map(String),
     rows: agents.map((agent) => {
       const steps = stepsOf(agent);

@@ -104,7 +104,7 @@ export const publicTests: readonly Test[] = [
     script: [
       ask('p1', paxos.propose('z')),
       expect(
-        steps.sends(paxos.anyAcceptor, 'p1', { type: 'accepted' }),
+        steps.sends(paxos.anyAcceptor(), 'p1', { type: 'accepted' }),
         eventually,
         'a1 and a2 refuse every number up to 7 and agree to any higher one, but p1 never got a proposal accepted.',
       ),
@@ -146,7 +146,7 @@ export const publicTests: readonly Test[] = [
       never(
         learns('l1'),
         2 * DELTA,
-        'l1 learned x, but a1 accepted it with number 4 and a2 with number 7, so it is not chosen with either.',
+        'l1 learned a value, but a1 accepted x with number 4 and a2 with number 7, so it is not chosen with either.',
       ),
       says('a3', 'l1', accepted(7, 'x')),
       expect(
@@ -161,7 +161,7 @@ export const publicTests: readonly Test[] = [
 
   paxos.proposerIn('D').scenario({
     id: 'head-start',
-    title: 'a proposer leads, scripted acceptors promise, and only then does the value arrive',
+    title: 'a proposer is told to lead, scripted acceptors agree to everything, and the value arrives later',
     properties: [paxos.staysReady],
     ownRule: paxos.stableProposer,
     world: paxos.withReplies({ proposers: 1 }, 50, (_, message) => agreement(message, null)),
@@ -171,16 +171,17 @@ export const publicTests: readonly Test[] = [
       steps.wait(2 * DELTA),
       ask('p1', paxos.propose('x')),
       expect(
-        steps.sends('p1', paxos.anyAcceptor, { type: 'accept', value: 'x' }),
+        steps.sends('p1', paxos.anyAcceptor(), { type: 'accept', value: 'x' }),
         DELTA / 2,
-        'Every acceptor had promised, but when p1 was asked to propose x, it did not send its accepts at once.',
+        'p1 was told to lead, and every prepare is answered with a promise within Δ. When p1 was asked to propose x, ' +
+          '2 Δ after its first prepare, it did not send an accept for x at once.',
       ),
     ],
   }),
 
   paxos.proposerIn('D').scenario({
     id: 'head-start-of-two',
-    title: 'a proposer leads, two of three acceptors promise, and only then does the value arrive',
+    title: 'a proposer is told to lead, two of three acceptors agree to everything, and the value arrives later',
     properties: [],
     ownRule: paxos.stableProposer,
     world: paxos.withReplies({ proposers: 1 }, 500, (acceptor, message) =>

@@ -85,7 +85,8 @@ const proposer = (world: PlannedWorld, script: Step[]) => ({
 
 const proposes = ask('p1', paxos.propose('x'));
 const prepares = (node = 'p1') => sends(node, 'a1', { type: 'prepare' });
-const sendsAccept = (value: string) => sends('p1', anyAcceptor, { type: 'accept', value });
+const sendsAccept = (value: string, acceptors: number) =>
+  sends('p1', anyAcceptor(acceptors), { type: 'accept', value });
 const isIdle = status('p1', (it) => Object(it).phase === 'idle' && Object(it).n > 0);
 
 const partB = [
@@ -106,9 +107,17 @@ const partB = [
     proposer(duplicating, [
       hold({ from: ['a3', 'a4'] }),
       proposes,
-      never(sent({ type: 'accept' }), 1.2 * DELTA, 'p1 sent an accept when only two of four acceptors had promised.'),
+      never(
+        sent({ type: 'accept' }),
+        1.2 * DELTA,
+        'p1 sent an accept while only two of four acceptors could answer it.',
+      ),
       steps.release({ from: 'a3' }),
-      expect(sendsAccept('x'), reaction, 'A majority promised and reported nothing, but p1 sent no accept for x.'),
+      expect(
+        sendsAccept('x', 4),
+        reaction,
+        'Three of four acceptors promise any number and report nothing, but p1 sent no accept for x.',
+      ),
     ]),
     ...['a1', 'a2'].map((newer) =>
       proposer(disagreeing(newer), [
@@ -116,27 +125,35 @@ const partB = [
         proposes,
         wait(1.2 * DELTA),
         releaseAll,
-        expect(sendsAccept('y'), reaction, 'The highest-numbered report was y, but p1 sent no accept for y.'),
+        expect(
+          sendsAccept('y', 2),
+          reaction,
+          `Both acceptors promise any number, and ${newer} has the higher-numbered report, y. p1 sent no accept for y.`,
+        ),
       ]),
     ),
   ]),
   ...lessonStep('B3', 'Finish', 'proposer.ts', [
     proposer(agreeing, [
       proposes,
-      expect(isIdle, 2 * reaction, "Every acceptor accepted, but p1's phase did not return to `idle`."),
+      expect(isIdle, 2 * reaction, "The acceptors agree to everything, but p1's phase did not return to `idle`."),
       proposes,
-      never(prepares(), LATER, 'p1 knew the chosen value, but started another attempt.'),
+      never(
+        prepares(),
+        LATER,
+        'The acceptors agree to everything, and p1 was `idle` again, but it sent another prepare.',
+      ),
     ]),
   ]),
   ...lessonStep('B4', 'Try again', 'proposer.ts', [
     proposer(silent, [
       proposes,
-      ...times(3, () => expect(prepares(), LATER, 'No acceptor answered the prepare, but p1 did not keep trying.')),
+      ...times(3, () => expect(prepares(), LATER, 'No acceptor answers, but p1 did not keep sending prepares.')),
     ]),
     proposer(agreeing, [
       hold({ type: 'accept' }),
       proposes,
-      ...times(2, () => expect(prepares(), LATER, 'No acceptor answered the accept, but p1 did not try again.')),
+      ...times(2, () => expect(prepares(), LATER, 'No accept arrives, but p1 did not keep sending prepares.')),
     ]),
     named('earlier-proposals'),
   ]),
@@ -195,7 +212,11 @@ const partC = [
       proposes,
       wait(2 * reaction),
       query,
-      expect(tells('x'), LATER, 'p1 knew that x was chosen, but did not answer the query with `learned`.'),
+      expect(
+        tells('x'),
+        LATER,
+        'p1 was asked to propose x, and the acceptors agree to everything, but it did not tell l1 that x is chosen.',
+      ),
     ]),
     proposer(reporting, [
       query,
@@ -203,7 +224,11 @@ const partC = [
     ]),
     proposer(agreeing, [
       query,
-      never(sent({ type: ['accept', 'learned'] }), LATER, 'Nobody had proposed a value, so p1 invented one.'),
+      never(
+        sent({ type: ['accept', 'learned'] }),
+        LATER,
+        'Nobody has proposed a value, but p1 sent an accept or `learned`.',
+      ),
     ]),
   ]),
 ];
@@ -219,7 +244,7 @@ const backsOff = typed<paxos.PaxosTypes>().property<number[]>({
   class: 'liveness',
   rule: 'A proposer that keeps being refused waits for random times, some of them longer than an attempt takes.',
   source: 'the lesson',
-  cause: 'Multiply a range that doubles with each failure by this.random().',
+  cause: 'Wait for this.random() times a range, and double that range with each failure.',
   goal: 'a proposer makes many attempts',
   exercised: (starts) => starts.length >= ATTEMPTS,
   initial: () => [],
@@ -242,7 +267,9 @@ const partD = [
     {
       ...proposer(refusing, [
         proposes,
-        ...times(ATTEMPTS, () => expect(prepares(), LATER, 'p1 was refused, and then waited for more than 30 Δ.')),
+        ...times(ATTEMPTS, () =>
+          expect(prepares(), LATER, 'The acceptors refuse every prepare, and p1 sent no new one for more than 30 Δ.'),
+        ),
       ]),
       properties: [backsOff],
     },

@@ -39,7 +39,7 @@ export const publicTests: readonly Test[] = [
 
   raft.partA.scenario({
     id: 'first-election',
-    title: 'one of three servers times out, and wins',
+    title: 'one of three servers times out long before the others',
     ownRule: raft.candidateAsks,
     properties: [raft.candidateAsks, raft.electedByMajority, raft.majorityWins, raft.electionSafety],
     world: raft.calm(raft.cluster(raft.timeout(200), raft.timeout(600), raft.timeout(900)), 500),
@@ -65,7 +65,7 @@ export const publicTests: readonly Test[] = [
 
   raft.partB.scenario({
     id: 'quiet-leader',
-    title: 'one of two servers wins, and nothing goes wrong',
+    title: 'one of two servers times out first, and nothing goes wrong',
     ownRule: raft.heartbeats,
     properties: [raft.heartbeats, raft.leaderStays, raft.fewMessages, raft.leaderInTheEnd],
     world: raft.calm(raft.cluster(raft.timeout(200), raft.timeout(400)), 900),
@@ -74,7 +74,7 @@ export const publicTests: readonly Test[] = [
 
   raft.partB.scenario({
     id: 'leader-falls-silent',
-    title: 'a server votes, hears three heartbeats, and then nothing',
+    title: 'a server is asked for its vote, hears three heartbeats, and then nothing',
     ownRule: raft.electionStarts,
     properties: [raft.noEarlyElection, raft.noLateElection],
     world: amongScripted(3, 5000),
@@ -94,7 +94,7 @@ export const publicTests: readonly Test[] = [
     id: 'seven-logs',
     title:
       'a server whose entries have terms 1 1 3 is asked for its vote by candidates with various logs, and then ' +
-      'campaigns itself',
+      'hears nothing',
     ownRule: raft.staleLogRefused,
     properties: raft.logRules,
     world: amongScripted(3, 400, { term: 5, log: [1, 1, 3] }),
@@ -107,7 +107,7 @@ export const publicTests: readonly Test[] = [
 
   raft.partD.scenario({
     id: 'first-pre-vote',
-    title: 'one of three servers times out, wins a pre-vote, and then the election',
+    title: 'with preVote, one of three servers times out long before the others',
     ownRule: raft.preVoteFirst,
     properties: [raft.preVoteFirst, raft.preVoteAnswered, ...raft.earlierParts],
     world: raft.calm(raft.cluster(...[200, 600, 900].map((ms) => ({ ...raft.timeout(ms), preVote: true }))), 400),

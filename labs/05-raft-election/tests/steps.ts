@@ -69,10 +69,10 @@ const termsAndVotes = [
   ...lessonStep('A3', 'Vote', 'server.ts', [
     among(3, {}, raft.voteRules, [
       ...votes('p1', 1, true, 'p1 was the first to ask in term 1, but s1 did not grant its vote.'),
-      ...votes('p2', 1, false, 's1 had voted for p1 in term 1, but did not refuse p2.'),
+      ...votes('p2', 1, false, 's1 had voted for p1 in term 1, but sent p2 no refusal.'),
       ...votes('p1', 1, true, 'p1 asked again, but s1 did not say yes again.'),
       ...votes('p2', 2, true, 'p2 was the first to ask in term 2, but s1 did not grant its vote.'),
-      ...votes('p2', 1, false, 's1 did not refuse a request from an older term.'),
+      ...votes('p2', 1, false, 's1 sent no refusal for a request from an older term.'),
       ...reboots,
       shows({ term: 2, votedFor: 'p2' }, 's1 restarted after it voted for p2'),
     ]),
@@ -86,9 +86,9 @@ const termsAndVotes = [
         { type: 'appendReply', success: true, matchIndex: 0, round: 7 },
         's1 did not answer its leader with success: true, matchIndex: 0 and the round of the heartbeat.',
       ),
-      shows({ leader: 'p1', votedFor: 'p1' }, 's1 voted for p1 and accepted its heartbeat'),
+      shows({ leader: 'p1', votedFor: 'p1' }, 'p1 asked s1 for its vote in term 2, and then sent it a heartbeat'),
       ...says('p2', heartbeat(1)),
-      mustSend('p2', { type: 'appendReply', success: false }, 's1 did not refuse a heartbeat from an older term.'),
+      mustSend('p2', { type: 'appendReply', success: false }, 's1 sent no refusal for a heartbeat from an older term.'),
     ]),
   ]),
   ...lessonStep('A5', 'Stand', 'server.ts', [
@@ -115,7 +115,9 @@ const termsAndVotes = [
       ...says('p2', voteReply(2)),
       shows({ role: 'leader', leader: 's1' }, 's1 had three votes out of four'),
     ]),
-    among(1, {}, raft.voteRules, [shows({ role: 'leader' }, 's1 timed out in a cluster of one', 1.5 * TIMEOUT)]),
+    among(1, {}, raft.voteRules, [
+      shows({ role: 'leader' }, 's1 is alone in its cluster, and a whole timeout has passed', 1.5 * TIMEOUT),
+    ]),
   ]),
 ];
 
@@ -167,9 +169,13 @@ const timeouts = [
         never(
           sends('s1', 'p1', { type: 'appendEntries', term: 2 }),
           2 * INTERVAL,
-          's1 stepped down, but kept sending heartbeats.',
+          's1 learned of term 2 from a reply, but sent a heartbeat in that term, which it has not won.',
         ),
-        expect(becomes('s1', 'candidate'), TIMEOUT, 's1 stepped down and heard nothing more, but did not time out.'),
+        expect(
+          becomes('s1', 'candidate'),
+          TIMEOUT,
+          's1 received a reply from a newer term and then nothing more, but did not start an election.',
+        ),
       ],
     ),
   ]),
@@ -207,7 +213,11 @@ const stableLeader = [
       { term: 5, preVote: true },
       [raft.preVoteFirst],
       [
-        shows({ role: 'preCandidate', term: 5 }, 's1 timed out with `preVote` on', 1.5 * TIMEOUT),
+        shows(
+          { role: 'preCandidate', term: 5 },
+          'With `preVote` on, s1 heard nothing for a whole timeout',
+          1.5 * TIMEOUT,
+        ),
         mustSend('p1', { type: 'preVote', term: 6 }, 's1 timed out in term 5, but sent p1 no `preVote` for term 6.'),
         ...says('p2', preVoteReply(5, 6, false)),
         ...says('p1', preVoteReply(2, 6)),
@@ -238,7 +248,7 @@ const stableLeader = [
         never(
           becomes('s1', 'follower', 2),
           AT_ONCE,
-          's1 had just accepted a heartbeat, but adopted a candidate’s term.',
+          's1 had just received a heartbeat, but adopted a candidate’s term.',
         ),
         wait(TIMEOUT),
         ...votes('p2', 3, true, 'The leader had been silent for a whole timeout, but s1 did not grant its vote.'),

@@ -15,7 +15,7 @@ export const publicTests: readonly Test[] = [
   raft.partA.scenario({
     id: 'first-entries',
     title:
-      'a follower receives an entry, then one too far ahead, then the missing ones, and learns that all are committed',
+      'a follower receives an entry, then one too far ahead, then the missing ones, and is told that all are committed',
     about: raft.consistencyCheck,
     also: [raft.entriesStored, raft.followerCommit, raft.appliedInOrder],
     nodes: servers([{}], 2),
@@ -24,7 +24,7 @@ export const publicTests: readonly Test[] = [
 
   raft.partA.scenario({
     id: 'first-command',
-    title: 'a client asks a follower, and then the leader; all three servers apply its command',
+    title: 'a client sends a command to a follower, and then to the leader of three servers',
     about: raft.appliedInTheEnd,
     nodes: servers([{}, {}, {}]),
     script: [
@@ -116,7 +116,7 @@ export const publicTests: readonly Test[] = [
 
   raft.partD.scenario({
     id: 'first-snapshot',
-    title: 'a lone server compacts its log and restarts; a client retries its command',
+    title: 'a lone server receives enough commands for a snapshot, and restarts; a client retries its command',
     about: raft.snapshotComplete,
     also: [raft.logCompacted, raft.snapshotDurable],
     nodes: servers([{ compactAfter: 2 }]),
@@ -134,8 +134,7 @@ export const publicTests: readonly Test[] = [
 
   raft.partD.scenario({
     id: 'emptied-key',
-    title:
-      'a follower is cut off while a key is emptied; it installs a snapshot without a restart, and later takes its own',
+    title: 'a follower is cut off while a key is emptied; it returns without a restart, and more commands follow',
     about: raft.snapshotComplete,
     nodes: servers(Array(3).fill({ compactAfter: 1 })),
     script: [
@@ -153,7 +152,7 @@ export const publicTests: readonly Test[] = [
 
   raft.partD.scenario({
     id: 'key-left-out',
-    title: 'a follower installs a snapshot that omits an emptied key, and later takes its own',
+    title: 'a follower receives a snapshot that omits an emptied key, and then enough entries for one of its own',
     about: raft.snapshotComplete,
     nodes: servers([{ compactAfter: 1 }], 2),
     script: [emptying.append(0, 1, 1), emptying.snapshot(2), emptying.append(2, 5, 5)].flatMap((it) =>

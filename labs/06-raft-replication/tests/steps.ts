@@ -1,5 +1,5 @@
 /** The checks of the lesson's steps. They earn no points, and tell you which step is next. */
-import { type AnyProperty, lessonStep, type NodePlan, type Step, steps, testNamed } from '#course';
+import { type AnyProperty, lessonStep, type NodePlan, type Step, steps, testNamed, type Watch } from '#course';
 import { publicTests } from './public.suite.ts';
 import * as raft from './rules/index.ts';
 
@@ -30,7 +30,11 @@ function answers(request: string, fields: { readonly [name: string]: number | bo
 const leader = raft.scriptedLeader('p1', 3, [1, 3, 3, 3]);
 const annPuts = put('ann', 1, 'a');
 const bobPuts = put('bob', 1, 'b');
-const sendsCommandOf = (client: string) => sent({ from: 's1', to: 's2', where: raft.carries(client) });
+const sendsCommandOf = (client: string): Watch => ({
+  kind: 'sent',
+  match: { from: 's1', to: 's2', where: raft.carries(client) },
+  fields: { type: 'appendEntries', entries: [{ command: { client } }] },
+});
 
 // ── A. Append and commit ────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -42,7 +46,7 @@ const applies = (index: number): Step =>
   expect(
     output('s1', { type: 'applied', index }),
     MOMENT,
-    `s1 learned that index ${index} is committed, but did not output \`applied\` for it.`,
+    `p1 told s1 that index ${index} is committed, but s1 did not output \`applied\` for it.`,
   );
 
 const appendAndCommit = [
@@ -86,7 +90,7 @@ const appendAndCommit = [
         expect(
           output('s1', { type: 'notLeader', client: 'ann', seq: 1, leader: 'p1' }),
           MOMENT,
-          's1 follows p1, but did not answer ann with a `notLeader` that names p1.',
+          's1 received a heartbeat from p1, but did not answer ann with a `notLeader` that names p1.',
         ),
       ],
     ),
@@ -102,7 +106,7 @@ const appendAndCommit = [
         expect(
           sent({ type: 'requestVote', where: (it) => Object(it).lastLogIndex >= 2 }),
           PATIENCE,
-          's1 received two commands as leader. After a restart, its `requestVote` did not report them in its log.',
+          's1 received a vote and two commands. After a restart, it sent no `requestVote` with them in its log.',
         ),
       ],
     ),
@@ -119,7 +123,7 @@ const appendAndCommit = [
         expect(
           sendsCommandOf('ann'),
           2 * INTERVAL,
-          's2 did not reply, but the next heartbeat did not resend the entry.',
+          'The test kept the entry from s2, but s1 did not send it again within two heartbeat intervals.',
         ),
       ],
     ),
@@ -143,7 +147,7 @@ const appendAndCommit = [
         expect(
           raft.applies('s2', annPuts),
           REPAIR,
-          'The logs differ from index 2, and s1 did not bring s2 up to date.',
+          'The logs of s1 and s2 differed from index 2 at the start. s2 did not apply the command that s1 received.',
         ),
       ],
     ),
@@ -180,7 +184,7 @@ const catchingUp = [
         ...leads,
         hold({ from: 's2' }),
         ask('s1', annPuts),
-        expect(sendsCommandOf('ann'), MOMENT, 'No batch was in flight, but s1 did not send ann’s command at once.'),
+        expect(sendsCommandOf('ann'), MOMENT, 's1 received its first command, from ann, but did not send it at once.'),
         ask('s1', bobPuts),
         never(
           sendsCommandOf('bob'),
@@ -188,7 +192,11 @@ const catchingUp = [
           's1 sent bob’s command while the batch before it was still in flight.',
         ),
         releaseAll,
-        expect(sendsCommandOf('bob'), MOMENT, 's2 acknowledged a batch, but s1 did not send the next one at once.'),
+        expect(
+          sendsCommandOf('bob'),
+          MOMENT,
+          'The test let s2’s replies through again, but s1 did not send bob’s command at once.',
+        ),
       ],
     ),
   ]),
@@ -232,7 +240,7 @@ const clients = [
         expect(
           output('s1', { type: 'reply', client: 'bob', result: 'ok' }),
           PATIENCE,
-          'ann emptied x, and then a late copy of her first command arrived. bob’s `cas` did not find x still empty.',
+          'ann emptied x, and a late copy of her first command arrived. bob’s `cas` from "" then got no reply "ok".',
         ),
       ],
     ),
@@ -252,7 +260,11 @@ const clients = [
         ),
         ...raft.cutOff('s2'),
         ask('s1', read('ann', 2)),
-        never(output('s1', { type: 'reply' }), INTERVAL, 's1 answered a read without hearing from a majority.'),
+        never(
+          output('s1', { type: 'reply' }),
+          INTERVAL,
+          's1 output a reply to a client while the test kept it cut off from s2.',
+        ),
       ],
     ),
   ]),
@@ -280,7 +292,7 @@ const snapshots = [
         expect(
           sends('s1', 's3', { type: 'installSnapshot' }),
           PATIENCE,
-          's3 needs entries that s1 has discarded, but s1 sent it no `installSnapshot`.',
+          's3 missed five commands, and compactAfter is 2, but s1 sent it no `installSnapshot`.',
         ),
       ],
     ),
@@ -294,14 +306,18 @@ const snapshots = [
     ]),
     check(compacting, raft.rulesD, [
       ...fallsBehind,
-      expect(sent({ type: 'snapshotReply' }), PATIENCE, 's3 did not answer `installSnapshot`.'),
+      expect(
+        sent({ type: 'snapshotReply' }),
+        PATIENCE,
+        's3 missed five commands and restarted, but sent no `snapshotReply`.',
+      ),
       wait(MOMENT),
       crash('s2'),
       ask('s1', annPuts),
       expect(
         raft.applies('s3', annPuts),
         PATIENCE,
-        's3 installed a snapshot, but did not apply the next command. Does s1 handle `snapshotReply`, as D2 says?',
+        's3 sent a `snapshotReply`, but did not apply the next command, for which s1 needs it now that s2 is down.',
       ),
     ]),
   ]),

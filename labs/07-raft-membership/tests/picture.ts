@@ -1,2 +1,28 @@
 /** The picture of state: the servers' logs, side by side. */
-export { logs as picture } from '../../shared/raft/tests/picture.ts';
+import type { DrawPicture, Json, NodeView } from '#course';
+import { logs } from '../../shared/raft/tests/picture.ts';
+import { configurationFrom, describeConfiguration } from '../../shared/raft/tests/rules/configurations.ts';
+import { fieldsOf } from '../../shared/raft/tests/rules/servers.ts';
+
+/** A longer legend would be cut off. */
+const LEGEND_MAX = 200;
+
+/** A log does not show a configuration that comes from the options or a snapshot, so a report also states each one. */
+export const picture: DrawPicture = (nodes, violation) => {
+  const drawn = logs(nodes, violation);
+  if (!violation) return drawn;
+  const legend = drawn.legend + configurationsOf(nodes);
+  return legend.length <= LEGEND_MAX ? { ...drawn, legend } : drawn;
+};
+
+function configurationsOf(nodes: readonly NodeView[]): string {
+  const holders = new Map<string, string[]>();
+  for (const { node, status, isUp } of nodes) {
+    const configuration: Json | undefined = fieldsOf(status).configuration;
+    if (!isUp || configuration === undefined) continue;
+    const text = describeConfiguration(configurationFrom(configuration));
+    holders.set(text, [...(holders.get(text) ?? []), node]);
+  }
+  const parts = [...holders].map(([text, ids]) => `${text} at ${ids.join(', ')}`);
+  return parts.length === 0 ? '' : ` The status reports ${parts.join('; ')}.`;
+}

@@ -41,7 +41,7 @@ export const publicTests: readonly Test[] = [
 
   raft.partA.scenario({
     id: 'replace-a-server',
-    title: 'a new server becomes a learner and then a voter, and an old one is removed',
+    title: 'the operator asks to add a learner, to promote it, and to remove an old voter',
     about: raft.changesMade,
     nodes: machines('s1 s2 s3', configuration('s1 s2')),
     script: [
@@ -59,7 +59,7 @@ export const publicTests: readonly Test[] = [
     id: 'growing-storm',
     title:
       'learners are added and promoted while servers crash and messages are lost; ' +
-      'afterwards the operator’s change succeeds',
+      'afterwards the operator keeps retrying a change',
     properties: raft.stormRules.growing,
     seeds: 13,
     features: ['promotions', 'reads'],
@@ -80,7 +80,7 @@ export const publicTests: readonly Test[] = [
 
   raft.partB.scenario({
     id: 'hands-over',
-    title: 'a leader hands over to a follower that has its whole log',
+    title: 'a leader is asked to hand over to a follower that has been reachable all along',
     about: raft.transferCompletes,
     nodes: machines('s1 s2 s3', configuration('s1 s2 s3'), { s1: raft.timeout(500) }),
     script: [...takesOffice('s1'), steps.ask('s1', raft.transfer(1, 's3')), raft.mustLead('s3')],
@@ -102,7 +102,7 @@ export const publicTests: readonly Test[] = [
 
   raft.partC.scenario({
     id: 'leader-removed',
-    title: 'the leader is asked to remove itself, and the others continue without it',
+    title: 'the leader is asked to remove itself, and later the other servers are asked too',
     about: raft.changesMade,
     nodes: machines('s1 s2 s3', configuration('s1 s2 s3'), { all: { checkQuorum: true } }),
     requests: raft.askingOthers(leaves, 's2 s3', 800),
@@ -111,7 +111,7 @@ export const publicTests: readonly Test[] = [
 
   raft.partD.scenario({
     id: 'three-to-five-at-once',
-    title: 'two learners become voters in one change',
+    title: 'the operator asks to make two learners voters in one change',
     about: raft.changesMade,
     nodes: machines('s1 s2 s3 s4 s5', configuration('s1 s2 s3', 's4 s5'), { all: { checkQuorum: true } }),
     script: [
@@ -125,7 +125,7 @@ export const publicTests: readonly Test[] = [
 
   raft.partE.scenario({
     id: 'boots-from-snapshot',
-    title: 'a configuration entry is discarded, and the server restarts',
+    title: 'a server with compactAfter 1 is asked for a change and three commands, and restarts',
     about: raft.snapshotInForce,
     also: [raft.snapshotConfiguration],
     nodes: machines('s1 s2', configuration('s1 s2'), { all: { checkQuorum: true, compactAfter: 1 } }),

@@ -86,7 +86,7 @@ const oneAtATime = [
         expect(
           output('s1', { type: 'refused', reason: 'busy' }),
           MOMENT,
-          's1 had not committed an entry from its term, but did not refuse a change with `busy`.',
+          'No appendReply had reached the new leader s1, but it did not refuse a change with `busy`.',
         ),
       ],
     ),
@@ -98,7 +98,11 @@ const oneAtATime = [
       [
         ...takesOffice,
         ...makes('s1', addLearner(1, 's4')),
-        expect(output('s4', { type: 'applied' }), raft.REPAIR, 's4 became a learner, but applied no entry.'),
+        expect(
+          output('s4', { type: 'applied' }),
+          raft.REPAIR,
+          's1 said that it had added s4, but s4 applied no entry.',
+        ),
         hold({ from: 's2' }),
         ...raft.requests('s1', remove(2, 's3')),
         ...refuses(remove(3, 's4'), 'busy'),
@@ -143,7 +147,7 @@ const transfers = [
         ...takesOffice,
         wait(MOMENT),
         ask('s1', transfer(1, 's3')),
-        expect(tellsSuccessor, MOMENT, 'The successor s3 had the whole log, but s1 sent it no `timeoutNow`.'),
+        expect(tellsSuccessor, MOMENT, 's1 was asked to hand over to s3, but sent it no `timeoutNow`.'),
         ask('s1', raft.put('bob', 1, 'b')),
         raft.mustRefuse('s1', transfer(1, 's3'), 'timedOut'),
         ...serves('s1', 'cy'),
@@ -157,7 +161,7 @@ const transfers = [
         ...takesOffice,
         ...raft.requests('s1', transfer(1, 's3')),
         releaseAll,
-        expect(tellsSuccessor, INTERVAL, 'The successor s3 caught up, but s1 sent it no `timeoutNow`.'),
+        expect(tellsSuccessor, INTERVAL, 'The successor s3 became reachable, but s1 sent it no `timeoutNow`.'),
       ],
     ),
   ]),
@@ -177,7 +181,7 @@ const leaving = [
       [
         ...takesOffice,
         ...makes('s1', remove(1, 's1')),
-        expect(becomes('s1', 'follower'), PATIENCE, 's1 committed its own removal, but did not become a follower.'),
+        expect(becomes('s1', 'follower'), PATIENCE, 's1 said that it had removed itself, but did not step down.'),
       ],
     ),
   ]),
@@ -193,7 +197,7 @@ const leaving = [
         ),
         leads,
         expect(becomes('s1', 'follower'), PATIENCE, 's1 won, but did not commit its removal and step down.'),
-        never(becomes('s1', 'candidate', 3), 2 * TIMEOUT, 's1 knew that its removal was committed, but stood again.'),
+        never(becomes('s1', 'candidate', 3), 2 * TIMEOUT, 's1 won and stepped down, but then stood again.'),
       ],
     ),
   ]),
@@ -204,7 +208,7 @@ const leaving = [
       [
         ...says('p1', raft.heartbeat(1)),
         ...says('p2', raft.requestVote(2)),
-        never(becomes('s1', 'follower', 2), 1, 's1 had just accepted a heartbeat, but adopted a candidate’s term.'),
+        never(becomes('s1', 'follower', 2), 1, 's1 had just received a heartbeat, but adopted a candidate’s term.'),
         ...says('p2', { type: 'requestVote', term: 3, lastLogIndex: 0, lastLogTerm: 0, transfer: true }),
         expect(
           sends('s1', 'p2', { type: 'voteReply', granted: true }),
@@ -218,9 +222,9 @@ const leaving = [
       [],
       [
         ...takesOffice,
-        never(becomes('s1', 'follower'), 2 * TIMEOUT, 's1 stepped down although a quorum was replying.'),
+        never(becomes('s1', 'follower'), 2 * TIMEOUT, 's1 stepped down although s2 was up and reachable.'),
         crash('s2'),
-        expect(becomes('s1', 'follower'), 3 * TIMEOUT, 'The leader s1 got no more replies, but did not step down.'),
+        expect(becomes('s1', 'follower'), 3 * TIMEOUT, 'The only other voter crashed, but s1 did not step down.'),
       ],
     ),
   ]),

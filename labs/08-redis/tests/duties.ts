@@ -52,9 +52,9 @@ const waitBegins = [
   wait(PERIOD / 4),
 ];
 const waitConfirms = expect(
-  output('a', { id: 2, replicas: 1 }),
+  output('a', { type: 'waited', id: 2, replicas: 1 }),
   40 * PERIOD,
-  'a did not answer wait 2 with 1, although nothing kept b from copying the write.',
+  'a did not answer wait 2 with 1, although b had been reachable again for 40 periods.',
 );
 
 const waits = [
@@ -149,14 +149,14 @@ const elections = [
 const serving = [
   withoutDeadlines('C', {
     id: 'healthy-cluster',
-    title: 'three masters serve a client long after they have booted',
+    title: 'a client writes to one of three masters long after they have booted',
     ownRule: 'clients-redirected',
     nodes: clusterOf([1, 1, 1]),
     script: [wait(20 * PERIOD), ...accepts('a1', keyOf(0), 'it owns the slot and nothing has failed')],
   }),
   withoutDeadlines('C', {
     id: 'master-rejoins',
-    title: 'a master without replicas is cut off, and then serves a client again',
+    title: 'a master without replicas is cut off, and later gets a write',
     ownRule: 'clients-redirected',
     nodes: clusterOf([1, 1, 1]),
     script: [
@@ -170,7 +170,8 @@ const serving = [
 ];
 
 const threeMasters = redis.shardsOf([1, 1, 1]);
-const takesOver = (replica: string) => given(redis.claimBy([replica]), IN_THE_END, `${replica} did not take over.`);
+const takesOver = (replica: string) =>
+  given(redis.claimBy([replica]), IN_THE_END, `${replica} sent no heartbeat with a claim of its own.`);
 
 const collisions = [
   recovery('C', {
@@ -184,7 +185,7 @@ const collisions = [
   }),
   recovery('C', {
     id: 'two-takeovers',
-    title: 'replicas in two shards take over at the same moment',
+    title: 'replicas in two shards are told to take over at the same moment',
     ownRule: 'epochs-distinct',
     scored: ['epochs-distinct'],
     nodes: clusterOf([2, 2, 1]),

@@ -1,5 +1,5 @@
 /** The picture of state: each server's position, data and lost writes, and what sentinels and cluster nodes believe. */
-import type { Box, DrawPicture, NodeView, PictureRow } from '#course';
+import { type Box, type DrawPicture, mentions, type NodeView, type PictureRow, showValue } from '#course';
 import type { SentinelStatus } from '../messages.ts';
 import type { ClusterTypes, RedisTypes } from './rules/index.ts';
 
@@ -40,12 +40,15 @@ const lostBy = ({ node, shard, data, written }: Server, all: readonly Server[]) 
     return data.get(key) !== value && !all.some(explains);
   });
 
-function columnsOf(all: readonly Server[]): Column[] {
+function columnsOf(all: readonly Server[], violation: string): Column[] {
   const copiesOf = (key: string, { data }: Server) => all.filter((it) => it.data.get(key) === data.get(key)).length;
   const isDisputed = (key: string) =>
     all.some((a) => all.some((b) => a.shard === b.shard && a.data.get(key) !== b.data.get(key)));
   const keys = [...new Set(all.flatMap((it) => [...it.data.keys(), ...it.written.keys()]))].sort();
-  const shown = [...new Set([...keys.filter(isDisputed), ...keys])].slice(0, KEYS_MAX).sort();
+  // A sentence quotes a key, unless it is a plain word.
+  const isNamed = (key: string) =>
+    violation.includes(showValue(key)) || (/^\w+$/.test(key) && mentions(violation, key));
+  const shown = [...new Set([...keys.filter(isNamed), ...keys.filter(isDisputed), ...keys])].slice(0, KEYS_MAX).sort();
   const position: BoxOf = ({ replId, offset }) =>
     offset !== undefined && {
       text: `${brief(replId ?? 'none')}:${offset}`,
@@ -99,10 +102,10 @@ function sentinelRow(
   return { node, summary: `sentinel, epoch ${currentEpoch}`, boxes: [{ column: 0, span, text, colour }] };
 }
 
-export const picture: DrawPicture<RedisTypes> = (nodes) => {
+export const picture: DrawPicture<RedisTypes> = (nodes, violation) => {
   // A server's status and options are those of a cluster node, with some fields missing.
   const servers = nodes.flatMap((it) => (it.status?.data ? serverOf(it as NodeView<ClusterTypes>) : []));
-  const columns = columnsOf(servers);
+  const columns = columnsOf(servers, violation);
   const rows = nodes.flatMap(({ node, role, status }) => {
     const server = servers.find((it) => it.node === node);
     if (server) return serverRow(server, columns);
@@ -112,6 +115,11 @@ export const picture: DrawPicture<RedisTypes> = (nodes) => {
   const hasEpochs = nodes.some(({ role }) => role === 'sentinel' || role === 'node');
   const epochs = hasEpochs ? 'm@2: master m, with configuration epoch 2.' : '';
   if (servers.length === 0) return { legend: epochs, columns: ['master'], rows };
-  const legend = `Dashed: the only copy. Lost: a write that this server acknowledged and no longer has. ${epochs}`;
-  return { legend: legend.trim(), columns: columns.map(([heading]) => heading), rows };
+  const legend = [
+    'ID:offset: its position.',
+    rows.some(({ boxes }) => boxes.some((it) => it.isTentative)) && 'Dashed: no other server has this value.',
+    servers.some((it) => lostBy(it, servers).length > 0) && 'Lost: a write that it acknowledged and no longer has.',
+    epochs,
+  ];
+  return { legend: legend.filter(Boolean).join(' '), columns: columns.map(([heading]) => heading), rows };
 };

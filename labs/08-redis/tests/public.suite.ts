@@ -5,6 +5,8 @@ import { duties } from './duties.ts';
 import { failoverTimes } from './failover-times.ts';
 import { losses } from './losses.ts';
 import { opinions } from './opinions.ts';
+import { saying } from './rules/causes/common.ts';
+import { unconfirmed } from './rules/causes/replication.ts';
 import * as redis from './rules/index.ts';
 
 const { ask, expect, output, wait } = steps;
@@ -54,7 +56,7 @@ const deathsDuringMove = [
 const writesStreamed = redis.about('replication', 'result', {
   id: 'writes-streamed',
   rule: 'On a healthy network, a write reaches the replicas and is confirmed within one round trip.',
-  cause: 'The master waits for the next psync instead of streaming, or the replica does not send an ack at once.',
+  cause: [saying('did not answer wait', unconfirmed)],
 });
 
 /** Once both replicas have had time to connect, WAIT confirms a write without waiting for a periodic message. */
@@ -62,14 +64,14 @@ const streams = (master: string, firstId: number) => [
   wait(2.3 * PERIOD),
   ...[firstId, firstId + 2].flatMap((id) => [
     ...replies(master, set(id, 'x'), ok),
-    ...replies(master, redis.wait(id + 1, 2, PERIOD), { replicas: 2 }, PERIOD / 4),
+    ...replies(master, redis.wait(id + 1, 2, PERIOD), { type: 'waited', replicas: 2 }, PERIOD / 4),
   ]),
 ];
 
 export const publicTests: readonly Test[] = [
   redis.partA.scenario({
     id: 'first-writes',
-    title: 'a master streams two writes to its replicas, and WAIT confirms each',
+    title: 'a client writes twice, and each time WAITs for both replicas',
     ownRule: writesStreamed,
     properties: judging('A', 'replies-correct', 'replica-prefix', 'wait-honest'),
     world: calm(three, 4),
@@ -77,7 +79,7 @@ export const publicTests: readonly Test[] = [
   }),
   redis.partA.scenario({
     id: 'streaming-resumes',
-    title: "writes are streamed again after a failover, a replica's long outage and a master's restart",
+    title: "a client writes and WAITs after a failover, a replica's long outage and a master's restart",
     ownRule: writesStreamed,
     properties: judging('A'),
     world: calm([...redis.servers(['a', 'b', 'c'], { backlog: 1 }), redis.scripted('op')], 32),
@@ -114,7 +116,7 @@ export const publicTests: readonly Test[] = [
 
   redis.recovery('B', {
     id: 'first-failover',
-    title: 'the master crashes, a single sentinel replaces it, and it returns as a replica',
+    title: 'the master of a single sentinel crashes, and returns 14 periods later',
     ownRule: 'failover-in-time',
     scored: ['quorum-detects', 'best-replica', 'careful-demotion', 'failover-in-time'],
     nodes: [...three, ...redis.sentinels(1, ['a', 'b', 'c'])],
@@ -138,12 +140,17 @@ export const publicTests: readonly Test[] = [
 
   propertyTest({
     id: 'hash-slots',
-    title: 'keySlot agrees with Redis',
+    title: 'keySlot is compared with Redis',
     part: 'C',
     ownRule: redis.about('gossip', 'result', {
       id: 'key-slot',
       rule: "A key's hash slot is the CRC-16 of its hash tag, or else of the whole key, modulo 16384.",
-      cause: 'The tag runs from the first { to the first } after it, and counts only if it is not empty.',
+      cause: [
+        {
+          saying: ['{', '}'],
+          text: 'The tag runs from the first { to the first } after it, and counts only if it is not empty.',
+        },
+      ],
     }),
     call: { file: 'cluster-node.ts', export: 'keySlot' },
     cases: { table: [...keySlots.keys()].map((key) => [key]) },
@@ -154,7 +161,7 @@ export const publicTests: readonly Test[] = [
   }),
   redis.recovery('C', {
     id: 'first-election',
-    title: 'a master crashes, its replica takes over, and clients are redirected',
+    title: 'a master crashes, and a client later reads from its replica',
     ownRule: 'election-in-time',
     scored: ['owner-serves', 'clients-redirected', 'masters-elect'],
     nodes: cluster,
@@ -165,7 +172,7 @@ export const publicTests: readonly Test[] = [
       wait(PERIOD),
       steps.crash('a1'),
       wait(16 * PERIOD),
-      ...replies('a2', get(3, x), { value: 'v2' }),
+      ...replies('a2', get(3, x), { type: 'value', value: 'v2' }),
       steps.restart('a1'),
     ],
   }),
@@ -191,7 +198,7 @@ export const publicTests: readonly Test[] = [
         redis.upTo(redis.claimBy(['a2', 'b2'])),
         redis.startServing,
         ...replies(source, get(6, y), { type: 'ask' }),
-        ...replies(target, asking(7), { value: 'v5' }),
+        ...replies(target, asking(7), { type: 'value', value: 'v5' }),
         steps.releaseAll,
         steps.hold({ type: 'handOver' }),
         redis.upTo(steps.sent({ type: 'handOver' })),

@@ -100,15 +100,15 @@ const replication = [
       [
         expect(sends('b', 'a', { type: 'psync' }), SOON, 'b booted as a replica, but sent its master no `psync`.'),
         ...writes('a', 1, 'x'),
-        expect(sent(copiesTo('b')), SOON, 'a did not answer the first `psync` from b with a snapshot.'),
-        expect(shows('b', 'offset', 1), SOON, 'b did not load the snapshot from a: its offset is not 1.'),
+        expect(sent(copiesTo('b')), SOON, 'b sent `psync`, and a accepted a write, but a sent b no snapshot.'),
+        expect(shows('b', 'offset', 1), SOON, 'a accepted a write and answered b, but b did not reach offset 1.'),
         ...writes('a', 2, 'y'),
         expect(
           sends('a', 'b', { type: 'stream', offset: 1 }),
           SOON,
           'a accepted a write at offset 1, but sent b no `stream` with that offset.',
         ),
-        expect(shows('b', 'offset', 2), SOON, 'b did not apply a `stream` that starts at its position.'),
+        expect(shows('b', 'offset', 2), SOON, 'a sent b a `stream` with offset 1, but b did not reach offset 2.'),
         expect(
           sends('b', 'a', { type: 'ack', offset: 2 }),
           SOON,
@@ -141,9 +141,13 @@ const replication = [
         hold(copiesTo('c')),
         ...writes('a', 1, 'x'),
         ask('a', redis.wait(2, 1, 5 * PERIOD)),
-        expect(waited(2, 1), SOON, 'b acknowledged the write, but a did not answer `wait` with a count of 1.'),
+        expect(
+          waited(2, 1),
+          SOON,
+          'b had time to acknowledge the write, but a did not answer `wait` with a count of 1.',
+        ),
         ask('a', redis.wait(3, 1, 5 * PERIOD)),
-        expect(waited(3, 1), PERIOD, 'b already had the write, but a did not answer `wait` with a count of 1.'),
+        expect(waited(3, 1), PERIOD, 'a had already counted b, but did not answer a second `wait` with a count of 1.'),
         ask('a', redis.wait(4, 2, PERIOD)),
         never(output('a', { id: 4 }), PERIOD - 1, 'a answered `wait` before its timeout, with too few replicas.'),
         expect(
@@ -215,7 +219,7 @@ const replication = [
         expect(
           sends('c', 'b', { type: 'partialResync' }),
           2 * PERIOD,
-          'b is at a position that c passed before its promotion, but c sent it no `partialResync`.',
+          'b missed 2 writes that c had time to copy before its promotion, but c sent it no `partialResync`.',
         ),
         expect(shows('b', 'offset', 3), SOON, 'b did not reach offset 3 with the `partialResync`.'),
       ],
@@ -238,14 +242,14 @@ const replication = [
       ['b'],
       [
         connects,
-        ...answers('a', set(1, 'x'), ok, 'a needs one replica and hears from b'),
+        ...answers('a', set(1, 'x'), ok, 'a needs one replica and has had time to hear from b'),
         crash('b'),
         wait(5.5 * PERIOD),
         ...answers('a', set(2, 'x'), error('NOREPLICAS'), 'a has had no report for more than `maxLag`'),
         ...answers('a', get(3, 'x'), value('v1'), 'a needs no replicas for a read'),
         restart('b'),
         connects,
-        ...answers('a', set(4, 'x'), ok, 'a hears from b again'),
+        ...answers('a', set(4, 'x'), ok, 'a has had time to hear from b again'),
       ],
       { minReplicas: 1 },
     ),
@@ -294,7 +298,7 @@ const stands = [
   expect(
     sends('s1', 's2', { type: 'askVote', epoch: 1, master: 'a' }),
     8 * PERIOD,
-    'A quorum found the master down, but s1 sent s2 no `askVote` for epoch 1.',
+    'a fell silent, and s2 agrees whenever it is asked, but s1 sent s2 no `askVote` for epoch 1.',
   ),
 ];
 
@@ -332,12 +336,12 @@ const sentinels = [
       masterFallsSilent,
       expect(shows('s1', 'sees', 'sdown'), 4.5 * PERIOD, "a fell silent, but s1 did not set `sees` to 'sdown'."),
       answersPings('a'),
-      expect(shows('s1', 'sees', 'up'), 2.5 * PERIOD, "a answered again, but s1 did not set `sees` back to 'up'."),
+      expect(shows('s1', 'sees', 'up'), 2.5 * PERIOD, "a answers pings again, but s1 did not set `sees` back to 'up'."),
       answersPings('a', { master: 'b' }),
       expect(
         shows('s1', 'sees', 'sdown'),
         4.5 * PERIOD,
-        "a said in every `pong` that it is a replica, but s1 did not set `sees` to 'sdown'.",
+        "a now answers every `ping` as a replica, but s1 did not set `sees` to 'sdown'.",
       ),
     ]),
   ]),
@@ -346,15 +350,19 @@ const sentinels = [
       ...givesOpinion(false),
       s2Thinks(false),
       masterFallsSilent,
-      expect(sends('s1', 's2', { type: 'isDown', master: 'a' }), 6 * PERIOD, 's1 saw SDOWN, but sent s2 no `isDown`.'),
-      expect(sends('s1', 's2', { type: 'isDown' }), 3 * PERIOD, 's1 still saw SDOWN, but did not ask s2 again.'),
+      expect(
+        sends('s1', 's2', { type: 'isDown', master: 'a' }),
+        6 * PERIOD,
+        'a fell silent, but s1 sent s2 no `isDown`.',
+      ),
+      expect(sends('s1', 's2', { type: 'isDown' }), 3 * PERIOD, 'a stayed silent, but s1 did not ask s2 again.'),
       never(shows('s1', 'sees', 'odown'), PERIOD, "No other sentinel agreed, but s1 set `sees` to 'odown'."),
       ...givesOpinion(true),
       s2Thinks(true),
       expect(
         shows('s1', 'sees', 'odown'),
         4 * PERIOD,
-        "s1 and s2 found the master down, and they are a quorum, but s1 did not set `sees` to 'odown'.",
+        "a is silent, s2 now agrees whenever it is asked, and the quorum is 2, but s1 did not set `sees` to 'odown'.",
       ),
     ]),
   ]),
@@ -396,7 +404,7 @@ const sentinels = [
       expect(
         saysHello({ master: 'c', configEpoch: 1 }),
         4 * PERIOD,
-        'c said that it is a master now, but s1 sent no `hello` that names it with `configEpoch` 1.',
+        'c now answers every `ping` as a master, but s1 sent no `hello` that names it with `configEpoch` 1.',
       ),
       expect(orders('b', 'c'), 7 * PERIOD, 's1 made c the master, but did not tell b to follow it.'),
     ]),
@@ -406,9 +414,13 @@ const sentinels = [
       expect(
         saysHello({ master: 'b', configEpoch: 2 }),
         NEXT_PERIOD,
-        's1 did not adopt the newer configuration from a `hello`.',
+        's1 got a `hello` with a newer configuration, but did not pass it on in its own.',
       ),
-      expect(saysHello({ currentEpoch: 3 }), NEXT_PERIOD, 's1 did not adopt the higher `currentEpoch` from a `hello`.'),
+      expect(
+        saysHello({ currentEpoch: 3 }),
+        NEXT_PERIOD,
+        's1 got a `hello` with `currentEpoch` 3, but did not pass that on.',
+      ),
       // `configuration-kept` requires it to survive both of these.
       ...reboots('s1'),
       tells('s3', 's1', { type: 'hello', master: 'c', configEpoch: 1, currentEpoch: 3 }),
@@ -419,8 +431,12 @@ const sentinels = [
     sentinel([
       answersPings('b', { master: null }),
       answersPings('c', { master: 'b' }),
-      expect(orders('b', 'a'), 10 * PERIOD, 'b kept calling itself a master, but s1 did not tell it to follow a.'),
-      expect(orders('c', 'a'), 2 * PERIOD, 'c kept following b, but s1 did not tell it to follow a.'),
+      expect(orders('b', 'a'), 10 * PERIOD, 'b answers every `ping` as a master, but s1 did not tell it to follow a.'),
+      expect(
+        orders('c', 'a'),
+        2 * PERIOD,
+        'c answers every `ping` as a replica of b, but s1 did not tell it to follow a.',
+      ),
     ]),
   ]),
 ];
@@ -493,7 +509,7 @@ const gossip = [
     cluster([
       ...answers('a1', get(1, keyOfA), error('CLUSTERDOWN'), 'a1 has only just booted'),
       joins,
-      ...answers('a1', set(2, keyOfA), ok, 'a1 owns the slot and hears from every master'),
+      ...answers('a1', set(2, keyOfA), ok, 'a1 owns the slot and has had time to hear from every master'),
       ...answers('b1', get(3, keyOfA), { type: 'moved', slot: 0, node: 'a1' }, 'b1 does not own the slot'),
       ...['a2', 'b1', 'c1'].map(crash),
       wait(7 * PERIOD),
@@ -501,7 +517,7 @@ const gossip = [
       restart('b1'),
       restart('c1'),
       wait(8 * PERIOD),
-      ...answers('a1', get(5, keyOfA), value('v2'), 'a1 has been hearing from every master again'),
+      ...answers('a1', get(5, keyOfA), value('v2'), 'a1 has had time to hear from every master again'),
     ]),
   ]),
   ...lessonStep('C4', 'Flag', 'cluster-node.ts', [
@@ -512,11 +528,15 @@ const gossip = [
         6 * PERIOD,
         'b1 fell silent, but no `heartbeat` from a1 listed it in `suspects`.',
       ),
-      expect(flags('a1', 'b1'), 4 * PERIOD, 'Two of three masters suspected b1, but a1 did not add it to `failed`.'),
+      expect(
+        flags('a1', 'b1'),
+        4 * PERIOD,
+        'a1 suspected b1, and c1 had time to report it too, but a1 did not add it to `failed`.',
+      ),
       expect(sent({ type: 'fail' }), 2 * PERIOD, 'b1 was flagged, but no node sent `fail`.'),
       wait(2 * PERIOD),
       restart('b1'),
-      expect(shows('a1', 'failed', []), 8 * PERIOD, 'b1 sent heartbeats again, but a1 did not clear its flag.'),
+      expect(shows('a1', 'failed', []), 8 * PERIOD, 'b1 has been back for 8 periods, but a1 did not clear its flag.'),
     ]),
     clusterNode('a1', [
       // `majority-flags` forbids counting this report, which comes from a replica.
@@ -539,7 +559,7 @@ const gossip = [
         expect(
           sends(voter, 'a2', { type: 'vote', epoch: 4 }),
           SOON,
-          `a2 asked to replace the failed a1, but ${voter} sent no \`vote\` for epoch 4.`,
+          `a2 stood for election to replace a1, which is down, but ${voter} sent no \`vote\` for epoch 4.`,
         ),
       ),
       expect(
@@ -555,7 +575,8 @@ const gossip = [
       expect(
         sends('a2', 'b1', { type: 'askFailover', epoch: 5 }),
         24 * PERIOD,
-        'a2 got no votes in epoch 4, but did not stand again in epoch 5.',
+        'a1 failed, and the test held back all votes, ' +
+          'but a2 sent b1 no `askFailover` for a second election, in epoch 5.',
       ),
     ]),
   ]),
@@ -583,7 +604,8 @@ const gossip = [
       expect(
         gossips('a2', { claim: { ...newerClaim, epoch: 5 } }),
         2.5 * PERIOD,
-        'a2 and b1 shared epoch 4, and a2 comes first in `nodes`, but it did not claim its slot in epoch 5.',
+        'a2 got `takeover`, and then b1 claimed the next epoch, 4. a2 comes first in `nodes`, ' +
+          'but did not take epoch 5.',
       ),
     ]),
   ]),
@@ -647,7 +669,12 @@ const migration = [
       ...answers('b1', asking(set(5, newKey)), ok, 'b1 is importing the slot and the command has `asking`'),
       ...answers('b1', get(6, newKey), { type: 'moved', slot: 0, node: 'a1' }, 'b1 got a command without `asking`'),
       wait(NEXT_PERIOD),
-      ...answers('a1', set(7, oldKey), error('TRYAGAIN'), 'a1 is migrating the slot and still has the key'),
+      ...answers(
+        'a1',
+        set(7, oldKey),
+        error('TRYAGAIN'),
+        'a1 is migrating the slot and has had no `restored` for the key',
+      ),
     ]),
     move([
       ...marksTarget,
@@ -677,15 +704,15 @@ const migration = [
       ),
       expect(shows('a1', 'data', []), NEXT_PERIOD, 'a1 got `restored`, but did not delete the key.'),
       expect(shows('a2', 'data', []), NEXT_PERIOD, 'a1 deleted the key, but its replica a2 did not.'),
-      ...answers('b1', asking(get(4, oldKey)), value('v1'), 'b1 has restored the key'),
+      ...answers('b1', asking(get(4, oldKey)), value('v1'), 'b1 has sent `restored` for the key'),
     ]),
     move([
       hold({ type: 'restored' }),
       ...marksBoth,
       wait(3 * PERIOD),
-      ...answers('b1', asking(set(4, oldKey)), ok, 'b1 has restored the key'),
+      ...answers('b1', asking(set(4, oldKey)), ok, 'b1 has had time to restore the key'),
       wait(3 * PERIOD),
-      ...answers('b1', asking(get(5, oldKey)), value('v4'), 'b1 must not let a repeated `restore` overwrite the key'),
+      ...answers('b1', asking(get(5, oldKey)), value('v4'), 'b1 has accepted a write that no `restore` may overwrite'),
     ]),
   ]),
   ...lessonStep('D4', 'Hand over', 'migrating-node.ts', [
@@ -695,7 +722,7 @@ const migration = [
       expect(
         sends('a1', 'b1', { type: 'handOver', slot: 0 }),
         7 * PERIOD,
-        'a1 had no keys left in slot 0, but sent b1 no `handOver`.',
+        'a1 had time to move the only key of slot 0, but sent b1 no `handOver`.',
       ),
       discard({ type: 'handOver' }),
       expect(sent({ type: 'handOver' }), 3 * PERIOD, 'A `handOver` was lost, but a1 did not send it again.'),

@@ -1,5 +1,15 @@
 /** The pictures of state: a timeline of tasks, the replicas of a chunk, and the layers of a tablet. */
-import { type Box, type DrawPicture, type NodeView, type Picture, type PictureRow, times, toMicros } from '#course';
+import {
+  type Box,
+  type DrawPicture,
+  mentions,
+  type NodeView,
+  type Picture,
+  type PictureRow,
+  showName,
+  times,
+  toMicros,
+} from '#course';
 import type { Entry, FileRecord, Manifest } from '../messages.ts';
 import { applyChange, type Files, isChange } from './rules/files.ts';
 import type { GfsTypes, JobTypes, TabletTypes } from './rules/protocols.ts';
@@ -35,27 +45,54 @@ function executionsOf({ outputs, requests, sent, boot: current, isUp }: NodeView
 const nowIn = (nodes: readonly (NodeView<JobTypes> | NodeView<GfsTypes>)[]): number =>
   Math.max(...nodes.map(({ sent, received }) => Math.max(sent.at(-1)?.at ?? 0, received.at(-1)?.at ?? 0)));
 
-function timeline(nodes: readonly NodeView<JobTypes>[]): Picture {
-  const { period = 1, output = '' } = nodes.find(({ role }) => role === 'worker')?.options ?? {};
+/** The row of the coordinator or the file system. If there are many files, it keeps those that the violation names. */
+function summaryOf(view: NodeView<JobTypes>, violation: string): PictureRow {
+  const { node, role, outputs, options } = view;
+  if (role === 'coordinator') return { node, summary: outputs.length > 0 ? 'finished' : '', boxes: [] };
+  const files = filesIn([view]).flatMap(({ name }) => (name.startsWith(`${options.output}/`) ? name : []));
+  const named = files.filter((it) => mentions(violation, it));
+  const many =
+    named.length > 0 ? `${named.join(' ')} and ${files.length - named.length} more` : `${files.length} output files`;
+  return { node, summary: files.length > ENTRIES ? many : files.join(' '), boxes: [] };
+}
+
+function boxOf({ name, type, isRunning, isCancelled }: ReturnType<typeof executionsOf>[number], column: number): Box {
+  const colour = isCancelled ? 'bad' : type === 'map' ? 1 : 2;
+  return { column, text: `${name}${isCancelled ? ' ×' : ''}`, colour, isTentative: isRunning };
+}
+
+/** A model check has no clock, so only the order of the executions means anything. */
+function sequence(nodes: readonly NodeView<JobTypes>[], violation: string): Picture {
+  const rows = nodes.map((view) =>
+    view.role === 'worker'
+      ? { node: view.node, summary: '', boxes: executionsOf(view, 0).map(boxOf) }
+      : summaryOf(view, violation),
+  );
+  return {
+    legend: 'The map and reduce executions of each worker, in order. Dashed: still running. ×: cancelled.',
+    columns: times(Math.max(...rows.map(({ boxes }) => boxes.length)), () => ''),
+    rows,
+  };
+}
+
+function timeline(nodes: readonly NodeView<JobTypes>[], violation: string): Picture {
+  const { period = 1 } = nodes.find(({ role }) => role === 'worker')?.options ?? {};
   const now = nowIn(nodes);
   const periodOf = (at: number) => Math.floor(at / 1000 / period);
   const lastWork = Math.max(0, ...nodes.flatMap((it) => executionsOf(it, now).map(({ end }) => periodOf(end))));
   const first = Math.max(0, lastWork - PERIODS + 1);
   const rowOf = (view: NodeView<JobTypes>): PictureRow => {
-    const { node, role, outputs } = view;
-    if (role === 'coordinator') return { node, summary: outputs.length > 0 ? 'finished' : '', boxes: [] };
-    const committed = filesIn(nodes).flatMap(({ name }) => (name.startsWith(`${output}/`) ? name : []));
-    const some = committed.length > ENTRIES ? `${committed.length} output files` : committed.join(' ');
-    if (role === 'fileSystem') return { node, summary: some, boxes: [] };
+    const { node, role } = view;
+    if (role !== 'worker') return summaryOf(view, violation);
     const executions = executionsOf(view, now).filter(({ end }) => periodOf(end) >= first);
     const boxes: Box[] = [];
-    for (const [i, { name, type, at, end, isRunning, isCancelled }] of executions.entries()) {
+    for (const [i, execution] of executions.entries()) {
+      const { at, end } = execution;
       const column = Math.max(0, periodOf(at) - first);
       const last = Math.min(periodOf(end), periodOf(executions[i + 1]?.at ?? Infinity) - 1) - first;
       const earlier = boxes.at(-1)?.column === column ? `${boxes.pop()?.text} ` : '';
-      const text = `${earlier}${name}${isCancelled ? ' ×' : ''}`;
-      const colour = isCancelled ? 'bad' : type === 'map' ? 1 : 2;
-      boxes.push({ column, span: Math.max(1, last - column + 1), text, colour, isTentative: isRunning });
+      const box = boxOf(execution, column);
+      boxes.push({ ...box, span: Math.max(1, last - column + 1), text: earlier + box.text });
     }
     return { node, summary: '', boxes };
   };
@@ -66,23 +103,24 @@ function timeline(nodes: readonly NodeView<JobTypes>[]): Picture {
   };
 }
 
-function replicas(nodes: readonly NodeView<GfsTypes>[]): Picture {
+function replicas(nodes: readonly NodeView<GfsTypes>[], violation: string): Picture {
   const leases = nodes.flatMap(({ sent }) =>
     sent.flatMap(({ to, at, message }) => ('secondaries' in message ? { to, at, ...message } : [])),
   );
-  const lease = leases.at(-1);
   const now = nowIn(nodes);
   const acknowledged = nodes.flatMap(({ outputs }) => outputs.flatMap(({ value }) => ('offset' in value ? value : [])));
   const length = Math.max(1, ...nodes.map(({ status }) => status?.records.length ?? 0));
-  const first = Math.max(0, length - OFFSETS);
+  const named = Number(/at offset (\d+)/.exec(violation)?.[1] ?? Infinity);
+  const first = Math.min(named, Math.max(0, length - OFFSETS));
   const rows = nodes.map(({ node, status, options, isUp }): PictureRow => {
     if (status === null) return { node, summary: '', boxes: [] };
     const { version, records } = status;
-    const wasLeased = lease?.to === node && lease.version === version;
-    const isPrimary = wasLeased && isUp && now - lease.at <= toMicros(options.lease);
-    const role = isPrimary ? ', primary' : ', former primary';
-    const state = wasLeased ? role : version < (lease?.version ?? 0) ? ', stale' : '';
-    const boxes = records.slice(first).map((record, column): Box => {
+    // Two leases may overlap, and then the picture must show both.
+    const lease = leases.findLast((it) => it.to === node && it.version === version);
+    const isPrimary = lease !== undefined && isUp && now - lease.at <= toMicros(options.lease);
+    const isStale = version < (leases.at(-1)?.version ?? 0);
+    const state = isPrimary ? ', primary' : isStale ? ', stale' : lease ? ', former primary' : '';
+    const boxes = records.slice(first, first + OFFSETS).map((record, column): Box => {
       const isAcknowledged = acknowledged.some((it) => it.id === record?.id && it.offset === first + column);
       const look = isAcknowledged ? ({ colour: 'good' } as const) : { isTentative: true };
       return { column, text: record === null ? '·' : brief(record.id), ...look };
@@ -98,28 +136,43 @@ function replicas(nodes: readonly NodeView<GfsTypes>[]): Picture {
   });
   return {
     legend: 'Records by offset. Dashed: not acknowledged at this offset. A dot is padding.',
-    columns: times(length - first, (i) => `${first + i}`),
+    columns: times(Math.max(1, Math.min(OFFSETS, length - first)), (i) => `${first + i}`),
     rows,
   };
 }
 
-function showEntries(records: readonly FileRecord[]): string {
+/** If they do not all fit, it keeps the newest of those that the violation is about. */
+function showEntries(records: readonly FileRecord[], isNamed: (entry: Entry) => boolean): string {
   const entries = records.filter((it): it is Entry => 'row' in it);
-  const show = (it: Entry) => (it.type === 'put' ? `${brief(it.row)}=${brief(it.value)}` : `×${brief(it.row)}`);
-  return entries.length > ENTRIES ? `${entries.length} entries` : entries.map(show).join(' ') || 'empty';
+  const cellOf = (it: Entry) => brief(it.row) + (it.type === 'put' && isNamed(it) ? `.${brief(it.column)}` : '');
+  const show = (it: Entry) => (it.type === 'put' ? `${cellOf(it)}=${brief(it.value)}` : `×${cellOf(it)}`);
+  if (entries.length <= ENTRIES) return entries.map(show).join(' ') || 'empty';
+  const named = entries
+    .filter(isNamed)
+    .sort((a, b) => a.seq - b.seq)
+    .slice(1 - ENTRIES);
+  return named.length > 0
+    ? `${named.map(show).join(' ')} +${entries.length - named.length} more`
+    : `${entries.length} entries`;
 }
 
-function layers(nodes: readonly NodeView<TabletTypes>[]): Picture {
+function layers(nodes: readonly NodeView<TabletTypes>[], violation: string): Picture {
+  const isInNamedRow = ({ row }: Entry) =>
+    violation.includes(`\`get ${showName(row)} `) || violation.endsWith(`deleted from ${showName(row)}.`);
+  const matters = ({ name, records }: Files[number]) =>
+    Number(mentions(violation, name) || records.some((it) => 'row' in it && isInNamedRow(it)));
   const files = filesIn(nodes);
   const manifests = files.flatMap(({ records }) => records.findLast((it): it is Manifest => 'redo' in it) ?? []);
   const hasEntries = files.filter(({ records }) => records.some((it) => 'row' in it));
   const logs = hasEntries.filter(({ isImmutable }) => !isImmutable).slice(-2);
-  const tables = hasEntries.filter(({ isImmutable }) => isImmutable).slice(-4);
+  const all = hasEntries.filter(({ isImmutable }) => isImmutable);
+  const kept = all.toSorted((a, b) => matters(a) - matters(b)).slice(-4);
+  const tables = all.filter((it) => kept.includes(it));
   const stored = [...logs, ...tables].map(({ name, records, isImmutable }, i): Box => {
     const redo = manifests.find(({ log }) => log === name)?.redo ?? 0;
     const isNamed = manifests.some((it) => [...it.tables, ...(it.split?.tables ?? [])].includes(name));
     const look = isImmutable ? { colour: 2, isTentative: !isNamed } : { colour: 1 };
-    return { column: i + 1, text: showEntries(records.slice(redo)), detail: name, ...look };
+    return { column: i + 1, text: showEntries(records.slice(redo), isInNamedRow), detail: name, ...look };
   });
   const rows = nodes.map(({ node, role, status, received, boot }): PictureRow => {
     if (role === 'fileSystem') return { node, summary: '', boxes: stored };
@@ -131,15 +184,17 @@ function layers(nodes: readonly NodeView<TabletTypes>[]): Picture {
     return { node, summary, boxes, badge: `${generation}`, colour: generation, isHighlighted: true };
   });
   return {
-    legend: 'Logs are shown from their redo point. ×: a deletion. Dashed: in no manifest.',
+    legend:
+      'Logs are shown from their redo point. ×: a deletion. Dashed: in no current manifest.' +
+      (all.length > tables.length ? ` ${tables.length} of ${all.length} SSTables are shown.` : ''),
     columns: ['memtable', ...logs.map(() => 'log'), ...tables.map(() => 'SSTable')],
     rows,
   };
 }
 
-export const picture: DrawPicture = (nodes) => {
+export const picture: DrawPicture = (nodes, violation) => {
   const has = (role: string) => nodes.some((it) => it.role === role);
-  if (has('worker')) return timeline(nodes);
-  if (has('chunkserver')) return replicas(nodes);
-  return has('server') ? layers(nodes) : undefined;
+  if (has('worker')) return (nodes.some(({ options }) => options.isModel) ? sequence : timeline)(nodes, violation);
+  if (has('chunkserver')) return replicas(nodes, violation);
+  return has('server') ? layers(nodes, violation) : undefined;
 };

@@ -74,7 +74,7 @@ const mapReduce = [
   ),
   partA.modelCheck({
     id: 'two-workers',
-    title: 'two workers run the same reduce task: every schedule',
+    title: 'two workers share one map and one reduce task, with backups: every schedule',
     ...lab.twoWorkers,
     properties: lab.jobSafety.map(unscored),
     bounds: { states: 150_000 },
@@ -98,7 +98,7 @@ const survivorsAgree = typed<lab.GfsTypes>().endsWhen({
 const gfs = [
   partB.scenario({
     id: 'first-appends',
-    title: 'a write is lost, so a retry leaves a duplicate and padding for the reader',
+    title: 'a write to a secondary is lost, and later the chunk is read',
     ownRule: lab.clientsAnswered,
     properties: [unscored(lab.onePrimary), lab.appendsReplicated, unscored(lab.noStaleReplica), lab.readsComplete],
     world: lab.calmChunk(lab.gfsOptions(3, 3), 150, [{ type: 'write', nth: 2, then: { kind: 'drop' } }]),
@@ -118,7 +118,7 @@ const gfs = [
     script: [
       wait(15 * PERIOD),
       ask('c1', append('a')),
-      given(output('c1', { type: 'appended', id: 'a' }), 15 * PERIOD, 'The first append was never answered.'),
+      given(output('c1', { type: 'appended', id: 'a' }), 15 * PERIOD, 'c1 did not answer its first append in time.'),
       ...times(30, (i) => [...appends('c1', `b${i}`, 0.9), wait(0.6 * PERIOD)]).flat(),
       { kind: 'end' },
     ],
@@ -219,7 +219,7 @@ const bigtable = [
   }),
   partC.scenario({
     id: 'compactions',
-    title: 'a deletion passes through minor, merging and major compactions',
+    title: 'deletions are followed by many puts, and by major compactions',
     ownRule: lab.compactionPurges,
     properties: [...calmSafety, lab.compactionPurges, lab.tablesBounded],
     world: lab.calmTablet(lab.tabletOptions(2, { tablesMax: 3 }), [

@@ -9,7 +9,6 @@ const { ask, crash, delivered, expect, hold, output, pause, restart, resume, sen
 const { PERIOD, appends, compact, get, put, reads, remove } = lab;
 
 const named = (id: string) => testNamed(publicTests, id);
-const anyOutput = (where: (value: Json) => boolean) => ({ kind: 'output', where }) as const;
 
 // ── A. MapReduce ────────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -27,7 +26,7 @@ const reportsMap = (index: number) => sent({ type: 'heartbeat', where: (it) => O
 const assignsReduce = expect(
   sends('co', workers, { type: 'assign', task: { phase: 'reduce' } }),
   20 * PERIOD,
-  'All map tasks were done, but co assigned no reduce task, as step A2 says it should.',
+  'co assigned no reduce task within 20 periods. By step A2, it should once all map tasks are reported.',
 );
 
 const GROUPS = 'be: 2, is: 1, it: 1, not: 1, or: 1, that: 1, to: 2';
@@ -40,7 +39,9 @@ const mapReduce = [
   ...lessonStep('A1', 'Report', 'worker.ts', [
     job([
       pause('co'),
-      ...times(3, () => expect(idleHeartbeat, 1.5 * PERIOD, 'A period passed without a heartbeat from the idle w1.')),
+      ...times(3, () =>
+        expect(idleHeartbeat, 1.5 * PERIOD, 'A period passed without a heartbeat in which w1 says it is idle.'),
+      ),
     ]),
   ]),
   ...lessonStep('A2', 'Assign', 'coordinator.ts', [
@@ -51,7 +52,7 @@ const mapReduce = [
           expect(
             sends('co', [...workers, 'w3'], { type: 'assign', task: { phase: 'map', index } }),
             2 * PERIOD,
-            `Three workers were idle, but co assigned map task ${index} to none of them.`,
+            `co assigned map task ${index} to none of the three workers.`,
           ),
         ),
       ],
@@ -63,7 +64,7 @@ const mapReduce = [
   ...lessonStep('A3', 'Map', 'worker.ts', [
     job(
       [
-        expect(output('w1', { type: 'map' }), 3 * PERIOD, 'w1 was assigned a map task, but did not output `map`.'),
+        expect(output('w1', { type: 'map' }), 3 * PERIOD, 'w1 did not output `map` within 3 periods.'),
         ...times(3, (i) => expect(reportsMap(i), 8 * PERIOD, `No heartbeat reported the output of map task ${i}.`)),
       ],
       [lab.noWastedWork],
@@ -73,10 +74,10 @@ const mapReduce = [
     job(
       [
         assignsReduce,
-        expect(sent({ type: 'fetch' }), PERIOD, 'A worker was assigned a reduce task, but sent no `fetch`.'),
+        expect(sent({ type: 'fetch' }), PERIOD, 'co assigned a reduce task, but the workers sent no `fetch`.'),
         expect(sent({ type: 'part' }), PERIOD, 'No worker answered a `fetch` with a `part`.'),
         expect(
-          anyOutput(hasAllGroups),
+          { kind: 'output', where: hasAllGroups, fields: { type: 'reduce' } },
           2 * PERIOD,
           `No worker output \`reduce\` with these keys, in this order, and this many values for each: ${GROUPS}.`,
         ),
@@ -121,7 +122,7 @@ const mapReduce = [
         expect(
           output('co', { type: 'finished' }),
           50 * PERIOD,
-          'w1 died with map output that w2 needed, and w2 did not run those maps again and finish the job.',
+          'w1 died when the first reduce task was assigned, and w2 did not finish the job.',
         ),
       ],
       lab.jobSafety,
@@ -157,9 +158,13 @@ const gfs = [
       expect(sent({ type: 'locate' }), PERIOD, 'c1 had a record to append, but sent the master no `locate`.'),
       expect(sent({ type: 'locations' }), 15 * PERIOD, 'm did not answer `locate` with `locations`.'),
       expect(sent({ type: 'append' }), PERIOD, 'c1 did not send its record to the primary.'),
-      expect(sent({ type: 'write' }), 15 * PERIOD, 'The primary sent its secondary no `write`.'),
+      expect(sent({ type: 'write' }), 15 * PERIOD, 'c1 sent its record, but no chunkserver sent a `write`.'),
       expect(sent({ type: 'written' }), PERIOD, 'The secondary did not answer `write` with `written`.'),
-      expect(output('c1', { type: 'appended' }), 3 * PERIOD, 'The record was written, but c1 output no `appended`.'),
+      expect(
+        output('c1', { type: 'appended' }),
+        3 * PERIOD,
+        'A chunkserver sent `written`, but c1 output no `appended`.',
+      ),
       hold({ type: 'append' }),
       ask('c1', lab.append('b')),
       expect(sent({ type: 'append' }), 3 * PERIOD, 'c1 did not send its second record to the primary.'),
@@ -240,7 +245,7 @@ const bigtable = [
       expect(
         sends('t1', 'gfs', { type: 'fence', generation: 1 }),
         3 * PERIOD,
-        't1 was granted the lock, but sent no `fence` with its generation.',
+        't1 sent no `fence` with generation 1, which comes with the first grant of the lock.',
       ),
       expect(sent({ type: ['read', 'list'] }), PERIOD, 't1 put up a fence, but did not read its manifest.'),
     ]),
@@ -258,7 +263,7 @@ const bigtable = [
       [
         loads,
         ...serves(fill(2)),
-        expect(output('gfs', { type: 'created' }), 2 * PERIOD, 'The memtable was full, but t1 created no table.'),
+        expect(output('gfs', { type: 'created' }), 2 * PERIOD, 'Two puts fill a memtable, but t1 created no table.'),
         ...serves(fill(12), 10),
         ...reboots,
         ...serves([get('row0'), put('row0', 'c0'), get('row0')], 30),
@@ -292,7 +297,7 @@ const bigtable = [
         loads,
         ...serves([put('a', 'x'), put('z', 'x'), { type: 'split', row: 'm' }, get('a')]),
         ask('t1', lab.requestOf(get('z'), 5)),
-        expect(output('t1', { type: 'refused' }), PERIOD, 't1 split its tablet at row m, but did not refuse row z.'),
+        expect(output('t1', { type: 'refused' }), PERIOD, 't1 acknowledged a split at m, but did not refuse row z.'),
       ]),
       protocol: lab.partD.protocol,
       properties: [lab.splitLinearizable],

@@ -1,25 +1,37 @@
 /** Which group serves which shard, who holds its locks, and what each client is waiting for. */
-import type { Box, DrawPicture, NodeView, PictureRow } from '#course';
-import { isSuccess, type StoreTypes, shardsIn } from './rules/index.ts';
+import { type Box, type DrawPicture, mentions, type NodeView, type PictureRow } from '#course';
+import { attemptIn, idsIn, isSuccess, type StoreTypes, shardsIn } from './rules/index.ts';
 
 type View = NodeView<StoreTypes>;
 
-function groupRow({ node, status }: View, shards: readonly string[]): PictureRow {
+function groupRow({ node, status }: View, shards: readonly string[], violation: string): PictureRow {
   const boxes = shards.flatMap((shard, column): Box[] => {
-    if (!status?.shards.includes(shard)) return [];
-    const locks = status.locks?.filter(({ key }) => key.charAt(0) === shard) ?? [];
-    const holders = [...new Set(locks.map(({ holder }) => holder))];
-    return [{ column, colour: column, text: holders.length === 0 ? 'served' : `locked by ${holders.join(' ')}` }];
+    const locks = status?.locks?.filter(({ key }) => key.charAt(0) === shard) ?? [];
+    const holders = [...new Set(locks.map(({ holder }) => holder))].join(' ');
+    if (!status?.shards.includes(shard))
+      return locks.length === 0 ? [] : [{ column, text: `not served, locked by ${holders}` }];
+    return [{ column, colour: column, text: locks.length === 0 ? 'served' : `locked by ${holders}` }];
   });
-  const [wait] = status?.waits ?? [];
+  const waits = status?.waits ?? [];
+  const wait = waits.find(({ waiter, on }) => mentions(violation, `${waiter} waits for ${on}`)) ?? waits[0];
   // Only in part E.
   const role: string | undefined = Object(status).role;
   const summary = role ?? (wait === undefined ? '' : `${wait.waiter} waits for ${wait.on}`);
   return { node, summary, boxes, isHighlighted: role === 'leader' };
 }
 
-function clientRow({ node, requests, outputs }: View, shards: readonly string[]): PictureRow {
-  const request = requests.at(-1)?.request;
+/** The latest that the violation names, or else the latest of all. */
+function shownRequest({ requests }: View, violation: string) {
+  const named = idsIn(violation);
+  // An anomaly, such as "Stale read: …", names exact attempts. Elsewhere, t7 also stands for t7.2.
+  const isAnomaly = /^[\w -]+:/.test(violation);
+  const isNamed = (id: string) => named.includes(id) || (!isAnomaly && named.includes(attemptIn(id).first));
+  return (requests.findLast(({ request }) => isNamed(request.id)) ?? requests.at(-1))?.request;
+}
+
+function clientRow(view: View, shards: readonly string[], violation: string): PictureRow {
+  const { node, outputs } = view;
+  const request = shownRequest(view, violation);
   if (request === undefined) return { node, summary: '', boxes: [] };
   const answer = outputs.findLast(({ value }) => value.id === request.id)?.value;
   const boxes = shardsIn(request).map((shard): Box => {
@@ -33,11 +45,13 @@ function clientRow({ node, requests, outputs }: View, shards: readonly string[])
   return { node, summary: `${request.id} ${answer?.type ?? 'open'}`, boxes };
 }
 
-export const picture: DrawPicture<StoreTypes> = (nodes) => {
+export const picture: DrawPicture<StoreTypes> = (nodes, violation) => {
   const shards = Object.keys(nodes[0]?.options.owners ?? {});
+  const showsEarlier = nodes.some((node) => shownRequest(node, violation) !== node.requests.at(-1)?.request);
+  const which = showsEarlier ? 'request in the violation, or else its latest' : 'latest request';
   return {
-    legend: "Each client's latest request, and each group's shards.",
+    legend: `Each group's shards, and each client's ${which}, dashed while it is open.`,
     columns: shards.map((shard) => `shard ${shard}`),
-    rows: nodes.map((node) => (node.role === 'client' ? clientRow(node, shards) : groupRow(node, shards))),
+    rows: nodes.map((node) => (node.role === 'client' ? clientRow : groupRow)(node, shards, violation)),
   };
 };

@@ -146,7 +146,7 @@ const moves = [
   }),
   storeScenario('B', {
     id: 'passing-through',
-    title: 'a shard passes through g2, and the first acknowledgements of its next owner are lost',
+    title: 'a shard passes through g2, and the first messages from its next owner to g2 are lost',
     rule: lab.dataFreed,
     properties: [lab.dataFreed],
     takesSnapshots: true,
@@ -245,7 +245,7 @@ const commits = [
   }),
   storeScenario('C', {
     id: 'blocked-commit',
-    title: 'a commit waits for an unreachable group, while other shards carry on',
+    title: 'a transaction needs an unreachable group, and another uses other shards',
     rule: lab.shardsIndependent,
     owners: { a: 'g1', b: 'g2', c: 'g2', d: 'g3' },
     script(s) {

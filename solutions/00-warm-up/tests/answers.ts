@@ -7,8 +7,7 @@ import * as warmUp from '#lab/00-warm-up';
 
 const { workload } = typed<warmUp.WarmUpTypes>();
 
-const gives = (id: string, ticket?: number) =>
-  steps.sent({ from: 's', to: 'c1', type: 'answer', where: warmUp.about(id, ticket) });
+const gives = (id: string, ticket?: number) => warmUp.gives(id, ticket, 'c1');
 
 /** In ms. */
 const CRASH_AT = 1000;
@@ -36,7 +35,7 @@ function askedAfterCrash(id: string) {
       steps.expect(
         gives(id),
         warmUp.GRACE,
-        `After the restart, c1 asked ${id} ${ASKED_AGAIN_AT.length} times, but the server never answered.`,
+        `After the restart, c1 asked ${id} ${ASKED_AGAIN_AT.length} times, but the server sent it no answer.`,
       ),
     ],
   };
@@ -51,9 +50,9 @@ export const answerScenarios = [
     world: warmUp.world(1, { filters: [{ type: 'answer', nth: 1, then: { kind: 'drop' } }], until: 3 * warmUp.GRACE }),
     script: [
       warmUp.asks('c1', 'q1'),
-      steps.expect(gives('q1'), warmUp.GRACE, 'The server never answered q1.'),
+      steps.expect(gives('q1'), warmUp.GRACE, 'The server sent c1 no answer to q1.'),
       warmUp.asks('c1', 'q1'),
-      steps.given(gives('q1', 1), warmUp.GRACE, 'c1 asked q1 again, but the server never repeated ticket 1.'),
+      steps.given(gives('q1', 1), warmUp.GRACE, 'c1 asked q1 again, but the server did not answer with ticket 1.'),
       warmUp.end,
     ],
   }),
@@ -64,7 +63,7 @@ export const answerScenarios = [
   }),
   warmUp.scriptedD.scenario({
     id: 'repeated-after-a-crash',
-    title: 'the server restarts, and is asked a question that it has answered before',
+    title: 'the server restarts, and is asked the same question as before',
     ...askedAfterCrash('q1'),
   }),
 ];

@@ -12,7 +12,11 @@ export const lostAnswer = warmUp.partB.scenario({
   world: warmUp.world(1, { filters: [{ type: 'answer', nth: 1, then: { kind: 'drop' } }], until: patience + 100 }),
   script: [
     warmUp.asks('c1', 'q1'),
-    steps.expect(warmUp.reports('c1', 'q1'), patience, 'Only the first answer to q1 is lost, but c1 reported none.'),
+    steps.expect(
+      warmUp.reports('c1', 'q1'),
+      patience,
+      'Nothing but the first answer is lost, yet c1 reported no answer to q1.',
+    ),
     warmUp.end,
   ],
 });

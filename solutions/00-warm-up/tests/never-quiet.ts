@@ -26,9 +26,9 @@ export const neverQuiet = warmUp.partB.scenario({
   script: [
     warmUp.asks('c1', 'q1'),
     steps.expect(
-      warmUp.reports('c1', 'q1'),
+      steps.output('c1', { id: 'q1' }),
       warmUp.GRACE,
-      'Only the first ask for q1 is lost, but c1 reported no answer to it while other questions kept coming.',
+      'Nothing but the first ask is lost, yet c1 reported no answer to q1.',
     ),
     warmUp.end,
   ],

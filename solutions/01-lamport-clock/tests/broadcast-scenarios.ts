@@ -48,7 +48,7 @@ const neverQuiet = partC.scenario({
     expect(
       steps.output('p2', { type: 'deliver', id: 'b4' }),
       85,
-      'p2 delivered b2 promptly on a quiet network, but did not deliver b4 while other messages kept arriving.',
+      'p2 delivered b2 promptly on a quiet network, but had not delivered b4 85 ms later.',
     ),
   ],
 });
@@ -90,7 +90,7 @@ export const broadcastScenarios: readonly Test[] = [
       ...['n1', '1n', 'n1', '1n'].flatMap((node, i) => [
         asks(node, 'broadcast', `c${i + 1}`),
         ...['n', node === 'n1' ? '1n' : 'n1'].map((other) => {
-          const sentence = `${other} did not deliver c${i + 1} from ${node}, although nothing before it was missing.`;
+          const sentence = `${other} did not deliver c${i + 1} from ${node}, although no message is lost or held back.`;
           return expect(steps.output(other, { type: 'deliver', id: `c${i + 1}` }), PATIENCE, sentence);
         }),
       ]),
@@ -114,7 +114,7 @@ export const broadcastScenarios: readonly Test[] = [
       expect(
         steps.output('p3', { type: 'deliver', id: 'c1' }),
         PATIENCE,
-        'Everything has arrived at p3, but it did not deliver c1.',
+        'No message is held back any more, but p3 did not deliver c1.',
       ),
     ],
   }),
@@ -133,7 +133,11 @@ export const broadcastScenarios: readonly Test[] = [
       ...['e1', 'e2', 'e3'].map((id) => asks('p1', 'local', id)),
       asks('p1', 'send', 'm1', 'p3'),
       asks('p1', 'send', 'm2', 'p2'),
-      given(steps.output('p2', { kind: 'receive', id: 'm2' }), 50, 'p2 never output the receive event for m2.'),
+      given(
+        steps.output('p2', { type: 'event', kind: 'receive', id: 'm2' }),
+        50,
+        'p2 never output the receive event for m2.',
+      ),
       asks('p2', 'broadcast', 'b1'),
       asks('p1', 'broadcast', 'b2'),
       ...['p1', 'p2', 'p3'].flatMap((node) =>

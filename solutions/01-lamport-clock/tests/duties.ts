@@ -20,11 +20,11 @@ const takingTurns = (id: string, title: string, turns: Parameters<typeof clocks.
 const turn = { think: 1, hold: 100 };
 
 export const dutyScenarios: readonly Test[] = [
-  takingTurns('hand-over', 'a process requests the resource while the other holds it', {
+  takingTurns('hand-over', 'a process requests the resource soon after the other, which keeps it for a while', {
     p1: [turn],
     p2: [{ ...turn, think: 50 }],
   }),
-  takingTurns('one-after-another', 'a process requests the resource after the other has released it', {
+  takingTurns('one-after-another', 'a process requests the resource long after the other', {
     p1: [turn],
     p2: [{ ...turn, think: 500 }],
   }),
@@ -43,7 +43,7 @@ export const dutyScenarios: readonly Test[] = [
     }),
     script: [
       clocks.asks('p1', 'read', 'r1'),
-      steps.expect(steps.output('p1'), PATIENCE, 'p1 never answered the read request r1.'),
+      steps.expect(steps.output('p1', { type: 'reading' }), PATIENCE, 'p1 never answered the read request r1.'),
     ],
   }),
 ];

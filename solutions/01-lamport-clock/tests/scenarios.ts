@@ -19,7 +19,7 @@ const clockScenarios: readonly Test[] = [
    */
   partA.scenario({
     id: 'equal-clocks',
-    title: 'messages between processes whose clocks are equal',
+    title: 'messages between processes that have had equally many events',
     properties: [clocks.clockCondition],
     ownRule: clocks.everyEventStamped,
     world: calm(named(2), 11_000),
@@ -75,7 +75,7 @@ const mutexScenarios: readonly Test[] = [
    */
   partB.scenario({
     id: 'request-in-flight',
-    title: 'an earlier request is in flight to a process that all others have answered',
+    title: 'two processes request the resource, and the link from one to the other stalls',
     properties: [clocks.gc1OneHolder, clocks.gc3EveryRequestGranted],
     ownRule: clocks.grantOrder,
     world: calmFifo(named(5), 1000, clocks.mutexWorkload({ p1: [{ ...turn, think: 3 }], p3: [turn] })),
@@ -85,8 +85,8 @@ const mutexScenarios: readonly Test[] = [
       never(
         steps.output('p3'),
         300,
-        'p3 was granted the resource although it had received nothing from p1, whose earlier request was still in ' +
-          'flight (rule 5, ii).',
+        'p3 was granted the resource although it had received nothing from p1, so an earlier request from p1 could ' +
+          'still have been in flight (rule 5, ii).',
       ),
       releaseAll,
     ],
@@ -112,7 +112,7 @@ const mutexScenarios: readonly Test[] = [
   /** Only p2's acknowledgement tells p3 that p1 has made a request, so it must advance p3's clock. */
   partB.scenario({
     id: 'heard-through-another',
-    title: 'a process makes a request after an acknowledgement from one that knows of an earlier request',
+    title: 'a process can learn of an earlier request only through a third process',
     properties: [clocks.gc1OneHolder, clocks.gc2RequestOrder, clocks.gc3EveryRequestGranted],
     ownRule: clocks.gc2RequestOrder,
     world: calmFifo(['p3', 'p2', 'p1'], 1000, clocks.mutexWorkload({ p3: [turn, turn], p1: [{ ...turn, think: 50 }] })),
@@ -163,7 +163,7 @@ const mutexScenarios: readonly Test[] = [
    */
   partB.scenario({
     id: 'old-message',
-    title: 'a message from before the request arrives after it',
+    title: 'the messages from an earlier holder are held back until a process has made its request',
     properties: [clocks.gc3EveryRequestGranted],
     ownRule: clocks.grantOrder,
     world: calm(named(3), 1000, { network: { delay: 5, fifo: true } }),
@@ -184,8 +184,8 @@ const mutexScenarios: readonly Test[] = [
       never(
         steps.output('p1'),
         200,
-        'p1 was granted the resource, but everything it had received from p2 was stamped earlier than its own ' +
-          'request (rule 5, ii).',
+        'p1 was granted the resource, but since its request the test has held back every message from p2 except ' +
+          'the release of an older request (rule 5, ii).',
       ),
       releaseAll,
     ],
@@ -199,10 +199,18 @@ const mutexScenarios: readonly Test[] = [
     world: calmFifo(['p1'], 500, releasing),
     script: [
       asks('p1', 'request', 'a'),
-      expect(steps.output('p1'), 50, 'p1 has no other process to wait for, but was not granted the resource.'),
+      expect(
+        steps.output('p1', { type: 'granted' }),
+        50,
+        'p1 has no other process to wait for, but was not granted the resource.',
+      ),
       wait(10),
       asks('p1', 'request', 'b'),
-      expect(steps.output('p1'), 50, 'p1 released the resource and requested it again, but was not granted it.'),
+      expect(
+        steps.output('p1', { type: 'granted' }),
+        50,
+        'p1 released the resource and requested it again, but was not granted it.',
+      ),
     ],
   }),
 ];

@@ -59,7 +59,7 @@ const largeDiskScenario = testsOf('A', lab.stableProtocol).scenario({
   ownRule: lab.everyRequestAnswered,
   world: largeDisk(),
   script: [
-    steps.expect(steps.output('d1', { id: 'cleanup' }), 6 * lab.cleanupEvery, 'The cleanup was never answered.'),
+    steps.expect(steps.output('d1', { id: 'cleanup' }), 6 * lab.cleanupEvery, 'The cleanup was not answered in time.'),
   ],
 });
 
@@ -154,7 +154,11 @@ function large(part: 'B' | 'C', id: string, title: string, size: Size): Scenario
     ownRule: lab.ac5EverybodyDecides,
     world,
     script: [
-      steps.expect(lab.decides('c', 'last'), world.plan.until - delay, 'c did not decide the last transaction.'),
+      steps.expect(
+        lab.decides('c', 'last'),
+        world.plan.until - delay,
+        'c did not report the outcome of last, the final transaction.',
+      ),
     ],
   });
 }
@@ -170,8 +174,8 @@ const backlog: Size = {
 
 export const largeScenarios = [
   largeDiskScenario,
-  large('B', 'backlog', 'forty participants, and more than a hundred transactions in doubt at once', backlog),
-  large('C', 'backlog-restarts', 'both of your nodes restart with more than a hundred transactions in doubt', {
+  large('B', 'backlog', 'forty participants, and more than a hundred transactions whose decisions are lost', backlog),
+  large('C', 'backlog-restarts', 'both of your nodes restart with more than a hundred transactions in progress', {
     ...backlog,
     crashes: [loadAt + 2.5],
   }),

@@ -13,7 +13,7 @@ const prepared = (node: NodeId, tx: string) =>
 /** p1's vote arrives four times, well within 2Δ, and p3's never arrives. */
 const doubledVote = scenario({
   id: 'doubled-vote',
-  title: 'one vote arrives repeatedly, and another is lost',
+  title: 'one vote arrives repeatedly, and another participant receives no prepare',
   properties: [lab.ac1Agreement, lab.ac5EverybodyDecides],
   ownRule: lab.ac3AllVotedYes,
   world: calm(3, 200, {
@@ -33,7 +33,7 @@ const doubledVote = scenario({
     steps.never(
       steps.sent({ type: 'decision', where: ({ outcome }) => outcome === 'commit' }),
       30 * delay,
-      'A commit was sent, although participant p3 has not even heard of the transaction.',
+      'A commit of t1 was sent, although no prepare has reached p3.',
     ),
     steps.releaseAll,
   ],
@@ -54,8 +54,8 @@ const voteMissing = scenario({
   script: [
     steps.hold({ to: 'p2', type: 'prepare' }),
     begins('t1', transfer(30, 'p1.a', 'p2.a')),
-    ...expectDecided('p2 does not vote', ['c'], 't1', 15.5, 'abort'),
-    ...expectDecided('c has aborted t1, for which p1 voted', ['p1'], 't1', 20, 'abort'),
+    ...expectDecided('No prepare reaches p2', ['c'], 't1', 15.5, 'abort'),
+    ...expectDecided('c has aborted t1', ['p1'], 't1', 20, 'abort'),
   ],
 });
 
@@ -81,11 +81,11 @@ const preparedTwice = scenario({
     steps.ask('p1', { type: 'refuse', tx: 't1' }),
     steps.given(prepared('p1', 't1'), 2 * delay, 'The prepare of t1 did not arrive again.'),
     steps.expect(
-      steps.sent({ from: 'p1', to: 'c', type: 'vote', nth: 2 }),
+      { kind: 'sent', match: { from: 'p1', to: 'c', type: 'vote', nth: 2 }, fields: { type: 'vote', tx: 't1' } },
       delay,
-      'p1 is in doubt about t1 and received the prepare again, but did not vote yes again.',
+      'p1 received the prepare of t1 twice, but did not vote again.',
     ),
-    ...expectDecided('The second yes from p1 arrived in time', ['c', 'p1', 'p2'], 't1', 20, 'commit'),
+    ...expectDecided('p1 has voted again in time', ['c', 'p1', 'p2'], 't1', 20, 'commit'),
   ],
 });
 
@@ -110,7 +110,11 @@ const lateNo = scenario({
     begins('t2', { p3: [add('p3.a', -10)], p2: [add('p2.b', 10)] }),
     steps.given(prepared('p3', 't2'), 2 * delay, 'c sent no prepare to p3.'),
     steps.given(prepared('p3', 't1'), 5 * delay, 'The prepare of t1 did not arrive again.'),
-    steps.never(lab.decides('c', 't1', 'abort'), 20 * delay, 't1 is committed, but a late no makes c abort it.'),
+    steps.never(
+      lab.decides('c', 't1', 'abort'),
+      20 * delay,
+      'c has committed t1, but aborts it after p3 has received its prepare again.',
+    ),
   ],
 });
 
@@ -121,7 +125,7 @@ const decided = (tx: string): Step => steps.given(lab.decides('c', tx), 20 * del
 const inDoubt: readonly Step[] = [
   steps.hold({ from: 'c', type: ['decision', 'answer'] }),
   begins('t1', { p1: [add('p1.a', -30), read('p1.b')], p2: [add('p2.a', 30)] }),
-  ...expectDecided('Nothing failed', ['c'], 't1', 20, 'commit'),
+  ...expectDecided('Every prepare and vote is delivered', ['c'], 't1', 20, 'commit'),
   begins('t2', { p1: [add('p1.a', 10)], p3: [add('p3.a', -10)] }),
   decided('t2'),
 ];
@@ -140,7 +144,7 @@ const locked = scenario({
     begins('t4', { p2: [read('p2.a')], p3: [read('p3.b')] }),
     decided('t4'),
     begins('t5', { p1: [add('p1', 10)], p3: [add('p3', -10)] }),
-    ...expectDecided('The accounts p1 and p3 are unlocked', ['c'], 't5', 20, 'commit'),
+    ...expectDecided('No other transaction touches the accounts p1 and p3', ['c'], 't5', 20, 'commit'),
     steps.releaseAll,
   ],
 });
@@ -155,7 +159,7 @@ const unlocked = scenario({
     steps.releaseAll,
     steps.wait(20 * delay),
     begins('t3', { p1: [add('p1.a', 10), read('p1.b')], p3: [add('p3.a', -10)] }),
-    ...expectDecided('t1 is decided everywhere, so t3 can lock the same accounts', ['c'], 't3', 20, 'commit'),
+    ...expectDecided('The earlier transactions have had 20Δ to finish', ['c'], 't3', 20, 'commit'),
   ],
 });
 
@@ -172,10 +176,10 @@ const opsInOrder = scenario({
     ...expectDecided('Nothing failed', ['p1'], 't1', 20, 'commit'),
     steps.wait(5 * delay),
     begins('t2', { p1: [add('p1.a', -60), add('p1.a', -60)], p2: [add('p2.a', 120)] }),
-    ...expectDecided('p1.a has a balance of 70, t2 takes 60 twice', ['c'], 't2', 20),
+    ...expectDecided('Nothing failed', ['c'], 't2', 20),
     steps.wait(10 * delay),
     begins('t3', { p1: [add('p1.a', -80), add('p1.a', 80)], p2: [read('p2.a')] }),
-    ...expectDecided('p1.a has a balance of 70, t3 takes 80 before giving it back', ['c'], 't3', 20),
+    ...expectDecided('Nothing failed', ['c'], 't3', 20),
     steps.wait(10 * delay),
   ],
 });

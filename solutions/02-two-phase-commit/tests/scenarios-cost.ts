@@ -69,7 +69,7 @@ const costOfOnlyReading = cost({
 
 const costOfAborts = cost({
   id: 'cost-of-aborts',
-  title: 'messages and forced writes of aborts: one participant cannot pay, and votes no either last or before others',
+  title: 'messages and forced writes of aborts: a participant that cannot pay is the last to vote, or the first',
   ownRule: lab.ac5EverybodyDecides,
   delays: 125,
   late: 'p4',
@@ -95,7 +95,7 @@ const costOfAborts = cost({
  */
 const abortFirst = scenario({
   id: 'abort-first',
-  title: 'an abort overtakes the prepare of a participant',
+  title: 'one participant cannot pay, and the prepare for the other is slow',
   properties: [lab.messagesPerTransaction, lab.forcedPerTransaction],
   ownRule: lab.ac5EverybodyDecides,
   world: calm(2, 60, {
@@ -127,8 +127,7 @@ const fallsSilent = scenario({
     steps.never(
       steps.sent({ type: ['decision', 'inquire'] }),
       40 * delay,
-      't1 is committed everywhere and nothing was lost in the last 40Δ, but some process still sends ' +
-        'messages about it.',
+      'p1 has committed t1 and nothing was lost in the last 40Δ, but some process still sends messages about it.',
     ),
   ],
 });

@@ -61,7 +61,7 @@ const answerWithin = 100 * lab.cleanupEvery;
 
 const answers = (request: lab.StableRequest): Step[] => [
   steps.ask('d1', request),
-  steps.expect(steps.output('d1', { id: request.id }), answerWithin, `The request ${request.id} was never answered.`),
+  steps.expect(steps.output('d1', { id: request.id }), answerWithin, `The request ${request.id} was not answered.`),
 ];
 
 export const dutyScenarios = [
@@ -104,7 +104,7 @@ export const dutyScenarios = [
   situation('B', {
     id: 'decision-lost',
     title: 'one participant misses the decision',
-    script: [...p1MissesOutcome, ...loseHeld, ...decides('p1', 'Only the decision for p1 was lost')],
+    script: [...p1MissesOutcome, ...loseHeld, ...decides('p1', 'The outcome was lost on its way to p1 only at first')],
   }),
 
   situation('C', {
@@ -115,7 +115,7 @@ export const dutyScenarios = [
       steps.crash('p1'),
       ...loseHeld,
       steps.restart('p1'),
-      ...decides('p1', 'p1 has restarted after its yes, c knows the outcome'),
+      ...decides('p1', 'p1 missed the outcome and has since restarted'),
     ],
   }),
 
@@ -144,7 +144,7 @@ export const dutyScenarios = [
       steps.expect(
         steps.sent({ from: 'c', where: hasOutcome }),
         eventually * delay,
-        'c has restarted with no decision on t1, but the participants never hear an outcome from it.',
+        'c crashed before any vote on t1 reached it. Since its restart, it has sent nobody an outcome.',
       ),
     ],
   }),
@@ -171,7 +171,7 @@ export const dutyScenarios = [
       steps.hold({ from: 'c', to: 'p2' }),
       ...crashBeforeVotes,
       ...loseHeld,
-      ...decides('p1', 'p2 has not voted and can refuse'),
+      ...decides('p1', 'p2 never received its prepare and can refuse'),
     ],
   }),
 ];

@@ -54,7 +54,7 @@ const outputCutOff = scenario({
     { kind: 'crash-inside', node: 'p1', keep },
     steps.wait(5 * delay),
     steps.restart('p1'),
-    ...expectDecided('p1 has restarted', ['p1'], `t${keep}`, lab.settle, 'commit'),
+    ...expectDecided('The test crashed p1 after its yes, and restarted it', ['p1'], `t${keep}`, lab.settle, 'commit'),
   ]),
 });
 
@@ -71,7 +71,7 @@ const leftBehind = scenario({
     givenCommit('p1', 't1', 20),
     ...['t2', 't3', 't4', 't5'].flatMap((tx) => [
       begins(tx, transfer(1, 'p1.b', 'p2.b')),
-      ...expectDecided('Nothing failed', ['c', 'p1', 'p2'], tx, 20, 'commit'),
+      ...expectDecided('Only the outcome of t1 is held back', ['c', 'p1', 'p2'], tx, 20, 'commit'),
       steps.wait(3 * delay),
     ]),
     begins('t6', transfer(1, 'p1', 'p2')),
@@ -106,11 +106,7 @@ const lateCopy = scenario({
     givenYes('p1'),
     steps.crash('p1'),
     steps.restart('p1'),
-    steps.never(
-      lab.decides('p1', 't1', 'abort'),
-      70 * delay,
-      'p1 has committed t1, but a late prepare makes it abort t1.',
-    ),
+    steps.never(lab.decides('p1', 't1', 'abort'), 70 * delay, 'p1 committed t1, but aborts it after a restart.'),
   ],
 });
 
@@ -161,15 +157,15 @@ const forgotten = ({ missed = [], meanwhile = [], ...test }: Forgetting): Scenar
   });
 
 const forgottenCommits = [
-  forgotten({ id: 'forgotten-decision', title: 'a participant acknowledges a commit, and is down for a long time' }),
+  forgotten({ id: 'forgotten-decision', title: 'a participant crashes at its first acknowledgement, for a long time' }),
   forgotten({
     id: 'forgotten-in-a-restart',
-    title: 'a participant acknowledges a commit, and is down while the coordinator restarts',
+    title: 'a participant crashes at its first acknowledgement, and is down while the coordinator restarts',
     meanwhile: [steps.crash('c'), steps.restart('c')],
   }),
   forgotten({
     id: 'forgotten-answer',
-    title: 'a participant learns of a commit by asking the coordinator, acknowledges it, and is down for a long time',
+    title: 'a participant can learn of a commit only by asking the coordinator, and crashes when it acknowledges',
     missed: [
       { to: 'p1', type: 'decision' },
       { from: 'p2', to: 'p1' },
@@ -177,7 +173,7 @@ const forgottenCommits = [
   }),
   forgotten({
     id: 'forgotten-hearsay',
-    title: 'a participant learns of a commit by asking another writer, acknowledges it, and is down for a long time',
+    title: 'a participant can learn of a commit only by asking another writer, and crashes when it acknowledges',
     missed: [{ from: 'c', to: 'p1', type: ['decision', 'answer'] }],
   }),
 ];

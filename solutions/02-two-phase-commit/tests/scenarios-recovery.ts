@@ -25,7 +25,7 @@ const staysInDoubt = (node: NodeId): Step =>
   steps.never(
     lab.decides(node, 't1'),
     25 * delay,
-    `${node} voted yes on t1 and can reach no process that knows the outcome, but it decided.`,
+    `${node} decided t1, although no process that knows the outcome has told it.`,
   );
 
 /** In this test and the next, any decision before the repair is wrong, even if it happens to be the right one. */
@@ -90,7 +90,7 @@ const askedByOne = (id: string, told: NodeId, asks: NodeId): Scenario =>
       steps.releaseAll,
       ...expectDecided(`${told} has committed t1 and can be asked`, [asks], 't1', settle, 'commit'),
       steps.restart('p2'),
-      ...expectDecided('p2 has restarted, the others have committed t1', ['p2'], 't1', settle, 'commit'),
+      ...expectDecided('p2 has restarted and the others have committed t1', ['p2'], 't1', settle, 'commit'),
     ],
   });
 
@@ -98,7 +98,7 @@ const askedByOne = (id: string, told: NodeId, asks: NodeId): Scenario =>
  * c crashes before deciding t1, on which only p1 has voted yes. p2 refuses, and need not report that to the
  * application, so a second transaction provides a decision for all to agree on.
  */
-const refuses = (id: string, title: string, before: readonly Step[], work: lab.Work): Scenario =>
+const refuses = (id: string, title: string, why: string, before: readonly Step[], work: lab.Work): Scenario =>
   scenario({
     id,
     title,
@@ -113,12 +113,12 @@ const refuses = (id: string, title: string, before: readonly Step[], work: lab.W
       steps.wait(delay), // p2 has voted too, and c waits at least 2Δ for votes
       steps.crash('c'),
       steps.discard({ to: 'c' }),
-      ...expectDecided('p2 has not voted yes and can refuse', ['p1'], 't1', settle, 'abort'),
+      ...expectDecided(why, ['p1'], 't1', settle, 'abort'),
       steps.releaseAll,
       steps.restart('c'),
       steps.wait(40 * delay),
       begins('t2', transfer(30, 'p1.b', 'p2.b')),
-      ...expectDecided('t1 has been over for 40Δ', ['c', 'p1', 'p2'], 't2', 20, 'commit'),
+      ...expectDecided('All processes have been up for 40Δ', ['c', 'p1', 'p2'], 't2', 20, 'commit'),
     ],
   });
 
@@ -143,9 +143,9 @@ const notPutOff = scenario({
     t1,
     givenYes('p1'),
     steps.expect(
-      steps.sent({ from: 'p1', to: 'p2', type: 'inquire', where: lab.isOf('t1') }),
+      steps.sends('p1', 'p2', { type: 'inquire', tx: 't1' }),
       settle * delay,
-      'p1 voted yes on t1 and has heard nothing since. Other work keeps arriving, and p1 has not asked p2.',
+      'p1 voted yes on t1, and no outcome from c reaches it. Other work keeps arriving, and p1 has not asked p2.',
     ),
   ],
 });
@@ -174,13 +174,13 @@ const twoDoubts = scenario({
     ...asksAboutBoth('p1 voted yes on t1 and t2'),
     steps.crash('p1'),
     steps.restart('p1'),
-    ...asksAboutBoth('p1 restarted in doubt about t1 and t2'),
+    ...asksAboutBoth('p1 restarted before it was told the outcome of t1 or t2'),
   ],
 });
 
 const noRecord = scenario({
   id: 'no-record',
-  title: 'the coordinator crashes before deciding, and restarts with an empty log',
+  title: 'the coordinator crashes before any vote reaches it, and restarts',
   properties: [lab.ac1Agreement, lab.ac2NoReversal],
   ownRule: lab.presumedAbort,
   world: calm(2, 150, {
@@ -197,7 +197,7 @@ const noRecord = scenario({
     steps.releaseAll,
     steps.wait(10 * delay),
     steps.restart('c'),
-    ...expectDecided('c has restarted with no record of t1', ['p1', 'p2'], 't1', settle),
+    ...expectDecided('c crashed before any vote reached it, and has restarted', ['p1', 'p2'], 't1', settle),
   ],
 });
 
@@ -209,16 +209,24 @@ export const recoveryScenarios = [
   refuses(
     'not-voted',
     'the coordinator is gone, and one participant has never heard of the transaction',
+    'c is down and p2 never received its prepare',
     [noPrepare],
     small,
   ),
   refuses(
     'not-wanted',
     'the coordinator is gone, and the application of one participant refused before the prepare arrived',
+    'c is down and p2 was told to refuse',
     [noPrepare, steps.ask('p2', { type: 'refuse', tx: 't1' })],
     small,
   ),
-  refuses('voted-no', 'the coordinator is gone, and one participant has voted no', [], transfer(500, 'p2.a', 'p1.a')),
+  refuses(
+    'voted-no',
+    'the coordinator is gone, and one participant cannot pay',
+    'c is down and p2 cannot pay',
+    [],
+    transfer(500, 'p2.a', 'p1.a'),
+  ),
   notPutOff,
   twoDoubts,
   noRecord,

@@ -30,7 +30,7 @@ const hasCopy = (node: NodeId, value: string | null, within: number): Step => {
 const obsoleteCopy = (id: string, item: string, value: string) =>
   scenario({
     id,
-    title: `a site comes back with ${item} when the certificate is dormant`,
+    title: `a site comes back with ${item} after τ₁`,
     properties: [...gossip.deletionRules, gossip.certificatesOnTime],
     ownRule: gossip.staysDeleted,
     world: gossip.calm(
@@ -64,7 +64,7 @@ const obsoleteCopy = (id: string, item: string, value: string) =>
  */
 const twoStaleSites = scenario({
   id: 'two-stale-sites',
-  title: 'two sites miss a deletion; the first is repaired after τ₁, and later meets the second alone',
+  title: 'two sites miss a deletion; the first returns after τ₁, and later meets the second alone',
   properties: gossip.deletionRules,
   ownRule: gossip.staysDeleted,
   world: gossip.calm(three, { ...options, cycles: 'timer', period: 20, retention: 3 }, { until: 3500 }),
@@ -140,9 +140,7 @@ const owedUntil = (requests: gossip.Requests, tries: readonly Attempt[]) =>
 /** n1 has the certificate, and meets n10, which still has the obsolete copy; n2 has updated the item meanwhile. */
 const reinstated = scenario({
   id: 'reinstated',
-  title:
-    'an item is deleted and updated again; ' +
-    'a site that missed the update sees an obsolete copy, and its certificate awakens',
+  title: 'an item is deleted and updated again; a site that has only the deletion meets an obsolete copy after τ₁',
   properties: [gossip.reinstatedSurvives],
   ownRule: gossip.reinstatedSurvives,
   world: {
@@ -224,7 +222,7 @@ const justDeleted = scenario({
         return items === 1 && certificates === 1 && dormant === 0;
       }),
       50,
-      'n2 had x and y and has just deleted x, so its status should count one item, one active certificate and ' +
+      'n2 had x and y and was asked to delete x, so its status should count one item, one active certificate and ' +
         'no dormant one.',
     ),
   ],
@@ -254,8 +252,8 @@ const forgotten = scenario({
     steps.expect(
       gossip.stores('n2', 'v1'),
       100,
-      'τ₁ has long passed, there are no retention sites, and n10 brought back x = v1. ' +
-        'n2 did not store it, so it must still have a certificate.',
+      'τ₁ has long passed, there are no retention sites, and n10 is back after missing the deletion. ' +
+        'Both sites have had a cycle, but n2 did not store x = v1 again.',
     ),
   ],
 });

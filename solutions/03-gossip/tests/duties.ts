@@ -66,7 +66,11 @@ export const missedDeletion = gossip.partD.scenario({
     gossip.ask(gossip.deletion(0, 'n2', 'x')),
     steps.wait(200),
     steps.restart('n10'),
-    steps.expect(gossip.stores('n10', null), 5000, 'n10 has been back for 50 cycles, but has stored no certificate.'),
+    steps.expect(
+      gossip.stores('n10', null),
+      5000,
+      'x was deleted at n2, but 50 cycles after its restart n10 has not stored that.',
+    ),
   ],
 });
 

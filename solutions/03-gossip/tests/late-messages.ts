@@ -62,7 +62,7 @@ function lateCopies(id: string, title: string, [first, second]: readonly [number
 /** At 3300, a certificate with the first activation (400) is gone, and one with the second (1500) is dormant. */
 const awakenedElsewhere = lateCopies(
   'awakened-elsewhere',
-  'a certificate awakens at one site and reaches the other, where it is dormant; then the obsolete copy arrives there',
+  'an obsolete copy reaches one site after τ₁, which then pushes; much later, another reaches the second site',
   [3300],
   1550,
 );
@@ -70,7 +70,7 @@ const awakenedElsewhere = lateCopies(
 /** At 4300 a certificate that was awakened at 1500 is gone, and one that was awakened at 1900 is dormant. */
 const awakenedTwice = lateCopies(
   'awakened-twice',
-  'a certificate awakens at one site, and later at the other; the earlier one arrives there, then the obsolete copy',
+  'obsolete copies reach one site and then the other after τ₁; the first pushes; much later, another copy arrives',
   [1900, 4300],
   1950,
 );
@@ -78,8 +78,7 @@ const awakenedTwice = lateCopies(
 /** At 2300 a certificate that was awakened at 1500 is dormant, and one that was awakened at 1900 is active. */
 const prolonged = scenario({
   id: 'prolonged',
-  title:
-    'a certificate awakens at one site, and later at the other; the later one arrives while the earlier one is active',
+  title: 'obsolete copies reach one site and then the other after τ₁; the second pushes within τ₁ of the first copy',
   properties: [gossip.certificatesAreKept, gossip.certificatesAreCounted],
   ownRule: gossip.certificatesAreKept,
   world: gossip.calm(

@@ -36,9 +36,14 @@ const isAbout = (value: string) =>
 const tells = (site: string, value: string, times: number) =>
   Array.from({ length: times }, (_, i) =>
     steps.expect(
-      steps.sent({ from: site, type: 'rumours', where: isAbout(value) }),
+      {
+        kind: 'sent',
+        match: { from: site, type: 'rumours', where: isAbout(value) },
+        fields: { type: 'rumours', entries: [{ key: 'x', value }] },
+      },
       i === 0 ? 600 : 1.5 * gossip.period,
-      `${site} lost interest in the hot rumour ${value} after sending it ${i} times, but k is 3.`,
+      `${site} should tell x = ${value} in each cycle until it has done so ${times} times, since k is 3. ` +
+        `It stops after ${i}.`,
     ),
   );
 
@@ -68,7 +73,7 @@ const newerRumour = scenario({
 /** The first rumours are lost. */
 const knownForLong = scenario({
   id: 'known-for-long',
-  title: 'anti-entropy delivers an update, and its rumour arrives several cycles later',
+  title: 'the first four rumours are lost, so that anti-entropy can deliver the update before they do',
   properties: [gossip.notNeededLater],
   ownRule: gossip.neededBeforeTheCycle,
   world: pair({

@@ -1,5 +1,5 @@
 /** Lab 04 C, hand-written schedules in which learners ask the student's proposer what was chosen. */
-import { type Rule, type Step, steps, type Test, testsOf } from '#course';
+import { type Step, steps, type Test, testsOf } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { calm, DELTA, eventually, learns, persuades, propose, says, soon } = paxos;
@@ -8,13 +8,6 @@ const { ask, crash, discard, expect, given, hold, release, releaseAll, restart, 
 const asked = paxos.partCAsked.scenario;
 
 const query = { type: 'query' } as const;
-
-const findsOut: Rule = {
-  ...paxos.whoKnowsTells,
-  cause:
-    'A value may have been chosen while you were `ready`. ' +
-    'Start a new attempt, and once you know what was chosen, tell the learner that asked.',
-};
 
 /** The acceptor accepts a proposal from p1. */
 const accepts = (acceptor: string, which: string): Step =>
@@ -40,7 +33,7 @@ export const askedScenarios: readonly Test[] = [
       ...['a1', 'a2'].map((a) => accepts(a, 'first')),
       crash('a1'),
       crash('a2'),
-      given(paxos.prepares('p1'), 100 * DELTA, "Only a1 answered p1's accepts, but p1 made no second attempt."),
+      given(paxos.prepares('p1', 5), 100 * DELTA, "Only a1 answered p1's accepts, but p1 made no second attempt."),
       restart('a3'),
       restart('a4'),
       ...['a3', 'a4'].map((a) => accepts(a, 'second')),
@@ -85,9 +78,9 @@ export const askedScenarios: readonly Test[] = [
   /** The learner is scripted, and asks only once. p1's promises are out of date, because p2 has run since. */
   asked({
     id: 'tells-whoever-asked',
-    title: 'a proposer that leads is asked once; it finds out that another proposer’s value was chosen, and answers',
+    title: 'a proposer is told to lead, another one’s value is chosen, and a learner asks the first one once',
     properties: [],
-    ownRule: findsOut,
+    ownRule: paxos.whoKnowsTells,
     world: calm({ acceptors: 1, proposers: 2, learners: 1, alsoScripted: 'learners' }, 600),
     script: [
       ask('p1', paxos.lead),
@@ -107,7 +100,7 @@ export const askedScenarios: readonly Test[] = [
 
   asked({
     id: 'asked-and-crashed',
-    title: 'a proposer that leads is asked what was chosen, and proposes; after a restart it is given another value',
+    title: 'a proposer that leads is asked what was chosen, and is given a value; after a restart, another one',
     properties: [paxos.uniqueNumbers],
     ownRule: paxos.uniqueNumbers,
     world: calm({ acceptors: 1, proposers: 2, learners: 1, alsoScripted: 'learners' }, 500),
@@ -131,10 +124,7 @@ export const askedScenarios: readonly Test[] = [
     id: 'asked-and-lost',
     title: 'a proposer without a value is asked once; its first prepares are lost, and later its first accepts',
     properties: [],
-    ownRule: {
-      ...paxos.nextAttempt,
-      cause: 'A failed attempt is retried only when there is a value to propose, and not when a learner is waiting.',
-    },
+    ownRule: paxos.nextAttempt,
     world: calm({ proposers: 1, scripted: 1, learners: 1, alsoScripted: 'learners' }, 500, {
       network: {
         delay: DELTA / 2,
@@ -149,7 +139,8 @@ export const askedScenarios: readonly Test[] = [
       expect(
         sends('a2', 'p1', { type: 'accepted', value: 'x' }),
         eventually,
-        'l1 asked p1, and some messages were lost. a1 reports x, but p1 did not get x chosen within 400 Δ.',
+        'a1 has accepted x, and l1 asked p1. Only the first prepare and the first accept to each acceptor are lost, ' +
+          'but a2 did not accept x from p1 within 400 Δ.',
       ),
     ],
   }),
@@ -159,11 +150,7 @@ export const askedScenarios: readonly Test[] = [
     id: 'asked-and-then-told',
     title: 'a proposer is asked; while it is finding out, the application gives it a value',
     properties: [],
-    ownRule: {
-      ...paxos.learnedInTheEnd,
-      cause:
-        'The value arrived during an attempt that was made for a learner, and that attempt ended without proposing it.',
-    },
+    ownRule: paxos.learnedInTheEnd,
     world: calm({ proposers: 1, learners: 1, alsoScripted: 'learners' }, 500),
     script: [
       says('l1', 'p1', query),
@@ -182,7 +169,7 @@ export const askedScenarios: readonly Test[] = [
     id: 'two-of-five',
     title: 'a proposer is asked; two of five acceptors have accepted a proposal, and two more are down',
     properties: [paxos.learnedWasChosen],
-    ownRule: findsOut,
+    ownRule: paxos.whoKnowsTells,
     world: calm({ acceptors: 5, proposers: 1, scripted: 1, learners: 1, alsoScripted: 'learners' }, 500),
     script: [
       crash('a4'),
@@ -195,7 +182,8 @@ export const askedScenarios: readonly Test[] = [
       expect(
         sends('p1', 'l1', { type: 'learned', value: 'x' }),
         200 * DELTA,
-        'l1 asked p1. A majority is up and reports x, but p1 did not get x chosen and tell l1 within 200 Δ.',
+        'l1 asked p1. Three of five acceptors are up, and two have accepted x, but p1 did not tell l1 within ' +
+          '200 Δ that x is chosen.',
       ),
     ],
   }),
@@ -236,7 +224,7 @@ export const askedScenarios: readonly Test[] = [
       given(
         sends('p1', 'l1', { type: 'learned', value: 'x' }),
         soon,
-        'p1 knows that x is chosen. It was then asked to propose y, and when l1 asked, p1 did not tell it ' +
+        'An acceptor accepted x from p1, which was then asked to propose y. When l1 asked, p1 did not tell it ' +
           'that x is chosen.',
       ),
     ],

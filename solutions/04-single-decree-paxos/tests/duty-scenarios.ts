@@ -61,7 +61,7 @@ export const dutyScenarios: readonly Test[] = [
       crash('a5'),
       ask('p2', propose('x')), // p1 might use number 1, which needs no promises
       expect(
-        paxos.persuades('p2', 'x'),
+        paxos.persuades('p2', 'x', 5),
         eventually,
         'p2 was asked to propose x. Three of five acceptors are up, but none of them ever accepted it.',
       ),

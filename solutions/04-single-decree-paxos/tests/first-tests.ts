@@ -24,7 +24,7 @@ export const firstTests: readonly Test[] = [
       never(
         steps.sends('p2', 'a1', { type: 'accept', value: 'y' }),
         100 * DELTA,
-        'x is already chosen, but when p2 was asked to propose y, it asked a1 to accept y.',
+        'An acceptor has accepted x, and nothing is lost, but when p2 was asked to propose y, it asked a1 to accept y.',
       ),
     ],
   }),
@@ -74,11 +74,7 @@ export const firstTests: readonly Test[] = [
     }),
     script: [
       given(paxos.prepares('p1'), 20 * DELTA, 'p1 never sent a prepare.'),
-      expect(
-        learns('l1'),
-        eventually,
-        'No message was lost, but l1 has learned nothing after 400 Δ: p1 and p2 keep pre-empting each other.',
-      ),
+      expect(learns('l1'), eventually, 'No message was lost, but l1 has learned nothing after 400 Δ.'),
     ],
   }),
 

@@ -52,7 +52,7 @@ const asks = (id: string, how: string, count: number, learners: number) => {
             query,
           ),
           eventually,
-          `l1 has heard nothing, and in 400 Δ has asked no proposer except ${silent}, which may be down.`,
+          `l1 has heard nothing, but for 400 Δ it sent no query to a proposer other than ${silent}, which may be down.`,
         ),
       ),
       // Now that l1 has asked, a majority reports a value that was chosen long ago.

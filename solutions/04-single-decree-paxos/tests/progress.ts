@@ -73,13 +73,7 @@ function rivalry({ cast, gap, delay, tieOrder = [], ...test }: Rivalry): Scenari
     properties: [paxos.duelsEnd],
     ownRule: paxos.duelsEnd,
     world: { plan: symmetric(plan, { delay: delay * DELTA, tieOrder }) },
-    script: [
-      expect(
-        learns('l1'),
-        paxos.eventually,
-        'No message was lost, but l1 has learned nothing after 400 Δ: the proposers keep blocking each other.',
-      ),
-    ],
+    script: [expect(learns('l1'), paxos.eventually, 'No message was lost, but l1 has learned nothing after 400 Δ.')],
   });
 }
 
@@ -94,12 +88,8 @@ export const progressTests: readonly Test[] = [
       requests: [0.5, 0.8, 1.1].map((at, i) => ({ at: at * DELTA, node: `p${i + 1}`, request: propose(`v${i + 1}`) })),
     }),
     script: [
-      given(paxos.prepares('p2'), 40 * DELTA, 'p2 never sent a prepare.'),
-      expect(
-        learns('l1'),
-        paxos.eventually,
-        'No message was lost, but l1 has learned nothing after 400 Δ: the proposers keep pre-empting each other.',
-      ),
+      given(paxos.prepares('p2', 5), 40 * DELTA, 'p2 never sent a prepare.'),
+      expect(learns('l1'), paxos.eventually, 'No message was lost, but l1 has learned nothing after 400 Δ.'),
     ],
   }),
 
@@ -150,10 +140,7 @@ export const progressTests: readonly Test[] = [
     id: 'asked-while-it-leads',
     title: 'a proposer leads, a learner asks it, and later the value arrives',
     properties: [],
-    ownRule: {
-      ...paxos.stableProposer,
-      cause: 'After the attempt that answers a learner, the proposer has forgotten that a majority has promised.',
-    },
+    ownRule: paxos.stableProposer,
     world: calm({ proposers: 1, learners: 1, alsoScripted: 'learners' }, 200),
     script: [
       ask('p1', paxos.lead),
@@ -162,9 +149,9 @@ export const progressTests: readonly Test[] = [
       wait(10 * DELTA),
       ask('p1', propose('x')),
       expect(
-        sends('p1', paxos.anyAcceptor, { type: 'accept', value: 'x' }),
+        sends('p1', paxos.anyAcceptor(), { type: 'accept', value: 'x' }),
         1,
-        'p1 leads. A learner asked, and nothing had been chosen. ' +
+        'p1 was told to lead. A learner asked, and nothing had been chosen. ' +
           'When p1 was then given x, it did not send the accepts immediately.',
       ),
     ],
@@ -173,7 +160,7 @@ export const progressTests: readonly Test[] = [
   /** a3 receives its prepare after promising a greater number, long after a1 and a2 have accepted. */
   scenario({
     id: 'late-refusal',
-    title: 'everyone knows the value, and then an acceptor refuses',
+    title: 'a value is learned, and then a late prepare reaches an acceptor that has promised more',
     properties: [],
     ownRule: paxos.messagesPerDecision,
     world: calm({ proposers: 1, scripted: 1, learners: 1 }, 500),
@@ -189,7 +176,7 @@ export const progressTests: readonly Test[] = [
       never(
         sent({ from: 'p1' }),
         35 * DELTA,
-        'x is chosen, p1 and l1 know it, and no learner is asking. But when a3 refuses, p1 sends another message.',
+        'l1 has learned x, and a3 then receives a late prepare that it cannot promise. p1 sends another message.',
       ),
     ],
   }),
@@ -202,10 +189,7 @@ export const progressTests: readonly Test[] = [
     id: 'old-refusal',
     title: 'a refusal of an earlier number overtakes the acceptances of the current one',
     properties: [],
-    ownRule: {
-      ...paxos.messagesPerDecision,
-      cause: 'A refusal of an earlier number ended the attempt. Compare its n with your current number first.',
-    },
+    ownRule: paxos.messagesPerDecision,
     world: calm({ proposers: 2 }, 500),
     script: [
       hold({ to: 'p2' }),
@@ -219,7 +203,7 @@ export const progressTests: readonly Test[] = [
       hold({ to: 'p1', type: 'accepted' }),
       ...['nobody', 'only one'].map((who) =>
         given(
-          sends(paxos.anyAcceptor, 'p1', { type: 'accepted' }),
+          sends(paxos.anyAcceptor(), 'p1', { type: 'accepted' }),
           150 * DELTA,
           `p1 was asked to propose x, but ${who} accepted it.`,
         ),
@@ -231,7 +215,7 @@ export const progressTests: readonly Test[] = [
       never(
         sent({ from: 'p1' }),
         35 * DELTA,
-        "A majority accepted p1's proposal and told p1, but p1 sends another message.",
+        'Two acceptances have reached p1, and there are three acceptors, but p1 sends another message.',
       ),
     ],
   }),

@@ -64,12 +64,20 @@ export const proposerScenarios: readonly Test[] = [
       expect(shows('prepare'), DELTA, 'p1 was asked to propose x, but its status never said `prepare` with a number.'),
       releaseAll,
       hold({ to: 'p1', type: 'accepted' }),
-      expect(shows('accept'), 2 * DELTA, "A majority has promised, but p1's status never said `accept`."),
+      expect(shows('accept'), 2 * DELTA, "Nothing is lost, but p1's status did not go on to `accept` within 2 Δ."),
       wait(DELTA),
       releaseAll,
-      expect(shows('idle'), 2 * DELTA, "A majority has accepted, but p1's status never said `idle` with its number."),
+      expect(
+        shows('idle'),
+        2 * DELTA,
+        "Nothing is lost, but p1's status did not go on to `idle`, with its number, in time.",
+      ),
       ask('p2', propose('y')),
-      expect(shows('idle', 'p2'), 100 * DELTA, 'x is chosen. p2 can find that out, but its status never said `idle`.'),
+      expect(
+        shows('idle', 'p2'),
+        100 * DELTA,
+        'p2 was asked to propose y after p1 had finished, but its status did not return to `idle`.',
+      ),
     ],
   }),
 
@@ -87,9 +95,9 @@ export const proposerScenarios: readonly Test[] = [
       crash('p2'),
       ask('p1', propose('x')),
       expect(
-        persuades('p1', 'x'),
+        persuades('p1', 'x', 1),
         eventually,
-        'p2 prepared a number and crashed. p1 was asked to propose x, but did not reach a greater number within 400 Δ.',
+        'p2 prepared a number and crashed. p1 was asked to propose x, but did not get a1 to accept it within 400 Δ.',
       ),
     ],
   }),
@@ -114,9 +122,9 @@ export const proposerScenarios: readonly Test[] = [
       restart('a3'),
       releaseAll,
       expect(
-        persuades('p1', 'w'),
+        persuades('p1', 'w', 4),
         eventually,
-        'a1, a2 and a3 are up, which is a majority of four. a1 reports w, but no acceptor ever accepted it from p1.',
+        'a1, a2 and a3 are up, which is a majority of four. a1 has accepted w, but no acceptor accepted it from p1.',
       ),
     ],
   }),
@@ -132,7 +140,7 @@ export const proposerScenarios: readonly Test[] = [
       crash('a3'),
       hold({ type: 'accept' }),
       ask('p1', propose('x')),
-      given(sends('p1', paxos.anyAcceptor, { type: 'accept' }), 40 * DELTA, 'p1 never got as far as its accepts.'),
+      given(sends('p1', paxos.anyAcceptor(), { type: 'accept' }), 40 * DELTA, 'p1 never got as far as its accepts.'),
       crash('a2'),
       steps.discard({}),
       releaseAll,
@@ -157,11 +165,15 @@ export const proposerScenarios: readonly Test[] = [
       ask('p1', propose('x')),
       given(prepares('p1'), 5 * DELTA, 'p1 sent no prepare.'),
       expect(
-        sends('p1', paxos.anyAcceptor, { type: 'accept' }),
+        sends('p1', paxos.anyAcceptor(), { type: 'accept' }),
         eventually,
-        "p1's first prepares were lost, and it never got as far as an accept.",
+        'Only the first prepare to each acceptor is lost, but p1 never got as far as an accept.',
       ),
-      expect(persuades('p1', 'x'), eventually, "p1's first accepts were lost, and no acceptor ever accepted x."),
+      expect(
+        persuades('p1', 'x'),
+        eventually,
+        'Only the first accept to each acceptor is lost, but no acceptor ever accepted x.',
+      ),
     ],
   }),
 
@@ -188,7 +200,7 @@ export const proposerScenarios: readonly Test[] = [
       expect(
         persuades('p1', 'x'),
         eventually,
-        'p1 was asked to propose x. a1 and a2 promised and reported nothing, but no acceptor ever accepted x.',
+        'p1 was asked to propose x. a1 and a2 are up and had nothing to report, but no acceptor ever accepted x.',
       ),
       release({ type: 'promise' }),
       wait(30 * DELTA), // by then p1 has tried again, however long its pause is
@@ -214,14 +226,14 @@ export const proposerScenarios: readonly Test[] = [
       expect(
         persuades('p1', 'x'),
         eventually,
-        'p1 was told to lead, then to propose x; its first accepts were lost, and no acceptor ever accepted x.',
+        'p1 was told to lead, then to propose x. Only the first accept to each acceptor is lost, but none accepted x.',
       ),
     ],
   }),
 
   scenario({
     id: 'many-proposers',
-    title: 'the only acceptor is down, and the first and last of many proposers keep trying',
+    title: 'the only acceptor is down, and the first and last of many proposers are given a value',
     properties: [paxos.interoperable],
     ownRule: paxos.interoperable,
     world: calm({ acceptors: 1, proposers: paxos.promises.proposers.to }, 500),

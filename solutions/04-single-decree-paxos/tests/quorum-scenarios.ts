@@ -49,12 +49,12 @@ export const quorumScenarios: readonly Test[] = [
     script: [
       ...['a3', 'a4'].map(crash),
       ask('p3', propose('x')),
-      given(paxos.prepares('p3'), 40 * DELTA, 'p3 was asked to propose x, but sent no prepare.'),
+      given(paxos.prepares('p3', 4), 40 * DELTA, 'p3 was asked to propose x, but sent no prepare.'),
       never(
         // Number 1 needs no promises. The third proposer is unlikely to own it.
         steps.sent({ type: 'accept', where: whereMessage(({ n }) => n !== 1) }),
         6 * DELTA,
-        'p3 sent its proposal, but only two of four acceptors have promised, which is not a majority.',
+        'p3 sent its proposal, but only two of four acceptors are up, which is not a majority.',
       ),
     ],
   }),
@@ -68,12 +68,12 @@ export const quorumScenarios: readonly Test[] = [
     script: [
       hold({ to: ['a3', 'a4'], type: 'accept' }),
       ask('p1', propose('x')),
-      given(paxos.persuades('p1', 'x'), eventually, 'p1 was asked to propose x, but no acceptor accepted it.'),
+      given(paxos.persuades('p1', 'x', 4), eventually, 'p1 was asked to propose x, but no acceptor accepted it.'),
       says('l1', 'p1', { type: 'query' }),
       never(
         sends('p1', 'l1', { type: 'learned' }),
         35 * DELTA,
-        'p1 told l1 that a value is chosen, but only two of four acceptors have accepted it, which is not a majority.',
+        'p1 told l1 that a value is chosen, but its accepts reach only two of four acceptors, which is not a majority.',
       ),
       crash('p1'),
     ],

@@ -1,16 +1,10 @@
 /** Lab 04 B: a proposer keeps trying, however often its attempts fail. s1 is a scripted proposer. */
-import { type Rule, steps, type Test } from '#course';
+import { steps, type Test } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { calm, DELTA, persuades, prepare, prepares, propose, says } = paxos;
 const { scenario } = paxos.partB;
 const { ask, crash, expect, given, hold, restart, wait } = steps;
-
-const patience: Rule = {
-  ...paxos.nextAttempt,
-  cause: 'The backoff grows without limit, and needs a cap; or there is no timer; or it is not set again.',
-  lecture: 'progress',
-};
 
 /** s1 is ahead by this much each time. */
 const AHEAD = 1_000_000;
@@ -30,25 +24,24 @@ const proposers = paxos.named('p', 5);
 const refusedAgain = (delta: number) =>
   scenario({
     id: `refused-again-${delta}-ms`,
-    title: `another proposer is always ahead, and then falls silent; the first one keeps trying (Δ = ${delta} ms)`,
+    title: `another proposer is always ahead, and then falls silent (Δ = ${delta} ms)`,
     properties: [],
-    ownRule: patience,
+    ownRule: paxos.nextAttempt,
     world: calm({ acceptors: 1, proposers: 1, scripted: 1, delta }, 500, {
       network: { delay: delta / 2, filters: [{ from: 's1', then: { kind: 'deliver', delay: delta / 100 } }] },
     }),
     script: [
-      hold({ from: 'a1', type: 'promise' }),
-      hold({ from: 'a1', to: 's1' }), // nobody waits for these
+      hold({ from: 'a1', to: 'p1', type: 'promise' }),
       says('s1', 'a1', prepare(AHEAD)),
       wait(delta),
       ask('p1', propose('x')),
-      given(prepares('p1'), 5 * delta, 'p1 was asked to propose x, but sent no prepare.'),
+      given(prepares('p1', 1), 5 * delta, 'p1 was asked to propose x, but sent no prepare.'),
       ...Array.from({ length: 10 }, (_, i) => [
         says('s1', 'a1', prepare((i + 2) * AHEAD)),
         expect(
-          prepares('p1'),
+          prepares('p1', 1),
           31 * delta + 1,
-          'p1 has a value, and all its attempts have failed, but it sent no prepare for 30 Δ after the last one.',
+          'p1 has a value, and no promise has reached it, but it sent no further prepare for 30 Δ.',
         ),
       ]).flat(),
     ],
@@ -58,29 +51,29 @@ export const retryScenarios: readonly Test[] = [
   /** No acceptor answers. Backoff needs a cap, or the proposer is slow to notice that the acceptor is back. */
   scenario({
     id: 'patience-has-an-end',
-    title: 'the only acceptor is down for a long time; five proposers keep trying',
+    title: 'five proposers are given a value while the only acceptor is down for a long time',
     properties: [paxos.nextAttempt],
-    ownRule: patience,
+    ownRule: paxos.nextAttempt,
     world: calm({ acceptors: 1, proposers: 5 }, 500),
     script: [
       crash('a1'),
       ...proposers.map((proposer) => ask(proposer, propose('x'))),
       ...Array.from({ length: 10 }, () =>
         expect(
-          prepares('p5'),
+          prepares('p5', 1),
           30 * DELTA + 1,
-          'a1, the only acceptor, is down. p5 has a value to propose, but was silent for 30 Δ.',
+          'a1, the only acceptor, is down. p5 has a value to propose, but sent no prepare for 30 Δ.',
         ),
       ),
       ...proposers.slice(0, 4).map(crash),
       restart('a1'),
-      given(persuades('p5', 'x'), 35 * DELTA, 'a1 restarted, but never accepted x.'),
+      given(persuades('p5', 'x', 1), 35 * DELTA, 'a1 restarted, but never accepted x.'),
     ],
   }),
 
   scenario({
     id: 'long-outage',
-    title: 'the only acceptor comes back after hundreds of attempts have failed',
+    title: 'the only acceptor comes back after 5,000 Δ',
     properties: [],
     ownRule: paxos.chosenInTheEnd,
     world: calm({ acceptors: 1, proposers: 1, delta: SMALL_DELTA }, 100 * OUTAGE, {
@@ -92,7 +85,7 @@ export const retryScenarios: readonly Test[] = [
       wait(OUTAGE),
       restart('a1'),
       // Enough even for a backoff without a cap.
-      expect(persuades('p1', 'x'), 50 * OUTAGE, 'a1 is up again, but p1 never got it to accept x.'),
+      expect(persuades('p1', 'x', 1), 50 * OUTAGE, 'a1 is up again, but p1 never got it to accept x.'),
       crash('p1'), // ends the run even if p1 never falls silent
     ],
   }),

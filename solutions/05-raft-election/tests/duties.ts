@@ -23,7 +23,7 @@ const winsWithoutOne = (id: string, size: number): Test =>
       steps.expect(
         raft.becomes('s1', 'leader'),
         LIMIT,
-        `s1 has ${size - 1} of ${size} votes, but does not become leader.`,
+        `With its own, s1 was granted ${size - 1} of ${size} votes for term 1, but it does not become leader.`,
       ),
       steps.crash('s1'),
     ],
@@ -71,7 +71,7 @@ const leftAlone = (id: string, title: string, replies: readonly Step[]): Test =>
       steps.expect(
         typedSteps.status('s1', (status) => status?.role !== 'leader'),
         LIMIT,
-        `s1 has heard from no follower for ${LIMIT} ms, but has not stepped down.`,
+        `s1 was granted a majority of the votes. Then it heard nothing for ${LIMIT} ms, but did not become a follower.`,
       ),
       steps.crash('s1'),
     ],
@@ -84,7 +84,11 @@ export const dutyTests: readonly Test[] = [
   leaderCrashes('leader-of-five-crashes', [400, 700, 900, 1100, 200]),
   candidateAhead('candidate-with-longer-log', [1, 1, 1]),
   candidateAhead('candidate-with-later-term', [1, 1, 2]),
-  leftAlone('followers-never-answer', 'a server wins, and never hears from its followers again', []),
+  leftAlone(
+    'followers-never-answer',
+    'a server is granted a majority of the votes, and never hears from its peers again',
+    [],
+  ),
   leftAlone(
     'followers-fall-silent',
     'a leader’s followers answer once, and then fall silent',

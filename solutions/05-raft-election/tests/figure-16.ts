@@ -13,8 +13,8 @@ const electionTime: Rule = {
   rule: 'After the leader crashes, the others elect a new one about as fast as in the paper.',
   source: 'Raft §9.3, Figure 16',
   cause:
-    'Timeouts are not uniform or not independent; a refused candidate resets the timer; ' +
-    'or a vote waits for more writes than it needs.',
+    'Votes split unless the timeouts of the servers differ by more than the time that a vote takes. Compare the ' +
+    'timeouts that each server draws after a heartbeat, and count the writes before each vote.',
   lecture: 'figure-16',
 };
 

@@ -32,7 +32,7 @@ export const stableLeaderTests: readonly Test[] = [
 
   partD.scenario({
     id: 'pre-candidate-votes',
-    title: 'a pre-candidate grants a real vote in its own term, shortly before its timer can fire',
+    title: 'a pre-candidate is asked for a real vote in its own term, shortly before its timer can fire',
     ownRule: raft.electionTimer,
     properties: [raft.noEarlyElection],
     world: amongScripted(3, 1500, { preVote: true, term: 5 }),
@@ -95,7 +95,7 @@ export const stableLeaderTests: readonly Test[] = [
 
   partD.scenario({
     id: 'lost-elections',
-    title: 'a server keeps winning pre-votes, and losing the elections that follow',
+    title: 'a server is granted every pre-vote, but never a vote',
     ownRule: raft.preVoteFirst,
     properties: [raft.preVoteFirst, raft.randomTimeouts, raft.wholeRange, ...raft.earlierParts],
     world: amongScripted(2, (raft.DRAWS + 2) * 1200, { ...raft.wideRange, preVote: true }),
@@ -131,7 +131,7 @@ export const stableLeaderTests: readonly Test[] = [
   partD.scenario({
     id: 'majority-fades',
     title:
-      'a leader in a cluster of four hears from two followers, then by one; ' +
+      'a leader in a cluster of four hears from two followers, then from one; ' +
       'the other sends only stale replies and duplicates of its vote',
     ownRule: raft.checkQuorum,
     properties: [raft.checkQuorum],

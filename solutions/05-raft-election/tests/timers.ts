@@ -44,7 +44,7 @@ const timeoutAfter = (id: string, does: string, messages: readonly raft.RaftMess
 export const timerTests: readonly Test[] = [
   partB.scenario({
     id: 'nobody-answers',
-    title: 'a server starts one election after another, and gets no answer',
+    title: 'a server hears nothing for more than thirty timeouts',
     ownRule: raft.randomTimeouts,
     properties: [raft.randomTimeouts, raft.wholeRange],
     world: amongScripted(2, (raft.DRAWS + 2) * 1200, raft.wideRange),
@@ -81,14 +81,14 @@ export const timerTests: readonly Test[] = [
       ...says('p1', appendReply(1)), // a server without timers has no other handler to judge
       steps.crash('s1'),
       steps.restart('s1'),
-      raft.standsAgain('It restarted and heard from no leader'),
+      raft.standsAgain('No leader was heard after the restart'),
       steps.crash('s1'),
     ],
   }),
 
   partB.scenario({
     id: 'long-reign',
-    title: 'a leader lasts for a hundred heartbeats, while one of its followers is down',
+    title: 'one of three servers is down, and nothing else goes wrong for a hundred heartbeat intervals',
     ownRule: raft.heartbeats,
     properties: [raft.heartbeats, raft.heartbeatsOnTime, raft.leaderStays, raft.fewMessages, raft.leaderInTheEnd],
     world: raft.calm(raft.cluster(raft.timeout(200), raft.timeout(400), raft.timeout(600)), 8000),

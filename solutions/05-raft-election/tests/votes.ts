@@ -37,7 +37,7 @@ export const voteScenarios: readonly Test[] = [
   /** Xraft#33. */
   partA.scenario({
     id: 'vote-of-an-older-term',
-    title: 's2 votes for s1 in term 1; the vote arrives in term 2, which s2 wins',
+    title: 'the answer to a request for votes in term 1 is held back until term 2',
     ...about(raft.electionSafety, raft.electedByMajority),
     world: raft.calm(raft.cluster(raft.timeout(200), raft.timeout(300), raft.timeout(1200)), 800),
     script: [

@@ -28,7 +28,7 @@ function figure8(name: string, logs: readonly number[][], copy: NodeId, voters: 
   }));
   return partA.scenario({
     id: `figure-8-${name}`,
-    title: `Figure 8 with ${name} servers: an entry from an earlier term reaches a majority and is then overwritten`,
+    title: `Figure 8 with ${name} servers: an entry from an earlier term reaches a majority, and then a rival stands`,
     about: raft.ownTermCommit,
     nodes: servers(setups),
     script: [
@@ -72,7 +72,7 @@ export function secondReign(
     about: raft.commitByMajority,
     nodes: servers([{}, {}, {}], 2),
     script: [
-      hold({ type: 'requestVote' }),
+      hold({ type: 'requestVote', to: ['s1', 's2', 's3'] }),
       hold({ to: 's3', where: raft.isOfTerm(1) }),
       ...wins(1),
       ...tries('s1', put('bob', 1, 'b')),
@@ -115,7 +115,7 @@ export const appendTests: readonly Test[] = [
   /** RaftOS#26, akka-raft#66. */
   partA.scenario({
     id: 'late-request',
-    title: 'a follower has acknowledged three entries; then an older request and an older heartbeat arrive',
+    title: 'a follower receives three entries; then an older request and an older heartbeat arrive',
     about: raft.matchingEntriesKept,
     nodes: servers([{}], 2),
     script: [

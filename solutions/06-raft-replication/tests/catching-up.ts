@@ -63,7 +63,7 @@ const leader = raft.scriptedLeader('p1', 2, [1, 2, 2, 2]);
 export const catchUpTests: readonly Test[] = [
   partB.scenario({
     id: 'crash-after-reply',
-    title: 'a follower restarts after each reply: after refusing, after replacing an entry, and after appending',
+    title: 'a follower restarts after each request: one that does not match, one that conflicts, and one that is new',
     about: raft.durableBeforeReply,
     also: [raft.conflictHints],
     nodes: servers([{ term: 2, log: [1, 1] }], 2),
@@ -87,7 +87,7 @@ export const catchUpTests: readonly Test[] = [
 
   partB.scenario({
     id: 'crashes-while-replacing',
-    title: 'a follower replaces entries and commits them, and crashes after each effect in turn',
+    title: 'a follower receives committed entries that conflict with its own, and crashes after each effect in turn',
     about: raft.durableBeforeReply,
     nodes: servers([{}], 2),
     script: crashesInTurn((current, deposed, last) => [
@@ -137,7 +137,7 @@ export const catchUpTests: readonly Test[] = [
     about: raft.followerRepaired,
     nodes: servers([{}, {}, {}], 2),
     script: [
-      steps.hold({ type: 'requestVote' }),
+      steps.hold({ type: 'requestVote', to: ['s1', 's2', 's3'] }),
       steps.hold({ to: 's3', where: raft.isOfTerm(1) }),
       ...wins(1),
       ...raft.tries('s1', put('bob', 1, 'b')),
@@ -220,7 +220,7 @@ export const catchUpTests: readonly Test[] = [
   ...Object.entries(figure7).map(([name, log]) =>
     repair(
       `figure-7-${name}`,
-      `the leader of Figure 7 repairs follower (${name}): ${log.join(' ')}`,
+      `the leader of Figure 7 meets follower (${name}): ${log.join(' ')}`,
       [1, 1, 1, 4, 4, 5, 5, 6, 6, 6],
       log,
     ),

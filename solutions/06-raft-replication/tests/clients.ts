@@ -78,7 +78,7 @@ export const clientTests: readonly Test[] = [
     [hold({ to: ['s3', 's4', 's5'] }), ask('s1', command), reachesFollower, wait(raft.DELAY + 1)],
     5,
   ),
-  leaderDies('before-replying', 'committed but not acknowledged', [
+  leaderDies('before-replying', 'at a follower, whose reply is lost', [
     hold({ to: 's1' }),
     ask('s1', command),
     reachesFollower,
@@ -131,7 +131,7 @@ export const clientTests: readonly Test[] = [
 
   partC.scenario({
     id: 'new-leader-reads',
-    title: 'a new leader is asked to read, and hears from a follower before it has committed an entry of its own',
+    title: 'a new leader is asked to read while its only follower is several entries behind',
     about: raft.linearizable,
     nodes: succession(3, { maxEntries: 1 }),
     script: [

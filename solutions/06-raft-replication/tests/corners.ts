@@ -20,7 +20,7 @@ export const cornerTests: readonly Test[] = [
   raft.partA.scenario({
     id: 'identical-servers',
     title: 'two identical servers boot at the same instant, and their first elections fail',
-    about: raft.electionKept().liveness,
+    about: { ...raft.electionKept().liveness, cause: [raft.sameTimeouts] },
     nodes: servers([raft.tiedTimeouts, raft.tiedTimeouts]),
     script: raft.breaksTie,
   }),
@@ -111,7 +111,7 @@ export const cornerTests: readonly Test[] = [
 
   raft.partD.scenario({
     id: 'both-die-after-a-snapshot',
-    title: 'a follower installs a snapshot and restarts, and its leader crashes; the successor needs that follower',
+    title: 'a follower needs a snapshot and then restarts, and its leader crashes; the successor needs that follower',
     about: raft.earlierRules.liveness,
     nodes: servers([{}, timeout(400), {}].map((it) => ({ ...it, compactAfter: 1 }))),
     script: [
@@ -132,7 +132,7 @@ export const cornerTests: readonly Test[] = [
   raft.partD.scenario({
     id: 'empty-snapshots',
     title:
-      'a follower installs a snapshot of one no-op, and compacts more no-ops; ' +
+      'a follower receives a snapshot of one no-op, and then more no-ops; ' +
       'it restarts each time, and commands follow',
     about: raft.snapshotDurable,
     nodes: servers([{ compactAfter: 1 }], 2),
@@ -145,7 +145,7 @@ export const cornerTests: readonly Test[] = [
   raft.partD.scenario({
     id: 'sessions-without-keys',
     title:
-      'a lone server compacts while every cas has failed, and restarts; a client retries when its cas would succeed',
+      'a snapshot falls due before any cas has matched; after a restart, a client retries when its cas would succeed',
     about: raft.snapshotComplete,
     nodes: servers([{ compactAfter: 1 }]),
     script: [

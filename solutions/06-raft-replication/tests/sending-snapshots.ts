@@ -91,11 +91,11 @@ export const sendingTests: readonly Test[] = [
 
   partD.scenario({
     id: 'snapshot-passed-on',
-    title: 'a follower installs a snapshot and applies another entry; then it wins, and passes the snapshot on',
+    title: 'a follower receives a snapshot and another entry; then it is elected, and its own follower has nothing',
     about: raft.earlierRules.liveness,
     nodes: servers(Array(2).fill({ compactAfter: raft.promises.compactAfter.to }), 3),
     script: [
-      steps.hold({ type: 'requestVote' }),
+      steps.hold({ type: 'requestVote', to: ['s1', 's2'] }),
       ...says('p1', played.snapshot(2)),
       ...says('p1', played.append(2, 3, 3)),
       ...wins(2),
@@ -148,7 +148,7 @@ export const sendingTests: readonly Test[] = [
 
   partD.scenario({
     id: 'compaction-during-a-read',
-    title: 'the leader commits and compacts while a read is waiting to be confirmed',
+    title: 'a snapshot falls due at the leader while a read is waiting to be confirmed',
     about: raft.earlierRules.liveness,
     nodes: servers(Array(2).fill({ compactAfter: 1 })),
     script: [

@@ -33,7 +33,7 @@ export const sizeTests: readonly Test[] = [
 
   raft.partD.scenario({
     id: 'large-snapshot',
-    title: `a follower installs a snapshot with ${entries} keys and clients, and compacts before and after a restart`,
+    title: `a follower receives a snapshot with ${entries} keys and clients, and entries before and after a restart`,
     about: raft.snapshotComplete,
     nodes: raft.servers([{ term: 1, compactAfter: 2 }], 2),
     script: [

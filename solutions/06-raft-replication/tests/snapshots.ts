@@ -41,7 +41,7 @@ export const snapshotTests: readonly Test[] = [
 
   partD.scenario({
     id: 'snapshot-overtakes-entries',
-    title: 'a follower installs a snapshot, then receives entries that it covers and some that extend beyond it',
+    title: 'a follower receives a snapshot, then entries that it covers and some that extend beyond it',
     about: raft.snapshotInstalled,
     nodes: follower([], 2),
     script: [...leader.sendsSnapshot(4), ...leader.sends(0, 2), ...leader.sends(2, 6, 4), ...leader.sends(4, 8, 8)],

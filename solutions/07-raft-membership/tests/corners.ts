@@ -62,7 +62,7 @@ export const cornerTests: readonly Test[] = [
 
   raft.partB.scenario({
     id: 'successor-dies-as-candidate',
-    title: 'the successor crashes when it has asked for votes, and its request deposes the old leader',
+    title: 'the successor crashes as soon as it asks for votes; much later, a client sends a command',
     about: raft.transferAbandoned,
     nodes: machines('s1 s2 s3', three, { all, s1: timeout(500) }),
     requests: raft.retrying(command, 's1 s3', 2000),
@@ -96,8 +96,7 @@ export const cornerTests: readonly Test[] = [
 
   raft.partD.scenario({
     id: 'one-for-one',
-    title:
-      'the only voter crashes while it is being replaced; its replacement completes the change alone, and restarts',
+    title: 'the only voter crashes while it is being replaced; its replacement is left alone, and restarts',
     about: raft.changesMade,
     nodes: machines('s1 p1', configuration('p1', 's1'), { all }),
     script: [
@@ -112,7 +111,7 @@ export const cornerTests: readonly Test[] = [
 
   raft.partE.scenario({
     id: 'nothing-but-configurations',
-    title: 'a follower compacts a log that holds no command, and restarts; then commands follow',
+    title: 'a follower with compactAfter 1 receives a log without commands, and restarts; then commands follow',
     about: raft.snapshotInForce,
     also: [raft.snapshotConfiguration],
     nodes: machines('s1 p1 p2', configuration('s1 p1 p2'), { all: { ...all, compactAfter: 1 } }),

@@ -15,7 +15,12 @@ const third = leaderOf('p3', 3, [1, withLearner, 2, 3]);
 
 export const countingTests: readonly Test[] = [
   raft.quorumTest(
-    { id: 'quorums-suffice', title: 'isQuorum must recognise a bare majority', part: 'A', ownRule: raft.ofSufficing },
+    {
+      id: 'quorums-suffice',
+      title: 'isQuorum is called with arbitrary servers, some of which are a bare majority',
+      part: 'A',
+      ownRule: raft.ofSufficing,
+    },
     false,
   ),
 

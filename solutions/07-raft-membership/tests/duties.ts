@@ -34,7 +34,7 @@ const transferFails = (fault: Step) => ({
 const outsiderStands = steps.expect(
   raft.becomes('s1', 'candidate'),
   raft.EVENTUALLY,
-  's1 does not know whether its removal is committed, but does not stand for election.',
+  'Nobody has told s1 that its removal is committed, but it does not stand for election.',
 );
 
 const commands = raft.times(8, (seq) => raft.commits('s1', put('bob', seq, 'b')));

@@ -60,7 +60,7 @@ export const jointTests: readonly Test[] = [
   raft.quorumTest(
     {
       id: 'joint-quorums-suffice',
-      title: 'isQuorum must recognise a majority of both lists',
+      title: 'isQuorum is called with arbitrary servers, some of which are a majority of both lists',
       part: 'D',
       ownRule: raft.ofSufficing,
     },
@@ -150,7 +150,7 @@ export const jointTests: readonly Test[] = [
 
   scenario({
     id: 'joint-inherited',
-    title: 'a server boots with a joint configuration and wins; it receives no requests',
+    title: 'two servers boot with a joint configuration, and receive no requests',
     about: raft.changesMade,
     nodes: machines('s1 s2', configuration('s1', 's2'), { all: { ...all, log: [1, change(1, 's1 + s1 s2')] } }),
     script: [raft.leads('s1'), raft.mustBeMade(reconfigure(1, 's1 s2'), raft.JOINT)],
@@ -158,7 +158,7 @@ export const jointTests: readonly Test[] = [
 
   scenario({
     id: 'change-behind-second-step',
-    title: 'a new leader completes a joint configuration, and is asked for a change before that entry is committed',
+    title: 'a new leader inherits a joint configuration, and is asked for a change while its entries are held back',
     about: raft.earlierRules.safety,
     nodes: machines('s1 s2 p1', configuration('s1', 's2'), { all: { ...all, log: [1, change(1, 's1 + s1 s2')] } }),
     script: [
@@ -192,7 +192,7 @@ export const jointTests: readonly Test[] = [
 
   scenario({
     id: 'all-voters-replaced',
-    title: 'two learners replace both voters; first the operator asks for invalid sets of voters',
+    title: 'the operator asks for invalid sets of voters, and then to replace both voters with two learners',
     about: raft.changesMade,
     nodes: machines('s1 s2 s3 s4 s5', configuration('s1 s2', 's3 s4'), { all, s3: raft.timeout(300) }),
     script: [

@@ -120,7 +120,7 @@ export const learnerTests: readonly Test[] = [
 
   scenario({
     id: 'promotion-under-load',
-    title: 'a command arrives every 3 ms, so that the learner never catches up',
+    title: 'the operator asks to promote a learner while a command arrives every 3 ms',
     about: promotedInTime.stuck,
     also: [promotedInTime.slow],
     nodes: machines('s1 s2', configuration('s1', 's2')),

@@ -56,7 +56,7 @@ export const leavingTests: readonly Test[] = [
 
   scenario({
     id: 'outsider-leads-on',
-    title: 'an outsider wins, and has to wait for one of its voters',
+    title: 'a server boots with its own removal, and its entries reach one of the two voters only later',
     about: raft.leadsUntilCommitted,
     nodes: outsider,
     script: [
@@ -106,7 +106,7 @@ export const leavingTests: readonly Test[] = [
 
   scenario({
     id: 'outsider-leaves',
-    title: 'an outsider wins, and commits the removal that it appended in an earlier term; then it is asked to read',
+    title: 'a server boots with its own removal from an earlier term, and receives a command and a read',
     about: raft.removedLeaderLeaves,
     nodes: outsiderOfTwo,
     script: [
@@ -121,7 +121,7 @@ export const leavingTests: readonly Test[] = [
 
   scenario({
     id: 'outsider-under-load',
-    title: 'an outsider commits its removal while a command arrives every 3 ms',
+    title: 'a server boots with its own removal, and a command arrives every 3 ms',
     about: raft.removedLeaderLeaves,
     nodes: outsiderOfTwo,
     requests: raft.stream(170, 202, 3, (client) => put(client, 1, 'x')),
@@ -140,7 +140,7 @@ export const leavingTests: readonly Test[] = [
       steps.expect(
         raft.becomes('s1', 'candidate'),
         300,
-        's1 does not know whether its removal is committed, but does not stand for election.',
+        'Nobody has told s1 that its removal is committed, but it does not stand for election.',
       ),
     ],
   }),
@@ -171,7 +171,7 @@ export const leavingTests: readonly Test[] = [
       steps.expect(
         raft.becomes('s1', 'candidate'),
         700,
-        's1 still does not know whether its removal is committed, but no longer stands for election.',
+        'The entry that removes s1 has reached nobody, but after a restart s1 does not stand for election.',
       ),
     ],
   }),
@@ -200,7 +200,8 @@ export const leavingTests: readonly Test[] = [
 
   scenario({
     id: 'sticky-after-a-transfer',
-    title: 'a leader hands over; an election timeout later, a removed server asks the successor for its vote',
+    title:
+      'a leader is asked to hand over; an election timeout later, a removed server asks the successor for its vote',
     about: raft.removedServersIgnored,
     nodes: machines('s1 s2 p1', configuration('s1 s2'), { all, s2: raft.timeout(300) }),
     script: [
@@ -223,7 +224,7 @@ export const leavingTests: readonly Test[] = [
 
   scenario({
     id: 'outsider-without-quorum',
-    title: 'an outsider wins, and one of its two voters dies',
+    title: 'a server boots with its own removal, and later one of the two voters dies',
     about: raft.quorumChecked,
     nodes: outsider,
     script: [raft.leads('s1'), crash('s3'), wait(700)],

@@ -35,13 +35,13 @@ function story(first: NodeId, second: NodeId, third: NodeId, spare: NodeId) {
 export const mixedTests: readonly Test[] = [
   raft.partMixed.scenario({
     id: 'one-of-ours',
-    title: 'our server leads two of yours, adds a third and hands over; your new leader removes ours',
+    title: 'our server is asked to add a third of yours and to hand over; yours is then asked to remove ours',
     ...story('r1', 's1', 's2', 's3'),
   }),
 
   raft.partMixed.scenario({
     id: 'two-of-ours',
-    title: 'your server leads two of ours, adds a third and hands over; our new leader removes yours',
+    title: 'your server is asked to add a third of ours and to hand over; ours is then asked to remove yours',
     ...story('s1', 'r1', 'r2', 'r3'),
   }),
 

@@ -70,7 +70,7 @@ const asked = (node: string, term: number) =>
     id: `${node}-asked`,
     rule: `${node} wins term ${term}, and is asked for a change.`,
     source: 'the test',
-    cause: 'The elections from lab 05 no longer work.',
+    cause: [],
     lecture: 'the-model',
     kind: 'sometimes',
     initial: () => 'waits',

@@ -48,7 +48,7 @@ export const sizeTests: readonly Test[] = [
 
   scenario({
     id: 'many-changes',
-    title: `the only voter makes ${IN_A_ROW} changes in one term`,
+    title: `the only voter is asked for ${IN_A_ROW} changes in one term`,
     about: raft.changesMade,
     nodes: machines('s1 s2', configuration('s1')),
     until: (IN_A_ROW + 5) * raft.CHANGE,

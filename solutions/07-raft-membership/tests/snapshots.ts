@@ -80,7 +80,7 @@ export const snapshotTests: readonly Test[] = [
       steps.expect(
         raft.becomes('s1', 'candidate'),
         450,
-        's1 was a voter in its snapshot and does not know whether its removal is committed, but does not ' +
+        'Index 2 makes s1 a voter, and nobody has told it that its removal at index 6 is committed, but it does not ' +
           'stand for election.',
       ),
     ],

@@ -77,7 +77,7 @@ export const transferTests: readonly Test[] = [
 
   scenario({
     id: 'successor-returns-late',
-    title: 'the successor answers only when the leader has given up',
+    title: 'the successor is cut off until the leader has had time to give up',
     about: unscored(raft.successorLevel),
     nodes: machines('s1 s2 s3', three),
     script: [
@@ -137,7 +137,7 @@ export const transferTests: readonly Test[] = [
 
   scenario({
     id: 'sticky-voters',
-    title: 'all servers stick to a live leader, and that leader hands over',
+    title: 'all servers have checkQuorum, and the leader is asked to hand over',
     about: raft.transferVoteHeard,
     nodes: machines('s1 s2 s3', three, { all: { checkQuorum: true }, s1: patient }),
     script: [...takesOffice('s1'), ask('s1', transfer(1, 's2')), raft.leads('s2'), wait(raft.MOMENT)],
@@ -210,7 +210,7 @@ export const transferTests: readonly Test[] = [
       steps.expect(
         raft.answers('s1', transfer(1, 's2')),
         GIVEN_UP,
-        `s1 has not abandoned transfer s2 (id 1) after ${GIVEN_UP} ms.`,
+        `s1 does not answer transfer s2 (id 1) within ${GIVEN_UP} ms.`,
       ),
     ],
   }),

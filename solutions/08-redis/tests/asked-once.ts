@@ -27,7 +27,12 @@ const missesWrite = [synchronise, hold(copiesTo('b')), ...write('a', 1, 'x')];
 const waits = askedOnce(
   [request],
   [
-    { id: 'resync', title: 'the replica catches up from the backlog', stall: missesWrite, change: heal },
+    {
+      id: 'resync',
+      title: 'the replica has missed a write that is still in the backlog',
+      stall: missesWrite,
+      change: heal,
+    },
     {
       id: 'restart',
       title: 'the replica restarts, and needs a snapshot',

@@ -105,7 +105,7 @@ const sentinel = [
   }),
   recovery('B', {
     id: 'winner-pauses',
-    title: 'a sentinel pauses just after its order, and the others promote another replica',
+    title: 'a sentinel pauses just after its order, and the others cannot hear the replica that it chose',
     nodes: withSentinels(3, three),
     script: [
       onlyS1Stands,

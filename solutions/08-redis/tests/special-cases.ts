@@ -93,7 +93,7 @@ const sentinel = [
       steps.expect(
         steps.sends('s1', 's2', { type: 'hello', master: 'a' }),
         redis.IN_THE_END,
-        'The sentinels still name b, which is down.',
+        'b is down and a is running, but s1 sent s2 no hello that names a as the master.',
       ),
       restart('b'),
     ],
@@ -103,7 +103,7 @@ const sentinel = [
 const cluster = [
   recovery('C', {
     id: 'empty-shard-fails-over',
-    title: 'a shard without keys fails over three times, back and forth',
+    title: 'a shard without keys loses its master three times',
     nodes: clusterOf([2, 1, 1]),
     script: [
       synchronise,

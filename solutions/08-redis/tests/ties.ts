@@ -22,7 +22,7 @@ export const ties = [
   }),
   recovery('B', {
     id: 'sentinels-split-vote',
-    title: 'a pause makes two sentinels stand at the same moment, so they have to try again',
+    title: 'two sentinels pause and wake together, just after they have agreed that the master is down',
     nodes: redis.withSentinels(2, ['a', 'b', 'c']),
     tieOrder: ['s1', 's2'],
     script: [
@@ -38,7 +38,7 @@ export const ties = [
   }),
   recovery('C', {
     id: 'replicas-split-vote',
-    title: 'two equal replicas stand at the same moment, and each is heard first by one master',
+    title: 'two equal replicas of a dead master wake together, and each is heard first by one master',
     nodes: clusterOf([3, 1, 1]),
     tieOrder: ['a2', 'b1', 'a3', 'c1'],
     script: [
@@ -52,7 +52,7 @@ export const ties = [
   }),
   recovery('C', {
     id: 'shards-split-vote',
-    title: 'two of five masters die together, and their replicas compete for the same epoch',
+    title: 'two of five masters die together, and their replicas wake from a pause at the same moment',
     nodes: clusterOf([2, 2, 1, 1, 1]),
     tieOrder: ['a2', 'c1', 'b2', 'd1'],
     script: [
@@ -76,7 +76,7 @@ export const ties = [
   }),
   recovery('C', {
     id: 'takeovers-collide',
-    title: 'two replicas of one master take over at the same moment',
+    title: 'two replicas of one master are told to take over at the same moment',
     nodes: clusterOf([3, 1, 1]),
     scored: ['epochs-distinct'],
     tieOrder: ['a2', 'b1', 'a3', 'c1'],

@@ -232,7 +232,7 @@ function everyReplayCut(name: keyof typeof WORK_CUTS, memtableSize: number, tabl
 export const interruptedReplays = [
   replayScenario(
     'interrupted-replay',
-    'a server leaves a long log behind, and its successor crashes after writing out one table',
+    'a server is stopped at its first table, and its successor at its second',
     lab.tabletOptions(2),
     [
       {

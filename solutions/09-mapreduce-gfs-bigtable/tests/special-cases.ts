@@ -81,7 +81,7 @@ export const specialCases: readonly Test[] = [
 
   lab.partC.scenario({
     id: 'one-table',
-    title: 'a major compaction finds a single table, which has a deletion, and then nothing to do',
+    title: 'three major compactions follow one memtable of writes, which has a deletion',
     ownRule: unscored(lab.compactionPurges),
     properties: [...lab.tabletSafety, lab.compactionPurges, lab.tablesBounded].map(unscored),
     world: lab.calmTablet(lab.tabletOptions(2, { memtableSize: 3 }), [

@@ -110,7 +110,7 @@ const oldRequestOfSameClient = ({ id, title, change }: Change) =>
 const unfinishedAbort = ({ id, title, change }: Change) =>
   storeScenario('D', {
     id: `unfinished-abort-and-${id}`,
-    title: `an abort is not yet acknowledged when the reply to its client's next request is lost, before ${title}`,
+    title: `two transactions want one key, and then messages to g1 and to one of the clients are lost, before ${title}`,
     owners: threeGroups,
     filters: [{ from: 'g2', to: 'g1', window: [0.3 * PERIOD, 4 * PERIOD], then: { kind: 'drop' } }],
     script(s) {
@@ -132,7 +132,7 @@ const unfinishedAbort = ({ id, title, change }: Change) =>
 const oldCopy = (part: 'B' | 'D', id: string, what: string, begin: (script: Script) => void) =>
   storeScenario(part, {
     id,
-    title: `a shard returns to a group that still has an old copy of it${what}, and leaves again`,
+    title: `a shard is asked to leave g1${what}, return and leave again, while g1 hears nothing from g2`,
     owners: { a: 'g1', b: 'g3' },
     takesSnapshots: true,
     script(s) {
@@ -160,7 +160,7 @@ const oldCopy = (part: 'B' | 'D', id: string, what: string, begin: (script: Scri
 const oldRefusal = (hops: number) =>
   storeScenario('C', {
     id: `old-refusal-${hops}`,
-    title: `the reply to an attempt that met a lock arrives after message ${hops} of the retry`,
+    title: `two transactions want one key, g2's first messages are slow, and the groups lose contact at step ${hops}`,
     owners: threeGroups,
     filters: [{ from: 'g2', to: ['g1', 'c1'], window: [0, PERIOD / 2], then: { kind: 'hold', until: 1.8 * PERIOD } }],
     script(s) {
@@ -179,13 +179,13 @@ const oldRefusal = (hops: number) =>
 export const oldMessages = [
   ...[2, 3].map(oldRefusal),
   oldCopy('B', 'old-copy', '', () => {}),
-  oldCopy('D', 'old-copy-with-lock', ' with a lock', (s) => {
+  oldCopy('D', 'old-copy-with-lock', ' during a commit', (s) => {
     s.start('c2', append('b/x'), append('a/x'));
     s.waitForHops(2);
   }),
   storeScenario('D', {
     id: 'old-copy-and-newer-route',
-    title: 'a group that still has an old copy of a shard learns of its next move, which is stalled, and fails over',
+    title: 'a shard is asked to move twice while most messages from g2 are lost, and its first owner fails over',
     owners: { a: 'g1', b: 'g1' },
     // Between two of g1's ticks, only the reply to c2's commit gets through from g2.
     filters: [
@@ -214,7 +214,7 @@ export const oldMessages = [
   longAgo('C', ['a', 'b']),
   storeScenario('D', {
     id: 'old-commits-of-many',
-    title: 'the messages of a commit arrive again after those of 39 other clients, moves, failovers and many ticks',
+    title: 'the messages of a commit arrive again after those of 39 other clients, moves, failovers and a long outage',
     owners: { a: 'g1', b: 'g2', c: 'g3' },
     filters: lateCopies,
     script(s) {
@@ -235,7 +235,7 @@ export const oldMessages = [
   }),
   storeScenario('D', {
     id: 'news-from-third-group',
-    title: 'a transfer is lost, and a third group that has heard of the move answers an old message of its sender',
+    title: 'a shard is asked to move to a group that cannot be reached, while old messages of a third group arrive',
     owners: { a: 'g1', b: 'g3', c: 'g3' },
     takesSnapshots: true,
     filters: lateCopies,
@@ -340,7 +340,7 @@ export const oldMessages = [
   }),
   storeScenario('B', {
     id: 'old-misrouted-move',
-    title: 'a move to the current owner first goes to the former one, and arrives there again when the shard is back',
+    title: 'a second operator repeats a move, and its messages arrive again after the shard was asked to move back',
     properties: [unscored(shardsPlaced)],
     filters: lateCopies,
     script(s) {
@@ -352,7 +352,7 @@ export const oldMessages = [
   }),
   storeScenario('B', {
     id: 'old-move-to-owner',
-    title: 'a move to the current owner is retried, and arrives again after the shard has left',
+    title: 'the replies to a move to the current owner are lost, and its messages arrive again after the next move',
     properties: [unscored(shardsPlaced)],
     filters: lateCopies,
     script(s) {

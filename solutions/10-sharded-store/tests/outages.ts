@@ -142,7 +142,7 @@ const blockedMove = (direction: 'out' | 'in', hops: number) =>
   storeScenario('B', {
     ...withBystander,
     id: `blocked-move-${direction}-${hops}`,
-    title: `a move is blocked after message ${hops}, while another shard of g1 carries on`,
+    title: `a move is blocked after message ${hops}, while a client uses another shard of g1`,
     script: (s) => bystander(s, hops, () => (direction === 'out' ? s.startMove('a', 'g2') : s.startMove('b', 'g1'))),
   });
 
@@ -150,7 +150,7 @@ const blockedDrain = (shards: 'ab' | 'ba', hops: number) =>
   storeScenario('D', {
     ...withBystander,
     id: `blocked-drain-${shards}-${hops}`,
-    title: `a move meets a commit that is blocked after message ${hops}, while another shard of g1 carries on`,
+    title: `a move meets a commit that is blocked after message ${hops}, while a client uses another shard of g1`,
     script(s) {
       const startCommit = () => s.start('c1', ...[...shards].map((shard) => append(`${shard}/x`)));
       bystander(s, hops, startCommit, () => s.startMove('a', 'g3'));

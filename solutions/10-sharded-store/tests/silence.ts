@@ -44,7 +44,7 @@ const stalledCommit = (shard: string, hops: 2 | 3, { id, title, change }: Change
 const abandonedAbort = (part: 'C' | 'D', shard: string, { id, title, change }: Change) =>
   storeScenario(part, {
     id: `abandoned-abort-${shard}-${id}`,
-    title: `a transaction meets a conflict, its client dies, and shard ${shard} goes through ${title}`,
+    title: `two transactions want one key, a client dies, and shard ${shard} goes through ${title}`,
     owners: threeGroups,
     script(s) {
       s.start('c1', append('c/x'), append('a/y'));
@@ -84,7 +84,7 @@ const twoBehindCommit = (order: 'abc' | 'bca', hops: number) =>
 /** A group's only clock is its ticks, so a time that moves with a shard means nothing at its new owner. */
 const movedToIdleGroup = storeScenario('D', {
   id: 'moved-to-idle-group',
-  title: 'a stalled commit moves from groups that have had many ticks to groups that have had few',
+  title: 'after a long outage, the shards of a stalled commit are asked to move to groups that had no work',
   owners: threeGroups,
   script(s) {
     s.isolate('g3');
@@ -110,7 +110,7 @@ const movedToIdleGroup = storeScenario('D', {
 const unconfirmedMove = (part: 'B' | 'D', id: string, title: string, change: (script: Script) => void) =>
   storeScenario(part, {
     id: `unconfirmed-${id}`,
-    title: `a former owner misses the acknowledgements of its transfer, ${title}`,
+    title: `a former owner hears nothing from the new one for a while, ${title}`,
     properties: [unscored(dataFreed), unscored(shardsPlaced)],
     takesSnapshots: true,
     script(s) {

@@ -12,7 +12,7 @@ type Steps = (script: Script) => void;
 const recreated = (part: 'C' | 'D', id: string, what: string, meanwhile: Steps, whileMissing?: Steps) =>
   storeScenario(part, {
     id,
-    title: `a key is deleted and created again under an open transaction${what}`,
+    title: `others try to delete a key and create it again under an open transaction${what}`,
     owners: threeGroups,
     script(s) {
       s.commit('c2', append('b/x'));
@@ -36,7 +36,7 @@ const recreated = (part: 'C' | 'D', id: string, what: string, meanwhile: Steps, 
 const slowReader = (part: 'C' | 'D', id: string, what: string, meanwhile: Steps) =>
   storeScenario(part, {
     id,
-    title: `a writer overtakes a transaction that only reads${what}`,
+    title: `a writer tries to overtake a transaction that only reads${what}`,
     owners: threeGroups,
     script(s) {
       s.cut({ from: ['c1', 'g1'], to: 'g3' });
@@ -62,7 +62,7 @@ const stalled = (ids: readonly string[], to: NodeId, from: number, until: number
 const twoReaders = (first: 'c1' | 'c2', { id, title, change }: Change) =>
   storeScenario('D', {
     id: `two-readers-${first}-${id}`,
-    title: `two transactions have read a key, ${first}'s first, and a writer overtakes one of them after ${title}`,
+    title: `two slow transactions read a key, ${first}'s first, and a writer tries to overtake one after ${title}`,
     owners: threeGroups,
     filters: [
       stalled(['c1', first === 'c1' ? 't1' : 't2'], 'g2', 0, 8),
@@ -89,7 +89,7 @@ const twoReaders = (first: 'c1' | 'c2', { id, title, change }: Change) =>
 const overtaken = ({ id, title, change }: Change) =>
   storeScenario('D', {
     id: `overtaken-after-${id}`,
-    title: `a commit overtakes a stalled one on the same keys, after ${title}`,
+    title: `a commit tries to overtake a stalled one on the same keys, after ${title}`,
     owners: threeGroups,
     filters: [
       stalled(['c4', 't2'], 'g1', 0, 1.3),
@@ -113,7 +113,7 @@ const overtaken = ({ id, title, change }: Change) =>
 export const specialCases = [
   storeScenario('B', {
     id: 'deleted-while-away',
-    title: 'a shard returns without the key that it left with',
+    title: 'a shard is asked to move away and back, and its only key is deleted in between',
     script(s) {
       s.commit('c1', append('a/x'));
       s.cut({ from: 'g2', to: 'g1' });
@@ -129,7 +129,7 @@ export const specialCases = [
   }),
   storeScenario('B', {
     id: 'read-at-former-owner',
-    title: 'a read reaches the former owner, which has not heard that the shard has arrived',
+    title: 'a write and a read follow a move, while the former owner hears nothing from the new one',
     script(s) {
       s.cut({ from: 'g2', to: 'g1' });
       s.startMove('a', 'g2');

@@ -44,8 +44,8 @@ export function explainFork({ history, versions: [one, other] }: Fork): Anomaly 
   return anomaly('Incompatible order', what, [one.witness, other.witness]);
 }
 
-/** P2 and P4 of Berenson et al. 1995: a write of one transaction falls between two ops of another. */
-export function explainInterleaving({ reader, writer, op, value, earlier, later }: Interleaving): Anomaly {
+/** P0, P2 and P4 of Berenson et al. 1995: a write of one transaction falls between two ops of another. */
+export function explainInterleaving({ reader, writer, op, value, hasWritten, earlier, later }: Interleaving): Anomaly {
   const key = word(op.key);
   const written = `${writer.name}'s ${short(value, 20)}`;
   const first = `${reader.name} first had ${key} = ${showList(earlier)}, without ${written}`;
@@ -53,16 +53,10 @@ export function explainInterleaving({ reader, writer, op, value, earlier, later 
     { kind: 'missed', before: reader, after: writer, reason: first },
     { kind: 'seen', before: writer, after: reader, reason: `then ${showSeen(reader, op.key, later)}, with ${written}` },
   ];
-  const [own] = reader.ops.filter((it) => it.key === op.key);
-  if (op.type !== 'get' && own?.type === 'get')
-    return drawn(
-      'Lost update',
-      `${writer.name} wrote ${key} after ${reader.name} read it, and before ${reader.name} wrote it.`,
-      edges,
-    );
-  if (op.type !== 'get')
-    return drawn('Dirty write', `${writer.name} wrote ${key} between two writes of ${reader.name}.`, edges);
-  return drawn('Non-repeatable read', `${writer.name} changed ${key} between two ops of ${reader.name}.`, edges);
+  const wrote = `${writer.name} wrote ${key}`;
+  if (hasWritten) return drawn('Dirty write', `${wrote} between a write of ${reader.name} and its next op.`, edges);
+  if (op.type === 'get') return drawn('Non-repeatable read', `${wrote} between two reads of ${reader.name}.`, edges);
+  return drawn('Lost update', `${wrote} after ${reader.name} read it, and before ${reader.name} wrote it.`, edges);
 }
 
 function drawn(name: string, what: string, edges: readonly Dependency[]): Anomaly {
@@ -135,8 +129,9 @@ function intermediateRead(edges: readonly Dependency[], keys: KeyHistories): [na
     for (const op of writer.ops) {
       const { appends, reads } = keys.of(op.key);
       const follows = op.type === 'append' ? appends.get(op.value)?.follows : undefined;
-      if (follows !== undefined && reads.get(reader)?.at(-1) === follows)
-        return ['Intermediate read', `${reader.name} saw ${word(op.key)} between two writes of ${writer.name}.`];
+      if (follows === undefined || reads.get(reader)?.at(-1) !== follows) continue;
+      const what = `${reader.name} saw ${word(op.key)} with only some of the values that ${writer.name} appends to it.`;
+      return ['Intermediate read', what];
     }
   }
   return undefined;
@@ -157,7 +152,10 @@ function nameOf(edges: readonly Dependency[]): [name: string, what: string] {
     if (!isAdjacent) return ['Long fork', `${all} disagree about which of two writes came first.`];
     const readOnly = misses.find(({ before }) => before.ops.every(({ type }) => type === 'get'));
     if (readOnly !== undefined)
-      return ['Read-only anomaly', `${readOnly.before.name} only reads, but sees a state that no order of ${all} has.`];
+      return [
+        'Read-only anomaly',
+        `${readOnly.before.name} only reads, but no valid order of ${all} fits what it saw.`,
+      ];
     const missers = listOf(misses.map(({ before }) => before.name));
     return ['Write skew', `${missers} took effect, although each missed a write of another transaction.`];
   }

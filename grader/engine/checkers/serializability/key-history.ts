@@ -9,12 +9,17 @@ export interface Version {
   readonly witness: Transaction;
 }
 
+const overlap = (one: Transaction, other: Transaction): boolean =>
+  one.asked <= (other.answer?.at ?? Infinity) && other.asked <= (one.answer?.at ?? Infinity);
+
 export class KeyHistory {
   readonly key: string;
   /** Value → the transaction that appends it, and the value that the same transaction appends just before. */
   readonly appends = new Map<string, { readonly writer: Transaction; readonly follows: string | undefined }>();
   /** Committed transaction → the list that it found, before any op of its own. */
   readonly reads = new Map<Transaction, List>();
+  /** The transactions that ask to delete it, even if they were aborted. */
+  readonly deleters: Transaction[] = [];
   /** Whether a transaction that was not aborted deletes it. */
   mayBeDeleted = false;
   /** The longest version of each generation. A deletion starts a new generation, which is named by its first value. */
@@ -64,28 +69,69 @@ export class KeyHistory {
       const found = (name: string, why: (shown: string) => string) =>
         anomaly(name, `${showSeen(reader, this.key, list)}, ${why(short(value, 20))}.`, [writer ?? reader, reader]);
       if (writer === undefined) return found('Garbage read', (it) => `but nobody had appended ${it} to that key`);
-      if (writer.answer?.results === null)
-        return found('Aborted read', (it) => `but ${it} comes from ${writer.name}, which was answered "aborted"`);
+      if (writer.answer?.results === null) return this.abortedRead(reader, list, value, writer);
       if (earlier.has(value)) return found('Duplicate write', (it) => `but ${writer.name} appends ${it} only once`);
       if (writer === reader)
         return found('Duplicate write', (it) => `with the ${it} that it was about to append, as if it ran twice`);
-      if (follows !== undefined && !earlier.has(follows))
-        return found('Wrong result', (it) => `but ${writer.name} appends ${short(follows, 20)} before ${it}`);
+      if (follows !== undefined && !earlier.has(follows)) {
+        const order = (it: string) => `but ${writer.name} appends ${short(follows, 20)} before ${it}`;
+        const deleter = this.deletersDuring(writer).find(({ answer }) => answer?.results !== null);
+        if (deleter === undefined || list.includes(follows)) return found('Wrong result', order);
+        return found('Dirty write', (it) => `${order(it)}, as if the delete of ${deleter.name} came in between`);
+      }
       earlier.add(value);
     }
     return undefined;
   }
 
   /**
-   * `op` found `later`, although the transaction's own ops had left `earlier`. Undefined unless that is because another
-   * transaction appended in between.
+   * The reader's op at `place` found `later`, although its own ops had left `earlier`. Undefined unless another
+   * transaction can explain that.
    */
-  interleaving(reader: Transaction, op: ListOp, earlier: List, later: List): Interleaving | undefined {
-    const value = isPrefix(earlier, later) ? later[earlier.length] : undefined;
-    const writer = this.writerOf(value);
-    if (value === undefined || writer === undefined || writer === reader || writer.answer?.results === null)
+  interference(reader: Transaction, place: number, earlier: List, later: List): Anomaly | Interleaving | undefined {
+    for (const value of later) {
+      const writer = this.writerOf(value);
+      if (writer === undefined) return undefined;
+      if (writer.answer?.results === null) return this.abortedRead(reader, later, value, writer);
+    }
+    const ownOps = reader.ops.slice(0, place);
+    const hasWritten = ownOps.some(({ type, key }) => key === this.key && type !== 'get');
+    // A value is appended once, so nobody can bring back one that the reader has deleted.
+    const added = later.filter((value) => !earlier.includes(value));
+    if (added.some((value) => this.writerOf(value) === reader || this.reads.get(reader)?.includes(value)))
       return undefined;
-    return { kind: 'interleaving', reader, writer, op, value, earlier, later };
+
+    const value = isPrefix(earlier, later) ? added[0] : undefined;
+    const writer = this.writerOf(value);
+    if (value !== undefined && writer !== undefined && overlap(reader, writer)) {
+      const op = reader.ops[place] as ListOp; // in bounds
+      return { kind: 'interleaving', reader, writer, op, value, hasWritten, earlier, later };
+    }
+    const remover = this.removerOf(reader, earlier, later);
+    if (remover === undefined) return undefined;
+    const change = `${word(this.key)} changed from ${showList(earlier)} to ${showList(later)}`;
+    const what = `${change} between two ops of ${reader.name}, while ${remover.name} was writing to it.`;
+    return anomaly(hasWritten ? 'Dirty write' : 'Non-repeatable read', what, [remover, reader]);
+  }
+
+  /** A concurrent transaction that can have turned one list into the other, by a delete or by undoing its writes. */
+  private removerOf(reader: Transaction, earlier: List, later: List): Transaction | undefined {
+    const kept = earlier.filter((value) => later.includes(value));
+    if (!isPrefix(kept, earlier) || !isPrefix(kept, later)) return undefined;
+    const losers = earlier.slice(kept.length).map((value) => this.writerOf(value));
+    if (losers.length > 0 && losers.every((writer) => writer?.answer === undefined)) return losers[0];
+    if (kept.length > 0) return undefined;
+    // Only a delete that is undone makes a list longer.
+    return this.deletersDuring(reader).find(({ answer }) => earlier.length > 0 || !answer?.results);
+  }
+
+  private deletersDuring(transaction: Transaction): Transaction[] {
+    return this.deleters.filter((other) => other !== transaction && overlap(other, transaction));
+  }
+
+  private abortedRead(reader: Transaction, list: List, value: string, writer: Transaction): Anomaly {
+    const why = `but ${short(value, 20)} comes from ${writer.name}, which was answered "aborted"`;
+    return anomaly('Aborted read', `${showSeen(reader, this.key, list)}, ${why}.`, [writer, reader]);
   }
 
   private generationOf(list: List): string | undefined {
@@ -107,6 +153,8 @@ export interface Interleaving {
   readonly writer: Transaction;
   readonly op: ListOp;
   readonly value: string;
+  /** Whether one of the reader's earlier ops wrote the key. */
+  readonly hasWritten: boolean;
   /** The list that the reader's earlier ops left, and the one that `op` found. */
   readonly earlier: List;
   readonly later: List;
@@ -125,6 +173,7 @@ export class KeyHistories {
           history.appends.set(op.value, { writer, follows: lastAppended.get(op.key) });
           lastAppended.set(op.key, op.value);
         } else if (op.type === 'delete') {
+          history.deleters.push(writer);
           history.mayBeDeleted ||= writer.answer?.results !== null;
           lastAppended.delete(op.key);
         }
@@ -157,8 +206,8 @@ export class KeyHistories {
         const wrong = history.addRead(witness, result);
         if (wrong !== undefined) return wrong;
       } else if (!isSameList(expected, result)) {
-        const interleaved = history.interleaving(witness, op, expected, result);
-        if (interleaved !== undefined) return interleaved;
+        const interference = history.interference(witness, place, expected, result);
+        if (interference !== undefined) return interference;
         const left = `its earlier ops left ${word(op.key)} = ${showList(expected)}`;
         return anomaly('Wrong result', `op ${place + 1} of ${name} returned ${showList(result)}, but ${left}.`, [
           witness,

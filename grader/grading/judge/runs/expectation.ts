@@ -1,9 +1,9 @@
 /** Explains a script's `expect` that timed out: which request was waiting, and what the program did instead. */
 
-import type { Json } from '#contract';
+import type { Json, NodeId } from '#contract';
 import type { Awaited } from '../../../engine/trace/awaited.ts';
 import { describeFact, name, nodeList } from '../../../engine/trace/describe.ts';
-import { eventOf, type HandlerEvent, type Ref, refOf } from '../../../engine/trace/events.ts';
+import { effectOf, eventOf, type HandlerEvent, type Ref, refOf } from '../../../engine/trace/events.ts';
 import { isRecord, status, typeOf } from '../../../engine/trace/short.ts';
 
 export interface Instead {
@@ -11,6 +11,8 @@ export interface Instead {
   readonly text: string;
   /** The effect that comes closest to what was expected, if any does. */
   readonly ref?: Ref;
+  /** Other handlers did the same kind of thing, as with heartbeats, so this one is not to blame. */
+  readonly isRoutine?: boolean;
 }
 
 /** The latest request that the expected output would answer. `handlers`: those of the nodes that are not played. */
@@ -23,49 +25,75 @@ export function requestFor({ nodes, expected }: Awaited, handlers: readonly Hand
   );
 }
 
+/** A message or an output of the nodes that the script waited for. */
+interface Action {
+  readonly event: HandlerEvent;
+  readonly ref: Ref;
+  readonly value: Json;
+  readonly to: NodeId | undefined;
+}
+
 /** Undefined if there is nothing definite to say. `request`: the result of `requestFor`. */
 export function insteadOf(
   { nodes, expected }: Awaited,
   handlers: readonly HandlerEvent[],
   request: HandlerEvent | undefined,
 ): Instead | undefined {
-  if (expected === undefined || nodes.length === 0) return undefined;
   const own = handlers.filter(({ node }) => nodes.includes(node));
-  if (own.length === 0) return undefined;
-  if (expected.kind === 'status') {
+  if (expected === undefined || own.length === 0) return undefined;
+  const { kind, after, fields = null } = expected;
+  if (kind === 'status') {
     const last = own.findLast((it) => it.status !== undefined);
     if (last?.status === undefined) return undefined;
     return { text: `The last status of ${name(last.node)}, from #${last.n}, is ${status(last.status, 200)}.` };
   }
-  const after = request === undefined ? expected.after : refOf(request.n, 0);
-  const done = own
-    .flatMap((event) => event.effects.map((effect, i) => ({ event, effect, place: i + 1, ref: refOf(event.n, i + 1) })))
-    .flatMap(({ effect, ...it }) => {
-      if (it.ref <= after || effect.kind !== expected.kind) return [];
-      return effect.kind === 'send'
-        ? { ...it, value: effect.message }
-        : effect.kind === 'output'
-          ? { ...it, value: effect.value }
-          : [];
-    });
-  const cited = (it: (typeof done)[number] | undefined) =>
-    it && { ref: it.ref, text: `In #${it.event.n}, ${describeFact(it.event, it.place)}.` };
-  const onlyTypes = [...new Set(done.map(({ value }) => typeOf(value) || 'other values'))];
-  const verb = (expected.kind === 'send' ? 'send' : 'output') + (nodes.length === 1 ? 's' : '');
-  const what = onlyTypes.length === 0 ? 'nothing' : `only ${onlyTypes.join(', ')}`;
-  const otherwise = { text: `${nodeList(nodes)} ${verb} ${what} ${sinceWords(after)}.` };
+  const actions = own.flatMap((event) => actionsIn(event, kind)).filter(({ ref }) => ref > after);
+  const types = expected.types ?? [typeOf(fields)].filter((it) => it !== '');
+  const alike = actions.filter(({ value }) => types.includes(typeOf(value)) || (kind === 'send' && types.length === 0));
+  const requests = handlers.flatMap(({ cause }) => (cause.kind === 'request' ? [cause.request] : []));
+  const related = alike.filter(({ value }) => !isForAnother(value, fields, requests));
 
-  if (expected.kind === 'send') {
-    const alike = done.filter(({ value }) => expected.types.length === 0 || expected.types.includes(typeOf(value)));
-    return cited(alike[0]) ?? otherwise;
+  let closest = related.filter(({ to }) => to !== undefined && expected.to?.includes(to));
+  if (kind === 'output') closest = answersTo(request ?? own.find(({ n }) => n === eventOf(after)), actions, related);
+  // An output that does not agree with the waiting request answers another.
+  if (closest.length === 0 && request === undefined) closest = related;
+  const last = closest.at(-1);
+  if (last !== undefined) {
+    const text = `In #${last.event.n}, ${describeFact(last.event, effectOf(last.ref))}.`;
+    return { text, ref: last.ref, isRoutine: closest[0]?.event !== last.event };
   }
-  const asked = request ?? own.find(({ n }) => n === eventOf(expected.after));
-  const answers = done.filter(({ value }) => asked?.cause.kind === 'request' && agree(asked.cause.request, value));
-  const type = typeOf(expected.fields ?? null);
-  const isAlike = ({ value }: { value: Json }) => type !== '' && typeOf(value) === type;
-  const closest = answers.find(isAlike) ?? answers.at(-1) ?? done.findLast(isAlike);
-  // If the type that was expected is not known, a list of the others would not show that it is missing.
-  return cited(closest) ?? (type !== '' || done.length === 0 ? otherwise : undefined);
+  // A list of what the nodes did shows that something is missing only if the type of that is known, and not among them.
+  if (alike.length > 0 || (types.length === 0 && actions.length > 0)) return undefined;
+  const others = [...new Set(actions.map(({ value }) => typeOf(value) || 'other values'))];
+  const what = others.length === 0 ? 'nothing' : `only ${others.join(', ')}`;
+  return { text: `${nodeList(nodes)} ${kind}${nodes.length === 1 ? 's' : ''} ${what} ${sinceWords(after)}.` };
+}
+
+const actionsIn = (event: HandlerEvent, kind: 'send' | 'output'): Action[] =>
+  event.effects.flatMap((effect, i): Action[] => {
+    const ref = refOf(event.n, i + 1);
+    if (effect.kind === 'send' && kind === 'send') return [{ event, ref, value: effect.message, to: effect.to }];
+    return effect.kind === 'output' && kind === 'output' ? [{ event, ref, value: effect.value, to: undefined }] : [];
+  });
+
+/** The outputs that agree with the request of this handler: the `preferred` ones, if there are any. */
+function answersTo(
+  asked: HandlerEvent | undefined,
+  outputs: readonly Action[],
+  preferred: readonly Action[],
+): Action[] {
+  const answers = outputs.filter(({ value }) => asked?.cause.kind === 'request' && agree(asked.cause.request, value));
+  return answers.some((it) => preferred.includes(it)) ? answers.filter((it) => preferred.includes(it)) : answers;
+}
+
+/** Whether `value` differs from what was `expected` in a field that tells two of the `requests` apart. */
+function isForAnother(value: Json, expected: Json, requests: readonly Json[]): boolean {
+  if (!isRecord(value) || !isRecord(expected)) return false;
+  const isAsked = (key: string, it: Json | undefined) =>
+    it !== undefined && requests.some((one) => isRecord(one) && one[key] === it);
+  return Object.entries(expected).some(
+    ([key, it]) => key !== 'type' && value[key] !== it && isAsked(key, it) && isAsked(key, value[key]),
+  );
 }
 
 /** An effect that the script has accepted is part of its event, and does not count. */

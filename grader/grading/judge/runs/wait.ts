@@ -42,7 +42,7 @@ export function waitOf(
     ),
     inFlight: [...new Set(messages.map(({ ref }) => ref))].sort((a, b) => a - b),
   };
-  const focus = instead?.ref === undefined ? onlyChance(awaited, handlers) : eventOf(instead.ref);
+  const focus = instead?.ref === undefined || instead.isRoutine ? onlyChance(awaited, handlers) : eventOf(instead.ref);
   return { wait, cited: [since, end].filter((ref) => ref !== undefined), focus };
 }
 

@@ -13,12 +13,10 @@ import {
   typed,
   Violation,
 } from '#course';
+import { lateRetry, needlessAsk, waitMax } from './causes.ts';
 import { answerFrom, toldTo, type WarmUpTypes } from './protocols.ts';
 
-const { property } = typed<WarmUpTypes>();
-
-/** The longest that a client may wait before it asks again, in ms. */
-const waitMax = 500;
+const { cause, property } = typed<WarmUpTypes>();
 
 interface Asked {
   readonly node: NodeId;
@@ -42,9 +40,7 @@ export const lostAskIsSentAgain = property<Asking>({
   class: 'cost',
   rule: `A client repeats an unanswered question at most ${waitMax} ms after the previous ask.`,
   source: 'handout, rule 3',
-  cause:
-    'No timer was set when the question was asked, or onTimer does not ask again, or other questions and answers ' +
-    'keep resetting the timer, or the backoff has no limit.',
+  cause: [cause({ text: lateRetry })],
   lecture: 'the-message-that-is-lost',
   goal: 'a question is asked a second time',
   exercised: ({ again }) => again,
@@ -110,10 +106,7 @@ export const messagesPerAnswer = property<Patience>({
     'A client sends one ask at a time, the next only after resendMs without an answer, and none once the ' +
     'answer has arrived.',
   source: 'handout, rule 4',
-  cause: [
-    { saying: ['although its answer has arrived'], text: 'The timer keeps running after the answer: cancel it.' },
-    'Several copies of an ask are sent, or the timer is shorter than resendMs.',
-  ],
+  cause: [cause({ text: needlessAsk })],
   lecture: 'what-patience-costs',
   goal: 'a question is asked a second time',
   exercised: ({ again }) => again,

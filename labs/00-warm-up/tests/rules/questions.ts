@@ -12,9 +12,10 @@ import {
   typed,
   Violation,
 } from '#course';
+import { reportWithoutAnswer, secondReport, stuckQuestion } from './causes.ts';
 import { answerFrom, type ByQuestion, toldTo, type WarmUpTypes } from './protocols.ts';
 
-const { property } = typed<WarmUpTypes>();
+const { cause, property } = typed<WarmUpTypes>();
 
 export const answeredOnce = property<{ readonly server: NodeId; readonly told: ByQuestion<Ref>; again: boolean }>({
   kind: 'always',
@@ -23,7 +24,7 @@ export const answeredOnce = property<{ readonly server: NodeId; readonly told: B
   isGuarantee: true,
   rule: 'A client reports the answer to a question at most once.',
   source: 'handout, rule 2',
-  cause: 'The client does not track which questions are still open, or does not remove one when it reports the answer.',
+  cause: [cause({ text: secondReport })],
   lecture: 'the-answer-that-comes-twice',
   initial: (context) => ({ server: toldTo(context).server, told: {}, again: false }),
   on: {
@@ -64,14 +65,8 @@ export const answerMatches = property<{ readonly server: NodeId; readonly open: 
     'with that ticket.',
   source: 'handout, rule 1',
   cause: [
-    { saying: ['never asked'], text: 'The output has the wrong id. Copy it from the answer.' },
-    {
-      saying: ['before receiving'],
-      text:
-        'The client reports an answer before it has one, or for the wrong question. Look up the question by the id ' +
-        'in the message.',
-    },
-    'The ticket comes from another answer, or from the client’s own counter. Copy it from the message.',
+    cause({ saying: ['never asked', 'before receiving'], text: reportWithoutAnswer }),
+    { saying: ['the answer that it received says'], text: 'Copy the ticket, unchanged, from the answer with that id.' },
   ],
   lecture: 'which-question-was-that',
   initial: (context) => ({ server: toldTo(context).server, open: {}, told: false }),
@@ -127,20 +122,7 @@ export const everyQuestionAnswered = property<{ readonly server: NodeId; readonl
   class: 'liveness',
   rule: 'Once the network has healed, every question is eventually answered.',
   source: 'handout, rule 3',
-  cause: [
-    { unless: ['message ask'], text: 'onRequest does not send the question to the server.' },
-    { when: ['message ask'], unless: ['message answer', 'loss'], text: 'The server does not send its answer.' },
-    {
-      when: ['loss'],
-      text:
-        'An ask or its answer was lost, and the client stopped asking. Keep retrying each question until its own ' +
-        'answer arrives.',
-    },
-    {
-      when: ['message answer'],
-      text: 'An answer arrives, but onMessage does not recognise its question as open, and outputs nothing.',
-    },
-  ],
+  cause: [cause({ text: stuckQuestion })],
   lecture: 'the-message-that-is-lost',
   initial: (context) => ({ server: toldTo(context).server, open: {} }),
   on: {
@@ -195,7 +177,7 @@ export const statusCountsQuestions = property<Counts>({
   class: 'convention',
   rule: 'A client’s status shows the number of its questions for which it has not yet reported an answer.',
   source: 'handout, the interface',
-  cause: 'A question counts as waiting from its request until its answer is output, not until the next question.',
+  cause: 'A question counts as waiting from its request until its answer is first output.',
   lecture: 'the-first-line',
   initial: () => ({ open: {}, waiting: {}, shown: {}, counted: false }),
   on: {
@@ -232,10 +214,7 @@ export const answerIsTold: Rule = {
   class: 'liveness',
   rule: 'When an answer arrives, the client tells the application.',
   source: 'handout, part A',
-  cause: [
-    { saying: ['never asked the server'], text: 'onRequest does not send the question to the server.' },
-    'onMessage does not reach this.output(…). Print the condition that decides whether the question is still open.',
-  ],
+  cause: [cause({ text: stuckQuestion })],
   lecture: 'the-first-line',
 };
 
@@ -245,10 +224,6 @@ export const lateAnswersAreToldOnce: Rule = {
   isGuarantee: true,
   rule: 'However many late answers to a question arrive, the client reports only one.',
   source: 'handout, rule 2',
-  cause: [
-    { saying: ['never asked a second time'], text: 'No timer repeats an unanswered question.' },
-    { saying: ['reported neither'], text: 'onMessage does not reach this.output(…).' },
-    'The client asked again, so the server answered again. Both answers eventually arrive, with different tickets.',
-  ],
+  cause: [cause({ text: secondReport })],
   lecture: 'the-answer-that-comes-twice',
 };

@@ -1,9 +1,10 @@
 /** Part D: the rules for the server. */
 import { type AnyProperty, entry, own, type Ref, type Rule, showName, typed, Violation } from '#course';
+import { namesInheritedKey, silentServer, wrongTicket } from './causes.ts';
 import type { ByQuestion, WarmUpTypes } from './protocols.ts';
 import { everyQuestionAnswered } from './questions.ts';
 
-const { property } = typed<WarmUpTypes>();
+const { cause, property } = typed<WarmUpTypes>();
 
 interface Tickets {
   /** The questions that have reached the server, each with the first message that carried it. */
@@ -29,15 +30,16 @@ export const executedAtMostOnce = property<Tickets>({
   source: 'handout, rule 6',
   cause: [
     { saying: ['never received'], text: 'The answer has the wrong id. Copy it from the ask.' },
-    {
-      when: ['crash'],
-      text:
-        'The execution and its answer do not become durable in a single write, before the answer is sent. Only ' +
-        'storage survives a crash, which may occur between any two effects.',
-    },
-    { when: ['duplicate ask'], text: 'A repeated question is executed again. Look up its id first.' },
-    'The counter is off by one, or does not advance exactly once for each new question.',
-    'The tickets are kept in a plain object, which already has keys such as `constructor`. Use a Map.',
+    cause({ text: wrongTicket }),
+    cause({
+      if: namesInheritedKey,
+      text: 'The tickets are kept in a plain object, which already has keys such as `constructor`. Use a Map.',
+    }),
+    cause({
+      unless: ['crash'],
+      if: (run) => !namesInheritedKey(run),
+      text: 'The count must start at 0, and advance exactly once for each new question and never for a repeated one.',
+    }),
   ],
   lecture: 'executing-once',
   initial: () => ({ reached: {}, given: {}, owners: {}, questions: 0, crashes: 0, remembered: false }),
@@ -73,7 +75,7 @@ export const executedAtMostOnce = property<Tickets>({
       if (before === undefined && ticket > state.questions) {
         const asks = Object.values(state.reached);
         const questions = asks.length === 1 ? 'one question' : `${asks.length} questions`;
-        const because = `${node} has reached ticket ${ticket}, but received only ${questions}: one was executed twice.`;
+        const because = `${node} has reached ticket ${ticket}, but received only ${questions}: a ticket is wasted.`;
         return new Violation(because, Math.max(...asks), ref);
       }
       const given = entry(state.given, id, { ticket, ref, crashes: state.crashes });
@@ -91,10 +93,7 @@ export const serverAnswers: AnyProperty = {
   id: 'server-answers',
   rule: 'The server eventually answers a client that keeps asking, even after a crash or a lost answer.',
   source: 'handout, part D',
-  cause: [
-    'The server ignores a question that already has a ticket. The first answer may have been lost, so send it again.',
-    { when: ['crash'], text: 'The server does not resume its work after a restart.' },
-  ],
+  cause: [cause({ text: silentServer })],
   lecture: 'executing-once',
 };
 
@@ -104,12 +103,6 @@ export const sameTicketAfterCrash: Rule = {
   isGuarantee: true,
   rule: 'After a crash, the server remembers which ticket it gave to which question, and counts on from there.',
   source: 'handout, rule 6',
-  cause: [
-    {
-      when: ['crash'],
-      text: 'The fields of the class are lost in a crash. Only this.storage is left when onStart runs again.',
-    },
-    { unless: ['crash'], text: 'The server does not answer each new question with the next ticket, starting at 1.' },
-  ],
+  cause: [cause({ text: wrongTicket })],
   lecture: 'executing-once',
 };

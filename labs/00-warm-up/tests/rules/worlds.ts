@@ -8,6 +8,7 @@ import {
   steps,
   textsOf,
   typed,
+  type Watch,
   type WorldPlan,
   within,
 } from '#course';
@@ -85,13 +86,23 @@ export const asks = (node: string, id: string) => steps.ask(node, question(id));
 export const about = (id: string, ticket?: number) =>
   whereMessage((it) => it.id === id && (ticket === undefined || it.ticket === ticket));
 
+/** The server answers the question, with the given ticket if there is one. */
+export const gives = (id: string, ticket?: number, to?: NodeId): Watch => ({
+  kind: 'sent',
+  match: { from: 's', ...(to !== undefined && { to }), type: 'answer', where: about(id, ticket) },
+  fields: { type: 'answer', id, ...(ticket !== undefined && { ticket }) },
+});
+
 /** The server's answer reaches a client. */
-export const answered = (client: NodeId, id: string) =>
-  steps.delivered({ from: 's', to: client, type: 'answer', where: about(id) });
+export const answered = (client: NodeId, id: string): Watch => ({
+  kind: 'delivered',
+  match: { from: 's', to: client, type: 'answer', where: about(id) },
+  fields: { type: 'answer', id },
+});
 
 /** The server answers the question with a different ticket. */
 export const anyTicketBut = (id: string, ticket: number) =>
   steps.sent({ from: 's', type: 'answer', where: whereMessage((it) => it.id === id && it.ticket !== ticket) });
 
 /** A client reports the answer to the given question. */
-export const reports = (node: string, id: string) => steps.output(node, { id });
+export const reports = (node: string, id: string) => steps.output(node, { type: 'answered', id });

@@ -17,11 +17,12 @@ import {
   typed,
   Violation,
 } from '#course';
+import { countsArrivals, earlyDelivery, stuckBroadcast } from './causes/deliveries.ts';
 import { everyEventStamped, oneOutputPerEvent } from './event-outputs.ts';
 import { isPlayed, type VectorTypes } from './protocols.ts';
 import { vectorExactness } from './vector-clock.ts';
 
-const { property } = typed<VectorTypes>();
+const { cause, property } = typed<VectorTypes>();
 
 interface Broadcast {
   readonly id: string;
@@ -74,9 +75,8 @@ export const causalDelivery = property<Dependencies>({
   source: 'Birman, Schiper & Stephenson 1991; Schwarz & Mattern 1994',
   cause: [
     { saying: ['never broadcast'], text: 'The output names the wrong origin or id.' },
-    { saying: ['a second time'], text: 'A broadcast stays in the queue after it is delivered.' },
-    'A broadcast is delivered on arrival, or waits only for its sender’s own broadcasts. It must also wait for the ' +
-      'other broadcasts that the sender had delivered.',
+    { saying: ['a second time'], text: 'Deliver each broadcast in one place only, and stop keeping it when you do.' },
+    cause({ text: earlyDelivery }),
   ],
   lecture: 'causal-delivery',
   kind: 'always',
@@ -124,8 +124,11 @@ const needlessWait: Rule = {
     'processes that the sender had not delivered.',
   source: 'Birman, Schiper & Stephenson 1991',
   cause: [
-    { saying: ['has had time'], text: 'Deliveries wait for a timer or a later message. Deliver all you can at once.' },
-    '`after` counts broadcasts that have arrived but are still held back, so the others must wait for them too.',
+    cause({ saying: ['has had time'], text: stuckBroadcast }),
+    cause({
+      if: countsArrivals,
+      text: '`after` counts broadcasts that have arrived but are still held back, so others must wait for them too.',
+    }),
   ],
   lecture: 'causal-delivery',
 };
@@ -211,12 +214,7 @@ export const deliveredEverywhere = property<Owed>({
   class: 'liveness',
   rule: 'Every broadcast is delivered at every process, including its sender, even while other messages keep arriving.',
   source: 'Birman, Schiper & Stephenson 1991',
-  cause: [
-    { saying: ['kept arriving'], text: 'Deliveries wait for a timer that every message resets.' },
-    { unless: ['message broadcast'], text: 'The broadcast is never sent to the other processes.' },
-    'The sender does not deliver its own broadcast, or queued broadcasts are not rechecked after a delivery.',
-    'A broadcast waits for something that never arrives, because a count is off by one or includes other events.',
-  ],
+  cause: [cause({ text: stuckBroadcast })],
   lecture: 'causal-delivery',
   kind: 'eventually',
   ...owedDeliveries,

@@ -13,15 +13,11 @@ import {
   typed,
   Violation,
 } from '#course';
+import { arrivalsBetween, notSetForward, setBack, twoClocks } from './causes/readings.ts';
 import type { PhysicalTypes } from './protocols.ts';
+import { round, tick } from './rounding.ts';
 
-const { property } = typed<PhysicalTypes>();
-
-/** Rounds to three decimals, for violation messages. */
-export const round = (value: number): number => Math.round(value * 1000) / 1000;
-
-/** The local clock is read in whole microseconds, so each end of an interval may be off by one. */
-export const tick = 0.002;
+const { cause, property } = typed<PhysicalTypes>();
 
 /** A value that a clock showed. `at` is in µs. */
 export interface Reading {
@@ -60,7 +56,7 @@ export const neverSetBack = property<{ readonly last: ByProcess; compared: boole
   isGuarantee: true,
   rule: 'A clock is never set back: a process’s readings never decrease.',
   source: 'Lamport 1978, IR1′ and IR2′(b): the maximum',
-  cause: 'The clock is set to T_m + μ even when it is already ahead of that. A message may only set it forward.',
+  cause: [cause({ text: setBack })],
   lecture: 'physical-clocks',
   kind: 'always',
   goal: 'a process reads its clock at two different times',
@@ -126,7 +122,17 @@ export const clockRate = property<Running>({
     'A clock runs at the rate of the node’s local clock, between 1 − κ and 1 + κ, and a message sets it forward to ' +
     'T_m + μ and no further.',
   source: 'Lamport 1978, PC1, IR1′ and IR2′(b)',
-  cause: 'The clock stands still between messages, counts events, or adds the same correction repeatedly.',
+  cause: [
+    {
+      saying: ['too far forward'],
+      text: 'A message sets C to the larger of C and T_m + `mu[from]`. Apply each correction only once.',
+    },
+    cause({ text: setBack }),
+    cause({
+      if: (run) => arrivalsBetween(run).length === 0,
+      text: 'Between messages, C advances exactly as `now()` does. Compute it from `now()` whenever it is needed.',
+    }),
+  ],
   lecture: 'physical-clocks',
   kind: 'always',
   goal: 'a process reads its clock twice without receiving a message in between',
@@ -163,9 +169,7 @@ export const timePassedOn = property<Known & { heard: boolean }>({
   class: 'safety',
   rule: 'A message carries the value of C as T_m, and after it arrives the receiver’s C is at least T_m + μ.',
   source: 'Lamport 1978, IR2′',
-  cause:
-    'The arc’s μ is not added to T_m; the clock forgets how far it was set forward; ' +
-    'or `now()` is output or sent instead of C.',
+  cause: [cause({ text: twoClocks }), cause({ text: notSetForward }), cause({ text: setBack })],
   lecture: 'physical-clocks',
   kind: 'always',
   goal: 'a message arrives',
@@ -186,7 +190,10 @@ export const statusShowsClock = property<Running & Known & { readonly status: { 
   class: 'convention',
   rule: 'The status shows C: it agrees with the readings and the messages, and obeys the same rules.',
   source: 'handout, the interface',
-  cause: 'The status shows `now()` or an old value instead of C, or C itself is wrong.',
+  cause: [
+    cause({ text: twoClocks }),
+    'If the other rules of part D hold, C itself is right, but the status is not computed like a reading.',
+  ],
   lecture: 'physical-clocks',
   kind: 'always',
   goal: 'a process shows its clock twice without receiving a message in between',

@@ -1,10 +1,11 @@
 /** Parts A and C: how a process reports its events. */
 import { eventOf, type Facts, type NodeId, Overdue, type Ref, showName, typed, Violation } from '#course';
 import type { Vector } from '../../messages.ts';
+import { missingEvent, statusDiffers } from './causes/stamps.ts';
 import { describe, type NamedEvent, received, requested, type Stamp, show } from './events.ts';
 import type { LogicalTypes } from './protocols.ts';
 
-const { property } = typed<LogicalTypes>();
+const { cause, property } = typed<LogicalTypes>();
 
 function receiversOf(nodes: readonly NodeId[], { node, request }: Facts<LogicalTypes>['request']): NodeId[] {
   if (request.type === 'broadcast') return nodes.filter((other) => other !== node);
@@ -29,8 +30,11 @@ export const everyEventStamped = property<{ readonly nodes: readonly NodeId[]; r
   rule: 'Every local, send and receive event is output with its stamp, and every send event sends its message.',
   source: 'Lamport 1978, the partial ordering',
   cause: [
-    { saying: ['sent nothing to'], text: 'onRequest does not send the message, or sends it to the wrong process.' },
-    'this.output(…) is not called for one kind of event. Receiving a message is an event too.',
+    {
+      saying: ['sent nothing to'],
+      text: 'A send goes to `request.to`, and a broadcast to all others, each with the id of the request.',
+    },
+    cause({ text: missingEvent }),
   ],
   lecture: 'happened-before',
   kind: 'eventually',
@@ -91,11 +95,12 @@ export const oneOutputPerEvent = property<Accounts>({
     'that sent it. The status shows the clock.',
   source: 'Lamport 1978, IR2(a); handout, the interface',
   cause: [
-    {
-      saying: ['two stamps'],
-      text: 'Is the message stamped after the clock has advanced, with the same value that is output?',
-    },
-    { saying: ['The status of'], text: 'The status does not show the field that the stamps come from.' },
+    { saying: ['two stamps'], text: 'Advance the clock once for the event, before you build its messages and output.' },
+    cause({
+      saying: ['The status of'],
+      if: statusDiffers,
+      text: 'Between two events, the status does not show the value that the stamps come from.',
+    }),
     { saying: ['The output reports'], text: 'The output has the wrong kind or id, or comes from the wrong handler.' },
   ],
   lecture: 'happened-before',

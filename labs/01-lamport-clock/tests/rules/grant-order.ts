@@ -1,9 +1,10 @@
 /** Part B: the order of the requests, and the cost of acquiring the resource. */
 import { type NodeId, type Ref, showName, typed, Violation } from '#course';
 import type { Stamped } from '../../messages.ts';
+import { earlyEntry, extraMessages, twoTimes } from './causes/mutex.ts';
 import type { MutexTypes } from './protocols.ts';
 
-const { property } = typed<MutexTypes>();
+const { cause, property } = typed<MutexTypes>();
 
 interface Outstanding {
   readonly id: string;
@@ -28,14 +29,7 @@ export const grantOrder = property<GrantOrder>({
   class: 'safety',
   rule: 'Requests are granted in the order of the T_m in their request messages. Each request has a single T_m.',
   source: 'Lamport 1978, rules 1 and 5',
-  cause: [
-    {
-      saying: ['with two times'],
-      text: 'The clock advances once for each receiver. Stamp the request before the loop.',
-    },
-    'A process enters before every other process has sent it a message stamped later than its request (rule 5, ' +
-      'ii), or its queue is not ordered by time and then by `nodes`.',
-  ],
+  cause: [cause({ saying: ['with two times'], text: twoTimes }), cause({ text: earlyEntry })],
   lecture: 'mutual-exclusion',
   kind: 'always',
   goal: 'a request is granted while another one, already sent to all processes, is waiting',
@@ -105,10 +99,7 @@ export const messagesPerEntry = property<Cost>({
   class: 'cost',
   rule: 'At most 3(N − 1) messages are sent per request: N − 1 requests, N − 1 acknowledgements and N − 1 releases.',
   source: 'Lamport 1978, the five rules and footnote 5',
-  cause:
-    'Something other than a request is acknowledged, or a message is resent although these links lose nothing. ' +
-    'Fewer messages are fine: you may omit an acknowledgement if you have already sent that process ' +
-    'a later message.',
+  cause: [cause({ text: extraMessages })],
   lecture: 'mutual-exclusion',
   kind: 'atMost',
   goal: 'two grants, one after the other',
@@ -128,8 +119,8 @@ export const messagesPerEntry = property<Cost>({
       const most = 3 * others * requests;
       if (messages <= most) return state;
       const because =
-        `This is message ${messages} for ${requests} requests among ${others + 1} processes; ` +
-        `the limit is 3 × ${others} × ${requests} = ${most}.`;
+        `This is message ${messages} for ${requests} ${requests === 1 ? 'request' : 'requests'} among ` +
+        `${others + 1} processes; the limit is 3 × ${others} × ${requests} = ${most}.`;
       return new Violation(because, state.lastRequest, ref);
     },
     output(state) {

@@ -16,6 +16,7 @@ export * from './mutual-exclusion.ts';
 export * from './patience.ts';
 export * from './physical-clock.ts';
 export * from './protocols.ts';
+export * from './rounding.ts';
 export * from './scripts.ts';
 export * from './vector-clock.ts';
 export * from './worlds.ts';

@@ -1,10 +1,11 @@
 /** Part A: the rules for the outputs and messages of logical clocks. */
 import { type NodeId, type PropertyTest, type Rule, typed, Violation } from '#course';
 import type { Stamped } from '../../messages.ts';
+import { smallStamp } from './causes/stamps.ts';
 import { describe, type NamedEvent } from './events.ts';
 import type { ClockTypes } from './protocols.ts';
 
-const { property } = typed<ClockTypes>();
+const { cause, property } = typed<ClockTypes>();
 
 interface Latest extends NamedEvent {
   readonly time: number;
@@ -26,15 +27,7 @@ export const clockCondition = property<ClockState>({
   isGuarantee: true,
   rule: 'If a happened before b, then C(a) < C(b).',
   source: 'Lamport 1978, Clock Condition: C1 and C2 by IR1 and IR2',
-  cause: [
-    {
-      when: ['message event'],
-      text:
-        'The stamp of a receive event does not exceed both the clock’s last value and the message’s stamp. Take ' +
-        'the larger of the two and add one, even when they are equal.',
-    },
-    'The clock does not advance before each event is stamped.',
-  ],
+  cause: [cause({ text: smallStamp })],
   lecture: 'the-clock-condition',
   kind: 'always',
   goal: 'a message arrives at a process whose clock is not ahead of it',

@@ -1,11 +1,12 @@
 /** Part B: what a process reveals about itself, through the times in its messages and through its status. */
 import { type NodeId, own, type Ref, typed, Violation } from '#course';
 import type { MutexStatus } from '../../messages.ts';
+import { clockBehind } from './causes/mutex.ts';
 import { grantOrder, messagesPerEntry } from './grant-order.ts';
 import { gc1OneHolder, gc2RequestOrder, gc3EveryRequestGranted } from './mutual-exclusion.ts';
 import type { MutexTypes } from './protocols.ts';
 
-const { property } = typed<MutexTypes>();
+const { cause, property } = typed<MutexTypes>();
 
 /** What a process must know, given its requests and the messages that it has sent and received. */
 interface Known {
@@ -52,12 +53,20 @@ export const clockAndStatus = property<Accounts>({
     'requests that have not been released.',
   source: 'Lamport 1978, IR1 and IR2; handout, part B',
   cause: [
+    cause({ saying: ['sends a message with time'], text: clockBehind }),
+    { saying: ['holding: '], text: '`holding` is true from the `granted` output until the `release` request.' },
     {
-      saying: ['sends a message with time'],
-      text: 'The clock does not advance when a message arrives, or before one is sent.',
+      saying: ['requested: '],
+      text: '`requested` is the T_m that was sent until the `release` request, and then null.',
     },
-    '`holding` starts with `granted` and ends with the `release` request; `requested` is the T_m that was sent; a ' +
-      'request leaves the queue when its release arrives.',
+    {
+      saying: ['it has sent or received'],
+      text: 'Every message, of any type, must advance the clock to at least its time, and the status shows that clock.',
+    },
+    {
+      saying: ['there is no such request'],
+      text: 'A request is queued with its sender and its T_m, and leaves every queue when it is released.',
+    },
   ],
   lecture: 'mutual-exclusion',
   kind: 'always',

@@ -15,11 +15,13 @@ import {
   typed,
   Violation,
 } from '#course';
-import { clockRate, neverSetBack, type Reading, round, statusShowsClock, tick, timePassedOn } from './clock-values.ts';
+import { lateRound, noReading } from './causes/readings.ts';
+import { clockRate, neverSetBack, type Reading, statusShowsClock, timePassedOn } from './clock-values.ts';
 import { diameterOf } from './graphs.ts';
 import type { PhysicalTypes } from './protocols.ts';
+import { round, tick } from './rounding.ts';
 
-const { property } = typed<PhysicalTypes>();
+const { cause, property } = typed<PhysicalTypes>();
 
 /** The parameters of a graph. Times are in ms. */
 export interface Network {
@@ -67,9 +69,7 @@ export const pc2SkewBound = property<Skew>({
     'Clocks read at one instant differ by less than dξ + 2κ[d(τ + μ + ξ) + μ/(1 − κ)] ' +
     'once t ≥ d(τ + μ + ξ) + μ/(1 − κ).',
   source: 'Lamport 1978, PC2 and relation (11) of the Theorem',
-  cause:
-    'The arc’s μ is not added to T_m; messages are sent too rarely; the clock forgets how far it was set forward; ' +
-    'or `now()` is output or sent instead of C.',
+  cause: 'The Theorem derives this bound from `clock-rate`, `time-passed-on` and `sent-every-tau`. Check those first.',
   lecture: 'physical-clocks',
   kind: 'always',
   goal: 'all clocks are read after they have had time to settle',
@@ -118,9 +118,7 @@ export const sentEveryTau = property<Sent>({
   class: 'safety',
   rule: 'A message is sent on every out-arc at least once every τ of real time.',
   source: 'Lamport 1978, the assumptions of the Theorem',
-  cause:
-    'The slowest clock advances only τ(1 − κ) in τ. Or the timer for the next round is not set again, ' +
-    'or other events keep resetting it.',
+  cause: [cause({ text: lateRound })],
   lecture: 'physical-clocks',
   kind: 'always',
   goal: 'a second message is sent on an arc',
@@ -157,7 +155,7 @@ export const everyReadAnswered = property<{ readonly tau: number; open: readonly
   class: 'liveness',
   rule: 'Every read request is answered with a reading, within τ at the latest.',
   source: 'handout, the interface',
-  cause: 'onRequest does not output a reading, or the reading does not have the id of the request.',
+  cause: [cause({ text: noReading })],
   lecture: 'physical-clocks',
   kind: 'eventually',
   initial: ({ options }) => ({ tau: networkOf(options).tau, open: [] }),

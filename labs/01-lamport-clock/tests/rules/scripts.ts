@@ -10,7 +10,7 @@ export const expectReceipt = (node: NodeId, id: string, within = 50): Step =>
   steps.expect(
     steps.output(node, { kind: 'receive', id }),
     within,
-    `${id} arrived at ${node}, but ${node} did not output a receive event for it.`,
+    `${node} did not output a receive event for ${id}.`,
   );
 
 /** The process broadcasts, and the script continues once `to` has delivered the broadcast. */

@@ -1,4 +1,5 @@
 /** Part A: each request is answered, and lost pages are reported. */
+
 import {
   eventOf,
   type Fold,
@@ -12,6 +13,7 @@ import {
   Violation,
 } from '#course';
 import type { StableOutput, StableRequest } from '../../messages.ts';
+import { silentAboutLoss } from './causes/disks.ts';
 import { holding, isLost, onDisk, onPut, type Pages, pagesOf } from './pages.ts';
 import type { StableTypes } from './protocols.ts';
 
@@ -36,11 +38,11 @@ export const disastersAreLost = property<Disasters>({
   rule: 'A page is reported as lost for as long as both of its copies are bad. The status lists what was reported.',
   source: 'Lampson & Sturgis 1979, §5.1',
   cause: [
+    { saying: ['its status does not list'], text: 'The status is not updated when a page is reported as lost.' },
     {
-      saying: ['its status does not list', 'The status of'],
-      text: 'The status is not updated when a page is reported as lost, or when it is written again or revives.',
+      saying: ['The status of'],
+      text: 'A page enters the status only when both copies are bad, and leaves it when it is put again.',
     },
-    'A page that cannot be read is answered from memory, or a cleanup still reports a page that has revived.',
   ],
   lecture: 'stable-storage',
   kind: 'always',
@@ -140,7 +142,7 @@ export const everyRequestAnswered = property<Answers>({
   class: 'liveness',
   rule: 'Every request receives an answer of the matching type, unless a crash interrupts it.',
   source: 'the handout',
-  cause: 'One branch of onRequest returns without an output, or the output has the wrong id.',
+  cause: [silentAboutLoss],
   lecture: 'stable-storage',
   kind: 'eventually',
   ...answers,
@@ -159,8 +161,7 @@ export const answeredAtOnce = property<Answers>({
   rule: 'A request is answered only once, and in the handler that receives it.',
   source: 'the handout',
   cause: [
-    { saying: ['answers no open request'], text: 'The answer is output twice, or has the wrong id or type.' },
-    'The answer is output from a timer.',
+    { saying: ['answers no open request'], text: 'The answer is output twice, or has the wrong id, type or page.' },
   ],
   lecture: 'stable-storage',
   kind: 'eventually',

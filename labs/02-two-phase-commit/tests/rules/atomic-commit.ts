@@ -1,6 +1,17 @@
 /** AC1 to AC3 (Bernstein, Hadzilacos & Goodman 1987, §7.3): which decisions are correct. */
+
 import { entry, type NodeId, own, type Ref, showName, typed, Violation } from '#course';
 import type { Outcome } from '../../messages.ts';
+import {
+  asksReader,
+  commitsTooSoon,
+  coordinatorSaysBoth,
+  decidesAgain,
+  decidesAlone,
+  forgetsAcknowledged,
+  votesAfterRefusing,
+} from './causes/decisions.ts';
+import { finding } from './causes/story.ts';
 import { type ByNode, type ByTx, commitIn, done, newsIn, type Tx, type Work } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
 
@@ -22,14 +33,7 @@ export const ac1Agreement = property<Agreement>({
   rule: 'All processes that reach a decision reach the same one.',
   source: `${book}, AC1`,
   cause: [
-    {
-      when: ['message inquire'],
-      text:
-        'An inquiry was answered with "abort" for lack of a record, although the transaction was still open, or ' +
-        'committed and forgotten too soon.',
-    },
-    { when: ['crash'], text: 'A decision was sent before it was recorded, and a crash erased it.' },
-    'A participant in doubt guessed, or the outcome that was sent is not the one that was output.',
+    finding(votesAfterRefusing, decidesAlone, asksReader, forgetsAcknowledged, coordinatorSaysBoth, decidesAgain),
   ],
   lecture: 'atomic-commitment',
   kind: 'always',
@@ -66,11 +70,7 @@ export const ac2NoReversal = property<Reversal>({
   isGuarantee: true,
   rule: 'A process never reverses its decision, whether in its outputs or in its status.',
   source: `${book}, AC2`,
-  cause: [
-    { when: ['restart'], text: 'A restart forgets the decision, and presumes a different one.' },
-    'A message or a timer decides a transaction again, or a prepare that arrives after the decision is mistaken ' +
-      'for a new transaction.',
-  ],
+  cause: [finding(decidesAgain)],
   lecture: 'atomic-commitment',
   kind: 'always',
   goal: 'a process decides a transaction',
@@ -131,8 +131,7 @@ export const ac3AllVotedYes = property<AllYes>({
   source: `${book}, AC3`,
   cause: [
     { saying: ['told to refuse'], text: 'The refusal is not remembered, or is not checked before the vote.' },
-    { when: ['duplicate vote'], text: 'Votes are counted by message rather than by participant.' },
-    'The coordinator decides before it has all votes, or treats a no or a missing vote as a yes.',
+    finding(decidesAlone, commitsTooSoon),
   ],
   lecture: 'atomic-commitment',
   kind: 'always',

@@ -2,8 +2,10 @@
  * The bank: intentions and money. A participant's balances are always the initial ones plus the work of every
  * transaction committed there.
  */
+
 import { entry, type Facts, type Loose, type NodeId, own, type Ref, showName, typed, Violation } from '#course';
 import type { Balances, CommitMessage, Op } from '../../messages.ts';
+import { wrongBalance } from './causes/decisions.ts';
 import {
   type ByNode,
   type ByTx,
@@ -18,7 +20,7 @@ import {
 } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
 
-const { property } = typed<CommitTypes>();
+const { cause, property } = typed<CommitTypes>();
 
 interface Ledger {
   readonly work: ByTx<Work>;
@@ -46,17 +48,17 @@ export const trueBalances = property<Ledger>({
   cause: [
     {
       saying: ['when its balance is'],
-      text: 'The participant does not check before each add that there is enough money.',
+      text: 'Each add must be checked against the balance that the earlier ops of the transaction leave.',
     },
     {
-      saying: ['and reports', 'no vote reported'],
-      text:
-        'A read must see the committed balance plus the earlier ops of its own transaction, and the coordinator ' +
-        'must pass the result on unchanged.',
+      saying: ['and reports'],
+      text: 'A read must see the balance at its own place among the ops: after the earlier ones, before the later.',
     },
-    'The work is applied at the vote rather than at the commit, or is not applied in full.',
-    { when: ['duplicate decision'], text: 'A duplicate decision applies the work again.' },
-    { when: ['restart'], text: 'A restart does not redo the committed work exactly once.' },
+    {
+      saying: ['no vote reported'],
+      text: 'The coordinator must pass on the reads from the votes on this transaction, unchanged.',
+    },
+    cause({ text: wrongBalance }),
   ],
   lecture: 'intentions-and-locks',
   kind: 'always',
@@ -194,7 +196,7 @@ export const moneyConserved = property<Money>({
   isGuarantee: true,
   rule: 'Once everything is decided, the total amount of money is the same as at the start.',
   source: 'Lampson & Sturgis 1979, §1: all of a transaction’s updates are made, or none',
-  cause: 'One participant did its part of a transfer and another did not, or did it twice.',
+  cause: [],
   lecture: 'intentions-and-locks',
   kind: 'eventually',
   initial: (context) => ({ opening: openingIn(context), balances: openingIn(context), isInDoubt: {}, changed: 0 }),

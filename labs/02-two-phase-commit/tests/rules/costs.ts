@@ -2,13 +2,15 @@
  * The cost of a transaction in the absence of faults. The worlds for these rules run one transaction at a time and
  * delay no message, so nothing needs to be sent twice.
  */
+
 import { entry, type NodeId, own, type Property, type Ref, showName, typed, Violation } from '#course';
 import type { Vote } from '../../messages.ts';
-import { type ByTx, coordinatorIn, type Tx, type Work, writersOf } from './ledger.ts';
+import { needlessForce, needlessMessage } from './causes/costs.ts';
+import { finding } from './causes/story.ts';
+import { type ByTx, coordinatorIn, recordOf, type Tx, type Work, writersOf } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
-import { recordOf } from './records.ts';
 
-const { property } = typed<CommitTypes>();
+const { cause, property } = typed<CommitTypes>();
 
 interface Cost {
   readonly work: Work;
@@ -100,7 +102,7 @@ const atMost = (
         const because =
           `${showName(tx)}, with ${Object.keys(cost.work).length} participants, ` +
           `${fateOf(cost)} and takes ${refs.length} ` +
-          `${what}; the limit is ${enough}.`;
+          `${refs.length === 1 ? what.slice(0, -1) : what}; the limit is ${enough}.`;
         return new Violation(because, first, tooMany);
       }
       return undefined;
@@ -124,14 +126,7 @@ export const messagesPerTransaction = atMost(
       'In the absence of faults, a commit takes 4 messages per writer. ' +
       'A participant that only reads, or that votes no, takes 2. An abort takes 1 more for each of the others. ' +
       'Acknowledgements go only to the coordinator. Once everything is decided, notifications and inquiries stop.',
-    cause: [
-      'The decision is sent to readers, or to participants that voted no; an abort is acknowledged; or a timer ' +
-        'resends too early.',
-      {
-        when: ['duplicate decision'],
-        text: 'A duplicate commit is not acknowledged again, so the messages never stop.',
-      },
-    ],
+    cause: [finding(needlessMessage)],
   },
 );
 
@@ -147,9 +142,7 @@ export const forcedPerTransaction = atMost(
     rule:
       'In the absence of faults, a commit with w writers takes 2w + 1 forced writes, an abort takes one per yes ' +
       'vote, and reading takes none.',
-    cause:
-      'Balances, end records or aborts are forced. They can be lazy, because they can be recomputed or requested ' +
-      'again.',
+    cause: [finding(needlessForce)],
   },
 );
 
@@ -162,7 +155,12 @@ export const acknowledgesToCoordinator = property<{ readonly coordinator: NodeId
   source,
   lecture,
   class: 'cost',
-  cause: 'The acknowledgement is sent to whichever process reported the commit.',
+  cause: [
+    cause({
+      if: ({ second }) => second?.sends.some(({ to }) => to === second.from) ?? false,
+      text: 'The acknowledgement is sent to whichever process reported the commit.',
+    }),
+  ],
   kind: 'always',
   goal: 'a participant acknowledges a commit',
   exercised: ({ exercised }) => exercised,

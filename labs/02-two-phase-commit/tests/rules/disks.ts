@@ -41,7 +41,7 @@ export const cleanup = (id: string): StableRequest => ({ type: 'cleanup', id });
 /** Sends a request and waits for its answer. */
 export const ask = (request: StableRequest): Step[] => [
   steps.ask('d1', request),
-  steps.expect(steps.output('d1', { id: request.id }), 10, `The request ${request.id} was never answered.`),
+  steps.expect(steps.output('d1', { id: request.id }), 10, `The request ${request.id} was not answered within 10 ms.`),
 ];
 
 /** The maximum for each kind of fault. An omitted kind never occurs. Counts are for the whole run. */

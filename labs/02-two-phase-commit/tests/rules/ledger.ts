@@ -45,6 +45,13 @@ export function commitIn(message: CommitMessage): Tx | undefined {
   return tells && message.outcome === 'commit' ? message.tx : undefined;
 }
 
+/** The transaction that this write is a record of, if any. */
+export function recordOf(op: Facts['write']['op']): Tx | undefined {
+  if (op.kind !== 'append' || op.log !== 'tx') return undefined;
+  const { tx }: { tx?: unknown } = Object(op.value);
+  return typeof tx === 'string' ? tx : undefined;
+}
+
 export const writersOf = (work: Work): NodeId[] =>
   Object.keys(work).filter((node) => work[node]?.some((op) => op.type === 'add'));
 

@@ -1,5 +1,7 @@
 /** A participant holds its locks until it knows the decision. */
+
 import { entry, type NodeId, own, showName, typed, Violation } from '#course';
+import { lockIgnored } from './causes/decisions.ts';
 import {
   type ByNode,
   type ByTx,
@@ -13,7 +15,7 @@ import {
 } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
 
-const { property } = typed<CommitTypes>();
+const { cause, property } = typed<CommitTypes>();
 
 interface Locks extends YesVotes {
   readonly work: ByTx<Work>;
@@ -38,11 +40,7 @@ export const locksUntilDecided = property<Locks>({
     'Until it is decided, a prepared transaction locks every account that it touches. Any other transaction that ' +
     'touches one of them receives a no vote, except that two reads may share a lock.',
   source: 'Lampson & Sturgis 1979, §7: locks are held until the intentions are carried out',
-  cause: [
-    'Locks are taken only when the work is applied, or are checked only for writes.',
-    { when: ['restart'], text: 'Locks are not retaken after a restart.' },
-    { when: ['message decision'], text: 'A decision releases the locks of another transaction.' },
-  ],
+  cause: [cause({ text: lockIgnored })],
   lecture: 'intentions-and-locks',
   kind: 'always',
   goal: 'a participant has a prepared transaction and its locks',

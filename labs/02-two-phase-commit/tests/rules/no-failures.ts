@@ -1,5 +1,8 @@
 /** AC4: in the absence of faults, a transaction is committed. */
+
 import { entry, type Fold, type NodeId, Overdue, own, type Ref, showName, typed } from '#course';
+import { finding } from './causes/story.ts';
+import { abortedNeedlessly, whyUndecided } from './causes/waits.ts';
 import { type ByTx, coordinatorIn, delayIn, patience, settle, type Work, writersOf } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
 import { noLongWaits } from './waits.ts';
@@ -83,18 +86,7 @@ export const ac4NoFailuresCommit = property<NoFailures>({
   class: 'liveness',
   rule: 'If there are no faults and no participant has a reason to vote no, the transaction is committed.',
   source: 'Bernstein, Hadzilacos & Goodman 1987, §7.3, AC4',
-  cause: [
-    { unless: ['message prepare'], text: 'The coordinator sends no prepare.' },
-    { when: ['message prepare'], unless: ['message vote'], text: 'The participants do not send their votes.' },
-    {
-      when: ['message vote'],
-      text: 'A participant votes no without a reason: a lock was never released, or a balance of exactly 0 is refused.',
-    },
-    {
-      when: ['message vote'],
-      text: 'The coordinator miscounts the votes, or does not wait a round trip (2Δ) for them.',
-    },
-  ],
+  cause: [finding(abortedNeedlessly, whyUndecided)],
   lecture: 'atomic-commitment',
   kind: 'eventually',
   ...noFailures,
@@ -103,7 +95,7 @@ export const ac4NoFailuresCommit = property<NoFailures>({
 
 export const commitsInTime = property<NoFailures>({
   ...noLongWaits,
-  cause: 'A process waits for a timer although the message it needs has arrived.',
+  cause: 'Without faults, no step needs a timer. Look in the diagram for a message that waits for one.',
   kind: 'eventually',
   ...noFailures,
   missing: (state) => tooSlow(state, (time) => time > 5 && time < Infinity, 'took more than 5Δ to commit it'),

@@ -1,4 +1,5 @@
 /** AC5, and what participants may and may not do while the coordinator is down. */
+
 import {
   entry,
   type Facts,
@@ -13,6 +14,9 @@ import {
   Violation,
 } from '#course';
 import type { Outcome } from '../../messages.ts';
+import { decidesAlone } from './causes/decisions.ts';
+import { finding } from './causes/story.ts';
+import { notAsked, whyUndecided } from './causes/waits.ts';
 import { type ByTx, coordinatorIn, delayIn, done, newsIn, settle, type Work, writersOf } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
 
@@ -120,19 +124,7 @@ export const ac5EverybodyDecides = property<Doubts>({
     'Long enough after the repair, every participant that voted yes has decided, and so has the coordinator if it ' +
     'has not crashed since the transaction began. The coordinator reports a commit regardless.',
   source: `${book}, §7.3, AC5`,
-  cause: [
-    {
-      when: ['loss'],
-      text: 'A message was lost, and no process keeps resending it or inquiring. A timer fires only once.',
-    },
-    {
-      when: ['restart'],
-      text:
-        'A restarted process does not finish what is in its log: it must output the outcomes again, and set its ' +
-        'timers.',
-    },
-    'The decision is not sent to every writer, or is not output where it is made or received.',
-  ],
+  cause: [finding(whyUndecided)],
   lecture: 'recovery',
   kind: 'eventually',
   ...doubts,
@@ -182,16 +174,11 @@ export const cooperativeTermination = property<Doubts>({
     'voted yes. A prepare therefore lists all writers, and a participant in doubt keeps asking each of them.',
   source: `${book}, §7.4, cooperative termination protocol`,
   cause: [
-    { saying: ['among the writers'], text: 'The prepare omits a writer. Even an add of 0 counts as a write.' },
     {
-      saying: ['so it can answer abort'],
-      text:
-        'That writer is not asked, or answers "uncertain". One that has not voted may record a refusal and answer ' +
-        '"abort".',
+      saying: ['among the writers'],
+      text: 'Every participant whose work includes an add is a writer, even if it adds 0.',
     },
-    'Not all writers are asked, new work keeps postponing the inquiry, or a writer that knows the outcome does not ' +
-      'say so.',
-    { when: ['restart'], text: 'The outcome in the log is not output again after a restart.' },
+    finding(notAsked, whyUndecided),
   ],
   lecture: 'in-doubt',
   kind: 'eventually',
@@ -223,9 +210,7 @@ export const waitsInDoubt: Rule = {
   class: 'safety',
   rule: 'A participant in doubt does not decide while every process it can reach is also in doubt.',
   source: `${book}, §7.4: two-phase commit is blocking`,
-  cause:
-    'A timeout or an "uncertain" is treated as an abort, but a participant that voted yes no longer has a choice: ' +
-    'another process may have committed.',
+  cause: [finding(decidesAlone)],
   lecture: 'in-doubt',
 };
 
@@ -235,6 +220,6 @@ export const presumedAbort: Rule = {
   class: 'liveness',
   rule: 'The coordinator answers "abort" for a transaction that it has no record of and is not collecting votes for.',
   source: 'Mohan & Lindsay 1983, §3: presumed abort',
-  cause: 'The coordinator does not answer inquiries about unknown transactions, or answers "uncertain".',
+  cause: [finding(whyUndecided)],
   lecture: 'presumed-abort',
 };

@@ -2,6 +2,7 @@
  * Which records must be on disk before a message is sent, since a crash may occur between the two. A lazy write becomes
  * durable with the same node's next forced write. Records are the entries of log('tx'): objects with a field `tx`.
  */
+
 import {
   entry,
   type Facts,
@@ -15,7 +16,9 @@ import {
   Violation,
 } from '#course';
 import type { CommitMessage } from '../../messages.ts';
-import { type ByTx, commitIn, coordinatorIn, isPlayed, type Tx, writersOf } from './ledger.ts';
+import { recordNotDurable } from './causes/decisions.ts';
+import { finding } from './causes/story.ts';
+import { type ByTx, commitIn, coordinatorIn, isPlayed, recordOf, type Tx, writersOf } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
 
 const { property } = typed<CommitTypes>();
@@ -42,13 +45,6 @@ interface Records {
 /** A new log entry, or the removal of entries: those from `from` onwards, or those before `before`. */
 type LogChange = { readonly index: number; readonly tx: Tx } | { readonly from: number } | { readonly before: number };
 type Change = LogChange | { readonly key: string; readonly value: Json };
-
-/** The transaction that this write is a record of, if any. */
-export function recordOf(op: WriteOp): Tx | undefined {
-  if (op.kind !== 'append' || op.log !== 'tx') return undefined;
-  const { tx }: { tx?: unknown } = Object(op.value);
-  return typeof tx === 'string' ? tx : undefined;
-}
 
 function changeOf(op: WriteOp): Change | undefined {
   const tx = recordOf(op);
@@ -171,7 +167,7 @@ export const yesIsRecorded = recordFirst(
   {
     id: 'yes-is-recorded',
     rule: 'Before a participant votes yes, a record of the transaction is durable in its log.',
-    cause: 'The vote is sent before the record is forced, or the record is lazy or missing.',
+    cause: [finding(recordNotDurable(1))],
     goal: 'a participant votes yes',
   },
   1,
@@ -192,7 +188,7 @@ export const acknowledgedIsRecorded = recordFirst(
     rule:
       'Before a participant acknowledges a commit, a second record of the transaction, its outcome, is durable in ' +
       'its log.',
-    cause: 'The acknowledgement is sent before the outcome is forced, or that record is lazy or missing.',
+    cause: [finding(recordNotDurable(2))],
     goal: 'a participant acknowledges a commit',
   },
   2,
@@ -219,7 +215,7 @@ export const commitIsRecorded = recordFirst(
     rule:
       'Whenever the coordinator announces a commit, its record is durable in the log, unless all ' +
       'participants only read or have acknowledged it, or the announcement goes to the only writer.',
-    cause: 'The decision is sent or output before its record is forced, or after the record was discarded.',
+    cause: [finding(recordNotDurable(1))],
     goal: 'the coordinator announces a commit',
   },
   1,
@@ -235,7 +231,7 @@ export const refusalIsRecorded = recordFirst(
     id: 'refusal-is-recorded',
     rule: 'Before a participant is the first to answer "abort", a record of its refusal is durable in its log.',
     source: 'Mohan & Lindsay 1983, §3: presumed abort',
-    cause: 'A participant treats a missing or lazy record as an abort, which only the coordinator may do.',
+    cause: [finding(recordNotDurable(1))],
     lecture: 'presumed-abort',
     goal: 'a participant answers "abort" to another participant',
   },

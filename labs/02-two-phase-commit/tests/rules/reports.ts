@@ -28,7 +28,7 @@ import {
 } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
 
-const { property } = typed<CommitTypes>();
+const { cause, property } = typed<CommitTypes>();
 
 const trueReports: Rule = {
   id: 'true-reports',
@@ -38,14 +38,18 @@ const trueReports: Rule = {
     'A coordinator that has lost the results of the reads omits `read`.',
   source: 'the handout',
   cause: [
-    'The status omits an account, a prepared transaction, or the lock on an account that is only read; or it keeps ' +
-      'a lock after the decision.',
     {
-      when: ['restart'],
-      text:
-        'A restarted process does not rebuild its state from the log, or reports {} for a `read` that it has ' +
-        'forgotten.',
+      saying: ['but not the result of'],
+      text: 'When it repeats a commit, the coordinator must report all of the reads, or else leave `read` out.',
     },
+    {
+      saying: ['but no lock on'],
+      text: '`locks` lists every account that a prepared transaction touches, even one that it only reads.',
+    },
+    cause({
+      if: ({ second }) => second?.event.cause.kind === 'start' && second.boot > 1,
+      text: 'The status is wrong as soon as the participant restarts. Look at what it rebuilds from its log.',
+    }),
   ],
   lecture: 'intentions-and-locks',
 };
@@ -159,7 +163,16 @@ export const readsAreReported = reads(
     class: 'liveness',
     rule: 'The results of all reads reach the application with the commit, unless the coordinator has crashed.',
     source: 'the handout',
-    cause: 'A yes omits the reads, perhaps only when it is repeated; or the coordinator keeps only those of one vote.',
+    cause: [
+      {
+        saying: ['omits the result'],
+        text: 'Every yes or read-only vote, even a repeated one, carries the results of all its reads.',
+      },
+      {
+        saying: ['but not the result of'],
+        text: 'The coordinator must merge the `read` of every vote, and output the result with the commit.',
+      },
+    ],
     lecture: 'intentions-and-locks',
   },
   true,
@@ -184,12 +197,15 @@ export const sameVoteAgain = property<Votes>({
   source: 'the handout',
   cause: [
     {
-      saying: ['has its yes and is undecided'],
+      saying: ['has its yes and is undecided', 'did not vote again'],
       text:
-        'The prepare is treated like a new one, so the transaction’s own locks, or a refusal since the vote, make ' +
-        'the participant vote no.',
+        'On a prepare, first check whether the transaction is already prepared. If so, repeat the yes, ' +
+        'whatever has been locked or refused since.',
     },
-    'A prepare that arrives after the decision is still answered.',
+    {
+      saying: ['which it has'],
+      text: 'The participant no longer remembers the outcome, or does not check it before it votes.',
+    },
   ],
   lecture: 'atomic-commitment',
   kind: 'always',

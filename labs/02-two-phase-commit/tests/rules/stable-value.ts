@@ -1,5 +1,7 @@
 /** Part A: what stable storage promises. */
+
 import { type Facts, type Json, own, type Ref, showValue, typed, Violation } from '#course';
+import { falselyLost, wrongValue } from './causes/disks.ts';
 import { holding, isLost, onDisk, onPut, type Pages, repairTimeIn } from './pages.ts';
 import type { StableTypes } from './protocols.ts';
 
@@ -38,7 +40,7 @@ function onValue(state: Values, page: number, data: Json, { node, ref }: Facts['
   const allowed = [...(values[page] ?? [null]), ...pending];
   if (!allowed.includes(data)) {
     const words = allowed.map(showValue).join(' or ');
-    const because = `${node} returns ${showValue(data)} for page ${page}, which holds ${words}.`;
+    const because = `${node} returns ${showValue(data)} for page ${page}, which should hold ${words}.`;
     return new Violation(because, since[page] ?? ref, ref);
   }
   if (allowed.length > 1) {
@@ -57,15 +59,7 @@ export const stableValue = property<Values>({
     'A get returns what the last put wrote. After a crash during a put, it returns either the old value or the new ' +
     'one, and keeps returning that same value. Only a disaster causes a page to be lost.',
   source: 'Lampson & Sturgis 1979, §5.1',
-  cause: [
-    {
-      saying: ['there was no disaster'],
-      text: 'A get gives up too early. Try both copies, and read each again if it looks bad.',
-    },
-    { when: ['disk fault'], text: 'A put is answered although a null write swallowed it.' },
-    { when: ['crash'], text: 'The copies differ after a crash, and gets sometimes read one and sometimes the other.' },
-    'The wrong page or copy is read or written.',
-  ],
+  cause: [{ ...falselyLost, saying: ['there was no disaster'] }, wrongValue],
   lecture: 'stable-storage',
   kind: 'always',
   goal: 'a crash interrupts a put, and the page is read afterwards',

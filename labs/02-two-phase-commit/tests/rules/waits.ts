@@ -1,5 +1,8 @@
 /** How long a process may wait before it acts. Only for worlds in which no node pauses. */
+
 import { entry, type NodeId, Overdue, type Ref, type Rule, showName, typed } from '#course';
+import { finding } from './causes/story.ts';
+import { notAsked, whyUndecided } from './causes/waits.ts';
 import {
   type ByTx,
   coordinatorIn,
@@ -23,7 +26,7 @@ export const noLongWaits: Rule = {
     'In the absence of faults, a commit takes at most 5Δ. The coordinator waits at most 15Δ for the votes. ' +
     'A participant in doubt asks every process that may know at least once every 15Δ.',
   source: 'the handout',
-  cause: 'The timeout for the votes is too long, or is reset by each vote or by each new transaction.',
+  cause: [finding(whyUndecided)],
   lecture: 'in-doubt',
 };
 
@@ -82,11 +85,7 @@ interface Asking {
 const asks = (fellowsOf: (work: Work) => NodeId[]) =>
   property<Asking>({
     ...noLongWaits,
-    cause: [
-      'Only one process is asked at a time, or the gaps between inquiries keep growing; or several transactions in ' +
-        'doubt share one timer or one list of writers.',
-      { when: ['restart'], text: 'No timer is set after a restart.' },
-    ],
+    cause: [finding(notAsked)],
     kind: 'always',
     goal: 'a participant in doubt inquires',
     exercised: ({ exercised }) => exercised,

@@ -59,12 +59,12 @@ export const begins = (tx: Tx, work: Work): Step => steps.ask('c', begin(tx, wor
 
 /** The node outputs this outcome for the transaction, or any outcome if none is given. */
 export const decides = (node: NodeId, tx: Tx, outcome?: Outcome): Watch =>
-  steps.output(node, { tx, ...(outcome !== undefined && { outcome }) });
+  steps.output(node, { type: node === 'c' ? 'outcome' : 'decided', tx, ...(outcome !== undefined && { outcome }) });
 
 /** For `where`. */
 export const isOf = (tx: Tx) => whereMessage((message) => message.tx === tx);
 
-/** Each node must decide within `delays` × Δ. `why` starts the message about a node that does not. */
+/** Each node must decide within `delays` × Δ. `why` starts the violation, so it must hold for any program. */
 export const expectDecided = (
   why: string,
   nodes: readonly NodeId[],
@@ -73,19 +73,19 @@ export const expectDecided = (
   outcome?: Outcome,
 ): Step[] =>
   nodes.map((node) => {
-    const sentence = `${why}, and ${node} did not ${outcome ?? 'decide'} ${tx} within ${delays}Δ.`;
+    const sentence = `${why}, but ${node} did not report the ${outcome ?? 'outcome'} of ${tx} within ${delays}Δ.`;
     return steps.expect(decides(node, tx, outcome), delays * delay, sentence);
   });
 
 /** A precondition: the test needs a commit before it can start. */
 export const givenCommit = (node: NodeId, tx: Tx, delays: number): Step =>
-  steps.given(decides(node, tx, 'commit'), delays * delay, `Nothing failed, and ${node} did not commit ${tx}.`);
+  steps.given(decides(node, tx, 'commit'), delays * delay, `${node} did not report the commit of ${tx} in time.`);
 
 /** For `where`. */
 export const isYes = whereMessage(({ vote }) => vote === 'yes');
 
 /** A precondition: the node's yes reaches the coordinator. */
 export const givenYes = (node: NodeId): Step => {
-  const sentence = `${node}, which has the money and no conflicting lock, did not vote yes.`;
+  const sentence = `No yes from ${node} reached c in time.`;
   return steps.given(steps.delivered({ from: node, to: 'c', type: 'vote', where: isYes }), 20 * delay, sentence);
 };

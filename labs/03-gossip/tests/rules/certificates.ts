@@ -1,4 +1,5 @@
 /** Part D: how long a death certificate lives. The rules about the deleted items themselves are in `convergence.ts`. */
+
 import {
   entry,
   type Facts,
@@ -14,6 +15,8 @@ import {
   Violation,
 } from '#course';
 import type { CertificateOptions, Entry, Stamp } from '../../messages.ts';
+import { itemBlocked, wrongAwakening } from './causes/certificates.ts';
+import { finding } from './causes/runs.ts';
 import { compare, entriesOf, table } from './entries.ts';
 import { type CertificateTypes, isScripted } from './protocols.ts';
 
@@ -147,7 +150,13 @@ export const certificatesExpire = property<Lives>({
   id: 'certificates-expire',
   class: 'liveness',
   rule: 'Every site eventually discards a certificate that no obsolete item awakens, and retains nothing of it.',
-  cause: 'Certificates are never discarded; or they are hidden from the status, but still block older items.',
+  cause: [
+    { saying: ['did not store'], ...finding(itemBlocked) },
+    {
+      saying: ['still counts'],
+      text: 'Check for expiry at the start of every handler, and count a certificate’s age from `activated`.',
+    },
+  ],
   goal: 'a site has an active certificate, and τ₁ + τ₂ passes several times',
   on: {
     ...lives.on,
@@ -156,7 +165,7 @@ export const certificatesExpire = property<Lives>({
       if (age < longAfter(state)) return state;
       state.exercised ||= state.wasActive;
       const count = status.certificates + status.dormant;
-      const because = `${node} still has ${count} death certificates, ${age} ms after the last one was activated.`;
+      const because = `${node} still counts death certificates (${count}), ${age} ms after the last one was activated.`;
       return count === 0 ? state : new Violation(because, state.ref, ref);
     },
   },
@@ -170,13 +179,19 @@ export const certificatesOnTime = property<Lives>({
     'A certificate is sent only until τ₁ after its activation. ' +
     'After that, at most r sites keep it, dormant, and τ₁ + τ₂ after its activation no site does.',
   cause: [
+    { saying: ['no site was asked to delete'], ...finding(wrongAwakening) },
     {
-      saying: ['no site was asked to delete'],
-      text: 'A certificate awakens when another certificate arrives, although only an item may awaken it.',
+      saying: ['but it is now'],
+      text: 'Check each certificate’s age just before you send it. A dormant one stays out of the contents.',
     },
-    { saying: ['but it is now'], text: 'Dormant certificates are sent like active ones.' },
-    { saying: ['retention sites each'], text: 'Sites that are not retention sites keep a certificate after τ₁.' },
-    'Certificates are not expired regularly, or their age is not counted from their activation.',
+    {
+      saying: ['retention sites each'],
+      text: 'After τ₁, only the sites that a certificate lists in `sites` may keep it, and it may list only r.',
+    },
+    {
+      saying: ['has passed for all of them'],
+      text: 'Check for expiry at the start of every handler, and count a certificate’s age from `activated`.',
+    },
   ],
   goal: 'a site has an active certificate, and τ₁ passes',
   on: {
@@ -218,8 +233,8 @@ export const certificatesOnTime = property<Lives>({
           `${node} still has ${dormant} dormant death certificates, although τ₁ + τ₂ (${tau1 + tau2} ms) has ` +
             'passed for all of them.',
         state.dormant > retention * state.deletions &&
-          `${state.deletions} deletions have at most ${retention} retention sites each, but between them the sites ` +
-            `keep ${state.dormant} dormant certificates.`,
+          `The sites keep ${state.dormant} dormant certificates between them, but the deletions ` +
+            `(${state.deletions}) have at most ${retention} retention sites each.`,
       ].filter((it) => it !== false);
       return because === undefined ? state : new Violation(because, state.ref, ref);
     },

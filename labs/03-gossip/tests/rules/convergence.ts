@@ -1,5 +1,9 @@
 /** Convergence: whether all copies end up equal. Judged from the answers to the `get`s that end every run. */
+
 import { entry, type Facts, type NodeId, Overdue, type Ref, type Rule, showName, typed, Violation } from '#course';
+import { certificateNotKeptAnywhere, certificateRestamped } from './causes/certificates.ts';
+import { entryNotKept, exchangesStop, notExchanged, notMailed, sumsCollide } from './causes/exchanges.ts';
+import { finding } from './causes/runs.ts';
 import { type Change, changeOf, compare, isSame, named, show, type Told, table, toldBy } from './entries.ts';
 import { type GossipTypes, isScripted } from './protocols.ts';
 
@@ -186,13 +190,17 @@ function aboutSums({ nodes, answers, sums }: Ending, { node, last }: Outcome): s
   return other === undefined ? '' : ` ${node} and ${other} send the same checksum, although their copies differ.`;
 }
 
-export const collidingSums = {
-  saying: ['the same checksum'],
-  text:
-    'The checksum leaves out some entries, or the key, time or site of each. Or it combines linear hashes (a CRC, ' +
-    '`h * 31 + c`) with XOR or addition, so equal changes cancel: sort the entries and hash them as one string. ' +
-    'Or it is too short, or out of date.',
+const noAnswer = {
+  saying: ['never output updated', 'never answered the get'],
+  text: 'The handler of that request has no such output, or gives it the wrong id.',
 };
+
+/** Of the rules that rest on anti-entropy. */
+const notRepaired = [
+  noAnswer,
+  { saying: ['the same checksum'], ...finding(sumsCollide) },
+  finding(exchangesStop, entryNotKept, notExchanged),
+];
 
 function behind(state: Ending): Overdue | undefined {
   const outcome = outcomesOf(state).find(({ told, last }) => !matches(told, last) && !state.overwritten[last.key]);
@@ -260,16 +268,7 @@ export const mailArrives = ending({
     'If no mail is lost, every site ends up with the latest entry for every key, however the mail is reordered. ' +
     'Every request is answered.',
   source: 'Demers et al. 1987, §1.2: on receiving (v, t), a site replaces its own pair if that has a smaller timestamp',
-  cause: [
-    { saying: ['never output updated', 'never answered the get'], text: 'One branch of onRequest has no output.' },
-    { unless: ['message mail'], text: 'The update is never mailed.' },
-    {
-      when: ['message mail'],
-      text:
-        'The receiver does not keep the entry with the later stamp. Check the order of the arguments of `newer`, and ' +
-        'break ties by position in `nodes`.',
-    },
-  ],
+  cause: [noAnswer, finding(entryNotKept, notMailed)],
   lecture: 'direct-mail',
 });
 
@@ -280,14 +279,8 @@ export const converges = ending({
     'Every request is answered, and different copies have different sums.',
   source: 'Demers et al. 1987, §1.3: anti-entropy',
   cause: [
-    { saying: ['never output updated', 'never answered the get'], text: 'One branch of onRequest has no output.' },
-    {
-      saying: ['has not started an exchange'],
-      text: 'The timer is not set in onStart and again whenever it fires, or other events reset it.',
-    },
-    collidingSums,
-    'One direction of the exchange does not work, some site is never chosen, or the checksum or the contents leave ' +
-      'some entries out.',
+    ...notRepaired,
+    { saying: ['no site ever chooses'], text: 'Check the range of the random index into `this.peers`.' },
   ],
   lecture: 'anti-entropy',
 });
@@ -298,12 +291,7 @@ export const everywhereInTheEnd = ending({
     'With an anti-entropy exchange every `antiEntropy` cycles, an update reaches every site even if its rumour did ' +
     'not, and the latest entry for every key wins.',
   source: 'Demers et al. 1987, §1.5: a rumour may die before it has reached all sites; anti-entropy repairs that',
-  cause: [
-    collidingSums,
-    'The site does not start an exchange every `antiEntropy` cycles; or entries that arrive by anti-entropy are ' +
-      'not stored; or an older entry replaces a newer one.',
-    { when: ['restart'], text: 'The exchanges do not start again after a restart.' },
-  ],
+  cause: notRepaired,
   lecture: 'rumours-and-anti-entropy',
 });
 
@@ -314,10 +302,7 @@ export const staysDeleted = lasting('a deletion', {
     'An item that was deleted and has not been updated since does not come back for good, if its obsolete copies ' +
     'return within τ₁, or within τ₁ + τ₂ if a retention site is up.',
   source: 'Demers et al. 1987, §2 and §2.1',
-  cause:
-    'A certificate is missing or discarded too early; ' +
-    'or a dormant one does not awaken when an obsolete copy arrives; or a site rejects an awakened certificate ' +
-    'because it already has one with the same stamp.',
+  cause: [finding(certificateNotKeptAnywhere)],
   lecture: 'death-certificates',
 });
 
@@ -326,8 +311,6 @@ export const reinstatedSurvives = lasting('an update', {
   id: 'reinstated-survives',
   rule: 'An item that was updated after its last deletion is not cancelled by a certificate.',
   source: 'Demers et al. 1987, §2.2: the activation timestamp',
-  cause:
-    'A certificate is given a new stamp when it awakens, and so cancels updates made since the deletion; ' +
-    'or a certificate wins regardless of its stamp.',
+  cause: [finding(certificateRestamped, entryNotKept)],
   lecture: 'activation-timestamps',
 });

@@ -2,11 +2,15 @@
  * Invariants of every site's copy, however entries travel. The safety rules accept any way to order equal times, as
  * long as all sites use the same one.
  */
+
 import { entry, type Facts, type NodeId, type Ref, showName, typed, Violation } from '#course';
+import { olderEntryWins, rolledBackByRestart, stampTooEarly } from './causes/copies.ts';
+import { finding } from './causes/runs.ts';
 import {
   type Change,
   changeOf,
   compare,
+  described,
   entriesOf,
   handlers,
   isSame,
@@ -59,18 +63,7 @@ export const nothingRolledBack = property<Outputs>({
     "A site's outputs about a key (`stored`, `updated`, `value`) never go back to an earlier stamp, not even after " +
     'a crash.',
   source: 'Demers et al. 1987, §1.1 and §1.3: a pair with a larger timestamp supersedes one with a smaller',
-  cause: [
-    { saying: ['two entries with one stamp'], text: 'Two updates were given the same stamp.' },
-    {
-      when: ['crash'],
-      text: 'The entry was not in `storage` before it was output, or is not reloaded under the same key after a crash.',
-    },
-    'An older entry overwrites a newer one. Check the order of the arguments of `newer`.',
-    {
-      when: ['request update'],
-      text: 'An update’s stamp is too early. It must be later than every stamp that the site has ever stored.',
-    },
-  ],
+  cause: [finding(stampTooEarly, olderEntryWins, rolledBackByRestart)],
   lecture: 'the-database-and-its-stamps',
   kind: 'always',
   goal: 'a site replaces its entry for a key with a later one',
@@ -145,16 +138,11 @@ export const stampsRise = property<Stamps>({
     'of that entry, and has never been issued for another value of the key.',
   source: 'Demers et al. 1987, §1.1: a globally unique timestamp for every update',
   cause: [
-    { saying: ['names another site'], text: 'The stamp is copied from the old entry. Its site must be this.self.' },
-    'The stamp is just `now()`, which need not be later than the stamp of the entry that it replaces.',
     {
-      when: ['restart'],
-      text: 'After a restart, the site does not continue from the greatest time that it has ever stored.',
+      saying: ['names another site'],
+      text: 'The `site` of a new stamp must be `this.self`, whichever site made the entry that it replaces.',
     },
-    {
-      when: ['request delete'],
-      text: 'The latest time is forgotten with a discarded certificate. Store it separately, before you discard one.',
-    },
+    finding(stampTooEarly),
   ],
   lecture: 'the-database-and-its-stamps',
   kind: 'always',
@@ -201,7 +189,7 @@ function notLater({ held }: Stamps, told: Told, { node, ref }: Output): Violatio
   if (before === undefined || told.stamp.time >= before.stamp.time) return undefined;
   const because =
     `${node} gives ${named(told)} the stamp ${show(told.stamp)}, which is not later than ${show(before.stamp)} of ` +
-    `its previous entry, ${named(before)}, so the update is lost.`;
+    `its previous entry (${described(before)}), so the update is lost.`;
   return new Violation(because, before.ref, ref);
 }
 

@@ -15,6 +15,17 @@ export const show = (stamp: Stamp): string => `(${stamp.time}, ${stamp.site})`;
 export const named = ({ key, value }: Pick<Entry, 'key' | 'value'>): string =>
   value === null ? `no ${showName(key)}` : `${showName(key)} = ${showName(value)}`;
 
+/** Like `named`, where "no x" would not read well. */
+export const described = (entry: Pick<Entry, 'key' | 'value'>): string =>
+  entry.value === null ? `certificate for ${showName(entry.key)}` : named(entry);
+
+/** The first of these keys that the sentence names. A word after "=" is a value, and "k is 3" is about the option. */
+export function keyIn(sentence: string, keys: Iterable<string>): string | undefined {
+  const shown = new Map(Array.from(keys, (key) => [showName(key), key]));
+  const words = sentence.replaceAll('k is ', '').match(/(= )?("(\\.|[^"])*"( \(\d+ characters\))?|[\w./#-]+)/g) ?? [];
+  return words.map((word) => shown.get(word) ?? shown.get(word.replace(/\.$/, ''))).find((key) => key !== undefined);
+}
+
 export const isSame = (a: Stamp, b: Stamp): boolean => a.time === b.time && a.site === b.site;
 
 /** Negative when a comes before b: by time, with ties broken by the order of `nodes`. */
@@ -31,11 +42,14 @@ export const lastWriterWins: Rule = {
   cause: [
     {
       saying: ['is assigned twice'],
-      text: 'Each key has its own counter, or the latest timestamp is not kept in `storage`.',
+      text: 'A site’s times must keep rising across all keys, for as long as it has its storage.',
     },
     { saying: ['not newer than itself'], text: 'The comparison uses ≥ where it needs >.' },
-    { saying: ['the times differ'], text: 'The comparison is reversed, or does not compare the times as numbers.' },
-    'Ties are broken the wrong way round, or by comparing ids as strings (`n10` < `n2`).',
+    { saying: ['the times differ'], text: 'Compare the times first, as numbers: a is newer if its time is greater.' },
+    {
+      saying: ['the times are equal'],
+      text: 'Break a tie by position in `nodes`: the later site wins. Do not compare ids as strings.',
+    },
   ],
   lecture: 'the-database-and-its-stamps',
 };

@@ -1,4 +1,5 @@
 /** How often sites start an exchange, and with whom: in part B, and behind the rumours of part C. */
+
 import {
   eventOf,
   type Micros,
@@ -11,6 +12,8 @@ import {
   typed,
   Violation,
 } from '#course';
+import { cyclesTooShort, exchangesStop } from './causes/exchanges.ts';
+import { finding } from './causes/runs.ts';
 import { ruleOf, table } from './entries.ts';
 import type { CycleTypes } from './protocols.ts';
 
@@ -120,8 +123,8 @@ export const regularExchanges = beginnings(
       'every other site.',
     source: 'Demers et al. 1987, §1.3: every site regularly chooses another site at random',
     cause: [
-      { saying: ['but none with'], text: 'Some sites are never chosen. Check the range of the random index.' },
-      'The timer ignores `period`, is not set again, or is reset by other events.',
+      { saying: ['but none with', 'never chooses'], text: 'Check the range of the random index into `this.peers`.' },
+      finding(exchangesStop, cyclesTooShort),
     ],
     lecture: 'anti-entropy',
   },

@@ -1,10 +1,13 @@
 /** What sites may send: mail (part A), exchanges (part B), and the exchanges that back up rumours (part C). */
+
 import { type NodeId, type Ref, type Rule, typed, Violation } from '#course';
-import { collidingSums, converges } from './convergence.ts';
+import { entryNotKept, needlessContents, notExchanged, sumsCollide, wrongDirection } from './causes/exchanges.ts';
+import { finding } from './causes/runs.ts';
+import { converges } from './convergence.ts';
 import { handlers, named, ruleOf, show, table, toldBy } from './entries.ts';
 import { type ExchangeTypes, type GossipTypes, isScripted, type MailTypes } from './protocols.ts';
 
-const { property } = typed<GossipTypes>();
+const { cause, property } = typed<GossipTypes>();
 
 interface Mailing {
   readonly key: string;
@@ -28,12 +31,16 @@ export const mailToAll = typed<MailTypes>().property<Mailings>({
     'sites. No site sends anything else.',
   source: 'Demers et al. 1987, §1.2: n messages for an update',
   cause: [
-    { saying: ['without mailing it'], text: 'The loop skips a site, or the mail is left for a later handler.' },
-    {
+    cause({
       saying: ['not asked to make that update'],
-      text: 'A receiver forwards or answers mail, or the entry that is mailed is not the one that was requested.',
-    },
-    'The sender mails twice, or loops over this.nodes instead of this.peers.',
+      if: ({ second }) => second?.message !== undefined,
+      text: 'A site that receives mail only stores it. It neither forwards nor answers it.',
+    }),
+    cause({
+      saying: ['again, or to itself'],
+      if: ({ second }) => second?.sends.some(({ to }) => to === second.node) ?? false,
+      text: '`this.nodes` includes the site itself. `this.peers` does not.',
+    }),
   ],
   lecture: 'direct-mail',
   kind: 'always',
@@ -92,9 +99,13 @@ export const checksumFirst = property<Costs>({
     `Equal copies have equal sums, and an exchange between them takes at most ${exchangeMax} characters of ` +
     'messages, however large the database is.',
   source: 'Demers et al. 1987, §1.3: exchange checksums first, compare the databases only if they disagree',
-  cause:
-    'Contents are sent without comparing sums first; ' +
-    'or equal copies have different sums, because the sum depends on the order of arrival or of a Map.',
+  cause: [
+    {
+      saying: ['their sums differ'],
+      text: 'The sum must depend only on the entries that a site shares now, not on their order or its history.',
+    },
+    finding(needlessContents),
+  ],
   lecture: 'checksums',
   kind: 'atMost',
   goal: `an exchange starts when all copies are equal, with ${itemsMin} items or more`,
@@ -137,10 +148,7 @@ export const exchangeDirection: Rule = {
     'In pull, they travel the other way. In push-pull, they travel both ways. ' +
     'One exchange resolves every difference in its direction.',
   source: 'Demers et al. 1987, §1.3: ResolveDifference in three forms',
-  cause: [
-    { saying: ['all three entries'], text: 'Only some of the entries that differ are sent, or only some are merged.' },
-    'The answer to a checksum ignores `exchange`; or the program loses track of which site started the exchange.',
-  ],
+  cause: [finding(wrongDirection), { saying: ['did not store'], ...finding(entryNotKept, notExchanged) }],
   lecture: 'push-pull-and-both',
 };
 
@@ -155,7 +163,7 @@ interface Sums {
 export const sumsTell = typed<ExchangeTypes>().property<Sums>({
   ...ruleOf(converges),
   source: 'Demers et al. 1987, §1.3: checksums',
-  cause: collidingSums.text,
+  cause: [finding(sumsCollide)],
   lecture: 'checksums',
   kind: 'always',
   goal: 'two different copies are observed',

@@ -1,5 +1,8 @@
 /** Every entry that a site stores or sends comes from a real update. */
+
 import { entry, type Facts, type NodeId, type Ref, typed, Violation } from '#course';
+import { entryAltered } from './causes/copies.ts';
+import { finding } from './causes/runs.ts';
 import { type Change, changeOf, entriesOf, named, show, type Told, table, toldBy } from './entries.ts';
 import { type GossipTypes, isScripted } from './protocols.ts';
 
@@ -34,9 +37,7 @@ export const nothingInvented = property<Origins>({
     'A site stores, sends and returns only updates that the application requested, each with its key, value, site ' +
     'and a single stamp.',
   source: 'Demers et al. 1987, §1.1: only the site where an update is made initiates a change to the database',
-  cause:
-    'The receiving site gives an entry a new stamp; or the keys, values and stamps of different entries are ' +
-    'mixed up, or altered in transit or in storage; or an empty copy answers with a value.',
+  cause: [finding(entryAltered)],
   lecture: 'the-database-and-its-stamps',
   kind: 'always',
   goal: 'a site stores an update that was made at another',

@@ -139,11 +139,14 @@ export const accurateReports = property<Reports>({
   cause: [
     {
       saying: ['without outputting', 'not the one that it is handling'],
-      text: 'One branch of onRequest has no output, or uses the wrong id.',
+      text: 'Every branch of `onRequest` needs one answer, with the id of its request.',
     },
     { saying: ['never output stored'], text: 'One of the places that change an entry does not output `stored`.' },
-    { saying: ['both must be null'], text: '`get` answers with a certificate.' },
-    '`items` counts updates or certificates instead of the keys that have a value.',
+    { saying: ['both must be null'], text: 'To a get, a key with a certificate does not exist.' },
+    {
+      saying: ['status says items'],
+      text: '`items` is the number of keys that have a value. It is safest to count them in the copy each time.',
+    },
   ],
   lecture: 'the-database-and-its-stamps',
   on: {

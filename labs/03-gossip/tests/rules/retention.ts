@@ -2,6 +2,7 @@
  * Part D: a site keeps a certificate for its full lifetime. Discarding one too early rarely brings its item back in the
  * same run, so this rule tracks the certificate itself. Only for worlds whose clocks all show the true time.
  */
+
 import {
   entry,
   type Facts,
@@ -16,8 +17,10 @@ import {
   Violation,
 } from '#course';
 import type { Entry, Stamp } from '../../messages.ts';
+import { certificateNotKept } from './causes/certificates.ts';
+import { finding } from './causes/runs.ts';
 import { grace, type Lifetimes } from './certificates.ts';
-import { changeOf, compare, entriesOf, named, ruleOf, table } from './entries.ts';
+import { changeOf, compare, described, entriesOf, ruleOf, table } from './entries.ts';
 import type { CertificateTypes } from './protocols.ts';
 import { accurateReports } from './reports.ts';
 
@@ -119,11 +122,9 @@ const kept: Property<Retention, CertificateTypes> = {
   cause: [
     {
       saying: ['with the retention sites'],
-      text: 'The same retention site is drawn twice, or the count is off by one.',
+      text: 'Draw r different sites from `this.nodes`, or take all of them if there are fewer.',
     },
-    'A certificate is discarded too early, or does not awaken; or a site keeps its own activation timestamp when ' +
-      'the same certificate arrives with a later one.',
-    { when: ['restart'], text: 'A new activation timestamp is not written to `storage`.' },
+    finding(certificateNotKept),
   ],
   kind: 'always',
   goal: 'an obsolete item reaches a site that has its certificate',
@@ -182,7 +183,11 @@ const kept: Property<Retention, CertificateTypes> = {
       const slot = slotOf(state, node, output.key);
       const sure = required(state, slot, toMillis(at));
       if (sure !== null && order(state, output.stamp, slot) < 0)
-        return new Violation(`${had(node, output.key, sure)}, but stores the older ${named(output)}.`, sure.ref, ref);
+        return new Violation(
+          `${had(node, output.key, sure)}, but stores the older ${described(output)}.`,
+          sure.ref,
+          ref,
+        );
       noteStored(state, slot, output.stamp);
       return state;
     },

@@ -39,13 +39,19 @@ export const neededBeforeTheCycle = property<Rounds>({
     'It was needed if the receiver did not have it when this cycle started.',
   source: `${rounds.source}: feedback; all contacts of a cycle count as simultaneous`,
   cause: [
-    { saying: ['with no entries'], text: 'A pull request carries no rumours, so it needs no feedback.' },
+    { saying: ['with no entries'], text: 'A message that carries no rumours needs no feedback.' },
     {
       saying: ['never told', 'no such rumour'],
-      text: 'Each rumour in a message needs exactly one answer, addressed to its sender.',
+      text: 'Each rumour in a message needs exactly one answer, with its stamp, addressed to its sender.',
     },
-    '`needed` is reversed, or is based on the current copy. If two sites bring the same news in one cycle, both ' +
-      'were needed.',
+    {
+      saying: ['did not have it'],
+      text: 'An entry that is news in this cycle is `needed` for every site that brings it before the next one.',
+    },
+    {
+      saying: ['had it'],
+      text: '`needed` depends on the stamp that was in the copy when the cycle started, whether it is hot or not.',
+    },
   ],
   goal: 'two sites bring the same news to a third in one cycle',
   on: {

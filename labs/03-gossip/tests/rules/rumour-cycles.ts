@@ -1,6 +1,9 @@
 /** Part C: what a site tells in each cycle, and when exactly it loses interest. Judges only worlds of rounds. */
+
 import { type NodeId, showName, typed, Violation } from '#course';
 import type { RumourOptions } from '../../messages.ts';
+import { goesCold, staysHot } from './causes/rumours.ts';
+import { finding } from './causes/runs.ts';
 import type { RumourTypes } from './protocols.ts';
 import {
   answered,
@@ -88,19 +91,25 @@ export const rumourCycles = property<Rounds>({
     'ask. Its status lists what is hot. In the blind forms, no site sends `feedback`.',
   source: `${rounds.source}: an infected site chooses another at random, and sends it the update`,
   cause: [
+    { saying: ['with feedback: false'], text: 'Check `lose.feedback` before you answer.' },
     {
-      saying: ['with feedback: false', 'only allowed as a pull request'],
-      text: 'The message is sent without checking the options, or whether there is anything to send.',
+      saying: ['only allowed as a pull request'],
+      text: 'Unless the message asks for rumours, send it only if there is something to tell.',
     },
     {
       saying: ['in the cycle in which it arrived'],
-      text: 'A new rumour is passed on immediately. It becomes hot when the next cycle starts.',
+      text: 'Keep new rumours apart until the next cycle starts, also from a site that asks for rumours.',
     },
-    { saying: ['in the same cycle', 'sends rumours to'], text: 'The partner is drawn more than once in a cycle.' },
-    { saying: ['but its status'], text: 'The status is not derived from the rumours that the site spreads.' },
-    'A site loses interest after too few or too many contacts (in pull, the answers in one cycle count as one); or ' +
-      'a cold rumour becomes hot again; or a hot one is left out; or a site can choose itself.',
-    { when: ['duplicate feedback'], text: 'A duplicate answer is counted again.' },
+    {
+      saying: ['in the same cycle', 'sends rumours to'],
+      text: 'Draw one partner for each cycle, and send it one message with all hot rumours.',
+    },
+    {
+      saying: ['but its status'],
+      text: '`hot` in the status must list exactly the rumours that the site still spreads.',
+    },
+    { saying: ['though it was hot', 'does not list', 'in each cycle until'], ...finding(goesCold) },
+    finding(staysHot),
   ],
   goal: 'a site spreads two hot rumours in one cycle',
   on: {
@@ -149,10 +158,8 @@ export const rumourCycles = property<Rounds>({
         if (push && site.partner !== null && site.partner !== to)
           return violation(`${node} sends rumours to ${site.partner} and to ${to} in one cycle.`);
         if (push && unnecessary >= must) {
-          const were = lose.feedback ? 'were unnecessary' : 'used up its limit';
-          return violation(
-            `${node} spreads ${showName(key)} again; its last ${unnecessary} contacts ${were}, and k is ${must}.`,
-          );
+          const contacts = lose.feedback ? 'unnecessary contacts in a row' : 'contacts';
+          return violation(`${node} spreads ${showName(key)} again; ${contacts}: ${unnecessary}, and k is ${must}.`);
         }
         if (!lose.feedback) known.unnecessary++;
         known.told.push(to);

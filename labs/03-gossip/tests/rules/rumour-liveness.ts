@@ -2,6 +2,7 @@
  * Part C: a rumour starts to spread, and it stops. These rules leave a site plenty of time, because `rumour-cycles`
  * judges the exact cycle. They count periods of time, so they also hold for sites with their own timers.
  */
+
 import {
   entry,
   type Facts,
@@ -16,6 +17,9 @@ import {
   type Violation,
 } from '#course';
 import type { RumourOptions } from '../../messages.ts';
+import { entryNotKept } from './causes/exchanges.ts';
+import { goesCold, staysHot } from './causes/rumours.ts';
+import { finding } from './causes/runs.ts';
 import { table } from './entries.ts';
 import type { RumourTypes } from './protocols.ts';
 import { isCycle, limits, nameOf, rumoursOf } from './rumour-rounds.ts';
@@ -83,7 +87,7 @@ export const hotRumoursAreTold = property<Telling>({
   id: 'hot-rumours-are-told',
   rule: 'A site stores every rumour that is news, and eventually tells it, like its own updates, to another site.',
   source: 'Demers et al. 1987, §1.4: an infected site chooses another at random, and sends it the update',
-  cause: 'A new rumour is not made hot; or some hot rumours are dropped; or a site that asks gets no answer.',
+  cause: [{ saying: ['but now has'], ...finding(entryNotKept) }, finding(goesCold)],
   goal: 'a site tells a rumour that it has heard from another',
   exercised: ({ exercised }) => exercised,
   initial: (context) => ({
@@ -149,7 +153,7 @@ export const interestIsLost = property<Interest>({
   id: 'interest-is-lost',
   rule: 'A site eventually stops spreading a rumour whose contacts are all unnecessary or, if blind, any rumour.',
   source: 'Demers et al. 1987, §1.4: counter',
-  cause: 'Answers are not counted; or a rumour becomes hot again whenever another site sends it.',
+  cause: [finding(staysHot)],
   goal: 'a site has k unnecessary contacts in a row or, if blind, k contacts',
   exercised: ({ exercised }) => exercised,
   initial: (context) => ({ options: sharedOptions(context), sites: table(), exercised: false }),

@@ -10,31 +10,35 @@ const tables = {
   lecture: 'residue-traffic-and-delay',
 } as const;
 
+const meanOnly =
+  'A mean cannot show which step is wrong. If `rumour-cycles` or `needed-before-the-cycle` fails too, fix that ' +
+  'first. Otherwise check what they cannot see: the choice of partner, and the coin.';
+
 export const residue: Rule = {
   ...tables,
   id: 'residue',
   rule: 'The residue s, the fraction of sites that a rumour never reaches, matches that of the algorithm.',
-  cause:
-    'The partner is not chosen uniformly among the other sites; or a useful contact does not reset the counter; ' +
-    'or counter and coin, or blind and feedback, are mixed up. ' +
-    'If rules about single cycles are violated too, fix those first, because their counterexamples show more.',
+  cause: [
+    {
+      saying: ['of its cycles'],
+      text: 'In each cycle, draw the partner afresh, with the same probability for each of `this.peers`.',
+    },
+    meanOnly,
+  ],
 };
 
 export const traffic: Rule = {
   ...tables,
   id: 'traffic',
   rule: 'The traffic m, the number of updates sent per site, matches that of the algorithm.',
-  cause:
-    'A site loses interest after too few or too many contacts (in pull, all the contacts of one cycle count as ' +
-    'one, which is useful if any of them was); or rumours are not sent exactly once per cycle; or a rumour is ' +
-    'spread in the cycle in which it arrived. See also `residue`.',
+  cause: meanOnly,
 };
 
 export const lastCycle: Rule = {
   ...tables,
   id: 'last-cycle',
   rule: 'The delay t_last, the number of cycles until a rumour reaches its last site, matches that of the algorithm.',
-  cause: 'An infected site spreads the rumour in the cycle in which it arrived, or waits a cycle too long.',
+  cause: meanOnly,
 };
 
 interface Epidemic {

@@ -1,6 +1,9 @@
 /** Part A: which messages an acceptor must answer, how soon, and to whom. */
+
 import { type Facts, type NodeId, Overdue, type Ref, type Rule, typed, Violation } from '#course';
 import type { PaxosMessage } from '../../messages.ts';
+import { missingAnswer } from './causes/acceptor.ts';
+import { findings } from './causes/run.ts';
 import { deltaOf, isAcceptor, isLearner, optionsOf, type PaxosTypes, REACTION_MAX, show } from './protocol.ts';
 
 const { property } = typed<PaxosTypes>();
@@ -156,19 +159,7 @@ export const acceptorAnswers = answering(
       'An acceptor promises any number greater than all those that it has seen. It accepts the proposal with that ' +
       'number unless it has seen a greater one since, and notifies the learners and the proposer.',
     source: 'Lamport 2001, §2.2, phases 1(b) and 2(b); §2.3',
-    cause: [
-      { when: ['message prepare'], unless: ['message promise'], text: 'A prepare is never answered with a promise.' },
-      {
-        when: ['message accept'],
-        text: 'An accept with exactly the promised number is refused: compare with <, not with ≤.',
-      },
-      {
-        when: ['message accept'],
-        text:
-          '`accepted` is not sent to every learner (or to the distinguished one alone), and to the proposer that ' +
-          'asked.',
-      },
-    ],
+    cause: findings(missingAnswer),
     lecture: 'acceptors',
   },
   ['needed'],
@@ -184,13 +175,16 @@ export const acceptorConventions: Rule = {
     'its status show what it has promised and accepted. If there is a distinguished learner, it notifies no other.',
   source: 'handout, part A',
   cause: [
-    { saying: ['there is a distinguished learner'], text: '`distinguishedLearner` is ignored.' },
+    {
+      saying: ['distinguished learner'],
+      text: 'If `this.options.distinguishedLearner` is set, it replaces the list of learners.',
+    },
     {
       saying: ['has actually promised'],
-      text: 'The refusal names the accepted or the refused number instead of the promised one.',
+      text: 'In a refusal, `n` is the refused number, and `promised` the highest one that you have promised.',
     },
-    { saying: ['Its status says'], text: 'The status is not derived from what is stored.' },
-    'A request that changes nothing gets no answer, or the answer waits for a timer.',
+    { saying: ['Its status says'], text: 'The status must show the same state that the answers are made from.' },
+    ...findings(missingAnswer),
   ],
   lecture: 'acceptors',
 };
@@ -203,7 +197,7 @@ export const acceptsUnprepared = answering(
     class: 'cost',
     rule: 'An acceptor also accepts a proposal whose number is greater than the one that it has promised.',
     source: 'Lamport 2001, §2.2, phase 2(b)',
-    cause: 'Only the promised number itself is accepted. Accept any number that is at least as high.',
+    cause: findings(missingAnswer),
     lecture: 'acceptors',
   },
   ['unprepared'],

@@ -1,11 +1,17 @@
 /** Part B: a proposer that has a value, or a learner to answer, keeps trying, without waiting too long. */
+
 import { entry, type NodeId, Overdue, type Ref, typed, type Violation } from '#course';
+import type { PaxosOptions } from '../../messages.ts';
+import { lateAttempt, stuckProposer } from './causes/progress.ts';
+import { findings, optionsIn } from './causes/run.ts';
 import { acceptedIn, deltaOf, halfOf, isProposer, optionsOf, type PaxosTypes, valueIn } from './protocol.ts';
 
 const { property } = typed<PaxosTypes>();
 
 /** The longest that a proposer with work to do may stay silent, in Δ, for every five proposers. */
 const SILENCE_MAX = 30;
+
+const silenceIn = ({ proposers }: PaxosOptions): number => SILENCE_MAX * Math.ceil(proposers.length / 5);
 
 /** One proposer. Only what it has received survives a crash, because it may have stored that. */
 interface Attempts {
@@ -53,7 +59,7 @@ export const nextAttempt = property<Patience>({
   class: 'convention',
   rule: `A proposer that has a value, or a learner to answer, starts its next attempt within ${SILENCE_MAX} Δ.`,
   source: 'handout, part B',
-  cause: 'There is no timer; or something cancels it; or every message resets it; or the backoff grows without limit.',
+  cause: findings((run) => lateAttempt(run, silenceIn(optionsIn(run))), stuckProposer),
   lecture: 'progress',
   kind: 'always',
   goal: 'a proposer starts a second attempt',
@@ -61,7 +67,7 @@ export const nextAttempt = property<Patience>({
   initial: (context) => ({
     of: {},
     half: halfOf(context.nodes),
-    silence: SILENCE_MAX * Math.ceil(optionsOf(context).proposers.length / 5),
+    silence: silenceIn(optionsOf(context)),
     delta: deltaOf(context),
     end: 1000 * context.until,
     again: false,

@@ -1,5 +1,9 @@
 /** Parts B and C: the safety properties about which value is chosen. */
+
 import { entry, type Facts, type NodeId, own, type Ref, showName, typed, Violation } from '#course';
+import { hastyConclusion } from './causes/learner.ts';
+import { secondChoice } from './causes/proposer.ts';
+import { findings } from './causes/run.ts';
 import {
   acceptedIn,
   halfOf,
@@ -67,9 +71,7 @@ export const oneValueChosen = property<Choice>({
   isGuarantee: true,
   rule: 'Only a single value is ever chosen, meaning accepted by a majority of acceptors with the same number.',
   source: 'Lamport 2001, §2.1',
-  cause:
-    'Another rule was violated first. Look for a majority that was too small, a reported value that was not ' +
-    'adopted, or a number that was used twice.',
+  cause: findings(secondChoice),
   lecture: 'why-one-value',
   kind: 'always',
   goal: 'a value is chosen',
@@ -102,12 +104,7 @@ export const learnedWasChosen = property<Learning>({
     'A learner reports a value to the application only if it has been chosen, and no agent sends `learned` with ' +
     'any other value.',
   source: 'Lamport 2001, §2.1 and §2.3',
-  cause: [
-    'The learner, or the proposer that answers it, treats half of the acceptors or fewer as a majority, or adds up ' +
-      'acceptances with different numbers.',
-    { when: ['duplicate accepted'], text: 'Messages are counted rather than distinct acceptors.' },
-    { when: ['message learned'], text: 'A proposer answers with the value that it was asked to propose.' },
-  ],
+  cause: findings(hastyConclusion),
   lecture: 'learners',
   kind: 'always',
   goal: 'an agent says what was chosen',

@@ -1,4 +1,5 @@
 /** Part D: what a decision costs when nothing goes wrong. */
+
 import {
   type Draw,
   type PlannedWorld,
@@ -9,6 +10,9 @@ import {
   typed,
   within,
 } from '#course';
+import { notReady, stuckProposer } from './causes/progress.ts';
+import { needlessMessage } from './causes/proposer.ts';
+import { findings } from './causes/run.ts';
 import { promises } from './domain.ts';
 import { deltaOf, isLearner, learnedIn, ofPartD, type PaxosTypes, protocol, valueIn } from './protocol.ts';
 import { lead, propose } from './scripts.ts';
@@ -24,8 +28,8 @@ export const decisionDelays: Rule = {
     'learner. In a duel, fewer than twenty proposals in a row are pre-empted.',
   source: 'Lamport 2001, §2.2 and §2.3',
   cause:
-    'Something waits unnecessarily. Send the prepares as soon as the request arrives, and the accepts as soon as ' +
-    'a promise completes the majority.',
+    'There is no time to wait for anything else: all prepares must leave as soon as the request arrives, and all ' +
+    'accepts as soon as a promise completes the majority.',
   lecture: 'what-a-decision-costs',
 };
 
@@ -36,10 +40,15 @@ export const stableProposer: Rule = {
     'If a proposer was told to lead, its value is learned two message delays after the request, or three via a ' +
     'distinguished learner.',
   source: 'Lamport 2001, §3',
-  cause:
-    'On `lead`, run phase 1 and keep the majority’s promises. On `propose`, send the accepts immediately. A new ' +
-    'number throws the promises away, so check whether `propose` repeats phase 1, or the phase 1 timer is still ' +
-    'running while you are `ready`.',
+  cause: [
+    {
+      saying: ['message delays'],
+      text:
+        'Two delays leave time only for phase 2. So `lead` must run phase 1 and keep the promises, and `propose` ' +
+        'must send all the accepts at once.',
+    },
+    ...findings(needlessMessage, notReady, stuckProposer),
+  ],
   lecture: 'what-a-decision-costs',
 };
 
@@ -50,9 +59,16 @@ export const messagesPerDecision: Rule = {
     'With A acceptors and L learners, a decision takes at most 3A + A(L + 1) messages, of which phase 2 takes ' +
     'A + A(L + 1). Nothing more is sent once everyone knows the value.',
   source: 'Lamport 2001, §2.2 and §2.3',
-  cause:
-    'A message is sent twice, or to agents that do not need it. Or an attempt starts after the value is known, ' +
-    'because of a timer that is still running, a refusal or another request.',
+  cause: [
+    {
+      saying: ['messages per decision'],
+      text:
+        'The limit allows each acceptor one prepare, one promise and one accept, and one `accepted` to each learner ' +
+        'and to the proposer that asked. The count goes on after the decision, when the test sends `propose` and ' +
+        '`lead` again.',
+    },
+    ...findings(needlessMessage),
+  ],
   lecture: 'what-a-decision-costs',
 };
 

@@ -1,5 +1,8 @@
 /** Part C: when a learner asks, when it must learn, and what it reports. */
+
 import { eventOf, type NodeId, Overdue, type Ref, showName, typed, Violation } from '#course';
+import { ignoredNews, mistimedQuery } from './causes/learner.ts';
+import { findings, occasionOf } from './causes/run.ts';
 import { learnedInTheEnd } from './progress.ts';
 import { deltaOf, isLearner, learnedIn, majorityOf, type PaxosTypes, REACTION_MAX } from './protocol.ts';
 
@@ -33,11 +36,7 @@ export const learnerAsks = property<Asking>({
     `A learner that has not learned the value asks a proposer every ${ASKS_FROM} to ${ASKS_TO} Δ. ` +
     'A learner that has learned it does not ask.',
   source: 'handout, part C',
-  cause: [
-    { saying: ['but still asks'], text: 'The timer is not cancelled when the value is learned.' },
-    'The timeout is a fixed number of ms instead of a multiple of Δ; or the timer is not set again; or every ' +
-      'message resets it. A learner that asks too often keeps proposers from finishing an attempt.',
-  ],
+  cause: findings((run) => mistimedQuery(run, ASKS_TO)),
   lecture: 'learners',
   kind: 'always',
   goal: 'a learner asks',
@@ -103,7 +102,7 @@ function deaf({ of, patience }: Listening, node: NodeId, at: number): Violation 
 /** A learner may forget the acceptances of a proposal once it has heard of a higher number. */
 export const learnsWhenTold = property<Listening>({
   ...learnedInTheEnd,
-  cause: 'The learner ignores `learned`, or loses count of the acceptors that have accepted the latest proposal.',
+  cause: findings(ignoredNews),
   kind: 'always',
   goal: 'a learner is told what was chosen',
   exercised: ({ exercised }) => exercised,
@@ -157,8 +156,8 @@ export const learnedOnce = property<Told>({
   rule: 'A learner reports the value to the application once per boot, and its status agrees.',
   source: 'handout, part C',
   cause: [
-    { saying: ['status says'], text: 'The status and the output are not set in the same place.' },
-    'More `accepted` and `learned` messages arrive after the value is known, and must not be reported again.',
+    { saying: ['status says'], text: 'Set what the status shows in the same handler that outputs the value.' },
+    ...findings(({ second }) => second && `${second.node} outputs it again ${occasionOf(second)}.`),
   ],
   lecture: 'learners',
   kind: 'always',

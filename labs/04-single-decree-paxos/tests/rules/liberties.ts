@@ -1,5 +1,5 @@
 /** What scripted agents and ours do, although some designs never would. */
-import { type Rule, typed } from '#course';
+import { type LikelyCause, type Rule, typed } from '#course';
 import type { PaxosMessage } from '../../messages.ts';
 
 // `PaxosTypes` is inferred from the protocol, which lists these liberties.
@@ -11,6 +11,13 @@ const { liberty } = typed<{
   options: unknown;
 }>();
 
+export const disjointNumbers: LikelyCause = {
+  saying: ['both use the number'],
+  text:
+    'Each proposer needs its own numbers, however many proposers there are. ' +
+    'Derive them from its position in this.options.proposers and from the length of that list.',
+};
+
 export const ofInteroperable: Rule = {
   id: 'interoperable',
   class: 'convention',
@@ -19,11 +26,13 @@ export const ofInteroperable: Rule = {
     'copes with the liberties of other designs.',
   source: 'Lamport 2001, §2.2 and §2.5',
   cause: [
+    disjointNumbers,
     {
-      saying: ['both use the number'],
-      text: 'The number does not depend on the proposer’s position among the proposers.',
+      saying: ['not a majority'],
+      text:
+        'A majority is more than half of the acceptors. With an even number of them, ' +
+        'check the rounding and the comparison.',
     },
-    'A majority is more than half: compare the count with > rather than ≥, and do not round up.',
   ],
   lecture: 'proposers',
 };

@@ -1,5 +1,9 @@
 /** Liveness properties: what must eventually happen once the network is healthy (parts B, C and D). */
+
 import { type Fold, type NodeId, Overdue, type Ref, showName, typed } from '#course';
+import { ignoredNews, ignoredQuery, tooFewQueries } from './causes/learner.ts';
+import { endlessDuel, stuckProposer } from './causes/progress.ts';
+import { findings } from './causes/run.ts';
 import { acceptedByHalf, type Choice, count, noChoice } from './choice.ts';
 import { decisionDelays } from './costs.ts';
 import { isLearner, isProposer, type PaxosTypes, valueIn } from './protocol.ts';
@@ -68,7 +72,7 @@ const progress = {
 
 /** A proposer that stops when half have accepted is not stuck. `interoperable` charges for that. */
 function nothingChosen(state: Progress): Overdue | undefined {
-  const { wanted, attempts } = state;
+  const { wanted, attempts, heals } = state;
   const [first] = Object.entries(wanted);
   if (first === undefined || acceptedByHalf(state).length > 0) return undefined;
   const [node, { value, ref }] = first;
@@ -76,7 +80,7 @@ function nothingChosen(state: Progress): Overdue | undefined {
   const numbers = tried === 0 ? 'no number was' : tried === 1 ? 'one number was' : `${tried} numbers were`;
   const because =
     `${node} was asked to propose ${showName(value)}, but nothing was ever chosen; ` +
-    `after the network healed, ${numbers} prepared.`;
+    `${heals ? 'after the network healed, ' : ''}${numbers} prepared.`;
   return new Overdue(because, { nodes: [node], duty: 'get a value chosen', since: ref });
 }
 
@@ -97,24 +101,7 @@ export const chosenInTheEnd = property<Progress>({
     'If a proposer has a value, a majority of acceptors is up and the network is healthy, some value is ' +
     'eventually chosen.',
   source: 'Lamport 2001, §2.4',
-  cause: [
-    { unless: ['message prepare'], text: 'The proposer never sends a prepare.' },
-    {
-      when: ['message promise'],
-      unless: ['message accept'],
-      text: 'The promises never add up to a majority. Check who is asked, and how the answers are counted.',
-    },
-    {
-      when: ['loss'],
-      text:
-        'The proposer does not recover from a lost message. It needs a timer, ' +
-        'and a new attempt with a higher number.',
-    },
-    {
-      when: ['message refused'],
-      text: 'A refusal does not lead to a new attempt with a number above the promised one.',
-    },
-  ],
+  cause: findings(stuckProposer),
   lecture: 'numbers',
   kind: 'eventually',
   ...progress,
@@ -126,16 +113,7 @@ export const learnedInTheEnd = property<Progress>({
   class: 'liveness',
   rule: 'Every learner that is up eventually learns the chosen value, even if it missed every message about it.',
   source: 'Lamport 2001, §2.3',
-  cause: [
-    { unless: ['message query'], text: 'A learner that hears nothing never asks a proposer.' },
-    {
-      when: ['message query'],
-      text:
-        'The learner does not keep asking, one proposer after another; or a proposer that does not know makes no ' +
-        'attempt to find out.',
-    },
-    { when: ['message learned'], text: 'The learner ignores `learned`.' },
-  ],
+  cause: findings(ignoredNews, tooFewQueries, ignoredQuery, stuckProposer),
   lecture: 'learners',
   kind: 'eventually',
   ...progress,
@@ -174,10 +152,7 @@ export const duelsEnd = property<Progress>({
     'Proposers do not keep pre-empting each other: ' +
     'once the network is healthy, a value is eventually chosen and learned.',
   source: 'Lamport 2001, §2.4',
-  cause:
-    'Each refusal is answered immediately with a higher number, which pre-empts the other proposer. ' +
-    'Wait before the next attempt, either for a random time from a growing range, or for a time that always lets ' +
-    'one proposer go first.',
+  cause: findings(ignoredNews, endlessDuel, ignoredQuery, stuckProposer),
   lecture: 'progress',
   kind: 'eventually',
   ...duelling(100),
@@ -187,7 +162,7 @@ export const duelsEnd = property<Progress>({
 /** With proper backoff, twenty proposals in a row are hardly ever pre-empted. */
 export const duelsAreShort = property<Progress>({
   ...decisionDelays,
-  cause: 'The backoff starts too small, or grows too slowly. Compare it with the 4 Δ that an attempt may take.',
+  cause: findings(endlessDuel),
   lecture: 'progress',
   kind: 'always',
   goal: 'a proposal is sent',

@@ -36,16 +36,18 @@ export const soon = 1.5 * DELTA;
 export const reaction = (REACTION_MAX + 0.5) * DELTA;
 export const eventually = 400 * DELTA;
 
-export const anyAcceptor: readonly NodeId[] = named('a', 5);
+/** `count` must be that of the world, because a report names them all. */
+export const anyAcceptor = (count = 3): NodeId[] => named('a', count);
 
-export const prepares = (proposer: NodeId): Watch => steps.sends(proposer, anyAcceptor, { type: 'prepare' });
+export const prepares = (proposer: NodeId, acceptors?: number): Watch =>
+  steps.sends(proposer, anyAcceptor(acceptors), { type: 'prepare' });
 
 /** Some acceptor accepts this value and notifies the proposer. */
-export const persuades = (proposer: NodeId, value: string): Watch =>
-  steps.sends(anyAcceptor, proposer, { type: 'accepted', value });
+export const persuades = (proposer: NodeId, value: string, acceptors?: number): Watch =>
+  steps.sends(anyAcceptor(acceptors), proposer, { type: 'accepted', value });
 
 export const learns = (learner: NodeId, value?: string): Watch =>
-  steps.output(learner, value === undefined ? undefined : { value });
+  steps.output(learner, { type: 'learned', ...(value !== undefined && { value }) });
 
 /** n is the highest number that the acceptor has seen, so it must promise. The properties check what it reports. */
 export const expectPromise = (proposer: NodeId, n: number, acceptor = 'a1'): Step[] => [

@@ -1,6 +1,10 @@
 /** Part C: who must tell others what was chosen. */
+
 import { entry, eventOf, type Fold, type NodeId, Overdue, type Ref, typed, Violation } from '#course';
 import type { ProposerStatus } from '../../messages.ts';
+import { ignoredQuery, keptSecret } from './causes/learner.ts';
+import { stuckProposer } from './causes/progress.ts';
+import { findings } from './causes/run.ts';
 import { messagesPerDecision } from './costs.ts';
 import { deltaOf, isProposer, majorityOf, optionsOf, type PaxosTypes } from './protocol.ts';
 
@@ -97,9 +101,7 @@ export const whoKnowsTells = property<Telling>({
     'A proposer that knows what was chosen tells any learner that asks or is waiting. ' +
     'When the distinguished learner learns the value, it tells the other learners.',
   source: 'Lamport 2001, §2.3',
-  cause:
-    'The distinguished learner tells the others when it learns from acceptors, but not when it learns by asking. ' +
-    'Or a proposer does not remember what was chosen, or answers only the first learner that asks.',
+  cause: findings(keptSecret, ignoredQuery, stuckProposer),
   lecture: 'learners',
   kind: 'always',
   goal: 'an agent that knows what was chosen must tell another',

@@ -8,9 +8,10 @@ import {
   majorityOf,
   preparedLog,
   type RaftTypes,
+  staleWinner,
 } from '#lab/shared/raft';
 
-const { property } = typed<RaftTypes>();
+const { cause, property } = typed<RaftTypes>();
 
 export const leaderUpToDate = property<{ readonly logs: readonly (readonly [NodeId, LogEnd])[]; exercised: boolean }>({
   id: 'leader-up-to-date',
@@ -18,7 +19,7 @@ export const leaderUpToDate = property<{ readonly logs: readonly (readonly [Node
   isGuarantee: true,
   rule: 'A leader’s log is at least as up-to-date as the logs of a majority.',
   source: 'Raft §5.4.1',
-  cause: 'A voter compared the logs incorrectly, or the candidate reported a better log than it has.',
+  cause: [cause({ text: staleWinner })],
   lecture: 'the-up-to-date-rule',
   kind: 'always',
   initial: (context) => ({

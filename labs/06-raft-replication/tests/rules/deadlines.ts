@@ -70,7 +70,7 @@ const repairing = (rule: Rule, reports: 'slow' | 'stuck') =>
         if (!isSlow) deadline.owed = null;
         if (reports !== (isSlow ? 'slow' : 'stuck')) return false;
         const because =
-          `When the network healed, the leader had committed index ${owed.index}. ` +
+          `After the network healed, the leader had committed index ${owed.index}. ` +
           `${Math.round(owed.ms + (at - owed.by) / 1000)} ms later, ${behind} has commitIndex ${status.commitIndex}` +
           (isSlow ? ', although it makes steady progress.' : '.');
         return new Overdue(because, { nodes: [behind], duty: `commit index ${owed.index}`, since: owed.ref });

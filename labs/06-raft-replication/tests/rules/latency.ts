@@ -17,6 +17,8 @@ import {
 import { lastIndexOf, type ReplicationStatus } from '#lab/shared/raft';
 import { Matches } from './commits.ts';
 import { logRule, optionsOf, type RaftFacts, type ReplicationTypes } from './log-rule.ts';
+import { cause } from './runs.ts';
+import { deferral, pausedRepair, stall } from './stalls.ts';
 
 export const commitLatency: Rule = {
   id: 'commit-latency',
@@ -26,13 +28,15 @@ export const commitLatency: Rule = {
     'requests follow. A follower that is catching up does so in time.',
   source: 'Raft §9.3',
   cause: [
+    cause({ saying: ['steady progress', 'too long to catch up'], text: pausedRepair }),
+    cause({ saying: ['too long to catch up'], text: stall }),
     {
-      saying: ['steady progress', 'too long to catch up'],
-      text: 'After a refusal or an acknowledged batch, the next request waits for a heartbeat. Send it at once.',
+      saying: ['with a deferred command'],
+      text:
+        'Appending, sending and counting a command must not wait for the next heartbeat. If you batch with a timer, ' +
+        'it must be shorter than half a heartbeatInterval, and later requests must not restart it.',
     },
-    'New entries are sent or counted only at the next heartbeat, each command resets the batch timer, or an "in ' +
-      'flight" flag is not cleared.',
-    { when: ['loss'], text: 'That flag stays set after a message is lost.' },
+    cause({ text: deferral }),
   ],
   lecture: 'costs',
 };

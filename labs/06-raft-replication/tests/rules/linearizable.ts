@@ -1,9 +1,11 @@
 /** The store as its clients see it (§8). */
 import { type AnyProperty, type Facts, keyValue, linearizable, type Ref, typed } from '#course';
 import { type ClientRequest, isJudged } from '#lab/shared/raft';
+import { executedAgain, staleRead } from './causes.ts';
 import { inputOf } from './history.ts';
 import type { ReplicationTypes } from './log-rule.ts';
 import { Operations, type Reply } from './replies.ts';
+import { cause } from './runs.ts';
 import { Witness } from './witness.ts';
 
 const { property } = typed<ReplicationTypes>();
@@ -18,14 +20,7 @@ export function linearizableStore(judged: 'end' | 'answers' | 'doubling'): AnyPr
     isGuarantee: true,
     rule: 'Each operation appears to take effect at a single instant between its request and its reply.',
     source: 'Raft §8; Herlihy & Wing 1990',
-    cause: [
-      'A read is answered before the leader has committed an entry from its own term, and applied everything up to ' +
-        'commitIndex.',
-      {
-        when: ['partition', 'pause', 'loss'],
-        text: 'It is answered by a leader that has been replaced and does not know it.',
-      },
-    ] as const,
+    cause: [cause({ text: staleRead }), cause({ text: executedAgain })],
     lecture: 'reads',
     model: keyValue(),
     invoke(fact: Facts['request']) {

@@ -4,8 +4,10 @@
  */
 import { isQuorum } from '#lab/shared/raft';
 import { ofInterface } from './answering.ts';
+import { miscount } from './causes.ts';
 import { committingWith } from './commits.ts';
 import { readingWith } from './replies.ts';
+import { cause } from './runs.ts';
 
 export const fullMajorityCommits = committingWith(isQuorum, ofInterface);
 export const fullMajorityReads = readingWith(isQuorum, ofInterface);
@@ -16,6 +18,6 @@ export const replyIndexUsed = committingWith(isQuorum, {
   class: 'convention',
   rule: 'A leader counts a success only up to the reply’s matchIndex, even if its request went further.',
   source: 'etcd',
-  cause: 'A success counts for its whole request. That is safe with the paper’s followers, but not with etcd’s.',
+  cause: [cause({ text: miscount })],
   lecture: 'commitment',
 });

@@ -18,6 +18,7 @@ import {
 import * as raft from '#lab/shared/raft';
 import * as answering from './answering.ts';
 import { appliedInOrder, committedApplied } from './applied.ts';
+import { lastEntryInSnapshot } from './causes.ts';
 import * as commits from './commits.ts';
 import { answeredInTime, appliedInTime, repairedInTime, repairGoesOn } from './deadlines.ts';
 import * as followers from './followers.ts';
@@ -27,9 +28,11 @@ import { omitsEmptyKeys, refusesOldRequests, replicationLiberties } from './libe
 import { linearizableStore } from './linearizable.ts';
 import { appliedInTheEnd, clientsAnswered, eachRequestAnswered, followerRepaired, peersRepaired } from './progress.ts';
 import * as replies from './replies.ts';
+import { cause } from './runs.ts';
 import * as safety from './safety.ts';
 import { backlogCleared } from './slowness.ts';
 import * as snapshots from './snapshots.ts';
+import { stall } from './stalls.ts';
 
 export const protocol: Protocol = {
   id: 'raft-replication',
@@ -97,13 +100,18 @@ const electionRules = raft.electionRulesKept(followers.entriesStored);
 /** The safety and liveness rules that part D checks again, now with snapshots. */
 export const earlierRules = keptRules('earlier', 'lab 05 and parts A to C', {
   source: 'Raft §7',
-  cause: 'Some code still reads a discarded entry, or a snapshot is not sent, installed or counted as progress.',
+  cause: [answering.timerNotReset, cause({ text: stall })],
   lecture: 'earlier-rules',
 });
 
 /** Guarantees keep their own ids so that no step hides them, and conventions so that each is charged only once. */
 export const keepsId = (rule: Rule): boolean =>
   rule.isGuarantee || rule.class === 'cost' || rule.class === 'convention';
+
+const knowingSnapshots = (rule: AnyProperty): AnyProperty => ({
+  ...rule,
+  cause: [cause({ text: lastEntryInSnapshot }), rule.cause].flat(),
+});
 
 function withSnapshots(...more: AnyProperty[]): AnyProperty[] {
   const earlier = [...rulesC, ...more];
@@ -117,7 +125,13 @@ function withSnapshots(...more: AnyProperty[]): AnyProperty[] {
       properties: earlier.filter((rule) => !keepsId(rule)),
       goalOf: snapshots.logCompacted,
     }),
-    ...raft.electionRulesKept(followers.entriesStored, { kept }),
+    ...inherited({
+      kept,
+      from: 'lab 05',
+      notes: '05-raft-election',
+      properties: [...raft.voteRules, ...raft.timerRules, ...raft.logRules.map(knowingSnapshots)],
+      goalOf: followers.entriesStored,
+    }),
     ...earlier.filter(keepsId),
   ];
 }

@@ -9,7 +9,7 @@ import type { ReplicationTypes } from './log-rule.ts';
 import { Progress } from './slowness.ts';
 import { INTERVAL, oldEntry } from './worlds.ts';
 
-const { whereMessage, whereOutput } = typed<ReplicationTypes>();
+const { cause, whereMessage, whereOutput } = typed<ReplicationTypes>();
 
 // ── A scripted leader ───────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -152,7 +152,8 @@ export const asks = (node: NodeId, request: raft.ClientRequest): Step[] => [
 /** A missing reply, or one other than `result`, violates the scenario's own rule. */
 export function mustReply(node: NodeId, request: raft.ClientRequest, result?: string, within = PATIENCE): Step {
   const reply = result === undefined ? 'a reply' : `the reply "${result}"`;
-  const sentence = `The ${request.type} from "${request.client}" with seq ${request.seq} does not receive ${reply} from ${node}.`;
+  const { type, client, seq } = request;
+  const sentence = `The ${type} from "${client}" with seq ${seq} does not receive ${reply} from ${node}.`;
   return expectOf(node, replies(node, request, result), within, sentence);
 }
 
@@ -167,13 +168,14 @@ export function someoneApplies({ client, seq }: raft.ClientRequest): Step {
       it.type === 'applied' && it.command.type === 'client' && it.command.client === client && it.command.seq === seq,
   );
   const sentence = `No server applies command ${seq} from ${client} within ${EVENTUALLY} ms.`;
-  return steps.expect({ kind: 'output', where }, EVENTUALLY, sentence);
+  const fields = { type: 'applied', command: { client, seq } };
+  return steps.expect({ kind: 'output', where, fields }, EVENTUALLY, sentence);
 }
 
 export function someoneReplies({ type, client, seq }: raft.ClientRequest): Step {
   const where = whereOutput((it) => it.type === 'reply' && it.client === client && it.seq === seq);
   const sentence = `No server replies to ${type} ${seq} from ${client} within ${EVENTUALLY} ms.`;
-  return steps.expect({ kind: 'output', where }, EVENTUALLY, sentence);
+  return steps.expect({ kind: 'output', where, fields: { type: 'reply', client, seq } }, EVENTUALLY, sentence);
 }
 
 // ── Servers and links ───────────────────────────────────────────────────────────────────────────────────────────────
@@ -198,7 +200,7 @@ export const catchesUp = (node: NodeId, index: number, within = REPAIR): Step =>
     node,
     typed<ReplicationTypes>().steps.status(node, (status) => status.commitIndex >= index),
     within,
-    `${node} is back, but after ${within} ms it has still not committed index ${index}.`,
+    `After ${within} ms, ${node} has still not committed index ${index}.`,
   );
 
 /** A leader that never discards an entry can do without snapshots, but that says nothing about them. */
@@ -222,11 +224,26 @@ export const breaksTie: readonly Step[] = [
   steps.wait(2 * tiedTimeouts.electionTimeoutMax),
   ...reconnect,
   steps.expect(
-    steps.sent({ type: 'appendEntries' }),
+    { kind: 'sent', match: { type: 'appendEntries' }, fields: { type: 'appendEntries' } },
     raft.TIMEOUTS_MAX * tiedTimeouts.electionTimeoutMax,
-    `No leader sends a heartbeat within ${raft.TIMEOUTS_MAX} election timeouts. Is each timeout random?`,
+    `No server sends a heartbeat within ${raft.TIMEOUTS_MAX} election timeouts after votes get through again.`,
   ),
 ];
+
+/** The likely cause for `breaksTie`. */
+export const sameTimeouts = cause({
+  text({ handlers }) {
+    const [one, other] = handlers
+      .filter(({ sends }) => sends.some(({ message }) => message.type === 'requestVote'))
+      .slice(-2);
+    if (one === undefined || other === undefined || one.node === other.node || one.event.at !== other.event.at)
+      return undefined;
+    return (
+      `${one.node} and ${other.node} still stand at the same instant, in #${one.n} and #${other.n}. ` +
+      'Draw each timeout afresh from this.random().'
+    );
+  },
+});
 
 /** Whether a message is a heartbeat without entries. */
 export const isEmpty = whereMessage(({ entries }) => entries?.length === 0);

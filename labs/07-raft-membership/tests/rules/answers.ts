@@ -1,6 +1,7 @@
 /** What the operator is told. */
 import { type NodeId, type Ref, type Rule, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
+import { answeredEarly, refusedByTimer } from './causes.ts';
 import {
   describeRequest,
   fulfils,
@@ -11,6 +12,7 @@ import {
   mayTransferFor,
   momentOf,
 } from './requests.ts';
+import { stalled } from './stalls.ts';
 
 type Answer = Extract<raft.MembershipOutput, { id: number }>;
 
@@ -178,11 +180,9 @@ export const answersTrue = answerRule(
       'appended.',
     source: 'the handout',
     cause: [
-      {
-        saying: ['has appended that change'],
-        text: 'After appending a change, you can no longer refuse it. Is a timer for it still running?',
-      },
-      'Answer changed only once the entry is committed, and only if it is still your entry.',
+      { ...refusedByTimer, saying: ['has appended that change'] },
+      { saying: ['has appended that change'], text: 'After appending a change, you can no longer refuse it.' },
+      answeredEarly,
     ],
     lecture: 'what-it-does-not-give',
     goal: 'a leader answers a change',
@@ -199,15 +199,22 @@ export const reasonsAccurate = answerRule(
       'A leader keeps trying a transfer for at least electionTimeoutMin.',
     source: 'the handout',
     cause: [
+      { ...stalled, saying: ['with invalid within'] },
       {
-        saying: ['does not refuse', 'The request is valid'],
-        text:
-          'A check on the request is missing or reversed. Compare your checks with the table of requests in the ' +
-          'specification.',
+        saying: ['but does not refuse'],
+        text: 'Check your role before anything else, and answer in the same handler.',
       },
-      { saying: ['no such request'], text: 'The answer does not carry the id of its request.' },
-      'The request is not closed when it is answered, the timer for an earlier one is still running, or some state ' +
-        'from an earlier term is still recorded.',
+      {
+        saying: ['The request is valid'],
+        text: 'Compare your checks with the table of requests in the specification.',
+      },
+      {
+        saying: ['no such request'],
+        text: 'An answer must carry the id of its request, and no request survives a restart.',
+      },
+      { saying: ['already answered'], text: 'The request is not closed when it is answered.' },
+      { saying: ['No other request is open'], text: 'Whatever marks the leader as busy has not been cleared.' },
+      refusedByTimer,
     ],
     lecture: 'what-it-does-not-give',
     goal: 'a leader answers a request',

@@ -1,6 +1,7 @@
 /** When a leader may append a configuration, and which one (thesis §4.1, §4.2.1; §6 of the paper). */
 import type { Rule } from '#course';
 import * as raft from '#lab/06-raft-replication';
+import { appendedEarly, askedFor, promotedLate, promotedOnRefusal } from './causes.ts';
 import { type Appending, describeRequest, type Leader, leaderRule, leadsTo, resultOf } from './requests.ts';
 
 interface Step extends Appending, Omit<Leader<null>, 'memory'> {
@@ -59,7 +60,8 @@ function areCaughtUp(step: Step): string | undefined {
   const { appends, configuration, previous, office, options } = step;
   const patience = 2 * options.electionTimeoutMax;
   const isOld = (moment: raft.Moment) => raft.isOverdue(patience, moment, step, { options, resumed: office.resumed });
-  const had = office.own.findLast(isOld)?.index ?? (office.own[0] ?? step).index - 1;
+  const old = office.own.findLast(isOld);
+  const had = old?.index ?? (office.own[0] ?? step).index - 1;
   const needed = had - options.maxEntries;
   for (const learner of previous.learners.filter((id) => raft.isVoter(configuration, id))) {
     const heard = office.heard.get(learner);
@@ -69,8 +71,8 @@ function areCaughtUp(step: Step): string | undefined {
       return `${appends}. It has received no success reply from ${learner} for ${raft.elapsed(heard, step)}.`;
     if (needed > 0 && !office.matches.followersWith(needed, office.term).includes(learner))
       return (
-        `${appends}. It has had index ${had} for a long time, but ${learner} has not even acknowledged ` +
-        `index ${needed}.`
+        `${appends}. It has had index ${had} ${old ? 'for a long time' : 'since before it won'}, but ${learner} has ` +
+        `not even acknowledged index ${needed}.`
       );
   }
   return undefined;
@@ -110,15 +112,18 @@ const changeRule = ({ checks, reaches, joint, ...rule }: ChangeRule) =>
 
 const goal = 'a leader appends a configuration';
 
+const notAsAsked = [
+  askedFor,
+  { saying: ['No request is open'], text: 'A request is closed once you answer it or stop leading.' },
+];
+
 export const changeAsAsked = changeRule({
   id: 'change-as-asked',
   class: 'safety',
   isGuarantee: true,
   rule: 'A leader changes the voters only as an open, valid change asks.',
   source: 'thesis §4.1',
-  cause:
-    'Derive the new configuration from the one currently in force, and keep everything that the change does not ' +
-    'mention. A request is closed once you refuse it or stop leading.',
+  cause: notAsAsked,
   lecture: 'one-server-at-a-time',
   goal,
   checks: [isAsAsked(sameVoters)],
@@ -132,7 +137,7 @@ export const learnersAsAsked = changeRule({
   class: 'liveness',
   rule: 'A leader adds and removes learners only as an open, valid change asks.',
   source: 'thesis §4.2.1',
-  cause: 'Copy the learners that the change does not mention. A learner that becomes a voter is no longer a learner.',
+  cause: notAsAsked,
   lecture: 'learners',
   goal,
   // Wrong voters violate another rule.
@@ -144,9 +149,7 @@ export const oneChangeAtATime = changeRule({
   class: 'safety',
   rule: 'A leader changes the voters only once their previous change is committed.',
   source: 'thesis §4.1',
-  cause:
-    'Compare the index of your latest configuration with commitIndex at the moment you append, even after ' +
-    'waiting for a learner.',
+  cause: [appendedEarly],
   lecture: 'one-server-at-a-time',
   goal: 'a leader changes the voters',
   checks: [isOnlyChange(sameVoters)],
@@ -187,9 +190,15 @@ export const learnerCaughtUp = changeRule({
     'A learner becomes a voter only if it has replied with a success within 2 × electionTimeoutMax, and lacks at ' +
     'most maxEntries of the entries from before then.',
   source: 'thesis §4.2.1',
-  cause:
-    'matchIndex shows how far the learner once got, not that it is still running. ' +
-    'Wait for a new success reply and check its matchIndex. A refusal proves nothing.',
+  cause: [
+    promotedOnRefusal,
+    'Wait for a new success reply from every learner that becomes a voter. Only that shows that it is running now.',
+    { ...promotedLate, saying: ['not even acknowledged'] },
+    {
+      saying: ['not even acknowledged'],
+      text: 'Note your last index when the request arrives, and wait until the learner’s matchIndex has reached it.',
+    },
+  ],
   lecture: 'learners',
   goal: 'a leader promotes a learner',
   checks: [areCaughtUp],
@@ -201,7 +210,7 @@ export const jointSteps = changeRule({
   class: 'safety',
   rule: 'A leader moves from the old voters to the joint configuration and, once that is committed, to the new voters.',
   source: 'Raft §6',
-  cause: 'The first step waits until the previous change is committed, and the second until the joint entry itself is.',
+  cause: [...notAsAsked, appendedEarly],
   lecture: 'joint-consensus',
   goal: 'a leader completes a joint configuration',
   checks: [isAsAsked(sameVoters), isOnlyChange(sameVoters)],

@@ -2,6 +2,7 @@
 import { millisBetween, type NodeId, Overdue } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { type MembershipTypes, mayTransferFor, momentOf, statusIn } from './requests.ts';
+import { stalled } from './stalls.ts';
 
 /** How long a leader may take to reply, in multiples of electionTimeoutMax. */
 export const REPLY_WITHIN = 30;
@@ -25,9 +26,7 @@ const noDebts = (): Debts => ({ status: null, mayTransfer: false, owed: new Map(
 /** For worlds without scripted servers, in which the network is healthy apart from a moment. */
 export const everyClientAnswered = raft.logRule<Debts, Cluster, MembershipTypes>({
   ...raft.ruleOf(raft.clientsAnswered),
-  cause:
-    'Waiting requests are forgotten when the configuration changes, or are still counted against the old one. Check ' +
-    'them again after each append, even when no reply is needed.',
+  cause: [stalled],
   goal: 'a leader replies to a client',
   memory: noDebts,
   shared: (context) => ({ down: new Set(), timeoutOf: (node) => raft.optionsOf(context, node).electionTimeoutMax }),

@@ -4,8 +4,7 @@
  */
 import { type Micros, millisBetween, type NodeId, Overdue, optionsAt, type Ref, type Rule, typed } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { isLeaving } from './quorums.ts';
-import { describeRequest, leaderRule, type MembershipTypes, statusIn } from './requests.ts';
+import { describeRequest, isLeaving, leaderRule, type MembershipTypes, statusIn } from './requests.ts';
 
 const { property } = typed<MembershipTypes>();
 

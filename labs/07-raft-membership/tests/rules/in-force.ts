@@ -4,6 +4,7 @@
  */
 import type { Rule } from '#course';
 import * as raft from '#lab/06-raft-replication';
+import { configurationTaken, snapshotTaken } from './causes.ts';
 import { statusIn } from './requests.ts';
 
 type Cause = 'append' | 'truncation' | 'snapshot';
@@ -52,11 +53,7 @@ export const inForceWhenAppended = inForce('append', {
   class: 'safety',
   rule: 'A server’s configuration is the latest one in its log, committed or not.',
   source: 'thesis §4.1',
-  cause: [
-    { saying: ['boots with'], text: 'At boot, search your whole log for the latest configuration.' },
-    'Update the configuration wherever you append, as leader and as follower. Do not wait until the entry is ' +
-      'applied, and do not take one from a message whose entries you do not append.',
-  ],
+  cause: [configurationTaken],
   lecture: 'in-force-when-appended',
   goal: 'a server appends a configuration',
 });
@@ -66,11 +63,7 @@ export const rolledBack = inForce('truncation', {
   class: 'safety',
   rule: 'When its configuration entry is deleted, a server falls back to the latest remaining configuration.',
   source: 'thesis §4.1',
-  cause: [
-    'The log is not searched again after a truncation, even one that starts exactly at the configuration. The last ' +
-      'one that you applied may be too old.',
-    { when: ['restart'], text: 'A copy of the previous configuration did not survive the restart.' },
-  ],
+  cause: [configurationTaken],
   lecture: 'in-force-when-appended',
   goal: 'a server deletes its configuration entry',
 });
@@ -80,14 +73,7 @@ const ofSnapshots: Rule = {
   class: 'safety',
   rule: 'A snapshot contains the configuration at its last entry, which is in force unless the log has a later one.',
   source: 'thesis §5.1',
-  cause: [
-    {
-      saying: ['The configuration at that index'],
-      text: 'The snapshot takes your latest configuration, or looks one up at an index other than its last.',
-    },
-    'When you look up a configuration, check the snapshot before falling back to the options. Look it up again ' +
-      'after you install one.',
-  ],
+  cause: [...snapshotTaken.map((it) => ({ ...it, saying: ['The configuration at that index'] })), configurationTaken],
   lecture: 'in-force-when-appended',
 };
 

@@ -29,7 +29,7 @@ export {
 export * from './property-tests.ts';
 export * from './quorums.ts';
 export * from './recovery.ts';
-export { type MembershipTypes, resultOf, without } from './requests.ts';
+export { isLeaving, type MembershipTypes, resultOf, without } from './requests.ts';
 export * from './scripts.ts';
 export * from './second-faults.ts';
 export * from './slowness.ts';

@@ -1,8 +1,9 @@
 /** Rules for a leader that is being removed, and for servers that have been removed (thesis §4.2.2, §4.2.3). */
 import { type AnyProperty, Overdue, type Rule, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { changeIndexOf, isLeaving } from './quorums.ts';
-import { leaderRule, statusIn } from './requests.ts';
+import { cause, forgotLeader, guess, quorumNotChecked } from './causes.ts';
+import { changeIndexOf, isLeaving, leaderRule, statusIn } from './requests.ts';
+import { stalled } from './stalls.ts';
 
 const isOutsider = ({ node, after }: raft.Handler): boolean => !raft.isVoter(statusIn(after).configuration, node);
 
@@ -16,9 +17,17 @@ export const leadsUntilCommitted = raft.handlerRule({
     'A leader that has removed itself, and still hears from a quorum, leads until that configuration is committed ' +
     'or it sees a newer term.',
   source: 'thesis §4.2.2',
-  cause:
-    'Step down when commitIndex reaches the entry that removes you: ' +
-    'not when you append it, and not at an earlier commit.',
+  cause: [
+    guess(
+      ({ timer }) => timer === undefined,
+      'Step down when commitIndex reaches the entry that removes you: not when you append it, and not at an ' +
+        'earlier commit.',
+    ),
+    guess(
+      ({ timer }) => timer !== undefined,
+      'It steps down when a timer fires, although a quorum of its new configuration has just replied.',
+    ),
+  ],
   lecture: 'a-leader-that-is-removed',
   goal: 'an outsider leads',
   readsLog: true,
@@ -40,7 +49,9 @@ export const removedLeaderLeaves = raft.handlerRule({
   class: 'liveness',
   rule: 'A leader whose removal is committed becomes a follower within electionTimeoutMax.',
   source: 'thesis §4.2.2',
-  cause: 'Check your configuration after every commit. The entry may be from an earlier term, with no request open.',
+  cause:
+    'After every commit, compare commitIndex with the index of the entry that removes you, whether or not a ' +
+    'request is open.',
   lecture: 'a-leader-that-is-removed',
   goal: 'a leader commits its own removal',
   readsLog: true,
@@ -64,9 +75,7 @@ export const outsiderStands: Rule = {
   class: 'liveness',
   rule: 'A voter whose removal is in its log but not known to be committed stands for election.',
   source: 'thesis §4.2.2',
-  cause:
-    'The others may need your vote, and you refuse it because your log is longer. ' +
-    'Check the configuration before your latest one, and skip any entries that only repeat the latest.',
+  cause: [stalled],
   lecture: 'a-leader-that-is-removed',
 };
 
@@ -75,9 +84,7 @@ export const othersLeftAlone = leaderRule({
   class: 'convention',
   rule: 'A leader whose configuration has been committed for 2 × electionTimeoutMax sends requests only to members.',
   source: 'thesis §4.1',
-  cause:
-    'You broadcast, or your list of followers never shrinks. ' +
-    'A removed server may have been switched off and may never reply.',
+  cause: 'Take the recipients from your latest configuration, not from this.peers or from a list that only grows.',
   lecture: 'removed-servers-that-disrupt',
   goal: 'a leader’s configuration has been committed for that long after a removal',
   /** When it started leading with this configuration committed. */
@@ -114,17 +121,31 @@ export const removedServersIgnored: AnyProperty = {
   rule:
     'A leader, or a follower within electionTimeoutMin of a heartbeat, neither grants a requestVote for a newer ' +
     'term nor adopts that term, unless it has transfer: true.',
-  cause:
-    'Do this check before you compare terms. Every heartbeat renews this period, even one that you refuse, and ' +
-    'even on a non-voter.',
+  cause: [
+    forgotLeader,
+    guess(
+      ({ before }) => before?.role === 'leader',
+      'A leader must ignore candidates too, and before it compares terms.',
+    ),
+    guess(
+      ({ node, before }) => before?.role === 'follower' && !raft.isVoter(before.configuration, node),
+      'The check leaves out servers that are not voters.',
+    ),
+    guess(
+      (_, { first }) => first?.sends.some(({ message }) => message.type === 'appendReply' && !message.success) ?? false,
+      'A heartbeat that is refused does not renew the period, although it must.',
+    ),
+    guess(
+      ({ before, after }) => before?.role === 'follower' && after.votedFor === null,
+      'The check for a live leader is missing, or comes after the terms are compared.',
+    ),
+  ],
   lecture: 'removed-servers-that-disrupt',
 };
 
 export const quorumChecked: AnyProperty = {
   ...raft.checkQuorum,
   rule: 'A leader steps down if no quorum has answered it for 2 × electionTimeoutMax.',
-  cause:
-    'The quorum check is not repeated, or it miscounts. ' +
-    'Replies from learners do not count, and neither do you if you are an outsider.',
+  cause: [cause({ text: quorumNotChecked })],
   lecture: 'learners',
 };

@@ -4,6 +4,7 @@
  */
 import { type NodeId, type Ref, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
+import { cause, disjointQuorums } from './causes.ts';
 import { statusIn } from './requests.ts';
 
 interface Decision {
@@ -58,9 +59,7 @@ export const quorumsOverlap = raft.logRule({
     'The quorum that elects a leader overlaps that of any other leader in its term, and that of any earlier commit ' +
     'that the leader lacks.',
   source: 'thesis §4.1',
-  cause:
-    'Compare the two sets of voters. If they differ by two or more servers, find the step that let them drift so ' +
-    'far apart. Otherwise, one of the two decisions had no quorum.',
+  cause: [cause({ text: disjointQuorums })],
   lecture: 'why-it-is-safe',
   goal: 'two terms have a leader',
   /** The votes and acknowledgements that it has received in `term`. */

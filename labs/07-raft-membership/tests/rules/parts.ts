@@ -23,6 +23,7 @@ import { quorumsOverlap } from './overlap.ts';
 import * as quorums from './quorums.ts';
 import { changesMade, mixedClusterWorks, recovers } from './recovery.ts';
 import { type MembershipTypes, statusIn } from './requests.ts';
+import { stalled } from './stalls.ts';
 import * as transfers from './transfers.ts';
 
 const { property } = typed<MembershipTypes>();
@@ -41,7 +42,7 @@ const wireFormat: Rule = {
     'A server copes with the liberties of other designs. In a mixed cluster, hints, rounds and batches are as lab 06 ' +
     'describes.',
   source: 'the handout',
-  cause: 'Your servers agree with each other, but not with the handout.',
+  cause: [],
   lecture: 'the-model',
 };
 
@@ -121,7 +122,7 @@ const carriedOver = (rules: readonly AnyProperty[]): AnyProperty[] =>
 
 const about = {
   source: 'the handout',
-  cause: 'New code has changed something that the old code relied on.',
+  cause: [stalled],
   lecture: 'the-model',
 };
 

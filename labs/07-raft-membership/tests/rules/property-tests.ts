@@ -51,9 +51,7 @@ export const quorumIsMajority: Rule = {
   class: 'safety',
   rule: 'A quorum includes more than half of the voters.',
   source: 'thesis §4.1',
-  cause:
-    'Iterate over the voters rather than the servers, so that learners and non-members do not count. ' +
-    'Half is not enough.',
+  cause: 'The list may include learners and non-members, which do not count. Exactly half is not enough.',
   lecture: 'the-model',
 };
 
@@ -62,6 +60,6 @@ export const jointIsBoth: Rule = {
   class: 'safety',
   rule: 'A quorum of a joint configuration includes more than half of the old voters, and more than half of the new.',
   source: 'Raft §6',
-  cause: 'Both lists need a majority, each counted separately. A server that is in both lists counts in both.',
+  cause: 'Count voters and next separately, and require a majority of each.',
   lecture: 'joint-consensus',
 };

@@ -1,9 +1,11 @@
 /**
  * Who counts, who stands for election and who is answered, now that not every server is a voter (thesis §4.1, §4.2).
  */
-import { type AnyProperty, type Facts, type NodeId, type Rule, typed, Violation } from '#course';
+import { type AnyProperty, type Facts, type Rule, typed, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { type MembershipTypes, statusIn } from './requests.ts';
+import { cause, heartbeatMissing, miscounted, needsTooMany, stoodAsOutsider } from './causes.ts';
+import { isLeaving, type MembershipTypes, statusIn } from './requests.ts';
+import { stalled } from './stalls.ts';
 
 const { property } = typed<MembershipTypes>();
 
@@ -44,9 +46,7 @@ export const electedByQuorum = counted('voter', raft.electedByMajority, {
   class: 'safety',
   rule: 'A candidate wins only when a quorum of its configuration has voted for it.',
   source: 'thesis §4.1',
-  cause:
-    'Learners and removed servers may vote too, but do not count. ' +
-    'You need more than half of the voters in your latest configuration.',
+  cause: [miscounted],
   lecture: 'the-model',
   goal: 'a candidate wins',
 });
@@ -56,7 +56,7 @@ export const ofSufficing: Rule = {
   class: 'liveness',
   rule: 'A majority of the voters is a quorum, and a candidate for which a quorum has voted becomes leader.',
   source: 'thesis §4.1',
-  cause: 'Do not base the majority on this.nodes or on all members.',
+  cause: [needsTooMany],
   lecture: 'the-model',
 };
 
@@ -69,9 +69,7 @@ export const commitByQuorum = counted('voter', raft.commitByMajority, {
     'A leader commits an index only when a quorum of its configuration has acknowledged it. While its own change is ' +
     'uncommitted, a quorum of the previous one will do too.',
   source: 'thesis §4.1',
-  cause:
-    'Learners and removed servers acknowledge too, but do not count. ' +
-    'A configuration that you have inherited applies at once, committed or not.',
+  cause: [miscounted],
   lecture: 'in-force-when-appended',
   goal: 'a leader commits an entry',
 });
@@ -83,7 +81,7 @@ const ofOutsiders: Rule = {
     'A server counts itself towards a commit or an election only if it is a voter in the configuration whose quorum ' +
     'it uses.',
   source: 'thesis §4.2.2',
-  cause: 'Somewhere you add 1 for yourself unconditionally. Let isQuorum decide.',
+  cause: [miscounted],
   lecture: 'a-leader-that-is-removed',
 };
 export const outsiderElected = counted('outsider', raft.electedByMajority, {
@@ -102,7 +100,7 @@ const ofJoint: Rule = {
     'Under a joint configuration, an election and a commit each need majorities of the old and of the new voters. ' +
     'The leader that appended it may use just the old ones until it is committed.',
   source: 'Raft §6',
-  cause: 'A single count over all servers is not enough, and neither is counting just one of the two lists.',
+  cause: [miscounted],
   lecture: 'joint-consensus',
 };
 export const jointElected = counted('joint', raft.electedByMajority, {
@@ -120,7 +118,7 @@ export const readByQuorum: AnyProperty = {
   class: 'safety',
   rule: 'A leader answers a read only once a quorum has confirmed, after the read arrived, that it is still the leader.',
   source: 'thesis §4.1, §6.4',
-  cause: 'Reads have their own quorum count. Learners answer heartbeats too, but their replies confirm nothing.',
+  cause: [miscounted],
   lecture: 'learners',
 };
 
@@ -130,40 +128,20 @@ export const membersServed: AnyProperty = {
   class: 'liveness',
   rule: 'A leader sends heartbeats to all members of its configuration, including learners and new members.',
   source: 'thesis §4.2.1',
-  cause: 'Rebuild your list of followers whenever you append a configuration, and when you win.',
+  cause: [cause({ text: heartbeatMissing })],
   lecture: 'learners',
 };
-
-/**
- * The index at which the latest configuration took effect. Later entries may repeat it, because some leaders begin
- * their term with their configuration instead of a no-op. The search stops at the first committed one.
- */
-export function changeIndexOf(log: raft.StoredLog, commitIndex: number): number {
-  const latest = raft.configurationOf(log);
-  const settled = Math.max(commitIndex, log.snapshotIndex);
-  let index = raft.configurationIndexOf(log);
-  while (index > settled && raft.sameConfiguration(raft.configurationOf(log, index - 1), latest))
-    index = raft.configurationIndexOf(log, index - 1);
-  return index;
-}
-
-/**
- * Whether the server was a voter before its latest configuration, which it does not know to be committed
- * (thesis §4.2.2).
- */
-export function isLeaving(node: NodeId, log: raft.StoredLog, commitIndex: number): boolean {
-  const index = changeIndexOf(log, commitIndex);
-  return index > commitIndex && raft.isVoter(raft.configurationOf(log, index - 1), node);
-}
 
 export const onlyVotersStand = raft.handlerRule({
   id: 'only-voters-stand',
   class: 'liveness',
   rule: 'Only a voter, or a former voter that does not know whether its removal is committed, stands for election.',
   source: 'thesis §4.2.1, §4.2.2',
-  cause:
-    'Check your configuration when the timer fires and when timeoutNow arrives. ' +
-    'A learner, or a server waiting to be added, only listens.',
+  cause: [
+    stoodAsOutsider,
+    'Check your latest configuration just before you stand. A server that is not a voter in it only listens, unless ' +
+      'that very entry removes it from the voters and is not known to be committed.',
+  ],
   lecture: 'learners',
   goal: 'a server starts an election',
   readsLog: true,
@@ -195,9 +173,11 @@ const ofAnybody = {
   class: 'liveness',
   rule: 'A server votes and accepts entries regardless of whether it or the sender is in its configuration.',
   source: 'thesis §4.1',
-  cause:
+  cause: [
+    { ...stalled, saying: ['does not become leader'] },
     'The sender may have a later configuration than you. ' +
-    'Only candidates and leaders consult theirs, to decide whom to ask and whom to count.',
+      'Only candidates and leaders consult theirs, to decide whom to ask and whom to count.',
+  ],
   lecture: 'in-force-when-appended',
 } as const;
 

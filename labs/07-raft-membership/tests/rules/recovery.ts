@@ -2,6 +2,7 @@
 import { type NodeId, Overdue, type Ref, type Rule, typed } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { describeRequest, type MembershipTypes } from './requests.ts';
+import { stalled } from './stalls.ts';
 
 const { property } = typed<MembershipTypes>();
 
@@ -13,28 +14,7 @@ export const changesMade: Rule = {
   class: 'liveness',
   rule: 'A leader makes the valid changes that it is asked for, refuses the others, and keeps serving its clients.',
   source: 'thesis §4.1, §4.2',
-  cause: [
-    {
-      saying: ['does not become leader'],
-      text: 'A voter does not start an election, or does not ask and count all voters of its latest configuration.',
-    },
-    {
-      saying: ['has not served a single', 'a reply'],
-      text: 'Client requests are dropped, or are never committed, while a change is open.',
-    },
-    {
-      when: ['request promote'],
-      text: 'The learner is not among your followers, or the index that it must reach is off by one or keeps moving.',
-    },
-    {
-      saying: ['reconfigure', 'The joint configuration is never completed'],
-      text:
-        'The joint entry is never appended or committed, or the second entry does not follow once it is committed. ' +
-        'A leader that inherits a joint configuration must complete it too.',
-    },
-    'A request is never answered, or the leader is still busy with an earlier one. Recount after each append, even ' +
-      'when no reply is needed.',
-  ],
+  cause: [stalled],
   lecture: 'one-server-at-a-time',
 };
 
@@ -45,9 +25,7 @@ export const mixedClusterWorks: Rule = {
     'A cluster of your servers and ours elects leaders, replicates entries, transfers leadership and changes ' +
     'its membership.',
   source: 'the handout',
-  cause:
-    'Your servers rely on something that only they do. After a refusal, continue at or before conflictIndex. ' +
-    'Expect no-ops, and heartbeats that carry entries.',
+  cause: [stalled],
   lecture: 'the-model',
 };
 

@@ -69,6 +69,28 @@ export const mayTransferFor = (request: raft.OperatorRequest, leader: NodeId): b
     ? !request.voters.includes(leader)
     : request.type === 'transfer' || (request.type === 'remove' && request.server === leader);
 
+/**
+ * The index at which the latest configuration took effect. Later entries may repeat it, because some leaders begin
+ * their term with their configuration instead of a no-op. The search stops at the first committed one.
+ */
+export function changeIndexOf(log: raft.StoredLog, commitIndex: number): number {
+  const latest = raft.configurationOf(log);
+  const settled = Math.max(commitIndex, log.snapshotIndex);
+  let index = raft.configurationIndexOf(log);
+  while (index > settled && raft.sameConfiguration(raft.configurationOf(log, index - 1), latest))
+    index = raft.configurationIndexOf(log, index - 1);
+  return index;
+}
+
+/**
+ * Whether the server was a voter before its latest configuration, which it does not know to be committed
+ * (thesis §4.2.2).
+ */
+export function isLeaving(node: NodeId, log: raft.StoredLog, commitIndex: number): boolean {
+  const index = changeIndexOf(log, commitIndex);
+  return index > commitIndex && raft.isVoter(raft.configurationOf(log, index - 1), node);
+}
+
 export const momentOf = ({ at, ref }: Pick<Facts['request'], 'at' | 'ref'>): raft.Moment => ({ began: at, at, ref });
 
 /** What a server knows in its latest term. */

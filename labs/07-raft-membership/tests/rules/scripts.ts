@@ -109,7 +109,8 @@ export function mustBeMade(request: raft.Change, within: number): Step {
     (value) => value.type === 'applied' && value.command.type === 'configuration' && fulfils(value.command, request),
   );
   const sentence = `No server applies a configuration that matches ${describeRequest(request)} within ${within} ms.`;
-  return steps.expect({ kind: 'output', where }, within, sentence);
+  const fields = { type: 'applied', command: { type: 'configuration' } };
+  return steps.expect({ kind: 'output', where, fields }, within, sentence);
 }
 
 export const mustLead = (node: NodeId, within = CHANGE): Step =>

@@ -4,6 +4,8 @@
  */
 import { type AnyProperty, type Facts, Overdue, type Rule, typed, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
+import { cause } from './causes.ts';
+import { waitsForHeartbeat } from './stalls.ts';
 
 const { property } = typed<raft.ReplicationTypes>();
 
@@ -12,7 +14,12 @@ export const replicationKeepsUp: Rule = {
   class: 'cost',
   rule: 'A leader sends entries fast enough for its changes and transfers to meet their deadlines.',
   source: 'thesis §4.2.1',
-  cause: 'Requests carry few entries, and the next one waits for a heartbeat. Send it as soon as a reply arrives.',
+  cause: [
+    cause({
+      if: waitsForHeartbeat,
+      text: 'The next entries wait for a heartbeat. Send them as soon as a reply arrives, or send full batches.',
+    }),
+  ],
   lecture: 'learners',
 };
 

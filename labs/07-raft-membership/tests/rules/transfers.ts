@@ -1,7 +1,9 @@
 /** Leadership transfer (thesis §3.10). */
 import { type NodeId, type Ref, type Rule, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
+import { guess } from './causes.ts';
 import { leaderRule, mayTransferFor, type Office, statusIn } from './requests.ts';
+import { stalled } from './stalls.ts';
 
 /** The ids of the open requests for which this leader may hand over to this server. */
 const askedFor = ({ open }: Office, leader: NodeId, successor: NodeId): number[] =>
@@ -23,9 +25,11 @@ export const successorLevel = leaderRule({
     'successor in an open transfer, and have its whole log.',
   source: 'thesis §3.10',
   cause: [
+    { saying: ['The voters are'], text: 'The successor must be another voter in your latest configuration.' },
     {
-      saying: ['The voters are', 'No transfer to'],
-      text: 'Check that the successor is another voter, and forget it once you abandon the transfer.',
+      saying: ['No transfer to'],
+      when: ['request transfer'],
+      text: 'A transfer ends when you answer it or stop leading, and its successor must then be forgotten.',
     },
     'Compare its matchIndex with your last index: neither nextIndex nor commitIndex will do.',
   ],
@@ -50,9 +54,7 @@ export const transferQuiet = leaderRule({
   class: 'liveness',
   rule: 'After timeoutNow, a leader appends nothing until it abandons the transfer.',
   source: 'thesis §3.10',
-  cause:
-    'If you append one more entry, the voters that receive it refuse the successor. ' +
-    'Deferred commands, no-ops and promotions are entries too.',
+  cause: 'If you append one more entry of any kind, the voters that receive it refuse the successor.',
   lecture: 'leadership-transfer',
   goal: 'a leader receives a command after its timeoutNow',
   /** Judged when the handler ends, because a leader that abandons a transfer may append first and answer afterwards. */
@@ -85,9 +87,18 @@ export const successorStands = raft.handlerRule({
     { saying: ['yet starts an election'], text: 'The term of timeoutNow is not checked.' },
     {
       saying: ['does not start an election'],
-      text: 'onMessage does not handle timeoutNow, or leaves the election to the timer.',
+      text:
+        'The term is current, and the server is a voter in its latest configuration. Nothing else may be required, ' +
+        'and the election must start in this handler.',
     },
-    'Pass the flag to that one election instead of keeping it in a field.',
+    {
+      saying: ['without transfer: true'],
+      text: 'The handler for timeoutNow must pass the flag to every requestVote of the election that it starts.',
+    },
+    guess(
+      ({ earlier }) => earlier.some(({ message }) => message?.type === 'timeoutNow'),
+      'The flag outlives an earlier timeoutNow. Pass it to that one election instead of keeping it in a field.',
+    ),
   ],
   lecture: 'leadership-transfer',
   goal: 'a server starts an election after a timeoutNow',
@@ -119,7 +130,12 @@ export const transferVoteHeard = raft.handlerRule({
   class: 'liveness',
   rule: 'A server handles a requestVote with transfer: true even if it is the leader or has just heard from its leader.',
   source: 'thesis §4.2.3',
-  cause: 'Where you ignore candidates because your leader is alive, let this one through.',
+  cause: [
+    guess(
+      ({ before, after }) => Boolean(before?.leader) && before?.term === after.term,
+      'Where you ignore candidates because your leader is alive, let this one through.',
+    ),
+  ],
   lecture: 'leadership-transfer',
   goal: 'a server that knows a leader votes for its successor',
   readsLog: true,
@@ -141,20 +157,7 @@ export const transferCompletes: Rule = {
   class: 'liveness',
   rule: 'A successor that is up becomes leader within 4 heartbeat intervals.',
   source: 'thesis §3.10',
-  cause: [
-    {
-      unless: ['message timeoutNow'],
-      text:
-        'timeoutNow is never sent. Check whether the successor has caught up when the request arrives, and again ' +
-        'after each of its replies. Stop appending as soon as the transfer starts.',
-    },
-    {
-      when: ['message timeoutNow'],
-      text:
-        'timeoutNow waits for a heartbeat, or the successor does not start an election at once with ' +
-        'transfer: true.',
-    },
-  ],
+  cause: [stalled],
   lecture: 'leadership-transfer',
 };
 
@@ -165,7 +168,6 @@ export const transferAbandoned: Rule = {
     'A leader abandons a transfer within 2 × electionTimeoutMax, or when it stops leading, and then accepts ' +
     'commands again.',
   source: 'thesis §3.10',
-  cause:
-    'Set one timer when the transfer starts, and never postpone it. Do not carry any transfer state into a later term.',
+  cause: [stalled],
   lecture: 'leadership-transfer',
 };

@@ -88,7 +88,10 @@ export class CommandMonitor extends NodeMonitor<ServerTypes, null, RuleId> {
     if (found === 'NOREPLICAS') {
       const good = [...this.reports].filter(([, it]) => this.counts(it) && this.age(it.since) > this.periods(1));
       if (good.length >= minReplicas && !this.isWaking)
-        this.fail('commands-answered', `refused a write, although ${good.length} replicas were reporting`);
+        this.fail(
+          'commands-answered',
+          `refused a write, although it needs ${minReplicas} of its replicas and hears from ${good.length}`,
+        );
       this.exercised('min-replicas');
     }
     if (command.type === 'wait' || reply.type === 'error') return;
@@ -103,7 +106,10 @@ export class CommandMonitor extends NodeMonitor<ServerTypes, null, RuleId> {
     this.writes.set(command.client, { ...this.now, reign: this.reign, offset });
     const heard = [...this.reports.values()].filter((it) => this.isValid(it, maxLag + this.periods(2))).length;
     if (heard < minReplicas)
-      this.fail('min-replicas', `accepted a write with recent reports from ${heard} replicas, not ${minReplicas}`);
+      this.fail(
+        'min-replicas',
+        `accepted a write with recent reports from ${heard} of its replicas, not ${minReplicas}`,
+      );
   }
 
   /** How many replicas every design must count. */

@@ -9,8 +9,7 @@ const { liberty } = typed<{ message: Message; request: unknown; output: unknown;
 export const interoperable: Rule = about('sentinel', 'convention', {
   id: 'interoperable',
   rule: 'A sentinel copes with the liberties of other designs.',
-  cause:
-    'A downReply counts as agreement even if it says `isDown: false`, or such a reply does not withdraw an opinion.',
+  cause: 'A downReply with `isDown: false` is no agreement, and it withdraws the earlier opinion of its sender.',
 });
 
 export const saysUp = liberty({

@@ -166,18 +166,30 @@ export const upTo = (what: Parameters<typeof may>[0]) => may(what, 40 * PERIOD);
 export const names = (sentinel: NodeId, master: NodeId) => steps.status(sentinel, (it) => it.master === master);
 
 /** One of `owners` announces that a slot, by default any, belongs to one of them. */
-export const claimBy = (owners: readonly NodeId[], slot?: number) =>
-  sent({
+export const claimBy = (owners: readonly NodeId[], slot?: number) => ({
+  ...sent({
     from: owners,
     type: 'heartbeat',
     where: ({ claim }) => !!claim && owners.includes(claim.owner) && (slot === undefined || claim.slots.includes(slot)),
-  });
+  }),
+  // Fields cannot say "one of these owners" or "among its slots", and without that any heartbeat would seem to fit.
+  ...(owners.length === 1 &&
+    slot === undefined && { fields: { type: 'heartbeat', claim: { owner: owners[0] ?? '' } } }),
+});
 
 export const replaced = (master: NodeId, ...replicas: NodeId[]) =>
-  expect(claimBy(replicas), IN_THE_END, `${replicas.join(' or ')} has not replaced ${master}, which is down.`);
+  expect(
+    claimBy(replicas),
+    IN_THE_END,
+    `${master} can no longer be reached, but no heartbeat from ${replicas.join(' or ')} says that it has taken over.`,
+  );
 
 export const handedOver = (slot: number, target: NodeId) =>
-  expect(claimBy([target], slot), IN_THE_END, `${target} has not claimed slot ${slot}, which is moving to it.`);
+  expect(
+    claimBy([target], slot),
+    IN_THE_END,
+    `The operator has started to move slot ${slot}, but no heartbeat from ${target} claims it.`,
+  );
 
 /** The operator marks the slot at a master. `other` is any node of the shard at the other end. */
 export const setSlot = (id: number, slot: number, state: Mark['state'], other: NodeId) =>

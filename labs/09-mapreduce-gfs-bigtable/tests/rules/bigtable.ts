@@ -15,10 +15,11 @@ import {
   Violation,
 } from '#course';
 import type { Entry, FileRecord, Pair, TabletOutput, TabletRequest } from '../../messages.ts';
+import * as why from '../causes/bigtable.ts';
 import { applyChange, type Files, isChange } from './files.ts';
 import type { TabletTypes } from './protocols.ts';
 
-const { property } = typed<TabletTypes>();
+const { cause, property } = typed<TabletTypes>();
 
 const guarantee = { class: 'safety', isGuarantee: true } as const;
 const serving = { source: 'Bigtable §5.2, §5.3', lecture: 'bigtable' };
@@ -137,21 +138,7 @@ const rowsRule: Rule = {
   ...guarantee,
   ...serving,
   rule: 'The operations on a row are linearizable, across compactions, crashes and takeovers.',
-  cause: [
-    {
-      saying: ['No request explains'],
-      text: 'Rows, columns or values are mixed up. They are arbitrary strings, so do not join them into one key.',
-    },
-    { saying: ['has already seen it take effect'], text: 'A write is refused although it may be in the log.' },
-    {
-      when: ['second granted'],
-      text:
-        'A takeover goes wrong. Fence before you read, answer only while your lease is certain to last, and never ' +
-        'let the redo point pass an entry that is not yet in a table.',
-    },
-    'A get or a compaction does not take the newest entry of each cell from the memtable and all tables, or a ' +
-      'write is applied before it is in the log.',
-  ],
+  cause: [cause({ text: why.wrongRow })],
 };
 
 const splitRule: Rule = {
@@ -159,26 +146,7 @@ const splitRule: Rule = {
   ...guarantee,
   ...splits,
   rule: 'The operations on a row stay linearizable while the tablet splits.',
-  cause: [
-    {
-      saying: ['No request explains'],
-      text: 'Rows, columns or values are mixed up. They are arbitrary strings, so do not join them into one key.',
-    },
-    {
-      unless: ['request split'],
-      text: 'A get or a compaction does not take the newest entry of each cell from the memtable and all tables.',
-    },
-    {
-      when: ['request split'],
-      text:
-        'The split misses a write. Stop serving the upper rows first, wait for the writes in flight, and commit the ' +
-        'split with one record.',
-    },
-    {
-      when: ['request split'],
-      text: 'A tablet serves the other’s rows, removes its files, or resets its sequence numbers.',
-    },
-  ],
+  cause: [cause({ text: why.wrongRow })],
 };
 
 interface Moves {
@@ -222,7 +190,7 @@ export const writesLogged = property<{ unstored: { [id: string]: string }; isExe
   ...serving,
   kind: 'always',
   rule: 'A put is acknowledged only once the file system has it.',
-  cause: "Wait for the file system's reply, check its error, and make sure that it is not for an earlier call.",
+  cause: [cause({ text: why.earlyAcknowledgement })],
   goal: 'a put is stored',
   exercised: ({ isExercised }) => isExercised,
   initial: () => ({ unstored: {}, isExercised: false }),
@@ -311,14 +279,7 @@ export const deletionsKept = aboutDeletions(
     ...compactions,
     goal: 'a row is read after its values were deleted',
     rule: 'A deleted value never returns.',
-    cause: [
-      'A deletion does not hide the older entries in other tables, or is dropped by a compaction that does not ' +
-        'merge them all.',
-      {
-        when: ['second granted'],
-        text: 'Sequence numbers do not keep growing after a recovery, for example if the log is empty.',
-      },
-    ],
+    cause: [cause({ text: why.wrongRow })],
   },
   () => ({}),
   (state, { node, request, output, ref }, deleted) => {
@@ -339,7 +300,7 @@ export const compactionPurges = aboutDeletions(
     ...compactions,
     goal: 'a major compaction after a deletion leaves an SSTable',
     rule: 'After a major compaction, no SSTable contains a deletion or a deleted value.',
-    cause: 'Merge the memtable and all tables, drop the deletions, and remove the old files before you answer.',
+    cause: [cause({ text: why.garbageLeft })],
   },
   (): { files: Files } => ({ files: [] }),
   (state, { request, ref }, deleted) => {

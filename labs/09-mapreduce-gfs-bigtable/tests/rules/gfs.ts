@@ -17,9 +17,10 @@ import {
   Violation,
 } from '#course';
 import type { Replica } from '../../messages.ts';
+import * as why from '../causes/gfs.ts';
 import type { GfsTypes } from './protocols.ts';
 
-const { property } = typed<GfsTypes>();
+const { cause, property } = typed<GfsTypes>();
 
 const guarantee = { class: 'safety', isGuarantee: true, kind: 'always' } as const;
 const leases = { source: 'GFS §3.1', lecture: 'the-google-file-system' };
@@ -108,20 +109,7 @@ export const appendsReplicated = property<Chunk>({
   ...guarantee,
   ...appends,
   rule: 'An acknowledged record is on every current replica, at the offset that the client was given, and stays there.',
-  cause: [
-    {
-      saying: ['is acknowledged in version'],
-      text: 'The master grants a lease before the chunk has all of its replicas.',
-    },
-    'The primary does not wait for every secondary, or a replica stores the record at another offset.',
-    { when: ['crash'], text: 'A record is confirmed before it is durable.' },
-    {
-      when: ['message copy'],
-      text:
-        'A write, confirmation or copy of an older version is accepted, or a copy overwrites newer records or comes ' +
-        'from a replica without the new version.',
-    },
-  ],
+  cause: [cause({ saying: ['is acknowledged in version'], text: why.smallLease }), cause({ text: why.missingRecord })],
   goal: 'an append is acknowledged',
   exercised: ({ acknowledged }) => acknowledged.length > 0,
   ...tracking({
@@ -144,13 +132,7 @@ export const noStaleReplica = property<Chunk>({
   source: 'GFS §4.5',
   lecture: 'stale-replicas',
   rule: 'The master never hands out a replica that lacks an acknowledged record.',
-  cause: [
-    'A replica is handed out before it has the current version, or the replicas change without a new version.',
-    {
-      when: ['restart'],
-      text: 'The master announces a version before it is stored, or a crash makes it forget which versions are stale.',
-    },
-  ],
+  cause: [cause({ text: why.missingRecord })],
   goal: 'the master hands out replicas after one that had an acknowledged record was replaced',
   exercised: ({ isExercised }) => isExercised,
   ...tracking({
@@ -179,23 +161,7 @@ export const reReplicated = property<Chunk>({
   source: 'GFS §4.3',
   lecture: 'stale-replicas',
   rule: 'In the end, the chunk has its full number of replicas again, even if no client asks for it.',
-  cause: [
-    {
-      unless: ['message clone'],
-      text: 'The master never orders a clone to replace a silent replica. A stale replica can be overwritten.',
-    },
-    {
-      when: ['message clone'],
-      unless: ['message copy'],
-      text: 'The source does not answer `clone` with a `copy` to the target.',
-    },
-    {
-      when: ['message clone'],
-      text:
-        'newVersion and clone are not repeated until a heartbeat shows that they have worked, or a silent source or ' +
-        'target is never replaced.',
-    },
-  ],
+  cause: [cause({ text: why.missingReplica })],
   ...tracking({}),
   missing({ replicas, acknowledged, wanted }) {
     const count = completeReplicas(Object.values(replicas), acknowledged);
@@ -223,27 +189,10 @@ export const onePrimary = property<Leases>({
   ...leases,
   rule: 'At most one primary acts at a time: it stops when its lease ends, and the master waits until then.',
   cause: [
-    {
-      saying: ['is granted a lease'],
-      text: 'The master does not wait for the end of the last lease, including its extensions.',
-    },
-    {
-      saying: ['is granted a lease'],
-      when: ['restart'],
-      text: 'A restarted master does not wait, although it cannot know when its last lease ends.',
-    },
-    {
-      saying: ['after its lease ended'],
-      text:
-        'The primary does not time its lease from when it sent the heartbeat, ' +
-        'or does not check now() at each append.',
-    },
-    {
-      saying: ['is granted a lease', 'after its lease ended'],
-      when: ['clock drift'],
-      text: 'It does not allow for clock drift.',
-    },
-    'The primary does not check that it has a lease for its current version.',
+    cause({ saying: ['is granted a lease'], when: ['clock drift'], text: why.fastMaster }),
+    cause({ saying: ['is granted a lease'], text: why.earlyGrant }),
+    cause({ saying: ['after its lease ended'], text: why.latePrimary }),
+    cause({ text: why.leaseOfOtherVersion }),
   ],
   goal: 'a second primary orders an append',
   exercised: ({ ordered }) => new Set(Object.values(ordered)).size > 1,
@@ -299,14 +248,7 @@ export const readsComplete = property<Reads>({
   source: 'GFS §2.7.2',
   lecture: 'record-append',
   rule: 'A read returns each record that was acknowledged before it began, and no record twice.',
-  cause: [
-    { saying: ['twice'], text: 'A retried append is in the chunk more than once. Return each id only once.' },
-    {
-      saying: ['nobody has appended'],
-      text: 'Padding is returned as a record, or the fields of a record are mixed up.',
-    },
-    'Skip padding without stopping at it. Ask the master for each read, and ignore replies to earlier requests.',
-  ],
+  cause: [cause({ text: why.wrongRead })],
   goal: 'a read follows an acknowledged append',
   exercised: ({ isExercised }) => isExercised,
   initial: () => ({ data: {}, acknowledged: [], began: {}, isExercised: false }),
@@ -345,17 +287,7 @@ export const clientsAnswered = property<{ node: NodeId; id: string; type: string
   kind: 'eventually',
   ...appends,
   rule: 'In the end, every append and every read is answered.',
-  cause: [
-    { unless: ['message lease'], text: 'The master never grants a lease.' },
-    { when: ['message locate'], unless: ['message locations'], text: 'The master never answers `locate`.' },
-    { when: ['message write'], unless: ['message written'], text: 'No secondary confirms a write.' },
-    {
-      when: ['restart'],
-      text: 'The master does not resume granting leases after it or a replica restarts.',
-    },
-    'A reply is not sent or not recognised, or a client does not ask the master again after a timeout or a ' +
-      '`failed` reply.',
-  ],
+  cause: [cause({ text: why.stalledRequest })],
   initial: () => [],
   on: {
     request: (open, { node, request, ref }) =>
@@ -381,7 +313,7 @@ export const leaseExtended: Rule = {
   class: 'result',
   ...leases,
   rule: 'Without faults, the primary keeps its lease, so every append is answered promptly.',
-  cause: "Extend the lease in reply to the primary's heartbeats, without a new version.",
+  cause: [cause({ text: why.interruptedLease })],
 };
 
 export const gfsSafety = [onePrimary, appendsReplicated, noStaleReplica, readsComplete];

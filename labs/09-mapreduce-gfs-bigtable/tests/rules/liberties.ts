@@ -1,7 +1,9 @@
 /** What the scripted master does, although some designs never would. */
 import { type Rule, typed } from '#course';
 import type { GfsMessage } from '../../messages.ts';
+import { oldWriteConfirmed } from '../causes/gfs.ts';
 import { PERIOD } from './faults.ts';
+import type { GfsTypes } from './protocols.ts';
 
 // `GfsTypes` is inferred from the protocol, which lists this liberty.
 const { liberty } = typed<{
@@ -20,7 +22,7 @@ export const interoperable: Rule = {
   class: 'convention',
   rule: 'A chunkserver copes with the liberties of other designs.',
   source: 'GFS §4.5',
-  cause: 'A secondary accepts a write of an older version, because your own master waits for the old lease to end.',
+  cause: [typed<GfsTypes>().cause({ text: oldWriteConfirmed })],
   lecture: 'stale-replicas',
 };
 

@@ -12,11 +12,12 @@ import {
   Violation,
 } from '#course';
 import type { Pair } from '../../messages.ts';
+import * as why from '../causes/mapreduce.ts';
 import { applyChange, type Files, isChange, pairsIn } from './files.ts';
 import { mapSplit, wordsOf } from './jobs.ts';
 import type { JobTypes } from './protocols.ts';
 
-const { property } = typed<JobTypes>();
+const { cause, property } = typed<JobTypes>();
 
 const shuffle = { source: 'MapReduce §3.1', lecture: 'mapreduce' };
 const failures = { source: 'MapReduce §3.3', lecture: 'tasks-that-run-twice' };
@@ -84,9 +85,7 @@ export const outputAtomic = aboutOutput(
     ...guarantee,
     ...failures,
     rule: 'From the moment it appears, an output file holds the whole output of one execution of its reduce task.',
-    cause:
-      'The file is renamed before all of its blocks are written, or is written in place. Each execution needs a ' +
-      'temporary file of its own, even on the same worker.',
+    cause: [cause({ text: why.partialFile })],
   },
   (run, file) => {
     const { name, index, records } = file;
@@ -123,12 +122,7 @@ export const resultCorrect = aboutOutput(
     ...guarantee,
     ...failures,
     rule: 'Each output file has the contents that a sequential run of the job could have given it.',
-    cause: [
-      'A reduce task does not use exactly one part from each map task, or uses one that was fetched for another ' +
-        'task.',
-      { when: ['duplicate part'], text: 'A duplicate part is added twice.' },
-      'The pairs are divided or grouped incorrectly. Keys are arbitrary strings, so group them in a Map.',
-    ],
+    cause: [cause({ text: why.wrongInput })],
   },
   (run, file) => {
     const { name, index, records = [] } = file;
@@ -154,7 +148,7 @@ export const keysSorted = aboutOutput(
     source: 'MapReduce §4.2',
     lecture: 'mapreduce',
     rule: 'The keys of an output file are in increasing order.',
-    cause: 'Sort the groups before you call reduce, and compare keys with <.',
+    cause: [cause({ text: why.unsortedGroups })],
   },
   (run, file) => {
     const keys = file.records?.map(([key]) => key) ?? [];
@@ -173,7 +167,7 @@ export const onlyOutputFiles = aboutOutput(
     class: 'convention',
     ...failures,
     rule: 'The output directory contains nothing but the output files.',
-    cause: 'Temporary files are kept in the output directory, or the output has the wrong name.',
+    cause: 'Only the file of each reduce task belongs there, named after its index. Keep any other file elsewhere.',
   },
   (_, { name, index }) =>
     index < 0 ? `${showName(name)} is in the output directory, but is not the output of any reduce task.` : undefined,
@@ -185,9 +179,7 @@ export const finishedLast = property<{ missing: string[]; isFinished: boolean }>
   ...shuffle,
   kind: 'always',
   rule: 'The coordinator reports that the job has finished only when every output file exists.',
-  cause:
-    'A worker may report a reduce task only after the file system has confirmed the rename, and two reports of the ' +
-    'same task count once. Even a task without records commits a file.',
+  cause: [cause({ text: why.earlyEnd })],
   goal: 'the job finishes',
   exercised: ({ isFinished }) => isFinished,
   initial(context) {
@@ -211,24 +203,7 @@ export const jobFinishes = property<{ readonly coordinator: NodeId; last: Ref | 
   ...failures,
   kind: 'eventually',
   rule: 'The job finishes, as long as one worker survives.',
-  cause: [
-    { unless: ['message assign'], text: 'The coordinator never assigns a task.' },
-    { when: ['message fetch'], unless: ['message part', 'message missing'], text: 'Workers do not answer `fetch`.' },
-    {
-      when: ['crash'],
-      text:
-        'Map output dies with its worker, even one that restarts before you notice. Run that map again, and do not ' +
-        'let a worker wait for it forever.',
-    },
-    { when: ['pause', 'partition'], text: 'A silent worker that comes back gets no task, or ignores it.' },
-    {
-      when: ['message assign'],
-      text:
-        'A task is never started, finished or reported. Follow the last `assign`: is it ignored, is map output ' +
-        'missing, or does the file system return an error? ' +
-        'Even a task without records must create its file before the rename.',
-    },
-  ],
+  cause: [cause({ text: why.stalledJob })],
   initial: (context) => ({ coordinator: optionsAt(context, 'gfs').coordinator, last: null, isFinished: false }),
   on: {
     output: (state, { value, ref }) => ({
@@ -250,12 +225,7 @@ export const noWastedWork = property<{ [task: string]: Ref }>({
   ...shuffle,
   kind: 'atMost',
   rule: 'Without faults and without backup tasks, each task runs once.',
-  cause: [
-    'The coordinator does not recognise the task as running or done. Compare tasks by phase and index, because == ' +
-      'on objects compares identity.',
-    'It gives up on a worker too soon. A heartbeat can cross your assignment in flight, so a worker that looks ' +
-      'idle may not be.',
-  ],
+  cause: [cause({ text: why.repeatedTask })],
   goal: 'a reduce task runs',
   exercised: (started) => 'reduce task 0' in started,
   initial: () => ({}),
@@ -276,7 +246,7 @@ export const tasksInParallel: Rule = {
   class: 'result',
   ...shuffle,
   rule: 'Without faults, all workers are kept busy.',
-  cause: 'Give every idle worker a task of its own, as soon as you hear that it is idle.',
+  cause: [cause({ text: why.stalledJob })],
 };
 
 export const backupsHelp: Rule = {
@@ -285,9 +255,12 @@ export const backupsHelp: Rule = {
   source: 'MapReduce §3.6, §5.4',
   lecture: 'tasks-that-run-twice',
   rule: 'With backup tasks, a slow worker does not hold up the job.',
-  cause:
-    'When no task is waiting, give an idle worker a copy of a running one, in both phases, and accept whichever ' +
-    'finishes first.',
+  cause: [
+    cause({ saying: ['did not finish'], text: (run) => why.stalledJob(run) ?? why.noBackup(run) }),
+    // The comparison with and without backups has no run to examine.
+    'When no task is waiting, an idle worker should get a copy of a running one, in both phases, and whichever ' +
+      'finishes first should count.',
+  ],
 };
 
 export const jobSafety = [outputAtomic, resultCorrect, finishedLast];

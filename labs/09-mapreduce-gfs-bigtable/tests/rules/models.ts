@@ -25,7 +25,10 @@ const tinyJob: Job = { kind: 'inverted-index', splits: ['a b'] };
 const tinyOptions = jobOptions(tinyJob, 2, { reduces: 1, blockSize: 1, backups: true });
 
 export const twoWorkers = {
-  nodes: jobNodes(tinyJob, tinyOptions),
+  // Only the picture reads `isModel`.
+  nodes: jobNodes(tinyJob, tinyOptions).map((it) =>
+    it.role === 'fileSystem' ? { ...it, options: { ...Object(it.options), isModel: true } } : it,
+  ),
   network: 'fifo',
   workload: application(tinyJob, tinyOptions, () => 1),
   prunes: [
@@ -140,7 +143,7 @@ export const versionDuringLease = {
     steps.never(
       steps.output('m', { id: 'b' }),
       PERIOD,
-      's1 acknowledged b, although its secondary had a later version.',
+      's1 acknowledged b after its secondary, s2, had reported version 3.',
     ),
     { kind: 'end' },
   ],

@@ -1,9 +1,10 @@
 /** The rules of parts C and D about what recovery costs, and that it ends. */
 import { type NodeId, Overdue, optionsAt, type Ref, type Rule, showValue, typed, Violation } from '#course';
+import * as why from '../causes/bigtable.ts';
 import { applyChange, type Files, isChange } from './files.ts';
 import type { TabletTypes } from './protocols.ts';
 
-const { property } = typed<TabletTypes>();
+const { cause, property } = typed<TabletTypes>();
 
 interface Replay {
   readonly most: number;
@@ -21,9 +22,7 @@ export const replayBounded = property<Replay>({
   source: 'Bigtable §5.3, §5.4',
   lecture: 'compactions',
   rule: 'A recovery reads at most three memtables’ worth of log entries.',
-  cause:
-    'Write out the memtable when it is full, also straight after a recovery, and read the log only from the redo ' +
-    'point. Refuse writes while too many are in flight.',
+  cause: [cause({ text: why.longReplay })],
   goal: 'a server recovers a tablet that has a log',
   exercised: ({ isExercised }) => isExercised,
   initial: (context) => ({
@@ -68,7 +67,7 @@ export const tablesBounded = property<{ readonly most: number; readonly files: F
   source: 'Bigtable §5.4',
   lecture: 'compactions',
   rule: 'Without faults, an idle tablet has at most `tablesMax` SSTables.',
-  cause: 'Merge tables when there are too many, and remove the files that you have merged.',
+  cause: [cause({ text: why.surplusTables })],
   goal: 'an SSTable is created',
   exercised: ({ files }) => files.some(({ isImmutable }) => isImmutable),
   initial: (context) => ({ most: optionsAt(context, 't1').tablesMax, files: [], last: 0 }),
@@ -120,11 +119,11 @@ const lastRound = (rule: Rule, { serversWanted }: { serversWanted: number }) =>
     },
     missing({ open, readers }) {
       if (open !== null) {
-        const because = `After the faults had stopped, no server ever executed ${open.what}.`;
+        const because = `The client kept asking, but no server executed its ${open.what}.`;
         return new Overdue(because, { nodes: [], duty: `execute ${open.what}`, since: open.ref });
       }
       if (readers.length >= serversWanted) return undefined;
-      const because = `After the split, ${readers[0]} still serves all rows.`;
+      const because = `After the split, ${readers[0]} alone answered the gets for both halves.`;
       return new Overdue(because, { nodes: [], duty: 'take over the second tablet', since: 'last-fault' });
     },
   });
@@ -136,21 +135,7 @@ export const tabletAvailable = lastRound(
     source: 'Bigtable §5.2',
     lecture: 'bigtable',
     rule: 'In the end, some server has the tablet and executes requests.',
-    cause: [
-      { unless: ['message granted'], text: 'No server keeps asking for the lock.' },
-      {
-        when: ['message granted'],
-        text:
-          'A request or a reply from the file system is not handled, or the server does not start again when it ' +
-          'loses the lock or a call fails.',
-      },
-      {
-        when: ['second granted'],
-        text:
-          'The recovery does not cope with what the previous server left behind: no file at all, or a table that ' +
-          'no manifest names.',
-      },
-    ],
+    cause: [cause({ text: why.stalledTablet })],
   },
   { serversWanted: 1 },
 );
@@ -162,9 +147,7 @@ export const splitCompletes = lastRound(
     source: 'Bigtable §5.2',
     lecture: 'bigtable',
     rule: 'In the end, the split is acknowledged, and two servers execute requests for its two halves.',
-    cause:
-      'An idle server must find the new tablet in the file system, because the server that split it may be gone. A ' +
-      'repeated split request still needs its ok, and every table that a manifest names must exist, even if empty.',
+    cause: [cause({ text: why.stalledTablet })],
   },
   { serversWanted: 2 },
 );

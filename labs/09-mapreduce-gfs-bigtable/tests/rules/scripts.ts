@@ -56,7 +56,8 @@ export function chunkScenario(id: string, title: string, script: readonly Step[]
 function succeeds({ type }: Operation, step: number): Step {
   const where = (value: Json) => Object(value).type !== 'refused' && lastStepOf(Object(value).id ?? '') === step;
   const sentence = `No server executed the client's request ${step + 1}, a ${type}, within ${AFTER_FAULT} periods.`;
-  return expect({ kind: 'output', where }, AFTER_FAULT * PERIOD, sentence);
+  const fields = { type: type === 'get' ? 'row' : 'ok' };
+  return expect({ kind: 'output', where, fields }, AFTER_FAULT * PERIOD, sentence);
 }
 
 /** t1 gets the first lock. The scenario belongs to part D if it has a split. */

@@ -1,5 +1,6 @@
 /** The rules about what an operator sees of a move: where the shard is served, and who still stores it. */
 import { type Json, type NodeId, Overdue, own, type Ref, sharedOptions, typed, Violation } from '#course';
+import { freeingCauses, placementCauses } from './progress-causes.ts';
 import type { StoreTypes } from './protocols.ts';
 
 const { property } = typed<StoreTypes>();
@@ -20,12 +21,7 @@ export const shardsPlaced = property<{ [shard: string]: Placement }>({
   rule: 'A shard goes only where it is asked to, and ends up served by its last destination alone.',
   source: 'Corbett et al. 2012, §2.2',
   lecture: 'moving-a-shard',
-  cause: [
-    'A group acts on an earlier transfer or move again, perhaps on one that was refused or changed nothing.',
-    'The client took the reply to an earlier move for this one.',
-    { when: ['restart'], text: 'After a failover, the group has the shards that it started with.' },
-    'The status does not list the shards that the group serves.',
-  ],
+  cause: placementCauses,
   initial(context) {
     const placementAt = (group: NodeId) => ({ path: [{ group }], reached: 0, servedBy: [], isMoveOpen: false });
     const owners = Object.entries(sharedOptions(context).owners);
@@ -93,10 +89,7 @@ export const dataFreed = property<{ snapshot: Json; since: Ref }>({
   rule: "In the end, a former owner's snapshot no longer contains the data of a shard that has left.",
   source: "the first challenge of MIT's sharding lab",
   lecture: 'moving-a-shard',
-  cause: [
-    "The former owner keeps its copy even after the new owner's acknowledgement.",
-    'The new owner acknowledges only the first copy of a transfer.',
-  ],
+  cause: freeingCauses,
   initial: () => ({ snapshot: null, since: 0 }),
   on: {
     request: (state, { request, ref }) => (request.type === 'move' ? { ...state, since: ref } : state),
@@ -105,7 +98,7 @@ export const dataFreed = property<{ snapshot: Json; since: Ref }>({
   missing({ snapshot, since }) {
     const [value] = JSON.stringify(snapshot).match(`${PAYLOAD}\\d+`) ?? [];
     if (value === undefined) return undefined;
-    const because = `Shard a has left g2, but g2's snapshot still contains its value ${value}.`;
+    const because = `At the end, g2's snapshot still contains ${value}, a value of shard a.`;
     return new Overdue(because, { nodes: ['g2'], duty: 'free the data', since });
   },
 });

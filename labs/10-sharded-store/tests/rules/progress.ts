@@ -2,6 +2,7 @@
 import type { Facts, Fold, Micros, NodeId, Ref, Rule } from '#course';
 import { millisBetween, Overdue, sharedOptions, showName, typed, Violation } from '#course';
 import type { ClientRequest } from '../../messages.ts';
+import { earlyUnknownCauses, independenceCauses, needlessAbortCauses, stuckCauses } from './progress-causes.ts';
 import type { StoreTypes } from './protocols.ts';
 import { ATTEMPTS_MAX, attemptIn, isSuccess } from './requests.ts';
 import { locksInTheWay, type Statuses, whoWaits } from './waits.ts';
@@ -74,30 +75,6 @@ function calls(judge?: (call: Call, fact: Answered, state: Calls) => Violation |
   };
 }
 
-/** They fit what `whoWaits` says. */
-const causesOfWaits = [
-  {
-    saying: ['There is a deadlock'],
-    text: 'Each waits while it holds what another needs. One of them has to give way, or never start to wait.',
-  },
-  {
-    saying: ['No group serves'],
-    text: 'The former owner stops sending the shard before it is installed, or the new owner takes it for an old one.',
-  },
-  {
-    saying: ['waits for'],
-    text:
-      'Follow the waits. If they lead back to the start, this is a deadlock. If they end at a shard or a group, a ' +
-      'message to it or from it is never sent again, or never answered.',
-  },
-  {
-    saying: ['still holds a lock'],
-    text:
-      'The coordinator stops sending its decision before the current owner has it. Or a copy of a prepare took the ' +
-      'lock after the decision had come and gone.',
-  },
-];
-
 export const answered = property<Calls>({
   id: 'answered',
   class: 'liveness',
@@ -105,14 +82,7 @@ export const answered = property<Calls>({
   rule: 'Once the faults stop, every client that is alive answers its request.',
   source: 'Gray and Lamport 2006, §2',
   lecture: 'retries',
-  cause: [
-    ...causesOfWaits,
-    { saying: ['gave up on'], text: 'The client should send the request again, and get the remembered answer.' },
-    'A message that gets no reply is never sent again. A group gets ticks only while isBusy is true.',
-    { when: ['request move'], text: 'Somebody keeps asking a former owner, and never learns where the shard went.' },
-    { when: ['restart'], text: 'The snapshot lacks the work that was under way.' },
-    'The receiver stays silent when it gets a message that it has already handled.',
-  ],
+  cause: [...earlyUnknownCauses, ...stuckCauses],
   ...calls(({ request, ref, at }, fact, { period }) => {
     if (fact.value.type !== 'unknown' || millisBetween(at, fact.at) > (PATIENCE - 0.01) * period) return undefined;
     return new Violation(`${fact.node} gave up on ${request.id} after less than ${PATIENCE} periods.`, ref, fact.ref);
@@ -135,7 +105,7 @@ export const succeedsAlone = property<Calls>({
   rule: 'Once the faults stop, a transaction or a move that runs alone succeeds, if it is tried often enough.',
   source: 'Herlihy, Luchangco and Moir 2003, obstruction-freedom',
   lecture: 'deadlock',
-  cause: [...causesOfWaits, 'This kind of request is not handled yet, or an earlier one left something behind.'],
+  cause: stuckCauses,
   // The tests make further attempts only at requests that run alone.
   ...calls(({ request, ref }, fact, state) => {
     const { first, attempt } = attemptIn(request.id);
@@ -161,7 +131,7 @@ export const noNeedlessAborts = property<Calls>({
   rule: 'Without faults or moves, a transaction that has its shards to itself commits at the first attempt.',
   source: 'Gray and Lamport 2006, §2, non-triviality',
   lecture: 'locks',
-  cause: 'A transaction conflicts with its own locks, or with those of another shard in the same group.',
+  cause: needlessAbortCauses,
   ...calls(({ request, ref }, fact) => {
     if (isSuccess(fact.value)) return undefined;
     return new Violation(`${request.id} had its shards to itself, but did not commit.`, ref, fact.ref);
@@ -175,11 +145,5 @@ export const shardsIndependent: Rule = {
   rule: 'A transaction needs only the groups that now own its shards, even while other shards are blocked.',
   source: 'after Guerraoui and Schiper 2001, genuineness',
   lecture: 'sharding',
-  cause: [
-    {
-      when: ['request move'],
-      text: 'The former owner is still involved: it kept the data, or nobody remembers the new route.',
-    },
-    'One group coordinates everything, or a whole group waits while one of its shards is blocked.',
-  ],
+  cause: independenceCauses,
 };

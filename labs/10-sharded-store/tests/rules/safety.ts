@@ -13,6 +13,7 @@ import {
 import type { Answer, ClientRequest } from '../../messages.ts';
 import type { StoreTypes } from './protocols.ts';
 import { isSuccess, shardsIn } from './requests.ts';
+import { safetyCauses } from './safety-causes.ts';
 
 /** `at` counts requests and answers, because a model check has neither a clock nor refs. */
 type Moment = { readonly at: number; readonly ref: Ref };
@@ -84,65 +85,7 @@ export const serializabilityRule: Rule = {
     'An aborted one never does.',
   source: 'Papadimitriou 1979; Herlihy and Wing 1990, §3.3',
   lecture: 'strict-serializability',
-  cause: [
-    {
-      saying: ['never asked', 'two different answers', 'cannot be'],
-      text: 'The client passes on a reply without checking that it belongs to the request that is open.',
-    },
-    {
-      saying: ['Wrong result', 'Garbage read'],
-      text:
-        'The results are not in the order of the ops, belong to another request, or ignore the earlier ops of their ' +
-        'own transaction. Or a result is the stored list itself, which a later `push` has changed.',
-    },
-    {
-      saying: ['Duplicate write'],
-      text: 'A second copy of a request or of a decision is executed again. It may arrive long after later ones.',
-    },
-    {
-      saying: ['Duplicate write'],
-      when: ['request move'],
-      text: 'The record of executed requests did not move with the shard.',
-    },
-    { saying: ['Duplicate write'], when: ['restart'], text: 'That record is missing from the snapshot.' },
-    {
-      saying: ['Duplicate write'],
-      text: 'A result is the list after its op, perhaps because `push` changed it later.',
-    },
-    {
-      saying: ['Lost data'],
-      when: ['request move'],
-      text:
-        'The former owner freed its copy too early, perhaps on the acknowledgement of an earlier move. Or the new ' +
-        'owner acknowledged a transfer that it did not install.',
-    },
-    {
-      saying: ['Lost data'],
-      text: '`snapshot` or `restore` leaves something out, such as a shard that is on its way.',
-    },
-    {
-      saying: ['Aborted read'],
-      text:
-        'The abort was not final: the client gave up on its own, or a copy of the request was executed later. ' +
-        'Or a participant wrote before it knew the decision.',
-    },
-    {
-      saying: ['Write skew', 'Long fork'],
-      when: ['request move', 'restart'],
-      text: 'Shared locks do not survive a move or a failover.',
-    },
-    {
-      saying: ['Write skew', 'Long fork'],
-      text: 'A key that a transaction only reads is not protected until the transaction has all of its other keys.',
-    },
-    {
-      when: ['request move'],
-      text: 'Two groups serve one shard, an old copy of it replaced a newer one, or it left something behind.',
-    },
-    { when: ['restart'], text: 'The snapshot lacks something, such as a lock or a decision.' },
-    'An op ignores a prepared transaction, perhaps in a shortcut for one shard or for reads.',
-    'A participant drops its part of a commit, or a reply to an earlier request is taken for this one.',
-  ],
+  cause: safetyCauses,
 };
 
 export const strictlySerializable = typed<StoreTypes>().property<History>({

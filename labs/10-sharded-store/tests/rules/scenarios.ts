@@ -1,5 +1,5 @@
 /** Scenarios that fit any design: they name links and moments, but never a type of message. */
-import type { AnyProperty, MessageFilter, NodeId, Rule, Step } from '#course';
+import type { AnyProperty, Json, MessageFilter, NodeId, Rule, Step } from '#course';
 import { steps, typed, unscored } from '#course';
 import type { Answer, ClientRequest, Op, StoreOptions } from '../../messages.ts';
 import { safetyIn } from './durability.ts';
@@ -68,8 +68,13 @@ export class Script {
 
   /** Waits for the answers to all requests that were started. */
   finish(): void {
-    for (const [node, request] of this.open)
-      this.expect(node, request, ({ id }) => id === request.id, DEADLINE, `${node} never answered ${request.id}.`);
+    for (const [node, request] of this.open) {
+      // If an earlier request of a chain hangs, the client never gets this one.
+      const first = this.firstBefore(request.id);
+      const what = first === request.id ? first : `all of its requests from ${first} to ${request.id}`;
+      const fits = ({ id }: Answer) => id === request.id;
+      this.expect(node, request, fits, { id: request.id }, DEADLINE, `${node} never answered ${what}.`);
+    }
     this.open.clear();
   }
 
@@ -123,6 +128,12 @@ export class Script {
     this.open.set(node, request);
   }
 
+  /** The request with which a chain of successors begins. */
+  private firstBefore(id: string): string {
+    const [previous] = [...this.successors].find(([, next]) => next.id === id) ?? [];
+    return previous === undefined ? id : this.firstBefore(previous);
+  }
+
   private succeed(node: NodeId, request: ClientRequest): void {
     const periods = DEADLINE + ATTEMPTS_MAX * BACKOFF;
     const isDone = (answer: Answer) => {
@@ -132,7 +143,8 @@ export class Script {
     const outcome = request.type === 'move' ? 'moved' : 'committed';
     this.ask(node, request);
     this.retried.set(request.id, request);
-    this.expect(node, request, isDone, periods, `${node} never answered ${request.id} with "${outcome}".`);
+    const fields = { type: outcome, id: request.id };
+    this.expect(node, request, isDone, fields, periods, `${node} never answered ${request.id} with "${outcome}".`);
     this.open.delete(node);
   }
 
@@ -140,12 +152,13 @@ export class Script {
     node: NodeId,
     request: ClientRequest,
     fits: (it: Answer) => boolean,
+    fields: Json,
     periods: number,
     sentence: string,
   ) {
     this.add({
       kind: 'expect',
-      what: { kind: 'output', node, where: whereOutput(fits) },
+      what: { kind: 'output', node, where: whereOutput(fits), fields },
       within: periods * PERIOD,
       mayBeEarly: true,
       sentence,

@@ -37,7 +37,7 @@ const termAt = ({ entries, first }: Log, index: number): number => countOf(field
 export const elections: DrawPicture = (nodes, violation) => {
   const logs = serversOf(nodes).map(logOf);
   const indices = indicesOf(logs, 0, violation);
-  const legend = 'A term or a vote is dashed until the server has stored it.';
+  const legend = 'A term or a vote is dashed until the server has written it to hardState.';
   return {
     legend: indices.length === 0 ? legend : `${legend} Each log entry shows its term.`,
     columns: ['term', 'voted for', 'leader', ...indices.map(String)],
@@ -47,11 +47,10 @@ export const elections: DrawPicture = (nodes, violation) => {
       if (role === undefined) return rowOf(view, []);
       const stored = fieldsOf(view.stored('hardState'));
       const colour = countOf(term);
-      const boxes: Box[] = [
-        { column: 0, text: String(term), colour, isTentative: countOf(stored.currentTerm) < colour },
-      ];
-      if (votedFor)
-        boxes.push({ column: 1, text: textOf(votedFor), colour, isTentative: stored.votedFor !== votedFor });
+      const isTermUnwritten = countOf(stored.currentTerm) < colour;
+      const isVoteUnwritten = isTermUnwritten || stored.votedFor !== votedFor;
+      const boxes: Box[] = [{ column: 0, text: String(term), colour, isTentative: isTermUnwritten }];
+      if (votedFor) boxes.push({ column: 1, text: textOf(votedFor), colour, isTentative: isVoteUnwritten });
       if (leader && view.isUp) boxes.push({ column: 2, text: textOf(leader), colour });
       for (const [i, index] of indices.entries())
         if (index <= log.last) boxes.push({ column: 3 + i, text: `${termAt(log, index)}`, colour: termAt(log, index) });

@@ -140,7 +140,7 @@ const { stormRules, earlierRules } = raft;
 export const playedTests: readonly Test[] = [
   raft.partA.storm({
     id: 'played-changes',
-    title: 'one server follows and leads played servers, whose changes are committed, stalled and rolled back',
+    title: 'one server follows and leads simulated servers, whose changes are committed, stalled and rolled back',
     properties: rulesOf(stormRules.shrinking, raft.changesMade),
     seeds: 70,
     features: ofA,
@@ -149,7 +149,7 @@ export const playedTests: readonly Test[] = [
 
   raft.partB.storm({
     id: 'played-transfers',
-    title: 'one server hands over to played servers and succeeds them, while the membership changes',
+    title: 'one server hands over to simulated servers and succeeds them, while the membership changes',
     properties: rulesOf(stormRules.B, raft.transferAbandoned),
     seeds: 31,
     features: ofB,
@@ -158,7 +158,7 @@ export const playedTests: readonly Test[] = [
 
   raft.partC.storm({
     id: 'played-departures',
-    title: 'one server among played servers, any of which may be removed, whether it leads or not',
+    title: 'one server among simulated servers, any of which may be removed, whether it leads or not',
     properties: rulesOf(stormRules.C, raft.changesMade, raft.outsiderStands),
     seeds: 36,
     features: ofC,
@@ -167,7 +167,7 @@ export const playedTests: readonly Test[] = [
 
   raft.partD.storm({
     id: 'played-joint-changes',
-    title: 'one server among played servers begins, inherits and loses joint configurations',
+    title: 'one server among simulated servers begins, inherits and loses joint configurations',
     properties: rulesOf(stormRules.D, raft.changesMade, earlierRules.liveness),
     seeds: 42,
     features: ofD,
@@ -176,7 +176,7 @@ export const playedTests: readonly Test[] = [
 
   raft.partE.storm({
     id: 'played-snapshots',
-    title: 'one server among played servers takes, sends and installs snapshots during every kind of change',
+    title: 'one server among simulated servers takes, sends and installs snapshots during every kind of change',
     properties: rulesOf(stormRules.E, earlierRules.liveness, earlierRules.liveness),
     seeds: 60,
     features: [...ofD, 'snapshots'],

@@ -1,5 +1,9 @@
 /** How an election starts, and when it is won (§5.2). */
+
 import type { NodeId } from '#course';
+import { misreportedLog } from './causes/logs.ts';
+import { findings } from './causes/run.ts';
+import { falseWin, wrongTerm } from './causes/votes.ts';
 import { describeVotes, isQuorum } from './configurations.ts';
 import {
   becomesLeader,
@@ -22,9 +26,9 @@ export const candidateAsks = handlerRule({
   cause: [
     {
       saying: ['without starting a new term'],
-      text: 'The term is not increased for every election, including one after a split vote.',
+      text: 'Increase the term in the same handler in which you become a candidate and ask for votes.',
     },
-    'requestVote is not sent to every server in this.peers.',
+    ...findings(wrongTerm),
   ],
   lecture: 'elections',
   goal: 'a server starts an election',
@@ -78,15 +82,7 @@ export const electedByMajority = handlerRule({
   class: 'safety',
   rule: 'A server becomes leader, or sends heartbeats, only in a term in which a majority has voted for it.',
   source: 'Raft §5.2',
-  cause: [
-    {
-      saying: ['but sends heartbeats'],
-      text: 'The heartbeat timer does not check the role. A leader that steps down must stop its heartbeats.',
-    },
-    'The count is wrong, so print it. In each election, start with your own vote, and add only votes that were ' +
-      'granted in this term. You need more than half of all servers.',
-    { when: ['duplicate voteReply'], text: 'A duplicate reply counts twice. Count servers, not messages.' },
-  ],
+  cause: findings(falseWin),
   lecture: 'elections',
   goal: 'a candidate wins',
   memory: noVotes,
@@ -111,13 +107,10 @@ export const majorityWins = handlerRule({
   source: 'Raft §5.2',
   cause: [
     {
-      when: ['message voteReply'],
-      text: 'A vote is not counted, or the threshold is off by one. Your own vote counts too.',
+      saying: ['votes: 1 of 1 ('],
+      text: 'In a cluster of one no reply ever arrives, so also count the votes when the election starts.',
     },
-    {
-      unless: ['message voteReply'],
-      text: 'The votes are counted only when a reply arrives, but in a cluster of one none ever will.',
-    },
+    'One of these votes is not counted, or the threshold is too high. Your own vote counts too.',
   ],
   lecture: 'elections',
   goal: 'a candidate wins',
@@ -141,7 +134,7 @@ export const logReported = handlerRule({
   class: 'safety',
   rule: 'A candidate never reports a log that is more up-to-date than the one it has.',
   source: 'Raft §5.4.1',
-  cause: 'Indices start at 1, so the last entry is log.read(log.length). Its term is not currentTerm.',
+  cause: findings(misreportedLog),
   lecture: 'the-up-to-date-rule',
   goal: 'a server with entries in its log asks for votes',
   readsLog: true,

@@ -1,5 +1,8 @@
 /** With the option `checkQuorum`, followers stick with their leader, and a leader that has lost them steps down. */
+
 import { Overdue, Violation } from '#course';
+import { findings } from './causes/run.ts';
+import { lostLoyalty } from './causes/timers.ts';
 import { describeVotes, isQuorum, isVoter, sameConfiguration } from './configurations.ts';
 import {
   configurationIn,
@@ -20,9 +23,7 @@ export const leaderStickiness = handlerRule({
     'While it leads, and for electionTimeoutMin after a heartbeat, a server neither grants a vote or pre-vote for a ' +
     'newer term, nor adopts the term of such a request.',
   source: 'thesis §4.2.3',
-  cause:
-    'Do this check before you compare the terms, and for both kinds of request. Every heartbeat renews this ' +
-    'period.',
+  cause: findings(lostLoyalty),
   lecture: 'stickiness-and-the-quorum-check',
   goal: 'a server with a live leader is asked to vote in a newer term',
   judge(handler, server) {

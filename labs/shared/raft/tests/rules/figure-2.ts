@@ -24,7 +24,30 @@ export const figure2: Rule = {
   class: 'convention',
   rule: 'A server takes the steps of Figure 2 even where a deviation would only waste an election or a message.',
   source: 'Raft, Figure 2',
-  cause: 'The handout lists these steps, and the liberties that you may take.',
+  cause: [
+    {
+      saying: ['withdraws its vote'],
+      text: 'Clear votedFor only when the term increases, not whenever you become a follower.',
+    },
+    {
+      saying: ['enters the new term with a vote'],
+      text: 'Clear votedFor whenever you adopt a newer term, whichever message brings it.',
+    },
+    {
+      saying: ['not a candidate'],
+      text: 'A vote may arrive after its election is over, so check your role before you count it.',
+    },
+    {
+      saying: ['does not repeat its vote'],
+      text:
+        'The candidate may not have received the first reply, ' +
+        'so also say yes if votedFor is the candidate that asks.',
+    },
+    {
+      saying: ['It votes for', 'It answers with success', 'It steps down', 'as its leader'],
+      text: 'The message is from an older term, so it must change nothing. Compare the terms before you act on it.',
+    },
+  ],
   lecture: 'terms',
 };
 

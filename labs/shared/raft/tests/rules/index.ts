@@ -6,6 +6,7 @@
 export * from '../../messages.ts';
 export * from './all.ts';
 export * from './candidates.ts';
+export { staleWinner } from './causes/logs.ts';
 export * from './check-quorum.ts';
 export * from './configurations.ts';
 export * from './domain.ts';

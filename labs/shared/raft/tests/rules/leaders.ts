@@ -1,5 +1,8 @@
 /** A leader maintains its authority with heartbeats, and a healthy cluster has a leader (§5.2). */
+
 import { millisBetween, type NodeId, Overdue, typed, Violation } from '#course';
+import { findings } from './causes/run.ts';
+import { hastyRequests, lateHeartbeat, needlessResignation, noLeader } from './causes/timers.ts';
 import { isMember, isQuorum } from './configurations.ts';
 import {
   becomesLeader,
@@ -50,9 +53,7 @@ export const heartbeats = handlerRule({
   class: 'liveness',
   rule: 'A leader sends every other server heartbeats, never more than electionTimeoutMin apart.',
   source: 'Raft §5.2, Figure 2: leaders',
-  cause:
-    'A timer fires only once, so set it again in each round, and do not let anything else reset it. ' +
-    'Servers that do not answer need heartbeats too.',
+  cause: findings(lateHeartbeat('electionTimeoutMin')),
   lecture: 'heartbeats',
   goal: 'a leader repeats its heartbeat',
   memory: byPeer,
@@ -85,7 +86,7 @@ export const leaderStays = handlerRule({
     'A leader that has heard from a majority within half of electionTimeoutMin stays leader, unless it sees a newer ' +
     'term.',
   source: 'Raft §5.2, Figure 4',
-  cause: 'The election timer keeps running on the leader; or a message from its own term makes it step down.',
+  cause: findings(needlessResignation),
   lecture: 'heartbeats',
   goal: 'a leader gets an answer to a heartbeat',
   memory: leaderContacts,
@@ -132,17 +133,14 @@ const messageRate = {
 
 export const heartbeatsOnTime = handlerRule({
   ...messageRate,
-  cause: 'Something else resets the heartbeat timer, or the interval does not come from this.options.',
+  cause: findings(lateHeartbeat('heartbeatInterval')),
   memory: byPeer,
   judge: gapsUpTo('heartbeatInterval'),
 });
 
 export const fewMessages = handlerRule({
   ...messageRate,
-  cause: [
-    'Each reply causes a new request, or the heartbeat interval does not come from this.options.',
-    { when: ['pause'], text: 'After a pause, the leader sends every heartbeat that it has missed.' },
-  ],
+  cause: findings(hastyRequests),
   memory: () => new Map<NodeId, Moment[]>(),
   judge(handler, { memory, options }) {
     const { node, before, after, sends, at, ref } = handler;
@@ -180,14 +178,9 @@ export const leaderInTheEnd = property<{ readonly majority: number; readonly up:
     'election timeouts.',
   source: 'Raft §5.2, §5.6',
   cause: [
-    { unless: ['message requestVote', 'message preVote'], text: 'No election timer is running.' },
-    { when: ['message requestVote'], unless: ['message voteReply'], text: 'No server answers requestVote.' },
-    {
-      when: ['message voteReply', 'message preVote'],
-      text:
-        'If terms keep increasing, the vote is split every time or leaders do not last: check that the timeouts are ' +
-        'random and come from this.options. If terms stop changing, no election timer is running.',
-    },
+    ...findings(noLeader),
+    { unless: ['message requestVote', 'message preVote'], text: 'No server ever asks for a vote.' },
+    { when: ['message requestVote'], unless: ['message voteReply'], text: 'No server ever answers a requestVote.' },
   ],
   lecture: 'split-votes',
   kind: 'eventually',

@@ -1,6 +1,10 @@
 /** With the option `preVote`, a server asks whether it could win before it disrupts the cluster (thesis §9.6). */
+
 import type { NodeId } from '#course';
 import { Answers } from './candidates.ts';
+import { wrongPreVoteAnswer } from './causes/logs.ts';
+import { findings } from './causes/run.ts';
+import { falsePreVote } from './causes/votes.ts';
 import { describeVotes, isAlone, isQuorum } from './configurations.ts';
 import { beginsTerm, configurationIn, handlerRule, leftOut, maySayNo, sentIn } from './handler-rule.ts';
 import { isUpToDate } from './servers.ts';
@@ -15,9 +19,17 @@ export const preVoteFirst = handlerRule({
   class: 'liveness',
   rule: 'A server starts a new term exactly when a majority has granted it a pre-vote for that term.',
   source: 'thesis §9.6',
-  cause:
-    'Every timeout leads to a pre-vote, including a candidate’s. Count servers rather than messages, and only ' +
-    'while you are preCandidate. Match answers by `asked`, because the voter’s own term may be older than yours.',
+  cause: [
+    {
+      saying: ['gives up after'],
+      text: 'One refusal decides nothing. Remain a pre-candidate, and wait for the other answers.',
+    },
+    {
+      saying: ['asks for pre-votes for term'],
+      text: 'Become a preCandidate, keep your term, and ask for that term + 1.',
+    },
+    ...findings(falsePreVote),
+  ],
   lecture: 'pre-vote',
   goal: 'a server wins a pre-vote',
   memory: ({ node }) => noAnswers(node),
@@ -72,9 +84,15 @@ export const preVoteAnswered = handlerRule({
     'Unless a leader seems alive, a server grants a pre-vote for a newer term and an up-to-date log. It refuses one ' +
     'if it could not cast that vote. A pre-vote does not change the voter’s state.',
   source: 'thesis §9.6',
-  cause:
-    'A pre-vote is a question, not a vote, so do not adopt its term, and do not read or write votedFor. ' +
-    'Send refusals too, because they tell the sender your term.',
+  cause: [
+    {
+      saying: ['changes its'],
+      text: 'A preVote is only a question. Keep it away from the code that adopts newer terms and casts votes.',
+    },
+    { saying: ['gets no answer'], text: 'Answer with a refusal too, because it tells the sender your term.' },
+    { saying: ['contains asked'], text: '`asked` repeats the term of the request, and `term` is your own.' },
+    ...findings(wrongPreVoteAnswer),
+  ],
   lecture: 'pre-vote',
   goal: 'a server grants a pre-vote',
   readsLog: true,

@@ -1,10 +1,13 @@
 /** Safety properties that span servers and crashes. They look at single effects, so model checks can use them too. */
-import { type Facts, type FailingRun, type NodeId, type PropertyContext, type Ref, typed, Violation } from '#course';
+
+import { type Facts, type NodeId, type PropertyContext, type Ref, typed, Violation } from '#course';
 import type { HardState } from '../../messages.ts';
+import { findings } from './causes/run.ts';
+import { forgottenVote, minorityLeader, secondVote, unstoredState } from './causes/votes.ts';
 import { figure2 } from './figure-2.ts';
 import { describeState, hardStateOf, isFromLeader, isJudged, isYes, preparedState, type RaftTypes } from './servers.ts';
 
-const { cause, property } = typed<RaftTypes>();
+const { property } = typed<RaftTypes>();
 
 interface Leaders {
   [term: number]: { readonly node: NodeId; readonly ref: Ref };
@@ -17,25 +20,6 @@ function leads(leaders: Leaders, { node, ref }: Facts['crash'], term: number): L
   return new Violation(`${first.node} and ${node} are both leaders of term ${term}.`, first.ref, ref);
 }
 
-/** Finds a server that voted for two candidates in the term that has two leaders. */
-function secondVote({ handlers, second }: FailingRun<RaftTypes>): string | undefined {
-  const term = second?.after?.term;
-  const firstVotes = new Map<NodeId, { readonly candidate: NodeId; readonly n: number; readonly boot: number }>();
-  for (const { node, n, boot, sends } of handlers) {
-    for (const { to, message } of sends) {
-      const isVote = message.type === 'requestVote' || (message.type === 'voteReply' && message.granted);
-      if (!isVote || message.term !== term || !isJudged(node)) continue;
-      const candidate = message.type === 'requestVote' ? node : to;
-      const first = firstVotes.get(node) ?? { candidate, n, boot };
-      firstVotes.set(node, first);
-      if (first.candidate === candidate) continue;
-      const then = first.boot === boot ? 'then' : 'after a restart';
-      return `${node} voted twice in term ${term}: for ${first.candidate} in #${first.n}, and ${then} for ${candidate} in #${n}.`;
-    }
-  }
-  return undefined;
-}
-
 export const electionSafety = property<Leaders>({
   id: 'election-safety',
   class: 'safety',
@@ -43,7 +27,7 @@ export const electionSafety = property<Leaders>({
   rule: 'At most one leader is elected per term.',
   source: 'Raft §5.2, Figure 3',
   cause: [
-    cause({ text: secondVote }),
+    ...findings(secondVote, minorityLeader),
     'Any two majorities have a server in common, so either a server voted twice in this term, or one of the two ' +
       'leaders had no majority. Count the votes that reached each of them.',
   ],
@@ -112,11 +96,7 @@ export const oneVotePerTerm = property<Votes>({
   class: 'safety',
   rule: 'A server’s vote counts for at most one candidate per term, including itself, and is kept while it counts.',
   source: 'Raft §5.2',
-  cause: [
-    'votedFor is not set, not checked, or cleared too often. Clear it only when the term increases: not on a ' +
-      'heartbeat, and not when you step down within a term.',
-    { when: ['restart'], text: 'The vote is not restored after a restart.' },
-  ],
+  cause: findings(forgottenVote),
   lecture: 'votes',
   kind: 'always',
   initial: () => ({ latest: {}, leaders: {}, exercised: false }),
@@ -176,9 +156,15 @@ export const survivesCrashes = property<Disks>({
   rule: 'A server’s term and vote are in stable storage before it says yes or leads, and it restores both at boot.',
   source: 'Raft, Figure 2: persistent state',
   cause: [
-    { saying: ['boots with'], text: 'onStart does not restore both currentTerm and votedFor from hardState.' },
-    "Call storage.set('hardState', { currentTerm, votedFor }) after every change to either, before you send, and " +
-      'not lazily.',
+    {
+      saying: ['boots with'],
+      text: 'onStart must read both currentTerm and votedFor from hardState, and use them unchanged.',
+    },
+    {
+      saying: ['but replaces it with'],
+      text: 'Write hardState as { currentTerm, votedFor }, and only after you have read it at boot.',
+    },
+    ...findings(unstoredState),
   ],
   lecture: 'stable-storage',
   kind: 'always',
@@ -219,6 +205,7 @@ export const survivesCrashes = property<Disks>({
 /** A request or a refusal promises nothing, so it does no harm if a crash erases the term that it has revealed. */
 export const termStoredFirst = property<Disks>({
   ...figure2,
+  cause: findings(unstoredState),
   lecture: 'stable-storage',
   kind: 'always',
   initial: preparedDisks,

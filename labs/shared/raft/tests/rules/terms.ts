@@ -1,4 +1,7 @@
 /** What the term of a message means for its receiver, and what a server reports about itself (§5.1). */
+
+import { findings } from './causes/run.ts';
+import { missedTerm, wrongTerm } from './causes/votes.ts';
 import { describeReceipt, handlerRule, hearsLeader, maySayNo } from './handler-rule.ts';
 import { OpenRequests } from './open-requests.ts';
 import { isFromLeader, isYes } from './servers.ts';
@@ -11,9 +14,7 @@ export const stepsDown = handlerRule({
     'A server that sees a newer term in a request or an awaited reply, or hears from the leader of its own term, ' +
     'becomes a follower in that term. It may ignore candidates while a leader seems alive.',
   source: 'Raft §5.1, §5.2',
-  cause:
-    'Compare the terms in one place, before you look at anything else, and do so for replies too. ' +
-    'A newer term changes three things: your term, vote and role.',
+  cause: findings(missedTerm),
   lecture: 'terms',
   goal: 'a candidate or a leader steps down',
   memory: () => new OpenRequests(),
@@ -38,7 +39,13 @@ export const staleTermRefused = handlerRule({
   class: 'safety',
   rule: 'A server’s term never decreases, and it never says yes in a term that it has left.',
   source: 'Raft §5.1',
-  cause: 'The message’s term is not compared with your own before you act on it, or the comparison is reversed.',
+  cause: [
+    {
+      saying: ['It says yes'],
+      text: 'Compare the term of a request with your own before you act on it, and refuse an older one.',
+    },
+    ...findings(wrongTerm),
+  ],
   lecture: 'terms',
   goal: 'a message from an older term arrives',
   judge(handler) {
@@ -68,8 +75,9 @@ export const statusAgrees = handlerRule({
         'Set `leader` when you win or accept a heartbeat. Clear it in a new term, when you step down, and when you ' +
         'time out.',
     },
-    { saying: ['its status has votedFor'], text: 'votedFor is not set when the vote is granted.' },
-    'Change your term and role before you send. A reply carries your own term, not the request’s.',
+    { saying: ['its status has votedFor'], text: 'Set votedFor to the candidate whenever you grant a vote.' },
+    { saying: ['Reply for term'], text: 'A reply carries your own term, as it is after you have adopted a newer one.' },
+    { saying: ['but sends requestVote for'], text: 'Increase your term before you build the request.' },
   ],
   lecture: 'terms',
   goal: 'a status names a leader',

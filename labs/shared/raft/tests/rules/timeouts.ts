@@ -1,5 +1,8 @@
 /** The election timer: what must reset it, what must not, and how long it runs (§5.2). */
+
 import { millisBetween, Overdue, type Rule, Violation } from '#course';
+import { findings } from './causes/run.ts';
+import { earlyElection, lateElection } from './causes/timers.ts';
 import { isAlone, isVoter } from './configurations.ts';
 import {
   beginsTerm,
@@ -38,13 +41,15 @@ export const electionTimer: Rule = {
     'After it boots, accepts a heartbeat, casts a new vote or starts an election, a server with peers waits for a ' +
     'time drawn uniformly between electionTimeoutMin and electionTimeoutMax.',
   source: 'Raft §5.2, Figure 2: followers',
-  cause: 'Draw every timeout from the whole range: min + this.random() · (max − min).',
+  cause:
+    'A reset replaces the old deadline, and its timeout is drawn from the whole range: ' +
+    'min + this.random() · (max − min).',
   lecture: 'timeouts',
 };
 
 export const noEarlyElection = handlerRule({
   ...electionTimer,
-  cause: 'One of these four events does not reset the election timer, or the timeout does not come from this.options.',
+  cause: findings(earlyElection),
   goal: 'a server times out after it has heard from a leader',
   memory: (boot) => reset(boot, 'booted'),
   judge(handler, server) {
@@ -88,9 +93,7 @@ function lateSince({ handler: since, did }: Reset, handler: Handler, server: Ser
 
 export const noLateElection = handlerRule({
   ...electionTimer,
-  cause:
-    'The timer is not set again; or a refused request, a pre-vote or a message from an older term resets it; or ' +
-    'the timeout does not come from this.options.',
+  cause: findings(lateElection),
   goal: 'a server times out after it has heard from a leader',
   memory: (boot) => reset(boot, 'booted'),
   judge(handler, server) {
@@ -107,7 +110,7 @@ export const refusalKeepsTimer = handlerRule({
   class: 'cost',
   rule: 'A follower that refuses a vote keeps its election timer running, even in a newer term.',
   source: 'Raft, Figure 2: followers',
-  cause: 'Your handling of newer terms resets the timer, so a candidate that cannot win holds back those that can.',
+  cause: findings(lateElection),
   lecture: 'timeouts',
   goal: 'a follower refuses a candidate with a newer term, and then times out',
   memory: (boot) => ({ ...reset(boot, 'booted'), hasRefused: false }),
@@ -131,7 +134,7 @@ export const electionStarts = handlerRule({
   class: 'liveness',
   rule: `A server that is not the leader and hears nothing starts an election within ${SILENCE} × electionTimeoutMax.`,
   source: 'Raft §5.2, Figure 2: followers',
-  cause: 'No timer is running after a boot, after a split vote, or after a leader steps down.',
+  cause: findings(lateElection),
   lecture: 'timeouts',
   goal: 'a server times out after it has heard from a leader',
   memory: (boot) => reset(boot, 'booted'),

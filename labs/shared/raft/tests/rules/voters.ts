@@ -1,5 +1,8 @@
 /** How a server answers: which votes it must grant, and which it must not (§5.2, §5.4.1). */
+
 import { describeReport } from './candidates.ts';
+import { misreportedLog, staleLogGranted, withheldVote } from './causes/logs.ts';
+import { findings } from './causes/run.ts';
 import {
   grantsVote,
   type Handler,
@@ -61,13 +64,16 @@ export const requestsAnswered = handlerRule({
   source: 'Raft, Figure 2: both RPCs',
   cause: [
     {
-      saying: ['does not get the vote'],
+      saying: ['does not answer the heartbeat', 'of its newer term'],
       text:
-        'The reply is not sent to the candidate, or votedFor is not cleared in a new term. Answer even if you have ' +
-        'just stepped down.',
+        'Answer every heartbeat, with your own term. A leader that ignores candidates learns of a newer term only ' +
+        'from these answers.',
     },
-    'Answer every heartbeat, with your own term. A leader that ignores candidates learns of a newer term only from ' +
-      'these answers.',
+    {
+      saying: ['refuses a heartbeat'],
+      text: 'A heartbeat with prevLogIndex 0 fits every log, so only an older term is a reason to refuse it.',
+    },
+    ...findings(withheldVote),
   ],
   lecture: 'votes',
   goal: 'a server grants a vote',
@@ -88,7 +94,7 @@ export const staleLogRefused = handlerRule({
   class: 'safety',
   rule: 'A server casts no new vote for a candidate whose log is less up-to-date than its own.',
   source: 'Raft §5.4.1',
-  cause: 'Compare the terms of the last entries first. Length matters only if they are equal.',
+  cause: findings(staleLogGranted),
   lecture: 'the-up-to-date-rule',
   goal: 'a candidate with a stale log asks a server that is free to vote for it',
   readsLog: true,
@@ -112,14 +118,7 @@ export const freshLogAccepted = handlerRule({
     'A candidate reports its whole log. A server that is free to vote does not refuse a log that is at least as ' +
     'up-to-date as its own.',
   source: 'Raft §5.4.1',
-  cause: [
-    {
-      saying: ['says that it'],
-      text: 'lastLogIndex and lastLogTerm are swapped or off by one. The last entry is log.read(log.length).',
-    },
-    'A later last term wins even with a shorter log, and an equal log is good enough. Compare with the term of ' +
-      'your last entry, not with currentTerm.',
-  ],
+  cause: findings(misreportedLog, withheldVote),
   lecture: 'the-up-to-date-rule',
   goal: 'a candidate with entries in its log gets a vote',
   readsLog: true,

@@ -1,0 +1,55 @@
+import { expect, test } from 'vitest';
+import type { HandlerEvent, TraceEffect } from '../../engine/trace/events.ts';
+import { refOf } from '../../engine/trace/events.ts';
+import type { Counterexample } from '../../grading/judge/report.ts';
+import { withoutRun } from '../../grading/judge/runs/counterexample.ts';
+import { untruthsIn } from './report-invariants.ts';
+
+const ask = { type: 'ask' };
+const answer = { type: 'answer' };
+const send = (to: string, message: typeof ask, fate: 'sent' | 'dropped' = 'sent'): TraceEffect => ({
+  kind: 'send',
+  to,
+  message,
+  fate,
+  copies: 1,
+});
+const handler = (n: number, node: string, cause: HandlerEvent['cause'], ...effects: TraceEffect[]): HandlerEvent => ({
+  kind: 'handler',
+  n,
+  at: 1000 * n,
+  node,
+  cause,
+  effects,
+});
+
+const asks = (fate?: 'dropped') => handler(0, 'a', { kind: 'start', boot: 1 }, send('b', ask, fate));
+const answers = handler(1, 'b', { kind: 'deliver', from: 'a', message: ask, sent: refOf(0, 1) }, send('a', answer));
+const sound: Counterexample = {
+  ...withoutRun('a is wrong.'),
+  nodes: ['a', 'b'],
+  played: ['b'],
+  events: [asks(), answers],
+};
+
+test('a sound run has no problems', () => expect(untruthsIn(sound)).toEqual([]));
+
+test.each<[string, Partial<Counterexample>]>([
+  ['and yet it arrives', { events: [asks('dropped'), answers] }],
+  ['never reached it', { events: [asks('dropped'), { ...answers, cause: { kind: 'request', request: null } }] }],
+  ['has no clock', { isUntimed: true, because: 'a waits for 5 ms.' }],
+  [
+    'a timer fires early',
+    {
+      events: [
+        handler(0, 'a', { kind: 'start', boot: 1 }, { kind: 'set-timer', name: 't', ms: 60 }),
+        handler(4, 'a', { kind: 'timer', name: 't' }),
+      ],
+    },
+  ],
+  ['cites #7', { cause: 'a forgets it in #7.' }],
+  ["a handler of the test's own", { focus: 1 }],
+  ['our own term', { cause: 'The storm is too rough.' }],
+])('it finds: %s', (words, change) => {
+  expect(untruthsIn({ ...sound, ...change })).toEqual([expect.stringContaining(words)]);
+});

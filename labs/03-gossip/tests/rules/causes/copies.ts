@@ -1,0 +1,118 @@
+/** Findings about one site's copy: its stamps, and how it stores its entries. */
+import { showName, showValue } from '#course';
+import { isSame, named, show, type Told } from '../entries.ts';
+import { bootOf, type Handler, handlersAt, has, keyOf, type Run, receivedIn, sentIn, storedIn } from './runs.ts';
+
+/** A number in storage that followed the time of an entry back from `greatest`, and stayed below it. */
+function timeGoesBack(earlier: readonly Handler[], greatest: number): string | undefined {
+  const numbers = earlier.flatMap((handler) =>
+    handler.writes.flatMap(({ op }) =>
+      op.kind === 'set' && typeof op.value === 'number' ? { handler, key: op.key, value: op.value } : [],
+    ),
+  );
+  const high = numbers.findLast(({ value }) => value === greatest);
+  const low = high && numbers.slice(numbers.indexOf(high) + 1).find(({ key }) => key === high.key);
+  if (low === undefined || low.value >= greatest) return undefined;
+  const { node, n } = low.handler;
+  return (
+    `In #${n}, ${node} lowers ${showValue(low.key)} in its storage from ${greatest} to ${low.value}. After a ` +
+    'restart, it must continue from the greatest time that it has ever stored, not from the last one.'
+  );
+}
+
+/** The violation's last handler gives an update a time that is no later than one that the site has stored. */
+export function stampTooEarly(run: Run): string | undefined {
+  const { second: update } = run;
+  if (update?.request?.type !== 'update' && update?.request?.type !== 'delete') return undefined;
+  const { node, n } = update;
+  const time = update.outputs.find(({ stamp }) => stamp?.site === node)?.stamp?.time;
+  const earlier = handlersAt(run, node).filter((it) => it.n < n);
+  const [top] = earlier
+    .flatMap((handler) => storedIn(handler).map((entry) => ({ handler, entry })))
+    .sort((a, b) => b.entry.stamp.time - a.entry.stamp.time);
+  if (top === undefined || time === undefined || time > top.entry.stamp.time) return undefined;
+  const { handler, entry } = top;
+  const facts = `${node} stores the time ${entry.stamp.time} in #${handler.n}, but issues ${time} in #${n}.`;
+  if (handler.boot === update.boot)
+    return `${facts} A new time must be later than every time that the site has stored, whatever its clock says.`;
+  const isDiscarded = earlier.some((it) => it.n > handler.n && it.writes.some(({ op }) => op.kind === 'delete'));
+  const advice =
+    entry.value === null && isDiscarded
+      ? 'That time belonged to a certificate, so it must be stored separately before the certificate is discarded.'
+      : 'It must continue from the greatest time that it has ever stored, whichever site issued it.';
+  return (
+    timeGoesBack(earlier, entry.stamp.time) ?? `${facts} In between, it restarts in #${bootOf(run, update)}. ${advice}`
+  );
+}
+
+/** The violation's last handler takes an entry from a message, although the site has a later one. */
+export function olderEntryWins(run: Run): string | undefined {
+  const { first, second } = run;
+  const key = keyOf(run);
+  if (!first || !second || first.node !== second.node || first.boot !== second.boot) return undefined;
+  const entry = storedIn(second).find((it) => it.key === key && has(receivedIn(second), it));
+  if (entry === undefined || run.because.includes('two entries with one stamp')) return undefined;
+  return run.because.includes('took to be the later one')
+    ? 'The two times are equal. Every site must break such a tie in the same way, by position in `nodes`.'
+    : `${second.node} stores the older entry from the ${second.message?.type} in #${second.n}. Look at how that ` +
+        'handler compares stamps.';
+}
+
+/** The site no longer has this entry after a restart. `end`: the handler that shows it. */
+export function lostInRestart(run: Run, entry: Told, end: Handler): string | undefined {
+  const handlers = handlersAt(run, end.node).filter(({ n }) => n <= end.n);
+  const stores = handlers.find((it) => has(storedIn(it), entry));
+  if (stores === undefined || stores.boot === end.boot) return undefined;
+  const { node, n, writes, event } = stores;
+  const parts = [JSON.stringify(entry.value).slice(1, -1), `${entry.stamp.time}`];
+  const write = writes.findLast(({ op }) => parts.every((part) => JSON.stringify(op).includes(part)));
+  if (write === undefined && event.cut) return `In #${n}, ${node} outputs \`stored\` before it has written the entry.`;
+  if (writes.length === 0) return `In #${n}, ${node} outputs \`stored\`, but writes nothing to its storage.`;
+  if (write?.lazy) return `In #${n}, ${node} writes the entry lazily, so a crash can lose it.`;
+  if (write?.op.kind !== 'set') return undefined;
+  const { key } = write.op;
+  const place = `the storage key ${showValue(key)}`;
+  const changeIn = (it: Handler) => it.writes.findLast(({ op }) => 'key' in op && op.key === key);
+  const last = handlers.findLast(changeIn) ?? stores;
+  const { op, lazy } = changeIn(last) ?? write;
+  if (op.kind === 'delete') return `${node} writes the entry under ${place}, but deletes that key in #${last.n}.`;
+  if (op.kind !== 'set' || lazy) return undefined;
+  // A crash may have cut off the output of a later entry for the same key, which is no loss.
+  const keys = last.request && 'key' in last.request ? [last.request.key] : receivedIn(last).map((it) => it.key);
+  if (keys.includes(entry.key) || JSON.stringify(op) === JSON.stringify(write.op))
+    return `${node} writes ${place} in #${last.n}. Look at how it reads that back in #${bootOf(run, end)}.`;
+  return `${node} writes the entry under ${place}, but overwrites that in #${last.n}, which is not about this key.`;
+}
+
+export function rolledBackByRestart(run: Run): string | undefined {
+  const { first, second } = run;
+  if (first === undefined || second === undefined) return undefined;
+  const key = keyOf(run);
+  const entry = handlersAt(run, second.node)
+    .flatMap((it) => (it.n <= first.n ? storedIn(it) : []))
+    .findLast((it) => it.key === key);
+  // After a message, the site may also have compared the stamps wrongly.
+  return entry && second.request?.type === 'get' ? lostInRestart(run, entry, second) : undefined;
+}
+
+export function entryAltered(run: Run): string | undefined {
+  const { second: handler, because } = run;
+  if (handler === undefined) return undefined;
+  const { node, n } = handler;
+  const answers = handler.outputs.flatMap((it) => (it.type === 'value' && it.stamp ? { ...it, stamp: it.stamp } : []));
+  const wrong = [...storedIn(handler), ...answers, ...sentIn(handler)].find(
+    (it) => because.includes(named(it)) && because.includes(show(it.stamp)),
+  );
+  if (wrong === undefined) return undefined;
+  const arrived = receivedIn(handler).find(({ key }) => key === wrong.key);
+  if (arrived && has(storedIn(handler), wrong)) {
+    if (arrived.value === wrong.value && !isSame(arrived.stamp, wrong.stamp))
+      return `In #${n}, ${node} receives the stamp ${show(arrived.stamp)} and changes it. An entry keeps its stamp.`;
+    if (arrived.value !== wrong.value && isSame(arrived.stamp, wrong.stamp))
+      return `In #${n}, ${node} receives ${named(arrived)} with this stamp, but stores another value.`;
+  }
+  const original = handlersAt(run, node).find((it) => it.n < n && has(storedIn(it), wrong));
+  if (original === undefined) return undefined;
+  const restart = original.boot === handler.boot ? '' : ` It reloads it in #${bootOf(run, handler)}.`;
+  return `In #${original.n}, ${node} stored another value of ${showName(wrong.key)} with this stamp.${restart}`;
+}

@@ -1,0 +1,114 @@
+/** What a failing run shows about a vote that was refused or granted, and about the logs behind it. */
+import { sentIn } from '../handler-rule.ts';
+import { describeEnd, fieldsOf, isUpToDate, type LogEnd } from '../servers.ts';
+import { type Ran, type Run, viewOf } from './run.ts';
+
+/** Where a server's log ends at the end of the run. */
+function endOfLog(run: Run, { node }: Ran): LogEnd {
+  const view = viewOf(run, node);
+  const entries = view?.log('log') ?? [];
+  const { lastIncludedIndex = 0, lastIncludedTerm = 0 } = fieldsOf(view?.stored('snapshot'));
+  if (view === undefined || entries.length === 0)
+    return { lastLogIndex: Number(lastIncludedIndex), lastLogTerm: Number(lastIncludedTerm) };
+  return { lastLogIndex: view.first('log') + entries.length - 1, lastLogTerm: Number(fieldsOf(entries.at(-1)).term) };
+}
+
+/** Which case of the up-to-date rule applies to the request in this handler. */
+function comparison(run: Run, asked: Ran): string | undefined {
+  const { node, message } = asked;
+  if (message?.type !== 'requestVote' && message?.type !== 'preVote') return undefined;
+  const own = endOfLog(run, asked);
+  if (own.lastLogIndex + message.lastLogIndex === 0)
+    return 'Both logs are empty. An empty log has last index 0 and last term 0, and an equal log is good enough.';
+  // The violation has the log as it was in this handler, which may not be the last.
+  if (!run.because.includes(`${node}'s ${describeEnd(own)}`)) return undefined;
+  const isCompacted = own.lastLogIndex > 0 && viewOf(run, node)?.log('log').length === 0;
+  const hint = isCompacted ? ` The last entry of ${node} is in its snapshot.` : '';
+  if (message.lastLogTerm !== own.lastLogTerm)
+    return `The last terms differ, so they decide, whatever the lengths. Compare them as numbers.${hint}`;
+  if (message.lastLogIndex === own.lastLogIndex) return `The logs end alike, and an equal log is good enough.${hint}`;
+  return (
+    `The last terms are equal, so the longer log wins. ` +
+    `Compare lastLogIndex with the index of your last entry.${hint}`
+  );
+}
+
+export const staleLogGranted = (run: Run): string | undefined => run.second && comparison(run, run.second);
+
+/** Why a server that is free to vote may not have done so. */
+export function withheldVote(run: Run): string | undefined {
+  const { first } = run;
+  const { n, node, from, message, before, after } = first ?? {};
+  if (first === undefined || message?.type !== 'requestVote' || !before || !after) return undefined;
+  const reply = sentIn(first, 'voteReply', from);
+  if (after.votedFor !== null && after.votedFor === before.votedFor && after.term > before.term)
+    return (
+      `In #${n}, ${node} enters term ${after.term} with its old vote for ${after.votedFor}. ` +
+      `Clear it in a new term.`
+    );
+  if (after.votedFor !== null)
+    return (
+      `In #${n}, ${node} sets votedFor to ${after.votedFor}, ` + `but ${reply ? 'refuses' : 'does not answer'} ${from}.`
+    );
+  const logs = comparison(run, first) ?? '';
+  if (reply === undefined)
+    return (
+      `In #${n}, ${node} neither votes nor replies. Check that it gets as far as deciding, even after it has adopted ` +
+      `a newer term, and how it compares the logs. ${logs}`
+    ).trim();
+  const hasOldVote = (it: Ran) => Boolean(it.before?.votedFor) && it.before?.term !== it.after?.term;
+  const isCleared = run.handlers.some((it) => hasOldVote(it) && sentIn(it, 'voteReply')?.granted);
+  const early = hasOldVote(first) && !isCleared ? ' Also check that it clears its old vote before it decides.' : '';
+  return (
+    `${node} refuses in #${n}, although it has not voted and is in the candidate's term. So look at how it compares ` +
+    `the logs. ${logs}${early}`
+  ).trim();
+}
+
+export function wrongPreVoteAnswer(run: Run): string | undefined {
+  const { second, because } = run;
+  const { node, message, before } = second ?? {};
+  if (second === undefined || message?.type !== 'preVote' || !before) return undefined;
+  const logs = comparison(run, second);
+  if (because.includes('grants it'))
+    return message.term <= before.term ? `The pre-vote is not for a newer term than that of ${node}.` : logs;
+  if (!because.includes('refuses it')) return undefined;
+  if (before.votedFor === null) return logs;
+  const voted = `${node} has voted in term ${before.term}, which says nothing about term ${message.term}.`;
+  return `${voted} Only the logs matter. ${logs ?? ''}`.trim();
+}
+
+/** How the log in a candidate's request differs from the one that it has. */
+export function misreportedLog(run: Run): string | undefined {
+  const { second, because } = run;
+  const sent = second && (sentIn(second, 'requestVote') ?? sentIn(second, 'preVote'));
+  if (second === undefined || sent === undefined) return undefined;
+  const { lastLogIndex: index, lastLogTerm: term } = endOfLog(run, second);
+  if (!because.includes(`log ${describeEnd({ lastLogIndex: index, lastLogTerm: term })}, but`)) return undefined;
+  if (sent.lastLogIndex === term && sent.lastLogTerm === index) return 'lastLogIndex and lastLogTerm are swapped.';
+  if (index > 0 && viewOf(run, second.node)?.log('log').length === 0)
+    return `The last entry of ${second.node} is in its snapshot, which has that entry's index and term.`;
+  if (sent.lastLogIndex !== index) return 'lastLogIndex is the index of the last entry. Indices start at 1.';
+  const isCurrent = [second.before?.term, second.after?.term].includes(sent.lastLogTerm);
+  return (
+    `lastLogTerm is the term of the last entry, ` +
+    `or 0 for an empty log.${isCurrent ? ' It is not currentTerm.' : ''}`
+  );
+}
+
+/** Finds the false report or the wrong vote that elected a leader with a stale log. Logs must not have changed. */
+export function staleWinner(run: Run): string | undefined {
+  const { handlers, second } = run;
+  if (second === undefined) return undefined;
+  const { node, after } = second;
+  const own = endOfLog(run, second);
+  for (const handler of handlers) {
+    const { n, from, message } = handler;
+    if (from !== node || message?.type !== 'requestVote' || message.term !== after?.term) continue;
+    if (!isUpToDate(own, message)) return `The request in #${n} says that the log of ${node} ${describeEnd(message)}.`;
+    const theirs = endOfLog(run, handler);
+    if (sentIn(handler, 'voteReply')?.granted && !isUpToDate(own, theirs))
+      return `${handler.node} votes for ${node} in #${n}, although its own log ${describeEnd(theirs)}.`;
+  }
+  return undefined;
+}
