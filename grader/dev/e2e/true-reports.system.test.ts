@@ -77,14 +77,16 @@ test('storage is never read after a restart: no harmless type error is quoted, a
   );
   expect(typeErrors).not.toEqual([]);
   expect(text).toMatch(/After the restart in #\d+, a1 never read `acceptor` from its storage; `recover` never ran/);
-  expect(text).toContain('The print at acceptor.ts:10 never ran');
-  expect(text).not.toMatch(/Type error|Likely cause/);
+  expect(text).toContain('never reaches the print at acceptor.ts:10');
+  expect(text).not.toMatch(/Type error|before you send|Write first/);
 });
 
 test('a failed expectation says what was sent instead, and that event is the focus', async () => {
   const edit: [string, string] = ['accepted.n > (highest?.n ?? 0)', 'highest === null'];
   const { run, text } = await graded(PAXOS, { 'proposer.ts': [edit] }, { test: 'step-b2-3' });
-  expect(text).toMatch(/Waiting for p1 to send accept\(.*value=y.*Instead In #\d+, p1 sends accept\(n=\d+, value=w\)/);
+  expect(text).toMatch(
+    /Waiting for p1 to send the expected accept\(.*value=y.*Instead In #\d+, p1 sends accept\(n=\d+, value=w\)/,
+  );
   expect(run.facts.at(-1)?.event).toBe(run.focus);
 });
 

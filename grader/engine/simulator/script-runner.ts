@@ -4,10 +4,11 @@
  */
 import type { Json } from '#contract';
 import { toMicros } from '../base/time.ts';
-import type { Awaited } from '../trace/awaited.ts';
+import type { Awaited, Expected } from '../trace/awaited.ts';
 import { type Ref, refOf } from '../trace/events.ts';
 import type { Facts } from '../trace/facts.ts';
 import { short, status, typeOf } from '../trace/short.ts';
+import { listOf } from '../trace/text.ts';
 import { release } from './apply-effect.ts';
 import { crash, restart } from './crashes.ts';
 import { changePage, pause, resume } from './faults.ts';
@@ -196,7 +197,8 @@ export class ScriptRunner implements Director {
     }
     if (step.kind === 'expect') {
       const since = this.lastRequests.get(step.sinceRequestTo) ?? this.lastRef;
-      const awaited = awaitedBy(step.what, since === 0 ? 'start' : since, this.lastRef);
+      const unmatched = this.seen.flatMap(({ kind, ref }) => (kind === step.what.kind ? ref : []));
+      const awaited = awaitedBy(step.what, since === 0 ? 'start' : since, { after: this.lastRef, unmatched });
       const wasEarly = step.what.kind === 'output' && this.takeEarly();
       const note = wasEarly ? ' There was such an output before the test began to wait, which does not count.' : '';
       const statuses = world.states.filter(({ up }) => up).map(({ id, status }) => [id, status]);
@@ -267,42 +269,41 @@ export class ScriptRunner implements Director {
   }
 }
 
-/** A predicate cannot be put into words. Without `fields`, the step's sentence has to say what "the expected" means. */
-function awaitedBy(what: Watch, since: Awaited['since'], after: Ref): Awaited {
+/**
+ * A predicate cannot be put into words, and `fields` may be only a part of it. So the step's sentence has to say what
+ * "the expected" means.
+ */
+function awaitedBy(what: Watch, since: Awaited['since'], window: Pick<Expected, 'after' | 'unmatched'>): Awaited {
   switch (what.kind) {
     case 'sent':
     case 'delivered': {
-      const { from = [], to, type = [] } = what.match;
-      const types = [type].flat();
-      const wanted = what.fields === undefined ? `the expected ${anyOf(types) || 'message'}` : short(what.fields, 80);
-      const duty = `send ${wanted}${to === undefined ? '' : ` to ${anyOf([to].flat())}`}`;
+      const { match, fields } = what;
+      const nodes = [match.from ?? []].flat();
+      const to = [match.to ?? []].flat();
+      const types = [match.type ?? []].flat();
+      const wanted = fields === undefined ? listOf(types, 'or') || 'message' : short(fields, 80);
+      const duty = `send the expected ${wanted}${to.length === 0 ? '' : ` to ${listOf(to, 'or')}`}`;
       // A message that is not delivered may well have been sent.
-      return {
-        nodes: [from].flat(),
-        duty,
-        since,
-        ...(what.kind === 'sent' && {
-          expected: { kind: 'send', types, to: [to ?? []].flat(), fields: what.fields, after },
-        }),
-      };
+      if (what.kind === 'delivered') return { nodes, duty, since };
+      return { nodes, duty, since, expected: { kind: 'send', types, to, fields, ...window } };
     }
     case 'output': {
       const { node, fields } = what;
-      const wanted =
-        typeOf(fields ?? null) === '' ? `a value with ${status(fields ?? null, 80)}` : short(fields ?? null, 80);
-      const duty = fields === undefined ? 'produce the expected output' : `output ${wanted}`;
-      return { nodes: node === undefined ? [] : [node], duty, since, expected: { kind: 'output', fields, after } };
+      const nodes = node === undefined ? [] : [node];
+      return { nodes, duty: outputDuty(fields), since, expected: { kind: 'output', fields, ...window } };
     }
     case 'status':
-      return { nodes: [what.node], duty: 'reach the expected status', since, expected: { kind: 'status', after } };
+      return { nodes: [what.node], duty: 'reach the expected status', since, expected: { kind: 'status', ...window } };
     default:
       return what satisfies never;
   }
 }
 
-/** "a1, a2 or a3" */
-const anyOf = (names: readonly string[]): string =>
-  names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} or ${names.at(-1)}`;
+function outputDuty(fields: Json | undefined): string {
+  if (fields === undefined) return 'produce the expected output';
+  if (typeOf(fields) === '') return `produce the expected output, with ${status(fields, 80)}`;
+  return `output the expected ${short(fields, 80)}`;
+}
 
 function fitting(what: Watch): (seen: Seen) => boolean {
   switch (what.kind) {

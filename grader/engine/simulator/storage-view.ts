@@ -75,7 +75,12 @@ export function storageFor(actions: NodeActions, store: Store): Storage {
       actions.write({ kind: 'set', key: key(name), value: actions.json('storage.set', value) }, isLazy(options)),
     delete: (name: unknown, options?: WriteOptions) =>
       actions.write({ kind: 'delete', key: key(name) }, isLazy(options)),
-    keys: (prefix: unknown = '') => store.keys(key(prefix)),
+    keys: (prefix: unknown = '') => {
+      const keys = store.keys(key(prefix));
+      // The presence of a key may be all that it records.
+      if (onRead !== undefined) for (const it of keys) onRead(it);
+      return keys;
+    },
     log: (name: unknown) => {
       const text = actions.text('a log name', name);
       let log = logs.get(text);

@@ -212,8 +212,8 @@ export abstract class WorldState implements WorldView {
   }
 
   /**
-   * Whether the current handler takes effect to its end. It does even if the observer has just ended the run, because
-   * a node that has done half of a handler is in a state that no real run has.
+   * Whether the current handler runs to completion. It does even if the observer has just ended the run, because a
+   * node that has done half of a handler is in a state that no real run has.
    */
   get finishesHandler(): boolean {
     return this.outcome === undefined || this.outcome.kind === 'stopped';

@@ -21,6 +21,8 @@ export interface Expected {
   readonly kind: 'send' | 'output' | 'status';
   /** The last fact that the script had caused or accepted. */
   readonly after: Ref;
+  /** The facts of this kind that the step has looked at, and that do not fit. */
+  readonly unmatched: readonly Ref[];
   readonly fields?: Json | undefined;
   /** For a message: its possible types and receivers. Each is empty if any would do. */
   readonly types?: readonly string[];

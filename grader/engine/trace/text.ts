@@ -276,3 +276,7 @@ export function mentions(sentence: string, name: string): boolean {
     if (!isInWord(at - 1) && !isInWord(at + name.length)) return true;
   return false;
 }
+
+/** "a, b and c" */
+export const listOf = (items: readonly string[], conjunction: 'and' | 'or' = 'and'): string =>
+  items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} ${conjunction} ${items.at(-1)}`;

@@ -6,15 +6,18 @@ import { childrenOf, isFunction, keyName, nodesIn } from './syntax.ts';
 
 export interface Probes {
   readonly probes: Map<AnyNode, Probe>;
-  /** The calls that print. They are apart from the others, because they are not where to look for a bug. */
+  /** The calls that print. They are kept separate, because they are not where to look for a bug. */
   readonly prints: Map<AnyNode, Pick<Probe, 'file' | 'line'>>;
 }
 
 /** The name of the function that a probe calls. */
 export const reach = '$lockstep_reach';
 
-/** Turns each probe into a constant, which costs nothing. No string in the code may contain `reach`. */
-export const withoutProbes = (code: string): string => code.replace(/\$lockstep_reach\(\d+\)/g, '0');
+/**
+ * Turns each probe into a constant, which costs nothing. No string in the code may contain `reach`. esbuild writes 1000
+ * as 1e3.
+ */
+export const withoutProbes = (code: string): string => code.replace(/\$lockstep_reach\([\de]+\)/g, '0');
 
 /** `printing`: the code that only prints. */
 export function probesIn(source: SourceFile, printing: ReadonlySet<AnyNode>): Probes {
@@ -31,8 +34,17 @@ export function probesIn(source: SourceFile, printing: ReadonlySet<AnyNode>): Pr
       if (part.type === 'BlockStatement' || isInPrint || printing.has(code)) continue;
       const end = endOfHead(part);
       const readsStorage = source.js.slice(part.start, end).includes('storage.get(');
+      const isInline =
+        !part.type.endsWith('Statement') && !part.type.endsWith('Declaration') && !beginsLine(part, source);
       const lastLine = Math.max(line, lineAt(end - 1));
-      found.probes.set(part, { file, line, lastLine, ...(readsStorage && { readsStorage }), function: owner });
+      found.probes.set(part, {
+        file,
+        line,
+        lastLine,
+        ...(isInline && { isInline }),
+        ...(readsStorage && { readsStorage }),
+        function: owner,
+      });
     }
     for (const child of childrenOf(node)) addProbes(child, owner, isInPrint || printing.has(child));
   };
@@ -46,6 +58,12 @@ export function probesIn(source: SourceFile, printing: ReadonlySet<AnyNode>): Pr
 
   findFunctions(source.ast, []);
   return found;
+}
+
+/** Whether only an operator precedes the node on its line of the student's source. */
+function beginsLine(node: AnyNode, source: SourceFile): boolean {
+  const { line, column } = placeOf(source, node.start);
+  return /^[\s?:&|(]*$/.test((source.lines[line - 1] ?? '').slice(0, column - 1));
 }
 
 /** Where the code of a statement ends, or else where the first statement inside it begins. */

@@ -11,6 +11,8 @@ export interface Probe {
   readonly line: number;
   /** The last line of its code, not counting a block that it has, such as the body of a loop. */
   readonly lastLine: number;
+  /** Set for a branch of an expression whose line has other code too. That line may run without it. */
+  readonly isInline?: boolean;
   /** Set if it calls `storage.get`. */
   readonly readsStorage?: boolean;
   /** The outermost function around it, such as "Server.onTimer", with its first and last line. */

@@ -128,7 +128,7 @@ export const Counterexample = Type.Object(
     played: Type.Optional(Ids),
     /** Set for a path of a model check. Its events have an order but no times: `at` only counts the steps. */
     isUntimed: Type.Optional(Type.Boolean()),
-    /** How the test departs from an ordinary run, in sentences: it has no clock, or it fixes the random numbers. */
+    /** Sentences about the test that no event shows: it has no clock, fixes the random numbers or fills a storage. */
     caveat: Type.Optional(Type.String()),
     /** The number of the event whose handler broke the rule. Absent if no single handler is to blame. */
     focus: Type.Optional(Type.Integer()),

@@ -74,13 +74,14 @@ function wrongTimes(run: Counterexample): string[] {
   for (const { n, at, node, cause, effects } of handlersOf(run)) {
     if (cause.kind === 'timer' && at < (due.get(`${node} ${cause.name}`) ?? 0))
       return run.events.some(({ kind }) => kind === 'clock') ? [] : [`in #${n} of its run, a timer fires early`];
-    for (const it of effects) if (it.kind === 'set-timer') due.set(`${node} ${it.name}`, at + it.ms * 1000 * SLOWEST);
+    for (const it of effects)
+      if (it.kind === 'set-timer') due.set(`${node} ${it.name}`, at + (it.ms * 1000) / RATE_MAX);
   }
   return [];
 }
 
-/** A clock may run fast from the start, which no event shows. A timer takes at least this share of its time. */
-const SLOWEST = 0.5;
+/** A clock may run fast from the start, which no event shows, but by less than this factor. */
+const RATE_MAX = 2;
 
 /** The reader can find every event that the report points to, and the code that it quotes is the student's. */
 function undrawnCitations(run: Counterexample): string[] {

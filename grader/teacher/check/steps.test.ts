@@ -55,7 +55,7 @@ describe('in lab 00', () => {
   test('a program without todos sees its counterexample first', async () => {
     const report = await reportOf({ program: edited(before('B2')), part: 'B', ...short });
     expect(topicsOf(report)[0]?.kind).toBe('failure');
-    expect(textOf(report)).toMatch(/counterexample.*Step B2 \(Report once\)/s);
+    expect(textOf(report)).toMatch(/^Part B · \S+ · counterexample/m);
   });
 
   test('a mistake in a finished part comes before the next step of a later one', async () => {

@@ -18,6 +18,8 @@ const UNBROKEN = 36;
 /** Empty if the event's stores say it all. */
 export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[] {
   const { changes = [], cause } = event;
+  // A handler always runs to its end, so some of these would come after the crash.
+  if (event.cut?.lost && !context.verbose) return [];
   const listed = changes.filter((it) => it.text !== undefined && (context.verbose || !isStored(it, event)));
   if (listed.length === 0) return [];
   listed.sort((a, b) => rankOf(a, context) - rankOf(b, context));
@@ -34,7 +36,8 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
   for (let most = isDetailed ? CHANGES_MIN : 1; most <= CHANGES_MAX; most++) {
     if (!isDetailed && most <= listed.length) wordings.push(wording(most, newValueText));
     // Which other fields changed says more than the old values do. A restart always names them.
-    const others = [...new Set(listed.slice(most).map(fieldName))];
+    const named = listed.slice(0, most).map(fieldName);
+    const others = [...new Set(listed.slice(most).map(fieldName))].filter((it) => !named.includes(it));
     if (!isRestart || others.length === 0) wordings.push(wording(most, wholeText));
     if (others.length > 0)
       wordings.push(
@@ -56,15 +59,18 @@ function withoutSameParent(text: string, place: number, texts: readonly string[]
   return parentOf(text) === parentOf(texts[place - 1]) ? text.slice(parentOf(text).length) : text;
 }
 
-/** The last name in its path that is not a key: `next` for `peers[0].next`, and `votes` for `votes["s1"]`. */
-const fieldName = ({ text = '' }: FieldChange): string =>
-  harmless(
+/**
+ * The last name in its path that is not a key: `next` for `peers[0].next`, and `votes` for `votes["s1"]` and for
+ * `votes.s1`.
+ */
+function fieldName({ text = '' }: FieldChange): string {
+  const names =
     text
       .replace(/\[.*?\]/g, '')
       .split(' ')[0]
-      ?.split('.')
-      .at(-1) ?? '',
-  );
+      ?.split('.') ?? [];
+  return harmless(names.findLast((it) => /^[#$\w]\D+$/.test(it)) ?? names[0] ?? '');
+}
 
 const wholeText = ({ text = '' }: FieldChange): string => text;
 

@@ -3,7 +3,7 @@ import { citedEvents } from '../../engine/trace/describe.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
 
 export type CitingRun = Pick<Counterexample, 'events' | 'facts' | 'focus' | 'wait'> &
-  Partial<Pick<Counterexample, 'cause'>>;
+  Partial<Pick<Counterexample, 'cause' | 'because'>>;
 
 export function citedIn({ events, facts, focus, wait, cause }: CitingRun): number[] {
   const inWords = [cause, wait?.instead].flatMap((sentence) => citedEvents(sentence ?? ''));

@@ -17,6 +17,7 @@ import {
   foldedText,
   idText,
   isEmpty,
+  isFlag,
   isSame,
   isScalar,
   outline,
@@ -36,7 +37,7 @@ interface Group {
   readonly effects: [TraceEffect, ...TraceEffect[]];
   /** How many effects come before it. */
   readonly start: number;
-  readonly marks: readonly number[];
+  readonly marks: number[];
 }
 
 /** The groups of an event beyond this number are only counted, unless they have a mark or a fault. */
@@ -87,18 +88,28 @@ function notePhrases({ notes = [], effects }: HandlerEvent, { verbose }: RowCont
   return phrases;
 }
 
-/** A marked effect is a group of its own, and a printed line ends a group. */
+/** A marked effect is a group of its own, apart from the rest of its broadcast. A printed line ends a group. */
 function groupsOf(event: HandlerEvent, printed: ReadonlyMap<number, unknown>, context: RowContext): Group[] {
   const groups: Group[] = [];
   for (const [start, effect] of event.effects.entries()) {
     const marks = marksAt(event.n, start + 1, context);
     const last = groups.at(-1);
-    const mayJoin = !context.verbose && last?.marks.length === 0 && marks.length === 0 && !printed.has(start);
-    if (mayJoin && areAlike(last.effects[0], effect)) last.effects.push(effect);
-    else groups.push({ effects: [effect], start, marks });
+    const isUnmarked = last?.marks.length === 0 && marks.length === 0;
+    const mayJoin = last !== undefined && !context.verbose && !printed.has(start);
+    if (
+      mayJoin &&
+      (isUnmarked ? areAlike(last.effects[0], effect) : last.effects.every((it) => isSameSend(it, effect)))
+    ) {
+      last.effects.push(effect);
+      last.marks.push(...marks);
+    } else groups.push({ effects: [effect], start, marks });
   }
   return groups;
 }
+
+/** Whether they send the same message to different nodes. */
+const isSameSend = (a: TraceEffect, b: TraceEffect): boolean =>
+  a.kind === 'send' && b.kind === 'send' && a.to !== b.to && isSame(a.message, b.message);
 
 function areAlike(a: TraceEffect, b: TraceEffect): boolean {
   if (a.kind === 'send' && b.kind === 'send') return typeOf(a.message) === typeOf(b.message);
@@ -156,6 +167,8 @@ function leastDetail({ marks }: Group, event: HandlerEvent, context: RowContext)
   return isCited(event, context) ? 1 : 0;
 }
 
+const ROUTINE_FACTOR = 1.5;
+
 /** A timer that is set for about as long as the last time is routine, and needs only its name. */
 function timerWordings({ effects }: Group, event: HandlerEvent, context: RowContext): string[] {
   // Setting a timer again replaces it.
@@ -165,7 +178,7 @@ function timerWordings({ effects }: Group, event: HandlerEvent, context: RowCont
   const whole = `sets timer ${list(({ name, ms }) => `${idText(name)} for ${rounded(ms)}${glue}ms`)}`;
   const isRoutine = timers.every(({ name, ms }) => {
     const before = context.past.durationOf(event.node, name);
-    return before !== undefined && ms < 2 * before && before < 2 * ms;
+    return before !== undefined && ms < ROUTINE_FACTOR * before && before < ROUTINE_FACTOR * ms;
   });
   const names = list(({ name }) => idText(name));
   if (context.isUntimed) return [`sets timer ${names}`];
@@ -276,8 +289,6 @@ function sendPhrase(group: Group, event: HandlerEvent, context: RowContext): Phr
   if (isBroadcast ? sends.some(isDrawnLater) : sends.every(isDrawnLater))
     return { topic: 'send', wordings: [`${bare} ${to(sends)}`, `${bare} ${to(sends, true)}`], strokes };
   if (flights.timesSent(typeOf(first)) <= RARE_MAX) return { topic: 'send', wordings: whole, strokes };
-  // A flag, such as whether a vote is granted, says the most for its size.
-  const isFlag = ([, value]: Field) => typeof value === 'boolean';
   const hasId = messages.some((message) => withIds('', message, ids) !== '');
   const least = hasId || fieldsOf(first).some(isFlag) ? wording(widths.narrow, isFlag) : `${bare} ${to(sends)}`;
   const named = wording(widths.narrow, (field) => isFlag(field) || context.named.has(field[0].toLowerCase()));
@@ -306,7 +317,12 @@ function targets(sends: readonly Flight[], isTraced: boolean, { node }: HandlerE
     const some = sends.filter((send) => fate(send) === words);
     const receivers = new Set(some.map(({ to }) => to));
     const isAll = receivers.size > 3 && context.nodes.every((it) => receivers.has(it) === (it !== node));
-    return (isAll ? `all${glue}others` : nodeList([...new Set(some.map(receiver))])) + words.replaceAll(' ', glue);
+    // Otherwise the fate might seem to be only that of the last receiver.
+    const fates =
+      receivers.size === 1
+        ? words
+        : words.replace(/\((?=lost|dropped|held|in flight)/, receivers.size === 2 ? '(both ' : '(all ');
+    return (isAll ? `all${glue}others` : nodeList([...new Set(some.map(receiver))])) + fates.replaceAll(' ', glue);
   });
   return lists.join(` and${glue}→${glue}`);
 }

@@ -12,6 +12,8 @@ const ID_WIDTH = 24;
 
 export const isSame = (a: Json | undefined, b: Json | undefined): boolean => JSON.stringify(a) === JSON.stringify(b);
 export const isScalar = (value: Json): boolean => typeof value !== 'object' || value === null;
+/** A flag, such as whether a vote is granted, says the most for its size. */
+export const isFlag = ([, value]: Field): boolean => typeof value === 'boolean';
 export const isEmpty = (value: Json): boolean =>
   value === null || value === 0 || value === '' || (Array.isArray(value) && value.length === 0);
 

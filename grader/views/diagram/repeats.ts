@@ -39,10 +39,11 @@ export function wholeRoundOf(repeats: readonly Step[], max: number): Step[] | un
   const among = new Set(repeats);
   const isRoot = ({ parent }: Step) => parent === undefined || !among.has(parent);
   // Nodes that only answer each other have no root, so any step can begin their round.
-  const starts = repeats.slice(-STARTS_MAX).filter((step, _, last) => isRoot(step) || !last.some(isRoot));
+  const last = repeats.slice(-STARTS_MAX);
+  const starts = last.some(isRoot) ? last.filter(isRoot) : last;
   for (const start of starts.toReversed()) {
     const later = new Set<Step>();
-    for (const step of repeats)
+    for (const step of last)
       if (step === start || (step.n > start.n && (isRoot(step) || later.has(step.parent as Step)))) later.add(step);
     const firsts = distinct([...later], ({ localKind }) => localKind);
     if (firsts.length < kinds) continue;

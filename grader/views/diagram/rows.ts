@@ -17,7 +17,7 @@ import { glue } from '../../engine/trace/text.ts';
 import type { Stroke } from './canvas.ts';
 import { changePhrases } from './changes.ts';
 import { effectPhrases } from './effects.ts';
-import { brief, type Field, fieldOf, fieldsOf, idText, isEmpty, isSame, recordText, widths } from './fields.ts';
+import { brief, type Field, fieldOf, fieldsOf, idText, isEmpty, isFlag, isSame, recordText, widths } from './fields.ts';
 import { withIds } from './ids.ts';
 import type { Phrase } from './phrases.ts';
 import { isCited, marksAt, point, type RowContext } from './row.ts';
@@ -51,7 +51,6 @@ export function phrasesOf(event: TraceEvent, context: RowContext): Phrase[] {
 export function briefPhrasesOf(event: TraceEvent, context: RowContext): Phrase[] {
   if (event.kind !== 'handler') return phrasesOf(event, context);
   const { cause, node, n } = event;
-  const isFlag = ([, value]: Field) => typeof value === 'boolean';
   const why =
     cause.kind === 'deliver'
       ? `${recordText(cause.message, widths.narrow, isFlag).replace(', …)', ')')} ← ${name(cause.from)}`

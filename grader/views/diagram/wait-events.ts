@@ -63,7 +63,7 @@ export function waitEvents(run: WaitingRun, wait: Wait): WaitEvents {
       history: new Set(all.filter((n) => !repeats(n))),
       round: new Set(all.filter(repeats)),
       isWholeRound: true,
-      detailed: new Set(numbersOf(forgetting)),
+      detailed: new Set([...numbersOf(forgetting), ...citedIn(run)]),
     };
   }
 
@@ -97,7 +97,7 @@ export function waitEvents(run: WaitingRun, wait: Wait): WaitEvents {
     history,
     round: new Set(rest),
     isWholeRound: whole?.length === rest.length,
-    detailed: new Set(numbersOf(suspects)),
+    detailed: new Set([...numbersOf(suspects), ...citedIn(run)]),
   };
 }
 

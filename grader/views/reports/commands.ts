@@ -21,6 +21,10 @@ export function sourceFolder(lab: string, program: string): string {
   return /^(solution|variant .*|alternative .*)$/.test(program) ? `solutions/${lab}` : program.replace(/[/\\]+$/, '');
 }
 
+/** The prefix for a line of the program. A variant or an alternative is made from edits, and is in no folder. */
+export const folderOfLines = (lab: string, program: string): string =>
+  /^(variant|alternative) \S+$/.test(program) ? '' : sourceFolder(lab, program);
+
 /** A quick run may miss what a full run found, so the command requests the same kind of run. */
 export function gradeCommand({ lab, program, seeds }: GradeReport, flags: string): string {
   const which = programFlags(program);

@@ -7,11 +7,13 @@ import { isFault } from '../../engine/trace/awaited.ts';
 import { clientLines } from '../../engine/trace/client-lines.ts';
 import { cycleLines } from '../../engine/trace/cycle.ts';
 import { describeNote, name, nodeList } from '../../engine/trace/describe.ts';
+import { isGap } from '../../engine/trace/details.ts';
 import type { NodeError, TraceEvent } from '../../engine/trace/events.ts';
 import type { Picture } from '../../engine/trace/picture.ts';
 import { quorumLines } from '../../engine/trace/quorums.ts';
 import { mentions } from '../../engine/trace/text.ts';
 import type { Counterexample, Failure, GradeReport, TestResult, Verdict, Wait } from '../../grading/judge/report.ts';
+import { citedIn } from '../diagram/cited.ts';
 import { type DiagramOptions, diagram } from '../diagram/diagram.ts';
 import { only, type Shown } from '../diagram/excerpt.ts';
 import { type DrawnRun, drawnEvents, type KeyEvents, keyEvents, predecessors } from '../diagram/key-events.ts';
@@ -112,12 +114,13 @@ export function callEntries(call: Counterexample['call']): Entry[] {
 export const ruleWords = (rule: string, source: string | null): string =>
   source === null ? rule : `${rule.replace(/\.$/, '')} (${source}).`;
 
-/** Why it may have happened, and where to look. What the run shows for certain takes the place of a guess. */
-export function causeEntries(run: Counterexample): Entry[] {
-  const unread = unreadWords(run);
-  const cause = unread === undefined ? entry.sentence('Likely cause', run.cause) : entry.sentence('Diagnosis', unread);
-  return [...cause, ...ranEntries(run), ...entry.sentence('Not printed', unprintedWords(run))];
-}
+/** Why it may have happened, and where to look. */
+export const causeEntries = (run: Counterexample): Entry[] => [
+  ...entry.sentence('Not read', unreadWords(run)),
+  ...entry.sentence('Likely cause', run.cause),
+  ...ranEntries(run),
+  ...entry.sentence('Not printed', unprintedWords(run)),
+];
 
 export const readEntries = ({ lecture, spec }: Counterexample): Entry[] => [
   ...(spec === undefined ? [] : entry.document('Exact rule', `labs/${spec}`)),
@@ -166,13 +169,26 @@ export function stateLines(run: PicturedRun, style: Style): string[] {
 
 /** The diagram of a counterexample, below a caption if it leaves out events. However long it is, nothing is cut. */
 export function runLines(run: DrawnRun, style: Style): string[] {
-  if (run.wait !== undefined) return [...captionLines(run.caveat, style), ...waitLines(run, run.wait, style)];
+  const setup = captionLines(setupWords(run), style);
+  if (run.wait !== undefined) return [...setup, ...waitLines(run, run.wait, style)];
   const key = keyEvents(run);
+  const detailed = new Set([...predecessors(run, key.numbers), ...citedIn(run)]);
   return [
-    ...captionLines(run.caveat, style),
+    ...setup,
     ...captionLines(captionOf(key, run), style),
-    ...diagramLines(only(run.events, key.numbers), run, style, { detailed: predecessors(run, key.numbers) }),
+    ...diagramLines(only(run.events, key.numbers), run, style, { detailed }),
   ];
+}
+
+/** What the reader must know before the diagram. */
+function setupWords({ caveat, played = [], events }: DrawnRun): string | undefined {
+  const gap = events.find((it) => it.kind === 'handler' && it.notes?.some(isGap));
+  const sentences = [
+    caveat,
+    played.length > 0 && `The test plays ${nodeList(played)}.`,
+    gap && `From #${gap.n} on, an event may not list its changes.`,
+  ];
+  return sentences.filter(Boolean).join(' ') || undefined;
 }
 
 export const captionLines = (caption: string | undefined, { width, ink }: Style): string[] =>
@@ -205,12 +221,12 @@ export function finalStateLines(run: DrawnRun, style: Style): string[] {
   return [...captionLines(`${waitCaptions.end}:`, style), ...end];
 }
 
-function captionOf({ kind, numbers }: KeyEvents, { events, played = [] }: DrawnRun): string | undefined {
+function captionOf({ kind, numbers }: KeyEvents, { events }: DrawnRun): string | undefined {
   if (numbers.size === events.length) return undefined;
   const share = `${count(numbers.size)} of ${plural(events.length, 'event')}`;
   switch (kind) {
     case 'all':
-      return `The test plays ${nodeList(played)}, whose own events are left out.`;
+      return `${share}: all but those of the nodes that the test plays.`;
     case 'needed':
       return `${share}: those that the failure needs${events.some(isFault) ? ', and the faults' : ''}.`;
     case 'nearest':
@@ -310,6 +326,10 @@ export function runWords(test: FailedTest): string {
   const among = runs.tried === 1 ? 'the only run' : `${count(runs.failed)} of ${count(runs.tried)} runs failed`;
   return `${seed}${events}; ${among}`;
 }
+
+/** A title describes the whole test, of which a counterexample may be only a part. */
+export const titleWords = ({ id, title, kind, counterexample }: FailedTest): string =>
+  `${id}: ${title}${kind === 'scenario' && isShrunk(counterexample) ? ' (shrunk to what the failure needs)' : ''}`;
 
 /** Whether shrinking removed events. Merely rounding the times is not worth mentioning. */
 const isShrunk = ({ shrunk, events }: Counterexample): boolean => shrunk !== null && shrunk.fromEvents > events.length;

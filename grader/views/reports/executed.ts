@@ -2,22 +2,24 @@
 import { name } from '../../engine/trace/describe.ts';
 import type { HandlerEvent, RanFunction, TraceEvent, Unreached } from '../../engine/trace/events.ts';
 import { typeOf, word } from '../../engine/trace/short.ts';
+import { listOf, mentions } from '../../engine/trace/text.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
 import { type Entry, placeText } from './entries.ts';
+import { handlerNames } from './handlers.ts';
 
 type Run = { readonly events: readonly TraceEvent[] };
 
-const NAMES_MAX = 8;
+const NAMES_MAX = 10;
 const PRINTS_MAX = 3;
 
 /** "Server.onTimer" → "onTimer" */
 const shortName = (full: string): string => full.slice(full.lastIndexOf('.') + 1);
 
 /** Lists the first `most`, and counts the others. */
-function listed(items: readonly string[], most: number): string {
-  if (items.length > most) return `${items.slice(0, most).join(', ')} and ${items.length - most} more`;
-  return items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
-}
+const listed = (items: readonly string[], most: number): string =>
+  listOf(items.length > most ? [...items.slice(0, most), `${items.length - most} more`] : items);
+
+const asCode = (name: string): string => `\`${name}\``;
 
 /**
  * The function that deals with this kind of event. Programs usually name it after the message or the request, as in
@@ -25,10 +27,14 @@ function listed(items: readonly string[], most: number): string {
  */
 export function mainFunctionOf({ cause, ran = [] }: HandlerEvent): RanFunction | undefined {
   const letters = (text: string) => text.toLowerCase().replace(/[^a-z]/g, '');
+  const handler = ran.find((it) => shortName(it.name) === handlerNames[cause.kind]) ?? ran[0];
   const subject = cause.kind === 'deliver' ? cause.message : cause.kind === 'request' ? cause.request : null;
   const type = letters(typeOf(subject));
-  const named = ran.slice(1).find((it) => type !== '' && letters(shortName(it.name)).endsWith(type));
-  return named ?? ran[0];
+  // In another file, a function that is called just `read` is more likely to be a getter.
+  const prefixesIn = (file: string) => ['on', 'handle', 'receive', ...(file === handler?.file ? [''] : [])];
+  const isNamed = (it: RanFunction) =>
+    prefixesIn(it.file).some((prefix) => letters(shortName(it.name)) === prefix + type);
+  return (type === '' ? undefined : ran.find(isNamed)) ?? handler;
 }
 
 /** The code of the handler that broke the rule. An exception has its own line, which says more. */
@@ -36,24 +42,31 @@ export function ranEntries({ events, focus, where }: Counterexample): Entry[] {
   const event = events.find(({ n }) => n === focus);
   const main = event?.kind === 'handler' && where === null ? mainFunctionOf(event) : undefined;
   if (event?.kind !== 'handler' || main === undefined) return [];
-  const later = event.ran?.slice(event.ran.indexOf(main)) ?? [];
-  const names = [...new Set(later.map((it) => `\`${shortName(it.name)}\``))];
+  // If there are too many, those that did the most stay.
+  const { ran = [] } = event;
+  const largest = ran.toSorted((a, b) => Number(b === main) - Number(a === main) || b.lines.length - a.lines.length);
+  const kept = new Set(largest.slice(0, NAMES_MAX));
+  const names = new Set([...ran.filter((it) => kept.has(it)), ...ran].map((it) => asCode(shortName(it.name))));
   const place = { file: main.file, line: main.from };
-  return [{ kind: 'source', label: `Ran in #${event.n}`, place, text: listed(names, NAMES_MAX), ran: main }];
+  return [{ kind: 'source', label: `Ran in #${event.n}`, place, text: listed([...names], NAMES_MAX), ran: main }];
 }
 
-/** "After the restart in #9, a1 never read `state` from its storage; `recover` never ran." */
-export function unreadWords({ events }: Run): string | undefined {
-  const restart = events.find((it) => it.kind === 'handler' && it.unread !== undefined);
-  if (restart?.kind !== 'handler' || restart.unread === undefined) return undefined;
-  const code = (names: readonly string[]) =>
-    listed(
-      names.map((it) => `\`${it}\``),
-      NAMES_MAX,
-    );
+/**
+ * "After the restart in #9, a1 never read `state` from its storage; `recover` never ran." Only for a node that the
+ * failure is about, because another may simply have had no use for the key.
+ */
+export function unreadWords({ events, facts, because, wait }: Counterexample): string | undefined {
+  const handlers = events.filter((it) => it.kind === 'handler');
+  const isConcerned = ({ n, node }: HandlerEvent) =>
+    mentions(because, node) ||
+    wait?.nodes.includes(node) ||
+    handlers.some((it) => it.node === node && it.n >= n && facts.some(({ event }) => event === it.n));
+  const restart = handlers.find((it) => it.unread !== undefined && isConcerned(it));
+  if (restart?.unread === undefined) return undefined;
   const { keys, readers } = restart.unread;
-  const idle = readers.length === 0 ? '' : `; ${code(readers.map(shortName))} never ran`;
-  return `After the restart in #${restart.n}, ${name(restart.node)} never read ${code(keys.map(word))} from its storage${idle}.`;
+  const idle = readers.length === 0 ? '' : `; ${listed(readers.map(shortName).map(asCode), NAMES_MAX)} never ran`;
+  const unread = listOf(keys.map(word).map(asCode));
+  return `After the restart in #${restart.n}, ${name(restart.node)} never read ${unread} from its storage${idle}.`;
 }
 
 /** Undefined if the run does not say which code it executed. */
@@ -65,7 +78,7 @@ function unreachedIn({ events }: Run): Unreached | undefined {
 export function unprintedWords(run: Run): string | undefined {
   const places = [...new Set(unreachedIn(run)?.prints.map((it) => placeText(it, '')))];
   if (places.length === 0) return undefined;
-  return `The ${places.length === 1 ? 'print' : 'prints'} at ${listed(places, PRINTS_MAX)} never ran in this run.`;
+  return `This run never reaches the ${places.length === 1 ? 'print' : 'prints'} at ${listed(places, PRINTS_MAX)}.`;
 }
 
 /** False only if the run is known not to execute this line. */

@@ -1,5 +1,6 @@
 /** Shortens everything in a report whose size depends on the program. The size of the rest depends only on the lab. */
 import type { Counterexample, Failure, GradeReport, OpenedRun, TestResult } from '../../grading/judge/report.ts';
+import { citedIn } from '../diagram/cited.ts';
 
 /** A report has hundreds of sentences but few lists, so a sentence gets this fraction of a list's size. */
 const SENTENCE_SHARE = 1 / 50;
@@ -66,9 +67,13 @@ class Shortener {
   }
 
   private counterexample(whole: Counterexample, path: string): Counterexample {
-    const cited = whole.facts.map(({ event }) => event);
+    const cited = [...new Set([...whole.facts.map(({ event }) => event), ...citedIn(whole)])];
+    const cause = whole.cause && this.sentence(whole.cause, `${path}/cause`);
     const facts = whole.facts.map((it, i) => ({ ...it, text: this.sentence(it.text, `${path}/facts/${i}/text`) }));
-    return this.run({ ...this.reason(whole, path), facts }, path, [...cited, ...(whole.needed ?? []).toReversed()]);
+    return this.run({ ...this.reason(whole, path), cause, facts }, path, [
+      ...cited,
+      ...(whole.needed ?? []).toReversed(),
+    ]);
   }
 
   /** `important`: the numbers of the events to keep if any can be kept. The last events come next. */

@@ -246,7 +246,8 @@ function closing(report: GradeReport, topic: Topic | undefined, style: Style): s
   const isDone = topic === undefined || (topic.part?.bonus === true && report.of > 0 && report.points === report.of);
   const full = gradeCommand(report, asked.part === null ? '--full' : `--part ${asked.part} --full`);
   // A student cannot repeat an official run, so its report has to explain the points at once.
-  const explainsPoints = style.verbose || seeds.kind === 'official' || topic === undefined;
+  const explainsPoints =
+    style.verbose || seeds.kind === 'official' || topic?.part === undefined || topic.kind === 'bonus';
   const sentences = [...(explainsPoints ? scoreSentences(report) : []), ...requestSentences(report)];
   const lines = sentences.flatMap((it) => hang('', it, style.width));
   if (isQuick && isDone) lines.push(next('Before you hand in', full));

@@ -13,6 +13,7 @@ import {
   readEntries,
   ruleWords,
   runWords,
+  titleWords,
 } from './counterexample.ts';
 import { diagnosticEntries } from './diagnostics.ts';
 import { type Entry, entry } from './entries.ts';
@@ -88,7 +89,7 @@ export function topicEntries(
       return {
         typeError: cause,
         claim: claimEntries(test.counterexample, verdict, engineNoteOf(id)),
-        advice: [...others, ...causeEntries(test.counterexample), ...failedStepEntries(report, topic.failure)],
+        advice: [...others, ...causeEntries(test.counterexample)],
         about: aboutEntries(test),
       };
     }
@@ -104,16 +105,6 @@ const listedMax = 3;
 function progressEntries(report: GradeReport, part: string): Entry[] {
   const step = nextStepOf(report, part);
   return entry.sentence('Steps', step && `${stepWords(step)} ${step.title}.`);
-}
-
-/**
- * The first step whose check fails, which narrows down where the mistake is. If the failure only needs a liberty, its
- * program has a design of its own, and the steps do not apply.
- */
-function failedStepEntries(report: GradeReport, { id, part, verdict, counterexample }: Failure): Entry[] {
-  const step = nextStepOf(report, part);
-  if (step === undefined || (verdict === 'violated' && counterexample?.property !== id)) return [];
-  return entry.sentence('Lesson', `Step ${step.id} (${step.title}) is the first whose check does not pass.`);
 }
 
 /** Lists the Todos that the tests reached as the next things to write. These are not mistakes. */
@@ -168,7 +159,7 @@ function openEntries(report: GradeReport, part: PartResult): Entry[] {
 export const RUN_LABEL = 'Run';
 
 const aboutEntries = (test: FailedTest): Entry[] => [
-  ...entry.sentence('Test', `${test.id}: ${test.title}`),
+  ...entry.sentence('Test', titleWords(test)),
   ...(test.counterexample.events.length === 0 ? [] : entry.sentence(RUN_LABEL, runWords(test))),
   ...publishedEntries(test),
   ...readEntries(test.counterexample),

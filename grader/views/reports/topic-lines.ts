@@ -1,6 +1,6 @@
 /** Formats a topic for the terminal. The text comes before the diagram, so it is visible without scrolling. */
 import type { Counterexample, GradeReport } from '../../grading/judge/report.ts';
-import { sourceFolder } from './commands.ts';
+import { folderOfLines } from './commands.ts';
 import {
   callEntries,
   counterexampleHeader,
@@ -37,7 +37,7 @@ const WELCOME =
 
 export function topicLines(given: GradeReport, givenTopic: Topic, options: TopicOptions): string[] {
   const style = { ...styleOf(options), ...(options.diagrams === false && { divider: '' }) };
-  const folder = sourceFolder(given.lab.id, shown(given.program, options.unicode));
+  const folder = folderOfLines(given.lab.id, shown(given.program, options.unicode));
   if (givenTopic.kind === 'problems') return problemSection(given.problems, cannotRunWords(given), folder, options);
   const report = shown(given, options.unicode);
   const topic = shown(givenTopic, options.unicode);

@@ -4,7 +4,7 @@ import { groupBy } from '../../engine/base/groups.ts';
 import { describeEffect, describeSides, name, nodeList } from '../../engine/trace/describe.ts';
 import { effectOf, eventOf, type HandlerEvent, type TraceEvent } from '../../engine/trace/events.ts';
 import { typeOf, word } from '../../engine/trace/short.ts';
-import { harmless } from '../../engine/trace/text.ts';
+import { harmless, mentions } from '../../engine/trace/text.ts';
 import { type Composite, noFields, type Value, valueText, withChanges } from '../../engine/trace/values.ts';
 import type { Wait } from '../../grading/judge/report.ts';
 import { distinct } from '../diagram/kinds.ts';
@@ -37,7 +37,7 @@ export const waitCaptions = {
 };
 
 export const roundCaption = (isWhole: boolean): string =>
-  `${isWhole ? 'One round' : 'Part'} of what repeats until the end`;
+  isWhole ? 'What repeats until the end, each step once' : 'Part of what repeats until the end';
 
 export interface EndRow {
   /** A node, or "Network". */
@@ -51,16 +51,20 @@ export function endRows(run: WaitingRun, wait: Wait): EndRow[] {
   const byNode = groupBy(events, (event) => ('node' in event ? event.node : ''));
   const handlersOf = (node: NodeId) => byNode.get(node)?.filter((it) => it.kind === 'handler') ?? [];
   const outageAt = (node: NodeId) => outageOf(byNode.get(node) ?? []);
-  const nodes = [...new Set([...stuckNodes(run, wait), ...run.nodes])]
-    .filter((node) => byNode.has(node) && !played.includes(node))
-    .slice(0, most.nodes);
+  const named = run.nodes.filter((node) => mentions(`${run.because} ${run.cause}`, node));
+  const active = run.nodes.filter((node) => timersAt(node, wait).length > 0);
+  const all = [...new Set([...wait.nodes, ...named, ...stuckNodes(run, wait), ...active, ...run.nodes])].filter(
+    (node) => byNode.has(node) && !played.includes(node),
+  );
+  const nodes = all.slice(0, most.nodes);
   // Nodes of one class that have the same timers are probably in the same role, so one of them is enough.
   const roleOf = (node: NodeId) =>
     `${handlersOf(node)[0]?.file} ${timersAt(node, wait)
       .map((it) => it.name)
       .sort()}`;
   const open = nodes.filter((node) => outageAt(node)?.kind !== 'crash' && handlersOf(node).some((it) => it.changes));
-  const withFields = distinct(open, roleOf).slice(0, most.withFields);
+  const kindOf = (node: NodeId) => (named.includes(node) ? node : roleOf(node));
+  const withFields = distinct(open, kindOf).slice(0, most.withFields);
   const rows = nodes.map((node) => {
     const handlers = handlersOf(node);
     const outage = outageAt(node);
@@ -74,7 +78,12 @@ export function endRows(run: WaitingRun, wait: Wait): EndRow[] {
   });
   const idle = wait.timers.length === 0 ? ['No node has a timer.'] : [];
   const network = [flightWords(events, wait), ...partitionWords(events), ...idle].join(' ');
-  return [{ term: 'Network', sentences: [network] }, ...rows.filter(({ sentences }) => sentences.length > 0)];
+  const others = all.slice(most.nodes);
+  return [
+    { term: 'Network', sentences: [network] },
+    ...rows.filter(({ sentences }) => sentences.length > 0),
+    ...(others.length === 0 ? [] : [{ term: 'Not shown', sentences: [nodeList(others)] }]),
+  ];
 }
 
 /** The crash or the pause from which a node has not come back. `own`: its events. */

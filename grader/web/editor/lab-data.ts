@@ -68,6 +68,7 @@ const Place = Type.Object({ file: Type.String(), line: Type.Number() });
 const Probe = Type.Object({
   ...Place.properties,
   lastLine: Type.Number(),
+  isInline: Type.Optional(Type.Boolean()),
   readsStorage: Type.Optional(Type.Boolean()),
   function: Type.Object({ name: Type.String(), from: Type.Number(), to: Type.Number() }),
 });

@@ -3,6 +3,7 @@
  * 2014), and explains each of its edges.
  */
 import { short, word } from '../../trace/short.ts';
+import { listOf } from '../../trace/text.ts';
 import { type Anomaly, anomaly, showList, showOp, showSeen, type Transaction } from './history.ts';
 import type { Fork, Interleaving, KeyHistories, KeyHistory } from './key-history.ts';
 
@@ -137,14 +138,9 @@ function intermediateRead(edges: readonly Dependency[], keys: KeyHistories): [na
   return undefined;
 }
 
-function listOf(names: readonly string[]): string {
-  const sorted = names.toSorted();
-  return `${sorted.slice(0, -1).join(', ')} and ${sorted.at(-1)}`;
-}
-
 function nameOf(edges: readonly Dependency[]): [name: string, what: string] {
   const misses = edges.filter(({ kind }) => kind === 'missed');
-  const all = listOf(edges.map(({ before }) => before.name));
+  const all = listOf(edges.map(({ before }) => before.name).sort());
   const [miss] = misses;
   if (miss === undefined) return ['Circular information flow', `each of ${all} builds on another of them.`];
   if (misses.length > 1) {
@@ -156,7 +152,7 @@ function nameOf(edges: readonly Dependency[]): [name: string, what: string] {
         'Read-only anomaly',
         `${readOnly.before.name} only reads, but no valid order of ${all} fits what it saw.`,
       ];
-    const missers = listOf(misses.map(({ before }) => before.name));
+    const missers = listOf(misses.map(({ before }) => before.name).sort());
     return ['Write skew', `${missers} took effect, although each missed a write of another transaction.`];
   }
   const reader = miss.before.name;

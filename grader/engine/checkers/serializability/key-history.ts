@@ -208,7 +208,7 @@ export class KeyHistories {
       } else if (!isSameList(expected, result)) {
         const interference = history.interference(witness, place, expected, result);
         if (interference !== undefined) return interference;
-        const left = `its earlier ops left ${word(op.key)} = ${showList(expected)}`;
+        const left = `its earlier ops should have left ${word(op.key)} = ${showList(expected)}`;
         return anomaly('Wrong result', `op ${place + 1} of ${name} returned ${showList(result)}, but ${left}.`, [
           witness,
         ]);

@@ -24,7 +24,10 @@ export interface TestFailure extends Pick<Failure, 'id' | 'verdict' | 'because' 
   readonly isGuarantee?: boolean | undefined;
   /** It is probably a symptom of something that went wrong earlier in the same run. */
   readonly isConsequence?: boolean | undefined;
-  /** For a liveness violation: the conventions that the same run breaks within `EVENTS_SHRINKABLE` events. */
+  /**
+   * The ids of the failures in the same run that may be its cause: the safety violations in the handler that throws, or
+   * the conventions that are broken early in a long wait. Unlike `severity`, this affects no points.
+   */
   readonly follows?: readonly string[] | undefined;
   /** The number of events up to the failure. */
   readonly length: number;

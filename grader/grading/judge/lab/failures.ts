@@ -1,4 +1,5 @@
 /** Turns the failures of the tests into those of the report, with a counterexample for each one that is shown. */
+import { citedEvents } from '../../../engine/trace/describe.ts';
 import type { WorldTest } from '../../course/make-world.ts';
 import type { EngineNote } from '../api.ts';
 import { judgeTest, type TestJob } from '../kinds/judge-test.ts';
@@ -69,29 +70,29 @@ export function failuresOf(
   return { failures, engineNotes, made };
 }
 
-/** How many other failing runs are tried with ordinary values. */
-const WITNESSES_MAX = 12;
+/** How many failing runs are tried with ordinary values, and how many events each may have. */
+const witnessesMax = { runs: 12, events: 2000 };
 
 /**
- * One run may need an unusual value by chance. So a diagnosis blames a value only if none of the shortest other failing
- * runs has ordinary ones. `groups`: those that `failures` were made from.
+ * One run may need an unusual value by chance. So a diagnosis blames a value only if none of the shortest runs with a
+ * failure that is at least as serious has ordinary ones. `groups`: those that `failures` were made from.
  */
 export function withCheckedDiagnoses(
   failures: readonly Failure[],
   groups: readonly Occurrences[],
   isOrdinary: (it: Occurrence) => boolean,
 ): Failure[] {
-  let hasWitness: boolean | undefined;
-  return failures.map((failure) => {
+  const candidates = groups
+    .flatMap(({ all }) => all)
+    .filter(({ test }) => test.kind === 'storm' || test.kind === 'scenario')
+    .filter(({ failure }) => ['violated', 'threw'].includes(failure.verdict) && failure.length <= witnessesMax.events)
+    .sort((a, b) => a.failure.length - b.failure.length);
+  return failures.map((failure, place) => {
     const { counterexample } = failure;
     if (!counterexample || !blamesValue(counterexample.diagnosis)) return failure;
-    hasWitness ??= groups
-      .flatMap((group) => (isTodo(group) ? [] : group.all))
-      .filter(({ test }) => test.kind === 'storm' || test.kind === 'scenario')
-      .sort((a, b) => a.failure.length - b.failure.length)
-      .slice(0, WITNESSES_MAX)
-      .some(isOrdinary);
-    return hasWitness ? { ...failure, counterexample: withoutDiagnosis(counterexample) } : failure;
+    const { severity = 0 } = groups[place]?.all[0].failure ?? {};
+    const witnesses = candidates.filter((it) => it.failure.severity <= severity).slice(0, witnessesMax.runs);
+    return witnesses.some(isOrdinary) ? { ...failure, counterexample: withoutDiagnosis(counterexample) } : failure;
   });
 }
 
@@ -132,9 +133,10 @@ export function firstCounterexample(
   );
 }
 
-/** What is left of a counterexample without its run: the rule, the violation and the cause. */
+/** What is left of a counterexample without its run: the rule, the violation, and a cause that cites no event. */
 function withoutEvents({ needed, wait, pictures, earlier, focus, ...rest }: Counterexample): Counterexample {
-  return { ...rest, events: [], facts: [], shrunk: null, transcript: null };
+  const cause = citedEvents(rest.cause ?? '').length === 0 ? rest.cause : null;
+  return { ...rest, cause, events: [], facts: [], shrunk: null, transcript: null };
 }
 
 /** After the clearest run come those of storms, which shrink much further than a hand-written schedule does. */

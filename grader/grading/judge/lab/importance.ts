@@ -111,13 +111,14 @@ const isBrokenStep = ({ test, failure }: Occurrence): boolean =>
  * An exception is often thrown by code that is right, about a state that is wrong. So a broken step comes first.
  *
  * Hundreds of events in which something fails to happen say little about why. If no test shows the liveness violation
- * in a short run, and each of its runs first breaks the same convention, that is probably the cause.
+ * in a short run, and the runs that were kept all break the same convention first, that is probably the cause.
  */
 function rankOf(
   { failure: own }: Occurrence,
   all: readonly Occurrence[],
 ): Pick<TestFailure, 'severity' | 'isConsequence'> {
-  if (own.verdict === 'threw' && all.some(isBrokenStep)) return { severity: severityOf('safety'), isConsequence: true };
+  if (own.verdict === 'threw' && (own.follows !== undefined || all.some(isBrokenStep)))
+    return { severity: severityOf('safety'), isConsequence: true };
   if (own.severity !== severityOf('liveness')) return own;
   const same = all.filter(({ failure }) => failure.id === own.id).map(({ failure }) => failure);
   if (same.some(({ length }) => length <= EVENTS_SHRINKABLE)) return own;

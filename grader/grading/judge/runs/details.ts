@@ -2,6 +2,7 @@
 import type { Json } from '#contract';
 import { canonical } from '../../../engine/model-checker/nodes/canonical.ts';
 import { isFault } from '../../../engine/trace/awaited.ts';
+import { citedEvents } from '../../../engine/trace/describe.ts';
 import { type RunDetails, withDetails } from '../../../engine/trace/details.ts';
 import type { WorldTest } from '../../course/make-world.ts';
 import type { TraceRequest } from '../../sandbox/guest/trace.ts';
@@ -16,12 +17,12 @@ export const detailSizes = { usual: 200_000, named: 4_000_000 };
 const AFTER_WAIT_BEGAN = 40;
 
 /** `TraceRequest.important` for a counterexample. */
-export function importantIn({ needed, facts, wait, focus, events }: Counterexample): number[] {
+export function importantIn({ needed, facts, wait, focus, cause, events }: Counterexample): number[] {
   const since = wait?.since ?? null;
   const waiting = since === null ? [] : Array.from({ length: AFTER_WAIT_BEGAN }, (_, i) => since + i);
   const restarts = events.filter((it) => it.kind === 'handler' && isFault(it)).map(({ n }) => n);
   const others = needed ?? [...restarts, ...waiting, ...facts.map(({ event }) => event)];
-  return focus === undefined ? others : [...others, focus];
+  return [...others, ...citedEvents(cause ?? ''), ...(focus === undefined ? [] : [focus])];
 }
 
 export function traced<T extends Pick<Counterexample, 'events' | 'transcript'>>(

@@ -5,6 +5,7 @@ import type { Awaited } from '../../../engine/trace/awaited.ts';
 import { describeFact, name, nodeList } from '../../../engine/trace/describe.ts';
 import { effectOf, eventOf, type HandlerEvent, type Ref, refOf } from '../../../engine/trace/events.ts';
 import { isRecord, status, typeOf } from '../../../engine/trace/short.ts';
+import { listOf } from '../../../engine/trace/text.ts';
 
 export interface Instead {
   /** A sentence. */
@@ -47,7 +48,9 @@ export function insteadOf(
     if (last?.status === undefined) return undefined;
     return { text: `The last status of ${name(last.node)}, from #${last.n}, is ${status(last.status, 200)}.` };
   }
-  const actions = own.flatMap((event) => actionsIn(event, kind)).filter(({ ref }) => ref > after);
+  const all = own.flatMap((event) => actionsIn(event, kind));
+  const unmatched = new Set(expected.unmatched);
+  const actions = all.filter(({ ref }) => unmatched.has(ref));
   const types = expected.types ?? [typeOf(fields)].filter((it) => it !== '');
   const alike = actions.filter(({ value }) => types.includes(typeOf(value)) || (kind === 'send' && types.length === 0));
   const requests = handlers.flatMap(({ cause }) => (cause.kind === 'request' ? [cause.request] : []));
@@ -63,10 +66,12 @@ export function insteadOf(
     return { text, ref: last.ref, isRoutine: closest[0]?.event !== last.event };
   }
   // A list of what the nodes did shows that something is missing only if the type of that is known, and not among them.
-  if (alike.length > 0 || (types.length === 0 && actions.length > 0)) return undefined;
-  const others = [...new Set(actions.map(({ value }) => typeOf(value) || 'other values'))];
-  const what = others.length === 0 ? 'nothing' : `only ${others.join(', ')}`;
-  return { text: `${nodeList(nodes)} ${kind}${nodes.length === 1 ? 's' : ''} ${what} ${sinceWords(after)}.` };
+  const since = eventOf(after);
+  const later = all.filter(({ event }) => event.n >= since).map(({ value }) => typeOf(value));
+  if (later.some((type) => types.length === 0 || types.includes(type))) return undefined;
+  const what = later.length === 0 ? 'nothing' : `only ${listOf([...new Set(later.map((it) => it || 'other values'))])}`;
+  const when = after === 0 ? 'in the whole run' : `from #${since} on`;
+  return { text: `${nodeList(nodes)} ${kind}${nodes.length === 1 ? 's' : ''} ${what} ${when}.` };
 }
 
 const actionsIn = (event: HandlerEvent, kind: 'send' | 'output'): Action[] =>
@@ -83,7 +88,9 @@ function answersTo(
   preferred: readonly Action[],
 ): Action[] {
   const answers = outputs.filter(({ value }) => asked?.cause.kind === 'request' && agree(asked.cause.request, value));
-  return answers.some((it) => preferred.includes(it)) ? answers.filter((it) => preferred.includes(it)) : answers;
+  const wanted = new Set(preferred);
+  const best = answers.filter((it) => wanted.has(it));
+  return best.length > 0 ? best : answers;
 }
 
 /** Whether `value` differs from what was `expected` in a field that tells two of the `requests` apart. */
@@ -94,12 +101,6 @@ function isForAnother(value: Json, expected: Json, requests: readonly Json[]): b
   return Object.entries(expected).some(
     ([key, it]) => key !== 'type' && value[key] !== it && isAsked(key, it) && isAsked(key, value[key]),
   );
-}
-
-/** An effect that the script has accepted is part of its event, and does not count. */
-function sinceWords(after: Ref): string {
-  if (after === 0) return 'in the whole run';
-  return after === refOf(eventOf(after), 0) ? `from #${eventOf(after)} on` : `after that point in #${eventOf(after)}`;
 }
 
 /** Whether the two have a field in common, apart from their types, and all such fields that have no parts are equal. */

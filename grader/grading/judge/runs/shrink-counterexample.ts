@@ -180,6 +180,7 @@ export function failsWithOrdinaryValues(shrinking: Shrinking, failure: TestFailu
   const job = narrowedTo(failure, shrinking);
   const trialOf = (choices: readonly Choice[], eventsMax: number) => {
     const changed = { seed: run.seed, choices: [...run.choices, ...choices], eventsMax };
+    job.alive();
     runner.begin(job.test, [changed]);
     const backend = runner.next();
     const trial = ifPossible(() => tried(job.test, changed, backend, job.bounds));

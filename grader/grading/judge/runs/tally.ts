@@ -131,18 +131,13 @@ export class Tally {
       return { ...ofRule(rule, violation.because), length: eventOf(violation.found) + 1, isStuckEarly };
     });
     if (ending.kind === 'node-error') found.push({ ...ofNodeError(ending.nodeError), length: events });
-    const conventions = found.filter(
-      (it) => it.severity === severityOf('convention') && it.length <= EVENTS_SHRINKABLE,
-    );
     return found.map((failure) => {
       // After a safety violation, even an exception may be only a symptom.
       const least = Math.max(failure.severity, severityOf('safety'));
-      // A handler takes its effects before it throws.
-      const last = failure.verdict === 'threw' ? failure.length : failure.length - 1;
-      const isConsequence = found.some((it) => it !== failure && it.length <= last && it.severity <= least);
+      const isConsequence = found.some(({ length, severity }) => length < failure.length && severity <= least);
       if (isConsequence) return { ...failure, isConsequence, severity: least };
-      const isWait = failure.severity === severityOf('liveness') && conventions.length > 0;
-      return isWait ? { ...failure, follows: conventions.map(({ id }) => id) } : failure;
+      const follows = found.filter((it) => mayExplain(it, failure)).map(({ id }) => id);
+      return follows.length === 0 ? failure : { ...failure, follows };
     });
   }
 
@@ -179,6 +174,13 @@ export class Tally {
       untested: () => this.endless ?? (this.consequences.has(rule) ? onlyAsConsequence() : untested()),
     });
   }
+}
+
+/** For `TestFailure.follows`. A handler's effects are applied before it throws. */
+function mayExplain(cause: TestFailure, failure: TestFailure): boolean {
+  if (failure.verdict === 'threw') return cause.severity === severityOf('safety');
+  const isEarlyConvention = cause.severity === severityOf('convention') && cause.length <= EVENTS_SHRINKABLE;
+  return failure.severity === severityOf('liveness') && isEarlyConvention;
 }
 
 export const median = (numbers: readonly number[]): number =>

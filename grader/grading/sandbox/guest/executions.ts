@@ -20,32 +20,46 @@ interface Restart {
   hasRead: boolean;
 }
 
+interface Scope {
+  /** Returns the number of the current event. */
+  readonly event: () => number;
+  /** The number of the last event that is shown. */
+  readonly last: number;
+  /** Whether the lines of this event may be wanted. */
+  readonly isKept: (event: number) => boolean;
+}
+
 /** A node may have a key for each of thousands of transactions. */
 const KEYS_MAX = 3;
 
 export class Executions {
   private readonly built: BuiltProgram;
   private readonly probes: readonly Probe[];
-  private readonly event: () => number;
-  private readonly isKept: (event: number) => boolean;
+  private readonly scope: Scope;
   /** For some handlers of the student's nodes, by event: the numbers of the probes that it reached, in that order. */
   private readonly byEvent = new Map<number, Set<number>>();
   private readonly reached = new Set<number>();
+  /** The files with the classes of the student's nodes. */
+  private readonly files = new Set<string>();
   private readonly restarts: Restart[] = [];
   /** The entry of `byEvent` for the handler that is running. A `status` getter is not part of any handler. */
   private current: Set<number> | undefined;
 
-  /** `event` returns the number of the current event. `isKept`: whether its lines may be wanted. */
-  constructor(built: BuiltProgram, event: () => number, isKept: (event: number) => boolean) {
-    this.isKept = isKept;
+  constructor(built: BuiltProgram, scope: Scope) {
     this.built = built;
     this.probes = built.probed?.probes ?? [];
-    this.event = event;
+    this.scope = scope;
+  }
+
+  /** The world does not stop at the violation, and one of its steps may run several handlers. */
+  private get isOver(): boolean {
+    return this.scope.event() > this.scope.last;
   }
 
   /** The same program, which reports its probes here. */
   probing(program: LiveProgram): LiveProgram {
     const reach = (probe: number) => {
+      if (this.isOver) return;
       this.reached.add(probe);
       this.current?.add(probe);
     };
@@ -56,18 +70,23 @@ export class Executions {
   watching(backend: NodeBackend, { classes }: LiveProgram): NodeBackend {
     return {
       begin: (world) => backend.begin(world),
-      status: (node) => backend.status(node),
+      status: (node) =>
+        watchingReads(
+          (key) => this.noteRead(node.id, key),
+          () => backend.status(node),
+        ),
       handle: (node, kind, subject, from) => {
         const handle = () => backend.handle(node, kind, subject, from);
         const { file = '' } = classes[node.role] ?? {};
-        if (!this.built.own.includes(file)) return handle();
+        if (!this.built.own.includes(file) || this.isOver) return handle();
+        this.files.add(file);
         const { id, store, boot } = node;
         if (kind === START && boot > 1) {
           const unread = new Map(store.keys('').map((key) => [key, store.get(key)]));
-          this.restarts.push({ event: this.event(), node: id, file, unread, hasRead: false });
+          this.restarts.push({ event: this.scope.event(), node: id, file, unread, hasRead: false });
         }
         this.current = new Set();
-        if (this.isKept(this.event())) this.byEvent.set(this.event(), this.current);
+        if (this.scope.isKept(this.scope.event())) this.byEvent.set(this.scope.event(), this.current);
         watchingReads((key) => this.noteRead(id, key), handle);
         this.current = undefined;
       },
@@ -103,7 +122,7 @@ export class Executions {
 
   private noteRead(node: NodeId, key: string): void {
     for (const restart of this.restarts) {
-      if (restart.node !== node) continue;
+      if (restart.node !== node || this.isOver) continue;
       restart.hasRead = true;
       restart.unread.delete(key);
     }
@@ -146,7 +165,11 @@ export class Executions {
         else ranges.push({ file, from: line, to: line });
       }
     }
-    const prints = this.built.probed?.prints.filter((_, place) => !this.reached.has(this.probes.length + place));
+    // A file that has no part in the run was not expected to print.
+    const used = new Set([...this.files, ...[...this.reached].map((number) => this.probes[number]?.file)]);
+    const prints = this.built.probed?.prints.filter(
+      ({ file }, place) => used.has(file) && !this.reached.has(this.probes.length + place),
+    );
     return { ranges, prints: prints ?? [] };
   }
 
@@ -160,6 +183,7 @@ export class Executions {
       if (!isWanted(probe)) continue;
       for (let line = probe.line; line <= probe.lastLine; line++) {
         const known = lines.get(line);
+        if (known !== undefined && probe.isInline && line === probe.line) continue;
         const isBetter =
           known === undefined || probe.line > known.begins || (probe.line === known.begins && !known.hasRun);
         if (isBetter) lines.set(line, { begins: probe.line, hasRun: reached.has(number) });

@@ -18,7 +18,11 @@ const trialFile = 'trial.ts';
 
 /** Builds a program of one file, whose `main` the test calls. */
 export function buildTrial(text: string): Promise<BuildResult> {
-  return buildProgram({ files: new Map([[trialFile, text]]), entries: [{ file: trialFile, export: 'main' }] });
+  return buildProgram({
+    files: new Map([[trialFile, text]]),
+    entries: [{ file: trialFile, export: 'main' }],
+    measuresCoverage: true,
+  });
 }
 
 export async function builtTrial(text: string): Promise<BuiltProgram> {

@@ -6,8 +6,7 @@ import type { Bounds } from '../../../engine/simulator/effects.ts';
 import type { LiveProgram } from '../../../engine/simulator/live-backend.ts';
 import { blind } from '../../../engine/simulator/observer.ts';
 import type { World } from '../../../engine/simulator/world.ts';
-import type { Details, RunDetails } from '../../../engine/trace/details.ts';
-import type { Note } from '../../../engine/trace/events.ts';
+import { type Details, GAP, type RunDetails } from '../../../engine/trace/details.ts';
 import { Tracer } from '../../../engine/tracer/tracer.ts';
 import type { BuiltProgram } from '../../compiler/program.ts';
 import { backendOf, makeWorld, type Run, type WorldTest } from '../../course/make-world.ts';
@@ -32,11 +31,6 @@ const LAST_EVENTS = 60;
 const EVENTS_WITH_LINES = 1000;
 /** Reading this many values counts as one character, which bounds the time for a large state that seldom changes. */
 const PARTS_PER_CHARACTER = 2;
-
-const GAP = 'from here until near the end, most fields are left out, and so are printed lines if there are too many';
-
-/** Whether the fields are incomplete from this note on. */
-export const isGap = ({ text }: Note): boolean => text === GAP;
 
 /** If `built` has probes, `program` must be the one with them. `pause` is called between handlers. */
 export function traceRun(
@@ -65,7 +59,7 @@ export function traceRun(
     if (Object.keys(details).length > 0) found.set(world.event, details);
   };
   const keepsLines = (n: number) => n >= first && (n > last - EVENTS_WITH_LINES || important.includes(n));
-  const executions = new Executions(built, () => world.event, keepsLines);
+  const executions = new Executions(built, { event: () => world.event, last, isKept: keepsLines });
   const tracing = { files: built.own, wants, wantsNotes, onDetails };
   const tracer = new Tracer(executions.probing(program), (it) => backendOf(test, it, bounds), tracing);
   const recorder = new Recorder(executions.watching(tracer, program), new Writer(), pause);

@@ -5,6 +5,7 @@ import { randomIn } from '../../../engine/simulator/node-actions.ts';
 import type { NodeState } from '../../../engine/simulator/node-state.ts';
 import { describeEffect, describeFact } from '../../../engine/trace/describe.ts';
 import type { RunDetails } from '../../../engine/trace/details.ts';
+import { isGap } from '../../../engine/trace/details.ts';
 import type { HandlerEvent } from '../../../engine/trace/events.ts';
 import { short } from '../../../engine/trace/short.ts';
 import { type Composite, noFields, type Value, valueText, withChanges } from '../../../engine/trace/values.ts';
@@ -12,7 +13,6 @@ import { boundsOf, type Run, type WorldTest } from '../../../grading/course/make
 import { detailSizes } from '../../../grading/judge/runs/details.ts';
 import { watchRun } from '../../../grading/judge/runs/judge-run.ts';
 import type { GuestRunner } from '../../../grading/judge/workers/guest-runner.ts';
-import { isGap } from '../../../grading/sandbox/guest/trace.ts';
 import type { SurveyJob } from './jobs.ts';
 import { type Binding, type EventQuestion, wordsIn } from './questions.ts';
 

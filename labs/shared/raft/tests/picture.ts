@@ -84,7 +84,7 @@ export const termsOfLogs: DrawPicture = (nodes) => {
   };
 };
 
-const dashed = 'is dashed until its server knows it is committed.';
+const dashed = "is dashed until its server's commitIndex covers it.";
 
 /** A test may play some servers itself. Those have no state to show. */
 const serversOf = (nodes: readonly NodeView[]) => nodes.filter(({ role }) => role === 'server' || role === 'reference');

@@ -57,7 +57,7 @@ export function fixedTimeouts(nodes: readonly NodePlan[]): string | undefined {
   });
   if (fixed.length === 0) return undefined;
   const whose = fixed.map(({ id }) => id).join(', ');
-  return `The election timeout of ${whose} is not random here: the test makes its minimum and maximum equal.`;
+  return `The election timeout is not random here: its minimum and maximum are equal at ${whose}.`;
 }
 
 /** Timeouts whose range is much wider than the margin of the rules. */
