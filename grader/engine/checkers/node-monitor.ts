@@ -128,7 +128,7 @@ export abstract class NodeMonitor<
         this.overdue(
           rule,
           `sent no ${what} to ${to} for ${showMs(this.age(last))}`,
-          `send ${to} its next ${what}`,
+          `send its next ${what} to ${to}`,
           last,
         );
     }

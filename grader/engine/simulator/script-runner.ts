@@ -7,7 +7,7 @@ import { toMicros } from '../base/time.ts';
 import type { Awaited, Expected } from '../trace/awaited.ts';
 import { type Ref, refOf } from '../trace/events.ts';
 import type { Facts } from '../trace/facts.ts';
-import { short, status, typeOf } from '../trace/short.ts';
+import { isRecord, short, status, typeOf } from '../trace/short.ts';
 import { listOf } from '../trace/text.ts';
 import { release } from './apply-effect.ts';
 import { crash, restart } from './crashes.ts';
@@ -76,11 +76,16 @@ export class ScriptRunner implements Director {
     }
   }
 
-  /** A request that arrives while a step is already waiting is unrelated to that step. */
+  /**
+   * A request that arrives while a step is already waiting is unrelated to that step, unless nothing has happened yet
+   * and the step does not watch some other node.
+   */
   requested(node: string): void {
     this.lastRequests.set(node, refOf(this.world.event, 0));
     const isWaiting = this.looked >= 0 && this.world.now > this.waitsSince;
-    if (!isWaiting || this.lastRef === 0) this.lastRef = refOf(this.world.event, 0);
+    const step = this.steps[this.at];
+    const watched = step?.kind === 'expect' && 'node' in step.what ? (step.what.node ?? node) : node;
+    if (!isWaiting || (this.lastRef === 0 && watched === node)) this.lastRef = refOf(this.world.event, 0);
   }
 
   sent(sent: Sent, fact: Facts['send']): 'held' | undefined {
@@ -281,11 +286,13 @@ function awaitedBy(what: Watch, since: Awaited['since'], window: Pick<Expected, 
       const nodes = [match.from ?? []].flat();
       const to = [match.to ?? []].flat();
       const types = [match.type ?? []].flat();
-      const wanted = fields === undefined ? listOf(types, 'or') || 'message' : short(fields, 80);
+      const wanted =
+        fields !== undefined && hasDetails(fields) ? short(fields, 80) : `${listOf(types, 'or')} message`.trim();
       const duty = `send the expected ${wanted}${to.length === 0 ? '' : ` to ${listOf(to, 'or')}`}`;
+      const awaited = { nodes, ...(nodes.length > 1 && { isAny: true }), duty, since };
       // A message that is not delivered may well have been sent.
-      if (what.kind === 'delivered') return { nodes, duty, since };
-      return { nodes, duty, since, expected: { kind: 'send', types, to, fields, ...window } };
+      if (what.kind === 'delivered') return awaited;
+      return { ...awaited, expected: { kind: 'send', types, to, fields, ...window } };
     }
     case 'output': {
       const { node, fields } = what;
@@ -299,10 +306,14 @@ function awaitedBy(what: Watch, since: Awaited['since'], window: Pick<Expected, 
   }
 }
 
-function outputDuty(fields: Json | undefined): string {
-  if (fields === undefined) return 'produce the expected output';
-  if (typeOf(fields) === '') return `produce the expected output, with ${status(fields, 80)}`;
-  return `output the expected ${short(fields, 80)}`;
+const hasDetails = (fields: Json): boolean => isRecord(fields) && Object.keys(fields).some((key) => key !== 'type');
+
+function outputDuty(fields: Json = null): string {
+  const type = isRecord(fields) ? typeOf(fields) : '';
+  if (!hasDetails(fields)) return `produce the expected ${`${type} output`.trim()}`;
+  return type === ''
+    ? `produce the expected output (${status(fields, 80)})`
+    : `output the expected ${short(fields, 80)}`;
 }
 
 function fitting(what: Watch): (seen: Seen) => boolean {

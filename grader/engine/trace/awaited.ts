@@ -6,6 +6,8 @@ import type { Ref, TraceEvent } from './events.ts';
 export interface Awaited {
   /** The nodes that are stuck. Empty if any node could end the wait. */
   readonly nodes: readonly NodeId[];
+  /** Set if any one of `nodes` could end the wait. */
+  readonly isAny?: boolean;
   /** "answer the read r1" */
   readonly duty: string;
   /** The fact with which the wait began. `last-fault` is for a state that must be reached once the faults stop. */

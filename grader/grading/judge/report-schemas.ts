@@ -82,9 +82,13 @@ export type Call = Static<typeof Call>;
 const Wait = Type.Object(
   {
     nodes: Type.Array(Type.String()),
+    /** Set if any one of `nodes` could end the wait. */
+    isAny: Type.Optional(Type.Boolean()),
     duty: Type.String(),
     /** The number of the event with which the wait began; null if it began with the run. */
     since: nullable(Type.Integer()),
+    /** The number of the event that ended the wait too late, if there is one. */
+    until: Type.Optional(Type.Integer()),
     /** For a step of a script: what the nodes did instead, as a sentence. */
     instead: Type.Optional(Type.String()),
     /** When the run ended; null if its timers do not follow the clock, as in a model check. */

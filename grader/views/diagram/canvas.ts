@@ -189,6 +189,12 @@ class Canvas {
       this.stub(from, this.x(stroke.to) ?? from, stroke);
       sides.push(side);
     }
+    // The receivers have no lifelines, but the row must still show who sends.
+    if (strokes.every(({ to }) => this.x(to) === undefined) && this.cells.length > 1) {
+      const side = from === 0 ? 1 : -1;
+      if (this.cells[from + side] === ' ') this.cells[from + side] = this.pen.stub[side === 1 ? 'right' : 'left'];
+      sides.push(side);
+    }
     const leaves = sides.length === 2 ? this.pen.cross : this.pen.leave[sides[0] === 1 ? 'right' : 'left'];
     if (sides.length > 0 && atLine === this.pen.life.up) this.cells[from] = leaves;
     else if (atLine !== undefined) this.cells[from] = atLine;

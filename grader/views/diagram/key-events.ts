@@ -33,7 +33,8 @@ export function keyEvents(run: DrawnRun): KeyEvents {
   const { events, facts, played = [], needed } = run;
   const cited = citedIn(run);
   const candidates = events.filter((event) => {
-    if (cited.includes(event.n) || isFault(event)) return true;
+    // A crash in the middle of a handler cites that handler.
+    if (cited.includes(event.n) || isFault(event) || (event.kind === 'handler' && event.cut !== undefined)) return true;
     if (needed !== undefined) return needed.includes(event.n);
     return event.kind !== 'handler' || !played.includes(event.node);
   });

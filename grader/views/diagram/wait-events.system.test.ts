@@ -46,9 +46,9 @@ test('a master that crashes just after it has stored a version, and then takes e
   expect(history).toMatch(/stores versions = \{latest:2,leased:1\}.* m crashes.* m restarts/s);
   expect(round).toMatch(/m receives heartbeat\(version=1/);
   expect(counterexample.facts.map(({ event }) => event)).toEqual([counterexample.wait?.since]);
-  expect(text).toMatch(/Waiting +for .*One round of what repeats.*members=\[\]/s);
+  expect(text).toMatch(/Waiting +for .*[Ww]hat repeats until the end.*members=\[\]/s);
   expect(text).not.toContain(', primary  ');
   expect(await renderCounterexamplePage(counterexample, { title: '', again: '' })).toMatch(
-    /Waiting.*One round of what repeats.*At the end/s,
+    /Waiting.*[Ww]hat repeats until the end.*At the end/s,
   );
 });

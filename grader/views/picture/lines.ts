@@ -7,7 +7,7 @@ import { asciiOf, padEnd, shorten, widthOf, wrap } from '../../engine/trace/text
 import { columnWidths, extentOf } from './columns.ts';
 
 const ROWS_MAX = 9;
-const NO_DETAILS = 'There is room here only for the first part of each box.';
+const NO_DETAILS = 'The details of the boxes do not fit here.';
 
 interface Look {
   readonly width: number;

@@ -156,12 +156,14 @@ export function stateLines(run: PicturedRun, style: Style): string[] {
   if (last === undefined) return [];
   const cited = events.flatMap((it) => ('node' in it && facts.some(({ event }) => event === it.n) ? it.node : []));
   const isWanted = (node: string) => mentions(because, node) || [...cited, ...(wait?.nodes ?? [])].includes(node);
+  const withNewLegend = (picture: Picture) =>
+    picture.legend === last.picture.legend ? { ...picture, legend: '' } : picture;
   const drawn = (caption: string, picture: Picture) => [
     ...captionLines(caption, style),
     ...pictureLines(picture, { width: style.width - 2, unicode: style.unicode, isWanted }).map((it) => `  ${it}`),
   ];
   return [
-    ...(earlier === undefined ? [] : drawn(earlierCaption(earlier), { ...earlier.picture, legend: '' })),
+    ...(earlier === undefined ? [] : drawn(earlierCaption(earlier), withNewLegend(earlier.picture))),
     ...drawn(stateCaption(run), last.picture),
     '',
   ];
@@ -226,7 +228,7 @@ function captionOf({ kind, numbers }: KeyEvents, { events }: DrawnRun): string |
   const share = `${count(numbers.size)} of ${plural(events.length, 'event')}`;
   switch (kind) {
     case 'all':
-      return `${share}: all but those of the nodes that the test plays.`;
+      return `${share}: the others happen at nodes that the test plays.`;
     case 'needed':
       return `${share}: those that the failure needs${events.some(isFault) ? ', and the faults' : ''}.`;
     case 'nearest':
@@ -328,8 +330,8 @@ export function runWords(test: FailedTest): string {
 }
 
 /** A title describes the whole test, of which a counterexample may be only a part. */
-export const titleWords = ({ id, title, kind, counterexample }: FailedTest): string =>
-  `${id}: ${title}${kind === 'scenario' && isShrunk(counterexample) ? ' (shrunk to what the failure needs)' : ''}`;
+export const titleWords = ({ id, title, counterexample }: FailedTest): string =>
+  `${id}: ${title}${isShrunk(counterexample) ? ' (shrunk to what the failure needs)' : ''}`;
 
 /** Whether shrinking removed events. Merely rounding the times is not worth mentioning. */
 const isShrunk = ({ shrunk, events }: Counterexample): boolean => shrunk !== null && shrunk.fromEvents > events.length;

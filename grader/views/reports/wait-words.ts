@@ -2,9 +2,10 @@
 import type { NodeId } from '#contract';
 import { groupBy } from '../../engine/base/groups.ts';
 import { describeEffect, describeSides, name, nodeList } from '../../engine/trace/describe.ts';
+import { isGap } from '../../engine/trace/details.ts';
 import { effectOf, eventOf, type HandlerEvent, type TraceEvent } from '../../engine/trace/events.ts';
 import { typeOf, word } from '../../engine/trace/short.ts';
-import { harmless, mentions } from '../../engine/trace/text.ts';
+import { harmless, listOf, mentions } from '../../engine/trace/text.ts';
 import { type Composite, noFields, type Value, valueText, withChanges } from '../../engine/trace/values.ts';
 import type { Wait } from '../../grading/judge/report.ts';
 import { distinct } from '../diagram/kinds.ts';
@@ -22,12 +23,17 @@ function listed(items: readonly string[], max = most.items): string {
   return items.slice(0, max).join(', ') + more;
 }
 
-/** Follows "Waiting": "for s2 to commit index 3, since #12. The run ends 400 ms later." */
-export function waitWords({ events }: WaitingRun, { nodes, duty, since, endMicros }: Wait): string {
-  const who = nodes.length === 0 ? 'some node' : nodeList(nodes);
-  const began = since === null ? 0 : events.find(({ n }) => n === since)?.at;
-  const end = endMicros === null || began === undefined ? '' : ` The run ends ${duration(endMicros - began)} later.`;
-  return `for ${who} to ${duty}, since ${since === null ? 'the start' : `#${since}`}.${end}`;
+/** Follows "Waiting": "for s2 to commit index 3, since #12. It is overdue when the run ends, 400 ms later." */
+export function waitWords({ events }: WaitingRun, { nodes, isAny, duty, since, until, endMicros }: Wait): string {
+  const who = isAny ? listOf(nodes.map(name), 'or') : nodeList(nodes) || 'some node';
+  const timeOf = (event: number | null) => (event === null ? 0 : events.find(({ n }) => n === event)?.at);
+  const began = timeOf(since);
+  const ended = until === undefined ? endMicros : timeOf(until);
+  const waiting = `for ${who} to ${duty}, since ${since === null ? 'the start' : `#${since}`}.`;
+  if (endMicros === null || began === undefined || typeof ended !== 'number') return waiting;
+  // A rule may notice that something is overdue in the very handler that does it at last.
+  const end = until === undefined ? 'It is overdue when the run ends' : `That happens only in #${until}`;
+  return `${waiting} ${end}, ${duration(ended - began)} later.`;
 }
 
 /** The captions of the parts of a report. */
@@ -65,6 +71,7 @@ export function endRows(run: WaitingRun, wait: Wait): EndRow[] {
   const open = nodes.filter((node) => outageAt(node)?.kind !== 'crash' && handlersOf(node).some((it) => it.changes));
   const kindOf = (node: NodeId) => (named.includes(node) ? node : roleOf(node));
   const withFields = distinct(open, kindOf).slice(0, most.withFields);
+  const hasGaps = events.some((it) => it.kind === 'handler' && it.notes?.some(isGap));
   const rows = nodes.map((node) => {
     const handlers = handlersOf(node);
     const outage = outageAt(node);
@@ -73,7 +80,7 @@ export function endRows(run: WaitingRun, wait: Wait): EndRow[] {
       ...(outage?.kind === 'crash' || wait.timers.length === 0 ? [] : [timerWords(node, handlers, wait)]),
       ...storedWords(handlers),
     ];
-    const sentences = [state.join(' '), ...(withFields.includes(node) ? fieldWords(handlers) : [])];
+    const sentences = [state.join(' '), ...(withFields.includes(node) ? fieldWords(handlers, hasGaps) : [])];
     return { term: name(node), sentences: sentences.filter((it) => it !== '') };
   });
   const idle = wait.timers.length === 0 ? ['No node has a timer.'] : [];
@@ -152,10 +159,10 @@ function storedWords(handlers: readonly HandlerEvent[]): string[] {
 }
 
 /**
- * The fields that changed last come first. A long run has gaps in its changes, so this names the event after which the
+ * The fields that changed last come first. If the run has gaps in its changes, this names the event after which the
  * fields had these values.
  */
-function fieldWords(handlers: readonly HandlerEvent[]): string[] {
+function fieldWords(handlers: readonly HandlerEvent[], hasGaps: boolean): string[] {
   const changes = handlers.flatMap((handler) => handler.changes ?? []);
   const fields = flattened(withChanges(noFields, changes)).map(({ path, value }) => ({
     path,
@@ -171,7 +178,8 @@ function fieldWords(handlers: readonly HandlerEvent[]): string[] {
     if ([...fitting, item].join(', ').length <= widths.fields) fitting.add(item);
   const ordered = items.toSorted((a, b) => Number(fitting.has(b)) - Number(fitting.has(a)));
   const last = handlers.findLast((handler) => handler.changes !== undefined);
-  return fitting.size === 0 ? [] : [harmless(`Fields after #${last?.n}: ${listed(ordered, fitting.size)}`)];
+  const label = hasGaps ? `Fields after #${last?.n}` : 'Fields';
+  return fitting.size === 0 ? [] : [harmless(`${label}: ${listed(ordered, fitting.size)}`)];
 }
 
 /** A large object or an instance of a class is replaced by its own fields. References are left out. */

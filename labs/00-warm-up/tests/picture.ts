@@ -30,17 +30,17 @@ const listed = (tickets: readonly number[]): string =>
   tickets.length > 2 ? `T${tickets[0]} … T${tickets.at(-1)}` : tickets.map((ticket) => `T${ticket}`).join(' ');
 
 function clientRow({ node, status, requests, outputs, sent }: View, ids: readonly string[]): PictureRow {
+  // A scripted client has no status, and reports nothing.
+  if (status === null) return { node, summary: 'client', colour: 2, boxes: [] };
   const boxes = ids.flatMap((id, column): Box[] => {
     const tickets = outputs.filter(({ value }) => value.id === id).map(({ value }) => value.ticket);
     if (tickets.length === 0 && !requests.some(({ request }) => request.id === id)) return [];
     const asks = sent.filter(({ message }) => message.type === 'ask' && message.id === id).length;
     const detail = asks === 1 ? '1 ask' : `${asks} asks`;
-    // A scripted client has no status, and reports nothing.
-    if (status === null) return [{ column, text: detail }];
     if (tickets.length === 0) return [{ column, text: '?', detail, isTentative: true }];
     return [{ column, text: listed(tickets), detail, colour: tickets.length === 1 ? 'good' : 'bad' }];
   });
-  return { node, summary: status === null ? 'client' : `${status.waiting} waiting`, colour: 2, boxes };
+  return { node, summary: `${status.waiting} waiting`, colour: 2, boxes };
 }
 
 function serverRow({ node, status, sent }: View, ids: readonly string[]): PictureRow {
@@ -49,5 +49,5 @@ function serverRow({ node, status, sent }: View, ids: readonly string[]): Pictur
     const tickets = [...new Set(answers.map(({ ticket }) => ticket))];
     return tickets.length === 0 ? [] : [{ column, text: listed(tickets), colour: 1 }];
   });
-  return { node, summary: `${status?.tickets ?? 0} issued`, colour: 1, boxes };
+  return { node, summary: `count at ${status?.tickets ?? 0}`, colour: 1, boxes };
 }

@@ -71,8 +71,9 @@ function queues(nodes: readonly NodeView<MutexTypes>[], violation: string): Pict
   const senders = 2 * ids.length <= COLUMNS_MAX ? ids : ids.filter((id) => mentions(violation, id)).slice(0, 2);
   return {
     legend:
-      'Each queue, sorted here by ⇒, with its own request dashed until granted' +
-      (senders.length > 0 ? '; then the latest time received from a process.' : '.'),
+      'The queue in each status, sorted here by ⇒' +
+      (senders.length > 0 ? ', then the largest time received from a process' : '') +
+      '. Dashed: a process’s own request, unless it is holding.',
     columns: [...ids.slice(0, places).map((_, i) => (i === 0 ? 'queue' : '')), ...senders.map((id) => `from ${id}`)],
     rows: nodes.map(({ node, status, received }, place) => {
       const { time = 0, holding = false, requested = null, queue = [] } = status ?? {};

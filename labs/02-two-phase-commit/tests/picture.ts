@@ -40,7 +40,7 @@ function pages({ node, pages, requests, status }: Storage, violation: string): P
     );
   });
   return {
-    legend: 'The last successful write to each copy, even if the copy has gone bad since. Dashed: the two differ.',
+    legend: 'The last successful write to each copy, or null, even if it has gone bad since. Dashed: the two differ.',
     columns: shown.flatMap((page) => [`page ${page}, copy 0`, `page ${page}, copy 1`]),
     rows: [{ node, summary: lost.length === 0 ? 'lists no page as lost' : `lists as lost: ${lost.join(', ')}`, boxes }],
   };
@@ -49,6 +49,7 @@ function pages({ node, pages, requests, status }: Storage, violation: string): P
 const looks: { readonly [state: string]: Pick<Box, 'colour' | 'isTentative'> } = {
   collecting: { isTentative: true },
   prepared: { colour: 1, isTentative: true },
+  'voted yes': { colour: 1, isTentative: true },
   committed: { colour: 'good' },
   aborted: { colour: 'bad' },
   'voted no': { colour: 'bad' },
@@ -67,7 +68,7 @@ function bank(nodes: readonly Process[], violation: string): Picture {
   const width = Math.max(0, ...accounts.map(({ length }) => length));
   return {
     legend: 'Balances and locks, then the state of each transaction. Dashed: undecided.',
-    columns: [...Array.from({ length: width }, () => 'account'), ...shown],
+    columns: [...Array.from({ length: width }, () => ''), ...shown],
     rows: nodes.map((process, i) => {
       const transactions = shown.flatMap((tx, column): Box[] => {
         const text = stateOf(process, tx);
@@ -98,10 +99,8 @@ function accountsOf({ status }: Process, isNamed: (name: string) => boolean): Bo
   return names.map((name, column) => {
     const text = `${name}: ${own(balances, name) ?? '?'}`;
     const holder = own(locks, name);
-    // A narrow picture leaves out details, and a lock that was never released must stay visible.
-    return holder === undefined
-      ? { column, text, detail: 'free' }
-      : { column, text: `${text}, locked by ${holder}`, colour: 1 };
+    // The lock is not a detail, which a narrow picture would leave out.
+    return holder === undefined ? { column, text } : { column, text: `${text}, locked by ${holder}`, colour: 1 };
   });
 }
 
@@ -116,10 +115,10 @@ function stateOf({ status, outputs, sent, requests, isUp, boot }: Process, tx: T
   const message = sent.findLast(({ message }) => message.type === 'vote' && message.tx === tx)?.message;
   if (message?.type === 'vote') return message.vote === 'read-only' ? message.vote : `voted ${message.vote}`;
   const begin = requests.find(({ request }) => request.type === 'begin' && request.tx === tx);
-  return begin && (isUp && begin.boot === boot ? 'collecting' : 'forgotten');
+  return begin && (isUp && begin.boot === boot ? 'collecting' : 'interrupted');
 }
 
 function recordsOf({ log }: Process, tx: Tx): string {
   const count = log('tx').filter((record: Json) => Object(record).tx === tx).length;
-  return count === 0 ? 'no record' : count === 1 ? '1 record' : `${count} records`;
+  return count === 1 ? '1 record' : `${count} records`;
 }

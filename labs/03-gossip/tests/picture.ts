@@ -23,22 +23,26 @@ export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
 
   function rowOf(site: Site): PictureRow {
     const { node } = site;
-    const copy = copies.get(node);
-    if (isScripted(node) || copy === undefined) return { node, summary: 'scripted', boxes: [] };
+    if (isScripted(node)) return { node, summary: 'scripted', boxes: [] };
+    const copy = copies.get(node) ?? new Map<string, Told>();
+    const outputs = lastOutputsOf(site);
     function isCurrent(key: string): boolean {
-      const [own, last] = [copy?.get(key), latest.get(key)];
-      return own === undefined ? (last?.value ?? null) === null : nameOf(own) === nameOf(last);
+      const [own, last] = [copy.get(key), latest.get(key)];
+      if (own !== undefined) return nameOf(own) === nameOf(last);
+      // In a report, a site that has discarded an older certificate is still behind the latest deletion.
+      const discarded = violation === '' ? undefined : outputs.get(key);
+      return (last?.value ?? null) === null && (discarded === undefined || nameOf(discarded) === nameOf(last));
     }
     const hot = site.isUp && site.status !== null && 'hot' in site.status ? site.status.hot : [];
     const boxes = keys.flatMap((key, column): Box[] => {
       const entry = copy.get(key);
       const isTentative = !isCurrent(key);
-      if (entry === undefined) return key === named ? [{ column, text: 'no entry', isTentative }] : [];
+      const isMissed = key === named || (isTentative && violation !== '');
+      if (entry === undefined) return isMissed ? [{ column, text: 'no entry', isTentative }] : [];
       const { time, site: origin } = entry.stamp;
       const detail = key === named && violation.includes('stamp') ? `stamp ${time}, ${origin}` : sourceOf(site, entry);
-      return [
-        { column, text: textOf(site, entry) ?? '', detail, colour: colours.get(nameOf(entry)) ?? 0, isTentative },
-      ];
+      const text = entry.value === null ? deletionText(site, copy) : entry.value || '""';
+      return [{ column, text, detail, colour: colours.get(nameOf(entry)) ?? 0, isTentative }];
     });
     const isBehind = ![...latest.keys(), ...copy.keys()].every(isCurrent);
     return {
@@ -52,7 +56,7 @@ export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
   }
 
   return {
-    legend: 'What each site last output for each key. Dashed: not the latest update.',
+    legend: "Each site's copy, according to its outputs and its status. Dashed: out of date.",
     // Two keys may differ only by a space at the end.
     columns: keys.map((key) => (key === key.trim() ? key : `"${key}"`)),
     rows: nodes.map(rowOf),
@@ -99,8 +103,8 @@ function updatesIn(nodes: readonly Site[]): Told[] {
   return [...new Map(arrived.map((it) => [nameOf(it), it])).values(), ...own];
 }
 
-/** Key → the entry that the site has now. A get shows what a crash has lost. A discarded certificate leaves none. */
-function copyAt(site: Site): Map<string, Told> {
+/** Key → the entry that the site last output. A get shows what a crash has lost. */
+function lastOutputsOf(site: Site): Map<string, Told> {
   const copy = new Map<string, Told>();
   for (const { value: output } of site.outputs) {
     if (output.type === 'updated') continue;
@@ -108,19 +112,29 @@ function copyAt(site: Site): Map<string, Told> {
     if (stamp !== null) copy.set(key, { key, value, stamp });
     else if (copy.get(key)?.value !== null) copy.delete(key);
   }
-  return new Map([...copy].filter(([, entry]) => textOf(site, entry) !== undefined));
+  return copy;
+}
+
+/**
+ * The number of dormant certificates in the status, or undefined unless it counts no active ones. No output announces
+ * that a certificate is dormant or discarded, so this is all that we have to go by.
+ */
+const onlyDormantAt = ({ status }: Site): number | undefined =>
+  status !== null && 'dormant' in status && status.certificates === 0 ? status.dormant : undefined;
+
+/** Key → the entry that the site has now. A discarded certificate leaves none. */
+const copyAt = (site: Site): Map<string, Told> =>
+  new Map([...lastOutputsOf(site)].filter(([, { value }]) => value !== null || onlyDormantAt(site) !== 0));
+
+/** If the status counts fewer dormant certificates than the site has output, any of them may be gone. */
+function deletionText(site: Site, copy: ReadonlyMap<string, Told>): string {
+  const certificates = [...copy.values()].filter(({ value }) => value === null);
+  return onlyDormantAt(site) === certificates.length ? 'dormant' : 'deleted';
 }
 
 /** Two entries with one stamp are still different if their values are. */
 const nameOf = (entry: Told | undefined) =>
   entry && `${entry.stamp.time} ${entry.stamp.site} ${entry.key} ${entry.value}`;
-
-/** No output announces that a certificate is dormant or discarded, but the counts in the status can show it. */
-function textOf({ status }: Site, { value }: Told): string | undefined {
-  if (value !== null) return value === '' ? '""' : value;
-  if (status === null || !('dormant' in status) || status.certificates !== 0) return 'deleted';
-  return status.dormant > 0 ? 'dormant' : undefined;
-}
 
 function sourceOf({ node, received }: Site, { key, stamp }: Told): string {
   if (stamp.site === node) return 'made here';

@@ -99,14 +99,14 @@ const direction = (exchange: gossip.Exchange) =>
         : steps.expect(
             gossip.stores('n10', 'v1'),
             100,
-            `n2 started an exchange (${exchange}), but n10 did not store n2's entry for x.`,
+            `n2 was asked to start an exchange (${exchange}), but n10 did not store n2's entry for x.`,
           ),
       exchange === 'push'
         ? steps.never(gossip.stores('n2', 'v2'), 100, 'n2 pushed, but the entry for y travelled from n10 to n2.')
         : steps.expect(
             gossip.stores('n2', 'v2'),
             100,
-            `n2 started an exchange (${exchange}), but did not store n10's entry for y.`,
+            `n2 was asked to start an exchange (${exchange}), but it did not store n10's entry for y.`,
           ),
     ],
   });

@@ -179,9 +179,7 @@ const rumours = [
         ...round(1),
         expect(tells, SOON, 'In pull, b should ask for rumours in cycle 1, and a should send x. It did not.'),
       ],
-      {
-        exchange: 'pull',
-      },
+      { exchange: 'pull' },
     ),
   ]),
   ...lessonStep('C4', 'Lose interest', 'rumour-mongering.ts', [

@@ -38,13 +38,20 @@ function chosenAmong(agents: readonly Agent[]): Map<string, Proposal> {
   return chosen;
 }
 
-/** The numbers that the violation names, the first with which each value was chosen, and then the latest ones. */
+const numbersSentBy = ({ sent }: Agent): number[] => sent.flatMap(({ message }) => ('n' in message ? message.n : []));
+
+/**
+ * The numbers that the violation names, the last one of each agent that it names, the first with which each value was
+ * chosen, and then the latest ones.
+ */
 function numbersToShow(agents: readonly Agent[], chosen: readonly Proposal[], violation: string): number[] {
-  const used = agents.flatMap(({ sent }) => sent.flatMap(({ message }) => ('n' in message ? message.n : [])));
+  const used = agents.flatMap(numbersSentBy);
   const firsts = new Map([...chosen].sort((a, b) => b.n - a.n).map(({ n, value }) => [value, n]));
   const latest = [...new Set(used)].sort((a, b) => b - a);
   const named = Array.from(violation.matchAll(NAMED_NUMBER), ([, n]) => Number(n)).filter((n) => latest.includes(n));
-  const byImportance = new Set([...named, ...firsts.values(), ...latest]);
+  const words = violation.split(/[\s,.;']+/);
+  const ofNamedAgents = agents.flatMap((it) => (words.includes(it.node) ? numbersSentBy(it).slice(-1) : []));
+  const byImportance = new Set([...named, ...ofNamedAgents, ...firsts.values(), ...latest]);
   return [...byImportance].slice(0, COLUMNS_MAX).sort((a, b) => a - b);
 }
 
@@ -102,7 +109,9 @@ export const picture: DrawPicture<PaxosTypes> = (agents, violation) => {
   }
 
   return {
-    legend: 'Columns are proposal numbers. A box is dashed unless it shows a proposal that a majority has accepted.',
+    legend:
+      'Columns are proposal numbers. A box is dashed unless it shows a proposal that a majority has reported as ' +
+      'accepted.',
     columns: numbers.map(String),
     rows: agents.map((agent) => {
       const steps = stepsOf(agent);

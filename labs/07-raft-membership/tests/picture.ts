@@ -23,6 +23,8 @@ function configurationsOf(nodes: readonly NodeView[]): string {
     const text = describeConfiguration(configurationFrom(configuration));
     holders.set(text, [...(holders.get(text) ?? []), node]);
   }
-  const parts = [...holders].map(([text, ids]) => `${text} at ${ids.join(', ')}`);
-  return parts.length === 0 ? '' : ` The status reports ${parts.join('; ')}.`;
+  const parts = [...holders].map(
+    ([text, ids]) => `${ids.join(', ')} ${ids.length === 1 ? 'reports' : 'report'} ${text}`,
+  );
+  return parts.length === 0 ? '' : ` ${parts.join('; ')}.`;
 }

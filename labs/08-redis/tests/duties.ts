@@ -54,7 +54,7 @@ const waitBegins = [
 const waitConfirms = expect(
   output('a', { type: 'waited', id: 2, replicas: 1 }),
   40 * PERIOD,
-  'a did not answer wait 2 with 1, although b had been reachable again for 40 periods.',
+  'a did not answer wait 2 with 1, although its messages could reach b again long before the timeout.',
 );
 
 const waits = [
@@ -122,13 +122,13 @@ const sentinel = [
   }),
   recovery('B', {
     id: 'old-master-restarts',
-    title: 'a master restarts after it has been replaced',
+    title: 'a master restarts after its sentinel has had time to replace it',
     nodes: redis.withSentinels(1, ['a', 'b']),
     script: [...firstWrite, crash('a'), upTo(names('s1', 'b')), wait(2 * PERIOD), restart('a')],
   }),
   recovery('B', {
     id: 'old-master-reconnects',
-    title: 'a master is cut off until long after it has been replaced',
+    title: 'a master is cut off for much longer than a failover takes',
     nodes: redis.withSentinels(1, ['a', 'b']),
     script: [...firstWrite, ...redis.cutOff('a'), upTo(names('s1', 'b')), wait(12 * PERIOD), ...heal],
   }),
@@ -205,7 +205,7 @@ const moves = [
 ].map(({ side, sizes, dying }) =>
   recovery('D', {
     id: `${side}-dies`,
-    title: `the ${side} dies when the only key of a slot has been copied, but not deleted`,
+    title: `the ${side} of a move dies while the test holds back every \`restored\``,
     nodes: clusterOf(sizes),
     script: [
       startServing,

@@ -116,9 +116,10 @@ export const picture: DrawPicture<RedisTypes> = (nodes, violation) => {
   const epochs = hasEpochs ? 'm@2: master m, with configuration epoch 2.' : '';
   if (servers.length === 0) return { legend: epochs, columns: ['master'], rows };
   const legend = [
-    'ID:offset: its position.',
-    rows.some(({ boxes }) => boxes.some((it) => it.isTentative)) && 'Dashed: no other server has this value.',
-    servers.some((it) => lostBy(it, servers).length > 0) && 'Lost: a write that it acknowledged and no longer has.',
+    "ID:offset: a server's position.",
+    // A report may put this legend under an earlier picture too, which can have dashed boxes where this one has none.
+    servers.some((it) => it.data.size + it.written.size > 0) && 'Dashed: no other server has this value.',
+    columns.some(([heading]) => heading === 'lost') && 'Lost: a write that the server acknowledged and no longer has.',
     epochs,
   ];
   return { legend: legend.filter(Boolean).join(' '), columns: columns.map(([heading]) => heading), rows };

@@ -1,5 +1,5 @@
 /** Lab 08's public tests: for each part, short scenarios and a storm. */
-import { propertyTest, steps, type Test, times } from '#course';
+import { propertyTest, showValue, steps, type Test, times } from '#course';
 import { cap } from './cap.ts';
 import { duties } from './duties.ts';
 import { failoverTimes } from './failover-times.ts';
@@ -22,7 +22,7 @@ const replies = (
   expect(
     output(node, { id: command.id, ...reply }),
     within,
-    `${node} did not answer ${command.type} ${command.id} with ${JSON.stringify(reply)} within ${within} ms.`,
+    `${node} did not answer ${command.type} ${command.id} with ${showValue(reply)} within ${within} ms.`,
   ),
 ];
 const ok = { type: 'ok' };
@@ -116,7 +116,7 @@ export const publicTests: readonly Test[] = [
 
   redis.recovery('B', {
     id: 'first-failover',
-    title: 'the master of a single sentinel crashes, and returns 14 periods later',
+    title: 'a master that has a single sentinel crashes, and returns 14 periods later',
     ownRule: 'failover-in-time',
     scored: ['quorum-detects', 'best-replica', 'careful-demotion', 'failover-in-time'],
     nodes: [...three, ...redis.sentinels(1, ['a', 'b', 'c'])],

@@ -13,13 +13,14 @@ import {
 import type { Entry, FileRecord, Manifest } from '../messages.ts';
 import { applyChange, type Files, isChange } from './rules/files.ts';
 import type { GfsTypes, JobTypes, TabletTypes } from './rules/protocols.ts';
+import { showRecord, showRow } from './rules/words.ts';
 
 // How many periods, offsets and entries fit.
 const PERIODS = 14;
 const OFFSETS = 8;
 const ENTRIES = 3;
 
-const brief = (text: string) => (text.length > 9 ? `${text.slice(0, 8)}…` : text || "''");
+const brief = (text: string) => (text.length > 10 ? `${text.slice(0, 9)}…` : text || "''");
 
 function filesIn(nodes: readonly (NodeView<JobTypes> | NodeView<TabletTypes>)[]): Files {
   const files: Files = [];
@@ -110,7 +111,11 @@ function replicas(nodes: readonly NodeView<GfsTypes>[], violation: string): Pict
   const now = nowIn(nodes);
   const acknowledged = nodes.flatMap(({ outputs }) => outputs.flatMap(({ value }) => ('offset' in value ? value : [])));
   const length = Math.max(1, ...nodes.map(({ status }) => status?.records.length ?? 0));
-  const named = Number(/at offset (\d+)/.exec(violation)?.[1] ?? Infinity);
+  const named = Number(
+    /at offset (\d+)/.exec(violation)?.[1] ??
+      acknowledged.find(({ id }) => violation.includes(showRecord(id)))?.offset ??
+      Infinity,
+  );
   const first = Math.min(named, Math.max(0, length - OFFSETS));
   const rows = nodes.map(({ node, status, options, isUp }): PictureRow => {
     if (status === null) return { node, summary: '', boxes: [] };
@@ -135,7 +140,9 @@ function replicas(nodes: readonly NodeView<GfsTypes>[], violation: string): Pict
     };
   });
   return {
-    legend: 'Records by offset. Dashed: not acknowledged at this offset. A dot is padding.',
+    legend:
+      'Records by offset. Dashed: not acknowledged at this offset. A dot is padding.' +
+      (length > OFFSETS ? ` ${OFFSETS} of ${length} offsets are shown.` : ''),
     columns: times(Math.max(1, Math.min(OFFSETS, length - first)), (i) => `${first + i}`),
     rows,
   };
@@ -158,35 +165,38 @@ function showEntries(records: readonly FileRecord[], isNamed: (entry: Entry) => 
 
 function layers(nodes: readonly NodeView<TabletTypes>[], violation: string): Picture {
   const isInNamedRow = ({ row }: Entry) =>
-    violation.includes(`\`get ${showName(row)} `) || violation.endsWith(`deleted from ${showName(row)}.`);
+    violation.includes(`\`get ${showName(row)} `) || violation.includes(showRow(row));
   const matters = ({ name, records }: Files[number]) =>
     Number(mentions(violation, name) || records.some((it) => 'row' in it && isInNamedRow(it)));
   const files = filesIn(nodes);
   const manifests = files.flatMap(({ records }) => records.findLast((it): it is Manifest => 'redo' in it) ?? []);
   const hasEntries = files.filter(({ records }) => records.some((it) => 'row' in it));
   const logs = hasEntries.filter(({ isImmutable }) => !isImmutable).slice(-2);
-  const all = hasEntries.filter(({ isImmutable }) => isImmutable);
-  const kept = all.toSorted((a, b) => matters(a) - matters(b)).slice(-4);
-  const tables = all.filter((it) => kept.includes(it));
+  const allTables = hasEntries.filter(({ isImmutable }) => isImmutable);
+  const kept = allTables.toSorted((a, b) => matters(a) - matters(b)).slice(-4);
+  const tables = allTables.filter((it) => kept.includes(it));
   const stored = [...logs, ...tables].map(({ name, records, isImmutable }, i): Box => {
     const redo = manifests.find(({ log }) => log === name)?.redo ?? 0;
     const isNamed = manifests.some((it) => [...it.tables, ...(it.split?.tables ?? [])].includes(name));
     const look = isImmutable ? { colour: 2, isTentative: !isNamed } : { colour: 1 };
     return { column: i + 1, text: showEntries(records.slice(redo), isInNamedRow), detail: name, ...look };
   });
-  const rows = nodes.map(({ node, role, status, received, boot }): PictureRow => {
+  const rows = nodes.map(({ node, role, status, received, boot, isUp }): PictureRow => {
     if (role === 'fileSystem') return { node, summary: '', boxes: stored };
     const grant = received.findLast((it) => it.boot === boot && it.message.type === 'granted')?.message;
-    if (!status?.tablet || grant?.type !== 'granted') return { node, summary: '', boxes: [] };
+    if (!isUp || !status?.tablet || grant?.type !== 'granted') return { node, summary: '', boxes: [] };
     const { generation } = grant;
-    const boxes = [{ column: 0, text: `${status.memtable}`, detail: status.memtable === 1 ? 'entry' : 'entries' }];
+    const boxes = [{ column: 0, text: `${status.memtable} ${status.memtable === 1 ? 'entry' : 'entries'}` }];
     const summary = `${brief(status.tablet)}, generation ${generation}`;
     return { node, summary, boxes, badge: `${generation}`, colour: generation, isHighlighted: true };
   });
+  const notes = [
+    'Logs start at their redo point. A put is row=value or row.column=value, and ×row is a deletion.',
+    stored.some(({ isTentative }) => isTentative) && 'Dashed: in no current manifest.',
+    allTables.length > tables.length && `${tables.length} of ${allTables.length} SSTables are shown.`,
+  ];
   return {
-    legend:
-      'Logs are shown from their redo point. ×: a deletion. Dashed: in no current manifest.' +
-      (all.length > tables.length ? ` ${tables.length} of ${all.length} SSTables are shown.` : ''),
+    legend: stored.length === 0 ? 'No file has any entries.' : notes.filter(Boolean).join(' '),
     columns: ['memtable', ...logs.map(() => 'log'), ...tables.map(() => 'SSTable')],
     rows,
   };

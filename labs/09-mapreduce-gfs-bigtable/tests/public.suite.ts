@@ -98,7 +98,7 @@ const survivorsAgree = typed<lab.GfsTypes>().endsWhen({
 const gfs = [
   partB.scenario({
     id: 'first-appends',
-    title: 'a write to a secondary is lost, and later the chunk is read',
+    title: 'the second write to each secondary is lost, and later the chunk is read',
     ownRule: lab.clientsAnswered,
     properties: [unscored(lab.onePrimary), lab.appendsReplicated, unscored(lab.noStaleReplica), lab.readsComplete],
     world: lab.calmChunk(lab.gfsOptions(3, 3), 150, [{ type: 'write', nth: 2, then: { kind: 'drop' } }]),

@@ -52,7 +52,7 @@ const mapReduce = [
           expect(
             sends('co', [...workers, 'w3'], { type: 'assign', task: { phase: 'map', index } }),
             2 * PERIOD,
-            `co assigned map task ${index} to none of the three workers.`,
+            `For 2 periods, co sent no \`assign\` for map task ${index}. This check expects the tasks in order.`,
           ),
         ),
       ],
@@ -65,7 +65,7 @@ const mapReduce = [
     job(
       [
         expect(output('w1', { type: 'map' }), 3 * PERIOD, 'w1 did not output `map` within 3 periods.'),
-        ...times(3, (i) => expect(reportsMap(i), 8 * PERIOD, `No heartbeat reported the output of map task ${i}.`)),
+        ...times(3, (i) => expect(reportsMap(i), 8 * PERIOD, `For 8 periods, no heartbeat reported map task ${i}.`)),
       ],
       [lab.noWastedWork],
     ),
@@ -297,7 +297,11 @@ const bigtable = [
         loads,
         ...serves([put('a', 'x'), put('z', 'x'), { type: 'split', row: 'm' }, get('a')]),
         ask('t1', lab.requestOf(get('z'), 5)),
-        expect(output('t1', { type: 'refused' }), PERIOD, 't1 acknowledged a split at m, but did not refuse row z.'),
+        expect(
+          output('t1', { type: 'refused' }),
+          PERIOD,
+          't1 acknowledged a split at row "m", but did not refuse a get of row "z".',
+        ),
       ]),
       protocol: lab.partD.protocol,
       properties: [lab.splitLinearizable],

@@ -21,7 +21,7 @@ const oneShard = [
   ...(['request', 'reply'] as const).map((lost) =>
     storeScenario('A', {
       id: `lost-${lost}`,
-      title: `a ${lost} is lost, and another client writes before the retry`,
+      title: `a ${lost} is lost, and then another client writes`,
       rule: lab.answered,
       script(s) {
         s.cut(lost === 'request' ? { from: 'c1' } : { to: 'c1' });

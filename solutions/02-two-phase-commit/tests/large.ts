@@ -180,7 +180,7 @@ export const largeScenarios = [
     crashes: [loadAt + 2.5],
   }),
   // Many accounts as well would make it too slow to replay the log in a straightforward way.
-  large('C', 'long-logs', 'a few doubts and messages outlast hundreds of transactions, several restarts and 1000Δ', {
+  large('C', 'long-logs', 'a few transactions and messages outlast hundreds of others, several restarts and 1000Δ', {
     participants: 3,
     accounts: 12,
     load: promises.history.to - 6,

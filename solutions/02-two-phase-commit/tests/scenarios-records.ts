@@ -157,15 +157,15 @@ const forgotten = ({ missed = [], meanwhile = [], ...test }: Forgetting): Scenar
   });
 
 const forgottenCommits = [
-  forgotten({ id: 'forgotten-decision', title: 'a participant crashes at its first acknowledgement, for a long time' }),
+  forgotten({ id: 'forgotten-decision', title: 'a participant that acknowledges goes down for a long time' }),
   forgotten({
     id: 'forgotten-in-a-restart',
-    title: 'a participant crashes at its first acknowledgement, and is down while the coordinator restarts',
+    title: 'a participant that acknowledges crashes, and is down while the coordinator restarts',
     meanwhile: [steps.crash('c'), steps.restart('c')],
   }),
   forgotten({
     id: 'forgotten-answer',
-    title: 'a participant can learn of a commit only by asking the coordinator, and crashes when it acknowledges',
+    title: 'a participant can learn of a commit only by asking the coordinator, and crashes if it acknowledges',
     missed: [
       { to: 'p1', type: 'decision' },
       { from: 'p2', to: 'p1' },
@@ -173,7 +173,7 @@ const forgottenCommits = [
   }),
   forgotten({
     id: 'forgotten-hearsay',
-    title: 'a participant can learn of a commit only by asking another writer, and crashes when it acknowledges',
+    title: 'a participant can learn of a commit only by asking another writer, and crashes if it acknowledges',
     missed: [{ from: 'c', to: 'p1', type: ['decision', 'answer'] }],
   }),
 ];

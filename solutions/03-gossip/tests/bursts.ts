@@ -63,7 +63,7 @@ function roundOf(draw: Draw, n: number): { requests: gossip.Requests; faults: Fa
 const burstStorm = (tests: ReturnType<typeof testsOf>, id: string, options: { readonly [name: string]: Json }) =>
   tests.storm({
     id,
-    title: 'three sites make bursts of updates, so their stamps run ahead of the clocks; restarts; old messages return',
+    title: 'three sites make bursts of updates, so stamps may run ahead of the clocks; restarts; old messages return',
     // Nothing is deleted, so all of these hold in part D too.
     properties: gossip.databaseRules.map(unscored),
     features: 'cycles' in options ? ['push-pull', 'timer cycles'] : [],

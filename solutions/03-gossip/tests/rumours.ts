@@ -42,8 +42,7 @@ const tells = (site: string, value: string, times: number) =>
         fields: { type: 'rumours', entries: [{ key: 'x', value }] },
       },
       i === 0 ? 600 : 1.5 * gossip.period,
-      `${site} should tell x = ${value} in each cycle until it has done so ${times} times, since k is 3. ` +
-        `It stops after ${i}.`,
+      `k is 3, so ${site} should tell x = ${value} in ${times} cycles in a row, but it did so in ${i || 'none'}.`,
     ),
   );
 

@@ -135,7 +135,7 @@ function manyRumours(exchange: gossip.Exchange) {
     gossip.sends(n * gossip.period + 1, 'p1', own, { type: 'rumours', entries, pull });
   return gossip.scriptedC.scenario({
     id: `many-rumours-${exchange}`,
-    title: `${many} rumours are hot at one site: ${exchange}`,
+    title: `one site is told ${many} rumours: ${exchange}`,
     properties: gossip.unscoredOfOwnSites(
       gossip.nothingRolledBack,
       ...gossip.rumourRules,
@@ -165,7 +165,7 @@ const observe = [1800, 3800, 1100 + gossip.longAfter(lifetimes)];
 
 const manyCertificates = gossip.scriptedD.scenario({
   id: 'many-certificates',
-  title: `${many} certificates become dormant at one site, survive a restart, awaken, and are discarded`,
+  title: `one site receives ${many} certificates, restarts after τ₁, and then receives their obsolete items`,
   properties: gossip.unscoredOfOwnSites(
     gossip.certificatesAreKept,
     gossip.certificatesAreCounted,

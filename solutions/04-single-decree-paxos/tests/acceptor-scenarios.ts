@@ -46,7 +46,7 @@ export const acceptorScenarios: readonly Test[] = [
 
   scenario({
     id: 'one-learner-is-told',
-    title: 'with a distinguished learner, an acceptor tells it and no other learner',
+    title: 'an acceptor is asked to accept a proposal, and one of the learners is distinguished',
     properties: [],
     ownRule: paxos.acceptorConventions,
     world: paxos.calm({ ...cast, distinguishedLearner: true }, 200),

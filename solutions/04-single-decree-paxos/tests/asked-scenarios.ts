@@ -86,7 +86,7 @@ export const askedScenarios: readonly Test[] = [
       ask('p1', paxos.lead),
       wait(5 * DELTA),
       ask('p2', propose('x')),
-      given(persuades('p2', 'x'), 200 * DELTA, 'p2 was asked to propose x, but no acceptor ever accepted it.'),
+      given(persuades('p2', 'x', 1), 200 * DELTA, 'p2 was asked to propose x, but no acceptor ever accepted it.'),
       wait(soon),
       crash('p2'),
       says('l1', 'p1', query),

@@ -16,7 +16,7 @@ const query = { type: 'query' } as const;
 const distinguished = (id: string, how: string, learning: readonly Step[]) =>
   scenario({
     id,
-    title: `the distinguished learner tells the others what it has learned: ${how}`,
+    title: `the distinguished learner is the only one to hear what was chosen: ${how}`,
     properties: [],
     ownRule: paxos.whoKnowsTells,
     world: calm({ scripted: 2, alsoScripted: 'acceptors', learners: 3, distinguishedLearner: true }, 1000),

@@ -115,7 +115,7 @@ export const progressTests: readonly Test[] = [
   /** Its promises remain valid. A new number would throw them away, and pre-empt other proposers that have a value. */
   scenario({
     id: 'ready-and-silent',
-    title: 'a proposer leads, and no value arrives for a long time',
+    title: 'a proposer is told to lead, and no value arrives for a long time',
     properties: [],
     ownRule: paxos.stableProposer,
     world: calm({ proposers: 1 }, 200),
@@ -138,7 +138,7 @@ export const progressTests: readonly Test[] = [
   /** It must find out whether a value has been chosen in the meantime. If it finds nothing, it is `ready` again. */
   scenario({
     id: 'asked-while-it-leads',
-    title: 'a proposer leads, a learner asks it, and later the value arrives',
+    title: 'a proposer is told to lead, a learner asks it, and later the value arrives',
     properties: [],
     ownRule: paxos.stableProposer,
     world: calm({ proposers: 1, learners: 1, alsoScripted: 'learners' }, 200),
@@ -215,7 +215,7 @@ export const progressTests: readonly Test[] = [
       never(
         sent({ from: 'p1' }),
         35 * DELTA,
-        'Two acceptances have reached p1, and there are three acceptors, but p1 sends another message.',
+        'At least two `accepted` messages have reached p1, and a majority is two, but p1 sends another message.',
       ),
     ],
   }),

@@ -48,7 +48,7 @@ function disturbedWorld(draw: Draw): PlannedWorld {
 
 export const disturbedAppends = lab.partB.storm({
   id: 'disturbed-appends',
-  title: 'two nodes crash during one append; later, old messages and misrouted appends arrive again',
+  title: 'there are two crashes during one append; later, old messages and misrouted appends arrive again',
   seeds: 24,
   properties: [...lab.gfsSafety, lab.clientsAnswered, lab.reReplicated].map(unscored),
   world: disturbedWorld,
@@ -58,7 +58,7 @@ const once = (id: string, title: string, request: Json): SingleRequest => ({
   id,
   title,
   ask: [ask('c1', request), wait(PERIOD / 2)],
-  answer: [expect(output('c1', { id: 'b' }), 100 * PERIOD, `c1 did not answer the ${id} b within 100 periods.`)],
+  answer: [expect(output('c1', { id: 'b' }), 100 * PERIOD, `c1 did not answer the ${id} "b" within 100 periods.`)],
 });
 
 /** The client has cached the locations, and hears nothing from now on. */
@@ -70,7 +70,7 @@ export const waitingOperations = askedOnce(
   [
     {
       id: 'replacement',
-      title: 'the primary dies, and the master restarts',
+      title: 'a replica dies, and the master restarts',
       stall,
       change: [crash('s1'), crash('m'), wait(PERIOD), restart('m'), ...reconnect],
     },

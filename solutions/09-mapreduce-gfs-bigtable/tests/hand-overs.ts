@@ -129,7 +129,7 @@ export const interruptedRepairs = [
     interruptedRepair(type, 'receiver', 'restarts'),
     interruptedRepair(type, 'receiver', 'dies'),
   ]),
-  lab.chunkScenario('version-unheard', 'the master restarts before any replica has heard of its new version', [
+  lab.chunkScenario('version-unheard', 'a replica dies, and the master’s messages are lost until it restarts', [
     ...appends('c1', 'a'),
     hold({ from: 'm' }),
     crash('s1'),
@@ -183,7 +183,7 @@ export const interruptedRepairs = [
   ...['s2', 's3'].map((misses) =>
     lab.chunkScenario(
       `write-misses-${misses}`,
-      `a replica dies after a write that did not reach ${misses}, and another record competes for its offset`,
+      `the writes of one append do not reach ${misses}, s1 dies, and another client appends`,
       [
         ...appends('c1', 'a'),
         hold({ type: 'write', to: misses }),

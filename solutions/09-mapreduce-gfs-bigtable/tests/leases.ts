@@ -64,7 +64,7 @@ const cutOff = (node: NodeId, at: number): Fault => ({
 const asLeaseEnds = (extendedAt: number) => times(4, (i) => extendedAt + lease - (i * PERIOD) / 3);
 
 export const leaseScenarios: readonly Test[] = [
-  leaseScenario('lease-ends', 'each replica in turn has a slow clock, and is cut off from a master with a fast one', {
+  leaseScenario('lease-ends', 'replicas with slow clocks are cut off, in turn, from a master with a fast one', {
     faults: [cutOff('s1', START), cutOff('s2', SECOND_TURN)],
     moments: [START, SECOND_TURN].flatMap(asLeaseEnds),
   }),
@@ -83,7 +83,7 @@ export const leaseScenarios: readonly Test[] = [
     faults: replicas.map((node) => ({ kind: 'pause', node, at: START, for: lease + 4 * PERIOD })),
     moments: [START + PERIOD / 2, START + lease + 2 * PERIOD],
   }),
-  leaseScenario('lease-of-old-version', 'a secondary dies, and appends arrive while its replacement is held up', {
+  leaseScenario('lease-of-old-version', 'a replica dies, and appends arrive while every copy is lost', {
     faults: [{ kind: 'crash', node: 's2', at: START }],
     filters: [{ type: 'copy', then: { kind: 'drop' } }],
     moments: times(4, (i) => START + (3 + 2 * i) * PERIOD),

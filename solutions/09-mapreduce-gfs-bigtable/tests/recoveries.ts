@@ -225,14 +225,14 @@ function everyReplayCut(name: keyof typeof WORK_CUTS, memtableSize: number, tabl
       { servers: ['t2'], batches: [[get('a')], [put('a', 'first')]], cut: { match } },
     ];
   });
-  const title = `a flush stops before its ${name}, and the next recovery stops at each of its steps in turn`;
+  const title = `a flush stops before its ${name}, if any, and the next recovery at each of its steps in turn`;
   return replayScenario(`replays-without-${name}`, title, lab.tabletOptions(2, { memtableSize, tablesMax }), turns);
 }
 
 export const interruptedReplays = [
   replayScenario(
     'interrupted-replay',
-    'a server is stopped at its first table, and its successor at its second',
+    'a server is stopped at its first table, and its successor at its second, if they write any',
     lab.tabletOptions(2),
     [
       {
@@ -269,7 +269,7 @@ export const interruptedSplits = Object.entries(SPLIT_CUTS).map(([name, match]) 
   ];
   return lab.partD.scenario({
     id: `split-without-${name.replace(' ', '-')}`,
-    title: `a split stops twice before its ${name}, and is tried again after more writes`,
+    title: `a split stops twice before its ${name}, if any, and is tried again after more writes`,
     ownRule: lab.splitCompletes,
     properties: [unscored(lab.splitLinearizable), lab.splitCompletes],
     world: worldOf(lab.tabletOptions(3), turns, [split, get('a'), get('m'), get('z'), put('z', 'y'), get('z')]),
@@ -286,7 +286,7 @@ export const firstCompactions = Object.entries(WORK_CUTS).map(([name, match]) =>
   ];
   return lab.partD.scenario({
     id: `halves-without-${name}`,
-    title: `the first compaction of each half stops before its ${name}, and the next leaves no rows`,
+    title: `the first compaction of each half stops before its ${name}, if any, and the next leaves no rows`,
     ownRule: lab.splitCompletes,
     properties: [unscored(lab.splitLinearizable), lab.splitCompletes],
     world: worldOf(lab.tabletOptions(4), turns, [split, get('a'), get('m'), put('z', 'x'), get('z')]),

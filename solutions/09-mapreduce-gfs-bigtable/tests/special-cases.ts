@@ -81,7 +81,7 @@ export const specialCases: readonly Test[] = [
 
   lab.partC.scenario({
     id: 'one-table',
-    title: 'three major compactions follow one memtable of writes, which has a deletion',
+    title: 'three major compactions follow two puts and a deletion',
     ownRule: unscored(lab.compactionPurges),
     properties: [...lab.tabletSafety, lab.compactionPurges, lab.tablesBounded].map(unscored),
     world: lab.calmTablet(lab.tabletOptions(2, { memtableSize: 3 }), [

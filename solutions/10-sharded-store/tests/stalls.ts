@@ -41,7 +41,7 @@ type Kind = (key: string) => Op;
 
 export const stalledCommits = store.testsFor('D', true).storm({
   id: 'stalled-commits',
-  title: 'several commits are stalled through moves and failovers',
+  title: 'commits are stalled, while shards may move and groups may fail over',
   seeds: 40,
   properties: store.rulesFor('D', { hasMoves: true, crossesShards: true }, true),
   world: (draw) => new StalledStore(draw).world(),

@@ -60,6 +60,7 @@ function combine(conflicts: readonly Illegal[]): Illegal | undefined {
   const sentences = told.map(({ because }) => because);
   const others = conflicts.filter((it) => !told.includes(it)).flatMap(({ parts = [] }) => parts);
   const more = others.length > namedMax ? ` and ${others.length - namedMax} more` : '';
-  if (others.length > 0) sentences.push(`Also wrong: ${others.slice(0, namedMax).map(showName).join(', ')}${more}.`);
+  if (others.length > 0)
+    sentences.push(`The results for ${others.slice(0, namedMax).map(showName).join(', ')}${more} are wrong too.`);
   return told[0] && { ...told[0], because: sentences.join(' ') };
 }

@@ -163,9 +163,9 @@ function compared(metric: Metric, values: readonly number[], missing: number, sh
     const least = rounded(wanted - tolerance);
     const most = rounded(wanted + tolerance);
     const expected = atMost ? `at most ${most}` : `between ${least} and ${most}`;
-    return violated(`${found} ${metric.unit} ${what} ${over}. It should be ${expected}.`);
+    return violated(`The ${what} of ${over} is ${found} ${metric.unit}. It should be ${expected}.`);
   };
   const median = metric.held?.reference.median;
-  const onMedian = median === undefined ? passed : verdictOn(percentilesOf(values).p50, median, 'in the median of');
-  return worstOf([verdictOn(mean, reference, 'over'), onMedian]);
+  const onMedian = median === undefined ? passed : verdictOn(percentilesOf(values).p50, median, 'median');
+  return worstOf([verdictOn(mean, reference, 'mean'), onMedian]);
 }

@@ -16,14 +16,19 @@ export interface Instead {
   readonly isRoutine?: boolean;
 }
 
-/** The latest request that the expected output would answer. `handlers`: those of the nodes that are not played. */
+/**
+ * The latest request that the expected output would answer, unless it had such an answer before the script began to
+ * wait. `handlers`: those of the nodes that are not played.
+ */
 export function requestFor({ nodes, expected }: Awaited, handlers: readonly HandlerEvent[]): HandlerEvent | undefined {
   if (expected?.kind !== 'output' || expected.fields === undefined) return undefined;
   const { fields, after } = expected;
-  return handlers.findLast(
-    ({ n, node, cause }) =>
-      n <= eventOf(after) && nodes.includes(node) && cause.kind === 'request' && agree(cause.request, fields),
-  );
+  const before = handlers.filter(({ n, node }) => n <= eventOf(after) && nodes.includes(node));
+  const request = before.findLast(({ cause }) => cause.kind === 'request' && agree(cause.request, fields));
+  const isAnswer = ({ ref, value }: Action) =>
+    !expected.unmatched.includes(ref) && typeOf(value) === typeOf(fields) && agree(value, fields);
+  const isAnswered = before.some((it) => request && it.n >= request.n && actionsIn(it, 'output').some(isAnswer));
+  return isAnswered ? undefined : request;
 }
 
 /** A message or an output of the nodes that the script waited for. */
@@ -34,11 +39,15 @@ interface Action {
   readonly to: NodeId | undefined;
 }
 
-/** Undefined if there is nothing definite to say. `request`: the result of `requestFor`. */
+/**
+ * Undefined if there is nothing definite to say. `request`: the result of `requestFor`. `since`: the number of the
+ * event with which the wait began, or null if it began with the run.
+ */
 export function insteadOf(
   { nodes, expected }: Awaited,
   handlers: readonly HandlerEvent[],
   request: HandlerEvent | undefined,
+  since: number | null,
 ): Instead | undefined {
   const own = handlers.filter(({ node }) => nodes.includes(node));
   if (expected === undefined || own.length === 0) return undefined;
@@ -48,7 +57,7 @@ export function insteadOf(
     if (last?.status === undefined) return undefined;
     return { text: `The last status of ${name(last.node)}, from #${last.n}, is ${status(last.status, 200)}.` };
   }
-  const all = own.flatMap((event) => actionsIn(event, kind));
+  const all = own.filter(({ n }) => n >= (since ?? 0)).flatMap((event) => actionsIn(event, kind));
   const unmatched = new Set(expected.unmatched);
   const actions = all.filter(({ ref }) => unmatched.has(ref));
   const types = expected.types ?? [typeOf(fields)].filter((it) => it !== '');
@@ -66,11 +75,10 @@ export function insteadOf(
     return { text, ref: last.ref, isRoutine: closest[0]?.event !== last.event };
   }
   // A list of what the nodes did shows that something is missing only if the type of that is known, and not among them.
-  const since = eventOf(after);
-  const later = all.filter(({ event }) => event.n >= since).map(({ value }) => typeOf(value));
+  const later = all.map(({ value }) => typeOf(value));
   if (later.some((type) => types.length === 0 || types.includes(type))) return undefined;
   const what = later.length === 0 ? 'nothing' : `only ${listOf([...new Set(later.map((it) => it || 'other values'))])}`;
-  const when = after === 0 ? 'in the whole run' : `from #${since} on`;
+  const when = since === null ? 'in the whole run' : `from #${since} on`;
   return { text: `${nodeList(nodes)} ${kind}${nodes.length === 1 ? 's' : ''} ${what} ${when}.` };
 }
 

@@ -26,14 +26,17 @@ export function waitOf(
   const handlers = events.filter((it): it is HandlerEvent => it.kind === 'handler' && !played.includes(it.node));
   const request = requestFor(awaited, handlers);
   const since = request === undefined ? beginningOf(awaited, events) : refOf(request.n, 0);
-  const instead = insteadOf(awaited, handlers, request);
+  const began = since === undefined ? null : eventOf(since);
+  const instead = insteadOf(awaited, handlers, request, began);
   const end = awaited.until ?? instead?.ref;
   const entries = [...queue.all, ...states.flatMap(({ deferred }) => deferred)];
   const messages = [...entries.filter(({ kind }) => kind === 'message'), ...(setup.director?.held() ?? [])];
   const wait = {
     nodes: [...awaited.nodes],
     duty: awaited.duty,
-    since: since === undefined ? null : eventOf(since),
+    ...(awaited.isAny && { isAny: true }),
+    since: began,
+    ...(awaited.until !== undefined && { until: eventOf(awaited.until) }),
     ...(instead && { instead: instead.text }),
     endMicros: world.firesTimers ? world.now : null,
     ...(outcome?.kind === 'finished' && outcome.again && { cycleFrom: outcome.again.from }),
@@ -42,8 +45,16 @@ export function waitOf(
     ),
     inFlight: [...new Set(messages.map(({ ref }) => ref))].sort((a, b) => a - b),
   };
-  const focus = instead?.ref === undefined || instead.isRoutine ? onlyChance(awaited, handlers) : eventOf(instead.ref);
+  const culprit = instead?.ref === undefined || instead.isRoutine ? undefined : eventOf(instead.ref);
+  const focus = culprit === undefined ? onlyChance(awaited, handlers) : unlessRelayed(culprit, handlers);
   return { wait, cited: [since, end].filter((ref) => ref !== undefined), focus };
+}
+
+/** A handler that reacts to a message from another of the program's nodes may only be passing on that node's answer. */
+function unlessRelayed(event: number, handlers: readonly HandlerEvent[]): number | undefined {
+  const { cause, node } = handlers.find(({ n }) => n === event) ?? {};
+  const isRelayed = cause?.kind === 'deliver' && cause.from !== node && handlers.some((it) => it.node === cause.from);
+  return isRelayed ? undefined : event;
 }
 
 /** Undefined if the wait began with the run. */

@@ -43,7 +43,7 @@ export function stuckQuestion(run: Run): string | undefined {
   if (answer === undefined) return noRetry(question, ask);
   if (own.some((it) => reports(it, id))) return undefined;
   const [other] = answer.outputs;
-  const did = other === undefined ? 'output nothing' : `reported it with the id ${showName(other.id)}`;
+  const did = other === undefined ? 'output nothing' : `reported ${showName(other.id)} instead`;
   return `The answer to ${name} reached ${node} in #${answer.n}, and onMessage ${did}.`;
 }
 
@@ -107,11 +107,13 @@ export function needlessAsk(run: Run): string | undefined {
   const { second } = run;
   if (question === undefined || second === undefined) return undefined;
   const { node, id, name, own } = question;
-  if (second.timer !== undefined && own.some((it) => it.n < second.n && receives(it, 'answer', id)))
+  if (own.some((it) => it.n <= second.n && receives(it, 'answer', id))) {
+    if (second.timer === undefined) return undefined;
     return (
       `The timer ${showValue(second.timer)} fired in #${second.n}, after the answer had arrived. Cancel it, or ` +
       'check in onTimer that the question is still waiting.'
     );
+  }
   const asks = own.filter((it) => sends(it, 'ask', id).length > 0);
   const copies = asks.find((it) => sends(it, 'ask', id).length > 1);
   if (copies !== undefined) return `${node} sent more than one ask for ${name} in a single handler, #${copies.n}.`;
@@ -121,7 +123,7 @@ export function needlessAsk(run: Run): string | undefined {
     if (short !== undefined)
       return `In #${ask.n}, ${node} set its timer for ${Math.floor(short.ms)} ms, which is less than resendMs.`;
   }
-  const prompted = asks.find(({ timer, request }) => timer === undefined && request?.id !== id);
+  const prompted = asks.slice(1).find(({ timer }) => timer === undefined);
   return prompted && `${node} repeated ${name} in #${prompted.n}, where no timer had fired.`;
 }
 
@@ -144,7 +146,7 @@ export function reportWithoutAnswer(run: Run): string | undefined {
   const { node, n, from, message, outputs } = run.second;
   if (message === undefined) return `${node} reported a ticket in #${n}, where no message had arrived.`;
   if (from !== serverOf(run)) return `The message in #${n} comes from ${from}, and not from the server.`;
-  const other = outputs.find(({ id }) => id !== message.id);
+  const other = outputs.find(({ id }) => id !== message.id && mentions(run.because, showName(id)));
   return (
     other &&
     `In #${n}, ${node} received the answer to ${showName(message.id)}, and reported ${showName(other.id)}. Take ` +
@@ -163,27 +165,27 @@ export function silentServer(run: Run): string | undefined {
   const answer = own.findLast((it) => sends(it, 'answer', id).length > 0);
   if (answer !== undefined && sends(answer, 'answer', id).every(({ to }) => to !== node))
     return `In #${answer.n}, ${server} did not send the answer to ${node}, which had asked.`;
-  const ask = own.find((it) => it.n > (answer?.n ?? -1) && receives(it, 'ask', id));
+  const ask = own.find((it) => it.n > (answer?.n ?? -1) && receives(it, 'ask', id) && !it.event.cut);
   if (ask === undefined) return undefined;
   const restart = own.find(({ boot }) => boot === ask.boot && boot > (answer?.boot ?? 1));
   const when = `#${ask.n}${restart === undefined ? '' : `, after the restart in #${restart.n}`}`;
   if (answer === undefined) return `${name} reached ${server} in ${when}, but ${server} sent no answer with that id.`;
   return (
     `${server} answered ${name} in #${answer.n}, but not when it was asked again in ${when}. It cannot know ` +
-    'whether its first answer arrived, so it must repeat it.'
+    'whether that answer arrived, so it must repeat it.'
   );
 }
 
 const answersIn = (handler: Handler | undefined): Answer[] =>
   handler?.sends.flatMap(({ message }) => (message.type === 'answer' ? [message] : [])) ?? [];
 
-/** An earlier answer that the last one contradicts, because they share either the question or the ticket. */
+/** The latest answer that the last one contradicts, because they share either the question or the ticket. */
 function contradicted({ handlers, second }: Run) {
   const given = handlers.flatMap((handler) => answersIn(handler).map((answer) => ({ ...answer, handler })));
   for (const { id, ticket } of answersIn(second)) {
     const then =
-      given.find((it) => it.id === id && it.ticket !== ticket) ??
-      given.find((it) => it.id !== id && it.ticket === ticket);
+      given.findLast((it) => it.id === id && it.ticket !== ticket) ??
+      given.findLast((it) => it.id !== id && it.ticket === ticket);
     if (then !== undefined) return { ...then, isRepeated: then.id === id };
   }
   return undefined;
@@ -201,12 +203,15 @@ export function wrongTicket(run: Run): string | undefined {
   if (handler.boot === second.boot) {
     if (!isRepeated) return halfWritten(own);
     if (namesInheritedKey(run)) return undefined;
-    return `${answered}, and did not recognise it in #${second.n}, with no crash in between. Look up the id first.`;
+    return (
+      `${answered}, and gave it another ticket in #${second.n}, with no crash in between. Look up the id first, and ` +
+      'repeat the ticket that it already has.'
+    );
   }
   const asked = own.find((it) => receives(it, 'ask', id))?.n ?? 0;
   const writes = own.filter(({ n }) => n >= asked && n <= handler.n).flatMap((it) => it.writes);
   if (writes.length === 0)
-    return `${answered} before it had stored anything for it, and later crashed. Only this.storage survives a crash.`;
+    return `${answered} before it had stored anything for it, and later crashed. Write to this.storage first.`;
   if (writes.every(({ lazy }) => lazy)) return `${answered} after only a lazy write, which a crash may undo.`;
   const check = isRepeated ? 'the question is stored with its ticket, read back' : 'the count is stored, read back';
   return (
@@ -216,15 +221,17 @@ export function wrongTicket(run: Run): string | undefined {
   );
 }
 
-/** A crash after a write, which took more from the handler than just its answer. */
+/** A crash that interrupted a handler after fewer writes than the server makes for another ask. */
 function halfWritten(own: readonly Handler[]): string | undefined {
-  const cut = own.find(
-    ({ writes, sends, event }) => writes.length > 0 && event.cut && event.cut.lost + sends.length > 1,
-  );
+  const asks = own.filter(({ message }) => message?.type === 'ask');
+  const whole = asks.find(({ writes }) => writes.length > 1);
+  if (whole === undefined) return undefined;
+  const { node, n, writes } = whole;
+  const cut = asks.find((it) => it.event.cut?.lost && it.writes.length > 0 && it.writes.length < writes.length);
   return (
     cut &&
-    `${cut.node} crashed in #${cut.n} after a write, with more to do than to send the answer. A crash can separate ` +
-      'any two writes, so store a question and its ticket in one.'
+    `${node} crashed in #${cut.n} after write ${cut.writes.length}, but an ask may take ${writes.length} writes, ` +
+      `as in #${n}. A crash can separate any two, so store a question and its ticket in one.`
   );
 }
 

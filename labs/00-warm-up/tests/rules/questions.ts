@@ -163,11 +163,11 @@ interface Counts {
 }
 
 /** Checks the status that the client showed after its latest handler. */
-function checkStatus(state: Counts, node: NodeId, ref: Ref): Counts | Violation {
+function checkStatus(state: Counts, node: NodeId, ref: Ref, when = ''): Counts | Violation {
   const shown = state.shown[node];
   const waiting = state.waiting[node] ?? 0;
   if (shown === undefined || shown.waiting === waiting) return state;
-  const because = `The status of ${node} shows waiting: ${shown.waiting}, but it should be ${waiting}.`;
+  const because = `The status of ${node} shows waiting: ${shown.waiting}${when}, but it should be ${waiting}.`;
   return new Violation(because, shown.ref, ref);
 }
 
@@ -182,12 +182,12 @@ export const statusCountsQuestions = property<Counts>({
   initial: () => ({ open: {}, waiting: {}, shown: {}, counted: false }),
   on: {
     request(state, { node, request, ref }) {
-      const result = checkStatus(state, node, ref);
+      const result = checkStatus(state, node, ref, ' just before the last request');
       entry(state.open, request.id, node);
       state.waiting[node] = (state.waiting[node] ?? 0) + 1;
       return result;
     },
-    deliver: (state, { node, ref }) => checkStatus(state, node, ref),
+    deliver: (state, { node, ref }) => checkStatus(state, node, ref, ' just before the last message arrives'),
     output(state, { value }) {
       const { id } = value;
       const client = own(state.open, id);

@@ -157,7 +157,8 @@ export const acknowledgesToCoordinator = property<{ readonly coordinator: NodeId
   class: 'cost',
   cause: [
     cause({
-      if: ({ second }) => second?.sends.some(({ to }) => to === second.from) ?? false,
+      if: ({ second }) =>
+        second?.sends.some(({ to, message }) => message.type === 'acknowledge' && to === second.from) ?? false,
       text: 'The acknowledgement is sent to whichever process reported the commit.',
     }),
   ],

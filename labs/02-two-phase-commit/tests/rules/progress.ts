@@ -103,8 +103,7 @@ const inDoubt = ({ work, voted, decided, lost }: Doubts) =>
     const node = Object.keys(own(voted, tx) ?? {}).find((voter) => own(decided, tx)?.[voter] === undefined);
     if (node === undefined) return [];
     const because = own(lost, tx)?.[node]
-      ? `${node} lost its record of the outcome of ${showName(tx)} in a crash, is prepared again, and never output ` +
-        '"decided" again'
+      ? `${node} decided ${showName(tx)}, but later listed it as prepared and has not output "decided" since`
       : `${node} voted yes on ${showName(tx)} and never output "decided"`;
     return [{ tx, node, writers: writersOf(of), because }];
   });

@@ -48,7 +48,7 @@ const trueReports: Rule = {
     },
     cause({
       if: ({ second }) => second?.event.cause.kind === 'start' && second.boot > 1,
-      text: 'The status is wrong as soon as the participant restarts. Look at what it rebuilds from its log.',
+      text: 'This is the participant’s first status after a crash. Look at what it rebuilds from its log.',
     }),
   ],
   lecture: 'intentions-and-locks',

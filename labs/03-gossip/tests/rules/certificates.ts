@@ -185,7 +185,7 @@ export const certificatesOnTime = property<Lives>({
       text: 'Check each certificate’s age just before you send it. A dormant one stays out of the contents.',
     },
     {
-      saying: ['retention sites each'],
+      saying: ['add up to'],
       text: 'After τ₁, only the sites that a certificate lists in `sites` may keep it, and it may list only r.',
     },
     {
@@ -226,15 +226,15 @@ export const certificatesOnTime = property<Lives>({
       const [because] = [
         age > tau1 &&
           certificates > 0 &&
-          `${node} still has ${certificates} active death certificates, although τ₁ (${tau1} ms) has passed ` +
+          `${node} still has active death certificates (${certificates}), although τ₁ (${tau1} ms) has passed ` +
             'for all of them.',
         age > tau1 + tau2 &&
           dormant > 0 &&
-          `${node} still has ${dormant} dormant death certificates, although τ₁ + τ₂ (${tau1 + tau2} ms) has ` +
+          `${node} still has dormant death certificates (${dormant}), although τ₁ + τ₂ (${tau1 + tau2} ms) has ` +
             'passed for all of them.',
         state.dormant > retention * state.deletions &&
-          `The sites keep ${state.dormant} dormant certificates between them, but the deletions ` +
-            `(${state.deletions}) have at most ${retention} retention sites each.`,
+          `The sites' dormant certificates add up to at least ${state.dormant}, but r is ${retention}, so the ` +
+            `deletions in this run allow at most ${retention * state.deletions}.`,
       ].filter((it) => it !== false);
       return because === undefined ? state : new Violation(because, state.ref, ref);
     },

@@ -192,7 +192,7 @@ function aboutSums({ nodes, answers, sums }: Ending, { node, last }: Outcome): s
 
 const noAnswer = {
   saying: ['never output updated', 'never answered the get'],
-  text: 'The handler of that request has no such output, or gives it the wrong id.',
+  text: 'The handler of that request has no such output, or gives it the wrong id or key.',
 };
 
 /** Of the rules that rest on anti-entropy. */

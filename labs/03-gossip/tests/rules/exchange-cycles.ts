@@ -76,7 +76,8 @@ const beginnings = (rule: Rule, isExact: boolean) =>
           const because =
             `${node} has not started an exchange for ${Math.floor(idle)} cycles; ` +
             `it should start one ${often(state.every)}.`;
-          return new Overdue(because, { nodes: [node], duty: 'start an exchange', since: site.ref });
+          const since = site.begun === 0 ? 'start' : site.ref;
+          return new Overdue(because, { nodes: [node], duty: 'start an exchange', since });
         }
         if (request.type === 'cycle') site.cycles++;
         else site.event = eventOf(ref);
@@ -99,9 +100,10 @@ const beginnings = (rule: Rule, isExact: boolean) =>
         site.partners[to] = true;
         state.exercised ||= site.begun > 1;
         const left = Object.keys(state.sites).find((it) => it !== node && site.partners[it] !== true);
+        const elapsed = now <= 1 ? 'one cycle' : `${Math.ceil(now)} cycles`;
         const because =
           site.begun > 2 + (1.2 * now) / state.every
-            ? `${node} has started ${site.begun} exchanges in ${Math.floor(now)} cycles; ` +
+            ? `${node} has started ${site.begun} exchanges within ${elapsed}; ` +
               `it should start one ${often(state.every)}.`
             : site.begun >= many && left !== undefined
               ? `${node} has started ${site.begun} exchanges, but none with ${left}.`

@@ -184,8 +184,11 @@ export const sumsTell = typed<ExchangeTypes>().property<Sums>({
       const { sum } = status;
       const copy = JSON.stringify(Object.entries(held[node] ?? {}).sort());
       const other = copies[sum] ?? { node, copy, ref };
-      if (other.copy !== copy)
-        return new Violation(`${other.node} and ${node} had different copies but equal sums.`, other.ref, ref);
+      const because =
+        other.node === node
+          ? `${node} had different copies at two times, but the same sum.`
+          : `${other.node} and ${node} had different copies but equal sums.`;
+      if (other.copy !== copy) return new Violation(because, other.ref, ref);
       copies[sum] = other;
       return state;
     },

@@ -91,8 +91,8 @@ function foreign(
   const { value, stamp } = told;
   const origin = asked[originOf(stamp.site, told)];
   if (origin === undefined) {
-    const because =
-      `${node} has ${named(told)} with stamp ${show(stamp)}, ` + `but no such update was requested at ${stamp.site}.`;
+    const has = `${node} has ${named(told)} with stamp ${show(stamp)}`;
+    const because = `${has}, but no such update was requested at ${stamp.site}.`;
     const like = Object.values(asked).find((it) => value !== null && it.value === value);
     return new Violation(because, like?.ref ?? ref, ref);
   }

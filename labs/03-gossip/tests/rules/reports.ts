@@ -92,8 +92,8 @@ const answers = handlers<Asked, Reports>(
       ? undefined
       : { id: request.id, answer: request.type === 'get' ? 'value' : 'updated', ref },
   ({ id, answer, ref }, fact) => {
-    const because =
-      `${fact.node} received request ${showName(id)}, ` + `but its handler returned without outputting ${answer}.`;
+    const received = `${fact.node} received request ${showName(id)}`;
+    const because = `${received}, but its handler returned without outputting ${answer}.`;
     return new Violation(because, ref, fact.ref);
   },
 );

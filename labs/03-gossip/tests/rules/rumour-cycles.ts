@@ -108,7 +108,7 @@ export const rumourCycles = property<Rounds>({
       saying: ['but its status'],
       text: '`hot` in the status must list exactly the rumours that the site still spreads.',
     },
-    { saying: ['though it was hot', 'does not list', 'in each cycle until'], ...finding(goesCold) },
+    { saying: ['though it was hot', 'does not list', 'cycles in a row, but'], ...finding(goesCold) },
     finding(staysHot),
   ],
   goal: 'a site spreads two hot rumours in one cycle',

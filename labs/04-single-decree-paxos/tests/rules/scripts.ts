@@ -55,7 +55,7 @@ export const expectPromise = (proposer: NodeId, n: number, acceptor = 'a1'): Ste
   steps.expect(
     steps.sends(acceptor, proposer, { type: 'promise', n }),
     reaction,
-    `${acceptor} was asked to promise ${n}, and had seen no number as high as ${n}, but it sent no promise.`,
+    `${acceptor} was asked to promise ${n}, and had seen no number that high, but did not promise it to ${proposer}.`,
   ),
 ];
 

@@ -9,7 +9,6 @@ import { acknowledged } from './log-rule.ts';
 import {
   appendsIn,
   appliedIn,
-  bootUpTo,
   completesQuorum,
   endOf,
   intervalOf,
@@ -43,7 +42,9 @@ class Leadership {
     this.term = last.after?.term ?? 0;
     this.commitIndex = last.after?.commitIndex ?? 0;
     this.log = logOf(run, last.node);
-    this.handlers = bootUpTo(run, last).filter(({ after }) => after?.role === 'leader' && after.term === this.term);
+    this.handlers = raft
+      .leadingUpTo(run, last)
+      .filter(({ after }) => after?.role === 'leader' && after.term === this.term);
   }
 
   get isAlone(): boolean {
@@ -95,10 +96,13 @@ function leadershipOf(run: Run): Leadership | undefined {
   return last && new Leadership(run, last);
 }
 
-function noLeader({ handlers, wait }: Run): string {
+function noLeader({ handlers, wait }: Run): string | undefined {
+  // A leader that the test plays reports no status.
+  const lastLeader = handlers.findLast(({ message }) => isRequest(message))?.from;
+  if (lastLeader !== undefined && !raft.isJudged(lastLeader)) return undefined;
   const stands = handlers.findLast(({ before, after }) => after?.role === 'candidate' && after.term !== before?.term);
   const since = stands !== undefined && stands.n > (wait?.since ?? 0);
-  const detail = since ? `${stands.node} is the last to stand, in #${stands.n}` : 'nobody stands while the test waits';
+  const detail = since ? `${stands.node} starts the last one in #${stands.n}` : 'none starts while the test waits';
   return `No running server is leader at the end, so look at the elections: ${detail}.`;
 }
 
@@ -112,7 +116,7 @@ function unanswered(leader: Leadership, follower: NodeId): string | undefined {
   const ignored = own.filter(({ n, message }) => n > answered && isRequest(message) && message.term === leader.term);
   const [first, last] = [ignored[0], ignored.at(-1)];
   if (!raft.isJudged(follower) || first === undefined || first === last || !leader.isOld(first)) return undefined;
-  return `${follower} answers none of the requests that it receives from #${first.n} on.`;
+  return `From #${first.n} on, ${follower} answers none of the requests that it receives.`;
 }
 
 function neverBacksUp(leader: Leadership, follower: NodeId): string | undefined {
@@ -158,12 +162,13 @@ function notSent(leader: Leadership, follower: NodeId, index: number): string | 
   const offer = requests.findLast(({ message }) => endOf(message) > has && isLoaded(message));
   const last = offer?.handler ?? since;
   if (has >= index || last === undefined || !leader.isOld(last, 3)) return undefined;
-  const state = `${follower} has acknowledged ${has === 0 ? 'nothing' : `only index ${has}`} in this term`;
-  const what = has + 1 < log.first ? 'a snapshot or later entries' : 'later entries';
-  const sent = offer === undefined ? `never sends it ${what}` : `last sends it ${what} in #${last.n}`;
+  const state = `${follower} has acknowledged ${has === 0 ? 'nothing' : `nothing beyond index ${has}`} in this term`;
+  const what = has + 1 < log.first ? 'a snapshot or the next entries' : 'the next entries';
+  const sent = offer === undefined ? `never sends it ${what}` : `sends it ${what} for the last time in #${last.n}`;
   const final = requests.at(-1);
   const [receipt] = has > 0 ? leader.receipts(has) : [];
-  if (receipt && leader.isOld(receipt) && final && isLoaded(final.message) && final.handler !== last)
+  const isRepeating = final !== undefined && isLoaded(final.message) && final.handler !== last;
+  if (receipt && leader.isOld(receipt) && isRepeating && final.handler.n > receipt.n)
     return (
       `${node} learns in #${receipt.n} that ${follower} has index ${has}, but in #${final.handler.n} it is still ` +
       'repeating what that reply acknowledged. Look at why that reply has no effect.'
@@ -180,7 +185,7 @@ function notCommitted(leader: Leadership, follower: NodeId, index: number): stri
   const { commitIndex = Infinity } = statusOf(leader.run, follower) ?? {};
   const known = leader.handlers.find(({ after }) => (after?.commitIndex ?? 0) >= index);
   if (commitIndex >= index || known === undefined || !leader.isOld(known, 3)) return undefined;
-  if (Math.min(request.leaderCommit, reply.matchIndex) > commitIndex)
+  if (Math.min(request.leaderCommit, reply.matchIndex) > commitIndex && handler.after?.commitIndex === commitIndex)
     return (
       `In #${handler.n}, ${follower} acknowledges index ${reply.matchIndex} for a request with leaderCommit ` +
       `${request.leaderCommit}${request.entries.length === 0 ? ' and no entries' : ''}, but its commitIndex stays ` +
@@ -214,7 +219,7 @@ function notCounted(leader: Leadership, index: number): string | undefined {
     ? `${node} is a majority by itself, and appends index ${index} in #${enough.n}`
     : `By #${enough.n}, the replies to ${node} show that index ${index} is on a majority, counting itself`;
   const isBehindOld = (raft.termAt(log, commitIndex + 1) ?? term) < term;
-  const older = isBehindOld ? ' The entries from earlier terms are committed along with it.' : '';
+  const older = isBehindOld ? ' Committing it would also commit the entries from earlier terms.' : '';
   return `${has}. The entry is from its own term, yet its commitIndex stays at ${commitIndex}.${older}`;
 }
 
@@ -246,6 +251,8 @@ function awaitedIn({ because, first, handlers }: Run): raft.ClientRequest | unde
       ? first?.request
       : handlers.find((it) => isOf({ client, seq: Number(seq) }, it.request))?.request;
   if (request === undefined || !('client' in request)) return undefined;
+  const named = /\b(?:seq|read) (\d+)/.exec(because)?.[1];
+  if (named !== undefined && Number(named) !== request.seq) return undefined;
   return because.includes(request.client) || because.includes('deferred a command') ? request : undefined;
 }
 
@@ -257,7 +264,7 @@ function indexOf({ log }: Leadership, request: raft.ClientRequest): number | und
 
 function commandStuck(leader: Leadership, arrival: Ran, request: raft.ClientRequest): string | undefined {
   const { run, node } = leader;
-  const own = bootUpTo(run, leader.handlers.at(-1) ?? arrival);
+  const own = raft.leadingUpTo(run, leader.handlers.at(-1) ?? arrival);
   const appends = own.flatMap((it) =>
     appendsIn(it).flatMap(({ index, command }) => (isOf(request, command) ? { n: it.n, index } : [])),
   );
@@ -319,7 +326,7 @@ function readUnanswered(leader: Leadership, arrival: Ran, request: raft.ClientRe
   if (ready === undefined || !leader.isOld(ready)) return undefined;
   return (
     `By #${ready.n}, ${node} has committed an entry from its term, and a majority has confirmed it as leader since ` +
-    `the read arrived. The read needs nothing more, whatever follows it.${displacing(leader, arrival, request)}`
+    `the read arrived. It can answer then, without waiting for later requests.${displacing(leader, arrival, request)}`
   );
 }
 
@@ -385,7 +392,7 @@ export function deferral(run: Run): string | undefined {
   const [longest] = [
     { from: arrival, has: 'receives the command', until: appends, verb: 'append' },
     { from: leader.isAlone ? undefined : isNext, has: 'could send the entry', until: sends, verb: 'send' },
-    { from: enough, has: 'has the entry on a majority', until: applies, verb: 'apply' },
+    { from: enough, has: 'knows that a majority has the entry', until: applies, verb: 'apply' },
   ]
     .flatMap(({ from, ...step }) =>
       from ? { from, ...step, lasts: (step.until?.event.at ?? end) - from.event.at } : [],

@@ -213,7 +213,7 @@ export const reasonsAccurate = answerRule(
         text: 'An answer must carry the id of its request, and no request survives a restart.',
       },
       { saying: ['already answered'], text: 'The request is not closed when it is answered.' },
-      { saying: ['No other request is open'], text: 'Whatever marks the leader as busy has not been cleared.' },
+      { saying: ['No other request is open'], text: 'Look at what makes the leader busy, and where that is cleared.' },
       refusedByTimer,
     ],
     lecture: 'what-it-does-not-give',

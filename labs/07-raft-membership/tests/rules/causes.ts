@@ -26,12 +26,8 @@ export function logOf(view: View): raft.StoredLog {
   };
 }
 
-export const appendsOf = ({ writes }: Ran): (raft.Entry & { readonly index: number })[] =>
-  writes.flatMap(({ op }) =>
-    op.kind === 'append' && op.log === 'log' ? { ...raft.entryOf(op.value), index: op.index } : [],
-  );
-
-export const changeIn = (handler: Ran) => appendsOf(handler).find(({ command }) => command?.type === 'configuration');
+export const changeIn = (handler: Ran) =>
+  raft.appendsIn(handler).find(({ command }) => command?.type === 'configuration');
 
 export const orderIn = ({ request }: Ran): raft.OperatorRequest | undefined =>
   request !== undefined && 'id' in request ? request : undefined;
@@ -98,17 +94,18 @@ function configurationsIn(message: raft.RaftMessage | undefined): raft.Configura
 export const configurationTaken = finding((culprit) => {
   const { node, n, message, before, after, view } = culprit;
   const isShown = (it: raft.Configuration) => raft.sameConfiguration(it, after.configuration);
+  const shown = raft.describeConfiguration(after.configuration);
   const write = describeWrite(culprit);
   if (write !== undefined && before !== null && isShown(before.configuration))
     return `In #${n}, ${node} ${write}, but the configuration in its status stays as it was.`;
   if (changeIn(culprit) === undefined && configurationsIn(message).some(isShown))
-    return `That configuration comes with the ${message?.type} in #${n}. It must not replace a later one in the log.`;
+    return `${shown} comes with the ${message?.type} in #${n}. It must not replace a later one in the log.`;
   const log = logOf(view);
   const committed = raft.configurationIndexOf(log, after.commitIndex);
   if (committed > log.snapshotIndex && isShown(raft.configurationOf(log, committed)))
-    return `That is the configuration at index ${committed}, the latest that ${node} knows to be committed.`;
+    return `${shown} is the configuration at index ${committed}, the latest that ${node} knows to be committed.`;
   if (!isShown(view.options.configuration)) return undefined;
-  return 'That is the configuration in the options, which counts only if the whole log and the snapshot have none.';
+  return `${shown} is the configuration in the options, which counts only if the log and the snapshot have none.`;
 });
 
 const isInSnapshot = ({ because }: Run, configuration: raft.Configuration): boolean =>
@@ -118,14 +115,14 @@ export const snapshotTaken: readonly LikelyCause[] = [
   guess(({ view }, run) => {
     const log = logOf(view);
     return raft.configurationIndexOf(log) > log.snapshotIndex && isInSnapshot(run, raft.configurationOf(log));
-  }, 'The snapshot takes your latest configuration, although that comes from an entry after the snapshot’s last.'),
+  }, 'The snapshot has your latest configuration, but that comes from an entry that the snapshot does not cover.'),
   guess(
     (_, run) => isInSnapshot(run, { voters: run.nodes.map(({ node }) => node), next: null, learners: [] }),
-    'The snapshot still has this.nodes as its voters, as in lab 06.',
+    'The snapshot has every server as a voter. Take the voters from the log, not from this.nodes as in lab 06.',
   ),
   guess(
     (_, { because }) => /with (\{\S*\})(?! \+).* is \1 \+/.test(because),
-    'The snapshot leaves out the next of a joint configuration.',
+    'The snapshot leaves out `next`, the new voters of a joint configuration.',
   ),
 ];
 
@@ -185,7 +182,7 @@ function enoughIf(view: View, { because }: Run): string | undefined {
 export const miscounted = finding(({ view }, run) => enoughIf(view, run));
 
 /** For a candidate that has a quorum and does not win. */
-export const needsTooMany = finding(({ node, message, after, view }, run) => {
+export const needsTooMany = finding(({ node, after, view }, run) => {
   const [tally] = talliesIn(run.because);
   if (tally === undefined) return undefined;
   const { voters, next, learners } = after.configuration;
@@ -195,7 +192,7 @@ export const needsTooMany = finding(({ node, message, after, view }, run) => {
     learners.length > 0 && lacks([...voters, ...(next ?? []), ...learners]) && 'needed a majority of all members',
     !areQuorum(tally.servers, view.options.configuration) && 'used the configuration in its options',
   ].filter((it) => typeof it === 'string');
-  if (message?.type !== 'voteReply')
+  if (areQuorum([node], after.configuration))
     return `No reply is needed here, so ${node} must count with its latest configuration as soon as it stands.`;
   return ways.length === 0 ? undefined : `These votes would be too few if ${node} ${ways.join(', or if it ')}.`;
 });
@@ -204,28 +201,35 @@ export function quorumNotChecked(run: Run): string | undefined {
   const view = run.nodes.find(({ node }) => node === run.wait?.nodes[0]);
   if (!view?.status) return undefined;
   const { node, status } = view;
-  const later = handlersOf(run, node).filter(({ n }) => n > (run.wait?.since ?? 0));
-  const [timer, other] = new Set(
-    later.flatMap((it) => timersSetIn(it).find(({ name }) => name === it.timer)?.name ?? []),
-  );
-  const replied = later.flatMap(({ from, message }) => (from && message?.type === 'appendReply' ? from : []));
-  const ways = miscounts(view, { servers: [...new Set([node, ...replied])], configuration: status.configuration });
-  const passes = `would pass if ${node} ${[...ways.slice(0, 1), 'counted older replies'].join(', or if it ')}.`;
-  if (timer === undefined || other !== undefined) return `The quorum check ${passes}`;
+  const own = handlersOf(run, node);
+  const later = own.filter(({ n }) => n > (run.wait?.since ?? 0));
+  const backers = (handlers: readonly Ran[]) => [
+    ...new Set([
+      node,
+      ...handlers.flatMap(({ from, message }) => (from && message?.type === 'appendReply' ? from : [])),
+    ]),
+  ];
+  const ways = miscounts(view, { servers: backers(later), configuration: status.configuration }).slice(0, 1);
+  if (areQuorum(backers(own), status.configuration)) ways.push('counted older replies');
+  const passes = ways.length === 0 ? '' : `The quorum check would pass if ${node} ${ways.join(', or if it ')}.`;
+  const isRepeated = (it: Ran) => timersSetIn(it).some(({ name }) => name === it.timer);
+  const [timer, other] = new Set(later.filter(isRepeated).map((it) => it.timer));
+  if (timer === undefined || other !== undefined) return passes || undefined;
   return (
     `Only the timer ${timer} repeats at ${node} in that time, so if the quorum check has a timer of its own, that is ` +
-    `not running. Otherwise, the check ${passes}`
-  );
+    `not running. ${passes}`
+  ).trim();
 }
 
 /** For two decisions whose servers do not overlap. */
 export function disjointQuorums(run: Run): string {
   const lacking = talliesIn(run.because).find(({ servers, configuration }) => !areQuorum(servers, configuration));
   if (lacking !== undefined) return `${lacking.text} is not a quorum. Check how that decision was counted.`;
-  const hasOwnCommit = ({ node, n, after }: Ran) =>
-    handlersOf(run, node).some(
-      (it) => it.n <= n && it.outputs.some((value) => value.type === 'applied' && value.term === after?.term),
-    );
+  const hasOwnCommit = (handler: Ran) =>
+    raft
+      .leadingUpTo(run, handler)
+      .flatMap(raft.appendsIn)
+      .some(({ term, index }) => term === handler.after?.term && index <= handler.after.commitIndex);
   const early = run.handlers.find(
     (it) =>
       it.after?.role === 'leader' &&
@@ -233,9 +237,9 @@ export function disjointQuorums(run: Run): string {
       !raft.sameServers(it.before.configuration.voters, it.after.configuration.voters) &&
       !hasOwnCommit(it),
   );
-  const apart = 'Each decision had a quorum, so the two configurations are more than one safe step apart.';
+  const apart = 'Each decision had a quorum, so the two configurations are more than one step apart.';
   if (early === undefined) return `${apart} Find out how each server came to have its own.`;
-  return `${apart} In #${early.n}, ${early.node} changes the voters before it has applied an entry from its own term.`;
+  return `${apart} In #${early.n}, ${early.node} changes the voters before it has committed an entry from its term.`;
 }
 
 // ── Changes and answers ─────────────────────────────────────────────────────────────────────────────────────────────
@@ -268,7 +272,7 @@ export const appendedEarly = finding((culprit, run) => {
 
 export const promotedOnRefusal = finding(({ node, n, from, message, before }) =>
   from && message?.type === 'appendReply' && !message.success && before?.configuration.learners.includes(from)
-    ? `${node} appends this when a refusal from ${from} arrives in #${n}. Only a success shows what a learner has.`
+    ? `${node} appends it on a refusal from ${from}, in #${n}. Only a success shows what a learner has.`
     : undefined,
 );
 
@@ -278,7 +282,7 @@ export const promotedLate = finding(({ node, event, earlier, request, view }) =>
   if (event.at - asked.event.at <= 2000 * view.options.electionTimeoutMax) return undefined;
   return (
     `${node} has waited for the learner since #${asked.n}, for more than 2 × electionTimeoutMax. ` +
-    'By then, the index that it noted at the start is too old to compare with.'
+    'The last index at that moment is too old a target, so note a new one or give up.'
   );
 });
 
@@ -304,9 +308,9 @@ export const answeredEarly = finding((culprit, { first }) => {
 });
 
 /** For a refusal that a timer triggers. */
-export const refusedByTimer = finding(({ n, timer, earlier }, { first }) => {
+export const refusedByTimer = finding(({ n, timer, earlier, outputs }, { first }) => {
   const set = earlier.findLast((it) => timersSetIn(it).some(({ name }) => name === timer));
-  if (set === undefined || first === undefined) return undefined;
+  if (set === undefined || first === undefined || !outputs.some(({ type }) => type === 'refused')) return undefined;
   const when = set.n < first.n ? ', before this request arrived' : '';
   return `The refusal comes when the timer ${timer} fires in #${n}. That timer was set in #${set.n}${when}.`;
 });
@@ -325,8 +329,7 @@ export const forgotLeader = finding(({ node, before, earlier }) => {
   const forgot = earlier.findLast((it) => it.before?.leader);
   if (before?.leader !== null || forgot === undefined || forgot.after?.term !== before.term) return undefined;
   if (earlier.some(({ n, message }) => n > forgot.n && raft.isFromLeader(message ?? null))) return undefined;
-  const trigger = forgot.timer === undefined ? `a ${forgot.message?.type ?? 'request'}` : `the timer ${forgot.timer}`;
-  return `The status of ${node} has named no leader since it handled ${trigger} in #${forgot.n}.`;
+  return `The status of ${node} stops naming a leader ${raft.occasionOf(forgot)}.`;
 });
 
 export function heartbeatMissing(run: Run): string | undefined {
@@ -337,7 +340,7 @@ export function heartbeatMissing(run: Run): string | undefined {
   const fired = waited.slice(0, -1).filter(({ timer }) => timer !== undefined);
   const beat = fired.findLast((it) => sendsEntries(it)) ?? fired.at(-1);
   if (beat === undefined) return `No timer fires at ${leader} in time. Check where the heartbeat timer is set.`;
-  const kind = beat.after?.configuration.learners.includes(member) ? 'learner' : 'voter';
+  const whom = beat.after?.configuration.learners.includes(member) ? `the learner ${member}` : member;
   const others = sendsEntries(beat) ? 'sends heartbeats, but none' : 'sends nothing';
-  return `When the timer ${beat.timer} fires in #${beat.n}, ${leader} ${others} to the ${kind} ${member}.`;
+  return `When the timer ${beat.timer} fires in #${beat.n}, ${leader} ${others} to ${whom}.`;
 }

@@ -31,7 +31,7 @@ const isAsAsked =
     const results = open.flatMap((it) => (it.type === 'transfer' ? [] : (resultOf(it, previous) ?? [])));
     if (results.some((result) => isSame(result, configuration))) return undefined;
     if (open.length === 0) return `${after} No request is open.`;
-    return `${after} No open request asks for this change: ${open.map(describeRequest).join(', ')}.`;
+    return `${after} No open request asks for this change. Open: ${open.map(describeRequest).join(', ')}.`;
   };
 
 /** `isSame`: which configurations count as one. */

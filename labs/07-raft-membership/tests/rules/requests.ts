@@ -63,6 +63,14 @@ export function fulfils(configuration: Configuration, change: raft.Change): bool
   return raft.isMember(configuration, change.server) === (change.type === 'addLearner');
 }
 
+/** What `fulfils` requires: "a configuration without s3". */
+export function describeOutcome(change: raft.Change): string {
+  if (change.type === 'reconfigure')
+    return `a configuration with only the voters ${raft.describeServers(change.voters)}`;
+  if (change.type === 'remove') return `a configuration without ${change.server}`;
+  return `a configuration with ${change.server} as a ${change.type === 'promote' ? 'voter' : 'member'}`;
+}
+
 /** Whether a leader may answer this request with a transfer. */
 export const mayTransferFor = (request: raft.OperatorRequest, leader: NodeId): boolean =>
   request.type === 'reconfigure'

@@ -4,7 +4,7 @@
  */
 import { type NodeId, type RequestPlan, type Step, steps, typed, type Watch } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { describeRequest, fulfils, type MembershipTypes } from './requests.ts';
+import { describeOutcome, describeRequest, fulfils, type MembershipTypes } from './requests.ts';
 import { configuration, entriesOf } from './worlds.ts';
 
 const { whereOutput } = typed<MembershipTypes>();
@@ -108,7 +108,8 @@ export function mustBeMade(request: raft.Change, within: number): Step {
   const where = whereOutput(
     (value) => value.type === 'applied' && value.command.type === 'configuration' && fulfils(value.command, request),
   );
-  const sentence = `No server applies a configuration that matches ${describeRequest(request)} within ${within} ms.`;
+  // It names no request, because each retry has its own id, and a leader may inherit the change without being asked.
+  const sentence = `No server applies ${describeOutcome(request)} within ${within} ms.`;
   const fields = { type: 'applied', command: { type: 'configuration' } };
   return steps.expect({ kind: 'output', where, fields }, within, sentence);
 }

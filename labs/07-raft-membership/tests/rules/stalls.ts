@@ -5,7 +5,6 @@
 import { mentions, type NodeId } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import {
-  appendsOf,
   areQuorum,
   cause,
   changeIn,
@@ -18,7 +17,15 @@ import {
   timersSetIn,
   type View,
 } from './causes.ts';
-import { changeIndexOf, describeRequest, isLeaving, isValid, mayTransferFor, resultOf } from './requests.ts';
+import {
+  changeIndexOf,
+  describeOutcome,
+  describeRequest,
+  isLeaving,
+  isValid,
+  mayTransferFor,
+  resultOf,
+} from './requests.ts';
 
 type Finding = string | undefined;
 
@@ -85,7 +92,7 @@ function neverStands(run: Run, view: View): Finding {
       before?.role === 'leader' ||
       before?.term !== after?.term ||
       raft.isFromLeader(message ?? null) ||
-      sends.some((it) => raft.isYes(it.message)),
+      sends.some((it) => raft.isYes(it.message) || it.message.type === 'preVote'),
   );
   if (since === undefined || !(isVoter || isLeaving(node, log, commitIndex))) return undefined;
   const fired = own.findLast(({ n, timer }) => n > since.n && timer !== undefined);
@@ -135,7 +142,8 @@ function notRepaired(leader: Leader, member: NodeId): Finding {
   if (last === undefined)
     return `From #${joined.n} on, ${node} leads and ${member} is a member, but ${node} sends it no appendEntries.`;
   const end = raft.lastIndexOf(logOf(view));
-  if (raft.isJudged(member) && end < log.first - 1 && sent.every(({ message }) => message.type === 'appendEntries'))
+  const needsSnapshot = raft.isJudged(member) && end < log.first - 1 && since.some(({ from }) => from === member);
+  if (needsSnapshot && sent.every(({ message }) => message.type === 'appendEntries'))
     return `${member} needs index ${end + 1}, which ${node} has discarded, but ${node} sends it no installSnapshot.`;
   if (last.message.type !== 'appendEntries') return undefined;
   const { prevLogIndex } = last.message;
@@ -160,8 +168,8 @@ function notRepaired(leader: Leader, member: NodeId): Finding {
 
 function notCommitted(leader: Leader): Finding {
   const { run, node, reign, configuration, commitIndex } = leader;
-  const index = reign.flatMap(appendsOf).find((it) => it.index > commitIndex)?.index;
-  const appended = reign.find((it) => appendsOf(it).some((entry) => entry.index === index));
+  const index = reign.flatMap(raft.appendsIn).find((it) => it.index > commitIndex)?.index;
+  const appended = reign.find((it) => raft.appendsIn(it).some((entry) => entry.index === index));
   if (index === undefined || appended === undefined || !isPast(leader, appended)) return undefined;
   const voters = run.nodes.map((it) => it.node).filter((id) => raft.isVoter(configuration, id));
   const acks = voters.flatMap((id) => ackOf(leader, id, index) ?? []).filter((it) => isPast(leader, it));
@@ -195,6 +203,7 @@ function awaitedOrder({ because, handlers, wait }: Run): Ran | undefined {
     const request = orderIn(it);
     if (request === undefined) return false;
     if (request.type === 'transfer' && because.startsWith(`${request.server} does not become leader`)) return true;
+    if (request.type !== 'transfer' && because.includes(`${describeOutcome(request)} within`)) return true;
     // A retry has another id.
     return because.includes(isRetried ? describeRequest(request).replace(/\d+\)$/, '') : describeRequest(request));
   });
@@ -205,12 +214,12 @@ function wrongId({ run, reign, node }: Leader): Finding {
   const ids = new Set(handlersOf(run, node).map((it) => orderIn(it)?.id));
   return firstOf(reign, ({ n, outputs }) =>
     firstOf(outputs, (it) =>
-      'id' in it && !ids.has(it.id) ? `In #${n}, ${node} answers id ${it.id}, which no request had.` : undefined,
+      'id' in it && !ids.has(it.id) ? `In #${n}, ${node} answers id ${it.id}, which it never received.` : undefined,
     ),
   );
 }
 
-/** For a wait that the leader should have given up. */
+/** For a request that the leader has not answered, and should have given up on. */
 function neverGivesUp(leader: Leader, asked: Ran): string {
   const isLong = ({ ms }: { readonly ms: number }) => ms > leader.options.heartbeatInterval;
   const timer = timersSetIn(asked).find(isLong)?.name;
@@ -237,7 +246,7 @@ function notHandedOver(leader: Leader, asked: Ran, successor: NodeId): Finding {
       return `${successor} stands in #${told.n}, but without transfer: true.`;
     return firstOf(run.nodes, (view) => ignoresCandidate(run, view));
   }
-  const appended = during.find((it) => appendsOf(it).length > 0);
+  const appended = during.find((it) => it !== asked && raft.appendsIn(it).length > 0);
   const level = ackOf(leader, successor, raft.lastIndexOf(log));
   if (level !== undefined && level.n < answered && isPast(leader, level)) {
     const when = level.n < asked.n ? 'before' : 'after';
@@ -249,7 +258,7 @@ function notHandedOver(leader: Leader, asked: Ran, successor: NodeId): Finding {
   return (
     notRepaired(leader, successor) ??
     (appended &&
-      `${node} still appends in #${appended.n}, after the request in #${asked.n}, so ${successor} lags behind.`)
+      `${node} still appends in #${appended.n}, after the request in #${asked.n}. It must let ${successor} catch up.`)
   );
 }
 
@@ -258,11 +267,14 @@ function notAppended(leader: Leader, asked: Ran, change: raft.Change): Finding {
   const { node, log, reign, configuration } = leader;
   const result = resultOf(change, configuration);
   const learners = configuration.learners.filter((id) => result !== null && raft.isVoter(result, id));
-  if (learners.length === 0)
-    return `${node} receives ${describeRequest(change)} in #${asked.n}, but neither appends it nor refuses it.`;
-  const [later] = reign.filter(({ n }) => n >= asked.n).flatMap(appendsOf);
-  const index = later === undefined ? raft.lastIndexOf(log) : later.index - 1;
   const answered = answerTo(leader, change.id)?.handler;
+  const receives = `${node} receives ${describeRequest(change)} in #${asked.n}`;
+  if (learners.length === 0)
+    return answered === undefined
+      ? `${receives}, but neither appends it nor refuses it.`
+      : `${receives}, and answers notCaughtUp in #${answered.n}, although no learner is to become a voter.`;
+  const [later] = reign.filter(({ n }) => n >= asked.n).flatMap(raft.appendsIn);
+  const index = later === undefined ? raft.lastIndexOf(log) : later.index - 1;
   const acks = learners.flatMap((id) => ackOf(leader, id, index, asked.n) ?? []);
   const last = Math.max(...acks.map(({ n }) => n));
   if (acks.length === learners.length && last < (answered?.n ?? Infinity) && acks.every((it) => isPast(leader, it)))
@@ -285,12 +297,12 @@ function refusedAsBusy(leader: Leader, asked: Ran, refused: Ran): Finding {
   if (configuration.next !== null || !raft.isVoter(configuration, node)) return undefined;
   if (raft.configurationIndexOf(log) > commitIndex) return undefined;
   if (raft.termAt(log, commitIndex) !== term)
-    return leader.reign.some((it) => appendsOf(it).length > 0)
+    return leader.reign.some((it) => raft.appendsIn(it).length > 0)
       ? undefined
       : `${node} is busy until it commits an entry from its term, but it never appends one.`;
   return (
     `${node} answers busy in #${refused.n}, although no request from its term is open, and it has committed its ` +
-    'configuration and an entry from its term. Whatever marks it as busy has not been cleared.'
+    'configuration and an entry from its term. Look at what makes it busy, and where that is cleared.'
   );
 }
 
@@ -338,13 +350,14 @@ function commandDropped(leader: Leader, asked: Ran): string {
   const open = openAt(leader, asked);
   const request = open && orderIn(open);
   if (open !== undefined && request !== undefined) {
-    const more = mayTransferFor(request, leader.node)
-      ? neverGivesUp(leader, open)
-      : 'Only a transfer may stop commands.';
-    return `${drops}, while ${describeRequest(request)} is open. ${more}`;
+    const meanwhile = `${drops}, while ${describeRequest(request)} is open`;
+    if (!mayTransferFor(request, leader.node)) return `${meanwhile}. Only a transfer may stop commands.`;
+    const answered = answerTo(leader, request.id)?.handler;
+    if (answered !== undefined) return `${meanwhile}, nor after it has answered that request in #${answered.n}.`;
+    return `${meanwhile}. ${neverGivesUp(leader, open)}`;
   }
   const transfer = handlersOf(leader.run, leader.node).findLast(
-    (it) => it.n < asked.n && it.request?.type === 'transfer',
+    (it) => it.n < asked.n && it.request?.type === 'transfer' && it.before?.role === 'leader',
   );
   return `${drops}${transfer === undefined ? '' : `, although the transfer from #${transfer.n} is over`}.`;
 }
@@ -364,8 +377,8 @@ function notServed(leader: Leader, asked: Ran): Finding {
       .filter((id) => raft.isVoter(configuration, id) && (id === node || ackOf(leader, id, 1, asked.n)));
     if (changed === undefined || !areQuorum(backers, configuration)) return undefined;
     return (
-      `The configuration changes in #${changed.n} while the read waits, and a quorum of the new one backs ${node}: ` +
-      `${raft.describeVotes(new Set(backers), configuration)}. The read must be kept, and counted again with that one.`
+      `The configuration changes in #${changed.n} while the read waits, and a quorum of the latest backs ${node}: ` +
+      `${raft.describeVotes(new Set(backers), configuration)}. Keep waiting reads, and check them against that quorum.`
     );
   }
   const applied = later.find(({ outputs }) => outputs.some((it) => it.type === 'applied' && isIt(it.command)));
@@ -375,7 +388,7 @@ function notServed(leader: Leader, asked: Ran): Finding {
       changed && changed.n <= applied.n ? ` The command waited across the change in #${changed.n}.` : '';
     return `${node} applies the command in #${applied.n}, but does not reply.${meanwhile}`;
   }
-  const isAppended = [...log.entries, ...reign.flatMap(appendsOf)].some(({ command }) => isIt(command));
+  const isAppended = [...log.entries, ...reign.flatMap(raft.appendsIn)].some(({ command }) => isIt(command));
   return isAppended || !isPast(leader, asked) ? undefined : commandDropped(leader, asked);
 }
 

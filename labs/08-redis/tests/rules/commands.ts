@@ -26,14 +26,20 @@ interface Write extends Moment {
   readonly offset: number;
 }
 
+/** `since`: the time from which its sender has certainly counted, without a gap. */
+type Report = Moment & Position & { readonly since: Moment };
+
 type Wait = Moment & CommandOf<'wait'> & { readonly reign: Reign; readonly write: Write | undefined };
 
 export const showReply = (reply: Reply): string => (reply.type === 'error' ? reply.code : reply.type);
 
+const noReplicaBut = (replicas: readonly NodeId[]): string =>
+  replicas.length === 0 ? 'no replica' : `no replica other than ${list(replicas)}`;
+
 export class CommandMonitor extends NodeMonitor<ServerTypes, null, RuleId> {
   private reign = new Reign();
-  /** Each replica's latest report. `since`: the time from which it has certainly counted, without a gap. */
-  private readonly reports = new Map<NodeId, Moment & Position & { readonly since: Moment }>();
+  /** Each replica's latest report. */
+  private readonly reports = new Map<NodeId, Report>();
   private readonly writes = new Map<string, Write>();
   private readonly waits = new Map<number, Wait>();
 
@@ -86,12 +92,11 @@ export class CommandMonitor extends NodeMonitor<ServerTypes, null, RuleId> {
     }
     this.exercised('commands-answered');
     if (found === 'NOREPLICAS') {
-      const good = [...this.reports].filter(([, it]) => this.counts(it) && this.age(it.since) > this.periods(1));
-      if (good.length >= minReplicas && !this.isWaking)
-        this.fail(
-          'commands-answered',
-          `refused a write, although it needs ${minReplicas} of its replicas and hears from ${good.length}`,
-        );
+      const good = this.reporters((it) => this.counts(it) && this.age(it.since) > this.periods(1));
+      if (good.length >= minReplicas && !this.isWaking) {
+        const reporting = good.length > 0 ? `, and ${list(good)} had been reporting` : '';
+        this.fail('commands-answered', `refused a write, although minReplicas is ${minReplicas}${reporting}`);
+      }
       this.exercised('min-replicas');
     }
     if (command.type === 'wait' || reply.type === 'error') return;
@@ -104,24 +109,30 @@ export class CommandMonitor extends NodeMonitor<ServerTypes, null, RuleId> {
     if (command.type === 'get') return;
     this.exercised('replies-correct');
     this.writes.set(command.client, { ...this.now, reign: this.reign, offset });
-    const heard = [...this.reports.values()].filter((it) => this.isValid(it, maxLag + this.periods(2))).length;
-    if (heard < minReplicas)
+    const heard = this.reporters((it) => this.isValid(it, maxLag + this.periods(2)));
+    if (heard.length < minReplicas)
       this.fail(
         'min-replicas',
-        `accepted a write with recent reports from ${heard} of its replicas, not ${minReplicas}`,
+        `accepted a write, although minReplicas is ${minReplicas}, ` +
+          `and in this boot ${noReplicaBut(heard)} had reported recently`,
       );
   }
 
-  /** How many replicas every design must count. */
-  private leastCount({ reign, write }: Wait): number {
-    if (reign !== this.reign || (write !== undefined && write.reign !== reign)) return 0;
-    return [...this.reports.values()].filter((it) => this.counts(it) && it.offset >= (write?.offset ?? 0)).length;
+  /** The replicas whose latest report fits. */
+  private reporters(fits: (report: Report) => boolean): NodeId[] {
+    return [...this.reports].filter(([, report]) => fits(report)).map(([replica]) => replica);
+  }
+
+  /** The replicas that every design must count. */
+  private mustCount({ reign, write }: Wait): NodeId[] {
+    if (reign !== this.reign || (write !== undefined && write.reign !== reign)) return [];
+    return this.reporters((it) => this.counts(it) && it.offset >= (write?.offset ?? 0));
   }
 
   private judgeDelay(wait: Wait): void {
     const { id, replicas, timeout, reign } = wait;
-    const isOver = reign !== this.reign || this.leastCount(wait) >= replicas;
-    const why = reign === this.reign ? 'which had enough replicas' : 'although it was no longer a master';
+    const isOver = reign !== this.reign || this.mustCount(wait).length >= replicas;
+    const why = reign === this.reign ? 'which had enough replicas' : 'although it had been demoted';
     this.deadline('wait-answered', isOver, this.periods(1), `answer wait ${id}, ${why}`);
     if (this.age(wait) > timeout + this.periods(1) && !this.isWaking)
       this.overdue(
@@ -136,24 +147,33 @@ export class CommandMonitor extends NodeMonitor<ServerTypes, null, RuleId> {
     const { id, reign, write, timeout } = wait;
     const answered = `answered wait ${id} with ${reply.type === 'waited' ? reply.replicas : showReply(reply)}`;
     if (reply.type !== 'waited') {
-      if (reign === this.reign || showReply(reply) !== 'UNBLOCKED') this.fail('wait-answered', answered, wait);
+      if (showReply(reply) !== 'UNBLOCKED') this.fail('wait-answered', `${answered} instead of a count`, wait);
+      else if (reign === this.reign)
+        this.fail('wait-answered', `${answered}, although it had been a master ever since that wait arrived`, wait);
       return;
     }
-    const having = [...this.reports.keys()].filter(
-      (it) => write?.reign !== reign || (reign.highest.get(it) ?? 0) >= write.offset,
-    );
-    if (reply.replicas > having.length)
-      this.fail(
-        'wait-honest',
-        `${answered}. The replicas that had reported the client's last write: ${list(having)}`,
-        write,
-      );
+    this.judgeCount(wait, reply.replicas, answered);
     if (write !== undefined && reply.replicas > 0) this.exercised('wait-honest');
     this.exercised('wait-answered');
     if (reply.replicas >= wait.replicas || reign !== this.reign) return;
     if (this.age(wait) < timeout - ROUNDING)
       this.fail('wait-answered', `${answered} before its timeout, although the client wanted ${wait.replicas}`, wait);
-    if (reply.replicas < this.leastCount(wait))
-      this.fail('wait-answered', `${answered}, although ${this.leastCount(wait)} had reported the write`, wait);
+    const certain = this.mustCount(wait);
+    if (reply.replicas >= certain.length) return;
+    const why = write
+      ? `${list(certain)} had reported the client's last write`
+      : `the client had no write to wait for, and ${list(certain)} had reported`;
+    this.fail('wait-answered', `${answered}, although ${why}`, wait);
+  }
+
+  private judgeCount(wait: Wait, count: number, answered: string): void {
+    const { reign, write } = wait;
+    const hasWritten = write?.reign === reign;
+    const having = [...this.reports.keys()].filter((it) => !hasWritten || (reign.highest.get(it) ?? 0) >= write.offset);
+    if (count <= having.length) return;
+    const reported = `${noReplicaBut(having)} had reported`;
+    if (!hasWritten) return this.fail('wait-honest', `${answered}, but ${reported} to it in this boot`, wait);
+    const but = reign === this.reign ? ', but' : '. It was demoted while that wait was open, and until then';
+    this.fail('wait-honest', `${answered}${but} ${reported} the client's last write`, write);
   }
 }

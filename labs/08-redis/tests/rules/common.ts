@@ -9,4 +9,12 @@ export const valueIn = (data: ServerStatus['data'], key: string): string | null 
   data.find((it) => it[0] === key)?.[1] ?? null;
 export const showRole = (master: NodeId | null): string => (master === null ? 'a master' : `a replica of ${master}`);
 
-export const list = (nodes: Iterable<NodeId>): string => [...nodes].join(', ') || 'none';
+/** "a, b and c". */
+export function list(nodes: Iterable<NodeId>): string {
+  const all = [...nodes];
+  return all.length > 1 ? `${all.slice(0, -1).join(', ')} and ${all.at(-1)}` : (all[0] ?? 'nobody');
+}
+
+/** Too few nodes, in a sentence about `self`: "nobody", or "only itself and b". */
+export const only = (nodes: readonly NodeId[], self: NodeId): string =>
+  nodes.length === 0 ? 'nobody' : `only ${list(nodes.map((it) => (it === self ? 'itself' : it)))}`;

@@ -52,7 +52,7 @@ export function masterMissing(statuses: Statuses): Lack | undefined {
       };
   if (!statuses.has(master))
     return {
-      because: `The sentinels still name ${master}, which is down.`,
+      because: `Every running sentinel still names ${master}, which is down.`,
       nodes: [sentinel, ...others.map(([other]) => other)],
       duty: `replace ${master}`,
       after: master,
@@ -60,7 +60,7 @@ export function masterMissing(statuses: Statuses): Lack | undefined {
   for (const [node, status] of having(statuses, 'data'))
     if (status.master !== (node === master ? null : master))
       return {
-        because: `The sentinels name ${master} as the master, but ${node} is ${showRole(status.master)}.`,
+        because: `Every running sentinel names ${master} as the master, but ${node} is ${showRole(status.master)}.`,
         nodes: [node],
         duty: node === master ? 'become the master' : `follow ${master}`,
       };

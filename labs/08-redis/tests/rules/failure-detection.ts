@@ -2,7 +2,7 @@
 import { type Handler, type Moment, showMs as ms, type NodeId, NodeMonitor, ROUNDING } from '#course';
 import type { ClusterOptions, CommandOf, MessageOf, Owner, Reply } from '../../messages.ts';
 import { showReply } from './commands.ts';
-import { list } from './common.ts';
+import { only } from './common.ts';
 import { majorityOf, slotOf } from './nodes.ts';
 import type { ClusterTypes } from './protocol.ts';
 import type { RuleId } from './statements.ts';
@@ -138,7 +138,8 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
       if (unsupported.includes(node) && reporters.length < this.majority)
         this.fail(
           'majority-flags',
-          `flagged ${node} FAIL. That takes ${this.majority} masters, and it had valid reports from ${list(reporters)}`,
+          `flagged ${node} FAIL. That takes ${this.majority} masters, ` +
+            `and it had valid reports from ${only(reporters, this.self)}`,
         );
       this.unannounced.add(node);
       this.flagged.set(node, this.now);
@@ -173,7 +174,7 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
     if (!isReported && this.mustSuspect(node))
       this.overdue(
         'election-in-time',
-        `did not report ${node}, which had been silent for ${ms(this.age(last))}`,
+        `did not list ${node} in \`suspects\` after ${ms(this.age(last))} without a heartbeat from it`,
         `suspect ${node}`,
         last,
       );
@@ -205,7 +206,8 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
       if (this.reached().length < this.majority && !this.isValid(this.connected, this.periods(1)))
         this.fail(
           'minority-stops',
-          `${answered}, but of ${this.masters.length} masters it was in touch only with ${list(this.reached())}`,
+          `${answered}, but of the ${this.masters.length} masters ` +
+            `it was in touch with ${only(this.reached(), this.self)}`,
         );
       const { rejoined, options } = this;
       const early = `${answered} only ${ms(this.age(rejoined))} after reaching a majority. It may have been replaced`;
@@ -221,7 +223,11 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
       this.exercised('clients-redirected');
     } else if (showReply(reply) === 'CLUSTERDOWN') {
       if (this.age(this.doubted) > this.options.nodeTimeout + this.periods(2))
-        this.fail('clients-redirected', `${answered}, although all had been well for ${ms(this.age(this.doubted))}`);
+        this.fail(
+          'clients-redirected',
+          `${answered}, although for ${ms(this.age(this.doubted))} it had been in touch with a majority of the ` +
+            'masters, and had flagged no master FAIL',
+        );
       this.exercised('minority-stops');
     } else if (!this.shared.isMoving(key) && (owner !== this.self || showReply(reply) !== 'NOREPLICAS'))
       this.fail('clients-redirected', `${answered}. Its table names ${owner}`);

@@ -72,7 +72,7 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
       else if (message.type === 'restored')
         this.needs(
           `said that ${showName(message.key)} had arrived`,
-          'did not have it',
+          'did not have that key',
           ({ data }) => valueIn(data, message.key) !== null,
         );
       else if (message.type === 'handOver')
@@ -106,7 +106,8 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
     this.exercised('steps-replicated');
     for (const node of this.options.shards[this.shard] ?? []) {
       const status = this.shared.statuses.get(node);
-      if (status && !has(status)) this.fail('steps-replicated', `${did} while ${node} ${lacks}`, since);
+      if (status && !has(status))
+        this.fail('steps-replicated', `${did} while ${node === this.self ? 'it' : node} ${lacks}`, since);
     }
   }
 
@@ -131,13 +132,12 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
     // The last write that no failover has lost, and the lost ones after it.
     const possible = writes.slice(Math.max(0, last));
     const isExplained = value === null ? last < 0 : possible.some((it) => it.value === value);
-    if (!isExplained)
-      this.fail(
-        'move-keeps-writes',
-        `${did} ${showName(key)} = ${showValue(value)}, ` +
-          `but no failover explains the loss of ${showValue(writes[last]?.value ?? null)}`,
-        writes[last],
-      );
+    if (isExplained) return;
+    const lost = writes[last];
+    const why = lost
+      ? `no failover explains the loss of the acknowledged value ${showValue(lost.value)}`
+      : 'no acknowledged write had that value';
+    this.fail('move-keeps-writes', `${did} ${showName(key)} = ${showValue(value)}, but ${why}`, lost);
   }
 
   /** The new owner of a slot has all of its keys. */

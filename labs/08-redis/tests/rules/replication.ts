@@ -119,7 +119,8 @@ export class ReplicationMonitor extends NodeMonitor<ServerTypes, Histories, Rule
     const version = history.versions.get(offset) ?? { ...this.now, node: this.self, data };
     history.versions.set(offset, version);
     const change = difference(data, version.data);
-    if (change) this.fail('replica-prefix', `is at ${where()}, as ${version.node} was, but has ${change}`, version);
+    const other = version.node === this.self ? 'it once' : version.node;
+    if (change) this.fail('replica-prefix', `is at ${where()}, as ${other} was, but has ${change}`, version);
     if (master !== null && offset > 0) this.exercised('replica-prefix');
   }
 
@@ -131,7 +132,8 @@ export class ReplicationMonitor extends NodeMonitor<ServerTypes, Histories, Rule
       this.fail('writes-kept', `went from ${showPosition(before)} to ${showPosition(after)}, ${why}`, this.changed);
     if (from === to) {
       if (after.offset < before.offset) fail('which undoes writes');
-    } else if (!to?.holders.has(after.master ?? '')) fail(`which its master ${after.master} never had`);
+    } else if (after.replId === null) fail('and so dropped its ID');
+    else if (!to?.holders.has(after.master ?? '')) fail(`a history that its master ${after.master} never had`);
     else if (from?.creator === after.master && to.creator === after.master && to.created.ref < from.created.ref)
       fail('an older history of the same master');
     else if (before.offset > 0) this.exercised('writes-kept');
@@ -155,8 +157,11 @@ export class ReplicationMonitor extends NodeMonitor<ServerTypes, Histories, Rule
       else if (message.type === 'fullResync' && after.master === null && this.canContinue(message.asked)) {
         const missing = after.offset - message.asked.offset;
         const entries = missing === 1 ? '1 entry' : `${missing} entries`;
-        const lag = `${to} was ${entries} behind, at ${showPosition(message.asked)}`;
-        this.fail('partial-resync', `sent a snapshot, although ${lag}, and the backlog holds ${options.backlog}`);
+        this.fail(
+          'partial-resync',
+          `answered ${to}'s report of ${showPosition(message.asked)} with a snapshot, ` +
+            `although that position is ${entries} behind, and the backlog has room for ${options.backlog}`,
+        );
       }
     }
   }
@@ -169,7 +174,12 @@ export class ReplicationMonitor extends NodeMonitor<ServerTypes, Histories, Rule
     if (start === undefined || end === undefined) return;
     const written = entries.flatMap((it): Data => (it.type === 'set' ? [[it.key, it.value]] : []));
     const change = difference([...start.data, ...written], end.data, this.shared.isMoving);
-    if (change) this.fail('replica-prefix', `continued from ${showPosition(asked)}, which gives ${change}`, start);
+    if (change)
+      this.fail(
+        'replica-prefix',
+        `sent a partialResync from ${showPosition(asked)}, which would leave the replica with ${change}`,
+        start,
+      );
   }
 
   private canContinue({ replId, offset }: Position): boolean {

@@ -125,8 +125,11 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     const omitsSlot = after.slots.some((row, slot) => isSame(row, claim) && !claim.slots.includes(slot));
     if (claim.owner !== (after.master ?? this.self) || omitsSlot)
       this.fail('claims-spread', `did not put the whole claim of its shard's master into its ${type}`);
-    if (type === 'heartbeat' && (message.offset !== after.offset || message.currentEpoch < this.highestEpoch))
-      this.fail('claims-spread', `did not gossip offset ${after.offset} and epoch ${this.highestEpoch}`);
+    if (type !== 'heartbeat') return;
+    const fail = (what: string) => this.fail('claims-spread', `sent a heartbeat with ${what}`);
+    if (message.offset !== after.offset) fail(`offset ${message.offset}, but is at offset ${after.offset}`);
+    else if (message.currentEpoch < this.highestEpoch)
+      fail(`currentEpoch ${message.currentEpoch}, although it had received ${this.highestEpoch}`);
   }
 
   private judgeTable(handler: Handler<ClusterTypes>): void {
@@ -166,7 +169,7 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
       const hasReason = request?.type === 'takeover' || this.takenEpochs.has(old.epoch) || this.handedOver.size > 0;
       if (hasReason) this.judgeNewEpoch(epoch, this.highestEpoch);
       else fail(`although nobody shared its epoch ${old.epoch}`);
-    } else if (election === undefined) fail('without having stood in that epoch');
+    } else if (election === undefined) fail('without having stood in that epoch since it booted');
     else if (election.votes.size < this.majority)
       fail(`with the votes of ${list(election.votes)}, but it needs ${this.majority}`);
     else if (election.master !== master) fail(`from ${master}, but the votes were for replacing ${election.master}`);
@@ -261,7 +264,12 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     if (outage === undefined)
       this.fail('best-stands-first', 'asked for votes, although its master is not flagged FAIL');
     else if (this.age(outage) < outage.rank * this.options.period - ROUNDING)
-      this.fail('best-stands-first', `has rank ${outage.rank}, but stood after only ${ms(this.age(outage))}`, outage);
+      this.fail(
+        'best-stands-first',
+        `stood only ${ms(this.age(outage))} after it had flagged its master FAIL, ` +
+          `although its rank was at least ${outage.rank}`,
+        outage,
+      );
   }
 
   private judgeProgress({ request }: Handler<ClusterTypes>): void {

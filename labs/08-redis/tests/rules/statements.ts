@@ -1,7 +1,7 @@
 /** The rules in words. The monitors decide whether they hold, and `spec.md` gives their margins. */
 import { type MonitoredRule, type NodeId, Overdue, type Ref, type RuleClass } from '#course';
 import * as cluster from './causes/cluster.ts';
-import { at, isBoot, isPromotion, miscounted, noTimer, refusedDespite, saying, secondVote } from './causes/common.ts';
+import { at, isBoot, isCutShort, isPromotion, miscounted, noTimer, saying, secondVote } from './causes/common.ts';
 import * as replication from './causes/replication.ts';
 import * as sentinel from './causes/sentinel.ts';
 import * as end from './convergence.ts';
@@ -60,9 +60,9 @@ export const statements = {
       cause: [
         saying(
           ['refused a write', 'did not accept a write'],
-          'Check the count for minReplicas. A replica counts if it has sent a psync or an ack within maxLag, ' +
+          'Check the count for minReplicas. A replica counts if its last psync or ack is less than maxLag old, ' +
             'however far behind it is, and exactly minReplicas of them are enough.',
-          refusedDespite('NOREPLICAS', 'psync', 'ack'),
+          replication.refusedDespiteReport,
         ),
         saying('two replies', 'A branch does not return after it has replied.'),
       ],
@@ -71,7 +71,7 @@ export const statements = {
     'replica-prefix': about('replication', 'guarantee', {
       rule: "A replica's data are a prefix of a master's history: the same ID and offset mean the same data.",
       cause: [
-        saying('continued from', replication.continuedWrongly),
+        saying('sent a partialResync', replication.continuedWrongly),
         saying('was, but has', replication.snapshotMerged),
         saying('was, but has', replication.idReused),
         saying(['was, but has', 'no master has reached'], replication.misapplied),
@@ -108,7 +108,7 @@ export const statements = {
     }),
     'partial-resync': about('replication', 'result', {
       rule: 'A master sends a snapshot only if the histories have diverged or its backlog is too short.',
-      cause: [saying('sent a snapshot', replication.needlessSnapshot)],
+      cause: [saying('with a snapshot', replication.needlessSnapshot)],
       goal: 'a master sends a partial resynchronisation',
     }),
     'wait-honest': about('wait', 'guarantee', {
@@ -121,12 +121,8 @@ export const statements = {
       cause: [
         saying('did not answer wait 2 with', replication.unconfirmed),
         saying('which had enough replicas', replication.enoughUnnoticed),
-        saying(
-          'had reported the write',
-          "The latest write was another client's. A wait needs only the last write of its own client.",
-          replication.otherClientWrote,
-        ),
-        saying('no longer a master', 'A change of role must end every wait that is open, with UNBLOCKED.'),
+        saying('had reported', replication.laterWriteAwaited),
+        saying('had been demoted', 'A demotion must end every wait that is open, for example with UNBLOCKED.'),
         saying(
           'with UNBLOCKED',
           'A replicaOf that repeats the current role must change nothing.',
@@ -135,7 +131,7 @@ export const statements = {
         saying(
           ['block for', 'before its timeout'],
           'Each wait needs a deadline of its own, which other waits do not move.',
-          ({ handlers, first }) => at(handlers, first?.node).filter((it) => it.request?.type === 'wait').length > 1,
+          replication.waitsOverlap,
         ),
       ],
       goal: 'WAIT returns',
@@ -150,8 +146,8 @@ export const statements = {
     'quorum-detects': about('sentinel', 'guarantee', {
       rule: 'A failover starts only when a quorum of sentinels has found the master down.',
       cause: [
-        saying(['said that', 'had been silent for only'], sentinel.earlySuspicion),
-        saying('had lately found', sentinel.invalidOpinions),
+        saying(['said that', 'ms earlier'], sentinel.earlySuspicion),
+        saying('currently regarded', sentinel.invalidOpinions),
       ],
       goal: 'a sentinel asks for votes',
     }),
@@ -164,7 +160,7 @@ export const statements = {
       rule: 'A sentinel replaces the master only with votes from both a majority and a quorum.',
       cause: [
         saying('with the votes of', miscounted),
-        saying('had promoted nobody', sentinel.wrongEpochAnnounced),
+        saying('its latest attempt was', sentinel.wrongEpochAnnounced),
         saying(
           'after it had learned',
           'A sentinel must end its own attempt when it adopts a configuration from a hello.',
@@ -180,7 +176,7 @@ export const statements = {
     'best-replica': about('sentinel', 'guarantee', {
       rule: 'A sentinel promotes the best replica that it knows of: by priority, and then by offset.',
       cause: [
-        saying('had not answered', 'The choice must leave out every server without a recent pong.'),
+        saying('received no pong', 'The choice must leave out every server without a recent pong.'),
         saying('priority is 0', 'A priority of 0 means "never promote", although a lower number is otherwise better.'),
         saying(
           'instead of',
@@ -206,7 +202,7 @@ export const statements = {
         saying('lowered its currentEpoch', sentinel.epochCopied),
         saying(
           'although it knew of epoch',
-          'Every hello raises currentEpoch to its own, and an attempt takes the epoch after that.',
+          'currentEpoch must rise to that of every hello, and an attempt must take a higher epoch still.',
         ),
       ],
       goal: 'a sentinel adopts a configuration',
@@ -216,7 +212,7 @@ export const statements = {
       cause: [
         saying('should regard as down', 'While its own master is silent, a sentinel must not correct any server.'),
         saying(
-          'first saw it disagree',
+          'had disagreed for only',
           'It may be the sentinel that has missed a failover, so it must wait. The wait starts with the first ' +
             'pong that disagrees.',
         ),
@@ -226,7 +222,7 @@ export const statements = {
     'demotion-delayed': about('epochs', 'convention', {
       rule: 'A sentinel lets a server disagree for three periods before it corrects it.',
       cause: [
-        saying('first saw it disagree', 'The wait is too short, or starts before the first pong that disagrees.'),
+        saying('had disagreed for only', 'The wait is too short, or starts before the first pong that disagrees.'),
       ],
       goal: 'a sentinel tells a server whom to follow',
     }),
@@ -234,8 +230,8 @@ export const statements = {
       rule: 'After a vote, a sentinel does not stand for at least failoverTimeout.',
       cause: [
         saying(
-          'after its last vote',
-          'Its last vote was for another sentinel. A voter must wait too, to give the winner time to finish.',
+          'after it had voted',
+          'That vote was for another sentinel. A voter must wait too, to give the winner time to finish.',
           ({ first }) => !!first?.sends.some(({ message }) => message.type === 'vote'),
         ),
       ],
@@ -247,20 +243,16 @@ export const statements = {
         saying(
           'refused to vote',
           'A sentinel must vote even if it regards the master as up.',
-          ({ second }) => second?.before?.sees === 'up',
+          sentinel.votesOnlyIfDown,
         ),
         saying(
           'refused to vote',
           'An epoch that equals currentEpoch still gets a vote, if it is the first request in that epoch.',
           ({ second }) => second?.message?.type === 'askVote' && second.message.epoch === second.before?.currentEpoch,
         ),
-        saying(
-          'did not tell',
-          'Its status still says that the master is up, so look at how it notices a silence.',
-          ({ second }) => second?.after?.sees === 'up',
-        ),
+        saying(['did not tell', 'did not ask whether'], sentinel.silenceUnnoticed),
         saying(['no hello', 'no ping'], noTimer),
-        saying(['did not ask for votes', 'did not ask whether'], sentinel.notStanding),
+        saying('did not ask for votes', sentinel.notStanding),
         saying(
           'did not promote',
           'It had enough votes, counting its own, and a replica to choose. Check its threshold, and which ' +
@@ -277,8 +269,8 @@ export const statements = {
     'one-master': about('epochs', 'liveness', {
       rule: 'In the end, all sentinels name one running master, and all other servers follow it.',
       cause: [
-        saying(['The sentinels still name', 'no hello that names'], sentinel.stuckFailover),
-        saying('The sentinels name', sentinel.uncorrected),
+        saying(['sentinel still names', 'no hello that names'], sentinel.stuckFailover),
+        saying('sentinel names', sentinel.uncorrected),
       ],
       missing: awaiting(({ statuses }) => end.masterMissing(statuses)),
     }),
@@ -309,10 +301,10 @@ export const statements = {
       cause: [
         saying('but its table names', cluster.firstOwnerNamed),
         saying(
-          ['all had been well', 'did not accept a write'],
+          ['had flagged no master', 'did not accept a write'],
           'Check the count of masters, in which a master includes itself, and that the wait after reaching a ' +
             'majority ends.',
-          refusedDespite('CLUSTERDOWN', 'heartbeat'),
+          cluster.refusedDespiteHeartbeat,
         ),
       ],
       goal: 'a node answers MOVED',
@@ -325,7 +317,7 @@ export const statements = {
           'The wait starts again at every boot, and whenever the node finds itself without a majority.',
         ),
         saying(
-          'in touch only with',
+          'in touch with',
           'Only masters count, and only those that it has heard from in this boot and does not suspect. Half of ' +
             'them are not a majority.',
         ),
@@ -337,7 +329,7 @@ export const statements = {
       cause: [
         saying(
           'of silence',
-          'The silence is not measured from the node’s last heartbeat, or is compared with the wrong timeout.',
+          'A suspicion needs nodeTimeout without a heartbeat in this boot, and the next heartbeat ends it.',
         ),
         saying('That takes', cluster.invalidReports),
       ],
@@ -374,12 +366,12 @@ export const statements = {
         saying(
           'did not tell',
           'A claim is outdated if any of its slots has a higher epoch in the table, even with the same owner.',
+          cluster.hasSameOwner,
         ),
         saying(
           'restarted as a master',
           'A new claim must be stored with a single write, so that a crash cannot leave a part of it.',
-          ({ handlers, second }) =>
-            at(handlers, second?.node).some(({ event, writes }) => event.cut && writes.length > 0),
+          ({ handlers, second }) => at(handlers, second?.node).some((it) => isCutShort(it) && it.writes.length > 0),
         ),
         saying(
           'as a new epoch',
@@ -412,14 +404,7 @@ export const statements = {
     }),
     'best-stands-first': about('claims', 'result', {
       rule: 'Once its master has failed, a replica waits one period for each replica that is ahead of it.',
-      cause: [
-        saying('has rank', cluster.oldTimer),
-        saying(
-          'has rank',
-          'The rank is the number of replicas of the same master whose heartbeats show a higher offset. The ' +
-            'wait counts from the flag, and starts again for each new master.',
-        ),
-      ],
+      cause: [saying('its rank was', cluster.replicaAhead)],
       goal: 'a replica asks for votes',
     }),
     'election-in-time': about('claims', 'cost', {
@@ -427,12 +412,12 @@ export const statements = {
       cause: [
         saying('a majority had voted for it', 'Votes are not counted, or the threshold is too high.'),
         saying(
-          'did not report',
-          'A node that it has not heard from at all has been silent since its own boot.',
+          'did not list',
+          'No heartbeat from that node has arrived in this boot, so the silence counts from the boot.',
           ({ first }) => isBoot(first),
         ),
         saying('no heartbeat for', noTimer),
-        saying('did not flag', 'Check the count of reports. A master’s own suspicion counts too.'),
+        saying('did not flag', "Check the count of reports. A master's own suspicion counts too."),
         saying('did not ask for votes', 'The wait before it stands is too long, or nothing starts it.'),
       ],
       goal: 'a replica wins an election',
@@ -479,7 +464,7 @@ export const statements = {
     }),
     'steps-replicated': about('moving', 'safety', {
       rule: 'A master announces a step of a move only after its replicas have it.',
-      cause: [saying(' while ', cluster.announcedEarly)],
+      cause: [saying('have the mark', cluster.markNotAnEntry), saying(' while ', cluster.announcedEarly)],
       goal: 'a master confirms a step',
     }),
     'ask-followed': about('moving', 'liveness', {

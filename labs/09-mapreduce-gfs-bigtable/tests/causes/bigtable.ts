@@ -1,8 +1,9 @@
 /** What a failing run of parts C and D shows about its cause. */
-import { type FailingRun, mentions, type RanHandler, showName } from '#course';
+import { type FailingRun, mentions, type RanHandler, showName, showValue } from '#course';
 import type { Entry, Manifest, TabletOptions, TabletRequest } from '../../messages.ts';
 import type { TabletTypes } from '../rules/protocols.ts';
-import { answeredCall, bootUntil, lately, outputs, received, senderOf, sent } from './run.ts';
+import { showOperation, showRow } from '../rules/words.ts';
+import { answeredCall, bootUntil, lately, outputs, received, repetition, senderOf, sent } from './run.ts';
 
 type Run = FailingRun<TabletTypes>;
 type Handler = RanHandler<TabletTypes>;
@@ -28,18 +29,25 @@ const carries = (records: readonly object[], isWanted: (entry: Entry) => boolean
   records.some((it) => 'row' in it && isWanted(it as Entry));
 const hasValue = (value: string) => (entry: Entry) => entry.type === 'put' && entry.value === value;
 
-/** Chubby's grant of the lock that a server was using in this handler. */
+/** A value identifies its put, even if a compaction gives the entry another sequence number. */
+const isSame = (a: Entry, b: Entry) =>
+  a.type === 'put' ? hasValue(a.value)(b) : b.type === 'delete' && a.row === b.row && a.seq === b.seq;
+
+/** Chubby's grant of the lock that a server was using in this handler. A server may ignore a later grant. */
 function grantAt(run: Run, handler: Handler) {
-  const generation = sent(bootUntil(run, handler), 'keepAlive', 'fence', 'append', 'create').at(-1)?.generation;
-  const grants = sent(run.handlers, 'granted').filter(
-    ({ receiver, by }) => receiver === handler.node && by.n < handler.n,
-  );
-  return grants.find((it) => it.generation === generation) ?? grants.at(-1);
+  const own = bootUntil(run, handler);
+  const generation = sent(own, 'keepAlive', 'fence', 'append', 'create').at(-1)?.generation;
+  const arrivals = received(own, 'granted');
+  const grant = senderOf(run, arrivals.find(({ message }) => message.generation === generation) ?? arrivals.at(-1));
+  return grant && sent([grant], 'granted')[0];
 }
+
+/** The handler in which a server gets the reply to the call that the file system executed in this one. */
+const replyTo = (run: Run, call: Handler) => received(run.handlers, 'reply').find((it) => senderOf(run, it) === call);
 
 export function earlyAcknowledgement(run: Run): string | undefined {
   const { second, handlers, because } = run;
-  const put = requestsIn(run).find(({ id }) => mentions(because, `put ${showName(id)},`));
+  const put = requestsIn(run).find(({ id }) => mentions(because, id));
   if (!second || put?.type !== 'put') return undefined;
   const isOwn = ({ records }: { records: readonly object[] }) => carries(records, hasValue(put.value));
   const call = sent(handlers, 'append', 'create').find(isOwn)?.by;
@@ -62,10 +70,10 @@ function strayValue(run: Run): string | undefined {
     for (const [column, value] of cells) {
       const put = requests.find((it) => it.type === 'put' && it.value === value);
       if (put?.type !== 'put' || get?.type !== 'get') continue;
-      const name = showName(value);
+      const name = showValue(value);
       if (put.row !== get.row || put.column !== column)
         return (
-          `${name} was put in column ${showName(put.column)} of row ${showName(put.row)} (#${put.by.n}), ` +
+          `The value ${name} was put in column ${showValue(put.column)} of ${showRow(put.row)} (#${put.by.n}), ` +
           'which is another cell.'
         );
       const stored = entriesIn(run).find(({ entry }) => hasValue(value)(entry))?.by.n ?? Infinity;
@@ -73,7 +81,7 @@ function strayValue(run: Run): string | undefined {
       if (refusal !== undefined && stored < Infinity)
         return (
           `${refusal.node} refuses the put of ${name} in #${refusal.n}, although it is stored in #${stored}. ` +
-          'A write that may be in the log cannot be refused.'
+          'A write that may be in the log must not be refused.'
         );
       if (stored > by.n) return `${by.node} returns ${name} in #${by.n}, when the file system does not have it.`;
     }
@@ -87,161 +95,199 @@ function wrongHalf(run: Run, request: Request): string | undefined {
   const parent = manifest && senderOf(run, manifest.by);
   const lock = grantAt(run, request.by)?.lock;
   if (!manifest?.split || !parent || !lock || !('row' in request) || request.by.n < manifest.by.n) return undefined;
-  if (request.row >= manifest.split.row !== (lock === grantAt(run, parent)?.lock)) return undefined;
+  const isUpperRow = request.row >= manifest.split.row;
+  const isUpperTablet = lock !== grantAt(run, parent)?.lock;
+  if (isUpperRow === isUpperTablet) return undefined;
   return (
-    `${request.by.node} has the tablet ${showName(lock)}, but accepts a ${request.type} for row ` +
-    `${showName(request.row)} in #${request.by.n}. ` +
-    `The split at ${showName(manifest.split.row)} (#${manifest.by.n}) left that row to the other tablet.`
+    `${request.by.node} serves the tablet ${showValue(lock)}, but accepts a ${showOperation(request)} in ` +
+    `#${request.by.n}. The split at ${showRow(manifest.split.row)} (#${manifest.by.n}) ` +
+    `assigns ${showRow(request.row)} to the other tablet.`
   );
 }
 
-/** A server that answers a get in an earlier generation of its lock than the one in which `other` ran. */
-function formerHolder(run: Run, answer: Handler, other: Handler): string | undefined {
+/** A server that answers a get although, before that get began, its lock had passed to the server that ran `other`. */
+function formerHolder(run: Run, get: Request, answer: Handler, other: Handler): string | undefined {
   const [own, next] = [grantAt(run, answer), grantAt(run, other)];
-  if (!own || own.lock !== next?.lock || next.generation <= own.generation) return undefined;
+  if (!own || own.lock !== next?.lock || own.receiver === next.receiver) return undefined;
+  if (next.generation < own.generation || next.by.n > get.by.n) return undefined;
   return (
-    `${answer.node} answers the get in #${answer.n} in generation ${own.generation}, whose lease had ended: ` +
+    `${answer.node} answers the get in #${answer.n}, but its lease of generation ${own.generation} has ended: ` +
     `Chubby gave the lock to ${next.receiver} in #${next.by.n}.`
   );
 }
 
-/** The manifest, or the split, that leaves an entry behind. `hidden`: the values that it should hide. */
-function leftBehind(run: Run, stored: Stored, hidden: readonly Stored[], what: string, isOtherTablet: boolean) {
-  const { entry, file, by } = stored;
-  const entries = entriesIn(run);
-  const place = entries.filter((it) => it.file === file).findIndex((it) => it.entry === entry);
-  const isCovered = (tables: readonly string[]) => {
-    const inTables = entries.filter((it) => tables.includes(it.file) && it.entry.row === entry.row);
-    // A deletion may go once there is nothing left for it to hide.
-    if (entry.type === 'delete' && !hidden.some((it) => tables.includes(it.file))) return true;
-    return inTables.some(
-      (it) => it.entry.seq === entry.seq || (it.entry.type === 'delete' && it.entry.seq > entry.seq),
-    );
-  };
-  const manifests = manifestsIn(run);
-  const dropping = manifests.find(
-    (it) =>
-      it.log === file && it.redo > place && it.by.n > by.n && !isCovered(it.tables) && !(isOtherTablet && it.split),
-  );
-  const reply = received(run.handlers, 'reply').find((it) => senderOf(run, it) === by);
-  if (dropping !== undefined) {
-    const author = senderOf(run, dropping.by);
-    const isInFlight =
-      author?.node === by.from && (reply?.n ?? Infinity) > (author?.n ?? 0) && author?.boot === senderOf(run, by)?.boot;
-    return (
-      `No table in the manifest of #${dropping.by.n} has ${what}, which was logged in #${by.n}, ` +
-      "before that manifest's redo point." +
-      (isInFlight ? ' The write was still in flight when the manifest was sent.' : '')
-    );
-  }
-  const splitting = manifests.find(({ split }) => split !== undefined);
-  if (!isOtherTablet || !splitting?.split || isCovered(splitting.split.tables)) return undefined;
-  const { tables } = splitting.split;
-  const clash = sent(run.handlers, 'reply').findLast((it) => it.error === 'exists' && tables.includes(it.file));
-  const split = requestsIn(run).findLast(
-    (it) => it.type === 'split' && it.by.n <= (senderOf(run, splitting.by)?.n ?? 0),
-  );
-  const overlaps = split && (reply?.n ?? Infinity) > split.by.n;
-  const note = clash
-    ? ` The \`create\` of ${showName(clash.file)} failed with \`exists\` in #${clash.by.n}.`
-    : overlaps
-      ? ` That write was not complete when the split was asked for in #${split.by.n}.`
-      : '';
-  return `The split of #${splitting.by.n} hands over no table with ${what}, which was logged in #${by.n}.${note}`;
+/** An acknowledged write that a later get does not reflect. */
+interface Miss {
+  readonly write: Request;
+  /** The write, as a phrase. */
+  readonly what: string;
+  readonly stored: Stored;
+  /** The entries, in any file, of the earlier puts whose values the get returns instead. */
+  readonly stale: readonly Stored[];
+  /** The handler that answers the get. */
+  readonly answer: Handler;
 }
 
-/** Follows a write that a later get does not reflect, from the log to the server that answers the get. */
+/** Whether these tables have the write, or make it unnecessary. */
+function isCovered(run: Run, { stored: { entry }, stale }: Miss, tables: readonly string[]): boolean {
+  // After a rename, the name of a table no longer tells what is in it.
+  if (outputs(run.handlers, 'renamed').some(({ to }) => tables.includes(to))) return true;
+  // A deletion may go once there is nothing left for it to hide.
+  if (entry.type === 'delete' && !stale.some(({ file }) => tables.includes(file))) return true;
+  const replaces = (it: Entry) =>
+    it.row === entry.row &&
+    it.seq > entry.seq &&
+    (it.type === 'delete' || (entry.type === 'put' && it.column === entry.column));
+  return entriesIn(run).some((it) => tables.includes(it.file) && (isSame(entry, it.entry) || replaces(it.entry)));
+}
+
+/** The manifest from which on neither the tables nor the rest of the log have the write. */
+function droppedByManifest(run: Run, miss: Miss, isOtherTablet: boolean): string | undefined {
+  const { entry, file, by } = miss.stored;
+  const log = entriesIn(run).filter((it) => it.file === file);
+  const place = log.findIndex((it) => it.entry === entry);
+  const manifests = manifestsIn(run).filter(
+    (it) => it.log === file && it.by.n > by.n && it.by.n < miss.answer.n && !(isOtherTablet && it.split),
+  );
+  const lastGood = manifests.findLastIndex(({ redo, tables }) => redo <= place || isCovered(run, miss, tables));
+  const dropping = manifests[lastGood + 1]?.by;
+  if (dropping === undefined) return undefined;
+  const finding =
+    `The manifest of #${dropping.n} has its redo point after ${miss.what}, which was logged in #${by.n}, ` +
+    'but none of its tables has that entry.';
+  const [author, reply] = [senderOf(run, dropping), replyTo(run, by)];
+  if (!author || !reply || !bootUntil(run, reply).includes(author) || author === reply) return finding;
+  return `${finding} ${author.node} sends the manifest in #${author.n}, before the log's reply arrives in #${reply.n}.`;
+}
+
+/** A split that does not give the write to the new tablet. */
+function droppedBySplit(run: Run, miss: Miss): string | undefined {
+  const { write, what, stored } = miss;
+  const manifest = manifestsIn(run).find(({ split }) => split !== undefined);
+  const author = senderOf(run, manifest?.by);
+  if (!manifest?.split || !author) return undefined;
+  const { row, tables } = manifest.split;
+  if (stored.entry.row < row || isCovered(run, miss, tables)) return undefined;
+  const finding = `The split of #${manifest.by.n} hands over no table with ${what} (logged in #${stored.by.n}).`;
+  const clash = sent(run.handlers, 'reply').findLast((it) => it.error === 'exists' && tables.includes(it.file));
+  if (clash) return `${finding} The \`create\` of ${showName(clash.file)} failed with \`exists\` in #${clash.by.n}.`;
+  const own = bootUntil(run, author);
+  const asked = own.findLast(({ request }) => request?.type === 'split');
+  if (asked === undefined || !own.includes(write.by)) return finding;
+  const reply = replyTo(run, stored.by);
+  if (write.by.n > asked.n)
+    return `${finding} ${author.node} gets that write in #${write.by.n}, after the request to split in #${asked.n}.`;
+  if (reply === undefined || reply.n < asked.n) return finding;
+  return `${finding} The log's reply arrives in #${reply.n}, after the request to split in #${asked.n}.`;
+}
+
+/** Follows a stored write to the server that answers the get. */
+function lostOnTheWay(run: Run, miss: Miss): string | undefined {
+  const { write, what, stored, stale, answer } = miss;
+  const { entry, file, by } = stored;
+  const older = stale.find((it) => it.by.n < by.n && it.entry.seq >= entry.seq && it.entry.seq > 0);
+  if (older?.entry.type === 'put')
+    return (
+      `${by.from} gives ${what} the sequence number ${entry.seq} (#${by.n}), ` +
+      `although the earlier put of ${showValue(older.entry.value)} has ${older.entry.seq} (#${older.by.n}).`
+    );
+  const [writer, reader] = [grantAt(run, write.by), grantAt(run, answer)];
+  if (!writer || !reader) return undefined;
+  const isOtherTablet = writer.lock !== reader.lock;
+  const dropped = droppedByManifest(run, miss, isOtherTablet);
+  const advice = 'so look at how it keeps entries and merges them for a get.';
+  if (writer.generation === reader.generation)
+    return dropped ?? `${answer.node} itself executed ${what} (#${write.by.n}), ${advice}`;
+
+  const replies = received(bootUntil(run, answer), 'reply');
+  const load = replies.findLast(({ message }) => carries(message.records, (it) => isSame(entry, it)));
+  if (load !== undefined) {
+    // A standby may follow the log before it gets the lock, and need not keep what it reads.
+    return dropped ?? (load.n > reader.by.n ? `${answer.node} reads ${what} in #${load.n}, ${advice}` : undefined);
+  }
+  const read = received(run.handlers, 'read').findLast(
+    (it) => it.from === answer.node && it.message.file === file && it.n > reader.by.n && it.n < answer.n,
+  );
+  if (read && read.n < by.n && !isOtherTablet)
+    return (
+      `${read.from} reads ${showName(file)} in #${read.n}, ` +
+      `and no fence keeps ${by.from} from adding ${what} to it in #${by.n}.`
+    );
+  const leftBehind = dropped ?? (isOtherTablet ? droppedBySplit(run, miss) : undefined);
+  if (leftBehind !== undefined) return leftBehind;
+  const isStale = (it: Entry) => stale.some((old) => isSame(old.entry, it));
+  const source = replies.find(({ message, n }) => n > reader.by.n && carries(message.records, isStale));
+  return (
+    `Nothing that ${answer.node} reads after its grant in #${reader.by.n} has ${what}, which was stored in #${by.n}.` +
+    (source === undefined ? '' : ` It gets the old value from ${showName(source.message.file)} in #${source.n}.`)
+  );
+}
+
+/** For a violation whose first fact acknowledges a write, and whose second answers a get. */
 function missedWrite(run: Run): string | undefined {
-  const { first, second, handlers } = run;
+  const { first, second, because } = run;
+  if (!first || !second) return undefined;
   const requests = requestsIn(run);
-  const row = second && outputs([second], 'row').at(-1);
+  // One handler may answer several requests.
+  const rows = outputs([second], 'row');
+  const row = rows.length === 1 ? rows[0] : rows.find(({ id }) => mentions(because, id));
   const get = requests.find(({ id }) => id === row?.id);
-  if (!first || !row || get?.type !== 'get') return undefined;
-  const acknowledged = outputs([first], 'ok').map(({ id }) => id);
-  const write = requests.findLast((it) => acknowledged.includes(it.id) && 'row' in it && it.row === get.row);
-  if ((write?.type !== 'put' && write?.type !== 'delete') || first.n > get.by.n)
-    return wrongHalf(run, get) ?? formerHolder(run, row.by, first);
-  const misplaced = wrongHalf(run, write) ?? wrongHalf(run, get) ?? formerHolder(run, row.by, first);
-  if (misplaced !== undefined) return misplaced;
+  if (!row || get?.type !== 'get') return undefined;
+  const acknowledged = outputs([first], 'ok').find(({ id }) => mentions(because, id));
+  const write = requests.find(({ id }) => id === acknowledged?.id);
+  const wrongReader = wrongHalf(run, get) ?? formerHolder(run, get, second, first);
+  if ((write?.type !== 'put' && write?.type !== 'delete') || first.n > get.by.n) return wrongReader;
+  const wrongServer = wrongHalf(run, write) ?? wrongReader;
+  if (wrongServer !== undefined) return wrongServer;
 
   const what = `the ${write.type} ${showName(write.id)}`;
   const entries = entriesIn(run).filter(({ entry }) => entry.row === get.row);
   const stored = entries.find(({ entry, by }) =>
     write.type === 'put'
       ? hasValue(write.value)(entry)
-      : entry.type === 'delete' && by.n > write.by.n && by.from === write.by.node,
+      : entry.type === 'delete' && by.from === write.by.node && (senderOf(run, by)?.n ?? 0) >= write.by.n,
   );
   if (stored === undefined || stored.by.n > first.n)
     return `${first.node} acknowledges ${what} in #${first.n}, when the file system has no entry for it.`;
-  const { entry, file, by } = stored;
   const returned = row.cells.filter(([column]) => write.type === 'delete' || column === write.column);
-  const hidden = entries.filter((it) => returned.some(([, value]) => hasValue(value)(it.entry)));
-  const older = hidden.find((it) => it.by.n < by.n && it.entry.seq >= entry.seq && it.entry.seq > 0);
-  if (older !== undefined)
-    return (
-      `${first.node} gives ${what} the sequence number ${entry.seq} (#${by.n}), ` +
-      `although the earlier put of that value has ${older.entry.seq} (#${older.by.n}).`
-    );
-
-  const [writer, reader] = [grantAt(run, write.by), grantAt(run, get.by)];
-  if (!writer || !reader) return undefined;
-  const own = bootUntil(run, row.by).filter(({ n }) => n > reader.by.n);
-  const replies = received(own, 'reply');
-  const isSame = (it: Entry) => it.row === entry.row && it.seq === entry.seq && it.type === entry.type;
-  const load = replies.find(({ message }) => carries(message.records, isSame));
-  const isUnread = writer.generation !== reader.generation && load === undefined;
-  const read = received(handlers, 'read').findLast(
-    (it) => it.from === row.by.node && it.message.file === file && it.n > reader.by.n,
+  const stale = entries.filter(
+    ({ entry }) =>
+      returned.some(([, value]) => hasValue(value)(entry)) &&
+      entries.some((it) => isSame(entry, it.entry) && it.by.n < stored.by.n),
   );
-  if (isUnread && read && read.n < by.n && writer.lock === reader.lock)
-    return (
-      `${read.from} reads ${showName(file)} in #${read.n}, ` +
-      `and no fence keeps ${first.node} from adding ${what} to it in #${by.n}.`
-    );
-  const dropped = leftBehind(run, stored, hidden, what, writer.lock !== reader.lock);
-  if (dropped !== undefined) return dropped;
-  if (!isUnread)
-    return (
-      `${row.by.node} has had the entry for ${what} since #${(load ?? write.by).n}, ` +
-      'so look at how it keeps entries, and merges them for a get.'
-    );
-  // A standby may follow the log before it gets the lock.
-  if (received(bootUntil(run, row.by), 'reply').some(({ message }) => carries(message.records, isSame)))
-    return undefined;
-  const source = replies.find(({ message }) => returned.some(([, value]) => carries(message.records, hasValue(value))));
-  return (
-    `Nothing that ${row.by.node} reads after its grant in #${reader.by.n} has ${what}, which was stored in #${by.n}.` +
-    (source === undefined ? '' : ` It gets the old value from ${showName(source.message.file)} in #${source.n}.`)
-  );
+  const isMissed = stale.length > 0 || (write.type === 'put' && returned.length === 0);
+  return isMissed ? lostOnTheWay(run, { write, what, stored, stale, answer: second }) : undefined;
 }
 
 export const wrongRow = (run: Run): string | undefined => strayValue(run) ?? missedWrite(run);
 
 export function garbageLeft(run: Run): string | undefined {
-  const request = requestsIn(run).findLast(({ type }) => type === 'compact');
+  const request = requestsIn(run).find(({ id }) => mentions(run.because, id));
   const tables = outputs(run.handlers, 'created');
   const table = tables.findLast(({ file }) => run.because.includes(`, ${showName(file)} still`));
-  if (!request || !table) return undefined;
+  const author = senderOf(run, table?.by);
+  if (!request || !table || !author) return undefined;
   const { node, n } = request.by;
-  const name = showName(table.file);
-  const isNew = ({ by }: typeof table) => (senderOf(run, by)?.n ?? 0) >= n;
-  if (isNew(table))
-    return (
-      `${name} is written after the request, in #${table.by.n}, ` +
-      'so the compaction does not drop everything that it should.'
-    );
-  const removal = sent(run.handlers, 'remove').find(({ file }) => file === table.file);
+  const removal = sent(run.handlers, 'remove').find(({ file, by }) => file === table.file && by.n >= author.n);
   if (removal !== undefined)
     return `${node} answers before the \`remove\` that it sent in #${removal.by.n} has taken effect.`;
-  const writes = tables.some(isNew) ? 'does not remove it' : 'neither writes a table nor removes this one';
-  return `${name} is an old table, from #${table.by.n}. After the request in #${n}, ${node} ${writes}.`;
+  const writes = `${author.node} writes that table in #${author.n}`;
+  const hasLater = sent(run.handlers, 'create').some(
+    ({ by, file }) => file !== table.file && by.n >= Math.max(n, author.n),
+  );
+  if (author.n >= n && !hasLater)
+    return `${writes}, as the result of the compaction, which should have dropped that entry.`;
+  const then = hasLater ? 'does not remove it' : 'neither writes another table nor removes that one';
+  return `${writes}. For the compaction that is requested in #${n}, it ${then}.`;
 }
 
 export function longReplay(run: Run): string | undefined {
   const [read] = run.second ? received([run.second], 'read') : [];
   if (read === undefined) return undefined;
   const { file, from = 0 } = read.message;
-  const manifest = manifestsIn(run).findLast(({ log }) => log === file);
+  const manifest = manifestsIn(run).findLast(({ by }) => by.n < read.n);
+  // A design with several logs has other ways to skip entries.
+  if (manifest !== undefined && manifest.log !== file) return undefined;
   if (manifest !== undefined && manifest.redo > from)
     return (
       `${read.from} reads ${showName(file)} from entry ${from}, ` +
@@ -251,19 +297,26 @@ export function longReplay(run: Run): string | undefined {
     .filter((it) => it.file === file)
     .slice(from)
     .map(({ by }) => by);
-  const generations = new Set(received(appends, 'append').map(({ message }) => message.generation)).size;
-  if (generations > 2)
+  const { memtableSize } = optionsOf(run);
+  const generations = received(appends, 'append').map(({ message }) => message.generation);
+  if (
+    generations.length > memtableSize &&
+    generations.every((it) => generations.filter((other) => other === it).length < memtableSize)
+  )
     return (
-      `${generations} generations have added to the log since #${appends[0]?.n}, ` +
-      'and none has moved the redo point past that entry. A recovery can fill the memtable too.'
+      `From #${appends[0]?.n} on, ${new Set(generations).size} generations add to the log, and the redo point ` +
+      'never passes their entries. None of them adds a whole memtable, but replayed entries fill it too.'
     );
   const last = senderOf(run, appends.at(-1));
   const answered = last ? received(bootUntil(run, last), 'reply').map((it) => senderOf(run, it)) : [];
   const { length } = appends.filter(
     (it) => senderOf(run, it)?.boot === last?.boot && it.from === last?.node && !answered.includes(it),
   );
-  if (last && length > 2 * optionsOf(run).memtableSize)
-    return `By #${last.n}, ${last.node} has ${length} writes in flight, and a successor has to replay all of them.`;
+  if (last && length > 2 * memtableSize)
+    return (
+      `By #${last.n}, ${last.node} has sent ${length} entries to the log for which it has no reply yet. ` +
+      'A successor has to replay all of them.'
+    );
   return undefined;
 }
 
@@ -275,9 +328,7 @@ export function surplusTables(run: Run): string | undefined {
     return `The last manifest (#${by.n}) names ${tables.length} tables, so too few are merged.`;
   const gone = outputs(run.handlers, 'removed', 'renamed').map(({ file }) => file);
   const unused = entriesIn(run).find(({ file, isLog }) => !isLog && !tables.includes(file) && !gone.includes(file));
-  return (
-    unused && `The last manifest (#${by.n}) does not name ${showName(unused.file)}, but that table is never removed.`
-  );
+  return unused && `The last manifest (#${by.n}) does not name ${showName(unused.file)}, but that table still exists.`;
 }
 
 /** A table that is missing or exists already, unless the server that found this had got over it before the wait. */
@@ -293,14 +344,14 @@ function fileError(run: Run): string | undefined {
   if (last === undefined) return undefined;
   // A table that could not be created is often missed later.
   const { error, file, receiver, by } = replies.find((it) => it.file === last.file && it.error === 'exists') ?? last;
-  const change = outputs(run.handlers, 'created', 'appended', 'removed').findLast(
-    (it) => it.file === file && it.by.n < by.n,
+  const change = outputs(run.handlers, 'created', 'appended', 'renamed', 'removed').findLast(
+    (it) => (it.file === file || ('to' in it && it.to === file)) && it.by.n < by.n,
   );
   const history =
     change === undefined
       ? 'has not been created'
       : `was ${change.type === 'appended' ? 'written' : change.type} in #${change.by.n}`;
-  const named = error === 'missing' ? `A manifest names that table (#${naming(file)?.by.n}), but it` : 'That file';
+  const named = error === 'missing' ? `The manifest of #${naming(file)?.by.n} names that file, which` : 'That file';
   return (
     `${receiver}'s \`${by.message?.type}\` of ${showName(file)} fails with \`${error}\` in #${by.n}. ` +
     `${named} ${history}.`
@@ -312,44 +363,53 @@ export function stalledTablet(run: Run): string | undefined {
   const error = fileError(run);
   if (error !== undefined) return error;
   const late = lately(run, run.wait?.since);
-  const [denial, again] = received(late, 'denied').filter(({ message }) => message.generation > 0);
-  if (denial && again?.message.generation === denial.message.generation)
+  const denials = received(late, 'denied').filter(({ message }) => message.generation > 0);
+  const [denial] = repetition(denials, ({ message }) => message.generation);
+  const renewals = sent(late, 'keepAlive').filter(({ generation }) => generation === denial?.message.generation);
+  if (denial && renewals.some(({ by }) => by.n > denial.n))
     return (
       `${denial.node} keeps sending \`keepAlive\` for generation ${denial.message.generation}, ` +
       `although Chubby answers \`denied\` (#${denial.n}).`
     );
-  const grants = sent(run.handlers, 'granted');
-  if (grants.length === 0) return 'No `acquire` reaches Chubby.';
-  const held = sent(late, 'granted', 'extended');
-  const locks = [...new Set(grants.map(({ lock }) => lock))];
-  const free = locks.find((lock) => !held.some((it) => it.lock === lock));
-  if (free !== undefined) {
-    const last = sent(run.handlers, 'acquire', 'keepAlive').findLast(({ lock }) => lock === free);
-    return `After #${last?.by.n}, no server asks for the lock ${showName(free)} or keeps it alive.`;
+  const locks = new Set(sent(run.handlers, 'granted').map(({ lock }) => lock));
+  if (locks.size === 0) return 'No `acquire` reaches Chubby.';
+  const requests = requestsIn(run);
+  const splits = requests.flatMap((it) => (it.type === 'split' ? it : []));
+  const wanted = new Set(sent(late, 'acquire', 'keepAlive').map(({ lock }) => lock));
+  const abandoned = [...locks].find((lock) => !wanted.has(lock));
+  // A design may stop using a lock, as long as there is one for each tablet.
+  if (abandoned !== undefined && wanted.size < (splits.length > 0 ? 2 : 1)) {
+    const last = sent(run.handlers, 'acquire', 'keepAlive').findLast(({ lock }) => lock === abandoned);
+    return `After #${last?.by.n}, no server asks for the lock ${showValue(abandoned)} or keeps it alive.`;
   }
-  const request = requestsIn(run).at(-1);
-  const splits = requestsIn(run).flatMap((it) => (it.type === 'split' ? it : []));
+  const request = requests.at(-1);
   const split = outputs(run.handlers, 'ok').find(({ id }) => splits.some((it) => it.id === id));
   const isUpper =
     request && 'row' in request && request.type !== 'split' && splits.some(({ row }) => request.row >= row);
-  if (split && isUpper && locks.length === 1)
+  if (split && isUpper && locks.size === 1)
     return `The split is acknowledged in #${split.by.n}, but no server ever asks for a second lock.`;
-  const [grant, next] = received(late, 'granted').filter(
-    (it) => !held.some((h) => h.type === 'extended' && h.lock === it.message.lock),
-  );
+  const extensions = sent(late, 'extended');
+  const unkept = received(late, 'granted').filter(({ message }) => !extensions.some((it) => it.lock === message.lock));
+  const [grant, next] = repetition(unkept, ({ message }) => message.lock);
   if (grant && next)
     return (
-      `Chubby grants the lock ${showName(grant.message.lock)} again and again (#${grant.n}, #${next.n}), ` +
-      'but no server keeps it alive.'
+      `Chubby grants the lock ${showValue(grant.message.lock)} in #${senderOf(run, grant)?.n} ` +
+      `and again in #${senderOf(run, next)?.n}, but no server keeps it alive.`
     );
-  const holders = [...new Map(held.map(({ receiver, lock }) => [receiver, lock]))].flatMap(([node, lock]) => {
-    const asked = requestsIn(run).find(({ by }) => by.node === node && late.includes(by));
-    const answer = outputs(late, 'ok', 'row', 'refused').find(({ id }) => id === asked?.id);
-    if (asked === undefined || (answer && answer.type !== 'refused')) return [];
-    return (
-      `${node} holds the lock ${showName(lock)}, but ${answer ? 'refuses' : 'never answers'} the ${asked.type} ` +
-      `of #${asked.by.n}.`
-    );
-  });
+  const holders = run.nodes.flatMap(({ node }) => unhelpfulHolder(run, late, node) ?? []);
   return holders.join(' ') || undefined;
+}
+
+/** A server that does not execute a request, although its lease is extended both before and after it. */
+function unhelpfulHolder(run: Run, late: readonly Handler[], node: string): string | undefined {
+  const extensions = received(late, 'extended').filter((it) => it.node === node);
+  const [first, last] = [extensions[0], extensions.at(-1)];
+  if (!first || !last || first.message.generation !== last.message.generation) return undefined;
+  const asked = requestsIn(run).find(({ by }) => by.node === node && by.n > first.n && by.n < last.n);
+  const answer = outputs(late, 'ok', 'row', 'refused').find(({ id }) => id === asked?.id);
+  if (asked === undefined || (answer && answer.type !== 'refused')) return undefined;
+  return (
+    `${node} ${answer ? 'refuses' : 'never answers'} the ${asked.type} request of #${asked.by.n}, ` +
+    `while it holds the lock ${showValue(first.message.lock)}.`
+  );
 }

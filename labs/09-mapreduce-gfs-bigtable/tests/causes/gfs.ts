@@ -1,9 +1,21 @@
 /** What a failing run of part B shows about its cause. */
-import { type FailingRun, type NodeId, type RanHandler, showName } from '#course';
-import type { GfsMessage, GfsOptions, Replica } from '../../messages.ts';
+import type { FailingRun, NodeId, RanHandler } from '#course';
+import type { GfsMessage, GfsOptions, Of, Replica } from '../../messages.ts';
 import type { Acknowledged } from '../rules/gfs.ts';
 import type { GfsTypes } from '../rules/protocols.ts';
-import { bootUntil, crashOf, lately, outputs, received, senderOf, sent, silentNode } from './run.ts';
+import { showRecord } from '../rules/words.ts';
+import {
+  bootUntil,
+  crashesOf,
+  currentBoot,
+  lately,
+  outputs,
+  received,
+  repetition,
+  senderOf,
+  sent,
+  silentNode,
+} from './run.ts';
 
 type Run = FailingRun<GfsTypes>;
 type Handler = RanHandler<GfsTypes>;
@@ -12,10 +24,15 @@ const optionsOf = ({ nodes }: Run) => nodes.find(({ role }) => role === 'chunkse
 const msBetween = (from: Handler, to: Handler) => Math.round((to.event.at - from.event.at) / 1000);
 const versionOf = (replica: Replica | null) => replica?.version ?? 0;
 
-/** `isAbout` picks the records to look at, by id. */
-export function oldWriteConfirmed({ handlers }: Run, isAbout = (_id: string) => true): string | undefined {
+const confirms = (handler: Handler) => sent([handler], 'written').length > 0;
+
+const isWriteOf = ({ id, version, offset }: Acknowledged, write: Of<GfsMessage, 'write'>) =>
+  write.record.id === id && write.version === version && write.offset === offset;
+
+/** With `record`, it looks only at the write that led to that acknowledgement. */
+export function oldWriteConfirmed({ handlers }: Run, record?: Acknowledged): string | undefined {
   const write = received(handlers, 'write').findLast(
-    (it) => isAbout(it.message.record.id) && it.message.version < versionOf(it.before) && sent([it], 'written')[0],
+    (it) => it.message.version < versionOf(it.before) && confirms(it) && (!record || isWriteOf(record, it.message)),
   );
   if (write === undefined) return undefined;
   const { node, n, before, message } = write;
@@ -26,30 +43,41 @@ export function oldWriteConfirmed({ handlers }: Run, isAbout = (_id: string) => 
 }
 
 /** Why a replica that the record's own lease names does not have it. */
-function unconfirmed({ handlers }: Run, node: NodeId, { id, version, offset }: Acknowledged): string | undefined {
+function unconfirmed(run: Run, node: NodeId, record: Acknowledged): string | undefined {
+  const { id, version, offset } = record;
+  const name = showRecord(id);
   const isOwn = (it: { version: number; offset: number }) => it.version === version && it.offset === offset;
-  const answer = sent(handlers, 'appended').find((it) => it.id === id && isOwn(it))?.by;
-  if (answer === undefined) return `No primary sent the version and offset that the client gives for ${showName(id)}.`;
-  const acknowledges = `${answer.node} acknowledges ${showName(id)} in #${answer.n}`;
-  if (answer.node === node) return `${acknowledges}, but has not stored it at that offset itself.`;
-  const confirmations = received(handlers, 'written').filter(
+  const answer = sent(run.handlers, 'appended').find((it) => it.id === id && isOwn(it))?.by;
+  if (answer === undefined) return `No primary sent the version and offset that the client gives for ${name}.`;
+  const acknowledges = `${answer.node} acknowledges ${name} in #${answer.n}`;
+  if (answer.node === node) return `${acknowledges}, but does not have it at that offset itself.`;
+  const write = received(run.handlers, 'write').find(
+    (it) => it.node === node && isWriteOf(record, it.message) && confirms(it),
+  );
+  if (write !== undefined) {
+    const then = write.event.cut
+      ? 'crashes in that handler, and restarts without it'
+      : `does not put it at offset ${offset}`;
+    return `${node} confirms the write of ${name} in #${write.n}, but ${then}.`;
+  }
+  const confirmations = received(run.handlers, 'written').filter(
     (it) => it.node === answer.node && it.n <= answer.n && isOwn(it.message),
   );
-  const write = received(handlers, 'write').find(
-    (it) => it.node === node && it.message.record.id === id && isOwn(it.message) && sent([it], 'written')[0],
-  );
-  if (write !== undefined)
-    return `${node} confirms the write of ${showName(id)} in #${write.n}, but does not store it at offset ${offset}.`;
   const other = confirmations.find(({ from }) => from === node);
-  if (other !== undefined) return `${acknowledges}, but ${node}'s confirmation (#${other.n}) is not for that record.`;
-  const twice = confirmations.find((it, i) => confirmations.findIndex(({ from }) => from === it.from) < i);
-  return `${acknowledges} without a confirmation of it from ${node}${twice ? `, after two from ${twice.from}` : ''}.`;
+  if (other !== undefined) {
+    const confirmed = senderOf(run, other)?.message;
+    if (confirmed?.type !== 'write' || confirmed.record.id === id) return undefined;
+    return `${acknowledges}, but ${node}'s confirmation (#${other.n}) is for ${showRecord(confirmed.record.id)}.`;
+  }
+  const [twice] = repetition(confirmations, ({ from }) => from);
+  const instead = twice === undefined ? '' : ` It has more than one from ${twice.from}.`;
+  return `${acknowledges} without a confirmation of that write from ${node}.${instead}`;
 }
 
 /** Follows an acknowledged record that a node lacks after the event `until` back to where it went missing. */
 function whyMissing(run: Run, node: NodeId, record: Acknowledged, until: number): string | undefined {
   const { id, version, offset } = record;
-  const name = showName(id);
+  const name = showRecord(id);
   const has = (replica: Replica | null) => replica?.records[offset]?.id === id;
   const own = run.handlers.filter((it) => it.node === node && it.n <= until);
   const loss = own.findLast(({ before, after }) => has(before) && !has(after));
@@ -63,60 +91,66 @@ function whyMissing(run: Run, node: NodeId, record: Acknowledged, until: number)
   if (loss?.message?.type === 'write') {
     const { message, from, n, before } = loss;
     return (
-      `${node} loses ${name} in #${n}, to ${from}'s write of version ${message.version} at offset ` +
-      `${message.offset}. Its own version is ${versionOf(before)}.`
+      `${node} loses ${name} in #${n}, when it has version ${versionOf(before)} and gets ` +
+      `${from}'s write of version ${message.version} for offset ${message.offset}.`
     );
   }
   if (loss !== undefined && loss.message?.type !== 'copy') return `${node} had ${name}, and drops it in #${loss.n}.`;
 
   const leases = sent(run.handlers, 'lease').filter((it) => it.version === version);
   const isMember = leases.length > 0 && leases.every((it) => [it.receiver, ...it.secondaries].includes(node));
-  const oldWrite = oldWriteConfirmed(run, (it) => it === id);
+  const oldWrite = oldWriteConfirmed(run, record);
   if (oldWrite !== undefined) return oldWrite;
   if (isMember && loss === undefined) return unconfirmed(run, node, record);
 
   const current = versionOf(own.at(-1)?.after ?? null);
-  // A crash may cut off the status, so that the next boot is the first to show the new version.
   const upgrade = received(own, 'copy', 'newVersion').findLast(
-    ({ message, before, after, event }) =>
-      message.version >= version &&
-      message.version > versionOf(before) &&
-      (message.version === versionOf(after) || event.cut),
+    ({ message, before }) => message.version === current && versionOf(before) < current,
   );
   if (current < version || upgrade === undefined) {
-    const state = current === 0 ? 'no replica yet' : `version ${current}`;
-    return `${node} has ${state}, and ${name} was acknowledged in version ${version}, whose lease does not name it.`;
-  }
-  const { message, n } = upgrade;
-  if (message.type === 'newVersion') {
-    if (versionOf(upgrade.before) >= version) return whyMissing(run, node, record, n - 1);
+    if (isMember) return undefined;
+    if (current === 0) return `${node} has no replica of the chunk yet: its version is 0.`;
     return (
-      `${node} is given version ${message.version} in #${n} without a copy, ` +
+      `${node} has version ${current}, and is not a replica of version ${version}, ` +
+      `in which ${name} was acknowledged.`
+    );
+  }
+  const { message, n, before, event } = upgrade;
+  const leftOut =
+    current === version && !isMember
+      ? `${node} gets version ${version} in #${n}, but a lease for that version does not name it. ` +
+        'Each set of replicas needs its own version.'
+      : undefined;
+  if (message.type === 'newVersion') {
+    if (versionOf(before) >= version) return whyMissing(run, node, record, n - 1);
+    if (current === version) return leftOut;
+    return (
+      `${node} is given version ${current} in #${n} without a copy, ` +
       `although it missed version ${version}, in which ${name} was acknowledged.`
     );
   }
-  if (has(message))
-    return `The copy that ${node} gets in #${n} has ${name}, but ${node} keeps its version without that record.`;
+  if (has(message)) {
+    const then = event.cut ? 'crashes in that handler, and restarts with' : 'takes';
+    return `The copy that ${node} gets in #${n} has ${name}, but ${node} ${then} the new version without that record.`;
+  }
   const source = senderOf(run, upgrade);
-  if (source?.after == null) return undefined;
-  const copies = `${source.node} sends a copy of version ${message.version} in #${source.n}`;
-  if (has(source.after)) return `${copies} that leaves out ${name}.`;
-  if (source.after.version < message.version)
-    return `${copies}, while it still has version ${source.after.version} itself and can accept more writes in it.`;
-  if (source.message?.type === 'clone' && source.message.version !== message.version)
+  if (!source?.after) return undefined;
+  const copies = `${source.node} sends ${node} a copy of version ${current} in #${source.n}`;
+  if (has(source.after)) return `${copies}, but leaves out ${name}.`;
+  if (source.after.version < current) {
+    const arrival = run.handlers.find((it) => it.node === source.node && it.n > source.n && has(it.after));
+    const then = arrival === undefined ? '' : ` It accepts ${name} afterwards, in #${arrival.n}.`;
+    return `${copies}, while it still has version ${source.after.version} itself.${then}`;
+  }
+  if (source.message?.type === 'clone' && source.message.version !== current)
     return `${copies}, in answer to an order to clone version ${source.message.version}.`;
-  if (message.version === version)
-    return (
-      `${node} gets version ${version} in #${n}, but the lease for that version does not name it, ` +
-      'so it misses the writes. Each set of replicas needs its own version.'
-    );
-  return whyMissing(run, source.node, record, source.n);
+  return leftOut ?? `${copies}, without ${name}. ${whyMissing(run, source.node, record, source.n) ?? ''}`.trimEnd();
 }
 
-/** For a violation that names a chunkserver without the record that was acknowledged in its first fact. */
+/** For a violation whose first chunkserver lacks the record that its first fact acknowledges. */
 export function missingRecord(run: Run): string | undefined {
   const record = run.first && outputs([run.first], 'appended')[0];
-  const node = /(\w+) has .* at offset/.exec(run.because)?.[1];
+  const node = run.because.split(/\W/).find((word) => optionsOf(run).chunkservers.includes(word));
   return record && node && whyMissing(run, node, record, Infinity);
 }
 
@@ -133,13 +167,14 @@ export function smallLease(run: Run): string | undefined {
   return `The lease that the master grants in #${small.by.n} names only ${small.nodes.join(' and ')}.`;
 }
 
-/** The moment from which the master had to wait for a whole lease: its last grant, or else its restart. */
+/** How long the master waits after it has last sent the old lease, or else after its restart. */
 function masterWait(run: Run) {
   const { first, second } = run as Run & { first: Handler; second: Handler };
-  const start = first.boot === second.boot ? first : (bootUntil(run, second)[0] as Handler);
-  const what = start === first ? 'its last extension of the old lease' : 'its restart';
+  const hasRestarted = first.boot !== second.boot;
+  const start = hasRestarted ? (bootUntil(run, second)[0] as Handler) : first;
+  const what = hasRestarted ? 'its restart' : 'it last sent the old one,';
   const ms = msBetween(start, second);
-  return { ms, sentence: `The master grants the lease ${ms} ms after ${what} in #${start.n}.` };
+  return { ms, hasRestarted, sentence: `The master grants the new lease ${ms} ms after ${what} in #${start.n}.` };
 }
 
 /** Finds nothing unless a fast clock is enough to explain the overlap. */
@@ -150,34 +185,35 @@ export function fastMaster(run: Run): string | undefined {
   return `${sentence} Its clock may be fast, so on that clock it must wait for lease × (1 + drift).`;
 }
 
-export const earlyGrant = (run: Run): string =>
-  `${masterWait(run).sentence} From then on, it must allow the old primary a whole lease, ${optionsOf(run).lease} ms.`;
-
-const LEASE_END = 'At each append, compare now() with sentAt + lease × (1 − drift).';
+export function earlyGrant(run: Run): string {
+  const { hasRestarted, sentence } = masterWait(run);
+  const subject = hasRestarted ? 'Unless it has stored when the old lease ends, it' : 'It';
+  return `${sentence} ${subject} must wait for a whole lease, ${optionsOf(run).lease} ms.`;
+}
 
 export function latePrimary(run: Run): string | undefined {
   const { second, events } = run;
-  const arrival = second && received(bootUntil(run, second), 'lease').at(-1);
+  if (second === undefined) return undefined;
+  const version = sent([second], 'write').at(-1)?.version;
+  const arrival = received(bootUntil(run, second), 'lease').findLast(({ message }) => message.version === version);
   const grant = senderOf(run, arrival);
-  if (!second || !arrival || !grant) return undefined;
-  if (msBetween(arrival, second) < optionsOf(run).lease)
-    return (
-      `The lease of #${grant.n} takes ${msBetween(grant, arrival)} ms to reach ${second.node} (#${arrival.n}). ` +
-      `${LEASE_END}`
-    );
-  const pause = events.findLast((it) => it.kind === 'pause' && it.node === second.node && it.n > arrival.n);
-  const then = pause === undefined ? '' : `, and pauses in #${pause.n}`;
-  return (
-    `${second.node} gets its last lease in #${arrival.n}, ` +
-    `${msBetween(arrival, second)} ms before it acts${then}. ${LEASE_END}`
-  );
+  if (!arrival || !grant) return undefined;
+  const gets = `${second.node} gets its last lease in #${arrival.n}`;
+  const advice = 'At each append, compare now() with sentAt + lease × (1 − drift).';
+  const ms = msBetween(arrival, second);
+  if (ms < optionsOf(run).lease)
+    return `${gets}, ${msBetween(grant, arrival)} ms after the master sent it in #${grant.n}. ${advice}`;
+  const pause = events.findLast((it) => it.kind === 'pause' && it.node === second.node && it.n < second.n);
+  const between = pause && pause.n > arrival.n ? ` In between, it pauses (#${pause.n}).` : '';
+  return `${gets}, ${ms} ms before it sends the \`write\`.${between} ${advice}`;
 }
 
 export function leaseOfOtherVersion(run: Run): string | undefined {
   const { second } = run;
   const lease = second && received(bootUntil(run, second), 'lease').at(-1);
   if (!second || lease?.message.version === versionOf(second.after)) return undefined;
-  if (lease === undefined) return `${second.node} has received no lease since it started.`;
+  if (lease === undefined)
+    return `${second.node} has received no lease since it ${second.boot > 1 ? 'restarted' : 'started'}.`;
   return (
     `${second.node}'s last lease (#${lease.n}) is for version ${lease.message.version}, ` +
     `but it has version ${versionOf(second.after)}.`
@@ -189,20 +225,21 @@ export function wrongRead(run: Run): string | undefined {
   const own = second ? bootUntil(run, second) : [];
   const request = own.findLast((it) => it.request !== undefined);
   const data = received(own, 'data').at(-1);
-  if (!first || !request || !data) return undefined;
+  // Only then is it certain which data the client has used.
+  if (!first || !request || !data || data !== second) return undefined;
   const { node, n, from } = data;
   const { records } = data.message;
   if (because.endsWith('twice.')) {
-    const copies = records.filter((it) => it !== null && because.endsWith(` ${showName(it.id)} twice.`));
+    const copies = records.filter((it) => it !== null && because.endsWith(`${showRecord(it.id)} twice.`));
     if (copies.length < 2) return undefined;
     return (
-      `The replica that ${node} reads in #${n} has that record more than once, as is normal after a retry. ` +
+      `The data that ${node} gets in #${n} has that record more than once, as is normal after a retry. ` +
       'The reader must return each id only once.'
     );
   }
   const [record] = outputs([first], 'appended');
   if (record === undefined) return undefined;
-  const name = showName(record.id);
+  const name = showRecord(record.id);
   const place = records.findIndex((it) => it?.id === record.id);
   if (place >= 0) {
     const returned = outputs(own, 'records').at(-1)?.records ?? [];
@@ -211,10 +248,11 @@ export function wrongRead(run: Run): string | undefined {
       padding >= 0 && padding < place && returned.every((it) => records.findIndex((r) => r?.id === it.id) < padding);
     const texts = returned.map((it) => it.data);
     const hasTwin = texts.includes(records[place]?.data ?? '') && new Set(texts).size === texts.length;
-    const notes = [stops && ' It comes after padding.', hasTwin && ' Another record has the same data.'];
+    const notes = [stops && 'comes after padding', hasTwin && 'has the same data as one that is returned'];
+    const note = notes.filter(Boolean).join(', and ');
     return (
-      `The data that ${node} gets in #${n} has ${name}, ` +
-      `so the client itself leaves it out.${notes.filter(Boolean).join('')}`
+      `The data that ${node} gets in #${n} has ${name}, so the client itself leaves it out.` +
+      (note && ` That record ${note}.`)
     );
   }
   const asked = senderOf(run, senderOf(run, data));
@@ -231,25 +269,32 @@ export function wrongRead(run: Run): string | undefined {
 
 /** A node that keeps getting the first type of message, and sends none of the second. */
 function ignored(late: readonly Handler[], type: GfsMessage['type'], answer: GfsMessage['type']): string | undefined {
-  const [one, again] = received(late, type);
+  const [one, again] = repetition(received(late, type), ({ node }) => node);
   if (!one || !again || sent(late, answer).length > 0) return undefined;
   const { message, before, node, n } = one;
   const isOther = 'version' in message && before !== null && message.version !== before.version;
-  const versions = isOther ? ` That is for version ${message.version}, and ${node} has version ${before.version}.` : '';
-  return `${node} keeps getting \`${type}\` (#${n}), but sends no \`${answer}\`.${versions}`;
+  const versions = isOther
+    ? ` The first is for version ${message.version}, and ${node} has version ${before.version}.`
+    : '';
+  return `${node} gets \`${type}\` in #${n} and #${again.n}, but sends no \`${answer}\` from then on.${versions}`;
 }
 
 /** Where the replacement of a replica has stopped. */
 function stalledRepair(run: Run, late: readonly Handler[]): string | undefined {
   const down = run.nodes.filter(({ isUp }) => !isUp).map(({ node }) => node);
-  for (const order of sent(late, 'clone', 'newVersion', 'lease', 'locations')) {
-    const named = [order.receiver, 'to' in order ? order.to : [], 'secondaries' in order ? order.secondaries : []];
-    const dead = [...named.flat(), ...('primary' in order ? [order.primary] : [])].find((it) => down.includes(it));
-    // A master may go on sending to a server that it has replaced, but it must not depend on one.
-    if (dead !== undefined && order.type !== 'newVersion')
+  // A master may go on sending `newVersion` to a server that it has replaced, but it must not depend on one.
+  for (const type of ['clone', 'lease', 'locations'] as const) {
+    const order = sent(late, type).at(-1);
+    if (order === undefined) continue;
+    const needed =
+      order.type === 'locations'
+        ? [order.primary]
+        : [order.receiver, ...(order.type === 'clone' ? [order.to] : order.secondaries)];
+    const dead = needed.find((it) => down.includes(it));
+    if (dead !== undefined)
       return (
-        `The master's \`${order.type}\` in #${order.by.n} still counts on ${dead}, ` +
-        `which has been down since #${crashOf(run, dead)}.`
+        `The master's last \`${type}\` (#${order.by.n}) still counts on ${dead}, ` +
+        `which has been down since #${crashesOf(run, dead).at(-1)}.`
       );
   }
   const finalVersion = (node: NodeId) => versionOf(run.nodes.find((it) => it.node === node)?.status ?? null);
@@ -261,21 +306,20 @@ function stalledRepair(run: Run, late: readonly Handler[]): string | undefined {
 
 /** What a master that does nothing has to go on. */
 function idleMaster(run: Run, late: readonly Handler[], omission: string): string | undefined {
-  const { master } = optionsOf(run);
-  const versions = new Map(received(late, 'heartbeat').map(({ from, message }) => [from, message.version]));
+  const heartbeats = received(late, 'heartbeat');
+  const [first] = heartbeats;
+  if (first === undefined) return undefined;
+  const versions = new Map(heartbeats.map(({ from, message }) => [from, message.version]));
   const heard = [...versions].sort().map(([node, version]) => `${node} (version ${version})`);
-  const own = run.handlers.filter(({ node }) => node === master);
+  const finding = `From #${first.n} on, the master hears from ${heard.join(', ')}, but ${omission}.`;
+  const own = currentBoot(run, first.node);
   const order = sent(own, 'newVersion', 'clone', 'lease').at(-1);
-  const restart = own.findLast(({ event }) => event.cause.kind === 'start');
-  const since =
-    restart && restart.boot > 1 && restart.n > (order?.by.n ?? 0)
-      ? ` It has given no order since its restart in #${restart.n}.`
-      : order &&
-        ` Its last order is the \`${order.type}\` to ${order.receiver} in ` +
-          `#${order.by.n}${'to' in order ? `, for a copy on ${order.to}` : ''}.`;
-  return heard.length === 0
-    ? undefined
-    : `The master keeps hearing from ${heard.join(', ')}, but ${omission}.${since ?? ''}`;
+  if (order === undefined) {
+    const start = first.boot > 1 ? `its restart in #${own[0]?.n}` : 'it started';
+    return `${finding} It has sent no \`newVersion\`, \`clone\` or \`lease\` since ${start}.`;
+  }
+  const target = order.type === 'clone' ? `, for a copy on ${order.to}` : '';
+  return `${finding} Its last order is the \`${order.type}\` to ${order.receiver} in #${order.by.n}${target}.`;
 }
 
 export function missingReplica(run: Run): string | undefined {
@@ -294,13 +338,13 @@ export function stalledRequest(run: Run): string | undefined {
   const late = lately(run, asked.n);
   const answer = received(own, 'appended', 'data').find(({ message, n }) => n > asked.n && message.id === id);
   if (answer !== undefined && !late.includes(answer))
-    return `${client} gets \`${answer.message.type}\` for this request in #${answer.n}, but does not output it.`;
+    return `${client} gets \`${answer.message.type}\` for this request in #${answer.n}, but outputs no answer.`;
   const sends = own.filter((it) => it.n >= asked.n && it.sends.length > 0);
   const last = sends.at(-1);
   if (last === undefined) return `${client} sends nothing for this request.`;
   if (!late.includes(last))
     return `${client} sends nothing after #${last.n}. A client that gets no answer must try again.`;
-  const attempt = sent(sends, 'append', 'read').at(-1);
+  const attempt = sent(sends, type).findLast(({ by }) => late.includes(by));
   const isDown = run.nodes.some(({ node, isUp }) => node === attempt?.receiver && !isUp);
   const hasLease = sent(late, 'lease').some(({ receiver }) => receiver === attempt?.receiver);
   if (
@@ -309,8 +353,8 @@ export function stalledRequest(run: Run): string | undefined {
     !sent(sends, 'locate').some(({ by }) => late.includes(by))
   )
     return (
-      `${client} keeps sending to ${attempt.receiver} (#${attempt.by.n}), ` +
-      `which ${isDown ? 'is down' : 'has no lease'}, without asking the master again.`
+      `In #${attempt.by.n}, ${client} still sends its request to ${attempt.receiver}, ` +
+      `which ${isDown ? 'is down' : 'has no lease'}, instead of asking the master again.`
     );
   const repair = stalledRepair(run, late);
   if (repair !== undefined) return repair;

@@ -2,7 +2,19 @@
 import { type FailingRun, mentions, type NodeId, type RanHandler, showName, showValue, times } from '#course';
 import type { Pair, Task } from '../../messages.ts';
 import type { JobTypes } from '../rules/protocols.ts';
-import { answeredCall, bootUntil, crashOf, lately, outputs, received, senderOf, sent, silentNode } from './run.ts';
+import {
+  answeredCall,
+  bootUntil,
+  crashesOf,
+  currentBoot,
+  lately,
+  outputs,
+  received,
+  repetition,
+  senderOf,
+  sent,
+  silentNode,
+} from './run.ts';
 
 type Run = FailingRun<JobTypes>;
 type Handlers = readonly RanHandler<JobTypes>[];
@@ -20,6 +32,12 @@ const namedTask = (run: Run): number =>
 const mapResults = (handlers: Handlers) =>
   handlers.flatMap((by) => (by.request?.type === 'mapped' ? { ...by.request, by } : []));
 
+/** Whether the worker has run this map task in its current boot, or says that it has the output. */
+function hasOutput(run: Run, node: NodeId, map: number): boolean {
+  const own = currentBoot(run, node);
+  return mapResults(own).some((it) => it.index === map) || sent(own, 'heartbeat').some((it) => it.maps.includes(map));
+}
+
 /** The last result of `reduce` that a worker had when it sent this call to the file system. */
 function executionBehind(run: Run, call: RanHandler<JobTypes> | undefined) {
   const caller = senderOf(run, call);
@@ -32,58 +50,59 @@ export function partialFile(run: Run): string | undefined {
   if (second?.message === undefined || !('file' in second.message)) return undefined;
   const { type, file } = second.message;
   const name = showName(file);
+  const call = `${second.from}'s \`${type}\` in #${second.n}`;
   if (run.because.includes('is now gone'))
-    return (
-      `${second.from} ${type}s ${name} in #${second.n}. There is no need: ` +
-      'a rename replaces its target in one step.'
-    );
-  if (type !== 'rename')
-    return `${second.from} writes to ${name} itself in #${second.n}, instead of renaming a complete file to that name.`;
-  const emptied = outputs(handlers, 'renamed', 'removed').findLast((it) => it.file === file && it.by !== second);
-  const blocks = received(handlers, 'append', 'create').filter(
-    ({ n, message }) => message.file === file && n > (emptied?.by.n ?? 0),
-  );
-  const own = executionBehind(run, second);
-  const foreign = blocks.find((it) => it.outputs.length > 0 && executionBehind(run, it)?.by !== own?.by);
-  if (own === undefined) return undefined;
-  if (foreign !== undefined)
-    return `${second.from} renames ${name}, which also holds a block of another execution (#${foreign.n}).`;
-  const [refusal] = sent<JobTypes, 'reply'>(blocks, 'reply').filter(({ error }) => error !== null);
+    return `${call} takes it away. There is no need for that: a rename replaces its target in one step.`;
+  if (type !== 'rename') return `${call} goes straight to ${name}. Write a temporary file, and rename it.`;
+  const earlier = handlers.filter(({ n }) => n < second.n);
+  const emptied = outputs(earlier, 'renamed', 'removed').findLast((it) => it.file === file)?.by.n ?? 0;
+  const writes = received(earlier, 'append', 'create').filter(({ n, message }) => message.file === file && n > emptied);
+  const refusal = sent<JobTypes, 'reply'>(writes, 'reply').find(({ error }) => error !== null);
   if (refusal !== undefined)
     return `The file system refuses a block with \`${refusal.error}\` in #${refusal.by.n}, yet ${name} is renamed.`;
-  const { length } = blocks.flatMap(({ message }) => message.records);
-  if (length === own.records.length) return undefined;
+  const last = writes.at(-1);
+  const result = executionBehind(run, last);
+  if (last === undefined || result === undefined) return undefined;
+  const foreign = writes.find((it) => executionBehind(run, it)?.by !== result.by);
+  if (foreign !== undefined)
+    return `${second.from} renames ${name}, which holds blocks of different executions (#${foreign.n}, #${last.n}).`;
+  const { length } = writes.flatMap(({ message }) => message.records);
+  const wanted = result.records.length;
+  if (length === wanted) return undefined;
   return (
-    `The result of reduce in #${own.by.n} has a length of ${own.records.length}, ` +
+    `\`reduce\` returns ${wanted} ${wanted === 1 ? 'record' : 'records'} in #${result.by.n}, ` +
     `but ${name} has ${length} when it is renamed.`
   );
 }
 
+/** The same for any order of the items. */
+const canonical = (items: readonly unknown[]): string => `${items.map((it) => JSON.stringify(it)).sort()}`;
+
 export function wrongInput(run: Run): string | undefined {
   const result = executionBehind(run, run.second);
-  const call = result && outputs(bootUntil(run, result.by), 'reduce').at(-1);
+  if (result?.index !== namedTask(run)) return undefined;
+  const call = outputs(bootUntil(run, result.by), 'reduce').findLast(({ by }) => by !== result.by);
   if (call === undefined) return undefined;
   const { index, groups, by } = call;
-  if (index !== namedTask(run)) return `${by.node} commits the result of reduce task ${index} under another's name.`;
-  const before = bootUntil(run, by);
-  const parts = received(before, 'part').map(({ message, from, n }) => ({ ...message, from, n }));
+  const parts = received(bootUntil(run, by), 'part').map(({ message, from, n }) => ({ ...message, from, n }));
   const own = parts.filter(({ reduce }) => reduce === index);
-  const keysOf = (pairs: readonly Pair[] = []) => JSON.stringify([...new Set(pairs.map(([key]) => key))].sort());
   const mapped = mapResults(run.handlers);
+  // A worker may combine the values of a key before it sends them.
+  const keysOf = (pairs: readonly Pair[] = []) => canonical([...new Set(pairs.map(([key]) => key))]);
   const altered = own.find(
     ({ map, pairs }) => !mapped.some((it) => it.index === map && keysOf(it.parts[index]) === keysOf(pairs)),
   );
   if (altered !== undefined)
     return (
-      `The part that ${altered.from} sends (#${altered.n}) is not what map task ${altered.map} produced for this ` +
-      'task.'
+      `The part that ${by.node} gets from ${altered.from} in #${altered.n} ` +
+      `is not what map task ${altered.map} produced for reduce task ${index}.`
     );
   const isUsed = ([key]: Pair) => groups.some((it) => it.key === key);
   const foreign = parts.findLast(({ reduce, pairs }) => reduce !== index && pairs.some(isUsed));
   if (foreign !== undefined)
     return (
-      `${by.node} passes reduce task ${index} pairs that came in a part for task ${foreign.reduce} ` +
-      `(#${foreign.n}).`
+      `${by.node} starts reduce task ${index} in #${by.n} with a key from the part that it got ` +
+      `for reduce task ${foreign.reduce} in #${foreign.n}.`
     );
   // A worker need not fetch its own output.
   const inputs = times(
@@ -94,32 +113,31 @@ export function wrongInput(run: Run): string | undefined {
   );
   const pairs = inputs.flatMap((it) => it ?? []);
   const surplus = groups.find(({ key, values }) => values.length > pairs.filter(([it]) => it === key).length)?.key;
-  for (const part of own.filter((it) => it.pairs.some(([key]) => key === surplus)).reverse()) {
-    const earlier = own.findLast(({ map, n }) => map === part.map && n < part.n);
-    if (earlier !== undefined)
-      return (
-        `${by.node} gets the part of map task ${part.map} in #${earlier.n} and again in #${part.n}, ` +
-        `and uses ${showValue(surplus ?? '')} too often.`
-      );
-  }
-  if (inputs.includes(undefined))
+  const withSurplus = own.filter((it) => it.pairs.some(([key]) => key === surplus));
+  const [again, earlier] = repetition(withSurplus.toReversed(), ({ map }) => map);
+  if (again && earlier)
     return (
-      `${by.node} starts reduce task ${index} in #${by.n} without a part from map task ` +
-      `${inputs.indexOf(undefined)}.`
+      `${by.node} gets the part of map task ${again.map} in #${earlier.n} and again in #${again.n}, ` +
+      `and passes \`reduce\` too many values for the key ${showValue(surplus ?? '')}.`
     );
+  const absent = mapped.find((it) => inputs[it.index] === undefined && it.parts[index]?.length !== 0);
+  if (absent !== undefined)
+    return `${by.node} starts reduce task ${index} in #${by.n} without a part from map task ${absent.index}.`;
+  const passed = groups.flatMap(({ key, values }) => values.map((value) => [key, value]));
+  if (inputs.includes(undefined) || canonical(passed) === canonical(pairs)) return undefined;
   return (
-    `${by.node} had every map task's part, but the groups that it makes of them in #${by.n} do not hold ` +
+    `${by.node} has every map task's part, but the groups that it makes of them in #${by.n} do not hold ` +
     'exactly their pairs.'
   );
 }
 
-export function unsortedGroups({ handlers }: Run): string | undefined {
-  const call = outputs(handlers, 'reduce').findLast(({ groups }) =>
-    groups.some(({ key }, i) => key < (groups[i - 1]?.key ?? key)),
+export function unsortedGroups(run: Run): string | undefined {
+  const call = outputs(run.handlers, 'reduce').findLast(
+    ({ index, groups }) => index === namedTask(run) && groups.some(({ key }, i) => key < (groups[i - 1]?.key ?? key)),
   );
-  return (
-    call && `The groups that ${call.by.node} passes to reduce in #${call.by.n} are not sorted. Compare keys with <.`
-  );
+  if (call === undefined) return undefined;
+  const { node, n } = call.by;
+  return `The groups that ${node} passes to \`reduce\` in #${n} are not sorted. Compare their keys with \`<\`.`;
 }
 
 export function earlyEnd(run: Run): string | undefined {
@@ -133,26 +151,25 @@ export function earlyEnd(run: Run): string | undefined {
   const call = answeredCall(run, by);
   return (
     `${by.node} reports reduce task ${index} in #${by.n}, although no rename to its file has succeeded.` +
-    (call === undefined ? '' : ` The reply that it gets there is to ${call}.`)
+    (call === undefined ? '' : ` It has just received the reply to ${call}.`)
   );
 }
 
 export function repeatedTask(run: Run): string | undefined {
-  const { first, second, handlers } = run;
-  const call = second && outputs([second], 'map', 'reduce').at(-1);
-  if (first === undefined || call === undefined) return undefined;
-  const task = taskOf(call);
-  const orders = sent(handlers, 'assign').filter((it) => isSame(it.task, task));
-  const order = orders.findLast(({ receiver }) => receiver === call.by.node);
-  const other = orders.find(({ receiver }) => receiver === first.node);
-  if (order === undefined || other === undefined) return undefined;
-  if (order === other) return `${first.node} starts the task twice, although it was assigned to it only once.`;
-  if (first.node === call.by.node)
-    return `The coordinator repeats its \`assign\` in #${order.by.n}, and ${first.node} takes that for a new task.`;
-  const [one, two] = other.by.n < order.by.n ? [other, order] : [order, other];
+  const { first, second, handlers, because } = run;
+  if (first === undefined || second === undefined) return undefined;
+  const orders = received(handlers, 'assign').filter(
+    ({ n, message }) => n <= second.n && mentions(because, nameOf(message.task)),
+  );
+  const one = orders.find(({ node }) => node === first.node);
+  const other = orders.findLast(({ node }) => node === second.node);
+  if (one === undefined || other === undefined) return undefined;
+  if (one === other) return `${one.node} starts the task twice, although it gets only one \`assign\` for it.`;
+  if (one.node === other.node)
+    return `${one.node} is assigned the task in #${one.n} and again in #${other.n}, and starts it twice.`;
   return (
-    `The coordinator assigns the task to ${one.receiver} in #${one.by.n}, ` +
-    `and also to ${two.receiver} in #${two.by.n}.`
+    `The coordinator assigns the task to ${one.node} in #${senderOf(run, one)?.n}, ` +
+    `and also to ${other.node} in #${senderOf(run, other)?.n}.`
   );
 }
 
@@ -161,95 +178,97 @@ const commitOf = (run: Run, index: number) =>
     (it) => ('to' in it ? it.to : it.file) === fileOf(run, index),
   )?.by;
 
-const currentBoot = ({ handlers, nodes }: Run, node: NodeId): Handlers => {
-  const { isUp, boot } = nodes.find((it) => it.node === node) ?? {};
-  return handlers.filter((it) => isUp && it.node === node && it.boot === boot);
-};
-
 function failedCommit(run: Run): string | undefined {
   const isMissing = (file: string) => !outputs(run.handlers, 'renamed').some(({ to }) => to === file);
   const rename = received(run.handlers, 'rename').findLast(({ message }) => isMissing(message.to));
-  const refusal = sent(run.handlers, 'reply').find(
-    ({ file, error }) => error === 'too-large' || (error !== null && file === rename?.message.file),
-  );
-  if (refusal === undefined) return undefined;
+  const refusal = sent(run.handlers, 'reply').find(({ error, by }) => error === 'too-large' || by === rename);
+  if (!refusal?.error) return undefined;
   const { by, receiver, file, error } = refusal;
   const isEmpty = error === 'missing' && executionBehind(run, by)?.records.length === 0;
-  return (
-    `The file system answers ${receiver}'s \`${by.message?.type}\` of ${showName(file)} with \`${error}\` in ` +
-    `#${by.n}.` +
-    (isEmpty ? ' Even a task without records must create its file.' : '')
-  );
+  const hint = isEmpty ? ' Even a task without records must create its file.' : '';
+  return `${receiver}'s \`${by.message?.type}\` of ${showName(file)} fails with \`${error}\` in #${by.n}.${hint}`;
 }
 
 /** A result that the coordinator never hears of, or does not act on. */
 function unreportedWork(run: Run, late: Handlers): string | undefined {
   const { coordinator, workers, reduces } = optionsOf(run);
   const heard = received(run.handlers, 'heartbeat');
-  const reports = times(reduces, (index) => heard.find(({ message }) => message.reduces.includes(index))?.n ?? NaN);
-  const last = Math.max(...reports);
+  const reports = times(reduces, (index) => heard.find(({ message }) => message.reduces.includes(index))?.n);
+  const last = Math.max(...reports.map((n) => n ?? Infinity));
   if (last < (late[0]?.n ?? 0))
     return `By #${last}, ${coordinator} has heard of every reduce task, but it does not output \`finished\`.`;
+  const heartbeats = workers.flatMap((node) => sent(currentBoot(run, node), 'heartbeat'));
   for (const node of workers) {
-    const own = currentBoot(run, node);
-    const heartbeats = sent(own, 'heartbeat');
-    const isOld = (it: RanHandler<JobTypes>) => !late.includes(it);
-    const map = mapResults(own).find(({ index, by }) => isOld(by) && !heartbeats.some((it) => it.maps.includes(index)));
+    const early = currentBoot(run, node).filter((it) => !late.includes(it));
+    const map = mapResults(early).find(({ index }) => !heartbeats.some(({ maps }) => maps.includes(index)));
     if (map !== undefined)
       return `${node} finishes map task ${map.index} in #${map.by.n}, but none of its heartbeats reports it.`;
     for (const [index, report] of reports.entries()) {
+      if (report !== undefined || heartbeats.some((it) => it.reduces.includes(index))) continue;
       const commit = commitOf(run, index);
-      if (Number.isNaN(report) && commit && isOld(commit) && own.includes(senderOf(run, commit) ?? commit))
+      if (commit && !late.includes(commit) && early.some((it) => it === senderOf(run, commit)))
         return `${node} commits reduce task ${index} in #${commit.n}, but none of its heartbeats reports it.`;
     }
   }
   return undefined;
 }
 
-/** The newest order of each worker: it is ignored, or its input never arrives. */
-function stuckWorker(run: Run, late: Handlers): string | undefined {
-  const { coordinator, workers } = optionsOf(run);
-  for (const node of workers) {
-    const own = currentBoot(run, node);
-    const orders = received(own, 'assign');
-    const task = orders.at(-1)?.message.task;
-    // A worker has had time to act only on an order that is not recent.
-    const order = task && orders.findLast((it) => isSame(it.message.task, task) && !late.includes(it));
-    if (!task || !order || outputs(own, 'map', 'reduce').some((it) => isSame(taskOf(it), task))) continue;
-    if (task.phase === 'reduce' && commitOf(run, task.index)) continue;
-    const fetches = sent(own, 'fetch').filter(({ reduce }) => task.phase === 'reduce' && reduce === task.index);
-    if (fetches.length === 0) {
-      const { running } = sent(own, 'heartbeat').at(-1) ?? {};
-      if (running && !isSame(running, task)) continue;
-      return `${node} is assigned ${nameOf(task)} in #${order.n}, but never starts it.`;
-    }
-    const parts = received(own, 'part').filter(({ message }) => message.reduce === task.index);
-    const fetch = fetches.findLast(({ map, by }) => !late.includes(by) && !parts.some((it) => it.message.map === map));
-    if (fetch === undefined) {
-      if (fetches.some(({ map }) => !parts.some((it) => it.message.map === map))) continue;
-      return (
-        `${node} gets every part that it asks for (the last in #${parts.at(-1)?.n}), ` +
-        `but never starts reduce task ${task.index}.`
-      );
-    }
-    const { map, receiver: source, by } = fetch;
-    if (mapResults(currentBoot(run, source)).some((it) => it.index === map && it.by.n < by.n))
-      return `${source} has the output of map task ${map}, but sends no \`part\` for the \`fetch\` of #${by.n}.`;
-    const hasRun = mapResults(run.handlers).some((it) => it.index === map && it.by.node === source);
-    const why = hasRun ? `crashed in #${crashOf(run, source)}, after it ran that task` : 'has not finished that task';
-    const again = sent(late, 'assign').findLast((it) => it.sources[map] === source);
-    if (again !== undefined)
-      return (
-        `In #${again.by.n}, ${coordinator} still names ${source} as the source of map task ${map}, ` +
-        `but ${source} ${why}.`
-      );
-    if (isSame(sent(own, 'heartbeat').at(-1)?.running ?? null, task))
-      return (
-        `${node} asks ${source} for the output of map task ${map} in #${by.n}, and never gives up, ` +
-        `but ${source} ${why}.`
-      );
+/** The worker's newest task: it is ignored, or its input never arrives. */
+function stuckWorker(run: Run, late: Handlers, node: NodeId): string | undefined {
+  const own = currentBoot(run, node);
+  const orders = received(own, 'assign');
+  const task = orders.at(-1)?.message.task;
+  // A worker has had time to act only on an order that is not recent.
+  const order = task && orders.findLast((it) => isSame(it.message.task, task) && !late.includes(it));
+  if (!task || !order || outputs(own, 'map', 'reduce').some((it) => isSame(taskOf(it), task))) return undefined;
+  if (task.phase === 'map' ? hasOutput(run, node, task.index) : commitOf(run, task.index)) return undefined;
+  const running = sent(own, 'heartbeat').at(-1)?.running ?? null;
+  const fetches = sent(own, 'fetch').filter(({ reduce }) => task.phase === 'reduce' && reduce === task.index);
+  if (fetches.length === 0) {
+    const isBusy = running !== null && !isSame(running, task);
+    return isBusy ? undefined : `${node} is assigned ${nameOf(task)} in #${order.n}, but never starts it.`;
   }
-  return undefined;
+  const parts = received(own, 'part').filter(({ message }) => message.reduce === task.index);
+  const unanswered = fetches.filter(({ map }) => !parts.some(({ message }) => message.map === map));
+  if (unanswered.length === 0) {
+    const firsts = fetches.map(({ map }) => parts.find(({ message }) => message.map === map)?.n ?? Infinity);
+    const last = Math.max(...firsts);
+    if (last >= (late[0]?.n ?? 0)) return undefined;
+    return `By #${last}, ${node} has received every part that it asks for, but it never starts ${nameOf(task)}.`;
+  }
+  const fetch = unanswered.findLast(({ by }) => !late.includes(by));
+  if (fetch === undefined) return undefined;
+  const { map, receiver: source, by } = fetch;
+  if (hasOutput(run, source, map)) return ignoredFetch(run, source, fetch);
+  const again = sent(late, 'assign').findLast(({ sources }) => sources[map] === source)?.by;
+  const why = whyNoOutput(run, source, map, (again ?? by).n);
+  if (again !== undefined)
+    return `The \`assign\` of #${again.n} still names ${source} as the source of map task ${map}, but ${why}.`;
+  if (!isSame(running, task)) return undefined;
+  return (
+    `${node} asks ${source} for the output of map task ${map} in #${by.n}, but ${why}. ` +
+    `${node}'s last heartbeat still shows ${nameOf(task)} as running.`
+  );
+}
+
+/** For a worker that lacks a map task's output, on which another node relies in the event `n`. */
+function whyNoOutput(run: Run, node: NodeId, map: number, n: number): string {
+  const result = mapResults(run.handlers).findLast(({ index, by }) => index === map && by.node === node && by.n < n);
+  const crash = result && crashesOf(run, node).find((it) => it > result.by.n);
+  return crash === undefined
+    ? `${node} has not finished that task by then`
+    : `${node} crashed in #${crash}, after it ran that task`;
+}
+
+/** A `fetch` that reaches a worker which has that map output by then, and gets no answer. */
+function ignoredFetch(run: Run, source: NodeId, { map, by }: { map: number; by: RanHandler<JobTypes> }) {
+  const own = currentBoot(run, source);
+  const since = mapResults(own).find(({ index }) => index === map)?.by.n ?? 0;
+  const arrival = received(own, 'fetch').find((it) => it.message.map === map && senderOf(run, it) === by);
+  if (arrival === undefined || arrival.n < since) return undefined;
+  if (sent(own, 'part').some((it) => it.map === map && it.receiver === by.node && it.by.n >= arrival.n))
+    return undefined;
+  return `${source} has the output of map task ${map}, but sends no \`part\` for the \`fetch\` of #${arrival.n}.`;
 }
 
 /** A heartbeat from a worker that is idle, and is given nothing. */
@@ -262,13 +281,11 @@ function idleWorker(late: Handlers) {
 }
 
 function unassignedTask(run: Run, late: Handlers): string | undefined {
-  const { coordinator, maps, reduces } = optionsOf(run);
+  const { coordinator, workers, maps, reduces } = optionsOf(run);
   const heartbeats = sent(late, 'heartbeat');
-  const held = optionsOf(run).workers.flatMap((node) => [
-    ...mapResults(currentBoot(run, node)).map(({ index }) => index),
-    ...sent(currentBoot(run, node), 'heartbeat').flatMap((it) => it.maps),
-  ]);
-  const lost = times(maps, (index): Task => ({ phase: 'map', index })).filter(({ index }) => !held.includes(index));
+  const lost = times(maps, (index): Task => ({ phase: 'map', index })).filter(
+    ({ index }) => !workers.some((node) => hasOutput(run, node, index)),
+  );
   const open = times(reduces, (index): Task => ({ phase: 'reduce', index })).filter((it) => !commitOf(run, it.index));
   const orders = sent(run.handlers, 'assign');
   const task = (lost.length > 0 ? lost : open).find(
@@ -279,11 +296,11 @@ function unassignedTask(run: Run, late: Handlers): string | undefined {
   const idle = idleWorker(late);
   if (task === undefined || idle === undefined || open.length === 0) return undefined;
   const order = orders.findLast((it) => isSame(it.task, task));
-  const crash = order && crashOf(run, order.receiver);
-  const fate = order && crash !== undefined && crash > order.by.n ? `, which crashed in #${crash}` : '';
+  const crash = order && crashesOf(run, order.receiver).find((n) => n > order.by.n);
+  const fate = crash === undefined ? '' : `, and that worker crashed in #${crash}`;
   return (
     `${coordinator} hears that ${idle.from} is idle (#${idle.n}), but does not give it ${nameOf(task)}, ` +
-    'which nobody is running.' +
+    'which no worker claims to be running.' +
     (order === undefined ? '' : ` That task last went to ${order.receiver} in #${order.by.n}${fate}.`)
   );
 }
@@ -294,7 +311,7 @@ export function stalledJob(run: Run): string | undefined {
   return (
     failedCommit(run) ??
     unreportedWork(run, late) ??
-    stuckWorker(run, late) ??
+    optionsOf(run).workers.flatMap((node) => stuckWorker(run, late, node) ?? [])[0] ??
     silentNode(run, late, 'worker') ??
     unassignedTask(run, late)
   );
@@ -306,7 +323,9 @@ export function noBackup(run: Run): string | undefined {
   const slow = sent(late, 'heartbeat').findLast(({ running }) => running !== null);
   if (idle === undefined || !slow?.running) return undefined;
   const { running, by } = slow;
-  if (sent(run.handlers, 'assign').some((it) => isSame(it.task, running) && it.receiver !== by.node)) return undefined;
+  const isRecent = outputs(late, 'map', 'reduce').some((it) => isSame(taskOf(it), running));
+  const hasBackup = sent(run.handlers, 'assign').some((it) => isSame(it.task, running) && it.receiver !== by.node);
+  if (isRecent || hasBackup) return undefined;
   return (
     `${by.node} is still running ${nameOf(running)}, and ${idle.from} is idle (#${idle.n}), ` +
     'but no other worker is ever assigned that task.'

@@ -43,9 +43,26 @@ export function senderOf<T extends Types>({ handlers }: FailingRun<T>, handler: 
 export const bootUntil = <T extends Types>({ handlers }: FailingRun<T>, { n, node, boot }: RanHandler<T>) =>
   handlers.filter((it) => it.node === node && it.boot === boot && it.n <= n);
 
-/** The number of the node's last crash. */
-export const crashOf = ({ events }: Pick<FailingRun, 'events'>, node: NodeId): number | undefined =>
-  events.findLast((it) => it.kind === 'crash' && it.node === node)?.n;
+/** The handlers of the node's current boot. There are none if it is down. */
+export function currentBoot<T extends Types>({ handlers, nodes }: FailingRun<T>, node: NodeId): Handlers<T> {
+  const { isUp, boot } = nodes.find((it) => it.node === node) ?? {};
+  return handlers.filter((it) => isUp && it.node === node && it.boot === boot);
+}
+
+/** The numbers of the events in which the node crashes. */
+export const crashesOf = ({ events }: Pick<FailingRun, 'events'>, node: NodeId): number[] =>
+  events.flatMap((it) => (it.kind === 'crash' && it.node === node ? it.n : []));
+
+/** The first two items that have the same key. */
+export function repetition<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): [Item, Item] | [] {
+  const firsts = new Map<unknown, Item>();
+  for (const item of items) {
+    const first = firsts.get(keyOf(item));
+    if (first !== undefined) return [first, item];
+    firsts.set(keyOf(item), item);
+  }
+  return [];
+}
 
 /**
  * The handlers in the second half of the time since the last fault, or since the event `since` if that is later. By
@@ -58,14 +75,14 @@ export function lately<T extends Types>({ events, handlers }: FailingRun<T>, sin
 }
 
 /** A node that is up, but has sent no heartbeat lately, or has no timer for the next one. */
-export function silentNode<T extends Types>({ nodes, wait }: FailingRun<T>, late: Handlers<T>, role: string) {
-  const heard = sent(late, 'heartbeat').map(({ by }) => by.node);
-  const goesOn = (node: NodeId) => heard.includes(node) && wait?.timers.some((it) => it.node === node);
-  const silent = nodes.find((it) => it.role === role && it.isUp && !goesOn(it.node));
-  if (silent === undefined) return undefined;
-  const hasSent = silent.sent.some(({ boot, message }) => boot === silent.boot && message.type === 'heartbeat');
-  if (hasSent) return `${silent.node} is up, but does not send a heartbeat in every period.`;
-  return `${silent.node} has sent no heartbeat since it ${silent.boot > 1 ? 'restarted' : 'started'}.`;
+export function silentNode<T extends Types>(run: FailingRun<T>, late: Handlers<T>, role: string): string | undefined {
+  for (const { node, boot } of run.nodes.filter((it) => it.role === role && it.isUp)) {
+    const last = sent(currentBoot(run, node), 'heartbeat').at(-1)?.by;
+    if (last === undefined) return `${node} has sent no heartbeat since it ${boot > 1 ? 'restarted' : 'started'}.`;
+    if (!late.includes(last)) return `${node} is up, but sends no heartbeat after #${last.n}.`;
+    if (run.wait?.timers.every((it) => it.node !== node)) return `${node} has no timer set for its next heartbeat.`;
+  }
+  return undefined;
 }
 
 /** The call to the file system that this handler got the reply to, as a phrase. */
@@ -73,8 +90,6 @@ export function answeredCall<T extends Types>(run: FailingRun<T>, handler: RanHa
   const call = handler.message?.type === 'reply' ? senderOf(run, handler) : undefined;
   const caller = senderOf(run, call);
   if (caller === undefined) return undefined;
-  return (
-    `the \`${call?.message?.type}\` that it sent in ` +
-    `#${caller.n}${caller.boot < handler.boot ? ', before its crash' : ''}`
-  );
+  const when = caller.boot < handler.boot ? ', before its crash' : '';
+  return `the \`${call?.message?.type}\` that it sent in #${caller.n}${when}`;
 }

@@ -11,6 +11,7 @@ import {
   type Ref,
   type Rule,
   showName,
+  showValue,
   typed,
   Violation,
 } from '#course';
@@ -18,6 +19,7 @@ import type { Entry, FileRecord, Pair, TabletOutput, TabletRequest } from '../..
 import * as why from '../causes/bigtable.ts';
 import { applyChange, type Files, isChange } from './files.ts';
 import type { TabletTypes } from './protocols.ts';
+import { showRow } from './words.ts';
 
 const { cause, property } = typed<TabletTypes>();
 
@@ -287,8 +289,8 @@ export const deletionsKept = aboutDeletions(
     state.isExercised ||= deleted.some(({ row }) => row === request.row);
     const back = deleted.find(({ value }) => output.cells.some(([, it]) => it === value));
     if (back === undefined) return undefined;
-    const deletion = `${back.deleted?.id} deleted from ${showName(back.row)}`;
-    const what = `${node} returns ${showName(back.value)}, which ${deletion}.`;
+    const deletion = `the delete ${back.deleted?.id} should have removed from ${showRow(back.row)}`;
+    const what = `${node} returns the value ${showValue(back.value)}, which ${deletion}.`;
     return new Violation(what, back.deleted?.ref ?? ref, ref);
   },
 );
@@ -303,14 +305,18 @@ export const compactionPurges = aboutDeletions(
     cause: [cause({ text: why.garbageLeft })],
   },
   (): { files: Files } => ({ files: [] }),
-  (state, { request, ref }, deleted) => {
+  (state, { node, request, ref }, deleted) => {
     if (request.type !== 'compact') return undefined;
     state.isExercised ||=
       deleted.length > 0 && state.files.some((it) => it.isImmutable && entriesIn(it.records).length > 0);
     const isGarbage = (it: Entry) => it.type === 'delete' || deleted.some(({ value }) => value === it.value);
     const table = state.files.find(({ isImmutable, records }) => isImmutable && entriesIn(records).some(isGarbage));
-    if (table === undefined) return undefined;
-    const what = `After ${request.id}, ${showName(table.name)} still has a deletion or a deleted value.`;
+    const garbage = table && entriesIn(table.records).find(isGarbage);
+    if (table === undefined || garbage === undefined) return undefined;
+    const kind = garbage.type === 'delete' ? 'a deletion' : `the deleted value ${showValue(garbage.value)}`;
+    const what =
+      `When ${node} answers the request ${request.id}, ` +
+      `${showName(table.name)} still has ${kind} of ${showRow(garbage.row)}.`;
     return new Violation(what, ref, ref);
   },
   ({ files }, change) => applyChange(files, change),

@@ -12,13 +12,14 @@ import {
   type Ref,
   type Rule,
   showMs,
-  showName,
+  showValue,
   typed,
   Violation,
 } from '#course';
 import type { Replica } from '../../messages.ts';
 import * as why from '../causes/gfs.ts';
 import type { GfsTypes } from './protocols.ts';
+import { showRecord } from './words.ts';
 
 const { cause, property } = typed<GfsTypes>();
 
@@ -87,9 +88,11 @@ const tracking = (after: { status?: On<'status'>; output?: On<'output'>; send?: 
   };
 };
 
-const lacking = (node: NodeId, { records }: Replica, { id, offset }: Acknowledged): string =>
-  `${node} has ${showName(records[offset]?.id ?? 'nothing')} at offset ${offset}, ` +
-  `where ${showName(id)} was acknowledged`;
+function lacking({ records }: Replica, { id, offset }: Acknowledged): string {
+  const found = records[offset];
+  const what = found ? showRecord(found.id) : found === null ? 'padding' : 'nothing';
+  return `has ${what} at offset ${offset}, where ${showRecord(id)} was acknowledged`;
+}
 
 function judgeReplica(chunk: Chunk, node: NodeId, ref: Ref): Violation | undefined {
   const replica = chunk.replicas[node];
@@ -100,8 +103,8 @@ function judgeReplica(chunk: Chunk, node: NodeId, ref: Ref): Violation | undefin
     (it) => !holds(replica, it) && (it.version <= newest || versions.includes(it.version)),
   );
   if (lost === undefined) return undefined;
-  const role = `it is a replica of version ${Math.max(newest, lost.version)}`;
-  return new Violation(`${lacking(node, replica, lost)} in version ${lost.version}, although ${role}.`, lost.ref, ref);
+  const role = `${node} is a replica of version ${Math.max(newest, lost.version)}`;
+  return new Violation(`${role}, but ${lacking(replica, lost)} in version ${lost.version}.`, lost.ref, ref);
 }
 
 export const appendsReplicated = property<Chunk>({
@@ -118,8 +121,8 @@ export const appendsReplicated = property<Chunk>({
       const { id, version } = chunk.acknowledged.at(-1) as Acknowledged;
       const { length } = chunk.members[version] ?? [];
       const few =
-        `${showName(id)} is acknowledged in version ${version}, ` +
-        `which has ${length} of the ${chunk.wanted} replicas.`;
+        `The append of ${showRecord(id)} is acknowledged in version ${version}, ` +
+        `which has ${length} of the ${chunk.wanted} replicas that the chunk needs.`;
       if (length < chunk.wanted) return new Violation(few, ref, ref);
       return Object.keys(chunk.replicas).flatMap((node) => judgeReplica(chunk, node, ref) ?? [])[0] ?? chunk;
     },
@@ -144,7 +147,7 @@ export const noStaleReplica = property<Chunk>({
         const replica = own(chunk.replicas, node);
         const lost = replica && chunk.acknowledged.find((it) => !holds(replica, it));
         if (replica && lost)
-          return new Violation(`The master hands out ${node}, but ${lacking(node, replica, lost)}.`, lost.ref, ref);
+          return new Violation(`The master hands out ${node}, which ${lacking(replica, lost)}.`, lost.ref, ref);
       }
       return chunk;
     },
@@ -166,7 +169,7 @@ export const reReplicated = property<Chunk>({
   missing({ replicas, acknowledged, wanted }) {
     const count = completeReplicas(Object.values(replicas), acknowledged);
     if (count >= wanted) return undefined;
-    const because = `Only ${count} of the ${wanted} replicas are up and have all records.`;
+    const because = `The chunk needs ${wanted} live replicas with every acknowledged record, but has ${count}.`;
     return new Overdue(because, { nodes: ['m'], duty: `restore ${wanted} replicas`, since: 'last-fault' });
   },
 });
@@ -224,7 +227,7 @@ export const onePrimary = property<Leases>({
       const append = `${node} ${version} ${message.offset} ${message.record.id}`;
       if (state.ordered[append]) return state;
       state.ordered[append] = node;
-      const acts = `${node} gives ${showName(message.record.id)} an offset in version ${version}`;
+      const acts = `${node} gives ${showRecord(message.record.id)} an offset in version ${version}`;
       if (lease === undefined) return new Violation(`${acts}, for which it has no lease.`, ref, ref);
       if (isOutdated(lease)) return new Violation(`${acts}, which is no longer its own version.`, lease.ref, ref);
       if (at - lease.endsAt <= SLACK) return state;
@@ -266,17 +269,18 @@ export const readsComplete = property<Reads>({
         return state;
       }
       const wrong = (what: string, first = ref) =>
-        new Violation(`${node}'s read ${showName(value.id)} ${what}.`, first, ref);
+        new Violation(`${node}'s read ${showValue(value.id)} ${what}.`, first, ref);
       const seen = new Set<string>();
       for (const { id, data } of value.records) {
-        if (own(state.data, id) !== data) return wrong(`returns ${showName(id)} with data that nobody has appended`);
-        if (seen.has(id)) return wrong(`returns ${showName(id)} twice`);
+        if (own(state.data, id) !== data) return wrong(`returns ${showRecord(id)} with data that nobody has appended`);
+        if (seen.has(id)) return wrong(`returns ${showRecord(id)} twice`);
         seen.add(id);
       }
       const due = state.acknowledged.slice(0, own(state.began, value.id) ?? 0);
       state.isExercised ||= due.length > 0;
       const lost = due.find(({ id }) => !seen.has(id));
-      return lost ? wrong(`lacks ${showName(lost.id)}, which was acknowledged before the read began`, lost.ref) : state;
+      if (lost === undefined) return state;
+      return wrong(`lacks ${showRecord(lost.id)}, which was acknowledged before the read began`, lost.ref);
     },
   },
 });
@@ -300,9 +304,9 @@ export const clientsAnswered = property<{ node: NodeId; id: string; type: string
   missing([first]) {
     if (first === undefined) return undefined;
     const { node, type, id, ref } = first;
-    return new Overdue(`${node} never answered the ${type} ${showName(id)}.`, {
+    return new Overdue(`${node} never answered the ${type} ${showValue(id)}.`, {
       nodes: [node],
-      duty: `answer ${showName(id)}`,
+      duty: `answer the ${type} ${showValue(id)}`,
       since: ref,
     });
   },

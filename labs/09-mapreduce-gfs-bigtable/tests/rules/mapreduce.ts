@@ -197,20 +197,34 @@ export const finishedLast = property<{ missing: string[]; isFinished: boolean }>
   },
 });
 
-export const jobFinishes = property<{ readonly coordinator: NodeId; last: Ref | null; isFinished: boolean }>({
+interface Progress {
+  readonly coordinator: NodeId;
+  /** The last output that does not just start a task again. A report shows the run from there. */
+  last: Ref | null;
+  readonly started: { [task: string]: Ref };
+  isFinished: boolean;
+}
+
+export const jobFinishes = property<Progress>({
   id: 'job-finishes',
   class: 'liveness',
   ...failures,
   kind: 'eventually',
   rule: 'The job finishes, as long as one worker survives.',
   cause: [cause({ text: why.stalledJob })],
-  initial: (context) => ({ coordinator: optionsAt(context, 'gfs').coordinator, last: null, isFinished: false }),
+  initial: (context) => ({
+    coordinator: optionsAt(context, 'gfs').coordinator,
+    last: null,
+    started: {},
+    isFinished: false,
+  }),
   on: {
-    output: (state, { value, ref }) => ({
-      ...state,
-      last: ref,
-      isFinished: state.isFinished || value.type === 'finished',
-    }),
+    output(state, { value, ref }) {
+      const isRepeated = 'index' in value && entry(state.started, `${value.type} ${value.index}`, ref) !== ref;
+      if (!isRepeated) state.last = ref;
+      state.isFinished ||= value.type === 'finished';
+      return state;
+    },
   },
   missing({ coordinator, isFinished, last }) {
     if (isFinished) return undefined;

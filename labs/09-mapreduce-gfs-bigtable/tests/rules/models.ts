@@ -143,7 +143,7 @@ export const versionDuringLease = {
     steps.never(
       steps.output('m', { id: 'b' }),
       PERIOD,
-      's1 acknowledged b after its secondary, s2, had reported version 3.',
+      's1 acknowledged record "b" after its secondary, s2, had reported version 3.',
     ),
     { kind: 'end' },
   ],

@@ -1,8 +1,9 @@
 /** The rules of parts C and D about what recovery costs, and that it ends. */
-import { type NodeId, Overdue, optionsAt, type Ref, type Rule, showValue, typed, Violation } from '#course';
+import { type NodeId, Overdue, optionsAt, type Ref, type Rule, typed, Violation } from '#course';
 import * as why from '../causes/bigtable.ts';
 import { applyChange, type Files, isChange } from './files.ts';
 import type { TabletTypes } from './protocols.ts';
+import { showOperation } from './words.ts';
 
 const { cause, property } = typed<TabletTypes>();
 
@@ -55,7 +56,8 @@ export const replayBounded = property<Replay>({
       ];
       const count = recovery.read.reduce((sum, [, it]) => sum + it, 0);
       if (count <= state.most) return state;
-      return new Violation(`${to} reads ${count} log entries, but the limit is ${state.most}.`, recovery.ref, ref);
+      const because = `${to} reads ${count} log entries in one recovery, but the limit is ${state.most}.`;
+      return new Violation(because, recovery.ref, ref);
     },
   },
 });
@@ -108,8 +110,7 @@ const lastRound = (rule: Rule, { serversWanted }: { serversWanted: number }) =>
     on: {
       request(state, { request, ref }) {
         const step = lastStepOf(request.id) ?? -1;
-        const what = 'row' in request ? `${request.type} ${showValue(request.row)}` : request.type;
-        return step > state.step ? { ...state, step, open: { what, ref } } : state;
+        return step > state.step ? { ...state, step, open: { what: showOperation(request), ref } } : state;
       },
       output(state, { node, value }) {
         if (isChange(value) || value.type === 'refused' || lastStepOf(value.id) !== state.step) return state;
@@ -120,7 +121,7 @@ const lastRound = (rule: Rule, { serversWanted }: { serversWanted: number }) =>
     missing({ open, readers }) {
       if (open !== null) {
         const because = `The client kept asking, but no server executed its ${open.what}.`;
-        return new Overdue(because, { nodes: [], duty: `execute ${open.what}`, since: open.ref });
+        return new Overdue(because, { nodes: [], duty: `execute the ${open.what}`, since: open.ref });
       }
       if (readers.length >= serversWanted) return undefined;
       const because = `After the split, ${readers[0]} alone answered the gets for both halves.`;

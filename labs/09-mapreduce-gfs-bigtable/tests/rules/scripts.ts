@@ -1,5 +1,5 @@
 /** The scenarios of parts B to D in which one client waits for each answer, and faults strike in between. */
-import { type Fault, type Json, type MessageFilter, type Step, steps, unscored } from '#course';
+import { type Fault, type Json, type MessageFilter, type Step, showValue, steps, unscored } from '#course';
 import type { GfsOptions } from '../../messages.ts';
 import { splitLinearizable } from './bigtable.ts';
 import { PERIOD, stall } from './faults.ts';
@@ -9,6 +9,7 @@ import { partB, partC, partD } from './protocols.ts';
 import { lastStepOf, splitCompletes, tabletAvailable } from './recovery.ts';
 import type { Operation } from './tablet-clients.ts';
 import { calmTablet, tabletOptions, tabletSafety } from './tablet-worlds.ts';
+import { showOperation } from './words.ts';
 
 const { ask, crash, expect, output, restart } = steps;
 
@@ -22,13 +23,17 @@ export const appends = (client: string, id: string, periods = AFTER_FAULT) => [
   expect(
     output(client, { type: 'appended', id }),
     periods * PERIOD,
-    `${client} did not answer the append ${id} within ${periods} periods.`,
+    `${client} did not answer the append ${showValue(id)} within ${periods} periods.`,
   ),
 ];
 
 export const reads = (client: string, id: string, periods = AFTER_FAULT) => [
   ask(client, { type: 'read', id }),
-  expect(output(client, { type: 'records', id }), periods * PERIOD, `${client} did not answer the read ${id}.`),
+  expect(
+    output(client, { type: 'records', id }),
+    periods * PERIOD,
+    `${client} did not answer the read ${showValue(id)} within ${periods} periods.`,
+  ),
 ];
 
 interface ChunkSetting {
@@ -53,10 +58,12 @@ export function chunkScenario(id: string, title: string, script: readonly Step[]
   });
 }
 
-function succeeds({ type }: Operation, step: number): Step {
+function succeeds(operation: Operation, step: number): Step {
   const where = (value: Json) => Object(value).type !== 'refused' && lastStepOf(Object(value).id ?? '') === step;
-  const sentence = `No server executed the client's request ${step + 1}, a ${type}, within ${AFTER_FAULT} periods.`;
-  const fields = { type: type === 'get' ? 'row' : 'ok' };
+  const sentence =
+    `No server executed the client's ${showOperation(operation)} within ${AFTER_FAULT} periods. ` +
+    `The ids of its attempts end in "-last${step}".`;
+  const fields = { type: operation.type === 'get' ? 'row' : 'ok' };
   return expect({ kind: 'output', where, fields }, AFTER_FAULT * PERIOD, sentence);
 }
 

@@ -3,7 +3,7 @@
  * answers, statuses, and who sent to whom.
  */
 import { eventOf, type FailingRun, type LikelyCause, type NodeId, type RanHandler, typed } from '#course';
-import type { Answer, ClientRequest, GroupStatus } from '../../messages.ts';
+import type { Answer, ClientRequest, GroupStatus, Op } from '../../messages.ts';
 import type { StoreTypes } from './protocols.ts';
 import { shardsIn } from './requests.ts';
 
@@ -53,8 +53,17 @@ export function exchangesIn({ handlers }: Run): Exchange[] {
   });
 }
 
+export const opsOf = ({ request }: Exchange): readonly Op[] => (request.type === 'move' ? [] : request.ops);
+
+export const writes = (it: Exchange, key: string): boolean =>
+  opsOf(it).some((op) => op.key === key && op.type !== 'get');
+
 /** The ids of the requests that a sentence names, in order. */
 export const idsIn = (sentence: string): string[] => sentence.match(/\b[tm]\d+(\.\d+)?/g) ?? [];
+
+/** The first request that the violation names. */
+export const subjectOf = (run: Run): Exchange | undefined =>
+  exchangesIn(run).find(({ id }) => id === idsIn(run.because)[0]);
 
 export const movesOf = (run: Run, shard: string): Exchange[] =>
   exchangesIn(run).filter(({ request }) => request.type === 'move' && request.shard === shard);

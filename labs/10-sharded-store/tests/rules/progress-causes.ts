@@ -1,5 +1,5 @@
 /** The likely causes of a request that hangs or keeps failing, and of a shard that is in the wrong place. */
-import { type LikelyCause, type NodeId, showName } from '#course';
+import type { LikelyCause, NodeId } from '#course';
 import {
   arrivalsOf,
   cause,
@@ -12,7 +12,6 @@ import {
   type Handler,
   holds,
   howAnswered,
-  idsIn,
   isGroup,
   isRestart,
   movesOf,
@@ -21,8 +20,11 @@ import {
   saying,
   senderOf,
   serves,
+  subjectOf,
+  writes,
 } from './evidence.ts';
-import { isSuccess, keysOf } from './requests.ts';
+import { keysOf } from './requests.ts';
+import { showLocked } from './waits.ts';
 
 // ── Who still talks to whom ─────────────────────────────────────────────────────────────────────────────────────────
 
@@ -30,7 +32,10 @@ import { isSuccess, keysOf } from './requests.ts';
 const RECENT = 10;
 
 /** The last of these handlers, if they keep coming until the end of the run. */
-function repeated({ events, nodes }: Run, handlers: readonly Handler[]): Handler | undefined {
+function repeated(run: Run, handlers: readonly Handler[]): Handler | undefined {
+  const { events, nodes, wait } = run;
+  // In a run that has fallen silent, the last event may be long before the end.
+  if (wait?.timers.length === 0 && run.handlers.at(-1)?.sends.length === 0) return undefined;
   const from = (events.at(-1)?.at ?? 0) - RECENT * 1000 * (nodes[0]?.options.period ?? 0);
   return (handlers.at(-2)?.event.at ?? -Infinity) > from ? handlers.at(-1) : undefined;
 }
@@ -46,12 +51,14 @@ const groupsIn = (run: Run): NodeId[] => run.nodes.map(({ node }) => node).filte
 function linkWords(run: Run, from: NodeId, to: NodeId, since: number): string {
   const sent = sending(run, from, to).filter(({ n }) => n >= since);
   if (repeated(run, sent) !== undefined) {
-    const got = run.handlers.findLast((it) => it.node === to && it.from === from && it.n > since);
+    const received = run.handlers.filter((it) => it.node === to && it.from === from && it.n > since);
+    const got = received.at(-1);
     const keeps = `${from} keeps sending to ${to}`;
     if (got === undefined) return `${keeps} (#${sent[0]?.n}), but none of that arrives.`;
+    if (repeated(run, received) === undefined) return `${keeps}, but none of that has arrived since #${got.n}.`;
     const replies = sending(run, to, from).filter(({ n }) => n > since);
     const last = replies.at(-1);
-    if (repeated(run, replies) !== undefined) return `${keeps}, and ${to} to ${from} (#${last?.n}), to no effect.`;
+    if (repeated(run, replies) !== undefined) return `${from} and ${to} keep sending to each other (#${last?.n}).`;
     return `${keeps} (#${got.n}), but ${to} has sent nothing back${last ? ` since #${last.n}` : ''}.`;
   }
   const silent = `${from} has sent nothing to ${to} since #${sent.at(-1)?.n ?? since}`;
@@ -65,9 +72,8 @@ function linkWords(run: Run, from: NodeId, to: NodeId, since: number): string {
 
 /** The latest request of the client that the violation is about: the one that is open, or the last attempt. */
 function stuckIn(run: Run): Exchange | undefined {
-  const all = exchangesIn(run);
-  const client = all.find(({ id }) => id === idsIn(run.because)[0])?.asked.node;
-  return all.findLast(({ asked }) => asked.node === client);
+  const client = subjectOf(run)?.asked.node;
+  return exchangesIn(run).findLast(({ asked }) => asked.node === client);
 }
 
 const aboutStuck = (look: (run: Run, stuck: Exchange) => string | undefined) => (run: Run) => {
@@ -81,8 +87,11 @@ function silentClient(run: Run, { id, asked, answer }: Exchange): string | undef
   const last = run.handlers.findLast((it) => it.node === node && it.n >= asked.n && it.sends.length > 0);
   if (last === undefined) return `${node} has sent nothing since it got ${id} in #${asked.n}, and has no timer.`;
   const silent = `${node} sent nothing after #${last.n}, and has no timer.`;
-  const reply = run.handlers.findLast((it) => it.node === node && it.n > last.n && it.from !== undefined);
-  return reply ? `${silent} It got a message from ${reply.from} in #${reply.n}, but did not answer.` : silent;
+  const later = run.handlers.filter((it) => it.node === node && it.n > last.n);
+  const wrong = later.find(({ outputs }) => outputs.length > 0);
+  if (wrong !== undefined) return `${silent} In #${wrong.n}, it answered ${wrong.outputs[0]?.id} instead of ${id}.`;
+  const reply = later.findLast(({ from }) => from !== undefined);
+  return reply ? `${silent} It got a message from ${reply.from} in #${reply.n}, but did not answer ${id}.` : silent;
 }
 
 /** Only then would a retry have helped. */
@@ -99,14 +108,23 @@ function unservedShard(run: Run, shard: string): string | undefined {
   const left = departuresOf(run, shard).at(-1);
   if (left === undefined) return `No group has ever listed shard ${shard} in its status.`;
   if (isRestart(left)) return `${left.node} served shard ${shard} before its failover, but not after it (#${left.n}).`;
-  const { request } = movesOf(run, shard).findLast(({ asked }) => asked.n < left.n) ?? {};
+  const moves = movesOf(run, shard).flatMap(({ request, asked, answer }) =>
+    request.type === 'move' && asked.n < left.n && answer?.type !== 'refused' ? { ...request, asked } : [],
+  );
+  // A move may be answered before it is carried out, so the one under way need not be the latest.
+  const move = moves.find(
+    ({ to, asked }) => !run.handlers.some((it) => it.node === to && it.n > asked.n && serves(it.before, shard)),
+  );
   const gone = `${left.node} gave up shard ${shard} in #${left.n}`;
-  if (request?.type !== 'move') return `${gone}, although nobody had asked it to.`;
-  if (request.to === left.node) return `${gone}, although ${request.id} asks for it to be at ${left.node}.`;
+  if (move === undefined) {
+    const last = moves.at(-1);
+    const why = last?.to === left.node ? `${last.id} asks for it to be at ${last.to}` : 'no move required that';
+    return `${gone}, although ${why}.`;
+  }
   const restart = run.handlers.find((it) => it.n > left.n && it.node === left.node && isRestart(it));
   // In some designs, the operator carries the shard.
-  const isDirect = sending(run, left.node, request.to).some(({ n }) => n >= left.n);
-  const link = isDirect ? ` ${linkWords(run, left.node, request.to, left.n)}` : '';
+  const isDirect = sending(run, left.node, move.to).some(({ n }) => n >= left.n);
+  const link = isDirect ? ` ${linkWords(run, left.node, move.to, left.n)}` : '';
   return `${gone}${restart ? `, and failed over in #${restart.n}` : ''}.${link}`;
 }
 
@@ -129,28 +147,47 @@ function locksBefore(run: Run, stuck: Exchange) {
     .filter(({ key, holder }) => holder !== stuck.id && needs(key));
 }
 
+/** Why the group that took a lock in this handler may never have been told to release it. */
+function silenceAfter(run: Run, taken: Handler): string | undefined {
+  const { node } = taken;
+  const source = senderOf(run, taken);
+  if (source === undefined || source.node === node) return undefined;
+  const origin = `It took that lock on a message from ${source.node}`;
+  const death = run.events.find((it) => it.kind === 'crash' && it.node === source.node);
+  if (death !== undefined && !isGroup(run, source.node)) return `${origin}, which died in #${death.n}.`;
+  const last = sending(run, source.node, node).at(-1);
+  if (last === source && source.sends.filter(({ to }) => to === node).length === 1)
+    return `${origin} (#${source.n}), which has sent nothing to ${node} since.`;
+  const hasArrived = run.handlers.some((it) => it.node === node && it.from === source.node && it.n > taken.n);
+  if (hasArrived || last === undefined || last.n < taken.n) return undefined;
+  return `${origin}, whose later messages to ${node} never arrived. The last was sent in #${last.n}.`;
+}
+
+/** A lock whose holder has been answered, or will never be. */
 function leftoverLock(run: Run, stuck: Exchange): string | undefined {
   const all = exchangesIn(run);
   return firstOf(locksBefore(run, stuck), ({ node, key, holder }) => {
     const { asked, answered, answer } = all.find(({ id }) => id === holder) ?? {};
-    const takings = run.handlers.filter(
-      ({ before, after }) => !holds(before, holder, key) && holds(after, holder, key),
-    );
-    const taken = takings.findLast((it) => it.node === node);
-    const death = run.events.find((it) => it.kind === 'crash' && it.node === asked?.node);
+    const own = run.handlers.filter((it) => it.node === node);
+    const taken = own.findLast(({ before, after }) => !holds(before, holder, key) && holds(after, holder, key));
+    const isDead = run.nodes.some((it) => it.node === asked?.node && !it.isUp);
     const isDecided = answer !== undefined && answer.type !== 'unknown';
-    if (taken === undefined || (!isDecided && death === undefined)) return undefined;
-    const end = isDecided
-      ? `although ${holder} was answered "${answer.type}" in #${answered?.n}`
-      : `and its client died in #${death?.n}`;
-    const lock = `a lock of ${holder} on ${showName(key)}`;
+    if (taken === undefined || (!isDecided && !isDead)) return undefined;
+    const although = isDecided ? `, although ${holder} was answered "${answer.type}" in #${answered?.n}` : '';
+    const lock = `a lock of ${holder} on ${showLocked(key)}`;
+    const since = `since #${taken.n}${although}.`;
     const shard = key.charAt(0);
-    if (!serves(taken.before, shard) && serves(taken.after, shard))
-      return `Shard ${shard} came to ${node} in #${taken.n} with ${lock}. That lock is still there, ${end}.`;
-    const release = run.handlers.findLast((it) => it.n < taken.n && it.node === node && holds(it.before, holder, key));
-    if (release !== undefined)
-      return `${node} released ${lock} in #${release.n}, but has listed it again since #${taken.n}, ${end}.`;
-    return `${node} has listed ${lock} since #${taken.n}, ${end}.`;
+    const earlier = own.findLast(({ n, before }) => n < taken.n && holds(before, holder, key));
+    const wait = waitForShard(run, stuck);
+    const andThen = (first: string, second: string | undefined) => (second ? `${first} ${second}` : first);
+    if (!serves(taken.before, shard) && serves(taken.after, shard) && !isRestart(taken))
+      return andThen(
+        `Shard ${shard} came to ${node} in #${taken.n} with ${lock}, which is still held${although}.`,
+        wait,
+      );
+    if (earlier !== undefined)
+      return andThen(`${node} stopped listing ${lock} in #${earlier.n}, but has listed it again ${since}`, wait);
+    return andThen(`${node} has listed ${lock} ${since}`, wait ?? silenceAfter(run, taken));
   });
 }
 
@@ -173,26 +210,26 @@ function waitForShard(run: Run, stuck: Exchange): string | undefined {
 /** A deadlock of two, which shows even if no group says that one transaction waits for the other. */
 function crossedLocks(run: Run, stuck: Exchange): string | undefined {
   const open = exchangesIn(run).filter(({ request, answer }) => request.type !== 'move' && answer === undefined);
-  // Only readers can share a key, so a transaction that lists the lock too is not waiting for it.
+  // Readers may share a key, and a transaction that lists the lock too is not waiting for it.
   const blocking = (holder: Exchange, waiter: Exchange) =>
     locksBefore(run, waiter).find(
-      (lock) => lock.holder === holder.id && !run.nodes.some(({ status }) => holds(status, waiter.id, lock.key)),
+      ({ holder: id, key }) =>
+        id === holder.id &&
+        (waiter.shards.includes(key) || writes(holder, key) || writes(waiter, key)) &&
+        !run.nodes.some(({ status }) => holds(status, waiter.id, key)),
     );
   return firstOf(stuck.answer === undefined ? open : [], (other) => {
     const [theirs, own] = [blocking(other, stuck), blocking(stuck, other)];
     if (theirs === undefined || own === undefined) return undefined;
     return (
-      `${stuck.id} has locked ${showName(own.key)} and needs ${showName(theirs.key)}, and for ${other.id} it is the ` +
-      'other way round. One of them has to give way.'
+      `${stuck.id} has locked ${showLocked(own.key)} and needs ${showLocked(theirs.key)}, and for ${other.id} it is ` +
+      'the other way round. One of them has to give way.'
     );
   });
 }
 
-function blockedByOthers(run: Run, stuck: Exchange): string | undefined {
-  const lock = leftoverLock(run, stuck);
-  if (lock === undefined) return crossedLocks(run, stuck) ?? waitForShard(run, stuck);
-  return `${lock} ${waitForShard(run, stuck) ?? ''}`.trim();
-}
+const blockedByOthers = (run: Run, stuck: Exchange): string | undefined =>
+  crossedLocks(run, stuck) ?? leftoverLock(run, stuck) ?? waitForShard(run, stuck);
 
 function forgottenWait(run: Run, { id, shards, answer }: Exchange): string | undefined {
   const lists = (status: Handler['after']) => status?.waits?.some(({ waiter }) => waiter === id) ?? false;
@@ -202,7 +239,8 @@ function forgottenWait(run: Run, { id, shards, answer }: Exchange): string | und
     return `${last.node} listed ${id} as waiting before its failover, but not after it (#${last.n}).`;
   const shard = shards.find((it) => serves(last.before, it) && !serves(last.after, it));
   if (shard === undefined) return undefined;
-  return `${last.node} listed ${id} as waiting until it gave up shard ${shard} in #${last.n}. No group lists it now.`;
+  const listed = `${last.node} listed ${id} as waiting until it gave up shard ${shard} in #${last.n}.`;
+  return `${listed} No group lists it as waiting now.`;
 }
 
 function unansweredClient(run: Run, stuck: Exchange): string | undefined {
@@ -218,14 +256,6 @@ function unansweredClient(run: Run, stuck: Exchange): string | undefined {
   return `${linkWords(run, asked.node, target, asked.n)} ${target} serves no shard that ${id} needs.`;
 }
 
-function failedAttempt(run: Run, stuck: Exchange): string | undefined {
-  const kindOf = ({ request, shards }: Exchange) =>
-    request.type === 'move' ? 'move' : `transaction ${shards.length > 1 ? 'across shards' : 'on one shard'}`;
-  const how = howAnswered(run, stuck);
-  const hasWorked = exchangesIn(run).some((it) => kindOf(it) === kindOf(stuck) && it.answer && isSuccess(it.answer));
-  return how === undefined || hasWorked ? how : `No ${kindOf(stuck)} has succeeded in this run. ${how}`;
-}
-
 export const stuckCauses: readonly LikelyCause[] = [
   ...saying(
     ['There is a deadlock'],
@@ -235,12 +265,12 @@ export const stuckCauses: readonly LikelyCause[] = [
   groupFinding(aboutStuck((run, { shards }) => firstOf(shards, (shard) => unservedShard(run, shard)))),
   ...[blockedByOthers, forgottenWait, unansweredClient].map((look) => groupFinding(aboutStuck(look))),
   finding(aboutStuck(silentClient)),
-  finding(aboutStuck(failedAttempt)),
+  finding(aboutStuck(howAnswered)),
 ];
 
 export const earlyUnknownCauses = saying(
   ['gave up on'],
-  'Until then, a client must keep trying. If its request has already run, a retry can still fetch the answer.',
+  'A client must keep trying before it answers "unknown". If its request has already run, a retry fetches the answer.',
 );
 
 function wrongFirstOwner(run: Run, shard: string): string | undefined {
@@ -272,7 +302,7 @@ export const independenceCauses = [misplaced, blockedByOthers, needsOthers, sile
 
 export const needlessAbortCauses: readonly LikelyCause[] = [
   finding((run) => {
-    const failed = exchangesIn(run).find(({ id }) => id === idsIn(run.because)[0]);
+    const failed = subjectOf(run);
     return failed && howAnswered(run, failed);
   }),
 ];

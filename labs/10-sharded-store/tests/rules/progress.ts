@@ -118,7 +118,7 @@ export const succeedsAlone = property<Calls>({
       const since = lockedSince(state, lock.node, lock.holder) ?? ref;
       return new Overdue(because, { nodes: [lock.node], duty: `release the lock of ${showName(lock.holder)}`, since });
     }
-    return new Overdue(because, { nodes: [fact.node], duty: `complete ${first}`, since: ref, until: fact.ref });
+    return new Overdue(because, { nodes: [fact.node], duty: `complete ${request.id}`, since: ref, until: fact.ref });
   }),
   ...someSuccess,
 });

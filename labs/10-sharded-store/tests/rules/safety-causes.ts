@@ -1,6 +1,5 @@
 /** The likely causes of `strictly-serializable`. A finding looks only at the transactions of the violation. */
 import { type LikelyCause, mentions, showName } from '#course';
-import type { Op } from '../../messages.ts';
 import {
   arrivalsOf,
   cause,
@@ -16,16 +15,16 @@ import {
   idsIn,
   isGroup,
   isRestart,
+  movesOf,
+  opsOf,
   type Run,
   saying,
   senderOf,
   serves,
+  subjectOf,
+  writes,
 } from './evidence.ts';
 import { keysOf } from './requests.ts';
-
-const opsOf = ({ request }: Exchange): readonly Op[] => (request.type === 'move' ? [] : request.ops);
-
-const writes = (it: Exchange, key: string) => opsOf(it).some((op) => op.key === key && op.type !== 'get');
 
 /** The transactions that the violation names, and that may have taken effect. */
 const suspectsIn = (run: Run): Exchange[] =>
@@ -62,7 +61,11 @@ const inConflicts = (look: (run: Run, conflict: Conflict) => string | undefined)
 /** The handler that committed a transaction on one shard, in direct reply to the first message from its client. */
 function executionOf(run: Run, { shards, asked, answered, answer }: Exchange): Handler | undefined {
   const source = answer?.type === 'committed' && shards.length === 1 ? senderOf(run, answered) : undefined;
-  const first = run.handlers.find(({ n, node, from }) => n > asked.n && node === source?.node && from === asked.node);
+  // If an earlier owner got the request, the reply may be a remembered one.
+  const first = run.handlers.find(
+    ({ n, node, from, before }) =>
+      n > asked.n && from === asked.node && (node === source?.node || shards.some((shard) => serves(before, shard))),
+  );
   return first === source ? source : undefined;
 }
 
@@ -85,7 +88,7 @@ const earlyAnswer = finding((run) =>
     const last = senderOf(run, answered)?.n ?? answered?.n ?? 0;
     const received = run.handlers.filter(({ n, from }) => n > asked.n && n <= last && from === asked.node);
     if (received.some((handler) => (senderOf(run, handler)?.n ?? 0) >= asked.n)) return undefined;
-    return `${howAnswered(run, it)} By then, nothing that ${asked.node} sent for ${id} had reached a group.`;
+    return `${howAnswered(run, it)} By #${last}, nothing that ${asked.node} sent for ${id} had reached a group.`;
   }),
 );
 
@@ -150,8 +153,8 @@ const lockLostInFailover = inConflicts((run, { one, key }) => {
 
 const lockLeftBehind = inConflicts((run, { one, key, shard }) =>
   firstOf(departuresOf(run, shard), (left) => {
-    // A message from a group may be the decision, which releases the lock and lets the shard go in the same handler.
-    const isUndecided = holds(left.after, one.id, key) || (left.from !== undefined && !isGroup(run, left.from));
+    // Any message but an operator's may be the decision, which releases the lock and lets the shard go at once.
+    const isUndecided = holds(left.after, one.id, key) || movesOf(run, shard).some((it) => it.asked.node === left.from);
     const arrival = arrivalsOf(run, shard).find(({ n }) => n > left.n);
     if (!holds(left.before, one.id, key) || !isUndecided || !arrival || holds(arrival.after, one.id, key))
       return undefined;
@@ -176,7 +179,7 @@ const lockIgnored = inConflicts((run, { one, other, key }) => {
   const restart = run.handlers.find((it) => it.node === node && isRestart(it) && holds(it.before, one.id, key));
   return (
     `In #${n}, ${node} gave ${other.id} ${lock} while ${one.id} held one, although ${writer.id} writes that key.` +
-    (restart !== undefined && restart.n < n ? ` It had failed over with the first lock in #${restart.n}.` : '')
+    (restart && restart.n < n ? ` ${node} had failed over in #${restart.n}, while ${one.id} held its lock.` : '')
   );
 });
 
@@ -203,7 +206,7 @@ const missingWrite = inConflicts((run, conflict) => {
   const miss = `${other.id}, which began later, did not find ${value} in ${showName(key)}`;
   const facts = `${done.node} ${deed} in #${done.n}${onTick}, but ${miss}.`;
 
-  const isBetween = ({ n }: Handler) => n > done.n && n < (other.answered?.n ?? 0);
+  const isBetween = ({ n }: Handler) => n > done.n && n < (senderOf(run, other.answered)?.n ?? 0);
   const arrivals = arrivalsOf(run, shard);
   const arrival = arrivals.findLast(isBetween);
   if (arrival !== undefined && !departuresOf(run, shard).some(isBetween) && serves(done.after, shard))
@@ -226,7 +229,7 @@ const lastCopy = groupFinding((run) => {
   if (isRestart(loss)) return `${node} restored a snapshot with that value in #${n}, but its next snapshot lacks it.`;
   const left = departuresOf(run, shard).findLast((it) => it.node === node && it.n <= n);
   if (left === loss)
-    return `The value left ${node}'s snapshot in #${n}, when it gave up shard ${shard}. No other group had it yet.`;
+    return `The value left ${node}'s snapshot in #${n}, when it gave up shard ${shard}. No other snapshot had it then.`;
   if (left === undefined || arrivalsOf(run, shard).some((it) => it.n > left.n)) return undefined;
   const why = from === undefined ? 'on a tick' : `on a message that ${from} sent in #${senderOf(run, loss)?.n}`;
   return (
@@ -244,7 +247,9 @@ function mayHaveRepeated(run: Run): boolean {
   return since.some((it) => it.timer !== undefined && it.sends.length > 0) || new Set(sends).size < sends.length;
 }
 
-/** "a/x" in "t2 saw a/x = [v1]" */
+const NO_REPEATS = 'Since the write was requested, nothing was sent on a timer, and no message arrived twice.';
+
+/** "a" in "t2 saw a/x = [v1]" */
 const shardSeenIn = ({ because }: Run): string => /saw "?(\w)\//.exec(because)?.[1] ?? '';
 
 const changesSinceRequest = groupFinding((run) => {
@@ -252,7 +257,7 @@ const changesSinceRequest = groupFinding((run) => {
   if (writer === undefined || !mayHaveRepeated(run)) return undefined;
   const shard = shardSeenIn(run);
   const isBetween = ({ n }: Handler) => n > writer.asked.n && n < (run.second?.n ?? 0);
-  const arrival = arrivalsOf(run, shard).find(isBetween);
+  const arrival = arrivalsOf(run, shard).find((it) => isBetween(it) && !isRestart(it));
   const restart = run.handlers.find((it) => isBetween(it) && isRestart(it) && serves(it.after, shard));
   const changes = [
     ...(arrival ? [`shard ${shard} has gone to ${arrival.node} (#${arrival.n})`] : []),
@@ -272,18 +277,36 @@ const abortNotFinal = finding((run) => {
   const source = senderOf(run, writer.answered);
   if (writer.answered?.timer !== undefined) return `${how} Silence does not show that ${writer.id} has had no effect.`;
   if (source && isGroup(run, source.node) && !writer.shards.some((shard) => serves(source.before, shard)))
-    return `${how} ${source.node} served none of its shards then.`;
+    return `${how} ${source.node} served none of the shards of ${writer.id} then.`;
   return `${how} That is right only if no group has applied ${writer.id}, and no later message can make one do so.`;
 });
 
 const valueOfOtherKey = finding((run) => {
   const [, value] = /nobody had appended (\S+) to/.exec(run.because) ?? [];
-  const [reader] = suspectsIn(run);
+  const reader = subjectOf(run);
   const appends = exchangesIn(run).flatMap(opsOf);
   const keys = appends.filter((op) => op.type === 'append' && op.value === value).map(({ key }) => key);
   const key = reader && keysOf(reader.request).find((it) => keys.includes(it));
   if (key === undefined) return undefined;
-  return `${value} belongs to ${showName(key)}, which ${reader?.id} also uses. Check the order of its results.`;
+  const found = `${value} belongs to ${showName(key)}, which ${reader?.id} also uses.`;
+  return `${found} Check that each result goes with its own op, and each op with its own key.`;
+});
+
+/** Compares a wrong result with that of the transaction's previous op on the same key. */
+const ownWriteMisapplied = finding((run) => {
+  const reader = subjectOf(run);
+  if (reader?.answer?.type !== 'committed') return undefined;
+  const { results } = reader.answer;
+  const ops = opsOf(reader);
+  const place = Number(/op (\d+) of/.exec(run.because)?.[1]) - 1;
+  const previous = ops.findLastIndex(({ key }, i) => i < place && key === ops[place]?.key);
+  const [op, before] = [ops[previous], results[previous]];
+  if (op === undefined || before === undefined || op.type === 'get') return undefined;
+  const returned = (list: readonly string[]) => JSON.stringify(list) === JSON.stringify(results[place]);
+  const write = `the ${op.type} in op ${previous + 1}`;
+  if (returned(before)) return `Op ${place + 1} found the list from before ${write}. It must see that write.`;
+  if (op.type !== 'append' || !returned([op.value, ...before])) return undefined;
+  return `After ${write}, ${op.value} is at the front of the list. An append must add its value at the end.`;
 });
 
 /** For the anomalies in which each result is possible on its own, but no order explains them all. */
@@ -295,12 +318,7 @@ export const safetyCauses: readonly LikelyCause[] = [
     'A client must output one answer for each request, with the id and the kind of the request that is open. A reply ' +
       'may be a copy, or belong to an earlier request.',
   ),
-  ...saying(
-    ['Wrong result'],
-    earlyAnswer,
-    'No concurrent transaction explains this. Look at the code that runs the ops one after another, and at the code ' +
-      'that collects their results.',
-  ),
+  ...saying(['Wrong result'], earlyAnswer, ownWriteMisapplied),
   ...saying(['Garbage read'], earlyAnswer, valueOfOtherKey),
   ...saying(
     ['Duplicate write'],
@@ -315,15 +333,15 @@ export const safetyCauses: readonly LikelyCause[] = [
     cause({
       if: (run) => !mayHaveRepeated(run),
       text:
-        'Nothing was sent on a timer, and no message arrived twice. Check that a result is the list from before its ' +
-        'op, and that no later op or `push` changes it.',
+        `${NO_REPEATS} Check that a result is the list from before its op, and that no later op or \`push\` ` +
+        'changes it.',
     }),
   ),
   ...saying(
     ['only once'],
     cause({
       if: (run) => !mayHaveRepeated(run),
-      text: 'Nothing was sent on a timer, and no message arrived twice. Look for two places that both apply the ops.',
+      text: `${NO_REPEATS} Look for two places that both apply the ops.`,
     }),
   ),
   ...saying(['Lost data'], lastCopy),

@@ -71,9 +71,10 @@ export class Script {
     for (const [node, request] of this.open) {
       // If an earlier request of a chain hangs, the client never gets this one.
       const first = this.firstBefore(request.id);
-      const what = first === request.id ? first : `all of its requests from ${first} to ${request.id}`;
+      const what =
+        first === request.id ? `never answered ${first}` : `did not answer all requests from ${first} to ${request.id}`;
       const fits = ({ id }: Answer) => id === request.id;
-      this.expect(node, request, fits, { id: request.id }, DEADLINE, `${node} never answered ${what}.`);
+      this.expect(node, request, fits, { id: request.id }, DEADLINE, `${node} ${what}.`);
     }
     this.open.clear();
   }
@@ -143,8 +144,9 @@ export class Script {
     const outcome = request.type === 'move' ? 'moved' : 'committed';
     this.ask(node, request);
     this.retried.set(request.id, request);
-    const fields = { type: outcome, id: request.id };
-    this.expect(node, request, isDone, fields, periods, `${node} never answered ${request.id} with "${outcome}".`);
+    const sentence = `${node} never answered ${request.id}, or any later attempt at it, with "${outcome}".`;
+    // A later attempt has another id. Without this one, a report would take earlier answers for wrong ones.
+    this.expect(node, request, isDone, { type: outcome, id: request.id }, periods, sentence);
     this.open.delete(node);
   }
 

@@ -43,11 +43,14 @@ export function whoWaits(request: ClientRequest, statuses: Readonly<Statuses>, i
   if (cycle !== undefined) return `There is a deadlock: ${named.join(', and ')}.`;
   const sentences = [
     ...unserved.map((shard) => `No group serves shard ${shard}.`),
-    ...locks.map(({ node, key, holder }) => `${phrase(holder)} still holds a lock on ${showName(key)} at ${node}.`),
+    ...locks.map(({ node, key, holder }) => `${phrase(holder)} still holds a lock on ${showLocked(key)} at ${node}.`),
     ...(named.length > 0 ? [`At the end, ${named.join(', and ')}.`] : []),
   ];
   return sentences.join(' ');
 }
+
+/** The `key` of a lock may be the name of a whole shard. */
+export const showLocked = (key: string): string => (/^[a-z]$/.test(key) ? `shard ${key}` : showName(key));
 
 const phrase = (text: string): string => (/^[\w ./-]{1,40}$/.test(text) ? text : showName(text));
 

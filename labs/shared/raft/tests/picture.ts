@@ -4,7 +4,7 @@
  */
 import type { Box, DrawPicture, Json, NodeView, Picture, PictureRow } from '#course';
 
-/** The minimum and maximum number of indices drawn. The minimum leaves room for the first entries. */
+/** The minimum and maximum number of indices drawn. The minimum leaves room for entries yet to come. */
 const INDICES_MIN = 4;
 const INDICES_MAX = 12;
 
@@ -60,11 +60,17 @@ export const elections: DrawPicture = (nodes, violation) => {
 };
 
 /** Labs 06 and 07: entries, commit marks, snapshots and configurations. */
-export function logs(nodes: readonly NodeView[], violation = '', least = INDICES_MIN): Picture {
+export function logs(nodes: readonly NodeView[], violation = '', least = violation ? 1 : INDICES_MIN): Picture {
   const all = serversOf(nodes).map(logOf);
   const indices = indicesOf(all, least, violation);
   const later = Math.max(0, ...all.map(({ last }) => last)) > (indices.at(-1) ?? 0);
-  const rows = all.map((log) => rowOf(log.view, boxesOf(log, indices)));
+  const rows = all.map((log) => {
+    const row = rowOf(log.view, boxesOf(log, indices));
+    // In a report, a row without boxes would look like an omission.
+    return violation && log.last === 0
+      ? { ...row, summary: [row.summary, 'empty log'].filter(Boolean).join(', ') }
+      : row;
+  });
   const hasSets = rows.some(({ boxes }) => boxes.some(({ detail }) => detail?.startsWith('{')));
   const sets = hasSets ? ' A configuration reads {voters}→{new voters}+{learners}.' : '';
   return {
@@ -91,7 +97,7 @@ const serversOf = (nodes: readonly NodeView[]) => nodes.filter(({ role }) => rol
 
 /**
  * The last indices, unless the logs first conflict before those: then the indices around that conflict. The first index
- * that the violation names is always among them, if a log reaches that far.
+ * that the violation names, as `index 95` or `95@9`, is always among them if a log reaches that far.
  */
 function indicesOf(all: readonly Log[], least: number, violation: string): number[] {
   const end = Math.max(least, ...all.map(({ last }) => last));
@@ -103,7 +109,7 @@ function indicesOf(all: readonly Log[], least: number, violation: string): numbe
       while (index <= shared && termAt(a, index) === termAt(b, index)) index++;
       if (index <= shared) from = Math.max(1, index - 2);
     }
-  const named = Number(/\b(?:index|entry) (\d+)/.exec(violation)?.[1]);
+  const named = Number(/(?<=\b(?:index|entry) )\d+|\d+(?=@\d)/.exec(violation)?.[0]);
   if (named >= 1 && named <= end && (named < from || named >= from + INDICES_MAX)) from = Math.max(1, named - 2);
   return Array.from({ length: Math.min(INDICES_MAX, end - from + 1) }, (_, i) => from + i);
 }

@@ -1,5 +1,5 @@
 /** Part C: what a failing run shows about its broadcasts. Undefined means that it shows nothing. */
-import { type FailingRun, type NodeId, type RanHandler, showName, showValue } from '#course';
+import { type FailingRun, mentions, type NodeId, type RanHandler, showName, showValue } from '#course';
 import type { Vector } from '../../../messages.ts';
 import { show } from '../events.ts';
 import type { VectorTypes } from '../protocols.ts';
@@ -84,7 +84,14 @@ export function stuckBroadcast(run: Run): string | undefined {
   if (node === undefined) return undefined;
   const delivered = deliveriesAt(run, node);
   const broadcast = broadcastsOf(run).find(({ id }) => !delivered.has(id));
-  if (broadcast === undefined) return undefined;
+  const finding = broadcast && whyUndelivered(run, node, broadcast);
+  if (broadcast === undefined || finding === undefined) return undefined;
+  const name = showName(broadcast.id);
+  return mentions(run.because, name) ? finding : `${node} has not delivered the earlier ${name} either. ${finding}`;
+}
+
+function whyUndelivered(run: Run, node: NodeId, broadcast: Broadcast): string | undefined {
+  const delivered = deliveriesAt(run, node);
   const { id, origin, n } = broadcast;
   const name = showName(id);
   if (origin === node) return `${node} broadcast ${name} in #${n}, but did not deliver it to its own application.`;
@@ -117,9 +124,11 @@ function waitForTimer({ handlers, wait }: Run, node: NodeId, ready: number): str
   const own = handlers.filter((it) => it.node === node);
   const name = own.findLast((it) => it.timer !== undefined && it.outputs.length > 0)?.timer;
   if (name === undefined) return undefined;
-  const since = own.filter(({ n }) => n > ready);
-  const reset = since.find(({ event }) => event.effects.some((it) => it.kind === 'set-timer' && it.name === name));
-  if (reset !== undefined && since.every(({ timer }) => timer !== name))
+  const since = own.filter(({ n }) => n >= ready);
+  const [, reset] = since.filter(({ event }) =>
+    event.effects.some((it) => it.kind === 'set-timer' && it.name === name),
+  );
+  if (reset !== undefined && since.every(({ n, timer }) => n === ready || timer !== name))
     return `It delivers from the timer ${showValue(name)}, and setting that again, as in #${reset.n}, puts it off.`;
   const isSet = wait?.timers.some((it) => it.node === node && it.name === name);
   return isSet ? `It leaves deliveries to the timer ${showValue(name)}. Deliver all you can at once.` : undefined;

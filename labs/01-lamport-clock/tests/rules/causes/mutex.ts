@@ -58,11 +58,15 @@ export function clockBehind({ handlers }: Run): string | undefined {
       const [got, last] = [heard.get(node), said.get(node)];
       if (last !== undefined && time < last.time)
         return `${sent} sent the time ${last.time} in #${last.n}. A message must carry the clock’s current value.`;
-      if (got !== undefined && time < got.time + (request?.type === 'request' ? 1 : 0))
-        return (
-          `${sent} received the time ${got.time} in #${got.n}. Every message that arrives must advance the clock, ` +
-          'and every message that is sent must carry its current value.'
-        );
+      if (got !== undefined && time < got.time + (request?.type === 'request' ? 1 : 0)) {
+        const received =
+          got.n === n ? `just received the time ${got.time}` : `received the time ${got.time} in #${got.n}`;
+        const rule =
+          time === got.time
+            ? 'A request is a new event, and needs a later time.'
+            : 'Every message that arrives must advance the clock, and every message sent must carry its current value.';
+        return `${sent} ${received}. ${rule}`;
+      }
       said.set(node, { time, n });
     }
   }
@@ -94,6 +98,7 @@ export function earlyEntry(run: Run): string | undefined {
   if (mine?.granted === undefined) return undefined;
   if (mine.granted !== run.second && run.second?.outputs.length)
     return `${mine.node} output \`granted\` in #${mine.granted.n}, and again in #${run.second.n}. Output it only once.`;
+  if (mine.granted.outputs.length > 1) return `${mine.node} output \`granted\` more than once in #${mine.granted.n}.`;
   const unsent = [mine, theirs].find((it) => it?.granted !== undefined && it.time === undefined);
   if (unsent?.granted !== undefined && run.nodes.length > 1)
     return `${unsent.node} entered in #${unsent.granted.n} before it had sent its request to anyone (rule 1).`;
@@ -114,15 +119,15 @@ function betweenRivals(run: Run, mine: Turn, theirs: Turn): string | undefined {
   if (unaware !== undefined || late.granted === undefined) return unaware;
   const { n, after } = late.granted;
   const last = arrivals(run, late.node, early.node, n).findLast(({ type }) => type !== 'acknowledge');
-  if (last?.type !== 'request') return undefined;
+  if (last?.type !== 'request' || last.time !== early.time) return undefined;
   const isQueued = after?.queue.some(({ process }) => process === early.node);
   const hasQueues = followsFiveRules(run);
-  const status = hasQueues && !isQueued ? ` The queue in its status does not have ${early.node}'s request.` : '';
+  const status = hasQueues && !isQueued ? ` The queue in ${late.node}'s status lacks ${early.node}'s request.` : '';
   if (early.time === late.time)
     return (
       early.granted &&
-      `Both requests have T_m = ${late.time}, and ${late.node} entered in #${n} as if its own came first.` +
-        (status || ' All processes must break such a tie in the same way, so that exactly one comes first.')
+      `Both requests have T_m = ${late.time}, and each process entered as if its own came first: ${early.node} in ` +
+        `#${early.granted.n}, and ${late.node} in #${n}.${status || ' All must break such a tie in the same way.'}`
     );
   if (!hasQueues) return undefined;
   return (
@@ -151,11 +156,20 @@ export function stuckRequest(run: Run): string | undefined {
     if (granted?.outputs.every((it) => it.id !== id))
       return `In #${granted.n}, ${node} output \`granted\` without the id of its request, ${showName(id)}.`;
   if (turns.some(({ granted, released }) => granted !== undefined && released === undefined)) return undefined;
+  // A message that is still in flight may be all that is missing.
+  const { handlers } = run;
+  if (handlers.flatMap(({ sends }) => sends).length > handlers.filter(({ message }) => message).length)
+    return undefined;
   const waiting = turns.filter(({ granted }) => granted === undefined);
   const least = Math.min(...waiting.map(({ time = 0 }) => time));
   const earliest = waiting.filter(({ time = 0 }) => time === least);
+  // In other algorithms, the winner of a tie defers its acknowledgement.
+  const mustAnswer = (peer: NodeId) => followsFiveRules(run) || earliest.every(({ node }) => node !== peer);
   const obstacles = earliest.flatMap((turn) => [
-    ...peersOf(run, turn.node).map((peer) => noAnswer(run, turn, peer)),
+    ...peersOf(run, turn.node).map((peer) => noRequest(run, turn, peer)),
+    ...peersOf(run, turn.node)
+      .filter(mustAnswer)
+      .map((peer) => noAnswer(run, turn, peer)),
     noRelease(run, turn, turns),
     staleStatus(run, turn, waiting),
   ]);
@@ -163,14 +177,20 @@ export function stuckRequest(run: Run): string | undefined {
   const [turn, tied] = earliest;
   if (obstacle !== undefined || turn === undefined) return obstacle;
   if (tied !== undefined)
-    return `${turn.node} and ${tied.node} both wait with T_m = ${least}. Exactly one must come first in such a tie.`;
+    return (
+      `${turn.node} and ${tied.node} both wait with T_m = ${least}. Check that exactly one request comes first in ` +
+      'such a tie, and that its process then outputs `granted`.'
+    );
   return followsFiveRules(run) ? missedChance(run, turn) : undefined;
 }
 
-function noAnswer(run: Run, { node, asked, time = 0 }: Turn, peer: NodeId): string | undefined {
+function noRequest({ handlers }: Run, { node, asked }: Turn, peer: NodeId): string | undefined {
   const isSent = (it: Handler) => it.sends.some(({ to, message }) => to === peer && message.type === 'request');
-  if (!run.handlers.some((it) => it.node === node && it.n >= asked.n && isSent(it)))
-    return `${node} was asked for the resource in #${asked.n}, but sent no request to ${peer}.`;
+  if (handlers.some((it) => it.node === node && it.n >= asked.n && isSent(it))) return undefined;
+  return `${node} was asked for the resource in #${asked.n}, but sent no request to ${peer}.`;
+}
+
+function noAnswer(run: Run, { node, time = 0 }: Turn, peer: NodeId): string | undefined {
   const request = arrivals(run, peer, node).findLast(({ type }) => type === 'request');
   const heard = arrivals(run, node, peer);
   if (request?.time !== time || heard.some((it) => it.time > time)) return undefined;
@@ -205,7 +225,7 @@ function staleStatus(run: Run, { node }: Turn, waiting: readonly Turn[]): string
   const stale = last.after.queue.find(({ process, time }) => !isWaiting(process, time));
   return (
     stale &&
-    `${status} has a request from ${stale.process} (${stale.time}) in its queue, which is not a waiting request.`
+    `${status} queues a request from ${stale.process} with T_m = ${stale.time}, but no such request is waiting.`
   );
 }
 
@@ -217,7 +237,10 @@ function missedChance(run: Run, { node, asked, time = 0 }: Turn): string | undef
   });
   if (needed.includes(undefined)) return undefined;
   const last = needed.toSorted((a, b) => (a?.n ?? 0) - (b?.n ?? 0)).at(-1);
-  const when = last ? `#${last.n}, when it received ${last.type}(time=${last.time})` : `#${asked.n}, its own request`;
+  const when =
+    last && last.n > asked.n
+      ? `#${last.n}, when it received ${last.type}(time=${last.time})`
+      : `#${asked.n}, its own request`;
   return (
     `Both conditions of rule 5 held at ${node} after ${when}, but it did not output \`granted\`. See whether that ` +
     'handler checks them, and on what values.'
@@ -232,7 +255,7 @@ export function extraMessages(run: Run): string | undefined {
   for (const type of ['request', 'acknowledge', 'release']) {
     const alike = sent.filter(({ message }) => message.type === type);
     if (alike.length <= most) continue;
-    const count = `The run has ${alike.length} messages of the type ${type}, where ${most} would do.`;
+    const count = `The run has ${alike.length} \`${type}\` messages, where ${most} would do.`;
     const isCalledFor = ({ to, handler: { request, message, from } }: (typeof sent)[number]) =>
       type === 'acknowledge' ? message?.type === 'request' && from === to : request?.type === type;
     const extra = followsFiveRules(run) ? alike.find((it) => !isCalledFor(it)) : undefined;

@@ -14,7 +14,7 @@ export const arrivalsBetween = ({ handlers, first, second }: Run): Handler[] =>
 
 export function setBack(run: Run): string | undefined {
   for (const { node, n, message, before, after } of arrivalsBetween(run))
-    if (message && before && after && after.time < before.time)
+    if (message && before && after && after.time < before.time - tick)
       return (
         `In #${n}, a message with T_m = ${round(message.time)} took ${node}'s status back to ${round(after.time)}. ` +
         'Keep the larger of C and T_m + μ.'
@@ -66,8 +66,9 @@ export function lateRound(run: Run): string | undefined {
   );
   const [set, again] = settings;
   if (set === undefined) {
-    if (sent === undefined) return `${node} has set no timer since it started.`;
-    return `${node} has set no timer since it sent its time in #${sent.n}. A timer fires only once.`;
+    if (own.every(({ event }) => event.effects.every(({ kind }) => kind !== 'set-timer')))
+      return `${node} has set no timer since it started.`;
+    return sent?.timer && `${node} has set no timer since the one that fired in #${sent.n}. A timer fires only once.`;
   }
   if (settings.some(({ name }) => name !== set.name)) return undefined;
   const timer = `the timer ${showValue(set.name)}`;
@@ -80,7 +81,9 @@ export function lateRound(run: Run): string | undefined {
   const fired = since.find((it) => it.n > set.n && it.timer === set.name);
   if (fired !== undefined && fired.n <= (again?.n ?? Infinity))
     return `In #${fired.n}, ${timer} fired, but ${node} sent nothing to ${to}.`;
-  return again && `${node} set ${timer} in #${set.n}, and again in #${again.n} before it had fired, which put it off.`;
+  // A shorter setting may keep the old deadline.
+  if (again === undefined || again.n === set.n || again.ms < set.ms) return undefined;
+  return `${node} set ${timer} in #${set.n}, and again in #${again.n} before it had fired, which put it off.`;
 }
 
 export function noReading({ first }: Run): string | undefined {

@@ -53,7 +53,10 @@ function wrongCount({ handlers, nodes }: FailingRun<VectorTypes>, handler: RanHa
   const stamp = stampOf(handler);
   if (stamp === undefined) return undefined;
   const { node, n, message } = handler;
-  const last = stampOf(previous(handlers, handler));
+  const before = previous(handlers, handler);
+  // A receipt that was not output may have changed the counts since.
+  if (handlers.some((it) => it.node === node && it.message && it.n > (before?.n ?? -1) && it.n < n)) return undefined;
+  const last = stampOf(before);
   const counts = nodes.map((it, i) => ({ of: it.node, now: stamp[i] ?? 0, had: last?.[i] ?? 0, i }));
   for (const { of, now, had, i } of counts.filter((it) => it.of !== node)) {
     const heard = message?.stamp[i] ?? 0;
@@ -81,7 +84,7 @@ export function missingEvent({ because, handlers, first }: Run): string | undefi
     const events = outputs.filter((it) => it.type === 'event');
     if (events.some((it) => it.kind === kind && it.id === id)) continue;
     const [other] = events;
-    const did = other === undefined ? 'no event' : `the kind '${other.kind}' and the id ${showName(other.id)}`;
+    const did = other === undefined ? 'no event' : `a '${other.kind}' event for ${showName(other.id)}`;
     const needs = `Every ${request === undefined ? 'message that arrives' : 'request'} is an event`;
     return `In #${n}, ${node} output ${did}. ${needs}, and this one needs the kind '${kind}' and the id ${name}.`;
   }

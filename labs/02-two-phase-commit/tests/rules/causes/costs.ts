@@ -75,6 +75,9 @@ export const needlessForce: Finder = (story) => {
   const { run, begin, tx } = story;
   const next = run.handlers.find((it) => it.n > begin.n && it.request?.type === 'begin')?.n ?? Infinity;
   return firstOf([story.coordinator, ...Object.keys(story.work)], (node) => {
+    // An inquiry may oblige a participant to force a refusal.
+    const first = story.at(node).find((it) => it.message?.tx === tx);
+    if (first?.message?.type === 'inquire' && node !== story.coordinator) return undefined;
     const forced = story.at(node).flatMap(({ n, writes }) => {
       const current = n >= begin.n && n < next ? tx : undefined;
       return writes.filter(({ op, lazy }) => !lazy && (recordOf(op) ?? current) === tx).map(() => `#${n}`);

@@ -1,5 +1,5 @@
 /** Findings for the safety rules of parts B and C. */
-import { own, showName } from '#course';
+import { mentions, own, showName } from '#course';
 import { recordOf } from '../ledger.ts';
 import { type Finder, firstOf, type Handler, type Run, type Story, storiesOf } from './story.ts';
 import { paragraph } from './timers.ts';
@@ -10,7 +10,9 @@ const recordsOf = ({ tx }: Story, handlers: readonly Handler[]) =>
 /** What a restart between the two handlers has to do with it, if the first wrote a record. */
 function forgetting(story: Story, earlier: Handler, later: Handler): string {
   const restart = story.restart(earlier, later);
-  const isLazy = recordsOf(story, [earlier]).at(-1)?.lazy;
+  // A later forced write makes a lazy one durable.
+  const since = story.at(earlier.node).filter(({ n, boot }) => n > earlier.n && boot === earlier.boot);
+  const isLazy = recordsOf(story, [earlier]).at(-1)?.lazy && since.every(({ writes }) => writes.every((it) => it.lazy));
   return paragraph(restart, restart !== '' && isLazy && `The record in #${earlier.n} is lazy.`);
 }
 
@@ -37,6 +39,8 @@ export const votesAfterRefusing: Finder = (story) =>
     const yes = handlers.find((it) => story.sends(it, { vote: 'yes' }));
     const refusal = handlers.find((it) => story.says(it, 'abort'));
     if (!yes || !refusal || refusal.n >= yes.n) return undefined;
+    // It only repeats an abort that another process has decided.
+    if (handlers.some((it) => it.n <= refusal.n && story.receives(it, { outcome: 'abort' }))) return undefined;
     return paragraph(
       `${node} says "abort" in #${refusal.n}, but votes yes in #${yes.n}.`,
       forgetting(story, refusal, yes),
@@ -49,7 +53,9 @@ export const asksReader: Finder = (story) => {
     .flatMap((node) => story.at(node))
     .find((it) => story.receives(it, { type: 'inquire' }) && story.says(it, 'abort'));
   return (
-    asked && `In #${asked.n}, ${asked.from} asks ${asked.node}, which only reads, and so keeps no record of its vote.`
+    asked &&
+    `In #${asked.n}, ${asked.node} answers an inquiry from ${asked.from} with "abort". It only reads, so it need not ` +
+      'remember its vote, and must not be asked.'
   );
 };
 
@@ -66,7 +72,7 @@ export const forgetsAcknowledged: Finder = (story) =>
     if (doubt === undefined) return undefined;
     return paragraph(
       `${node} acknowledges the commit in #${acknowledges.n}, which allows the coordinator to forget it, but is ` +
-        `prepared again in #${doubt.n}.`,
+        `in doubt in #${doubt.n}.`,
       forgetting(story, acknowledges, doubt),
     );
   });
@@ -81,12 +87,13 @@ export const coordinatorSaysBoth: Finder = (story) => {
   if (abort.n < commit.n)
     return paragraph(
       `${node} says "abort" in #${abort.n}, but goes on to commit in #${commit.n}.`,
-      story.receives(abort, { type: 'inquire' }) && 'While it collects votes, the answer is "uncertain".',
+      story.receives(abort, { type: 'inquire' }) && 'While it collects votes, it must answer "uncertain".',
     );
-  const waiting = story.writers.find(
+  const unheard = story.writers.filter(
     (writer) =>
       !handlers.some((it) => it.n <= abort.n && it.from === writer && story.receives(it, { type: 'acknowledge' })),
   );
+  const waiting = unheard.find((writer) => mentions(story.run.because, writer)) ?? unheard[0];
   if (waiting === undefined || story.outputs(abort)) return undefined;
   return paragraph(
     `${node} commits in #${commit.n}, but says "abort" in #${abort.n}, with no acknowledgement from ${waiting}.`,
@@ -106,7 +113,7 @@ export const decidesAgain: Finder = (story) => {
   const opposite = story.outputs(earlier, 'commit') ? 'abort' : 'commit';
   if (!story.says(again, opposite) && !story.state(again)?.startsWith(opposite)) return undefined;
   if (earlier.boot !== again.boot)
-    return paragraph(`${node} decides in #${earlier.n}, and again in #${n}.`, forgetting(story, earlier, again));
+    return paragraph(`${node} decides in #${earlier.n}, and differently in #${n}.`, forgetting(story, earlier, again));
   const trigger = message?.type ?? (timer === undefined ? 'request' : 'timer');
   return paragraph(
     `${node} decides in #${earlier.n}, but lets the ${trigger} in #${n} change the outcome.`,
@@ -119,16 +126,16 @@ export const commitsTooSoon: Finder = (story) => {
   const commit = story.at(node).find((it) => story.says(it, 'commit'));
   if (commit === undefined) return undefined;
   const votes = story.votes(commit.n);
-  const no = votes.find((it) => story.receives(it, { vote: 'no' }));
-  if (no !== undefined) return `${node} receives a no from ${no.from} in #${no.n}, and yet it commits.`;
-  const missing = story.missing(votes);
-  if (missing.length === 0) return undefined;
-  const all = Object.keys(story.work).length;
-  const voters = `${all - missing.length} of the ${all} participants`;
-  if (commit.timer !== undefined) return `${node} commits on a timer in #${commit.n}, with the votes of ${voters}.`;
-  return votes.length === all
-    ? `${node} commits in #${commit.n}, when it has received ${all} votes, but from only ${voters}. Count the voters.`
-    : `${node} commits in #${commit.n}, with the votes of ${voters}.`;
+  const [voter] = story.missing(votes.filter((it) => !story.receives(it, { vote: 'no' })));
+  if (voter === undefined) return undefined;
+  const no = votes.find(({ from }) => from === voter);
+  if (no !== undefined) return `${node} receives a no from ${voter} in #${no.n}, and yet it commits.`;
+  if (commit.timer !== undefined) return `${node} commits on a timer in #${commit.n}, with no vote from ${voter}.`;
+  return paragraph(
+    `${node} commits in #${commit.n}, with no vote from ${voter}.`,
+    votes.length === Object.keys(story.work).length &&
+      `It has received ${votes.length} votes, but some are from the same participant. Count the voters.`,
+  );
 };
 
 export function lockIgnored(run: Run): string | undefined {
@@ -144,8 +151,9 @@ export function lockIgnored(run: Run): string | undefined {
   const isLocked = (status: Handler['after']) => own(status?.locks, account) !== undefined;
   const release = holder
     .at(node)
-    .find((it) => it.n > holds.n && it.n < votes.n && isLocked(it.before) && !isLocked(it.after));
-  if (release !== undefined) return `The lock disappears from the status of ${node} in #${release.n}.`;
+    .findLast((it) => it.n > holds.n && it.n < votes.n && isLocked(it.before) && !isLocked(it.after));
+  if (release !== undefined && !isLocked(votes.before))
+    return `The lock disappears from the status of ${node} in #${release.n}.`;
   const onlyReads = ({ work }: Story) => !work[node]?.some((op) => op.account === account && op.type === 'add');
   return (
     paragraph(
@@ -156,25 +164,35 @@ export function lockIgnored(run: Run): string | undefined {
   );
 }
 
-/** The rule checks every status, so the last handler is the one that went wrong. */
-export function wrongBalance({ second: wrong, handlers }: Run): string | undefined {
+/** Looks at the handler whose status first shows the wrong balance. */
+export function wrongBalance({ second: wrong, handlers, events, because }: Run): string | undefined {
   if (wrong === undefined) return undefined;
-  const { n, node, message, boot, event } = wrong;
-  if (event.cause.kind === 'start')
-    return boot === 1
-      ? `${node} does not start with the balances in \`this.options.accounts\`.`
-      : `The balance is wrong as soon as ${node} restarts in #${n}. Compare what it had stored with what it rebuilds.`;
+  const { n, node, message, boot, event, before, after } = wrong;
+  const earlier = handlers.filter((it) => it.node === node && it.n < n);
+  if (event.cause.kind === 'start') {
+    if (boot === 1) return `${node} does not start with the balances in \`this.options.accounts\`.`;
+    // A restart that another crash interrupts reports no status, so any of them may have gone wrong.
+    const reported = earlier.findLast((it) => !it.event.cut)?.n ?? -1;
+    const crash = events.find((it) => it.kind === 'crash' && it.node === node && it.n > reported);
+    return (
+      crash &&
+      `The status in #${n} is the first that ${node} reports after its crash in #${crash.n}. From there on, compare ` +
+        'what it has in storage with what it rebuilds.'
+    );
+  }
   if (message === undefined) return undefined;
   const name = showName(message.tx);
-  if (message.type === 'prepare') return `The balance changes in #${n}, when ${name} is only being prepared.`;
-  if (!('outcome' in message) || message.outcome === 'uncertain') return undefined;
-  if (message.outcome === 'abort') return `The balance changes in #${n}, when ${node} hears that ${name} is aborted.`;
-  const earlier = handlers.find(
-    (it) => it.node === node && it.boot === boot && it.n < n && it.outputs.some(({ tx }) => tx === message.tx),
-  );
-  return earlier === undefined
-    ? `The balance is right until ${node} hears of the commit of ${name} in #${n}. Look at how it applies the work.`
-    : `${node} decides ${name} in #${earlier.n}, but the balance changes when it is told again in #${n}.`;
+  const outcome = 'outcome' in message ? message.outcome : undefined;
+  const decided = earlier.find((it) => it.boot === boot && it.outputs.some(({ tx }) => tx === message.tx));
+  if (outcome === 'commit' && decided === undefined)
+    return `The balance is wrong once ${node} is told to commit ${name} in #${n}. Look at how it applies the work.`;
+  const account = Object.keys(after?.balances ?? {}).find((it) => because.includes(`balance of ${showName(it)} is`));
+  if (account === undefined || own(before?.balances, account) === own(after?.balances, account)) return undefined;
+  if (message.type === 'prepare')
+    return `The balance changes in #${n}, on the prepare of ${name}. Only a commit may change it.`;
+  if (outcome === 'abort') return `The balance changes in #${n}, when ${node} hears that ${name} is aborted.`;
+  if (outcome !== 'commit') return undefined;
+  return `${node} decides ${name} in #${decided?.n}, but the balance changes when it is told again in #${n}.`;
 }
 
 /** `count`: how many records of the transaction the node needs. */
@@ -191,9 +209,13 @@ export const recordNotDurable =
       return `${node} has appended ${last ? 'only one' : 'no'} record with this \`tx\` to \`this.storage.log('tx')\`.`;
     const { index } = last.op;
     const removes = ({ op }: Handler['writes'][number]) =>
-      op.kind === 'truncate' ? op.from <= index : op.kind === 'discard' && op.before > index;
+      (op.kind === 'truncate' && op.log === 'tx' && op.from <= index) ||
+      (op.kind === 'discard' && op.log === 'tx' && op.before > index);
     const removal = handlers.find((it) => it.n > last.n && it.writes.some(removes));
     if (removal !== undefined) return `${node} appends the record in #${last.n}, but removes it in #${removal.n}.`;
     if (last.lazy) return `The record that ${node} appends in #${last.n} is lazy. It must be forced.`;
-    return last.n === n ? `In #${n}, ${node} appends the record too late. It must come first.` : undefined;
+    const { effects } = tells.event;
+    const said = effects.findIndex(({ kind }) => kind === 'send' || kind === 'output');
+    const isLate = effects.slice(said).some((it) => it.kind === 'write' && it.op === last.op);
+    return isLate ? `In #${n}, ${node} appends the record too late. It must come first.` : undefined;
   };

@@ -35,10 +35,10 @@ const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a ?? null) ==
 function givesUp({ nodes: [node] }: Run, { n }: Handler, puts: ReturnType<typeof putsOf>): string | undefined {
   const last = puts.at(-1);
   if (last === undefined || last.fate === 'good') return undefined;
-  const result = last.fate === 'bad' ? 'leaves it bad' : 'changes nothing, which only a comparison of the data reveals';
+  const result = last.fate === 'bad' ? 'leaves it bad' : 'changes nothing';
   return (
-    `In #${n}, attempt ${puts.length} to put copy ${last.copy} ${result}. ` +
-    `A careful put reads the copy back, and makes up to \`badWrites\` = ${node?.options.badWrites} attempts.`
+    `In #${n}, attempt ${puts.length} to put copy ${last.copy} ${result}. A careful put reads the copy back, ` +
+    `compares the data, and makes up to \`badWrites\` = ${node?.options.badWrites} attempts.`
   );
 }
 
@@ -57,8 +57,9 @@ function failedPut(run: Run, handler: Handler | undefined, page: number): string
 export const unfinishedPut = finding((run, page) => {
   const { second: put } = run;
   if (put === undefined) return undefined;
-  const kinds = put.event.effects.map(({ kind }) => kind);
-  if (kinds.lastIndexOf('put') > kinds.indexOf('output'))
+  const { effects } = put.event;
+  const answer = effects.findIndex(({ kind }) => kind === 'output');
+  if (effects.slice(answer).some((it) => it.kind === 'put' && it.page === page))
     return `In #${put.n}, ${put.node} answers first, and writes afterwards.`;
   const skipped = copies.filter((copy) => !putsOf(put, page).some((it) => it.copy === copy));
   const which = skipped.length === 2 ? 'either copy' : `copy ${skipped[0]}`;
@@ -80,7 +81,8 @@ export const falselyLost = finding((run, page) => {
   if (!answer?.outputs.some(({ type }) => type === 'lost' || type === 'clean')) return undefined;
   const { n, node } = answer;
   const good = copies.filter((copy) => !isBad(run, copy));
-  if (good.length === 0) return 'The copies went bad one after the other, and no cleanup repaired the first in time.';
+  if (good.length === 0)
+    return 'Both copies are bad. Look at why the first to go bad was not repaired before the other followed.';
   const most = nodes[0]?.options.softReads ?? 0;
   for (const copy of good) {
     const { length } = badGetsOf(answer, page, copy);
@@ -105,7 +107,9 @@ export const wrongValue = finding((run, page) => {
   const since = handlers.filter(({ n }) => n >= put.n);
   const wanted = since.filter(isPut).flatMap((it) => putsOf(it, page));
   for (const handler of since) {
-    const stray = putsOf(handler, page).find(({ data }) => !wanted.some((it) => isSame(it.data, data)));
+    const stray = putsOf(handler, page).find(
+      ({ data, fate }) => fate === 'good' && !wanted.some((it) => isSame(it.data, data)),
+    );
     if (stray !== undefined && wanted.length > 0)
       return `In #${handler.n}, ${get.node} overwrites what it put on page ${page} with ${showValue(stray.data)}.`;
   }

@@ -70,9 +70,9 @@ export class Story {
     return this.outputs(handler, outcome) || this.sends(handler, { outcome });
   }
 
-  /** What the status says after the handler. */
-  state({ after }: Handler): string | undefined {
-    return own<string>(after?.tx, this.tx);
+  /** What the status says after the handler. One that a crash interrupts reports no status. */
+  state({ after, event }: Handler): string | undefined {
+    return event.cut ? undefined : own<string>(after?.tx, this.tx);
   }
 
   /** The handlers in which the coordinator receives a vote, up to event `until`. */
@@ -89,7 +89,9 @@ export class Story {
   restart(earlier: Handler, later: Handler): string {
     if (earlier.boot === later.boot) return '';
     const boot = this.at(later.node).find((it) => it.boot === later.boot);
-    return boot === later ? 'That event is a restart.' : `In between, it restarts in #${boot?.n}.`;
+    return boot === later
+      ? `That is when ${later.node} restarts.`
+      : `In between, ${later.node} restarts in #${boot?.n}.`;
   }
 
   private fits(message: CommitMessage, pattern: Pattern): boolean {

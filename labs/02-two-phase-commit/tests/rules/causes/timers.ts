@@ -8,25 +8,30 @@ export const timersSet = ({ event }: Handler) => event.effects.filter((it) => it
 
 /**
  * Why the timer that `from` sets has not helped, or '' if the run does not show it. `most` is the longest acceptable
- * timeout in ms. If the handler sets several timers, the one that counts has `id` in its name.
+ * timeout in ms. `candidates`: those of the handler's timers that may be the one that counts.
  */
-export function fateOfTimer({ handlers, wait }: Run, from: Handler, most: number, id = ''): string {
+export function fateOfTimer(
+  { handlers, wait }: Run,
+  from: Handler,
+  most: number,
+  candidates = timersSet(from),
+): string {
   const { node } = from;
   const later = handlers.filter((it) => it.node === node && it.boot === from.boot && it.n > from.n);
-  const all = timersSet(from);
-  const [timer, ...others] = all.length > 1 ? all.filter(({ name }) => name.includes(id)) : all;
-  if (timer === undefined) {
+  if (timersSet(from).length === 0) {
     const hasAny = later.some((it) => it.timer !== undefined) || wait?.timers.some((it) => it.node === node);
     return hasAny || from.event.cut ? '' : `${node} sets no timer in #${from.n}, and none fires afterwards.`;
   }
-  if (others.length > 0) return '';
+  const [timer, ...others] = candidates;
+  if (timer === undefined || others.length > 0) return '';
   const subject = `The timer ${showName(timer.name)}, which ${node} sets in #${from.n},`;
   if (timer.ms > most) return `${subject} runs for ${timer.ms} ms; the limit is ${most} ms.`;
   for (const { n, timer: fired, event } of later) {
     if (fired === timer.name) return `${subject} fires in #${n}.`;
     const change = event.effects.findLast((it) => 'name' in it && it.name === timer.name);
-    if (change?.kind === 'set-timer') return `${subject} is set again in #${n} before it fires, which postpones it.`;
-    if (change !== undefined) return `${subject} is cancelled in #${n}.`;
+    if (change?.kind === 'cancel-timer') return `${subject} is cancelled in #${n}.`;
+    if (change?.kind === 'set-timer' && event.at + 1000 * change.ms > from.event.at + 1000 * timer.ms)
+      return `${subject} is set again in #${n} before it fires, which postpones it.`;
   }
   return '';
 }

@@ -1,10 +1,16 @@
 /** Findings for a transaction that is not committed, not decided, or not asked about. */
-import { type NodeId, own, showName } from '#course';
+import { mentions, type NodeId, own, showName } from '#course';
 import { patience, recordOf } from '../ledger.ts';
 import { type Finder, firstOf, type Handler, type Story, timeBetween } from './story.ts';
-import { fateOfTimer, paragraph } from './timers.ts';
+import { fateOfTimer, paragraph, timersSet } from './timers.ts';
 
-const timerOf = (story: Story, from: Handler) => fateOfTimer(story.run, from, patience * story.delay, story.tx);
+/** Considers the timers that are named after the transaction, or else those that are not named after any. */
+function timerOf({ run, tx, delay }: Story, from: Handler): string {
+  const ids = run.handlers.flatMap(({ request }) => request?.tx ?? []);
+  const named = timersSet(from).filter(({ name }) => mentions(name, tx));
+  const shared = timersSet(from).filter(({ name }) => !ids.some((id) => mentions(name, id)));
+  return fateOfTimer(run, from, patience * delay, named.length > 0 ? named : shared);
+}
 
 /** Judges by the participant's own status. */
 function needlessNo(story: Story, node: NodeId): string | undefined {
@@ -15,8 +21,9 @@ function needlessNo(story: Story, node: NodeId): string | undefined {
   const isRefusal = (it: Handler) =>
     it.request?.tx === story.tx || story.receives(it, { type: 'inquire' }) || story.receives(it, { outcome: 'abort' });
   const refusal = handlers.find((it) => it.n < no.n && isRefusal(it));
-  if (refusal !== undefined && story.receives(refusal, { type: 'inquire' }))
-    return `${votes}, because ${refusal.from} inquires in #${refusal.n}, before ${node} has had its prepare.`;
+  const first = handlers.find((it) => story.receives(it, {}));
+  if (first !== undefined && first === refusal && story.receives(first, { type: 'inquire' }))
+    return `${votes}, because an inquiry from ${first.from} reaches it in #${first.n}, before the prepare does.`;
   if (refusal !== undefined || !story.isOwn(node)) return undefined;
   const balances = { ...no.before?.balances };
   let isEmptied = false;
@@ -48,7 +55,8 @@ function neverVotes(story: Story, node: NodeId): string | undefined {
 }
 
 export const abortedNeedlessly: Finder = (story) => {
-  const { coordinator, begin, delay } = story;
+  const { coordinator, begin, delay, run } = story;
+  if (!mentions(run.because, 'commit')) return undefined; // a script may accept either outcome
   const abort = story.at(coordinator).find((it) => story.says(it, 'abort'));
   if (abort === undefined || abort.boot !== begin.boot) return undefined;
   const votes = story.votes(abort.n);
@@ -86,10 +94,10 @@ function coordinatorWaits(story: Story): string | undefined {
   const [missing] = story.missing(votes);
   if (missing === undefined)
     return `${node} has every vote by #${votes.at(-1)?.n}, but does not output \`outcome\` then.`;
-  const timer = timerOf(story, begin);
+  const until = output === undefined ? '' : ` before #${output.n}`;
   return (
     neverVotes(story, missing) ??
-    paragraph(`${node} has no vote from ${missing}, so it must abort after a timeout.`, timer)
+    paragraph(`${node} has no vote from ${missing}${until}, so it must abort after a timeout.`, timerOf(story, begin))
   );
 }
 
@@ -99,8 +107,8 @@ function keepsQuiet(story: Story, node: NodeId): string | undefined {
   const decided = handlers.find((it) => story.state(it) === 'committed' || story.state(it) === 'aborted');
   if (decided !== undefined)
     return paragraph(
-      `From #${decided.n} on, the status of ${node} says that ${story.name} is ${story.state(decided)}, but it does ` +
-        'not output `decided`.',
+      `In #${decided.n}, the status of ${node} says that ${story.name} is ${story.state(decided)}, but ${node} does ` +
+        'not output `decided`, then or later.',
       decided === handlers[0] && 'After a restart, it must output the outcomes in its log again.',
     );
   const yes = story.at(node).find((it) => story.sends(it, { vote: 'yes' }));
@@ -129,13 +137,13 @@ function unhelpfulAnswer(story: Story, node: NodeId, other: NodeId): string | un
   const answers = (outcome: string) => since.some((it) => story.sends(it, { outcome }, node));
   if (answers('commit') || answers('abort')) return undefined;
   const isCoordinator = other === story.coordinator;
-  const owed = handlers.some((it) => story.outputs(it))
+  const owed = handlers.some((it) => it.n <= asked.n && story.outputs(it))
     ? 'It knows the outcome.'
     : isCoordinator
       ? 'After a restart, it must answer "commit" if its log has one, and otherwise "abort".'
       : 'It has not voted yes, so it must record a refusal and answer "abort".';
   const reply = answers('uncertain') ? 'answers "uncertain"' : 'does not answer';
-  return `${node} asks ${other} in #${asked.n}, and ${other} ${reply}. ${owed}`;
+  return `${other} receives an inquiry from ${node} in #${asked.n}, and ${reply}. ${owed}`;
 }
 
 /** `whom`: the processes that it should ask. */
@@ -164,10 +172,7 @@ function doesNotAsk(story: Story, node: NodeId, whom: readonly NodeId[]): string
 
 function participantWaits(story: Story, node: NodeId): string | undefined {
   const { coordinator, writers, begin } = story;
-  const handlers = story.sinceBoot(node);
-  const output = handlers.findLast((it) => story.outputs(it));
-  if (output !== undefined && handlers.every((it) => it.n < output.n || story.state(it) !== 'prepared'))
-    return undefined;
+  if (story.sinceBoot(node).some((it) => story.outputs(it))) return undefined;
   const others = [coordinator, ...writers].filter((it) => it !== node && story.isUp(it));
   const isSameBoot = story.isUp(coordinator) && story.at(coordinator).at(-1)?.boot === begin.boot;
   const decision = story.at(coordinator).find((it) => story.outputs(it));

@@ -1,7 +1,7 @@
 /** Findings about death certificates. They rely on the counts in the status, since no output shows a discard. */
 import { type NodeId, showName } from '#course';
 import type { Entry, Stamp } from '../../../messages.ts';
-import { compare, isSame } from '../entries.ts';
+import { compare, isSame, type Told } from '../entries.ts';
 import {
   firstOf,
   type Handler,
@@ -35,12 +35,7 @@ interface Due {
 /** Follows the certificate for the key at one site, up to the first handler that falls short of it. */
 function shortfallAt(run: Run, node: NodeId, key: string): string | undefined {
   const { tau1 = 0, tau2 = 0, retention = 0 } = optionsOf(run);
-  const order = (a: Stamp, b: Stamp) =>
-    compare(
-      a,
-      b,
-      run.nodes.map((it) => it.node),
-    );
+  const ids = run.nodes.map((it) => it.node);
   const sent = run.handlers.flatMap(sentIn).filter((it) => it.key === key && it.value === null);
   const lifeOf = ({ stamp }: Due) =>
     retention >= run.nodes.length || sent.some((it) => isSame(it.stamp, stamp) && it.sites?.includes(node))
@@ -49,13 +44,13 @@ function shortfallAt(run: Run, node: NodeId, key: string): string | undefined {
 
   function afterArrival(due: Due | undefined, { value, stamp, activated = 0 }: Entry, handler: Handler) {
     const now = timeOf(handler);
-    if (due === undefined || order(stamp, due.stamp) > 0) {
+    if (due === undefined || compare(stamp, due.stamp, ids) > 0) {
       const isTaken = value === null && has(storedIn(handler), { key, value, stamp });
       return isTaken ? { stamp, activated, handler, how: 'receives the certificate' } : undefined;
     }
     if (value !== null) {
       const isDormant = now > due.activated + tau1 + slack && now < due.activated + lifeOf(due) - slack;
-      const how = 'receives an older item, which must awaken the dormant certificate,';
+      const how = 'receives an older item that must awaken its dormant certificate';
       // If the site has nothing left to awaken, the mistake is an earlier one.
       return isDormant && countsAny(handler) ? { ...due, activated: now, handler, how } : due;
     }
@@ -78,20 +73,20 @@ function shortfallAt(run: Run, node: NodeId, key: string): string | undefined {
     const isActive = now < due.activated + tau1 - slack;
     if (now > due.activated + lifeOf(due) - slack || (isActive ? after.certificates !== 0 : countsAny(handler)))
       continue;
-    const facts = `${node} ${due.how} in #${due.handler.n}`;
+    const facts = `In #${due.handler.n}, ${node} ${due.how}`;
     const none = `no ${isActive ? 'active ' : ''}certificate`;
     if (due.handler === handler) return `${facts}, but its status then counts ${none}.`;
     const when = event.cause.kind === 'start' ? `after its restart in #${n}` : `in #${n}`;
     const until = Math.floor(due.activated + (isActive ? tau1 : lifeOf(due)));
     const isUnwritten = boot !== due.handler.boot && due.handler.writes.every(({ op }) => op.kind === 'delete');
     return (
-      `${facts}, so the certificate should ${isActive ? 'be active' : 'be kept'} until ${until} ms. ` +
+      `${facts}, so the certificate should ${isActive ? 'be active' : 'be kept'} until about ${until} ms. ` +
       `But ${when}, at ${now} ms, the status counts ${none}.` +
-      (isUnwritten ? ` Nothing was written to storage in #${due.handler.n}.` : '')
+      (isUnwritten ? ` No value was written to storage in #${due.handler.n}.` : '')
     );
   }
   const isIgnored = due?.handler.writes.length === 0 && due.handler === run.first;
-  return due && isIgnored ? `${node} ${due.how} in #${due.handler.n}, but writes nothing to its storage.` : undefined;
+  return due && isIgnored ? `In #${due.handler.n}, ${node} ${due.how}, but writes nothing to its storage.` : undefined;
 }
 
 export function certificateNotKept(run: Run): string | undefined {
@@ -108,16 +103,16 @@ export function certificateNotKeptAnywhere(run: Run): string | undefined {
 
 export function certificateRestamped(run: Run): string | undefined {
   const key = keyOf(run);
-  const restamps = run.handlers.find((handler) =>
-    storedIn(handler).some(
-      (it) =>
-        it.key === key &&
-        it.value === null &&
-        handler.message !== undefined &&
-        it.stamp.site === handler.node &&
-        !run.handlers.some((other) => other.n <= handler.n && has(receivedIn(other), it)) &&
-        !run.handlers.some((other) => other.n < handler.n && has(storedIn(other), it)),
-    ),
+  // The stamp of an interrupted deletion may show up for the first time when its certificate awakens.
+  if (run.handlers.some(({ request, event }) => request?.type === 'delete' && event.cut)) return undefined;
+  const isNew = (entry: Told, { n }: Handler) =>
+    !run.handlers.some((it) => (it.n <= n && has(receivedIn(it), entry)) || (it.n < n && has(storedIn(it), entry)));
+  const restamps = run.handlers.find(
+    (handler) =>
+      handler.message !== undefined &&
+      storedIn(handler).some(
+        (it) => it.key === key && it.value === null && it.stamp.site === handler.node && isNew(it, handler),
+      ),
   );
   return (
     restamps &&
@@ -135,8 +130,8 @@ export function wrongAwakening(run: Run): string | undefined {
     .filter((it) => distance(it) <= slack && receivedIn(it).some((entry) => entry.key === key))
     .sort((a, b) => distance(a) - distance(b));
   const arrived = awakens && receivedIn(awakens).find((it) => it.key === key);
-  if (!awakens || !arrived) return undefined;
-  const subject = `At that time, in #${awakens.n}, ${sends.node} receives`;
+  if (!awakens || !arrived || arrived.activated === activated) return undefined;
+  const subject = `At about that time, in #${awakens.n}, ${sends.node} receives`;
   return arrived.value === null
     ? `${subject} a certificate for ${showName(key)}. Only an item may set \`activated\` to now.`
     : `${subject} an item. Only a dormant certificate awakens, and only if the item is older.`;
@@ -145,9 +140,13 @@ export function wrongAwakening(run: Run): string | undefined {
 export function itemBlocked(run: Run): string | undefined {
   const { wait } = run;
   const key = keyOf(run);
-  const arrival = handlersAt(run, wait?.nodes[0] ?? '').findLast((it) =>
-    receivedIn(it).some((entry) => entry.key === key && entry.value !== null),
+  const { tau1 = 0 } = optionsOf(run);
+  const arrival = handlersAt(run, wait?.nodes[0] ?? '').find(
+    (it) => timeOf(it) > tau1 && receivedIn(it).some((entry) => entry.key === key && entry.value !== null),
   );
-  if (arrival === undefined || timeOf(arrival) < (optionsOf(run).tau1 ?? 0)) return undefined;
-  return `The item reaches ${arrival.node} in #${arrival.n}. Look for something that it has kept of the certificate.`;
+  return (
+    arrival &&
+    `The item reaches ${arrival.node} in #${arrival.n}. Look for something that ${arrival.node} has kept of the ` +
+      'certificate.'
+  );
 }

@@ -16,30 +16,34 @@ function timeGoesBack(earlier: readonly Handler[], greatest: number): string | u
   const { node, n } = low.handler;
   return (
     `In #${n}, ${node} lowers ${showValue(low.key)} in its storage from ${greatest} to ${low.value}. After a ` +
-    'restart, it must continue from the greatest time that it has ever stored, not from the last one.'
+    'restart, it should continue from the greatest time that it has ever stored, not from the last one.'
   );
 }
 
-/** The violation's last handler gives an update a time that is no later than one that the site has stored. */
+/** The violation's last handler gives an update a time that is no later than one stored for that key. */
 export function stampTooEarly(run: Run): string | undefined {
   const { second: update } = run;
   if (update?.request?.type !== 'update' && update?.request?.type !== 'delete') return undefined;
   const { node, n } = update;
+  const { key } = update.request;
   const time = update.outputs.find(({ stamp }) => stamp?.site === node)?.stamp?.time;
   const earlier = handlersAt(run, node).filter((it) => it.n < n);
   const [top] = earlier
     .flatMap((handler) => storedIn(handler).map((entry) => ({ handler, entry })))
+    .filter(({ entry }) => entry.key === key)
     .sort((a, b) => b.entry.stamp.time - a.entry.stamp.time);
   if (top === undefined || time === undefined || time > top.entry.stamp.time) return undefined;
   const { handler, entry } = top;
-  const facts = `${node} stores the time ${entry.stamp.time} in #${handler.n}, but issues ${time} in #${n}.`;
+  const facts =
+    `${node} stores an entry for ${showName(key)} with the time ${entry.stamp.time} in #${handler.n}, but issues ` +
+    `the time ${time} in #${n}.`;
   if (handler.boot === update.boot)
-    return `${facts} A new time must be later than every time that the site has stored, whatever its clock says.`;
+    return `${facts} Make each new time later than those that the site has stored, whatever its clock says.`;
   const isDiscarded = earlier.some((it) => it.n > handler.n && it.writes.some(({ op }) => op.kind === 'delete'));
   const advice =
     entry.value === null && isDiscarded
       ? 'That time belonged to a certificate, so it must be stored separately before the certificate is discarded.'
-      : 'It must continue from the greatest time that it has ever stored, whichever site issued it.';
+      : 'It should continue from the greatest time that it has ever stored, whichever site issued it.';
   return (
     timeGoesBack(earlier, entry.stamp.time) ?? `${facts} In between, it restarts in #${bootOf(run, update)}. ${advice}`
   );
@@ -62,26 +66,36 @@ export function olderEntryWins(run: Run): string | undefined {
 export function lostInRestart(run: Run, entry: Told, end: Handler): string | undefined {
   const handlers = handlersAt(run, end.node).filter(({ n }) => n <= end.n);
   const stores = handlers.find((it) => has(storedIn(it), entry));
-  if (stores === undefined || stores.boot === end.boot) return undefined;
+  // An output at a start is about what an earlier handler wrote.
+  if (stores === undefined || stores.boot === end.boot || stores.event.cause.kind === 'start') return undefined;
   const { node, n, writes, event } = stores;
-  const parts = [JSON.stringify(entry.value).slice(1, -1), `${entry.stamp.time}`];
-  const write = writes.findLast(({ op }) => parts.every((part) => JSON.stringify(op).includes(part)));
-  if (write === undefined && event.cut) return `In #${n}, ${node} outputs \`stored\` before it has written the entry.`;
-  if (writes.length === 0) return `In #${n}, ${node} outputs \`stored\`, but writes nothing to its storage.`;
+  if (writes.length === 0)
+    return event.cut?.lost
+      ? `In #${n}, ${node} outputs \`stored\`, and crashes before it has written the entry. Write first.`
+      : `In #${n}, ${node} outputs \`stored\`, but writes nothing to its storage.`;
+  const write = writes.findLast(({ op }) => contains(op, entry));
   if (write?.lazy) return `In #${n}, ${node} writes the entry lazily, so a crash can lose it.`;
   if (write?.op.kind !== 'set') return undefined;
   const { key } = write.op;
   const place = `the storage key ${showValue(key)}`;
+  const restart = bootOf(run, end) ?? end.n;
   const changeIn = (it: Handler) => it.writes.findLast(({ op }) => 'key' in op && op.key === key);
-  const last = handlers.findLast(changeIn) ?? stores;
+  const last = handlers.findLast((it) => it.n <= restart && changeIn(it)) ?? stores;
   const { op, lazy } = changeIn(last) ?? write;
-  if (op.kind === 'delete') return `${node} writes the entry under ${place}, but deletes that key in #${last.n}.`;
-  if (op.kind !== 'set' || lazy) return undefined;
+  const written = `In #${n}, ${node} writes the entry under ${place}`;
+  if (op.kind === 'delete') return `${written}, but it deletes that storage key in #${last.n}.`;
+  if (lazy) return undefined;
   // A crash may have cut off the output of a later entry for the same key, which is no loss.
   const keys = last.request && 'key' in last.request ? [last.request.key] : receivedIn(last).map((it) => it.key);
-  if (keys.includes(entry.key) || JSON.stringify(op) === JSON.stringify(write.op))
-    return `${node} writes ${place} in #${last.n}. Look at how it reads that back in #${bootOf(run, end)}.`;
-  return `${node} writes the entry under ${place}, but overwrites that in #${last.n}, which is not about this key.`;
+  if (keys.includes(entry.key) || contains(op, entry))
+    return `${node} writes ${place} in #${last.n}. Look at how it reads that back when it restarts in #${restart}.`;
+  return `${written}, but it overwrites that in #${last.n}, which does not concern ${showName(entry.key)}.`;
+}
+
+/** The layout of the storage is up to the program, so this looks only for the entry's value and time. */
+function contains(op: Handler['writes'][number]['op'], { value, stamp }: Told): boolean {
+  const json = JSON.stringify(op);
+  return json.includes(`${stamp.time}`) && (value === null || json.includes(JSON.stringify(value).slice(1, -1)));
 }
 
 export function rolledBackByRestart(run: Run): string | undefined {
@@ -111,8 +125,9 @@ export function entryAltered(run: Run): string | undefined {
     if (arrived.value !== wrong.value && isSame(arrived.stamp, wrong.stamp))
       return `In #${n}, ${node} receives ${named(arrived)} with this stamp, but stores another value.`;
   }
-  const original = handlersAt(run, node).find((it) => it.n < n && has(storedIn(it), wrong));
+  const otherValuesIn = (it: Handler) => storedIn(it).filter(({ value }) => value !== wrong.value);
+  const original = handlersAt(run, node).find((it) => it.n < n && has(otherValuesIn(it), wrong));
   if (original === undefined) return undefined;
-  const restart = original.boot === handler.boot ? '' : ` It reloads it in #${bootOf(run, handler)}.`;
+  const restart = original.boot === handler.boot ? '' : ` It has restarted since, in #${bootOf(run, handler)}.`;
   return `In #${original.n}, ${node} stored another value of ${showName(wrong.key)} with this stamp.${restart}`;
 }

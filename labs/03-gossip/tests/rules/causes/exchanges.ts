@@ -1,9 +1,10 @@
 /** Findings about how entries travel by mail and by anti-entropy. */
 import { eventOf, type NodeId, showName } from '#course';
-import { compare, entriesOf, isSame, show, type Told } from '../entries.ts';
+import { compare, entriesOf, isSame, named, show, type Told } from '../entries.ts';
 import { lostInRestart } from './copies.ts';
 import {
   blamed,
+  bootOf,
   firstOf,
   type Handler,
   handlersAt,
@@ -21,33 +22,46 @@ import {
 const sumOf = (status: Handler['after']): string | undefined => (status && 'sum' in status ? status.sum : undefined);
 const isExchange = ({ type }: { readonly type: string }): boolean => type === 'checksum' || type === 'contents';
 
-/** The entry that the site should have: the latest one for the key, among those that the violation names, if any. */
+/** The entry that the site should have: the one whose stamp the violation gives, or else the latest one for the key. */
 function wantedIn(run: Run): Told | undefined {
+  const { because, handlers, nodes } = run;
   const key = keyOf(run);
-  const ids = run.nodes.map(({ node }) => node);
-  const all = run.handlers.flatMap((it) => [...storedIn(it), ...receivedIn(it)]).filter((it) => it.key === key);
-  const named = all.filter(({ stamp }) => run.because.includes(show(stamp)));
-  return (named.length > 0 ? named : all).sort((a, b) => compare(b.stamp, a.stamp, ids))[0];
+  const ids = nodes.map(({ node }) => node);
+  const isWanted = (it: Told) =>
+    because.includes(show(it.stamp)) && !because.includes(`ends up with ${named(it)} with stamp ${show(it.stamp)}`);
+  return handlers
+    .flatMap((it) => [...storedIn(it), ...receivedIn(it)])
+    .filter((it) => it.key === key && (!because.includes('with stamp') || isWanted(it)))
+    .sort((a, b) => compare(b.stamp, a.stamp, ids))[0];
+}
+
+/** A reminder of why the wanted entry wins against the site's own, where that is easy to get wrong. */
+function whyItWins(wanted: Told, own: Told | undefined): string {
+  if (own?.stamp.time === wanted.stamp.time) return ' The two times are equal, so the order of `nodes` decides.';
+  return own?.value === null && wanted.value !== null ? ' A certificate wins only against an earlier stamp.' : '';
 }
 
 /** The entry has reached the site. */
 function notKept(run: Run, node: NodeId, wanted: Told): string | undefined {
   const handlers = handlersAt(run, node);
-  const entryIn = (it: Handler) => storedIn(it).findLast(({ key }) => key === wanted.key);
-  const holds = handlers.findLast(entryIn);
-  const own = holds && entryIn(holds);
-  const last = handlers.at(-1);
-  if (own && last && isSame(own.stamp, wanted.stamp)) return lostInRestart(run, wanted, last);
-  const hint =
-    own?.stamp.time === wanted.stamp.time
-      ? ' The two times are equal, so the order of `nodes` decides.'
-      : own?.value === null && wanted.value !== null
-        ? ' A certificate wins only against an earlier stamp.'
-        : '';
-  const stored = handlers.find((it) => has(storedIn(it), wanted));
-  if (stored && holds) return `${node} stores the latest entry in #${stored.n}, but replaces it in #${holds.n}.${hint}`;
-  const arrival = handlers.findLast((it) => has(receivedIn(it), wanted) && !it.event.cut);
-  return arrival && `The entry reaches ${node} in #${arrival.n}, but ${node} does not output \`stored\` for it.${hint}`;
+  const entryIn = (it: Handler | undefined) => it && storedIn(it).findLast(({ key }) => key === wanted.key);
+  const entry = `entry for ${showName(wanted.key)} with stamp ${show(wanted.stamp)}`;
+  const stores = handlers.findLast((it) => has(storedIn(it), wanted));
+  if (stores === undefined) {
+    const arrival = handlers.findLast((it) => has(receivedIn(it), wanted) && !it.event.cut);
+    if (arrival === undefined) return undefined;
+    const own = entryIn(handlers.findLast((it) => it.n <= arrival.n && entryIn(it)));
+    const facts = `The ${entry} reaches ${node} in #${arrival.n}, but ${node} does not output \`stored\` for it.`;
+    return facts + whyItWins(wanted, own);
+  }
+  const replaces = handlers.find((it) => {
+    const own = entryIn(it);
+    return it.n >= stores.n && own !== undefined && !isSame(own.stamp, wanted.stamp);
+  });
+  if (replaces === undefined) return lostInRestart(run, wanted, handlers.at(-1) ?? stores);
+  const restart = replaces.boot === stores.boot ? '' : `, after its restart in #${bootOf(run, replaces)}`;
+  const facts = `${node} stores the ${entry} in #${stores.n}, but replaces it in #${replaces.n}${restart}.`;
+  return facts + whyItWins(wanted, entryIn(replaces));
 }
 
 export function entryNotKept(run: Run): string | undefined {
@@ -83,17 +97,24 @@ export function notExchanged(run: Run): string | undefined {
       .map((it) => ({ ...it, from })),
   );
   if (sends.length === 0)
-    return `From #${origin.n} on, no checksum or contents pass between ${node} and a site that has the entry.`;
+    return `From #${origin.n} on, no checksum or contents are sent between ${node} and a site with the entry.`;
   const toNode = sends.filter(({ to }) => to === node);
   const carrier = toNode.findLast(({ message }) => has(entriesOf(message), wanted))?.from;
-  const contents = toNode.findLast(({ message, from }) => message.type === 'contents' && from.n > (carrier?.n ?? 0));
   if (carrier !== undefined) {
     // Without a later exchange, the entry may simply be on its way.
     if (!run.handlers.some((it) => it.n > carrier.n && it.from && isBetween(it.node, it.from, it.n))) return undefined;
-    return `${carrier.node} sends ${node} the entry in #${carrier.n}, but it does not arrive, and is never sent again.`;
+    return (
+      `${carrier.node} sends ${node} the entry in #${carrier.n}, but ${node} never gets to merge that message, and ` +
+      'no later exchange sends the entry again.'
+    );
   }
-  if (contents !== undefined)
-    return `${contents.from.node} has the entry, but leaves it out of its contents for ${node} in #${contents.from.n}.`;
+  // The first, because a certificate may rightly be left out of later ones.
+  const sender = toNode.find(({ message }) => message.type === 'contents')?.from;
+  if (sender !== undefined)
+    return (
+      `${sender.node} stores the entry in #${stores.find((it) => it.node === sender.node)?.n}, but leaves it out of ` +
+      `the contents that it sends ${node} in #${sender.n}, and of any later ones.`
+    );
   const last = run.handlers.findLast(
     ({ event: { cause, cut }, node: site, message }) =>
       cause.kind === 'deliver' &&
@@ -103,20 +124,21 @@ export function notExchanged(run: Run): string | undefined {
       isBetween(site, cause.from, eventOf(cause.sent)),
   );
   if (last?.message === undefined || last.sends.some(({ to }) => to === last.from)) return undefined;
-  const { type } = last.message;
-  if (last.message.type === 'contents' && !last.message.reply) return undefined;
-  const what = type === 'checksum' ? 'a checksum' : 'contents with `reply: true`';
+  const { message } = last;
+  if (message.type === 'contents' && !message.reply) return undefined;
+  // In push, it is not up to the site that lacks the entry to go on.
+  if (message.type === 'checksum' && message.reply && last.node === node) return undefined;
+  const what = message.type === 'checksum' ? 'a checksum' : 'contents with `reply: true`';
   return `In #${last.n}, ${last.node} receives ${what} from ${last.from}, whose copy differs, but sends nothing back.`;
 }
 
 /** The two sites that the violation says have one sum, each with the event at which it had it. */
 function collidingIn(run: Run): readonly { readonly node: NodeId; readonly n: number }[] {
   const sites = ownSites(run);
-  const pair = sites
-    .flatMap((a) => sites.map((b) => [a, b] as const))
-    .find(([a, b]) =>
-      [' send the same', ' had different'].some((it) => ` ${run.because}`.includes(` ${a} and ${b}${it}`)),
-    );
+  const isNamed = (a: NodeId, b: NodeId) =>
+    run.because.includes(` ${a} and ${b} send the same`) ||
+    run.because.startsWith(a === b ? `${a} had different` : `${a} and ${b} had different`);
+  const pair = sites.flatMap((a) => sites.map((b) => [a, b] as const)).find(([a, b]) => isNamed(a, b));
   if (pair === undefined) return [];
   if (run.wait !== undefined) return pair.map((node) => ({ node, n: Infinity }));
   const observed = run.events.filter((it) => it.kind === 'observe');
@@ -131,7 +153,7 @@ export function sumsCollide(run: Run): string | undefined {
   if (a === undefined || b === undefined) return undefined;
   const sums = new Set(run.handlers.flatMap(({ after }) => sumOf(after) ?? []));
   if (sums.size > 1 && [...sums].every(({ length }) => length <= 4))
-    return 'No sum in this run has more than four characters, so sums collide by chance. Use about 64 bits.';
+    return 'No sum in this run has more than four characters, which is too few. Use a hash of about 64 bits.';
   const unchanged = sides
     .map((handlers) => handlers.findLast((it) => storedIn(it).length > 0))
     .find((it) => it && !it.event.cut && sumOf(it.after) !== undefined && sumOf(it.after) === sumOf(it.before));
@@ -139,18 +161,20 @@ export function sumsCollide(run: Run): string | undefined {
     return `In #${unchanged.n}, ${unchanged.node} stores an entry, but the \`sum\` in its status stays the same.`;
   const [key, ...others] = [...new Set([...a.keys(), ...b.keys()])].filter((it) => {
     const [one, other] = [a.get(it), b.get(it)];
+    // No output shows whether a certificate is still in the sum.
+    if (![one, other].some((entry) => typeof entry?.value === 'string')) return false;
     return !one || !other || !isSame(one.stamp, other.stamp);
   });
   if (key === undefined) return undefined;
   if (others.length > 0)
     return (
-      `The copies differ in ${others.length + 1} keys, and the sum hides that. It must cover the key and the whole ` +
+      `The items differ for ${others.length + 1} keys, and the sum hides that. It must cover the key and the whole ` +
       'stamp of every entry. Sort the entries and hash them as one string, so that equal changes cannot cancel.'
     );
   const [one, other] = [a.get(key), b.get(key)];
   const isTie = one?.stamp.time === other?.stamp.time && one?.value === other?.value;
   const part = `${isTie ? 'the site in the stamp of' : 'the entry for'} ${showName(key)}`;
-  return `The copies differ only in ${part}. The checksum leaves that out, or is not recomputed.`;
+  return `The items differ only in ${part}. The checksum leaves out what differs there, or is not recomputed.`;
 }
 
 export function needlessContents({ first: cycle, handlers }: Run): string | undefined {
@@ -160,10 +184,11 @@ export function needlessContents({ first: cycle, handlers }: Run): string | unde
   if (sender === undefined) return undefined;
   const { node, n, message, after } = sender;
   if (message === undefined) return `In #${n}, ${node} sends its contents without comparing sums first.`;
-  if (message.type !== 'checksum' || sumOf(after) === undefined) return undefined;
+  if (message.type !== 'checksum' || message.parts !== undefined || sumOf(after) === undefined) return undefined;
   return message.sum === sumOf(after)
     ? `In #${n}, ${node} receives a sum that is equal to its own, but sends its contents anyway.`
-    : `In #${n}, ${node} receives a different sum. A sum must depend only on the entries, in any order.`;
+    : `In #${n}, ${node} receives a sum that differs from its own. A sum must depend only on the entries, ` +
+        'not on their order.';
 }
 
 export function wrongDirection({ second: stores, wait, handlers }: Run): string | undefined {
@@ -171,7 +196,10 @@ export function wrongDirection({ second: stores, wait, handlers }: Run): string 
   if (wait !== undefined || cause?.kind !== 'deliver') return undefined;
   const sender = handlers.find(({ n }) => n === eventOf(cause.sent));
   if (sender?.message?.type !== 'contents' || !sender.message.reply) return undefined;
-  return `In #${sender.n}, ${sender.from} asks for entries in return (\`reply\`), which is only for push-pull.`;
+  return (
+    `In #${sender.n}, ${sender.node} receives contents with \`reply: true\` from ${sender.from}, and answers with ` +
+    'its own entries. Entries may travel both ways only in push-pull.'
+  );
 }
 
 export function exchangesStop(run: Run): string | undefined {

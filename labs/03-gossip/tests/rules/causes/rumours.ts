@@ -1,6 +1,6 @@
 /** Findings about a rumour that goes cold too soon, or not at all. */
 import { showName } from '#course';
-import { isSame } from '../entries.ts';
+import { isSame, named } from '../entries.ts';
 import { blamed, type Handler, handlersAt, keyOf, optionsOf, type Run, receivedIn, storedIn } from './runs.ts';
 
 /** The life of the rumour that the violation names, at the site that it blames, from the handler that stored it. */
@@ -12,17 +12,17 @@ function rumourIn(run: Run) {
   const stores = all.findLast(entryIn);
   const entry = stores && entryIn(stores);
   if (stores === undefined || entry === undefined) return undefined;
+  // The violation may name a later value, which has not reached the site.
+  if (run.because.includes(`${showName(key)} = `) && !run.because.includes(named(entry))) return undefined;
   const isHot = (status: Handler['after']) => status !== null && 'hot' in status && status.hot.includes(key);
   const handlers = all.filter((it) => it.n >= stores.n && it.boot === stores.boot);
   return { node, name: showName(key), entry, stores, handlers, isHot };
 }
 
-/** Which way of miscounting these answers would reach k. */
-function miscount(
-  run: Run,
-  { entry, stores, handlers, isHot }: NonNullable<ReturnType<typeof rumourIn>>,
-  end: Handler,
-) {
+type Rumour = NonNullable<ReturnType<typeof rumourIn>>;
+
+/** Which way of miscounting the answers up to `end` would reach k. */
+function miscount(run: Run, { entry, stores, handlers, isHot }: Rumour, end: Handler): string {
   const { lose } = optionsOf(run);
   if (!lose?.feedback) return '';
   const k = lose.by === 'counter' ? lose.k : 1;
@@ -36,9 +36,11 @@ function miscount(
   const useful = own.findLast(({ needed }) => needed);
   const all = own.filter(({ needed }) => !needed);
   const recent = all.filter((it) => it.cycle >= (useful?.cycle ?? 0));
-  const twin = recent.find((it) => own.some((other) => other !== it && other.cycle === it.cycle));
-  if (twin && recent.length >= k)
-    return `The answer in #${twin.n} is not the only one in its cycle. They count as one.`;
+  const twins = recent
+    .map((answer) => new Set(own.filter((it) => it.cycle === answer.cycle).map(({ n }) => `#${n}`)))
+    .find(({ size }) => size > 1);
+  if (twins && recent.length >= k)
+    return `The answers in ${[...twins].join(' and ')} arrive in the same cycle, so they count as one.`;
   if (useful && new Set(all.map((it) => it.cycle)).size >= k)
     return `The \`needed: true\` in #${useful.n} must reset the count to 0.`;
   if (!isHot(stores.before) && answers.length === own.length) return '';
@@ -54,7 +56,7 @@ export function goesCold(run: Run): string | undefined {
   if (hot === undefined) return `${node} stores ${name} in #${stores.n}, but its status never lists it as hot.`;
   const cold = handlers.find((it) => it.n > hot.n && !isHot(it.after));
   if (cold === undefined) return `The status of ${node} still lists ${name} as hot, so look at which rumours it sends.`;
-  return `${node} loses interest in ${name} in #${cold.n}. ${miscount(run, rumour, cold)}`.trimEnd();
+  return `In #${cold.n}, ${name} is no longer hot in the status of ${node}. ${miscount(run, rumour, cold)}`.trimEnd();
 }
 
 export function staysHot(run: Run): string | undefined {

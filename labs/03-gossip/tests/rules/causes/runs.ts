@@ -60,11 +60,13 @@ export function stalledTimer(run: Run, node: NodeId): string | undefined {
   const [timer, ...again] = since.flatMap((it) => timersSet(it).map((set) => ({ ...set, n: it.n })));
   if (run.wait?.timers.every((it) => it.node !== node))
     return timer === undefined ? `${node} sets no timer from #${last.n} on, so its cycles stop.` : undefined;
-  if (timer === undefined) return undefined;
+  // If a site has several timers, we cannot tell which one starts its cycles.
+  const names = new Set(handlers.flatMap(timersSet).map(({ name }) => name));
+  if (timer === undefined || names.size > 1) return undefined;
   const subject = `The timer ${showName(timer.name)}, which ${node} sets in #${timer.n},`;
   if (timer.ms > 2 * period * (antiEntropy ?? 1))
     return `${subject} runs for ${timer.ms} ms, but \`period\` is ${period}.`;
-  const reset = again.find(({ name, n }) => name === timer.name && n > timer.n);
+  const reset = again.find(({ n }) => n > timer.n);
   const isOverdue = (run.events.at(-1)?.at ?? 0) - last.event.at > 1500 * timer.ms;
   return reset && isOverdue ? `${subject} is set again in #${reset.n} before it fires, which postpones it.` : undefined;
 }

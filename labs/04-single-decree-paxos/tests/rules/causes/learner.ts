@@ -16,6 +16,8 @@ import {
   recipients,
   senders,
   sentIn,
+  shareOf,
+  sinceRestart,
   timerBehind,
 } from './run.ts';
 
@@ -32,26 +34,26 @@ export function hastyConclusion(run: Run): string | undefined {
   const heard = receipts(own, 'accepted').filter(({ message }) => message.value === value);
   const last = heard.at(-1);
   if (last === undefined) {
-    const none = `No acceptor has sent ${node} \`accepted\` for ${showName(value)}.`;
+    const none = `${node} has received no \`accepted\` for ${showName(value)}${sinceRestart(own)}.`;
     const report = receipts(own, 'promise').findLast(({ message }) => message.accepted?.value === value);
     if (report !== undefined)
       return (
-        `${none} The promise in #${report.n} reports it, ` +
-        `but it is chosen only if a majority accepts it with one number.`
+        `${none} The promise in #${report.n} reports that value, but a value is chosen only if a majority accepts ` +
+        'it with one number.'
       );
     const given = own.findLast(({ request }) => request?.type === 'propose' && request.value === value);
-    return given === undefined ? none : `${none} It is the value that ${node} was asked to propose in #${given.n}.`;
+    return given === undefined ? none : `${none} It was asked to propose that value in #${given.n}.`;
   }
   if (majorityAt(run, heard)) return undefined;
   const same = heard.filter(({ message }) => message.n === last.message.n);
   const duplicate = same.length >= majorityIn(run) ? duplicateIn(same) : undefined;
   if (duplicate !== undefined) return duplicate;
   const count =
-    `By #${second.n}, ${node} has heard from ${senders(same).length} of ${optionsIn(run).acceptors.length} ` +
-    `acceptors that they accepted number ${last.message.n}, and it must wait for more than half.`;
+    `By #${second.n}, ${node} has received \`accepted\` for number ${last.message.n} from ${shareOf(run, same)}` +
+    `${sinceRestart(own)}. It must wait for more than half.`;
   const other = heard.findLast((it) => !same.includes(it));
   if (other === undefined || senders(heard).length < majorityIn(run)) return count;
-  return `${count} The acceptance in #${other.n} is for number ${other.message.n}, and does not add to them.`;
+  return `${count} The acceptance in #${other.n} is for number ${other.message.n}, and does not count towards that.`;
 }
 
 /** A learner has received all that it needs. */
@@ -62,12 +64,16 @@ export function ignoredNews(run: Run): string | undefined {
   const own = handlers.filter((it) => it.node === node && it.boot === boot);
   if (own.some(({ outputs }) => outputs.length > 0)) return undefined;
   const [told] = receipts(own, 'learned');
-  const complete = majorityAt(run, receipts(own, 'accepted'));
+  // A learner may ignore a number once it has heard of a higher one.
+  const current = receipts(own, 'accepted').filter(({ n, message }, _, all) =>
+    all.every((it) => it.n > n || it.message.n <= message.n),
+  );
+  const complete = majorityAt(run, current);
   if (told !== undefined && told.n < (complete?.n ?? Infinity))
     return `${node} receives \`learned\` from ${told.from} in #${told.n}, but outputs nothing.`;
   return (
     complete &&
-    `With #${complete.n}, a majority has told ${node} that it accepted number ${complete.message.n}, but ${node} ` +
+    `By #${complete.n}, ${node} has received \`accepted\` for number ${complete.message.n} from a majority, but it ` +
       'outputs nothing. Check how it counts the acceptors for each number.'
   );
 }
@@ -79,11 +85,9 @@ export function ignoredQuery(run: Run): string | undefined {
   const query = queries.find(({ from }) => run.wait?.nodes.includes(from)) ?? queries[0];
   if (query === undefined || query.before?.phase === 'prepare' || query.before?.phase === 'accept') return undefined;
   if (own.some((it) => it.n >= query.n && it.sends.length > 0)) return undefined;
-  const why = query.before?.phase === 'ready' ? ' It is `ready`, but a value may have been chosen since then.' : '';
-  return (
-    `${query.from} asks ${query.node} in #${query.n}, ` +
-    `which neither answers nor starts an attempt to find out.${why}`
-  );
+  const silence = `${query.node} receives a query from ${query.from} in #${query.n}, but sends nothing from then on.`;
+  if (query.before?.phase !== 'ready') return `${silence} It must answer, or start an attempt to find out.`;
+  return `${silence} It is \`ready\`, but a value may have been chosen since its promises arrived.`;
 }
 
 export function tooFewQueries(run: Run): string | undefined {
@@ -94,15 +98,16 @@ export function tooFewQueries(run: Run): string | undefined {
   if (own.length === 0 || own.some(({ outputs }) => outputs.length > 0)) return undefined;
   if (!run.wait?.timers.some((it) => it.node === node))
     return last === undefined
-      ? `${node} has sent no query since it started in #${own[0]?.n}, and has no timer set.`
-      : `${node} asks for the last time in #${last.n}, and then has no timer set.`;
+      ? `${node} has sent no query${sinceRestart(own)}, and ends the run with no timer set.`
+      : `${node} asks for the last time in #${last.n}, and ends the run with no timer set.`;
   const { proposers } = optionsIn(run);
   const asked = recipients(queries, 'query');
   const missed = proposers.filter((it) => !asked.includes(it));
-  if (queries.length < 3 * proposers.length || missed.length === 0) return undefined;
+  // With fewer queries, a random choice may well miss a proposer.
+  if (queries.length < 5 * proposers.length || missed.length === 0) return undefined;
   return (
-    `${node} sends ${queries.length} queries, but none to ${missed.join(', ')}. ` +
-    `Check how it picks the next proposer.`
+    `${node} has asked ${queries.length} times${sinceRestart(own)}, but never asked ${missed.join(', ')}. Check ` +
+    'how it picks the next proposer.'
   );
 }
 
@@ -121,7 +126,10 @@ export function keptSecret(run: Run): string | undefined {
   const own = lastBoot(run, node);
   const learns = own.find(({ outputs }) => outputs.length > 0);
   if (learns !== undefined) {
-    const told = recipients([learns], 'learned');
+    const [output] = learns.outputs;
+    const told = learns.sends.flatMap(({ to, message }) =>
+      message.type === 'learned' && output?.type === 'learned' && message.value === output.value ? to : [],
+    );
     const whom = told.length === 0 ? 'no other learner' : `only ${told.join(', ')}`;
     return `${node} learns the value ${occasionOf(learns)}, and tells ${whom} in that handler.`;
   }
@@ -131,9 +139,8 @@ export function keptSecret(run: Run): string | undefined {
     ({ n, from }) => !own.some((it) => it.n >= n && recipients([it], 'learned').includes(from)),
   );
   if (query === undefined) return undefined;
+  const facts = `${node} finds out what was chosen in #${knows.n}, and the query from ${query.from}`;
   return query.n < knows.n
-    ? `${query.from} asks in #${query.n}, and ${node} finds out in #${knows.n}. ` +
-        `Remember every learner that is waiting, ` +
-        'and tell it then.'
-    : `${node} finds out in #${knows.n}, before ${query.from} asks in #${query.n}. Remember the chosen value.`;
+    ? `${facts} has been waiting since #${query.n}. On finding out, it must tell every learner that is waiting.`
+    : `${facts} arrives in #${query.n}. It must remember the chosen value, and answer with it.`;
 }

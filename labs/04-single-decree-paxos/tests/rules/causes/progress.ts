@@ -12,8 +12,9 @@ import {
   type Run,
   receipts,
   recipients,
-  senders,
   sentIn,
+  shareOf,
+  sinceRestart,
   timerBehind,
 } from './run.ts';
 
@@ -45,10 +46,8 @@ export function stuckProposer(run: Run): string | undefined {
   const isDone = own.some((it) => sentIn(it, 'learned')) || majorityAt(run, receipts(own, 'accepted'));
   if (task === undefined || isDone) return undefined;
   const last = own.findLast(isStep);
-  if (last === undefined) {
-    const since = task.boot > 1 ? ` since it restarted in #${own[0]?.n}` : '';
-    return `${node} has sent no prepare${since}. It should start an attempt ${occasionOf(task)}.`;
-  }
+  if (last === undefined)
+    return `${node} has sent no prepare${sinceRestart(own)}. It should start an attempt ${occasionOf(task)}.`;
   const hasStopped = !run.wait?.timers.some((it) => it.node === node);
   const [start, next] = starts.slice(hasStopped ? -1 : -2);
   if (start === undefined) return undefined;
@@ -72,11 +71,13 @@ function unusedMajority(run: Run, attempt: readonly Handler[], own: readonly Han
   const source = given ?? promises.find(({ message }) => message.accepted !== null);
   if (source === undefined || source.n > (attempt.at(-1)?.n ?? 0)) return undefined;
   const { node, message } = complete;
-  const count = `${senders(promises).length} of ${optionsIn(run).acceptors.length}`;
   const hasNoticed = attempt.some(({ n, after }) => n >= complete.n && after?.phase === 'ready');
+  const advice = hasNoticed
+    ? `It has a value to propose, from #${source.n}.`
+    : 'Check the condition for starting phase 2.';
   return (
-    `${node} gets promises for ${message.n} from ${count} acceptors, and has a majority in #${complete.n}, but sends ` +
-    `no accept. ${hasNoticed ? `It has a value to propose, from #${source.n}.` : 'Check the test that starts phase 2.'}`
+    `${node} gets promises for ${message.n} from ${shareOf(run, promises)}, and has a majority in #${complete.n}, ` +
+    `but sends no accept with that number. ${advice}`
   );
 }
 
@@ -102,7 +103,7 @@ function failedPhase1(run: Run, attempt: readonly Handler[], next: Handler | und
   if (acceptors.every((it) => asked.includes(it))) return undefined;
   return (
     `In the attempt that starts in #${start.n}, ${node} sends prepares only to ${asked.join(', ')}. ` +
-    `Ask every acceptor.`
+    'Ask every acceptor.'
   );
 }
 
@@ -121,7 +122,9 @@ export function lateAttempt(run: Run, limit: number): string | undefined {
 const RECENT = 12;
 
 export function endlessDuel(run: Run): string | undefined {
-  const starts = optionsIn(run).proposers.flatMap((node) => startsIn(lastBoot(run, node)).slice(1));
+  const boots = optionsIn(run).proposers.map((node) => lastBoot(run, node));
+  if (boots.some((own) => majorityAt(run, receipts(own, 'accepted')))) return undefined;
+  const starts = boots.flatMap((own) => startsIn(own).slice(1));
   const recent = starts.sort((a, b) => a.n - b.n).slice(-RECENT);
   const contenders = new Set(recent.map(({ node }) => node));
   if (recent.length < RECENT || contenders.size < 2) return undefined;
@@ -129,25 +132,21 @@ export function endlessDuel(run: Run): string | undefined {
   const hasty = recent.filter(({ timer }) => timer === undefined);
   const example = hasty.at(-1);
   if (example !== undefined && hasty.length >= RECENT / 2) {
-    const start = `${example.node} starts its next attempt without a pause ${occasionOf(example)}.`;
-    return `${start} ${isTask(example) ? 'Let an attempt that is running finish.' : advice}`;
+    const start = `${example.node} starts its next attempt ${occasionOf(example)}, and not from a timer.`;
+    return `${start} ${isTask(example) ? 'That must not cut short an attempt, or the pause after one.' : advice}`;
   }
   const timers = recent.flatMap((it) => timerBehind(run, it) ?? []);
   // A proposer that counts ticks waits for longer than its timer runs.
   if (timers.some(({ setIn }) => setIn.timer !== undefined && !isStep(setIn))) return undefined;
-  const longest = timers.reduce((a, b) => (b.ms >= a.ms ? b : a));
-  const { ms, setIn } = longest;
+  const { ms, setIn } = timers.reduce((a, b) => (b.ms >= a.ms ? b : a));
   const lengths = [...new Set(timers.map((it) => inDeltas(run, it.ms)))];
-  // One for each phase.
-  if (lengths.length <= 2)
-    return (
-      `Each of the last attempts starts after a timer of ${lengths.join(' or ')}, as set in #${setIn.n}. ` + `${advice}`
-    );
+  const share = timers.length === RECENT ? 'All' : timers.length;
+  const start = `${share} of the last ${RECENT} retries start after a timer of`;
+  const such = `such as the one set in #${setIn.n}`;
+  // A fixed timeout may have one length for each phase.
+  if (lengths.length <= 2) return `${start} ${lengths.join(' or ')}, ${such}. ${advice}`;
   if (ms >= 4 * optionsIn(run).delay) return undefined;
-  return (
-    `Even after many failures, the longest pause before an attempt is ${inDeltas(run, ms)}, in #${setIn.n}. An ` +
-    `attempt may take 4 Δ. ${advice}`
-  );
+  return `${start} at most ${inDeltas(run, ms)}, ${such}. An attempt may take 4 Δ. ${advice}`;
 }
 
 /** Why a proposer that was told to lead could not send its accepts when the value arrived. */

@@ -10,8 +10,8 @@ export type Run = FailingRun<Types>;
 export type Handler = RanHandler<Types>;
 
 type Type = PaxosMessage['type'];
-type Message<T extends Type> = Extract<PaxosMessage, { type: T }>;
-export type Receipt<T extends Type> = Handler & { readonly from: NodeId; readonly message: Message<T> };
+export type Message<T extends Type> = Extract<PaxosMessage, { type: T }>;
+type Receipt<T extends Type> = Handler & { readonly from: NodeId; readonly message: Message<T> };
 
 /** The first of these functions that finds something supplies the cause. */
 export const findings = (...texts: readonly ((run: Run) => string | undefined)[]): LikelyCause[] =>
@@ -27,6 +27,14 @@ export function lastBoot({ handlers }: Run, node: NodeId | undefined): Handler[]
   const own = handlers.filter((it) => it.node === node);
   return own.filter(({ boot }) => boot === own.at(-1)?.boot);
 }
+
+/** Qualifies a statement about the handlers of one boot. It is empty for the first boot. */
+export const sinceRestart = ([start]: readonly Handler[]): string =>
+  start !== undefined && start.boot > 1 ? ` since it restarted in #${start.n}` : '';
+
+/** "2 of 3 acceptors" */
+export const shareOf = (run: Run, answers: readonly Handler[]): string =>
+  `${senders(answers).length} of ${optionsIn(run).acceptors.length} acceptors`;
 
 export const sentIn = <T extends Type>(handler: Handler | undefined, type: T): Message<T> | undefined =>
   handler?.sends.map(({ message }) => message).find((it): it is Message<T> => it.type === type);
@@ -49,14 +57,14 @@ export const majorityAt = <R extends Receipt<'promise' | 'accepted'>>(run: Run, 
       senders(answers.filter((it) => it.n <= n && it.message.n === message.n)).length >= majorityIn(run),
   );
 
-/** Describes a second answer from one acceptor, if there is one. */
+/** Describes a second answer from one acceptor, if there is one. All `answers` are for the same number. */
 export function duplicateIn(answers: readonly Receipt<'promise' | 'accepted'>[]): string | undefined {
   for (const { n, node, from, message } of answers) {
     const first = answers.find((it) => it.from === from && it.n < n);
     if (first === undefined) continue;
     return (
-      `${node} received \`${message.type}\` from ${from} twice, in #${first.n} and #${n}. Count acceptors, ` +
-      `not messages.`
+      `${node} receives \`${message.type}\` for ${message.n} from ${from} twice, in #${first.n} and #${n}. ` +
+      'Count acceptors, not messages.'
     );
   }
   return undefined;
@@ -69,19 +77,28 @@ export function occasionOf({ n, from, message, request, timer }: Handler): strin
   return `in #${n}, when ${timer === undefined ? 'it starts' : 'its timer fires'}`;
 }
 
-export interface Timer {
+interface Timer {
   readonly ms: number;
   readonly setIn: Handler;
+  /** It replaced a timer of the same name that would have fired sooner. */
+  readonly isPostponed: boolean;
 }
 
+/** In µs. */
+const deadlineOf = (setIn: Handler, ms: number): number => setIn.event.at + 1000 * ms;
+
 /** By name: the timers that are set after these handlers of one boot. */
-export function timersAfter(handlers: readonly Handler[]): Map<string, Timer> {
+function timersAfter(handlers: readonly Handler[]): Map<string, Timer> {
   const timers = new Map<string, Timer>();
   for (const handler of handlers) {
     if (handler.timer !== undefined) timers.delete(handler.timer);
     for (const effect of handler.event.effects) {
-      if (effect.kind === 'set-timer') timers.set(effect.name, { ms: effect.ms, setIn: handler });
       if (effect.kind === 'cancel-timer') timers.delete(effect.name);
+      if (effect.kind !== 'set-timer') continue;
+      const { name, ms } = effect;
+      const old = timers.get(name);
+      const isPostponed = old !== undefined && deadlineOf(old.setIn, old.ms) < deadlineOf(handler, ms);
+      timers.set(name, { ms, setIn: handler, isPostponed });
     }
   }
   return timers;
@@ -94,14 +111,14 @@ export function timerBehind({ handlers }: Run, { node, n, timer }: Handler): Tim
     : timersAfter(handlers.filter((it) => it.node === node && it.n < n)).get(timer);
 }
 
-export const inDeltas = (run: Run, ms: number): string => `${Math.round((10 * ms) / optionsIn(run).delay) / 10} Δ`;
+export const inDeltas = (run: Run, ms: number): string => `${Math.round((100 * ms) / optionsIn(run).delay) / 100} Δ`;
 
 /** Why no timer woke an agent within `limit` Δ of a handler. */
 export function lateTimer(run: Run, since: Handler, limit: number): string | undefined {
-  const { node, boot, event } = since;
+  const { node, boot } = since;
   const most = limit * optionsIn(run).delay;
   const own = run.handlers.filter(
-    (it) => it.node === node && it.boot === boot && it.event.at <= event.at + 1000 * most,
+    (it) => it.node === node && it.boot === boot && it.event.at <= deadlineOf(since, most),
   );
   const [timer, ...others] = timersAfter(own).values();
   if (timer === undefined) {
@@ -109,10 +126,10 @@ export function lateTimer(run: Run, since: Handler, limit: number): string | und
     return `After #${last.n}, ${node} has no timer set, so it does not try again on its own.`;
   }
   if (others.length > 0) return undefined;
-  const { ms, setIn } = timer;
+  const { ms, setIn, isPostponed } = timer;
   if (ms > most)
     return `In #${setIn.n}, ${node} sets its timer for ${inDeltas(run, ms)}. It may wait at most ${limit} Δ.`;
-  if (setIn.n <= since.n || setIn.timer !== undefined) return undefined;
+  if (!isPostponed || setIn.n <= since.n || setIn.sends.length > 0) return undefined;
   return `${node} sets its timer again ${occasionOf(setIn)}. That replaces the earlier deadline with a later one.`;
 }
 

@@ -1,6 +1,6 @@
 /** The findings of parts C and D. */
 import { mentions, type NodeId, showName } from '#course';
-import { list, showPosition } from '../common.ts';
+import { isAt, list, showPosition, valueIn } from '../common.ts';
 import { majorityOf, slotOf } from '../nodes.ts';
 import {
   at,
@@ -8,6 +8,7 @@ import {
   type Finding,
   firstOrInterrupted,
   forgotten,
+  isAmong,
   isBoot,
   isPromotion,
   lastElection,
@@ -16,8 +17,10 @@ import {
   msBetween,
   numberAfter,
   positionOf,
+  type Ran,
   type Run,
   received,
+  refusal,
   sent,
   since,
   viewOf,
@@ -26,6 +29,21 @@ import {
 const mastersIn = ({ nodes }: Run) => nodes.filter(({ isUp, status }) => isUp && status?.master === null);
 const shardOf = (run: Run, node: NodeId | undefined) =>
   viewOf(run, node)?.options.shards?.find((it) => it.some((member) => member === node)) ?? [];
+
+/** Whether a node answered CLUSTERDOWN, although it was getting heartbeats and had flagged nobody. */
+export function refusedDespiteHeartbeat(run: Run): boolean {
+  const command = refusal(run, 'CLUSTERDOWN');
+  if (!command || command.before?.failed?.length) return false;
+  const { nodeTimeout = 0 } = viewOf(run, command.node)?.options ?? {};
+  return received(bootUpTo(run, command), 'heartbeat').some((it) => msBetween(it, command) < nodeTimeout);
+}
+
+/** Whether the claim in the message of `second` is outdated only by its own owner's later claim. */
+export function hasSameOwner({ second }: Run): boolean {
+  if (second?.message?.type !== 'heartbeat') return false;
+  const { owner, slots } = second.message.claim;
+  return slots.every((slot) => second.before?.slots?.[slot]?.owner === owner);
+}
 
 export function firstOwnerNamed(run: Run): Finding {
   const reply = run.second?.outputs.find((it) => it?.type === 'moved');
@@ -41,57 +59,59 @@ export function invalidReports(run: Run): Finding {
   const { second, because } = run;
   const [, suspect = '', valid = ''] = /flagged (\w+) FAIL.* from (.*)/.exec(because) ?? [];
   if (!second) return undefined;
-  const { nodeTimeout = 0 } = viewOf(run, second.node)?.options ?? {};
+  const { nodeTimeout = 0, period = 0 } = viewOf(run, second.node)?.options ?? {};
   const heartbeats = received(bootUpTo(run, second), 'heartbeat').filter(({ from }) => !mentions(valid, from));
   const flaws = lastOfEach(heartbeats.filter(({ message }) => message.suspects.includes(suspect))).map((it) => {
     const report = `${it.from}'s in #${it.n}`;
     const next = heartbeats.find(({ from, n }) => from === it.from && n > it.n);
     if (next) return `${report} was withdrawn in #${next.n}`;
     const age = msBetween(it, second);
-    return age > 2 * nodeTimeout ? `${report} is ${age} ms old` : `${report} comes from a replica`;
+    return age >= 2 * nodeTimeout + period ? `${report} is ${age} ms old` : `${report} comes from a replica`;
   });
   if (flaws.length === 0) return 'Check the count: only masters count, each of them once, and half is not a majority.';
-  return `The other reports about ${suspect} do not count: ${flaws.join(', and ')}.`;
+  return `The other reports about ${suspect} do not count: ${list(flaws)}.`;
 }
 
 export function rowReplaced(run: Run): Finding {
   const { second } = run;
   if (!second || isBoot(second)) return forgotten(run, firstOrInterrupted(run), 'the table');
-  const { n, message, before } = second;
+  const { n, message, before, after } = second;
   if (!message || !('claim' in message)) return undefined;
   const slot = numberAfter('slot', run);
-  const { epoch, slots } = message.claim;
+  const { owner, epoch, slots } = message.claim;
+  const row = after?.slots?.[slot];
+  if (row?.owner !== owner && row?.epoch !== epoch) return undefined;
+  if (!slots.includes(slot)) return `The claim in #${n} does not list slot ${slot}, so that row must stay as it is.`;
   const old = before?.slots?.[slot]?.epoch ?? 0;
-  if (!slots.includes(slot)) return `The claim in #${n} does not list slot ${slot}, so it must leave that row alone.`;
   if (epoch > old) return undefined;
-  return (
-    `The epoch of the claim in #${n} is ` +
-    `${epoch === old ? 'only equal to' : 'lower than'} that of slot ${slot}'s row.`
-  );
+  return `The claim in #${n} has epoch ${epoch}, which is not higher than the ${old} that slot ${slot} already had.`;
 }
 
-/** `first` is the handler in which its master was flagged. */
-export function oldTimer(run: Run): Finding {
-  const { first, second } = run;
-  if (!first || second?.timer === undefined) return undefined;
-  const setter = bootUpTo(run, second).findLast(
-    ({ n, event }) => n < second.n && event.effects.some((it) => it.kind === 'set-timer' && it.name === second.timer),
+/** The heartbeat that gave a replica its rank. `first` is the handler in which it flagged its master. */
+export function replicaAhead(run: Run): Finding {
+  const { first } = run;
+  if (!first?.after) return undefined;
+  const { master, offset = 0, failed } = first.after;
+  const siblings = shardOf(run, first.node).filter((it) => !failed?.includes(it));
+  const ahead = lastOfEach(received(bootUpTo(run, first), 'heartbeat')).find(
+    ({ from, message }) => siblings.includes(from) && message.claim.owner === master && message.offset > offset,
   );
-  // A design that checks the time in every period also stands on a timer from before the flag.
-  const isPeriodic = sent([second], 'heartbeat').length > 0;
-  if (!setter || isPeriodic || setter.after?.master === second.before?.master) return undefined;
-  return `The timer that made it stand was set in #${setter.n}, before ${second.before?.master} became its master.`;
+  if (!ahead) return undefined;
+  return (
+    `${ahead.from}'s heartbeat in #${ahead.n} shows offset ${ahead.message.offset}, and ${first.node} was at ` +
+    `${offset}. Check how it computes its rank, and that the wait starts with the flag in #${first.n}.`
+  );
 }
 
 export function collisionStays(run: Run): Finding {
   const [one, other] = run.wait?.nodes ?? [];
   const recent = lately(run);
-  const ownEpoch = (node: NodeId | undefined, status: (typeof recent)[number]['after']) =>
+  const ownEpoch = (node: NodeId | undefined, status: Ran['after']) =>
     status?.slots?.find(({ owner }) => owner === node)?.epoch;
   const [a, b] = [one, other].map((node) =>
     at(recent, node).findLast(({ before, after }) => ownEpoch(node, before) !== ownEpoch(node, after)),
   );
-  if (a && b) return `Both take a new epoch, ${one} in #${a.n} and ${other} in #${b.n}. Only one of the two may do so.`;
+  if (a && b) return `Both take a new epoch, ${one} in #${a.n} and ${other} in #${b.n}, and so they collide again.`;
   const heartbeat = received(at(recent, one), 'heartbeat').findLast(({ from }) => from === other);
   if (a || b || !heartbeat) return undefined;
   return `${one} still gets heartbeats from ${other}, as in #${heartbeat.n}, but neither of them takes a new epoch.`;
@@ -113,7 +133,8 @@ function unflagged(run: Run, node: NodeId, dead: NodeId): Finding {
   const lacks = `${node} has not flagged ${dead} FAIL`;
   if (trusting)
     return `${lacks}, and ${trusting.node}'s heartbeat in #${trusting.n} does not even list it in \`suspects\`.`;
-  return latest.length === 0 ? `${lacks}.` : `${lacks}, although ${list(latest.map((it) => it.node))} report it.`;
+  if (latest.length === 0) return `${lacks}.`;
+  return `${lacks}, although the heartbeats of ${list(latest.map((it) => it.node))} list it in \`suspects\`.`;
 }
 
 /** Finds the step at which the elections stop. */
@@ -132,6 +153,7 @@ export function stuckElection(run: Run): Finding {
     if (status?.replId === null)
       return `${node} has no replication ID, so it may not stand. Why has it not synchronised?`;
     const last = sent(at(run.handlers, node), 'askFailover').at(-1);
+    if (isAmong(lately(run), last)) return undefined;
     return `${node} has flagged ${dead} FAIL, but has sent no askFailover ${since(last)}.`;
   }
   const { node, n, epoch, voters, split } = election;
@@ -141,60 +163,67 @@ export function stuckElection(run: Run): Finding {
   const unaware = others.find(({ status }) => !status?.failed?.includes(dead));
   if (unaware) return `${node} stood in #${n}, but ${unflagged(run, unaware.node, dead)}`;
   if (split) return split;
-  const refusal = received(run.handlers, 'askFailover').findLast(
-    (it) => it.message.epoch === epoch && others.some((other) => other.node === it.node),
+  const request = received(run.handlers, 'askFailover').findLast(
+    (it) => it.from === node && it.message.epoch === epoch && others.some((other) => other.node === it.node),
   );
-  if (!refusal) return `${node} stood in #${n}, but its askFailover did not reach a majority of the masters.`;
-  return `${refusal.node} has flagged ${dead} FAIL, but gave ${node} no vote in #${refusal.n}. Look at its checks.`;
+  if (!request) return `${node} stood in #${n}, but its askFailover did not reach a majority of the masters.`;
+  if (!request.before?.failed?.includes(dead) || sent([request], 'vote').length > 0) return undefined;
+  return (
+    `${request.node} had flagged ${dead} FAIL, but gave ${node} no vote in #${request.n}. Compare that request with ` +
+    'the conditions for a vote.'
+  );
 }
 
 export function overwritten({ second }: Run): Finding {
   if (second?.message?.type !== 'restore') return undefined;
-  const { key } = second.message;
-  if (!second.before?.data?.some(([it]) => it === key)) return undefined;
+  const { key, value } = second.message;
+  const [before, after] = [second.before, second.after].map((status) => valueIn(status?.data ?? [], key));
+  if (before === null || before === value || after !== value) return undefined;
   return `${second.node} already had ${showName(key)}, and the restore in #${second.n} overwrote it.`;
 }
 
-/** What the master knew about the node that lacks a step. */
+/** `first` is the `setSlot` that should have added the mark. */
+export function markNotAnEntry({ first }: Run): Finding {
+  if (first?.request?.type !== 'setSlot' || first.after?.master !== null) return undefined;
+  if (first.after.offset !== first.before?.offset) return undefined;
+  return `The setSlot in #${first.n} did not raise ${first.node}'s offset. A mark must be an entry in the history.`;
+}
+
+/** What the master knew about the replica that lacks a step. */
 export function announcedEarly(run: Run): Finding {
   const { second, because } = run;
   const lagging = viewOf(run, /while (\w+)/.exec(because)?.[1]);
   if (!second || !lagging || second.after?.master !== null || second.after.failed?.includes(lagging.node))
     return undefined;
-  const { node, after } = second;
-  if (lagging.node === node)
-    return because.includes('the mark')
-      ? 'A mark must be an entry in the history, and so raise the offset.'
-      : undefined;
-  if (lagging.status?.replId === after.replId && lagging.status?.offset === after.offset)
-    return `${lagging.node} is at the same position as ${node}, so this step is not an entry that replicas apply.`;
+  const position = positionOf(second.after);
   const boot = bootUpTo(run, second);
-  const promotion = boot.findLast(isPromotion);
   const report = received(boot, 'ack', 'psync').findLast(({ from }) => from === lagging.node);
+  if (isAt(positionOf(lagging.status), position) || (report && isAt(report.message, position))) return undefined;
   const knew = report
     ? `${lagging.node}'s last report, in #${report.n}, was of ${showPosition(report.message)}`
     : `it had no report from ${lagging.node}`;
-  const inherited = promotion ? ` After its promotion in #${promotion.n}, it must wait for the earlier steps too.` : '';
-  return `${node} did not wait: it was at ${showPosition(positionOf(after))}, and ${knew}.${inherited}`;
+  const promotion = boot.findLast(isPromotion);
+  const inherited =
+    promotion?.after?.offset === position.offset
+      ? ` It must also wait for the steps from before its promotion in #${promotion.n}.`
+      : '';
+  return `${second.node} did not wait: it was at ${showPosition(position)}, and ${knew}.${inherited}`;
 }
 
 /** Why a master may be unable to take its next step, as far as the run has not ruled that out. */
 function obstacles(run: Run, node: NodeId, slot: number): string {
   const own = at(run.handlers, node);
   const steps = sent(own, 'restore', 'restored', 'handOver');
-  const confirmed = own.filter(({ request }) => request?.type === 'setSlot' && request.slot === slot);
-  const promotion = own.findLast(isPromotion);
-  const hasMark = !promotion || [...steps, ...confirmed].some(({ n }) => n > promotion.n);
-  const down = shardOf(run, node).find((it) => !viewOf(run, it)?.isUp);
-  const crash = run.events.findLast((it) => it.kind === 'crash' && it.node === down);
-  const flagged = own.find(({ n, after }) => crash && n > crash.n && after?.failed?.some((it) => it === down));
-  const ids = confirmed.flatMap(({ request }) => (request?.type === 'setSlot' ? request.id : []));
+  const ids = own.flatMap(({ request }) => (request?.type === 'setSlot' && request.slot === slot ? request.id : []));
   const oks = own.filter(({ outputs }) => outputs.some((it) => it?.type === 'ok' && ids.includes(it.id)));
-  const mayWait = flagged && ![...steps, ...oks].some(({ n }) => n > flagged.n);
+  const isStuckSince = (handler: Ran) => ![...steps, ...oks].some(({ n }) => n > handler.n);
+  const promotion = own.findLast(isPromotion);
+  const down = shardOf(run, node).find((it) => !viewOf(run, it)?.isUp);
+  const flag = own.find(({ after }) => down && after?.failed?.includes(down));
   const checks = [
-    ...(hasMark ? [] : [`had the mark when it was promoted in #${promotion?.n}`]),
-    ...(mayWait ? [`does not wait for ${down}, which it has flagged FAIL`] : []),
-  ];
+    promotion && isStuckSince(promotion) && `had the mark when it was promoted in #${promotion.n}`,
+    flag && isStuckSince(flag) && `does not wait for ${down}, which it has flagged FAIL`,
+  ].filter(Boolean);
   return checks.length === 0 ? '' : ` Check that ${node} ${checks.join(', and that it ')}.`;
 }
 
@@ -215,7 +244,7 @@ export function stuckMove(run: Run): Finding {
   );
   const recent = lately(run);
   const step = steps.at(-1);
-  if (!step || !recent.some(({ n }) => n === step.n)) {
+  if (!step || !isAmong(recent, step)) {
     const stopped = `${source.node} owns slot ${slot}, but has sent no restore or handOver for it ${since(step)}.`;
     return stopped + obstacles(run, source.node, slot);
   }

@@ -18,6 +18,8 @@ export const saying = (
 
 export const isBoot = (handler: Ran | undefined): boolean => handler?.event.cause.kind === 'start';
 export const isPromotion = (it: Ran): boolean => !isBoot(it) && it.before?.master !== null && it.after?.master === null;
+/** Whether a crash kept some of the handler's effects from happening. */
+export const isCutShort = ({ event }: Ran): boolean => (event.cut?.lost ?? 0) > 0;
 export const msBetween = (earlier: Ran, later: Ran): number => Math.round((later.event.at - earlier.event.at) / 1000);
 
 export const positionOf = (status: Ran['after'] | undefined): Position => ({
@@ -39,6 +41,9 @@ export function lately({ handlers, events, wait }: Run): Ran[] {
   const end = events.at(-1)?.at ?? 0;
   return handlers.filter(({ event }) => event.at > end - (end - start) / 3);
 }
+
+export const isAmong = (handlers: readonly Ran[], handler: Ran | undefined): boolean =>
+  handlers.some(({ n }) => n === handler?.n);
 
 /** Each message of these types that the handlers sent, together with its handler. */
 export const sent = <Type extends Message['type']>(handlers: readonly Ran[], ...types: Type[]) =>
@@ -71,24 +76,24 @@ export function noTimer({ wait }: Run): Finding {
 
 /** Why a restart may have undone what this handler did. `what`: "its vote". */
 export function forgotten({ handlers }: Run, handler: Ran | undefined, what: string): Finding {
-  const restart = at(handlers, handler?.node).find((it) => handler && it.boot > handler.boot);
-  if (!handler || !restart) return undefined;
-  const { node, n, writes, event } = handler;
+  const restart = at(handlers, handler?.node).findLast(isBoot);
+  if (!handler || !restart || restart.n <= handler.n) return undefined;
+  const { node, n, writes } = handler;
   if (writes.some(({ lazy }) => lazy)) return `${node} wrote lazily in #${n}, and a crash can undo a lazy write.`;
-  const fault = event.cut ? `crashed in the middle of #${n}` : `restarted in #${restart.n}`;
-  if (writes.length > 0)
-    return (
-      `${node} ${fault}. Check that what it ${event.cut ? 'had stored by then' : `stored in #${n}`} includes ` +
-      `${what}, and that it reads that back correctly.`
-    );
-  return event.cut
-    ? `${node} ${fault}, before any write. It must store ${what} before it sends anything that depends on it.`
-    : `${node} stored nothing in #${n}, and ${fault}.`;
+  if (isCutShort(handler))
+    return `${node} crashed in the middle of #${n}. It must store ${what} before it sends anything that depends on it.`;
+  if (writes.length === 0) return `${node} stored nothing in #${n}, and restarted in #${restart.n}.`;
+  return (
+    `${node} restarted in #${restart.n}. Check that what it stored in #${n} includes ${what}, and that it reads ` +
+    'that back correctly.'
+  );
 }
 
-/** The handler of fact ①, or the one that a crash interrupted if ① is that crash. */
-export const firstOrInterrupted = ({ handlers, first, second }: Run): Ran | undefined =>
-  first ?? at(handlers, second?.node).findLast(({ event }) => event.cut);
+/** The handler of fact ①. If ① is a crash, it is the handler that the crash interrupted, unless that is in doubt. */
+export function firstOrInterrupted({ handlers, first, second }: Run): Ran | undefined {
+  const interrupted = at(handlers, second?.node).filter(({ event, sends }) => event.cut && sends.length > 0);
+  return first ?? (interrupted.length === 1 ? interrupted[0] : undefined);
+}
 
 export function secondVote(run: Run): Finding {
   const [node] = run.because.split(' ');
@@ -109,41 +114,46 @@ export function miscounted(run: Run): Finding {
   if (!first || !second) return undefined;
   const epoch = numberAfter('in epoch', run);
   const votes = received(bootUpTo(run, second), 'vote');
-  const valid = lastOfEach(votes.filter(({ n, message }) => message.epoch === epoch && n > first.n));
-  const stray = votes.findLast(
-    (it) => !valid.some(({ n, from }) => n === it.n || (from === it.from && it.message.epoch !== epoch)),
-  );
-  if (!stray) return `${second.node} received no other vote. Check its threshold, and how it counts itself.`;
-  const { n, from, message } = stray;
-  let flaw = `was for epoch ${message.epoch}`;
-  if (message.epoch === epoch) flaw = n > first.n ? 'arrived again later' : 'arrived before it stood';
-  return `The vote from ${from} in #${n} ${flaw}. Either ${second.node} counts such votes, or it needs too few.`;
+  const forElection = votes.filter(({ n, message }) => message.epoch === epoch && n > first.n);
+  const voters = lastOfEach(forElection).map(({ from }) => from);
+  const stray = votes.findLast(({ from }) => !voters.includes(from));
+  const repeated = forElection.find((it) => forElection.some(({ n, from }) => from === it.from && n < it.n));
+  const check = 'Check how many votes it needs, and that it counts only those of this election, each voter once.';
+  if (stray) {
+    const flaw = stray.message.epoch === epoch ? 'arrived before it stood' : `was for epoch ${stray.message.epoch}`;
+    return `${second.node} also had a vote from ${stray.from}, in #${stray.n}, but that one ${flaw}. ${check}`;
+  }
+  if (repeated) return `The vote from ${repeated.from} arrived again in #${repeated.n}. ${check}`;
+  return `No other voter had answered ${second.node} in this boot. Check how many votes it needs, and how it counts.`;
 }
 
-/** The last of these requests for votes that has had time to be answered, with its voters and its rival, if any. */
+/** The last election of these candidates that has had time for its votes. `split` is set if a rival stood with it. */
 export function lastElection(run: Run, candidates: readonly NodeId[]) {
   const end = run.handlers.at(-1);
-  const requests = sent(lately(run), 'askVote', 'askFailover');
-  const request = requests.findLast(
-    (it) => candidates.includes(it.node) && end && msBetween(it, end) > (viewOf(run, it.node)?.options.period ?? 0),
+  const period = viewOf(run, candidates[0])?.options.period ?? 0;
+  const requests = sent(run.handlers, 'askVote', 'askFailover');
+  const last = sent(lately(run), 'askVote', 'askFailover').findLast(
+    (it) => candidates.includes(it.node) && end && msBetween(it, end) > period,
   );
-  if (!request) return undefined;
-  const { node, n, message } = request;
-  const votes = received(at(run.handlers, node), 'vote').filter((it) => it.message.epoch === message.epoch);
-  const rival = requests.find((it) => it.node !== node && it.message.epoch === message.epoch);
+  if (!last) return undefined;
+  const { node } = last;
+  const { epoch } = last.message;
+  // A candidate may repeat its request, but it stood with the first one.
+  const inEpoch = requests.filter(({ message }) => message.epoch === epoch);
+  const start = inEpoch.find((it) => it.node === node) ?? last;
+  const rival = inEpoch.find((it) => it.node !== node);
+  const gap = rival ? Math.abs(msBetween(start, rival)) : Infinity;
   const split =
-    rival &&
-    `${node} (#${n}) and ${rival.node} (#${rival.n}) both stood in epoch ${message.epoch}, ` +
-      `${Math.abs(msBetween(request, rival))} ms apart. Candidates must break the tie before every attempt, for ` +
-      'example with a random wait.';
-  return { node, n, epoch: message.epoch, voters: lastOfEach(votes).map(({ from }) => from), split };
+    rival && gap <= period / 10
+      ? `${node} (#${start.n}) and ${rival.node} (#${rival.n}) both stood in epoch ${epoch}, ${gap} ms apart. ` +
+        'Candidates must break the tie before every attempt, for example with a random wait.'
+      : undefined;
+  const votes = received(at(run.handlers, node), 'vote').filter(({ message }) => message.epoch === epoch);
+  return { node, n: start.n, epoch, voters: lastOfEach(votes).map(({ from }) => from), split };
 }
 
-/** Whether a node that had received these messages refused the last command with this code. */
-export const refusedDespite =
-  (code: string, ...types: Message['type'][]) =>
-  (run: Run): boolean => {
-    const command = run.handlers.findLast(({ request }) => request?.type === 'set' || request?.type === 'get');
-    if (!command?.outputs.some((it) => it?.type === 'error' && it.code === code)) return false;
-    return received(bootUpTo(run, command), ...types).length > 0;
-  };
+/** The handler of the last `get` or `set`, if it replied with this error. */
+export function refusal({ handlers }: Run, code: string): Ran | undefined {
+  const command = handlers.findLast(({ request }) => request?.type === 'set' || request?.type === 'get');
+  return command?.outputs.some((it) => it?.type === 'error' && it.code === code) ? command : undefined;
+}

@@ -1,5 +1,5 @@
 /** Part A's findings. */
-import { showName } from '#course';
+import { mentions, type NodeId, showName } from '#course';
 import type { MessageOf, Position } from '../../../messages.ts';
 import { isAt, showPosition } from '../common.ts';
 import {
@@ -7,6 +7,7 @@ import {
   bootUpTo,
   type Finding,
   forgotten,
+  isAmong,
   isBoot,
   isPromotion,
   lastOfEach,
@@ -16,6 +17,7 @@ import {
   type Ran,
   type Run,
   received,
+  refusal,
   sent,
   since,
   viewOf,
@@ -25,6 +27,24 @@ const reportsIn = (handlers: readonly Ran[]) => received(handlers, 'psync', 'ack
 const copiesIn = (handlers: readonly Ran[]) => received(handlers, 'stream', 'partialResync', 'fullResync');
 const startOf = (copy: MessageOf<'stream' | 'partialResync' | 'fullResync'>): Position =>
   copy.type === 'stream' ? copy : copy.asked;
+
+const isWrite = ({ request, outputs }: Ran) => request?.type === 'set' && outputs.some((it) => it?.type === 'ok');
+
+/** The last write that the client of this `wait` had made before it. */
+function awaitedWrite(run: Run, wait: Ran): Ran | undefined {
+  const clientOf = ({ request }: Ran) => request && 'client' in request && request.client;
+  return bootUpTo(run, wait).findLast((it) => isWrite(it) && clientOf(it) === clientOf(wait));
+}
+
+/** Whether a master answered NOREPLICAS, although a replica had recently reported its ID. */
+export function refusedDespiteReport(run: Run): boolean {
+  const command = refusal(run, 'NOREPLICAS');
+  if (!command) return false;
+  const { maxLag = 0 } = viewOf(run, command.node)?.options ?? {};
+  return reportsIn(bootUpTo(run, command)).some(
+    (it) => it.message.replId === command.after?.replId && msBetween(it, command) <= maxLag,
+  );
+}
 
 /** A replica has applied a message that was not meant for it. */
 export function misapplied({ second }: Run): Finding {
@@ -39,7 +59,7 @@ export function misapplied({ second }: Run): Finding {
 }
 
 export function snapshotMerged({ second }: Run): Finding {
-  if (second?.message?.type !== 'fullResync') return undefined;
+  if (second?.message?.type !== 'fullResync' || !isAt(second.message, positionOf(second.after))) return undefined;
   const snapshot = new Map(second.message.data);
   const [key] = second.after?.data?.find(([it]) => !snapshot.has(it)) ?? [];
   if (key === undefined) return undefined;
@@ -72,8 +92,8 @@ export function continuedWrongly(run: Run): Finding {
   const branch = positionOf(promotion?.before);
   if (promotion && asked.replId === branch.replId && asked.offset > branch.offset)
     return `${node} was promoted at ${showPosition(branch)}, in #${promotion.n}. The histories differ after that.`;
-  if (asked.replId !== message.replId && asked.replId !== branch.replId)
-    return `That is neither ${node}'s history nor the one from which it was promoted, so it calls for a snapshot.`;
+  if (promotion && asked.replId !== message.replId && asked.replId !== branch.replId)
+    return `That position is neither in ${node}'s history nor in the one that it had before its promotion.`;
   const load = received(boot, 'fullResync').findLast((it) => !isAt(positionOf(it.before), positionOf(it.after)));
   if (!load || load.message.offset <= asked.offset) return undefined;
   return (
@@ -99,7 +119,12 @@ export function stuckReplica(run: Run): Finding {
   if (!replica || !master) return undefined;
   const { node } = replica;
   const recent = lately(run);
-  const copy = copiesIn(at(recent, node)).findLast(({ from }) => from === master);
+  // A replica is right to ignore a stream that is empty or does not fit.
+  const copy = copiesIn(at(recent, node)).findLast(
+    ({ from, message, before }) =>
+      from === master &&
+      (message.type !== 'stream' || (message.entries.length > 0 && isAt(message, positionOf(before)))),
+  );
   if (copy) {
     if (!isAt(positionOf(copy.before), positionOf(copy.after))) return undefined;
     const { n, message, before } = copy;
@@ -111,16 +136,16 @@ export function stuckReplica(run: Run): Finding {
   const report = reportsIn(at(recent, master)).findLast(({ from }) => from === node);
   if (!report) {
     const last = sent(at(run.handlers, node), 'psync', 'ack').findLast(({ to }) => to === master);
-    if (recent.some(({ n }) => n === last?.n)) return undefined;
+    if (isAmong(recent, last)) return undefined;
     return `${node} has sent no psync or ack to ${master} ${since(last)}.`;
   }
   const answer = sent(at(run.handlers, master), 'stream', 'partialResync', 'fullResync').findLast(
     (it) => it.to === node,
   );
-  if (answer && answer.n >= report.n) return undefined;
+  if (isAmong(recent, answer)) return undefined;
   return (
-    `${master} learns from the ${report.message.type} in #${report.n} where ${node} is, but has sent it no entries ` +
-    `and no snapshot ${since(answer)}.`
+    `${master} learns from the ${report.message.type} in #${report.n} where ${node} is, but has sent ${node} no ` +
+    `entries and no snapshot ${since(answer)}.`
   );
 }
 
@@ -143,71 +168,102 @@ export function overcounted(run: Run): Finding {
   const { first, second } = run;
   if (first?.request?.type !== 'set' || !second) return undefined;
   const write = positionOf(first.after);
-  const reports = reportsIn(bootUpTo(run, second));
-  const isFarEnough = ({ message }: (typeof reports)[number]) => message.offset >= write.offset;
-  const foreign = reports.findLast((it) => isFarEnough(it) && it.message.replId !== write.replId);
+  const boot = bootUpTo(run, second);
+  const farEnough = reportsIn(boot).filter(({ message }) => message.offset >= write.offset);
+  const last = farEnough.at(-1);
   const wrote = `The write in #${first.n} is at ${showPosition(write)}`;
-  if (foreign)
+  if (!last)
+    return `${wrote}, and no report had reached that offset. Check which offset the wait needs, and the comparison.`;
+  const demotion = boot.find(({ n, after }) => n > first.n && after?.master !== null);
+  if (demotion && demotion.n < last.n)
     return (
-      `${wrote}. In #${foreign.n}, ${foreign.from} reported ${showPosition(foreign.message)}, and an offset in ` +
-      'another history must not count.'
+      `The demotion in #${demotion.n} did not end the wait. It should have, for example with UNBLOCKED, because ` +
+      `later reports, such as the one in #${last.n}, do not count.`
     );
-  return reports.some(isFarEnough)
-    ? `${wrote}. Only a replica that has reported at least that offset counts, and it counts once.`
-    : `${wrote}, and no report had reached that offset. Check which offset is kept for the client, ` +
-        `and how it is compared.`;
+  const hasWrite = (node: NodeId) => farEnough.some((it) => it.from === node && it.message.replId === write.replId);
+  const foreign = farEnough.findLast(({ from }) => !hasWrite(from));
+  if (!foreign) return `${wrote}. Only a replica that has reported at least that offset counts, and it counts once.`;
+  const promotion = bootUpTo(run, first).findLast(isPromotion);
+  const flaw =
+    promotion && foreign.n < promotion.n
+      ? `a report from before the promotion in #${promotion.n}`
+      : 'an offset in another history';
+  const report = `In #${foreign.n}, ${foreign.from} reported ${showPosition(foreign.message)}`;
+  return `${wrote}. ${report}, but ${flaw} must not count.`;
 }
 
 /** Follows the write of the last `wait` to each replica, and the report back. */
 export function unconfirmed(run: Run): Finding {
   const { handlers, nodes } = run;
   const wait = handlers.findLast(({ request }) => request?.type === 'wait');
-  const client = wait?.request?.type === 'wait' && wait.request.client;
-  const write = wait && bootUpTo(run, wait).findLast(({ request: it }) => it?.type === 'set' && it.client === client);
-  if (!write) return undefined;
+  const write = wait && awaitedWrite(run, wait);
+  if (wait?.request?.type !== 'wait' || !write) return undefined;
+  const { id, replicas: wanted, timeout } = wait.request;
   const master = write.node;
+  const answer = at(handlers, master).find(({ outputs }) => outputs.some((it) => it && 'id' in it && it.id === id));
+  if (answer && msBetween(wait, answer) < timeout)
+    return `${master} gave another answer in #${answer.n}, before the timeout.`;
   const { replId, offset } = positionOf(write.after);
   const hasIt = (position: Position) => position.replId === replId && position.offset >= offset;
   const reports = reportsIn(at(handlers, master)).filter(({ message }) => hasIt(message));
+  const firstReports = reports.filter((it) => reports.find(({ from }) => from === it.from) === it);
+  const deciding = firstReports[wanted - 1];
+  if (deciding)
+    return answer && answer.n < deciding.n
+      ? undefined
+      : `By #${deciding.n}, enough replicas had reported the write, so look at how ${master} counts reports.`;
   const replicas = nodes.filter((it) => it.isUp && it.status?.master === master).map(({ node }) => node);
   const silent = replicas.find((node) => !reports.some(({ from }) => from === node));
-  if (silent === undefined) {
-    const last = reports.findLast((it) => reports.find(({ from }) => from === it.from) === it);
-    return last && `Every replica had reported the write to ${master} by #${last.n}, so look at how it counts reports.`;
-  }
+  if (silent === undefined) return undefined;
   const copied = at(handlers, silent).find(({ after }) => hasIt(positionOf(after)));
   if (copied)
     return sent([copied], 'ack', 'psync').length > 0
       ? undefined
-      : `${silent} copied the write in #${copied.n}, but sent no ack in that handler.`;
-  if (!sent([write], 'stream').some(({ to }) => to === silent))
-    return `${master} accepted the write in #${write.n}, but sent no stream to ${silent} in that handler.`;
-  return `${master} streamed the write in #${write.n}, but ${silent} never reached offset ${offset} of that history.`;
+      : `In #${copied.n}, ${silent} copied the write, but sent no ack.`;
+  const streamed = sent([write], 'stream').some(({ to }) => to === silent) ? 'and streamed it' : 'but sent no stream';
+  return `In #${write.n}, ${master} accepted the write ${streamed} to ${silent}, which still does not have it.`;
 }
 
-/** `first` is the handler in which the wait got enough replicas. */
-export function enoughUnnoticed({ first }: Run): Finding {
-  if (first?.request?.type === 'wait') return `It already had enough replicas when it arrived, in #${first.n}.`;
+/** `first` is the handler in which the wait got enough replicas, unless a pause has restarted the deadline. */
+export function enoughUnnoticed({ first, events }: Run): Finding {
+  if (events.some((it) => it.kind === 'pause' && it.node === first?.node)) return undefined;
+  if (first?.request?.type === 'wait') return `The wait already had enough replicas when it arrived, in #${first.n}.`;
   if (first?.message?.type !== 'psync') return undefined;
   return `The deciding report was the psync in #${first.n}. A psync counts just as an ack does.`;
 }
 
-/** Whether the master's latest write came from another client than the `wait` in `first`. */
-export function otherClientWrote(run: Run): boolean {
-  const wait = run.first?.request;
-  const write = run.first && bootUpTo(run, run.first).findLast(({ request }) => request?.type === 'set')?.request;
-  return wait?.type === 'wait' && write?.type === 'set' && write.client !== wait.client;
+/** `first` is the `wait`, and `second` its answer. */
+export function laterWriteAwaited(run: Run): Finding {
+  const { first, second } = run;
+  if (!first || !second) return undefined;
+  const boot = bootUpTo(run, second);
+  const latest = boot.findLast(isWrite);
+  if (!latest || latest === awaitedWrite(run, first)) return undefined;
+  const { replId, offset } = positionOf(latest.after);
+  const behind = lastOfEach(reportsIn(boot)).find(({ message: it }) => it.replId === replId && it.offset < offset);
+  if (!behind) return undefined;
+  return (
+    `${behind.from} had not reported the write in #${latest.n}, but that does not matter. A wait needs only the ` +
+    'last write that its own client made before it.'
+  );
+}
+
+/** Whether the timeout of another wait may have been running together with that of the `wait` in `first`. */
+export function waitsOverlap({ handlers, first }: Run): boolean {
+  return at(handlers, first?.node).some(
+    (it) => first && it !== first && it.request?.type === 'wait' && msBetween(it, first) <= it.request.timeout,
+  );
 }
 
 export function staleReport(run: Run): Finding {
-  const { second } = run;
+  const { second, because } = run;
   if (!second) return undefined;
   const { maxLag = 0 } = viewOf(run, second.node)?.options ?? {};
-  const stale = lastOfEach(reportsIn(bootUpTo(run, second))).find((it) => msBetween(it, second) > maxLag);
+  const [, recent = ''] = because.split('other than');
+  const stale = lastOfEach(reportsIn(bootUpTo(run, second))).find(({ from }) => !mentions(recent, from));
+  if (!stale) return undefined;
   return (
-    stale &&
     `The last report from ${stale.from}, in #${stale.n}, was ${msBetween(stale, second)} ms old. ` +
-      `A report counts only ` +
-      `for maxLag, which is ${maxLag} ms.`
+    `A report counts only for maxLag, which is ${maxLag} ms.`
   );
 }

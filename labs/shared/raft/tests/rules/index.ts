@@ -7,6 +7,7 @@ export * from '../../messages.ts';
 export * from './all.ts';
 export * from './candidates.ts';
 export { staleWinner } from './causes/logs.ts';
+export { leadingUpTo, occasionOf } from './causes/run.ts';
 export * from './check-quorum.ts';
 export * from './configurations.ts';
 export * from './domain.ts';

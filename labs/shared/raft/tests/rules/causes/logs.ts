@@ -27,10 +27,7 @@ function comparison(run: Run, asked: Ran): string | undefined {
   if (message.lastLogTerm !== own.lastLogTerm)
     return `The last terms differ, so they decide, whatever the lengths. Compare them as numbers.${hint}`;
   if (message.lastLogIndex === own.lastLogIndex) return `The logs end alike, and an equal log is good enough.${hint}`;
-  return (
-    `The last terms are equal, so the longer log wins. ` +
-    `Compare lastLogIndex with the index of your last entry.${hint}`
-  );
+  return `The last terms are equal, so the longer log wins. Compare lastLogIndex with your last index.${hint}`;
 }
 
 export const staleLogGranted = (run: Run): string | undefined => run.second && comparison(run, run.second);
@@ -41,15 +38,11 @@ export function withheldVote(run: Run): string | undefined {
   const { n, node, from, message, before, after } = first ?? {};
   if (first === undefined || message?.type !== 'requestVote' || !before || !after) return undefined;
   const reply = sentIn(first, 'voteReply', from);
-  if (after.votedFor !== null && after.votedFor === before.votedFor && after.term > before.term)
-    return (
-      `In #${n}, ${node} enters term ${after.term} with its old vote for ${after.votedFor}. ` +
-      `Clear it in a new term.`
-    );
-  if (after.votedFor !== null)
-    return (
-      `In #${n}, ${node} sets votedFor to ${after.votedFor}, ` + `but ${reply ? 'refuses' : 'does not answer'} ${from}.`
-    );
+  const vote = after.votedFor;
+  if (vote !== null && vote !== from && vote === before.votedFor && after.term > before.term)
+    return `In #${n}, ${node} enters term ${after.term} with its old vote for ${vote}. Clear it in a new term.`;
+  if (vote !== null)
+    return `After #${n}, ${node} has votedFor: ${vote}, but it ${reply ? 'refuses' : 'does not answer'} ${from}.`;
   const logs = comparison(run, first) ?? '';
   if (reply === undefined)
     return (
@@ -60,7 +53,7 @@ export function withheldVote(run: Run): string | undefined {
   const isCleared = run.handlers.some((it) => hasOldVote(it) && sentIn(it, 'voteReply')?.granted);
   const early = hasOldVote(first) && !isCleared ? ' Also check that it clears its old vote before it decides.' : '';
   return (
-    `${node} refuses in #${n}, although it has not voted and is in the candidate's term. So look at how it compares ` +
+    `${node} refuses in #${n}, although it has not voted and is in the candidate's term. Look at how it compares ` +
     `the logs. ${logs}${early}`
   ).trim();
 }
@@ -74,8 +67,8 @@ export function wrongPreVoteAnswer(run: Run): string | undefined {
     return message.term <= before.term ? `The pre-vote is not for a newer term than that of ${node}.` : logs;
   if (!because.includes('refuses it')) return undefined;
   if (before.votedFor === null) return logs;
-  const voted = `${node} has voted in term ${before.term}, which says nothing about term ${message.term}.`;
-  return `${voted} Only the logs matter. ${logs ?? ''}`.trim();
+  const voted = `${node} has voted in term ${before.term}, which must not prevent a pre-vote for term ${message.term}.`;
+  return `${voted} ${logs ?? ''}`.trim();
 }
 
 /** How the log in a candidate's request differs from the one that it has. */
@@ -90,10 +83,8 @@ export function misreportedLog(run: Run): string | undefined {
     return `The last entry of ${second.node} is in its snapshot, which has that entry's index and term.`;
   if (sent.lastLogIndex !== index) return 'lastLogIndex is the index of the last entry. Indices start at 1.';
   const isCurrent = [second.before?.term, second.after?.term].includes(sent.lastLogTerm);
-  return (
-    `lastLogTerm is the term of the last entry, ` +
-    `or 0 for an empty log.${isCurrent ? ' It is not currentTerm.' : ''}`
-  );
+  const hint = isCurrent ? ' It is not currentTerm.' : '';
+  return `lastLogTerm is the term of the last entry, or 0 for an empty log.${hint}`;
 }
 
 /** Finds the false report or the wrong vote that elected a leader with a stale log. Logs must not have changed. */

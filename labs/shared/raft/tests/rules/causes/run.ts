@@ -10,8 +10,10 @@ export const findings = (...texts: readonly ((run: Run) => string | undefined)[]
   texts.map((text) => typed<RaftTypes>().cause({ text }));
 
 /** The handlers of the same server in the same boot, up to and including this one. */
-export const leadingUpTo = ({ handlers }: Run, { node, boot, n }: Ran): Ran[] =>
-  handlers.filter((it) => it.node === node && it.boot === boot && it.n <= n);
+export const leadingUpTo = <H extends Pick<Ran, 'node' | 'boot' | 'n'>>(
+  { handlers }: { readonly handlers: readonly H[] },
+  { node, boot, n }: H,
+): H[] => handlers.filter((it) => it.node === node && it.boot === boot && it.n <= n);
 
 /** The handlers of one server, from that of the first fact to that of the second. */
 export const between = ({ handlers, first, second }: Run): Ran[] =>
@@ -20,8 +22,14 @@ export const between = ({ handlers, first, second }: Run): Ran[] =>
 export const viewOf = ({ nodes }: Run, node: NodeId) => nodes.find((it) => it.node === node);
 
 /** "in #7, on voteReply from s2" */
-export function occasionOf({ n, from, message, request, timer }: Ran): string {
+export function occasionOf({
+  n,
+  from,
+  message,
+  timer,
+  event,
+}: Pick<Ran, 'n' | 'from' | 'message' | 'timer' | 'event'>): string {
   if (message !== undefined) return `in #${n}, on ${message.type} from ${from}`;
   if (timer !== undefined) return `in #${n}, when its timer \`${timer}\` fires`;
-  return `in #${n}, ${request === undefined ? 'when it boots' : 'on a request'}`;
+  return `in #${n}, ${event.cause.kind === 'start' ? 'when it boots' : 'on a request'}`;
 }

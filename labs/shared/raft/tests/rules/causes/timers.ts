@@ -59,19 +59,20 @@ function lateTimer(run: Run, since: Ran, name: string | undefined, limit: number
   const fired = later.find(({ timer }) => timer !== undefined && timer === name);
   if (fired !== undefined)
     return `The timer \`${name}\` of ${node} does fire, in #${fired.n}. Look at what it does there.`;
-  const timer = name === undefined ? undefined : timers.get(name);
-  if (name === undefined || timer === undefined) {
-    if (name === undefined && timers.size > 0) return undefined;
+  if (name === undefined)
+    return timers.size > 0 ? undefined : `After #${(own.at(-1) ?? since).n}, ${node} has no timer set.`;
+  const timer = timers.get(name);
+  if (timer === undefined) {
     const cancelled = later.findLast(({ event }) =>
       event.effects.some((it) => it.kind === 'cancel-timer' && it.name === name),
     );
-    const which = name === undefined ? 'no timer' : `no timer \`${name}\``;
-    const once =
-      name !== undefined && since.timer === name && !cancelled ? ' A timer fires only once, so set it again.' : '';
-    return `After #${(cancelled ?? since).n}, ${node} has ${which} set.${once}`;
+    const once = since.timer === name && !cancelled ? ' A timer fires only once, so set it again.' : '';
+    return `After #${(cancelled ?? since).n}, ${node} has no timer \`${name}\` set.${once}`;
   }
   if (timer.ms > limit) return `${describeTimer(name, timer)}, but its options allow at most ${limit} ms.`;
   if (timer.setIn.n <= since.n) return undefined;
+  if (!timersAfter(own.filter(({ n }) => n < timer.setIn.n)).has(name))
+    return `${node} sets its timer \`${name}\` only ${occasionOf(timer.setIn)}.`;
   return `${node} resets its timer \`${name}\` ${occasionOf(timer.setIn)}. That event must leave the timer running.`;
 }
 
@@ -93,7 +94,8 @@ export function earlyElection(run: Run): string | undefined {
   if (name !== electionTimerOf(run, node)) return undefined;
   if (timer.setIn.n < first.n)
     return `${node} does not reset its timer \`${name}\` in #${first.n}, so it still runs from #${timer.setIn.n}.`;
-  return `${describeTimer(name, timer)}. Draw the timeout from the range in this.options.`;
+  const advice = timer.setIn === first ? ' Draw the timeout from the range in this.options.' : '';
+  return `${describeTimer(name, timer)}.${advice}`;
 }
 
 export const lateHeartbeat =
@@ -107,8 +109,7 @@ export const lateHeartbeat =
     const rounds = handlers.filter((it) => it.node === node && it.timer !== undefined && beats(it) && !timesOut(it));
     const partial = rounds.find((it) => it.n > first.n && isLeftOut(it));
     if (partial !== undefined) return `In #${partial.n}, ${node} sends heartbeats, but only to other servers.`;
-    const name = rounds.at(-1)?.timer ?? onlyTimerOf(first);
-    return lateTimer(run, first, name, options[limit]);
+    return lateTimer(run, first, rounds.at(-1)?.timer, options[limit]);
   };
 
 export function hastyRequests(run: Run): string | undefined {
@@ -142,7 +143,9 @@ export function noLeader(run: Run): string | undefined {
     const last = handlers.findLast((it) => it.node === node && timesOut(it));
     const timer = last && timerBehind(run, last);
     const options = viewOf(run, node)?.options;
-    return name !== undefined && timer && options ? { name, timer, ...options } : [];
+    // A server that keeps a deadline sets its timer again for just the time that is left.
+    const isRemainder = timer !== undefined && timer.setIn.timer === name && !timesOut(timer.setIn);
+    return name !== undefined && timer && options && !isRemainder ? { name, timer, ...options } : [];
   });
   const outside = latest.find(
     ({ timer, ...it }) => timer.ms < it.electionTimeoutMin || timer.ms > it.electionTimeoutMax,
@@ -154,6 +157,7 @@ export function noLeader(run: Run): string | undefined {
   const [one, other] = latest;
   if (one === undefined || other === undefined || latest.some(({ timer }) => timer.ms !== one.timer.ms))
     return undefined;
+  if (one.electionTimeoutMin === one.electionTimeoutMax) return undefined;
   const { node, n } = other.timer.setIn;
   return `${describeTimer(one.name, one.timer)}, and so does ${node} in #${n}. Draw each timeout with this.random().`;
 }

@@ -54,15 +54,16 @@ function miscount(run: Run, wins: Ran, type: Ballot, term: number): string | und
   const isInRound = (it: Ran) => it.before?.term === (type === 'voteReply' ? term : term - 1);
   const last = flawOf(wins, own, type, term);
   // With two servers, a threshold of half is met by any reply, counted or not.
-  if (last !== undefined && isInRound(wins) && run.nodes.length > 2) return `${node} counts ${last}.`;
+  if (last !== undefined && isInRound(wins) && run.nodes.length > 2)
+    return `${node} goes ahead after ${last}. That reply must not count.`;
   // From lab 07 on, the mistake may also be in whose votes count.
   if (before !== null && 'configuration' in before) return undefined;
   const needs = 'It needs more than half of all servers, itself included.';
   const round = own.filter(isInRound);
-  const kept = own.findLast((it) => !isInRound(it) && isVote(it, type, term - 1));
+  const kept = own.findLast((it) => it !== wins && !isInRound(it) && Object(it.message).granted);
   const suspects = [
     ...round.flatMap((it) => flawOf(it, own, type, term) ?? []).slice(-2),
-    ...(kept === undefined ? [] : [`the yes from ${kept.from} in #${kept.n}, left over from the previous election`]),
+    ...(kept === undefined ? [] : [`the yes from ${kept.from} in #${kept.n}, left over from an earlier round`]),
   ];
   if (suspects.length > 0) return `Check whether ${node} counts ${suspects.join('; or ')}. ${needs}`;
   return `${node} received no other reply that it could have counted, so check its threshold in #${wins.n}. ${needs}`;
@@ -73,7 +74,7 @@ export function falseWin(run: Run): string | undefined {
   const term = second?.after?.term;
   if (second === undefined || term === undefined) return undefined;
   if (because.includes('becomes leader')) return miscount(run, second, 'voteReply', term);
-  const sends = `${second.node} sends them ${occasionOf(second)}.`;
+  const sends = `${second.node} sends the heartbeats ${occasionOf(second)}.`;
   const deposed = leadingUpTo(run, second).findLast(({ before }) => before?.role === 'leader');
   return deposed === undefined
     ? sends
@@ -149,15 +150,14 @@ export function forgottenVote(run: Run): string | undefined {
   if (first === undefined || second === undefined || first.event.cut !== undefined) return undefined;
   const { node } = second;
   if (!vote) return `${node} votes in #${first.n}, but does not set votedFor.`;
+  const isErased = because.includes('erases this vote');
   const lost = between(run).find(
-    (it) => it.after?.votedFor !== vote && (it !== second || because.includes('erases this vote')),
+    (it) => it.event.cut === undefined && it.after?.votedFor !== vote && (it !== second || isErased),
   );
   if (lost === undefined)
-    return (
-      `Before #${second.n}, ${node} still has votedFor: ${vote}, ` +
-      `so the check of votedFor is missing or wrong there.`
-    );
+    return `Before #${second.n}, ${node} still has votedFor: ${vote}, so its check of votedFor is missing or wrong.`;
   if (lost.event.cause.kind === 'start') return `${node} no longer has its vote when it restarts in #${lost.n}.`;
+  if (lost.after?.term !== first.after?.term) return undefined;
   return `${node} drops its vote ${occasionOf(lost)}. Clear votedFor only when the term increases.`;
 }
 
@@ -181,7 +181,9 @@ export function unstoredState(run: Run): string | undefined {
     const kinds = event.effects.map(({ kind }) => kind);
     if (writer === second && kinds.indexOf('send') < kinds.lastIndexOf('write'))
       return `In #${second.n}, ${node} sends first and writes hardState afterwards. A crash can come in between.`;
-    return `${node} does store its votedFor, but has not set it to the server that gets its vote.`;
+    const yes = second.sends.find(({ message }) => message.type === 'voteReply' && message.granted);
+    if (yes === undefined || yes.to === after.votedFor) return undefined;
+    return `${node} does store its votedFor, but has not set it to ${yes.to}.`;
   }
   const changed = own.findLast(
     (it) => it.before?.term !== it.after?.term || it.before?.votedFor !== it.after?.votedFor,
