@@ -2,9 +2,7 @@
  * What a handler printed, how it changed its node's fields, and which lines it executed. Rules never see these details.
  * They are collected by running the program again, and only for a run that is shown.
  */
-import type { NodeId } from '#contract';
 import type { HandlerEvent, Note, TraceEvent } from './events.ts';
-import type { FieldChange } from './values.ts';
 
 export type Details = Pick<HandlerEvent, 'notes' | 'changes' | 'file' | 'ran' | 'unread' | 'unreached'>;
 
@@ -19,27 +17,14 @@ export const isGap = ({ text }: Note): boolean => text === GAP;
 
 export function withDetails(events: readonly TraceEvent[], details: RunDetails): TraceEvent[] {
   const byEvent = new Map(details.map((it) => [it.n, it]));
-  /** By node: what its last handler changed, if a crash took back some of that handler's effects. */
-  const doubtful = new Map<NodeId, readonly FieldChange[]>();
   return events.map((event) => {
-    if (event.kind !== 'handler') return event;
     const found = byEvent.get(event.n);
-    const earlier = doubtful.get(event.node) ?? [];
-    doubtful.set(event.node, (event.cut?.lost && found?.changes) || []);
-    if (found === undefined) return event;
+    if (found === undefined || event.kind !== 'handler') return event;
     const { notes: all, ...rest } = found;
     // A handler always runs to its end. A crash inside it then takes back what came after that point.
     const notes = all?.filter(({ after }) => event.cut === undefined || after <= event.effects.length);
-    const changes = rest.changes?.map((change) => unlessDoubtful(change, earlier));
-    return { ...event, ...rest, ...(notes?.length && { notes }), ...(changes && { changes }) };
+    return { ...event, ...rest, ...(notes?.length && { notes }) };
   });
-}
-
-/** A change without a text is not shown. A restart must not claim to lose a value that the node may never have had. */
-function unlessDoubtful(change: FieldChange, doubtful: readonly FieldChange[]): FieldChange {
-  const { text, ...hidden } = change;
-  const overlaps = ({ path }: FieldChange) => path.every((key, i) => key === (change.path[i] ?? key));
-  return doubtful.some((it) => it.text !== undefined && overlaps(it)) ? hidden : change;
 }
 
 type Check = (value: unknown) => boolean;

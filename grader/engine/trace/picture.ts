@@ -85,3 +85,6 @@ export type DrawPicture<T extends ProtocolTypes = any> = (
   nodes: readonly NodeView<T>[],
   violation: string,
 ) => Picture | undefined;
+
+/** A legend may explain only what its picture uses. So pictures that share one legend need the sentences of all. */
+export const legendSentences = ({ legend }: Picture): string[] => legend.split(/(?<=\.) /).filter((it) => it !== '');

@@ -34,7 +34,7 @@ export const askedOnce = <Change extends ChangeWhileWaiting>(
     requests.map((request) => ({
       ...more,
       id: `${request.id}-across-${id}`,
-      title: `${request.title} is sent only once, and waits while ${title}`,
+      title: `${request.title} is requested only once, and waits while ${title}`,
       script: [...stall, ...request.ask, ...change, ...request.answer],
     })),
   );

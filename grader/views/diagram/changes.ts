@@ -4,6 +4,7 @@ import type { HandlerEvent } from '../../engine/trace/events.ts';
 import { glue, harmless } from '../../engine/trace/text.ts';
 import { type FieldChange, type Value, valueText } from '../../engine/trace/values.ts';
 import { fieldOf, isScalar, someOf, widths } from './fields.ts';
+import { distinct } from './kinds.ts';
 import type { Phrase } from './phrases.ts';
 import { isCited, type RowContext } from './row.ts';
 
@@ -20,7 +21,11 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
   const { changes = [], cause } = event;
   // A handler always runs to its end, so some of these would come after the crash.
   if (event.cut?.lost && !context.verbose) return [];
-  const listed = changes.filter((it) => it.text !== undefined && (context.verbose || !isStored(it, event)));
+  // For the same reason, a restart must not claim to lose a value that the node may never have had.
+  const doubtful = context.past.doubtful.get(event.node) ?? [];
+  const isNews = (change: FieldChange) => !isStored(change, event) && !doubtful.some((it) => overlap(it, change));
+  const all = changes.filter(({ text }) => text !== undefined);
+  const listed = context.verbose ? all : distinct(all.filter(isNews), aliasKey);
   if (listed.length === 0) return [];
   listed.sort((a, b) => rankOf(a, context) - rankOf(b, context));
   // Such an event is often the one that forgets what the run waits for.
@@ -46,6 +51,12 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
   }
   return [{ topic: 'changes', wordings }];
 }
+
+/** Whether one of the two fields is the other, or a part of it. */
+const overlap = (a: FieldChange, b: FieldChange): boolean => a.path.every((key, i) => key === (b.path[i] ?? key));
+
+/** Several paths may lead to one object. Its change then has the same last two names and the same values. */
+const aliasKey = ({ path, text = '' }: FieldChange): string => `${path.slice(-2)} ${text.slice(text.indexOf(' '))}`;
 
 /** Whether a field with this value is missing, null or an empty collection. */
 export const isNothing = (value: Value = 'undefined'): boolean =>

@@ -188,7 +188,7 @@ function timerWordings({ effects }: Group, event: HandlerEvent, context: RowCont
   return [`sets ${names}`, `sets timer ${names}`, whole];
 }
 
-/** Only the last value of each key, and only what is new in it. */
+/** Only the last value of each key, and only what is new in it. A crash may fall between writes, so they are counted. */
 function storeWordings({ effects }: Group, store: Store): Wordings {
   const written = new Map<string, Json>();
   applyWrites(written, effects);
@@ -207,10 +207,11 @@ function storeWordings({ effects }: Group, store: Store): Wordings {
     return `stores ${someOf(texts, groupsMax.usual)}`;
   };
   const whole = [...written].map(([key, value]) => `${idText(key)}=${recordText(value, widths.usual)}`);
+  const times = effects.length > written.size ? ` (${effects.length}${glue}writes)` : '';
   return [
-    wording(widths.narrow, 4, !hasOneKey),
-    wording(widths.usual, 8, true),
-    `stores ${someOf(whole, groupsMax.usual)}`,
+    wording(widths.narrow, 4, !hasOneKey) + times,
+    wording(widths.usual, 8, true) + times,
+    `stores ${someOf(whole, groupsMax.usual)}${times}`,
   ];
 }
 

@@ -1,17 +1,28 @@
 /** What came before the event that is being drawn, so that its text can concentrate on what is new. */
 import type { Json, NodeId } from '#contract';
-import type { TraceEffect, TraceEvent } from '../../engine/trace/events.ts';
+import type { HandlerEvent, TraceEffect, TraceEvent } from '../../engine/trace/events.ts';
 import { typeOf } from '../../engine/trace/short.ts';
+import type { FieldChange } from '../../engine/trace/values.ts';
 
 export class Past {
   /** By type: the last message whose arrival was drawn. */
   readonly messages = new Map<string, Json>();
   /** The last status of each node. */
   readonly statuses = new Map<NodeId, Json>();
+  /** By node: what its last handler changed, if a crash took back some of that handler's effects. */
+  readonly doubtful = new Map<NodeId, readonly FieldChange[]>();
   /** The number of the last event that was drawn. */
   lastDrawn: number | undefined;
   private readonly durations = new Map<string, Map<NodeId, number>>();
   private readonly stores = new Map<NodeId, Map<string, Json>>();
+  /** By node and timer: whether an event that set it was drawn, and the last that set it if that one was not. */
+  private readonly setters = new Map<string, { readonly wasDrawn: boolean; readonly hidden?: number }>();
+
+  /** The event that last set this timer, if the reader would take a drawn event for that one. */
+  hiddenSetterOf(node: NodeId, timer: string): number | undefined {
+    const { wasDrawn, hidden } = this.setters.get(`${node} ${timer}`) ?? {};
+    return wasDrawn ? hidden : undefined;
+  }
 
   /** In ms: how long a timer was last set for in a drawn event, by this node or, failing that, by any. */
   durationOf(node: NodeId, timer: string): number | undefined {
@@ -30,8 +41,7 @@ export class Past {
   add(event: TraceEvent, isDrawn: boolean): void {
     // A crash may undo writes, so the next value of each key is shown whole.
     if (event.kind === 'crash') this.stores.delete(event.node);
-    if (event.kind === 'handler') applyWrites(this.storeOf(event.node), event.effects);
-    if (event.kind === 'handler' && event.status !== undefined) this.statuses.set(event.node, event.status);
+    if (event.kind === 'handler') this.addHandler(event, isDrawn);
     if (!isDrawn) return;
     this.lastDrawn = event.n;
     if (event.kind === 'lost') this.messages.set(typeOf(event.message), event.message);
@@ -41,6 +51,21 @@ export class Past {
       if (effect.kind !== 'set-timer') continue;
       const byNode = this.durations.get(effect.name) ?? new Map<NodeId, number>();
       this.durations.set(effect.name, byNode.set(event.node, effect.ms));
+    }
+  }
+
+  private addHandler({ n, node, cause, effects, status, cut, changes = [] }: HandlerEvent, isDrawn: boolean): void {
+    applyWrites(this.storeOf(node), effects);
+    if (status !== undefined) this.statuses.set(node, status);
+    this.doubtful.set(node, cut?.lost ? changes.filter(({ text }) => text !== undefined) : []);
+    if (cause.kind === 'timer' && isDrawn) this.setters.delete(`${node} ${cause.name}`);
+    for (const effect of effects) {
+      if (effect.kind !== 'set-timer') continue;
+      const key = `${node} ${effect.name}`;
+      this.setters.set(
+        key,
+        isDrawn ? { wasDrawn: true } : { wasDrawn: this.setters.get(key)?.wasDrawn ?? false, hidden: n },
+      );
     }
   }
 }

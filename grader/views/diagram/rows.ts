@@ -102,8 +102,10 @@ function causeWordings(event: HandlerEvent, context: RowContext): string[] {
       return contents(cause.request, event, context).map((text) => `asked ${text}`);
     case 'deliver':
       return arrival({ ...event, ...cause }, context);
-    case 'timer':
-      return [`timer ${idText(cause.name)} fires`];
+    case 'timer': {
+      const setter = context.past.hiddenSetterOf(event.node, cause.name);
+      return [`timer ${idText(cause.name)} fires${setter === undefined ? '' : ` (set${glue}in${glue}#${setter})`}`];
+    }
     default:
       return cause satisfies never;
   }

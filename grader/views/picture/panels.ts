@@ -1,5 +1,5 @@
 /** Several pictures of one run in a grid, like the panels of a figure in a paper. */
-import type { Picture } from '../../engine/trace/picture.ts';
+import { legendSentences, type Picture } from '../../engine/trace/picture.ts';
 import { markupOf, type Shape, shape } from './markup.ts';
 import { type Drawing, layoutOf, legendOf, PADDING, svgAround, text, wrappedDrawingOf } from './svg.ts';
 import { linesOf, widthOf } from './svg-text.ts';
@@ -46,7 +46,8 @@ export function gridOf(panels: readonly Panel[], most = WIDTH): Drawing {
     y += top + Math.max(...row.map(({ height }) => height)) + GUTTER;
   }
   const width = across * (cell + GUTTER) - GUTTER;
-  const legend = legendOf(panels.at(-1)?.picture.legend ?? '', width, y - GUTTER + 4);
+  const sentences = new Set(panels.toReversed().flatMap(({ picture }) => legendSentences(picture)));
+  const legend = legendOf([...sentences].join(' '), width, y - GUTTER + 4);
   content.push(shape('g', { transform: `translate(${MARGIN})` }, legend.content));
   return { width: width + 2 * MARGIN, height: y - GUTTER + legend.height + MARGIN, content };
 }

@@ -156,14 +156,12 @@ export function stateLines(run: PicturedRun, style: Style): string[] {
   if (last === undefined) return [];
   const cited = events.flatMap((it) => ('node' in it && facts.some(({ event }) => event === it.n) ? it.node : []));
   const isWanted = (node: string) => mentions(because, node) || [...cited, ...(wait?.nodes ?? [])].includes(node);
-  const withNewLegend = (picture: Picture) =>
-    picture.legend === last.picture.legend ? { ...picture, legend: '' } : picture;
   const drawn = (caption: string, picture: Picture) => [
     ...captionLines(caption, style),
     ...pictureLines(picture, { width: style.width - 2, unicode: style.unicode, isWanted }).map((it) => `  ${it}`),
   ];
   return [
-    ...(earlier === undefined ? [] : drawn(earlierCaption(earlier), withNewLegend(earlier.picture))),
+    ...(earlier === undefined ? [] : drawn(earlierCaption(earlier), earlier.picture)),
     ...drawn(stateCaption(run), last.picture),
     '',
   ];
@@ -230,7 +228,7 @@ function captionOf({ kind, numbers }: KeyEvents, { events }: DrawnRun): string |
     case 'all':
       return `${share}: the others happen at nodes that the test plays.`;
     case 'needed':
-      return `${share}: those that the failure needs${events.some(isFault) ? ', and the faults' : ''}.`;
+      return `${share}: these are enough to cause the failure.`;
     case 'nearest':
       return `${share}: those closest to the failure. The cause may be among the others.`;
     default:
@@ -331,7 +329,7 @@ export function runWords(test: FailedTest): string {
 
 /** A title describes the whole test, of which a counterexample may be only a part. */
 export const titleWords = ({ id, title, counterexample }: FailedTest): string =>
-  `${id}: ${title}${isShrunk(counterexample) ? ' (shrunk to what the failure needs)' : ''}`;
+  `${id}: ${title}${isShrunk(counterexample) ? ' (shrunk to a part of its run)' : ''}`;
 
 /** Whether shrinking removed events. Merely rounding the times is not worth mentioning. */
 const isShrunk = ({ shrunk, events }: Counterexample): boolean => shrunk !== null && shrunk.fromEvents > events.length;

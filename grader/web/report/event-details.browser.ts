@@ -65,7 +65,7 @@ export function stateAfter(run: Run, event: TraceEvent, spaceTime: SpaceTime, ro
   const title = isLast ? stateCaption(run) : `State after #${event.n}`;
   const current = run.pictures?.findLast((it) => it.event <= event.n);
   const earlier = isLast && 'earlier' in run ? run.earlier : undefined;
-  const before = earlier && drawn(earlierCaption(earlier), { ...earlier.picture, legend: '' });
+  const before = earlier && drawn(earlierCaption(earlier), earlier.picture);
   if (current !== undefined) return html`${drawn(title, current.picture)}${before}`;
   if (statesAt(spaceTime, row).some((state) => state.size > 0))
     return html`<h3>${title}</h3><table class="statuses">${statusRows(spaceTime, row)}</table>`;

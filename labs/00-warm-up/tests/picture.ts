@@ -10,11 +10,11 @@ export const picture: DrawPicture<WarmUpTypes> = (nodes, violation) => {
   const clients = nodes.filter(({ role }) => role === 'client');
   const share = Math.max(1, Math.floor(COLUMNS_MAX / clients.length));
   const columns = [...new Set(clients.flatMap((view) => questionsOf(view, share, violation)))];
-  return {
-    legend: 'The tickets that clients reported and the server sent: T2 is ticket 2. Dashed: none is reported yet.',
-    columns,
-    rows: nodes.map((view) => (clients.includes(view) ? clientRow : serverRow)(view, columns)),
-  };
+  const rows = nodes.map((view) => (clients.includes(view) ? clientRow : serverRow)(view, columns));
+  // Outside a report, one legend serves a whole run.
+  const hasDashes = violation === '' || rows.some(({ boxes }) => boxes.some((it) => it.isTentative));
+  const dashes = hasDashes ? ' Dashed: none is reported yet.' : '';
+  return { legend: `The tickets that clients reported and the server sent: T2 is ticket 2.${dashes}`, columns, rows };
 };
 
 /** The questions that the violation names, and as many of the newest as there is room for. */
@@ -36,7 +36,7 @@ function clientRow({ node, status, requests, outputs, sent }: View, ids: readonl
     const tickets = outputs.filter(({ value }) => value.id === id).map(({ value }) => value.ticket);
     if (tickets.length === 0 && !requests.some(({ request }) => request.id === id)) return [];
     const asks = sent.filter(({ message }) => message.type === 'ask' && message.id === id).length;
-    const detail = asks === 1 ? '1 ask' : `${asks} asks`;
+    const detail = asks === 1 ? 'with 1 ask' : `with ${asks} asks`;
     if (tickets.length === 0) return [{ column, text: '?', detail, isTentative: true }];
     return [{ column, text: listed(tickets), detail, colour: tickets.length === 1 ? 'good' : 'bad' }];
   });

@@ -26,6 +26,12 @@ export const picture: DrawPicture<AnyPartTypes> = (nodes, violation) => {
 
 const badgeOf = (time: number): string => (time < 1000 ? `${time}` : '…');
 
+/** Adds what dashed boxes mean, unless a report has none. Outside a report, one legend serves a whole run. */
+function withDashes(meaning: string, violation: string, picture: Picture): Picture {
+  const hasDashes = violation === '' || picture.rows.some(({ boxes }) => boxes.some((it) => it.isTentative));
+  return hasDashes ? { ...picture, legend: `${picture.legend} Dashed: ${meaning}.` } : picture;
+}
+
 /** The wanted numbers, and as many of the largest others as there is room for, in ascending order. */
 function kept(all: readonly number[], wanted: readonly number[], room: number): number[] {
   const descending = (numbers: readonly number[]) => numbers.toSorted((a, b) => b - a);
@@ -69,11 +75,10 @@ function queues(nodes: readonly NodeView<MutexTypes>[], violation: string): Pict
   const ids = nodes.map(({ node }) => node);
   const places = Math.min(ids.length, COLUMNS_MAX);
   const senders = 2 * ids.length <= COLUMNS_MAX ? ids : ids.filter((id) => mentions(violation, id)).slice(0, 2);
-  return {
+  return withDashes('a process’s own request, unless it is holding', violation, {
     legend:
-      'The queue in each status, sorted here by ⇒' +
-      (senders.length > 0 ? ', then the largest time received from a process' : '') +
-      '. Dashed: a process’s own request, unless it is holding.',
+      'The queue in each status, which this picture sorts by ⇒.' +
+      (senders.length > 0 ? ' A "from" column shows the largest time received from that process.' : ''),
     columns: [...ids.slice(0, places).map((_, i) => (i === 0 ? 'queue' : '')), ...senders.map((id) => `from ${id}`)],
     rows: nodes.map(({ node, status, received }, place) => {
       const { time = 0, holding = false, requested = null, queue = [] } = status ?? {};
@@ -100,26 +105,35 @@ function queues(nodes: readonly NodeView<MutexTypes>[], violation: string): Pict
         boxes: [...requests, ...heard],
       };
     }),
-  };
+  });
 }
 
 type Item = Omit<Box, 'column'>;
 
 /** Lays out `count` positions of some lists from column `first` on: the wanted ones, and then the last. */
-function newest(lists: readonly (readonly Item[])[], wanted: number[], count: number, first: number, heading: string) {
+function newest(lists: readonly (readonly Item[])[], wanted: number[], count: number, first: number) {
   const longest = Math.max(...lists.map(({ length }) => length));
   const places = kept([...Array(longest).keys()], wanted, count);
   return {
-    columns: places.map((place) => `${heading} ${place + 1}`),
+    numbers: places.map((place) => place + 1),
     boxes: lists.map((list) =>
       places.flatMap((place, i): Box[] => (list[place] ? [{ ...list[place], column: first + i }] : [])),
     ),
   };
 }
 
+function ordinal(n: number): string {
+  const isTeen = Math.floor(n / 10) % 10 === 1;
+  return `${n}${isTeen ? 'th' : (['th', 'st', 'nd', 'rd'][n % 10] ?? 'th')}`;
+}
+
 function broadcastsAt({ options, outputs, received }: NodeView<VectorTypes>, ids: readonly NodeId[]): Item[] {
   if (isPlayed(options)) return []; // it takes no part in broadcasts
-  const item = (id: string, origin: NodeId) => ({ text: id, detail: origin, colour: ids.indexOf(origin) + 1 });
+  const item = (id: string, origin: NodeId) => ({
+    text: id,
+    detail: `from ${origin}`,
+    colour: ids.indexOf(origin) + 1,
+  });
   const delivered = outputs.flatMap(({ value }) => (value.type === 'deliver' ? [item(value.id, value.origin)] : []));
   const done = new Set(delivered.map(({ text }) => text));
   const held = received.filter(({ message }) => message.type === 'broadcast' && !done.has(message.id));
@@ -132,10 +146,11 @@ function vectors(nodes: readonly NodeView<VectorTypes>[], violation: string): Pi
   // Keep the broadcasts that the violation names, at the processes that it names.
   const named = lists.filter((_, place) => mentions(violation, ids[place] ?? ''));
   const wanted = named.flatMap((list) => list.flatMap(({ text }, i) => (mentions(violation, showName(text)) ? i : [])));
-  const { columns, boxes } = newest(lists, wanted, Math.max(2, COLUMNS_MAX - ids.length), ids.length, 'no.');
-  return {
-    legend: 'Each vector clock, then the broadcasts in the order of delivery. Dashed: arrived, but not delivered.',
-    columns: [...ids, ...columns],
+  const { numbers, boxes } = newest(lists, wanted, Math.max(2, COLUMNS_MAX - ids.length), ids.length);
+  const deliveries = numbers.length > 0 ? ', then the broadcasts in the order in which the process delivered them' : '';
+  return withDashes('arrived, but not delivered', violation, {
+    legend: `Each vector clock${deliveries}.`,
+    columns: [...ids, ...numbers.map(ordinal)],
     rows: nodes.map(({ node, status }, place) => {
       const held = lists[place]?.filter((it) => it.isTentative).length ?? 0;
       const counts = (status?.time ?? []).slice(0, ids.length).map((count, column) => ({ column, text: `${count}` }));
@@ -146,7 +161,7 @@ function vectors(nodes: readonly NodeView<VectorTypes>[], violation: string): Pi
         boxes: [...counts, ...(boxes[place] ?? [])],
       };
     }),
-  };
+  });
 }
 
 /** Shows readings rather than statuses, which date from different moments and so cannot be compared. */
@@ -162,10 +177,11 @@ function readings(nodes: readonly NodeView<PhysicalTypes>[], violation: string):
   );
   const named = nodes.filter(({ node }) => mentions(violation, node));
   const wanted = named.flatMap(({ outputs }) => [...outputs.keys()].slice(-2));
-  const { columns, boxes } = newest(lists, wanted, violation === '' ? 6 : 4, 0, 'read');
+  const { numbers, boxes } = newest(lists, wanted, violation === '' ? 6 : 4, 0);
+  const hasSteps = boxes.flat().some(({ detail }) => detail !== undefined);
   return {
-    legend: 'The readings of each clock in ms, and how far it advanced since the previous one.',
-    columns,
+    legend: `The readings of each clock in ms${hasSteps ? ', each with the change since the previous one' : ''}.`,
+    columns: numbers.map((n) => `read ${n}`),
     rows: nodes.map(({ node, options }, place) => ({
       node,
       summary:

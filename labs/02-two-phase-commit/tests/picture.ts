@@ -20,6 +20,12 @@ const PAGES_MAX = 4;
 const TRANSACTIONS_MAX = 4;
 const ACCOUNTS_MAX = 3;
 
+/** Adds what dashed boxes mean, unless a report has none. Outside a report, one legend serves a whole run. */
+function withDashes(meaning: string, violation: string, picture: Picture): Picture {
+  const hasDashes = violation === '' || picture.rows.some(({ boxes }) => boxes.some((it) => it.isTentative));
+  return hasDashes ? { ...picture, legend: `${picture.legend} Dashed: ${meaning}.` } : picture;
+}
+
 export const picture: DrawPicture = (nodes, violation) =>
   nodes[0]?.role === 'storage' ? pages(nodes[0], violation) : bank(nodes, violation);
 
@@ -39,11 +45,11 @@ function pages({ node, pages, requests, status }: Storage, violation: string): P
       }),
     );
   });
-  return {
-    legend: 'The last successful write to each copy, or null, even if it has gone bad since. Dashed: the two differ.',
+  return withDashes('the two differ', violation, {
+    legend: 'The last successful write to each copy, or null, even if it has gone bad since.',
     columns: shown.flatMap((page) => [`page ${page}, copy 0`, `page ${page}, copy 1`]),
     rows: [{ node, summary: lost.length === 0 ? 'lists no page as lost' : `lists as lost: ${lost.join(', ')}`, boxes }],
-  };
+  });
 }
 
 const looks: { readonly [state: string]: Pick<Box, 'colour' | 'isTentative'> } = {
@@ -66,8 +72,9 @@ function bank(nodes: readonly Process[], violation: string): Picture {
   const shown = all.filter((tx) => chosen.includes(tx));
   const accounts = nodes.map((process) => accountsOf(process, isNamed));
   const width = Math.max(0, ...accounts.map(({ length }) => length));
-  return {
-    legend: 'Balances and locks, then the state of each transaction. Dashed: undecided.',
+  const locks = violation === '' || holders.length > 0 ? ' and locks' : '';
+  return withDashes('undecided', violation, {
+    legend: `Balances${locks}, then the state of each transaction.`,
     columns: [...Array.from({ length: width }, () => ''), ...shown],
     rows: nodes.map((process, i) => {
       const transactions = shown.flatMap((tx, column): Box[] => {
@@ -82,7 +89,7 @@ function bank(nodes: readonly Process[], violation: string): Picture {
       if (inDoubt(process).length === 0) return { node: process.node, summary: role, boxes };
       return { node: process.node, summary: 'in doubt', badge: '?', colour: 1, isHighlighted: true, boxes };
     }),
-  };
+  });
 }
 
 /** The last `most` distinct values. */
@@ -120,5 +127,5 @@ function stateOf({ status, outputs, sent, requests, isUp, boot }: Process, tx: T
 
 function recordsOf({ log }: Process, tx: Tx): string {
   const count = log('tx').filter((record: Json) => Object(record).tx === tx).length;
-  return count === 1 ? '1 record' : `${count} records`;
+  return count === 1 ? 'with 1 record' : `with ${count} records`;
 }

@@ -7,10 +7,13 @@ type Site = NodeView<GossipTypes>;
 
 const KEYS_MAX = 6;
 
+const DOUBTFUL = 'certificate?';
+const DISCARDED = 'discarded';
+
 export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
   // `nodes` is in the order of `this.nodes`, which breaks ties between stamps.
   const ids = nodes.map(({ node }) => node);
-  const copies = new Map(nodes.map((site) => [site.node, copyAt(site)]));
+  const copies = new Map(nodes.map((site) => [site.node, copyAt(site, violation)]));
   const updates = updatesIn(nodes).sort((a, b) => compare(a.stamp, b.stamp, ids));
   // A deletion that every site has discarded is over, unless a report is about to explain that its item is back.
   const isHeld = (it: Told) => [...copies.values()].some((copy) => nameOf(copy.get(it.key)) === nameOf(it));
@@ -20,18 +23,15 @@ export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
   const named = keyIn(violation, new Set(known));
   const keys = [...new Set(named === undefined ? known : [named, ...known])].slice(0, KEYS_MAX).sort();
   const colours = new Map([...new Set(updates.map(nameOf))].map((name, i) => [name, i]));
+  const hasCounts = violation.includes('certificate') && nodes.some((site) => countsAt(site) !== undefined);
 
   function rowOf(site: Site): PictureRow {
     const { node } = site;
     if (isScripted(node)) return { node, summary: 'scripted', boxes: [] };
     const copy = copies.get(node) ?? new Map<string, Told>();
-    const outputs = lastOutputsOf(site);
     function isCurrent(key: string): boolean {
       const [own, last] = [copy.get(key), latest.get(key)];
-      if (own !== undefined) return nameOf(own) === nameOf(last);
-      // In a report, a site that has discarded an older certificate is still behind the latest deletion.
-      const discarded = violation === '' ? undefined : outputs.get(key);
-      return (last?.value ?? null) === null && (discarded === undefined || nameOf(discarded) === nameOf(last));
+      return own === undefined ? (last?.value ?? null) === null : nameOf(own) === nameOf(last);
     }
     const hot = site.isUp && site.status !== null && 'hot' in site.status ? site.status.hot : [];
     const boxes = keys.flatMap((key, column): Box[] => {
@@ -40,14 +40,18 @@ export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
       const isMissed = key === named || (isTentative && violation !== '');
       if (entry === undefined) return isMissed ? [{ column, text: 'no entry', isTentative }] : [];
       const { time, site: origin } = entry.stamp;
-      const detail = key === named && violation.includes('stamp') ? `stamp ${time}, ${origin}` : sourceOf(site, entry);
-      const text = entry.value === null ? deletionText(site, copy) : entry.value || '""';
+      const text = entry.value === null ? certificateText(site) : entry.value || '""';
+      const source = text === DISCARDED ? '' : sourceOf(site, entry);
+      const detail = key === named && violation.includes('stamp') ? `stamped ${time}, ${origin}` : source;
       return [{ column, text, detail, colour: colours.get(nameOf(entry)) ?? 0, isTentative }];
     });
+    const counts = countsAt(site);
+    if (hasCounts && counts !== undefined)
+      boxes.push({ column: keys.length, text: `${counts.certificates} active, ${counts.dormant} dormant` });
     const isBehind = ![...latest.keys(), ...copy.keys()].every(isCurrent);
     return {
       node,
-      summary: hot.length > 0 ? 'has a hot rumour' : isBehind ? 'out of date' : 'up to date',
+      summary: hot.length > 0 ? 'has a hot rumour' : isBehind ? 'out of date' : 'has the latest values',
       ...(hot.length > 0 && { badge: 'hot', isHighlighted: true }),
       // The circles take on the colour of the newest update as it reaches them.
       ...(!isBehind && colours.size > 0 && { colour: colours.get(nameOf(counted.at(-1))) ?? 0 }),
@@ -55,13 +59,27 @@ export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
     };
   }
 
-  return {
-    legend: "Each site's copy, according to its outputs and its status. Dashed: out of date.",
-    // Two keys may differ only by a space at the end.
-    columns: keys.map((key) => (key === key.trim() ? key : `"${key}"`)),
-    rows: nodes.map(rowOf),
-  };
+  const rows = nodes.map(rowOf);
+  // Two keys may differ only by a space at the end.
+  const columns = keys.map((key) => (key === key.trim() ? key : `"${key}"`));
+  return { legend: legendOf(rows, violation), columns: hasCounts ? [...columns, 'status'] : columns, rows };
 };
+
+/** In a report, it explains only what the boxes use. Elsewhere, one legend serves a whole run. */
+function legendOf(rows: readonly PictureRow[], violation: string): string {
+  const boxes = rows.flatMap((row) => row.boxes);
+  const hasSources = violation === '' || boxes.some(({ detail }) => detail?.startsWith('from'));
+  const hasDashes = violation === '' || boxes.some((it) => it.isTentative);
+  return [
+    "Each site's copy, according to its outputs.",
+    hasSources && '"From" names the first sender.',
+    boxes.some(({ text }) => text === DOUBTFUL) && '"?": may be gone, since the status counts fewer.',
+    boxes.some(({ text }) => text === DISCARDED) && '"Discarded": the status counts no certificate.',
+    hasDashes && 'Dashed: out of date.',
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
 
 const keysAt = ({ requests }: Site): string[] =>
   requests.flatMap(({ request }) => ('key' in request ? request.key : []));
@@ -115,21 +133,29 @@ function lastOutputsOf(site: Site): Map<string, Told> {
   return copy;
 }
 
-/**
- * The number of dormant certificates in the status, or undefined unless it counts no active ones. No output announces
- * that a certificate is dormant or discarded, so this is all that we have to go by.
- */
-const onlyDormantAt = ({ status }: Site): number | undefined =>
-  status !== null && 'dormant' in status && status.certificates === 0 ? status.dormant : undefined;
+/** No output announces that a certificate is dormant or discarded, so these counts are all that we have to go by. */
+function countsAt({ status }: Site) {
+  if (status === null || !('dormant' in status)) return undefined;
+  const { certificates = 0, dormant = 0 } = status;
+  return { certificates, dormant };
+}
 
-/** Key → the entry that the site has now. A discarded certificate leaves none. */
-const copyAt = (site: Site): Map<string, Told> =>
-  new Map([...lastOutputsOf(site)].filter(([, { value }]) => value !== null || onlyDormantAt(site) !== 0));
+/** Key → the entry to draw. A discarded certificate disappears, except in a report, which may be about it. */
+function copyAt(site: Site, violation: string): Map<string, Told> {
+  const counts = countsAt(site);
+  const isGone = violation === '' && counts?.certificates === 0 && counts.dormant === 0;
+  return new Map([...lastOutputsOf(site)].filter(([, { value }]) => value !== null || !isGone));
+}
 
-/** If the status counts fewer dormant certificates than the site has output, any of them may be gone. */
-function deletionText(site: Site, copy: ReadonlyMap<string, Told>): string {
-  const certificates = [...copy.values()].filter(({ value }) => value === null);
-  return onlyDormantAt(site) === certificates.length ? 'dormant' : 'deleted';
+/** If the status counts fewer certificates than the site has output, any of them may be gone. */
+function certificateText(site: Site): string {
+  const counts = countsAt(site);
+  if (counts === undefined) return 'certificate';
+  const counted = counts.certificates + counts.dormant;
+  const output = [...lastOutputsOf(site).values()].filter(({ value }) => value === null).length;
+  // A site that crashes inside a handler reports no new status.
+  if (counted < output) return counted === 0 && site.isUp ? DISCARDED : DOUBTFUL;
+  return counts.certificates === 0 ? 'dormant certificate' : 'certificate';
 }
 
 /** Two entries with one stamp are still different if their values are. */

@@ -1,5 +1,5 @@
 /** Promises and acceptances: a column for each proposal number. It is drawn from messages, as the rules judge them. */
-import type { Box, DrawPicture, NodeView, PictureRow } from '#course';
+import { type Box, type DrawPicture, mentions, type NodeView, type PictureRow } from '#course';
 import type { AcceptorStatus, LearnerStatus, Proposal, ProposerStatus } from '../messages.ts';
 import { acceptedIn, isAcceptor, isLearner, majorityOf, type PaxosTypes } from './rules/protocol.ts';
 
@@ -49,8 +49,7 @@ function numbersToShow(agents: readonly Agent[], chosen: readonly Proposal[], vi
   const firsts = new Map([...chosen].sort((a, b) => b.n - a.n).map(({ n, value }) => [value, n]));
   const latest = [...new Set(used)].sort((a, b) => b - a);
   const named = Array.from(violation.matchAll(NAMED_NUMBER), ([, n]) => Number(n)).filter((n) => latest.includes(n));
-  const words = violation.split(/[\s,.;']+/);
-  const ofNamedAgents = agents.flatMap((it) => (words.includes(it.node) ? numbersSentBy(it).slice(-1) : []));
+  const ofNamedAgents = agents.flatMap((it) => (mentions(violation, it.node) ? numbersSentBy(it).slice(-1) : []));
   const byImportance = new Set([...named, ...ofNamedAgents, ...firsts.values(), ...latest]);
   return [...byImportance].slice(0, COLUMNS_MAX).sort((a, b) => a - b);
 }
@@ -103,23 +102,34 @@ export const picture: DrawPicture<PaxosTypes> = (agents, violation) => {
       if (boot !== agent.boot || message.type !== 'accepted') continue;
       const voters = (heard.get(message.n) ?? new Set<string>()).add(from);
       heard.set(message.n, voters);
-      steps.set(message.n, boxOf(message, `heard ${voters.size}`));
+      steps.set(
+        message.n,
+        boxOf(message, `from ${voters.size > 2 ? `${voters.size} acceptors` : [...voters].join(', ')}`),
+      );
     }
     return steps;
   }
 
-  return {
-    legend:
-      'Columns are proposal numbers. A box is dashed unless it shows a proposal that a majority has reported as ' +
-      'accepted.',
-    columns: numbers.map(String),
-    rows: agents.map((agent) => {
-      const steps = stepsOf(agent);
-      const boxes = numbers.flatMap((n, column) => {
-        const step = steps.get(n);
-        return step === undefined ? [] : { column, ...step };
-      });
-      return { node: agent.node, ...labelsOf(agent), boxes };
-    }),
-  };
+  const rows = agents.map((agent): PictureRow => {
+    const steps = stepsOf(agent);
+    const boxes = numbers.flatMap((n, column) => {
+      const step = steps.get(n);
+      return step === undefined ? [] : { column, ...step };
+    });
+    return { node: agent.node, ...labelsOf(agent), boxes };
+  });
+  return { legend: legendOf(rows, violation), columns: numbers.map(String), rows };
 };
+
+/** In a report, it explains only what the boxes use. Elsewhere, one legend serves a whole run. */
+function legendOf(rows: readonly PictureRow[], violation: string): string {
+  const hasNews = rows.some(({ node, boxes }) => isLearner(node) && (violation === '' || boxes.length > 0));
+  const hasDashes = violation === '' || rows.some(({ boxes }) => boxes.some((it) => it.isTentative));
+  return [
+    'Columns are proposal numbers.',
+    hasNews && "A learner's boxes are the acceptances that it has heard of.",
+    hasDashes && 'A box is dashed unless it shows a proposal that a majority has reported as accepted.',
+  ]
+    .filter(Boolean)
+    .join(' ');
+}

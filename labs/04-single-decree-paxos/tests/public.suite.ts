@@ -174,7 +174,7 @@ export const publicTests: readonly Test[] = [
         steps.sends('p1', paxos.anyAcceptor(), { type: 'accept', value: 'x' }),
         DELTA / 2,
         'p1 was told to lead, and every prepare is answered with a promise within Δ. When p1 was asked to propose x, ' +
-          '2 Δ after its first prepare, it did not send an accept for x at once.',
+          `${paxos.deltas(2)} after its first prepare, it did not send an accept for x at once.`,
       ),
     ],
   }),

@@ -268,7 +268,11 @@ const partD = [
       ...proposer(refusing, [
         proposes,
         ...times(ATTEMPTS, () =>
-          expect(prepares(), LATER, 'The acceptors refuse every prepare, and p1 sent no new one for more than 30 Δ.'),
+          expect(
+            prepares(),
+            LATER,
+            `The acceptors refuse every prepare, and p1 sent no new one for more than ${paxos.deltas(30)}.`,
+          ),
         ),
       ]),
       properties: [backsOff],

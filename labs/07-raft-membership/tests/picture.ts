@@ -1,18 +1,13 @@
 /** The picture of state: the servers' logs, side by side. */
 import type { DrawPicture, Json, NodeView } from '#course';
-import { logs } from '../../shared/raft/tests/picture.ts';
+import { legendOf, logs } from '../../shared/raft/tests/picture.ts';
 import { configurationFrom, describeConfiguration } from '../../shared/raft/tests/rules/configurations.ts';
 import { fieldsOf } from '../../shared/raft/tests/rules/servers.ts';
-
-/** A longer legend would be cut off. */
-const LEGEND_MAX = 200;
 
 /** A log does not show a configuration that comes from the options or a snapshot, so a report also states each one. */
 export const picture: DrawPicture = (nodes, violation) => {
   const drawn = logs(nodes, violation);
-  if (!violation) return drawn;
-  const legend = drawn.legend + configurationsOf(nodes);
-  return legend.length <= LEGEND_MAX ? { ...drawn, legend } : drawn;
+  return violation ? { ...drawn, legend: legendOf(drawn.legend, configurationsOf(nodes)) } : drawn;
 };
 
 function configurationsOf(nodes: readonly NodeView[]): string {
@@ -26,5 +21,5 @@ function configurationsOf(nodes: readonly NodeView[]): string {
   const parts = [...holders].map(
     ([text, ids]) => `${ids.join(', ')} ${ids.length === 1 ? 'reports' : 'report'} ${text}`,
   );
-  return parts.length === 0 ? '' : ` ${parts.join('; ')}.`;
+  return parts.length === 0 ? '' : `${parts.join('; ')}.`;
 }

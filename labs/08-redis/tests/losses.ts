@@ -83,14 +83,14 @@ export const losses = [
   }),
   loss({
     id: 'lost-split-brain',
-    title: 'a deposed master keeps accepting writes',
+    title: 'a master gets a write long after it was cut off',
     why: 'A master needs no consent to accept a write, and histories are never merged: the last failover wins.',
     nodes: monitored('a', 'b'),
     events: [cut('a', ['b', 's1'], { at: 3, until: 13 }), write('a', 12), read('a', 23)],
   }),
   loss({
     id: 'lost-confirmed',
-    title: 'the replica that confirmed a write is out of reach',
+    title: 'the master dies, and the only replica that can have its write is cut off from the sentinel',
     why: 'The write was on two servers of three, but a sentinel promotes the best replica that answers.',
     nodes: monitored('a', 'b', 'c'),
     events: [
@@ -103,21 +103,21 @@ export const losses = [
   }),
   loss({
     id: 'lost-empty-master',
-    title: 'the master restarts before anybody misses it',
+    title: 'the master crashes, and restarts at once',
     why: 'There was no failover, and a replica copies its master, however little the master has.',
     nodes: monitored('a', 'b'),
     events: [...confirmed('a', 3), crash('a', { at: 4, until: 4.1 }), read('b', 8)],
   }),
   loss({
     id: 'lost-empty-replica',
-    title: 'the replica restarts just before its promotion',
+    title: 'the master dies, and its only replica restarts',
     why: 'WAIT counts copies in memory, and a sentinel does not mind promoting an empty replica.',
     nodes: monitored('a', 'b'),
     events: [...confirmed('a', 3), crash('a', { at: 4 }), crash('b', { at: 4.5, until: 5 }), read('b', 15)],
   }),
   loss({
     id: 'lost-other-history',
-    title: 'a second failover goes back to the first master',
+    title: 'a cut-off master returns just as the best of its replicas dies',
     why: "A sentinel compares offsets, even from different histories. Raft's voters compare terms first.",
     nodes: monitored('a', 'b', 'c'),
     events: [
@@ -132,7 +132,7 @@ export const losses = [
   }),
   loss({
     id: 'lost-in-minority',
-    title: 'a cut-off master has not noticed the partition yet',
+    title: 'a master gets a write just after it was cut off',
     why: 'A master stops only after the node timeout. That bounds the loss, but does not prevent it.',
     nodes: redis.cluster(redis.shardsOf([2, 1, 1])),
     events: [cut('a1', ['a2', 'b1', 'c1'], { at: 7 }), write('a1', 7.5), read('a2', 23)],

@@ -106,19 +106,18 @@ export const picture: DrawPicture<RedisTypes> = (nodes, violation) => {
   // A server's status and options are those of a cluster node, with some fields missing.
   const servers = nodes.flatMap((it) => (it.status?.data ? serverOf(it as NodeView<ClusterTypes>) : []));
   const columns = columnsOf(servers, violation);
-  const rows = nodes.flatMap(({ node, role, status }) => {
+  const rows = nodes.flatMap(({ node, role, status }): PictureRow | [] => {
     const server = servers.find((it) => it.node === node);
     if (server) return serverRow(server, columns);
     if (status?.sees) return sentinelRow(node, status, columns.length);
     return role === 'scripted' ? [] : { node, summary: '', boxes: [] };
   });
-  const hasEpochs = nodes.some(({ role }) => role === 'sentinel' || role === 'node');
+  const hasEpochs = nodes.some(({ status }) => status?.sees) || servers.some(({ slots }) => slots?.some(Boolean));
   const epochs = hasEpochs ? 'm@2: master m, with configuration epoch 2.' : '';
   if (servers.length === 0) return { legend: epochs, columns: ['master'], rows };
   const legend = [
     "ID:offset: a server's position.",
-    // A report may put this legend under an earlier picture too, which can have dashed boxes where this one has none.
-    servers.some((it) => it.data.size + it.written.size > 0) && 'Dashed: no other server has this value.',
+    rows.some(({ boxes }) => boxes.some((it) => it.isTentative)) && 'Dashed: no other server has this value.',
     columns.some(([heading]) => heading === 'lost') && 'Lost: a write that the server acknowledged and no longer has.',
     epochs,
   ];

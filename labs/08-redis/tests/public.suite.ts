@@ -182,7 +182,7 @@ export const publicTests: readonly Test[] = [
   ...deathsDuringMove.map(({ side, dying, source, target }) =>
     redis.recovery('D', {
       id: `${side}-fails-over`,
-      title: `the ${side} dies when a slot has keys on both sides`,
+      title: `the ${side} of a move dies after a client has sent writes to both sides`,
       ownRule: 'ask-followed',
       scored: redis.idsOf('D'),
       nodes: cluster,

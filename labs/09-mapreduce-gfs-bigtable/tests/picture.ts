@@ -22,6 +22,10 @@ const ENTRIES = 3;
 
 const brief = (text: string) => (text.length > 10 ? `${text.slice(0, 9)}…` : text || "''");
 
+const legendOf = (...sentences: (string | false)[]) => sentences.filter(Boolean).join(' ');
+const hasBox = (rows: readonly PictureRow[], fits: (box: Box) => unknown) => rows.some(({ boxes }) => boxes.some(fits));
+const isDashed = ({ isTentative }: Box) => isTentative;
+
 function filesIn(nodes: readonly (NodeView<JobTypes> | NodeView<TabletTypes>)[]): Files {
   const files: Files = [];
   for (const { value } of nodes.find(({ role }) => role === 'fileSystem')?.outputs ?? [])
@@ -62,6 +66,11 @@ function boxOf({ name, type, isRunning, isCancelled }: ReturnType<typeof executi
   return { column, text: `${name}${isCancelled ? ' ×' : ''}`, colour, isTentative: isRunning };
 }
 
+const executionMarks = (rows: readonly PictureRow[]) => [
+  hasBox(rows, isDashed) && 'Dashed: still running.',
+  hasBox(rows, ({ text }) => text.includes('×')) && '×: cancelled.',
+];
+
 /** A model check has no clock, so only the order of the executions means anything. */
 function sequence(nodes: readonly NodeView<JobTypes>[], violation: string): Picture {
   const rows = nodes.map((view) =>
@@ -70,7 +79,7 @@ function sequence(nodes: readonly NodeView<JobTypes>[], violation: string): Pict
       : summaryOf(view, violation),
   );
   return {
-    legend: 'The map and reduce executions of each worker, in order. Dashed: still running. ×: cancelled.',
+    legend: legendOf('The map and reduce executions of each worker, in order.', ...executionMarks(rows)),
     columns: times(Math.max(...rows.map(({ boxes }) => boxes.length)), () => ''),
     rows,
   };
@@ -80,27 +89,32 @@ function timeline(nodes: readonly NodeView<JobTypes>[], violation: string): Pict
   const { period = 1 } = nodes.find(({ role }) => role === 'worker')?.options ?? {};
   const now = nowIn(nodes);
   const periodOf = (at: number) => Math.floor(at / 1000 / period);
-  const lastWork = Math.max(0, ...nodes.flatMap((it) => executionsOf(it, now).map(({ end }) => periodOf(end))));
-  const first = Math.max(0, lastWork - PERIODS + 1);
+  // Rounding the length down keeps equal executions equal, and ends a box before the next one starts.
+  const stopOf = ({ at, end }: { at: number; end: number }) => periodOf(at) + Math.max(1, periodOf(end - at));
+  const lastStop = Math.max(0, ...nodes.flatMap((it) => executionsOf(it, now).map(stopOf)));
+  const first = Math.max(0, lastStop - PERIODS);
   const rowOf = (view: NodeView<JobTypes>): PictureRow => {
     const { node, role } = view;
     if (role !== 'worker') return summaryOf(view, violation);
-    const executions = executionsOf(view, now).filter(({ end }) => periodOf(end) >= first);
     const boxes: Box[] = [];
-    for (const [i, execution] of executions.entries()) {
-      const { at, end } = execution;
-      const column = Math.max(0, periodOf(at) - first);
-      const last = Math.min(periodOf(end), periodOf(executions[i + 1]?.at ?? Infinity) - 1) - first;
+    for (const execution of executionsOf(view, now).filter((it) => stopOf(it) > first)) {
+      const column = Math.max(0, periodOf(execution.at) - first);
       const earlier = boxes.at(-1)?.column === column ? `${boxes.pop()?.text} ` : '';
       const box = boxOf(execution, column);
-      boxes.push({ ...box, span: Math.max(1, last - column + 1), text: earlier + box.text });
+      boxes.push({ ...box, span: stopOf(execution) - first - column, text: earlier + box.text });
     }
     return { node, summary: '', boxes };
   };
+  const rows = nodes.map(rowOf);
   return {
-    legend: 'Map and reduce executions, by period. Dashed: still running. ×: cancelled.',
-    columns: times(PERIODS, (i) => `${first + i}`),
-    rows: nodes.map(rowOf),
+    legend: legendOf(
+      'Map and reduce executions, by period. Starts and lengths are rounded down.',
+      first > 0 && `What came before period ${first} is cut off.`,
+      ...executionMarks(rows),
+    ),
+    // Headings of equal width keep the columns equal in a terminal.
+    columns: times(Math.min(PERIODS, Math.max(lastStop, periodOf(now) + 1) - first), (i) => `${first + i}`.padEnd(2)),
+    rows,
   };
 }
 
@@ -117,20 +131,31 @@ function replicas(nodes: readonly NodeView<GfsTypes>[], violation: string): Pict
       Infinity,
   );
   const first = Math.min(named, Math.max(0, length - OFFSETS));
-  const rows = nodes.map(({ node, status, options, isUp }): PictureRow => {
+  const rows = nodes.map(({ node, status, options, isUp, received, boot }): PictureRow => {
     if (status === null) return { node, summary: '', boxes: [] };
     const { version, records } = status;
     // Two leases may overlap, and then the picture must show both.
-    const lease = leases.findLast((it) => it.to === node && it.version === version);
-    const isPrimary = lease !== undefined && isUp && now - lease.at <= toMicros(options.lease);
+    const own = leases.filter((it) => it.to === node && it.version === version);
+    const arrivalsOf = ({ at, sentAt }: (typeof own)[number]) =>
+      received.filter(
+        ({ message: it, ...when }) =>
+          when.at >= at && it.type === 'lease' && it.version === version && it.sentAt === sentAt,
+      );
+    const running = own.filter(({ at }) => isUp && now - at <= toMicros(options.lease));
+    const isPrimary = running.flatMap(arrivalsOf).some((it) => it.boot === boot);
+    const isUnaware = running.length > 0 && running.flatMap(arrivalsOf).length === 0;
     const isStale = version < (leases.at(-1)?.version ?? 0);
-    const state = isPrimary ? ', primary' : isStale ? ', stale' : lease ? ', former primary' : '';
+    const state =
+      (isPrimary && 'primary') ||
+      (isStale && 'stale') ||
+      (isUnaware && 'lease not received') ||
+      (own.some((it) => arrivalsOf(it).length > 0) && 'former primary');
     const boxes = records.slice(first, first + OFFSETS).map((record, column): Box => {
       const isAcknowledged = acknowledged.some((it) => it.id === record?.id && it.offset === first + column);
       const look = isAcknowledged ? ({ colour: 'good' } as const) : { isTentative: true };
       return { column, text: record === null ? '·' : brief(record.id), ...look };
     });
-    const summary = version === 0 ? 'no replica' : `version ${version}${state}`;
+    const summary = version === 0 ? 'no replica' : `version ${version}${state ? `, ${state}` : ''}`;
     return {
       node,
       summary,
@@ -140,9 +165,13 @@ function replicas(nodes: readonly NodeView<GfsTypes>[], violation: string): Pict
     };
   });
   return {
-    legend:
-      'Records by offset. Dashed: not acknowledged at this offset. A dot is padding.' +
-      (length > OFFSETS ? ` ${OFFSETS} of ${length} offsets are shown.` : ''),
+    legend: legendOf(
+      'Records by offset.',
+      hasBox(rows, isDashed) && 'Dashed: not acknowledged at this offset.',
+      hasBox(rows, ({ text }) => text === '·') && 'A dot is padding.',
+      rows.some((it) => it.isHighlighted) && 'Primary: it has received a lease for its own version.',
+      length > OFFSETS && `${OFFSETS} of ${length} offsets are shown.`,
+    ),
     columns: times(Math.max(1, Math.min(OFFSETS, length - first)), (i) => `${first + i}`),
     rows,
   };
@@ -190,13 +219,16 @@ function layers(nodes: readonly NodeView<TabletTypes>[], violation: string): Pic
     const summary = `${brief(status.tablet)}, generation ${generation}`;
     return { node, summary, boxes, badge: `${generation}`, colour: generation, isHighlighted: true };
   });
+  const shows = (notation: RegExp) => stored.some(({ text }) => notation.test(text));
   const notes = [
-    'Logs start at their redo point. A put is row=value or row.column=value, and ×row is a deletion.',
-    stored.some(({ isTentative }) => isTentative) && 'Dashed: in no current manifest.',
+    logs.length > 0 && 'Logs start at their redo point.',
+    shows(/=/) && `A put is row=value${shows(/\.\S*=/) ? ' or row.column=value' : ''}.`,
+    shows(/×/) && '×row is a deletion.',
+    stored.some(isDashed) && 'Dashed: in no current manifest.',
     allTables.length > tables.length && `${tables.length} of ${allTables.length} SSTables are shown.`,
   ];
   return {
-    legend: stored.length === 0 ? 'No file has any entries.' : notes.filter(Boolean).join(' '),
+    legend: stored.length === 0 ? 'No file has any entries.' : legendOf(...notes),
     columns: ['memtable', ...logs.map(() => 'log'), ...tables.map(() => 'SSTable')],
     rows,
   };

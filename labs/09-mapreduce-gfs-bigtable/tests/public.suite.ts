@@ -31,7 +31,7 @@ const mapReduce = [
   ...(['map', 'reduce'] as const).map((phase) =>
     partA.scenario({
       id: `${phase}-lost`,
-      title: `a worker dies during its ${phase} task`,
+      title: `a worker dies during its first ${phase} task, if any`,
       ownRule: lab.jobFinishes,
       properties: [...lab.jobSafety.map(unscored), lab.jobFinishes],
       world: lab.calmJob(words, lab.jobOptions(words, 3, { reduces: 3 }), () => 3 * PERIOD),
@@ -40,7 +40,7 @@ const mapReduce = [
   ),
   partA.scenario({
     id: 'output-lost-early',
-    title: 'a worker dies after its map task, long before the other maps finish',
+    title: 'a worker dies after its first map task, if any, and the other workers are slow at theirs',
     ownRule: lab.jobFinishes,
     properties: [...lab.jobSafety.map(unscored), lab.jobFinishes],
     world: lab.calmJob(
@@ -52,7 +52,7 @@ const mapReduce = [
   }),
   partA.scenario({
     id: 'output-lost',
-    title: 'a worker dies after its map task, and only one worker is left',
+    title: 'a worker dies after its first map task, if any, and only one worker is left',
     ownRule: lab.jobFinishes,
     properties: [...lab.jobSafety, lab.jobFinishes],
     world: lab.calmJob(words, lab.jobOptions(words, 2), () => 3 * PERIOD),
@@ -61,7 +61,7 @@ const mapReduce = [
   ...(['map', 'reduce'] as const).map((slow) =>
     partA.scenario({
       id: `slow-${slow}`,
-      title: `one of three workers takes for ever over its ${slow} task`,
+      title: `one of three workers takes for ever over any ${slow} task that it gets`,
       ownRule: lab.backupsHelp,
       properties: lab.jobSafety.map(unscored),
       world: lab.calmJob(
@@ -177,7 +177,7 @@ const gfs = [
   }),
   lab.chunkserversOfB.scenario({
     id: 'version-during-lease',
-    title: 'a scripted master replaces a primary, whose writes then arrive during its lease and after it',
+    title: 'a scripted master replaces a primary, whose writes are held up, one of them until after its lease',
     ownRule: lab.interoperable,
     properties: [unscored(lab.appendsReplicated)],
     ...lab.versionDuringLease,
@@ -201,7 +201,7 @@ const calmSafety = [lab.writesLogged, lab.deletionsKept, unscored(lab.rowsLinear
 const bigtable = [
   partC.scenario({
     id: 'first-rows',
-    title: 'puts, gets and a deletion on one row',
+    title: 'puts, gets and a deletion on one row, and a get of another',
     ownRule: lab.tabletAvailable,
     properties: [...calmSafety, lab.tabletAvailable],
     world: lab.calmTablet(lab.tabletOptions(2, { memtableSize: 6 }), [
@@ -281,7 +281,7 @@ const bigtable = [
 
   partD.scenario({
     id: 'first-split',
-    title: 'a tablet splits, and both halves are read, written and compacted',
+    title: 'a tablet splits, a compaction follows, and both halves are read and written',
     ownRule: lab.splitCompletes,
     properties: [lab.splitLinearizable, lab.splitCompletes],
     world: lab.calmTablet(lab.tabletOptions(2, { memtableSize: 6 }), [

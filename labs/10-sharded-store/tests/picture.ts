@@ -49,9 +49,11 @@ export const picture: DrawPicture<StoreTypes> = (nodes, violation) => {
   const shards = Object.keys(nodes[0]?.options.owners ?? {});
   const showsEarlier = nodes.some((node) => shownRequest(node, violation) !== node.requests.at(-1)?.request);
   const which = showsEarlier ? 'request in the violation, or else its latest' : 'latest request';
+  const rows = nodes.map((node) => (node.role === 'client' ? clientRow : groupRow)(node, shards, violation));
+  const isAnyOpen = rows.some(({ boxes }) => boxes.some((it) => it.isTentative));
   return {
-    legend: `Each group's shards, and each client's ${which}, dashed while it is open.`,
+    legend: `Each group's shards, and each client's ${which}${isAnyOpen ? ', dashed while it is open' : ''}.`,
     columns: shards.map((shard) => `shard ${shard}`),
-    rows: nodes.map((node) => (node.role === 'client' ? clientRow : groupRow)(node, shards, violation)),
+    rows,
   };
 };

@@ -8,7 +8,7 @@ const { append, get, move, remove, storeModel, storeScenario, storeStorm, transa
 const oneShard = [
   storeScenario('A', {
     id: 'first-transactions',
-    title: 'appends, gets and a delete, on each of two shards',
+    title: 'appends and gets on each of two shards, and a delete on one',
     rule: lab.succeedsAlone,
     script(s) {
       s.commit('c1', append('a/x'));
@@ -47,7 +47,7 @@ const oneShard = [
   }),
   storeScenario('A', {
     id: 'first-failover',
-    title: 'a group fails over between a request and its retry',
+    title: 'a group fails over while the replies to a client are lost',
     script(s) {
       s.commit('c1', append('a/x'));
       s.cut({ to: 'c1' });
@@ -116,7 +116,7 @@ const moves = [
   }),
   storeScenario('B', {
     id: 'retry-after-move',
-    title: 'a reply is lost, and the shard moves before the retry',
+    title: 'a client is cut off just after its request, and meanwhile the shard is asked to move',
     script(s) {
       s.cut({ to: 'c1' });
       s.start('c1', append('a/x'));
@@ -212,7 +212,7 @@ const commits = [
   }),
   storeScenario('C', {
     id: 'lost-in-commit',
-    title: 'at each point of a commit in turn, all messages are lost for a while',
+    title: 'at five points of a commit in turn, all messages are lost for a while',
     rule: lab.answered,
     script(s) {
       for (let hops = 1; hops <= 5; hops++) {
@@ -304,7 +304,7 @@ const together = [
   ),
   storeScenario('D', {
     id: 'failover-in-commit',
-    title: 'at each point of a commit in turn, both groups fail over',
+    title: 'at four points of a commit in turn, both groups fail over',
     script(s) {
       for (let hops = 2; hops <= 5; hops++) {
         s.start('c1', ...both);
@@ -318,7 +318,7 @@ const together = [
   }),
   storeScenario('D', {
     id: 'failover-in-move',
-    title: 'a transfer is lost, and both groups fail over',
+    title: 'during a move, the messages from the old owner to the new one are lost, and both fail over',
     rule: lab.answered,
     script(s) {
       s.commit('c1', append('a/x'));

@@ -13,11 +13,12 @@ export const digestOf = (history: string, model: Model): number => drawFrom(0).i
  */
 export const digests = [128803, 240409, 317544, 421056, 720245, 738739, 904108, 910369, 952866];
 
+/** Each is the negation of the model's definition, so it is true of every history that does not satisfy the model. */
 const meaning: { readonly [M in Model]: string } = {
   linearizable: 'no single sequence explains every read and preserves both each client’s order and real-time order',
   sequential: 'no single sequence explains every read and preserves each client’s order',
-  causal: 'some client reads a value older than a write whose consequence it has already seen',
-  eventual: 'the final reads do not agree',
+  causal: 'for some client, no sequence of its operations and all writes explains its reads and preserves causal order',
+  eventual: 'the final reads do not agree, or a read returns a value that nobody wrote',
 };
 
 function judge(id: string, answer: Json): string | undefined {
@@ -41,8 +42,9 @@ const histories = (nth: number, title: string, ids: readonly string[]) =>
       rule: `The strongest model that each of ${ids.join(', ')} satisfies.`,
       source: 'handout, part C',
       cause:
-        'Try to arrange the operations in a single sequence. If you can, does it also preserve real-time order? ' +
-        'If you cannot, does some client see an effect before its cause?',
+        'Look for a single sequence that explains every read and preserves each client’s order. If there is one, can ' +
+        'it also preserve real-time order? If there is none, try a sequence for each client, with its ' +
+        'operations and all writes. Causal order includes a client’s own order, as well as what it has read.',
       lecture: 'consistency-models',
     },
     call: { file: 'histories.ts', export: 'classify' },

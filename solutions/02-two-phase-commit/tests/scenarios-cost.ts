@@ -127,7 +127,8 @@ const fallsSilent = scenario({
     steps.never(
       steps.sent({ type: ['decision', 'inquire'] }),
       40 * delay,
-      'p1 has committed t1 and nothing was lost in the last 40Δ, but some process still sends messages about it.',
+      `p1 has committed t1 and nothing was lost in the last 40Δ (${40 * delay} ms), but some process still sends ` +
+        'messages about it.',
     ),
   ],
 });

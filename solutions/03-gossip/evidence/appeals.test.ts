@@ -23,6 +23,6 @@ test('after a tie, the violation and the picture agree about which site is out o
   expect(because).toMatch(/^n2 ends up with .* the same checksum/);
   expect(pictures?.at(-1)?.picture.rows).toMatchObject([
     { node: 'n2', summary: 'out of date' },
-    { node: 'n10', summary: 'up to date' },
+    { node: 'n10', summary: 'has the latest values' },
   ]);
 });

@@ -25,7 +25,7 @@ export const oneUpdate = gossip.partA.scenario({
 
 export const afterLosses = gossip.partB.scenario({
   id: 'after-losses',
-  title: 'three sites with timers, one update; all contents messages are lost for 25 cycles',
+  title: 'three sites with timers, one update; all contents messages are lost for 25 periods',
   properties: [],
   ownRule: gossip.converges,
   world: gossip.calm(three, onTimers, {
@@ -34,7 +34,7 @@ export const afterLosses = gossip.partB.scenario({
   }),
   script: [
     gossip.ask(gossip.update(0, 'n2', 'x', 'v1')),
-    steps.expect(gossip.stores('n10', 'v1'), 7500, 'x was updated at n2, but 75 cycles later n10 has not stored it.'),
+    steps.expect(gossip.stores('n10', 'v1'), 7500, 'x was updated at n2, but 7500 ms later n10 has not stored it.'),
   ],
 });
 
@@ -49,7 +49,7 @@ export const rumoursLost = gossip.partC.scenario({
   }),
   script: [
     ...three.map((site, i) => gossip.ask(gossip.update(0, site, `k${i + 1}`, `v${i + 1}`))),
-    steps.expect(gossip.stores('n10', 'v1'), 5000, 'k1 was updated at n2, but 50 cycles later n10 has not stored it.'),
+    steps.expect(gossip.stores('n10', 'v1'), 5000, 'k1 was updated at n2, but 5000 ms later n10 has not stored it.'),
   ],
 });
 
@@ -69,7 +69,7 @@ export const missedDeletion = gossip.partD.scenario({
     steps.expect(
       gossip.stores('n10', null),
       5000,
-      'x was deleted at n2, but 50 cycles after its restart n10 has not stored that.',
+      'x was deleted at n2, but 5000 ms after its restart n10 has not stored that.',
     ),
   ],
 });

@@ -80,7 +80,7 @@ const knownForLong = scenario({
     filters: [{ from: 'a', type: 'rumours', nth: [1, 2, 3, 4], then: { kind: 'drop' } }],
     requests: [gossip.update(1, 'a', 'x', 'v1')],
   }),
-  script: [steps.given(gossip.stores('b', 'v1'), 350, 'Anti-entropy did not bring x = v1 to b in three cycles.')],
+  script: [steps.given(gossip.stores('b', 'v1'), 350, 'Anti-entropy did not bring x = v1 to b within 350 ms.')],
 });
 
 /** Exchanges are three cycles apart, and the contents of the first one are lost too. */
@@ -111,7 +111,7 @@ const onlyAntiEntropy = scenario({
     steps.expect(
       gossip.stores('b', 'v1'),
       1000,
-      'a has x = v1, and 100 cycles have passed, nearly all without losses, but b still has not stored it.',
+      'a has x = v1, and 1000 ms have passed, nearly all without losses, but b still has not stored it.',
     ),
     { kind: 'end' },
   ],
@@ -169,7 +169,7 @@ const everySecondPeriod = scenario({
 const longSilence = scenario({
   id: 'long-silence-behind',
   title:
-    'two sites have nothing new to tell each other for 300 cycles; then there is an update, whose rumours are lost',
+    'two sites have nothing new to tell each other for 300 periods; then there is an update, whose rumours are lost',
   properties: [gossip.everywhereInTheEnd],
   ownRule: gossip.everywhereInTheEnd,
   world: gossip.whileConverging(

@@ -45,8 +45,8 @@ export const askedScenarios: readonly Test[] = [
       given(
         sends('p1', 'l1', { type: 'learned', value: 'x' }),
         100 * DELTA,
-        'l1 asked p1, which is proposing x. Three of five acceptors are up, but after 100 Δ p1 has not told l1 ' +
-          'that x is chosen.',
+        `l1 asked p1, which is proposing x. Three of five acceptors are up, but after ${paxos.deltas(100)} p1 has ` +
+          'not told l1 that x is chosen.',
       ),
     ],
   }),
@@ -70,7 +70,8 @@ export const askedScenarios: readonly Test[] = [
       expect(
         learns('l1', 'x'),
         eventually,
-        'x is chosen, but l1 missed every message about it. p1 is up, yet l1 has still not learned x after 400 Δ.',
+        'x is chosen, but l1 missed every message about it. p1 is up, yet l1 has still not learned x after ' +
+          `${paxos.deltas(400)}.`,
       ),
     ],
   }),
@@ -93,7 +94,7 @@ export const askedScenarios: readonly Test[] = [
       expect(
         sends('p1', 'l1', { type: 'learned', value: 'x' }),
         200 * DELTA,
-        'x is chosen, and l1 asked p1 once. p1 could have found out, but did not tell l1 within 200 Δ.',
+        `x is chosen, and l1 asked p1 once. p1 could have found out, but did not tell l1 within ${paxos.deltas(200)}.`,
       ),
     ],
   }),
@@ -140,7 +141,7 @@ export const askedScenarios: readonly Test[] = [
         sends('a2', 'p1', { type: 'accepted', value: 'x' }),
         eventually,
         'a1 has accepted x, and l1 asked p1. Only the first prepare and the first accept to each acceptor are lost, ' +
-          'but a2 did not accept x from p1 within 400 Δ.',
+          `but a2 did not accept x from p1 within ${paxos.deltas(400)}.`,
       ),
     ],
   }),
@@ -183,7 +184,7 @@ export const askedScenarios: readonly Test[] = [
         sends('p1', 'l1', { type: 'learned', value: 'x' }),
         200 * DELTA,
         'l1 asked p1. Three of five acceptors are up, and two have accepted x, but p1 did not tell l1 within ' +
-          '200 Δ that x is chosen.',
+          `${paxos.deltas(200)} that x is chosen.`,
       ),
     ],
   }),
@@ -204,7 +205,8 @@ export const askedScenarios: readonly Test[] = [
       given(
         sends('p1', 'l1', { type: 'learned', value: 'x' }),
         100 * DELTA,
-        'a1 and a2 have accepted x. l1 asked p1, but p1 did not make sure that x is chosen and tell l1 within 100 Δ.',
+        'a1 and a2 have accepted x. l1 asked p1, but p1 did not make sure that x is chosen and tell l1 within ' +
+          `${paxos.deltas(100)}.`,
       ),
     ],
   }),

@@ -74,7 +74,7 @@ export const firstTests: readonly Test[] = [
     }),
     script: [
       given(paxos.prepares('p1'), 20 * DELTA, 'p1 never sent a prepare.'),
-      expect(learns('l1'), eventually, 'No message was lost, but l1 has learned nothing after 400 Δ.'),
+      expect(learns('l1'), eventually, `No message was lost, but l1 has learned nothing after ${paxos.deltas(400)}.`),
     ],
   }),
 

@@ -27,7 +27,7 @@ const distinguished = (id: string, how: string, learning: readonly Step[]) =>
         expect(
           sends('l1', node, { type: 'learned', value: 'x' }),
           DELTA,
-          `l1, the distinguished learner, knows that x is chosen, but did not tell ${node} within Δ.`,
+          `l1, the distinguished learner, knows that x is chosen, but did not tell ${node} within ${paxos.deltas(1)}.`,
         ),
       ),
     ],
@@ -52,7 +52,8 @@ const asks = (id: string, how: string, count: number, learners: number) => {
             query,
           ),
           eventually,
-          `l1 has heard nothing, but for 400 Δ it sent no query to a proposer other than ${silent}, which may be down.`,
+          `l1 has heard nothing, but for ${paxos.deltas(400)} it sent no query to a proposer other than ${silent}, ` +
+            'which may be down.',
         ),
       ),
       // Now that l1 has asked, a majority reports a value that was chosen long ago.

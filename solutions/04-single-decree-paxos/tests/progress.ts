@@ -73,7 +73,13 @@ function rivalry({ cast, gap, delay, tieOrder = [], ...test }: Rivalry): Scenari
     properties: [paxos.duelsEnd],
     ownRule: paxos.duelsEnd,
     world: { plan: symmetric(plan, { delay: delay * DELTA, tieOrder }) },
-    script: [expect(learns('l1'), paxos.eventually, 'No message was lost, but l1 has learned nothing after 400 Δ.')],
+    script: [
+      expect(
+        learns('l1'),
+        paxos.eventually,
+        `No message was lost, but l1 has learned nothing after ${paxos.deltas(400)}.`,
+      ),
+    ],
   });
 }
 
@@ -89,7 +95,11 @@ export const progressTests: readonly Test[] = [
     }),
     script: [
       given(paxos.prepares('p2', 5), 40 * DELTA, 'p2 never sent a prepare.'),
-      expect(learns('l1'), paxos.eventually, 'No message was lost, but l1 has learned nothing after 400 Δ.'),
+      expect(
+        learns('l1'),
+        paxos.eventually,
+        `No message was lost, but l1 has learned nothing after ${paxos.deltas(400)}.`,
+      ),
     ],
   }),
 
@@ -124,7 +134,7 @@ export const progressTests: readonly Test[] = [
       expect(
         steps.status('p1', ({ phase }) => phase === 'ready'),
         5 * DELTA,
-        'p1 was told to lead, and nothing was lost, but its status did not say `ready` within 5 Δ.',
+        `p1 was told to lead, and nothing was lost, but its status did not say \`ready\` within ${paxos.deltas(5)}.`,
       ),
       releaseAll, // what p1 has sent up to here does not count
       never(

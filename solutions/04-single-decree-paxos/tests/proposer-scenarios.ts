@@ -64,7 +64,11 @@ export const proposerScenarios: readonly Test[] = [
       expect(shows('prepare'), DELTA, 'p1 was asked to propose x, but its status never said `prepare` with a number.'),
       releaseAll,
       hold({ to: 'p1', type: 'accepted' }),
-      expect(shows('accept'), 2 * DELTA, "Nothing is lost, but p1's status did not go on to `accept` within 2 Δ."),
+      expect(
+        shows('accept'),
+        2 * DELTA,
+        `Nothing is lost, but p1's status did not go on to \`accept\` within ${paxos.deltas(2)}.`,
+      ),
       wait(DELTA),
       releaseAll,
       expect(
@@ -84,7 +88,7 @@ export const proposerScenarios: readonly Test[] = [
   /** p2 has prepared a number at the only acceptor, and then crashed. Whatever that number was, p1 must exceed it. */
   scenario({
     id: 'outbid',
-    title: 'the first proposer must outbid the last one, which has prepared and crashed',
+    title: 'the first proposer must outbid the last one, which crashes before its accept arrives',
     properties: [paxos.onlyProposed],
     ownRule: paxos.chosenInTheEnd,
     world: calm({ acceptors: 1, proposers: 2 }, 500, { network: { delay: DELTA } }),
@@ -97,7 +101,8 @@ export const proposerScenarios: readonly Test[] = [
       expect(
         persuades('p1', 'x', 1),
         eventually,
-        'p2 prepared a number and crashed. p1 was asked to propose x, but did not get a1 to accept it within 400 Δ.',
+        'p2 sent an accept, which the test holds back, and crashed. p1 was asked to propose x, but did not get a1 to ' +
+          `accept it within ${paxos.deltas(400)}.`,
       ),
     ],
   }),

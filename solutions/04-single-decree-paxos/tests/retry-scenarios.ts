@@ -41,7 +41,8 @@ const refusedAgain = (delta: number) =>
         expect(
           prepares('p1', 1),
           31 * delta + 1,
-          'p1 has a value, and no promise has reached it, but it sent no further prepare for 30 Δ.',
+          'p1 has a value, and no promise has reached it, but it sent no further prepare for ' +
+            `${paxos.deltas(30, delta)}.`,
         ),
       ]).flat(),
     ],
@@ -62,7 +63,7 @@ export const retryScenarios: readonly Test[] = [
         expect(
           prepares('p5', 1),
           30 * DELTA + 1,
-          'a1, the only acceptor, is down. p5 has a value to propose, but sent no prepare for 30 Δ.',
+          `a1, the only acceptor, is down. p5 has a value to propose, but sent no prepare for ${paxos.deltas(30)}.`,
         ),
       ),
       ...proposers.slice(0, 4).map(crash),

@@ -64,7 +64,8 @@ test('a later lab names the violated rule of lab 05, and its notes', async () =>
   expect(counterexampleOf(later, 1, { judged, events: [] }, next)).toMatchObject({
     property: 'election-safety-kept',
     rule: raft.oneVotePerTerm.rule,
-    because: 's1 voted for p1 in term 1. In the same term it votes for p2. This is one-vote-per-term from lab 05.',
+    because:
+      's1 voted for p1 in term 1. In the same term it votes for p2. This is the rule one-vote-per-term from lab 05.',
     lecture: '05-raft-election/notes.md#votes',
     spec: '05-raft-election/spec.md#one-vote-per-term',
   });

@@ -74,7 +74,8 @@ const servers = (size: number) =>
 export const modelChecks: readonly Test[] = [
   raft.partA.modelCheck({
     id: 'three-terms',
-    title: 'three servers, terms up to 3, two crashes between handlers: every order of timeouts and granted votes',
+    title:
+      'every order of timeouts and granted votes for three servers, terms up to 3 and two crashes between handlers',
     ...servers(3),
     crashes: { most: 2, betweenHandlers: true },
     properties: [raft.electionSafety],
@@ -84,7 +85,7 @@ export const modelChecks: readonly Test[] = [
 
   raft.partA.modelCheck({
     id: 'four-servers',
-    title: 'four servers, terms up to 2: every order of timeouts and granted votes',
+    title: 'every order of timeouts and granted votes for four servers and terms up to 2',
     ...servers(4),
     properties: [raft.electionSafety],
     prunes: [termsUpTo(2), detours],
@@ -93,7 +94,7 @@ export const modelChecks: readonly Test[] = [
 
   raft.partA.modelCheck({
     id: 'crashes-anywhere',
-    title: 'three servers, one term, all messages, a crash between any two effects: every schedule',
+    title: 'every schedule for three servers in one term, with all messages and a crash between any two effects',
     ...servers(3),
     crashes: { most: 1 },
     properties: [raft.electionSafety, raft.oneVotePerTerm, raft.survivesCrashes],

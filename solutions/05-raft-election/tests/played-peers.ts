@@ -120,7 +120,7 @@ export function playedPeers(draw: Draw, cast: Cast): Workload<Play> {
   function request(play: Play, offsets: readonly number[]): Sent | undefined {
     const { count } = play;
     const drawn = draw.pick(offsets, 'offset', count);
-    const offset = draw.unusual('jump in terms', drawn, Math.min(drawn, 10));
+    const offset = draw.unusual('term increase of', drawn, Math.min(drawn, 10));
     const term = Math.max(1, play.term + offset);
     const place = draw.pick(places, 'asker', count);
     if (options.preVote && draw.chance('sounds out', count) < 0.3 && endAt(place).lastLogTerm < term)

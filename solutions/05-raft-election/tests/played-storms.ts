@@ -105,14 +105,14 @@ export const playedStorms: readonly Test[] = [
   raft.partA.storm({ id: 'played-votes', title, properties: raft.voteRules, seeds: 90, world: amongPlayed }),
   raft.partB.storm({
     id: 'played-timers',
-    title: `with timers: ${title}`,
+    title: `${title}, and checks its timers too`,
     properties: inAnyRun.filter((rule) => !raft.logRules.includes(rule)),
     seeds: 70,
     world: amongPlayed,
   }),
   raft.partC.storm({
     id: 'played-logs',
-    title: `with logs of any length: ${title}`,
+    title: `${title}, with logs of any length`,
     properties: inAnyRun,
     features: ['logs'],
     seeds: 90,
@@ -120,7 +120,7 @@ export const playedStorms: readonly Test[] = [
   }),
   raft.partD.storm({
     id: 'played-options',
-    title: `with preVote, checkQuorum or both: ${title}`,
+    title: `${title}, with preVote, checkQuorum or both`,
     properties: [...optionRules, ...inAnyRun],
     features: ['preVote', 'checkQuorum', 'logs'],
     seeds: 130,

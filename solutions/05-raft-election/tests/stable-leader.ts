@@ -17,7 +17,7 @@ function cut(from: NodeId[], to: NodeId[], oneWay: boolean): PlannedWorld {
 export const stableLeaderTests: readonly Test[] = [
   partD.scenario({
     id: 'only-a-question',
-    title: 'a server that has voted is asked for pre-votes: for old and new terms, with stale and fresh logs',
+    title: 'a server that has voted is asked for pre-votes for old and new terms, with stale and fresh logs',
     ownRule: raft.preVoteAnswered,
     properties: [raft.preVoteAnswered],
     world: amongScripted(3, 50, { preVote: true, term: 3, log: [1, 2] }),

@@ -10,7 +10,7 @@ const about = (ownRule: AnyProperty, ...others: AnyProperty[]) => ({ ownRule, pr
 const clusterOf = (size: number, name: string): Test =>
   partA.scenario({
     id: `cluster-of-${name}`,
-    title: size === 1 ? 'a server is alone' : `a candidate among ${name} servers gets their votes one by one`,
+    title: size === 1 ? 'a server is alone' : `in a cluster of ${name}, each peer in turn votes for a candidate`,
     ...about(raft.electedByMajority, raft.majorityWins),
     world: amongScripted(size, 500),
     script: size === 1 ? [] : [stands(1), ...times(size - 1, (nth) => says(`p${nth}`, voteReply(1)))],
@@ -61,7 +61,7 @@ export const voteScenarios: readonly Test[] = [
 
   partA.scenario({
     id: 'late-votes',
-    title: 'votes arrive after their election is over: during the next one, and after a restart',
+    title: 'votes arrive after their election is over, both during the next one and after a restart',
     ...about(raft.electedByMajority, raft.followsFigure2),
     world: amongScripted(5, 1100),
     script: [

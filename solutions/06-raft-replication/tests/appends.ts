@@ -28,7 +28,7 @@ function figure8(name: string, logs: readonly number[][], copy: NodeId, voters: 
   }));
   return partA.scenario({
     id: `figure-8-${name}`,
-    title: `Figure 8 with ${name} servers: an entry from an earlier term reaches a majority, and then a rival stands`,
+    title: `an entry from an earlier term reaches a majority of ${name} servers, and then a rival stands (Figure 8)`,
     about: raft.ownTermCommit,
     nodes: servers(setups),
     script: [

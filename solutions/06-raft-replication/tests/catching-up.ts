@@ -63,7 +63,7 @@ const leader = raft.scriptedLeader('p1', 2, [1, 2, 2, 2]);
 export const catchUpTests: readonly Test[] = [
   partB.scenario({
     id: 'crash-after-reply',
-    title: 'a follower restarts after each request: one that does not match, one that conflicts, and one that is new',
+    title: 'a follower restarts after each of three requests (one that does not match, one that conflicts, a new one)',
     about: raft.durableBeforeReply,
     also: [raft.conflictHints],
     nodes: servers([{ term: 2, log: [1, 1] }], 2),

@@ -64,7 +64,7 @@ export const disturbedTests: readonly Test[] = [
   }),
   raft.partD.storm({
     id: 'disturbed-snapshots',
-    title: `with snapshots: ${title}`,
+    title: `with snapshots, ${title}`,
     properties: raft.stormRules.impatientD.map(unscored),
     seeds: 8,
     features: ['reads', 'snapshots'],

@@ -95,20 +95,20 @@ function staged(logs: readonly number[][], maxEntries: number, ...more: AnyPrope
 export const modelChecks: readonly Test[] = [
   raft.partA.modelCheck({
     id: 'two-leaders',
-    title: 'a leader receives a command, and another server wins the next term: every short schedule',
+    title: 'a leader receives a command, and another server wins the next term (every short schedule)',
     ...staged([[1], [], [1]], 1),
     requests: [{ at: 0, node: 's1', request: raft.put('ann', 1, 'a') }],
   }),
 
   raft.partA.modelCheck({
     id: 'rival-logs',
-    title: 'two servers with conflicting entries lead one after the other: every short schedule',
+    title: 'two servers with conflicting entries lead one after the other (every short schedule)',
     ...staged([[1], [], [2]], 1),
   }),
 
   raft.partB.modelCheck({
     id: 'follower-crashes',
-    title: 'a follower crashes between any two effects, and another server wins the next term: every short schedule',
+    title: 'a follower crashes between any two effects, and another server wins the next term (every short schedule)',
     ...staged([[1], [], []], 2, raft.durableBeforeReply),
     crashes: { most: 1, nodes: ['s2'] },
   }),

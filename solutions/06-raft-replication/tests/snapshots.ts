@@ -13,8 +13,7 @@ export const snapshotTests: readonly Test[] = [
   /** openraft#531. */
   partD.scenario({
     id: 'entries-overtake-snapshot',
-    title:
-      'snapshots arrive late: after entries beyond them, after their commit, after a newer one, and after a new term',
+    title: 'snapshots arrive after entries beyond them, after their commit, after a newer one, and after a new term',
     about: raft.snapshotInstalled,
     nodes: follower([], 2),
     script: [

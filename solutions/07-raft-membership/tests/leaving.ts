@@ -147,7 +147,7 @@ export const leavingTests: readonly Test[] = [
 
   scenario({
     id: 'only-the-outsider-can-win',
-    title: 'two to one: the leader, once a learner, has restarted with its own removal, which the other voter lacks',
+    title: 'the leader, once a learner, has restarted with its own removal, which the only other voter lacks',
     about: raft.outsiderStands,
     nodes: machines('s1 s2', configuration('s2', 's1'), {
       all,
@@ -159,7 +159,7 @@ export const leavingTests: readonly Test[] = [
 
   scenario({
     id: 'outsider-wins-twice',
-    title: 'two to one: an outsider wins, and restarts before the other voter has received any entry from it',
+    title: 'an outsider wins, and restarts before the only remaining voter has received any entry from it',
     about: raft.outsiderStands,
     nodes: outsiderOfTwo,
     script: [

@@ -118,7 +118,7 @@ const threeTerms = prune({
 export const rivalTests: readonly Test[] = [
   raft.harmIn('A').scenario({
     id: 'split-at-three',
-    title: 'from three voters to five: the leader and both learners are cut off before the first step',
+    title: 'three voters become five, and the leader and both learners are cut off before the first step',
     about: raft.quorumsOverlap,
     nodes: growing([], ['s2', 's3']),
     script: splits(['s2', 's3'], [...pushes(promote(1, 's4')), ...pushes(promote(2, 's5'))]),
@@ -126,7 +126,7 @@ export const rivalTests: readonly Test[] = [
 
   raft.harmIn('A').scenario({
     id: 'split-at-four',
-    title: 'from three voters to five: the same cut after the first step',
+    title: 'three voters become five, and the leader, the new voter and the learner are cut off after the first step',
     about: raft.quorumsOverlap,
     nodes: growing([FOUR], ['s2', 's3']),
     script: splits(['s2', 's3'], pushes(promote(1, 's5'))),
@@ -134,7 +134,7 @@ export const rivalTests: readonly Test[] = [
 
   raft.harmIn('A').scenario({
     id: 'split-at-five',
-    title: 'from three voters to five: the leader and one old voter are cut off after the second step',
+    title: 'three voters become five, and the leader and one old voter are cut off after the second step',
     about: raft.quorumsOverlap,
     nodes: growing([FOUR, raft.change(1, FIVE.join(' '))], ['s3', 's4', 's5']),
     script: splits(['s3', 's4', 's5'], tries('s1', put('ann', 1, 'a'))),
@@ -142,7 +142,7 @@ export const rivalTests: readonly Test[] = [
 
   raft.harmIn('A').scenario({
     id: 'rival-removals',
-    title: 'the 2015 counterexample: among four voters, two leaders in a row are each asked to remove the other',
+    title: 'among four voters, two leaders in a row are each asked to remove the other (the 2015 counterexample)',
     about: raft.quorumsOverlap,
     nodes: machines('s1 s2 s3 s4', configuration('s1 s2 s3 s4'), { s2: { ...raft.timeout(300), term: 1 } }),
     script: [
@@ -210,7 +210,7 @@ export const rivalTests: readonly Test[] = [
 
   raft.harmIn('A').modelCheck({
     id: 'rival-changes',
-    title: 'among four voters, two leaders in a row are each asked to remove the other: every short schedule',
+    title: 'among four voters, two leaders in a row are each asked to remove the other (every short schedule)',
     nodes: machines('s1 s2 s3 s4', configuration('s1 s2 s3 s4'), {
       all: { electionTimeoutMin: 60, electionTimeoutMax: 90, heartbeatInterval: 30 },
       s2: { term: 1 },

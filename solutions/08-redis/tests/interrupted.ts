@@ -82,14 +82,14 @@ function interruptedElection(draw: Draw): PlannedWorld {
 export const interruptedStorms = [
   redis.partB.storm({
     id: 'interrupted-failovers',
-    title: 'servers and sentinels crash, pause or are cut off at the steps of a failover',
+    title: 'a master dies, and crashes, pauses and partitions are aimed at the steps of its failover',
     seeds: 16,
     world: interruptedFailover,
     properties: [...judging('B', 'one-master'), unscored(rules['replicas-converge'])],
   }),
   redis.partC.storm({
     id: 'interrupted-elections',
-    title: 'candidates and voters crash, pause or are cut off at the steps of an election',
+    title: 'a master dies, and crashes, pauses and partitions are aimed at the steps of the election',
     seeds: 16,
     world: interruptedElection,
     properties: [...judging('C', 'one-owner'), unscored(rules['replicas-converge'])],

@@ -23,7 +23,7 @@ const resyncBegins = [
 const replication = [
   recovery('A', {
     id: 'master-dies-in-resync',
-    title: 'a snapshot arrives after its sender has died and been replaced',
+    title: 'what a master sends to a lagging replica is held up until that master has died and been replaced',
     nodes: operated,
     script: [
       ...resyncBegins,
@@ -37,13 +37,13 @@ const replication = [
   }),
   recovery('A', {
     id: 'replica-restarts-in-resync',
-    title: 'a replica restarts while its snapshot is on the way',
+    title: 'a replica misses more than the backlog, and restarts before it can catch up',
     nodes: operated,
     script: [...resyncBegins, crash('c'), ...heal, ...write('a', 3, 'x'), restart('c')],
   }),
   recovery('A', {
     id: 'promoted-in-resync',
-    title: 'a replica is promoted while its snapshot is on the way, and is later demoted again',
+    title: 'a lagging replica is promoted while any answer from its master is held up, and is later demoted again',
     nodes: operated,
     script: [
       ...resyncBegins,
@@ -66,19 +66,19 @@ const onlyS1Stands = hold({ to: ['s2', 's3'], type: 'downReply' });
 const sentinel = [
   recovery('B', {
     id: 'chosen-replica-dies',
-    title: 'the chosen replica dies before it gets the order',
+    title: 'the master dies, and so does its best replica, before any order to take over can reach it',
     nodes: withSentinels(1, four),
     script: [...masterDies, upTo(promotes('b')), crash('b')],
   }),
   recovery('B', {
     id: 'new-master-dies',
-    title: 'the new master dies before the other replicas have heard of it',
+    title: 'the master dies, and later its best replica, while all orders to the other replicas are lost',
     nodes: withSentinels(1, four),
     script: [hold({ to: ['c', 'd'], type: 'replicaOf' }), ...masterDies, upTo(names('s1', 'b')), crash('b'), ...heal],
   }),
   recovery('B', {
     id: 'replica-misses-failovers',
-    title: 'a replica with priority 0 crashes as it is told of a new master, and returns after the next failover',
+    title: 'the master dies, and later its best replica dies while a replica with priority 0 is down',
     nodes: withSentinels(1, four, { d: 0 }),
     script: [
       ...masterDies,
@@ -93,19 +93,19 @@ const sentinel = [
   }),
   recovery('B', {
     id: 'winner-dies',
-    title: 'a sentinel promotes a replica, and dies before it can announce that',
+    title: 'the master dies, and a sentinel dies just after its order to promote the best replica, if any',
     nodes: withSentinels(3, three),
     script: [onlyS1Stands, ...masterDies, upTo(promotes('b')), crash('s1'), ...heal],
   }),
   recovery('B', {
     id: 'winner-restarts',
-    title: 'a sentinel restarts just after its order, and the replica that it has promoted dies',
+    title: 'the master dies, a sentinel restarts just after its order to the best replica, if any, and that one dies',
     nodes: withSentinels(1, four),
     script: [...masterDies, upTo(promotes('b')), crash('s1'), wait(PERIOD), crash('b'), restart('s1')],
   }),
   recovery('B', {
     id: 'winner-pauses',
-    title: 'a sentinel pauses just after its order, and the others cannot hear the replica that it chose',
+    title: 'a sentinel pauses just after its order to promote b, if any, and the others cannot hear b',
     nodes: withSentinels(3, three),
     script: [
       onlyS1Stands,
@@ -121,19 +121,19 @@ const sentinel = [
   }),
   recovery('B', {
     id: 'master-returns-in-failover',
-    title: "the master returns during a failover, and the chosen replica's confirmation is lost",
+    title: 'the master returns just after the order to promote its replica, if any, and nobody can hear that replica',
     nodes: withSentinels(1, ['a', 'b']),
     script: [...masterDies, upTo(promotes('b')), hold({ from: 'b' }), restart('a'), wait(12 * PERIOD), ...heal],
   }),
   recovery('B', {
     id: 'new-master-demoted',
-    title: 'a late order makes the new master follow the dead one',
+    title: 'the master dies, and after time for a failover, its best replica is told to follow it again',
     nodes: [...withSentinels(1, three), redis.scripted('op')],
     script: [...masterDies, upTo(names('s1', 'b')), synchronise, ask('op', replicaOf('b', 'a'))],
   }),
   recovery('B', {
     id: 'demotion-interrupted',
-    title: 'a replaced master crashes again before the order to step down arrives',
+    title: 'a master returns after time for a failover, and crashes again before any order to step down arrives',
     nodes: withSentinels(1, ['a', 'b']),
     script: [
       ...masterDies,
@@ -161,13 +161,13 @@ const a2IsAhead = [startServing, hold(copiesTo('a3')), ...write('a1', 1, keyOf(0
 const cluster = [
   recovery('C', {
     id: 'candidate-dies',
-    title: 'the best replica dies as the masters vote for it',
+    title: 'a master dies, and its best replica dies just after its request for votes, if any',
     nodes: clusterOf([3, 1, 1]),
     script: [...a2IsAhead, upTo(stands('a2')), crash('a2'), replaced('a1', 'a3')],
   }),
   recovery('C', {
     id: 'elected-replica-dies',
-    title: 'the winner of an election dies when only one master has heard of its claim',
+    title: 'a master dies, and so does its best replica, when at most one master can have heard of its claim',
     nodes: clusterOf([3, 1, 1]),
     script: [
       ...a2IsAhead,
@@ -181,7 +181,7 @@ const cluster = [
   }),
   recovery('C', {
     id: 'voters-restart',
-    title: 'the other masters restart during an election, and never hear from the failed one again',
+    title: 'a master dies, and the others restart just after the request for their votes, if any',
     nodes: clusterOf([2, 1, 1]),
     script: [
       synchronise,
@@ -195,7 +195,7 @@ const cluster = [
   }),
   recovery('C', {
     id: 'master-fails-twice',
-    title: 'a master returns during an election whose votes are lost, and then dies',
+    title: 'a master crashes and returns while all votes are lost, and then dies',
     nodes: clusterOf([2, 1, 1]),
     script: [
       synchronise,
@@ -224,7 +224,8 @@ const cluster = [
   }),
   recovery('C', {
     id: 'elected-replica-restarts',
-    title: 'the winner restarts before anybody has heard of its claim, and the cut-off master returns with a WAIT',
+    title:
+      'a cut-off master gets a WAIT, and returns as its replica crashes, before any claim of that replica is heard',
     nodes: clusterOf([2, 1, 1]),
     script: [
       startServing,
@@ -252,13 +253,13 @@ const keyMoves = [
 const moves = [
   recovery('D', {
     id: 'both-die-at-hand-over',
-    title: 'the target dies before it gets the hand-over, and then the source dies too',
+    title: 'the target dies before any hand-over can reach it, and then the source dies too',
     nodes: clusterOf([2, 2, 1]),
     script: [...keyMoves, crash('b1'), replaced('b1', 'b2'), crash('a1'), ...heal],
   }),
   recovery('D', {
     id: 'slot-won-back',
-    title: "a dead source's hand-over arrives just as its replica is elected",
+    title: 'the source dies, and its hand-over, if any, is held up until its replica has had time to stand',
     nodes: clusterOf([2, 1, 1, 1, 1]),
     // The two claim the slot before either hears from the other.
     filters: [{ from: ['a2', 'b1'], to: ['a2', 'b1'], then: { kind: 'deliver', delay: 4 } }],
@@ -266,7 +267,7 @@ const moves = [
   }),
   recovery('D', {
     id: 'replicas-die-in-move',
-    title: 'each master loses its only replica while it waits for that replica',
+    title: 'the target and then the source of a move lose their only replica',
     nodes: clusterOf([2, 2, 1]),
     script: [
       startServing,
@@ -280,7 +281,7 @@ const moves = [
   }),
   recovery('D', {
     id: 'late-copy-after-failover',
-    title: "a key moves and is overwritten, and then a late copy reaches the target's successor",
+    title: 'the target dies, and its successor gets a write, and later the first messages of the move again',
     nodes: clusterOf([1, 2, 1]),
     filters: [
       { type: ['restore', 'handOver'], to: 'b2', nth: 1, then: { kind: 'duplicate', copies: 1, spread: 10 * PERIOD } },
@@ -302,7 +303,7 @@ const moves = [
   }),
   recovery('D', {
     id: 'successor-waits',
-    title: 'the target dies when only one of its two replicas has the key, and the other stays behind',
+    title: 'one of two replicas of the target falls behind during a move, and the target dies',
     nodes: clusterOf([1, 3, 1]),
     script: [
       startServing,

@@ -17,7 +17,7 @@ const switchTo = (master: NodeId) => [
 const replication = [
   recovery('A', {
     id: 'failovers-without-writes',
-    title: 'failovers with an empty backlog and with one entry, in which no replica is missing anything',
+    title: 'an operator fails over before any write, and twice after a single one',
     nodes: operated,
     script: [
       synchronise,
@@ -52,7 +52,7 @@ const replication = [
   }),
   recovery('A', {
     id: 'empty-snapshot',
-    title: 'servers with one key copy an empty master, and then restart or are promoted',
+    title: 'a replica that has missed the only write is promoted, and then the others restart or are promoted',
     nodes: operated,
     script: [
       synchronise,
@@ -78,7 +78,7 @@ const sentinel = [
   }),
   recovery('B', {
     id: 'back-to-first-master',
-    title: 'after a failover without data, all sentinels restart, and can promote only the first master',
+    title: 'a master without data crashes and returns, and then the only other server dies as all sentinels restart',
     nodes: withSentinels(2, ['a', 'b']),
     script: [
       synchronise,
@@ -155,7 +155,7 @@ const moves = [
   }),
   recovery('D', {
     id: 'only-key-in-use',
-    title: "clients use a slot's only key after it has been copied, and again before a replica has deleted it",
+    title: "clients use a slot's only key while its move is held up, and again while the source's replica lags",
     nodes: clusterOf([2, 1, 1]),
     script: [
       startServing,
@@ -197,7 +197,7 @@ const moves = [
   }),
   recovery('D', {
     id: 'snapshot-of-marks',
-    title: 'a replica learns of two moves from a snapshot without keys, and is then promoted',
+    title: 'a replica without keys misses the start of two moves, has time to catch up, and then loses its master',
     nodes: clusterOf([1, 2, 1], { backlog: 1 }),
     script: [
       startServing,

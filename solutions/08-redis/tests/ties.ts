@@ -22,7 +22,7 @@ export const ties = [
   }),
   recovery('B', {
     id: 'sentinels-split-vote',
-    title: 'two sentinels pause and wake together, just after they have agreed that the master is down',
+    title: 'two sentinels lose their master, and later pause and wake together',
     nodes: redis.withSentinels(2, ['a', 'b', 'c']),
     tieOrder: ['s1', 's2'],
     script: [
@@ -38,7 +38,7 @@ export const ties = [
   }),
   recovery('C', {
     id: 'replicas-split-vote',
-    title: 'two equal replicas of a dead master wake together, and each is heard first by one master',
+    title: 'two equal replicas of a dead master pause and wake together',
     nodes: clusterOf([3, 1, 1]),
     tieOrder: ['a2', 'b1', 'a3', 'c1'],
     script: [
@@ -68,7 +68,7 @@ export const ties = [
   }),
   recovery('C', {
     id: 'three-epochs-collide',
-    title: 'three masters with the same epoch first hear of each other at the same moment',
+    title: 'three masters start with the same epoch, and pause and wake together',
     nodes: redis.cluster(threeMasters, { slots: redis.slotTable(threeMasters, 3, () => 0) }),
     scored: ['epochs-distinct'],
     tieOrder: [],

@@ -48,7 +48,7 @@ function disturbedWorld(draw: Draw): PlannedWorld {
 
 export const disturbedAppends = lab.partB.storm({
   id: 'disturbed-appends',
-  title: 'there are two crashes during one append; later, old messages and misrouted appends arrive again',
+  title: 'two crashes are aimed at one append; later, old messages and misrouted appends arrive again',
   seeds: 24,
   properties: [...lab.gfsSafety, lab.clientsAnswered, lab.reReplicated].map(unscored),
   world: disturbedWorld,
@@ -65,14 +65,17 @@ const once = (id: string, title: string, request: Json): SingleRequest => ({
 const stall = [...lab.appends('c1', 'a'), ...lab.reads('c1', 'r'), hold({ to: 'c1', from: ['s1', 's2', 's3'] })];
 const reconnect = [discard({}), releaseAll];
 
-export const waitingOperations = askedOnce(
-  [once('append', 'an append', lab.append('b')), once('read', 'a read', { type: 'read', id: 'b' })],
-  [
-    {
-      id: 'replacement',
-      title: 'a replica dies, and the master restarts',
-      stall,
-      change: [crash('s1'), crash('m'), wait(PERIOD), restart('m'), ...reconnect],
-    },
-  ],
-).map(({ id, title, script }) => lab.chunkScenario(id, title, script));
+const replacement = {
+  id: 'replacement',
+  title: 'a replica dies, and the master restarts',
+  stall,
+  change: [crash('s1'), crash('m'), wait(PERIOD), restart('m'), ...reconnect],
+};
+const requests = [once('append', 'an append', lab.append('b')), once('read', 'a read', { type: 'read', id: 'b' })];
+
+// The usual title says that the request is sent only once, but here the student's client sends it, and may retry.
+export const waitingOperations = requests.flatMap((request) =>
+  askedOnce([request], [replacement]).map(({ id, script }) =>
+    lab.chunkScenario(id, `a client is asked for ${request.title}, and has to wait while ${replacement.title}`, script),
+  ),
+);

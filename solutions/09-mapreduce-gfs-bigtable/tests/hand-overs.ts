@@ -89,7 +89,7 @@ function handOverWorld(draw: Draw): PlannedWorld {
 
 export const handOvers = lab.partB.storm({
   id: 'hand-overs',
-  title: 'a second fault strikes at each step of replacing a replica',
+  title: 'a replica fails, and further faults are aimed at the steps of its replacement',
   seeds: 50,
   properties: [...lab.gfsSafety.map(unscored), lab.clientsAnswered, lab.reReplicated],
   world: handOverWorld,
@@ -109,7 +109,7 @@ function interruptedRepair(type: string, victim: 'sender' | 'receiver', fate: 'r
   ];
   return lab.chunkScenario(
     `${type === 'newVersion' ? 'version' : type}-${victim}-${fate}`,
-    `a replica dies, and the ${victim} of the next ${type} message ${fate}`,
+    `a replica dies, and the ${victim} of the next ${type} message, if any, ${fate}`,
     [
       ...appends('c1', 'a'),
       wait(FIRST_FAULT),
@@ -161,7 +161,7 @@ export const interruptedRepairs = [
   ),
   lab.chunkScenario(
     'late-clone',
-    'an order to clone is held up while its target is silent, and later another server dies',
+    'a replica dies, any order to clone to s3 is held up while s3 is silent, and later another server dies',
     [
       ...appends('c1', 'a'),
       hold({ type: 'clone', where: (message) => Object(message).to === 's3' }),

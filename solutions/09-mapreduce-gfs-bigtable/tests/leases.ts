@@ -72,14 +72,14 @@ export const leaseScenarios: readonly Test[] = [
     faults: [cutOff('s1', JUST_EXTENDED), { kind: 'crash', node: 'm', at: JUST_EXTENDED, restartAfter: PERIOD / 20 }],
     moments: asLeaseEnds(JUST_EXTENDED),
   }),
-  leaseScenario('late-lease', 'the last extensions of a lease arrive after they have run out', {
+  leaseScenario('late-lease', 'heartbeats are lost, and any lease is held up until after it has run out', {
     filters: [
       { type: 'lease', window: [START - 8 * PERIOD, LONG_AFTER], then: { kind: 'hold', until: LONG_AFTER } },
       { type: 'heartbeat', window: [START, LONG_AFTER + lease], then: { kind: 'drop' } },
     ],
     moments: [LONG_AFTER + PERIOD / 2],
   }),
-  leaseScenario('paused-primary', 'an append arrives during a lease, but the primary is paused until after its end', {
+  leaseScenario('paused-primary', 'appends arrive while the replicas are paused for longer than a lease', {
     faults: replicas.map((node) => ({ kind: 'pause', node, at: START, for: lease + 4 * PERIOD })),
     moments: [START + PERIOD / 2, START + lease + 2 * PERIOD],
   }),

@@ -56,7 +56,7 @@ function world(draw: Draw): PlannedWorld {
 
 export const reExecutions = lab.partA.storm({
   id: 're-executions',
-  title: 'the workers that take over a task fail too',
+  title: 'crashes and pauses are aimed again and again at the same few steps of a task',
   seeds: 30,
   properties: [...lab.jobSafety.map(unscored), lab.jobFinishes],
   world,
@@ -84,7 +84,7 @@ export const repeatedCrashes = Object.entries(STEPS).map(([name, trigger]) => {
   );
   return lab.partA.scenario({
     id: `crashes-at-${name}`,
-    title: `one worker after another crashes at its ${name} step`,
+    title: `up to five times, a worker crashes as it reaches its ${name} step`,
     ownRule: lab.jobFinishes,
     properties: [...lab.jobSafety.map(unscored), lab.jobFinishes],
     world: { ...calm, plan: { ...calm.plan, faults } },

@@ -171,7 +171,7 @@ function recoveriesWorld(draw: Draw, { isSplit }: { isSplit: boolean }): Planned
 
 export const recoveries = lab.partC.storm({
   id: 'recoveries',
-  title: 'one recovery after another is cut short, whatever the last server left behind',
+  title: 'servers take turns, and may be stopped at any step of their work or their recovery',
   seeds: 40,
   properties: [...[...lab.tabletSafety, lab.replayBounded].map(unscored), lab.tabletAvailable],
   world: (draw) => recoveriesWorld(draw, { isSplit: false }),
@@ -179,7 +179,7 @@ export const recoveries = lab.partC.storm({
 
 export const splitRecoveries = lab.partD.storm({
   id: 'split-recoveries',
-  title: 'a split is cut short, and so are the recoveries of its two halves',
+  title: 'servers take turns, and may be stopped at any step of a split or a recovery',
   seeds: 30,
   properties: [unscored(lab.splitLinearizable), lab.splitCompletes],
   world: (draw) => recoveriesWorld(draw, { isSplit: true }),

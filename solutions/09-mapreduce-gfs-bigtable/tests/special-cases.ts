@@ -33,7 +33,7 @@ export const specialCases: readonly Test[] = [
   smallestJob('empty-job', 'the input is empty, and the only worker restarts', ''),
   smallestJob('one-word', 'the input is one word, and the only worker restarts', 'a'),
 
-  lab.chunkScenario('empty-chunk', 'an empty chunk is read, copied and recovered, and then one with a single record', [
+  lab.chunkScenario('empty-chunk', 'servers crash and restart while a chunk is empty, and when it has one record', [
     ...reads('c1', 'r1'),
     crash('s1'),
     wait(12 * PERIOD),

@@ -42,7 +42,7 @@ function directScenario(id: string, title: string, script: (asks: Asks) => Step[
 const pausedRecovery = (nth: number) =>
   directScenario(
     `paused-recovery-${nth}`,
-    `a server pauses at reply ${nth} of its recovery, and another takes over`,
+    `a server pauses at reply ${nth} of its recovery, if any, while another has time to take over`,
     (asks) => [
       ...asks('t1', put('a', 'x'), put('a', 'y'), put('a', 'z')),
       crash('t1'),
@@ -75,7 +75,7 @@ const lockMoves = [
 const formerServer = (operation: lab.Operation) =>
   directScenario(
     `former-server-${operation.type}`,
-    `a server with a slow clock gets its last extension late, and then a ${operation.type} for a row of its successor`,
+    `a server with a slow clock loses touch with Chubby, and gets a ${operation.type} after a put to another server`,
     (asks) => [
       hold({ from: 'chubby', to: 't1' }),
       may(sent({ from: 'chubby', to: 't1' }), 4 * PERIOD),
@@ -98,7 +98,7 @@ export const takeoverScenarios: readonly Test[] = [
   formerServer(remove('a')),
   directScenario(
     'write-never-stored',
-    'a row is read while a write is on its way to the log, which it never reaches',
+    'a server gets a put and a get, while none of its messages reach the file system',
     (asks) => [
       hold({ from: 't1', to: 'gfs' }),
       ...asks('t1', put('a', 'x'), get('a')),
@@ -109,7 +109,7 @@ export const takeoverScenarios: readonly Test[] = [
   ),
   directScenario(
     'write-never-confirmed',
-    'a write is stored, but its server first hears that the lock is lost',
+    'a server gets a put, hears nothing from the file system, and loses touch with Chubby for a while',
     (asks) => [
       hold({ from: 'gfs', to: 't1' }),
       ...asks('t1', put('a', 'x')),
@@ -126,7 +126,7 @@ export const takeoverScenarios: readonly Test[] = [
     wait(3 * PERIOD),
     ...asks('t2', get('a')),
   ]),
-  directScenario('crash-loop', 'a server crashes after every write that it sends to the log', (asks) =>
+  directScenario('crash-loop', 'a server crashes after every put, before it hears from the file system', (asks) =>
     times(8, (i) => [
       hold({ from: 'gfs', to: 't1' }),
       ...asks('t1', put('a', `c${i}`)),
@@ -137,7 +137,7 @@ export const takeoverScenarios: readonly Test[] = [
   ),
   directScenario(
     'writes-around-split',
-    'a deletion is in flight when a split begins, and a put follows it',
+    'a deletion, a split and a put arrive while the replies of the file system are held up',
     (asks) => [
       ...asks('t1', put('z', 'x')),
       hold({ from: 'gfs', to: 't1' }),
@@ -151,7 +151,7 @@ export const takeoverScenarios: readonly Test[] = [
   ),
   lab.tabletScenario(
     'half-taken-over',
-    'a tablet splits, and an idle server must take over from the one that split it',
+    'a tablet splits, and then the first of three servers dies',
     [put('a', 'x'), split, get('z'), crash('t1'), get('a'), get('z')],
     lab.tabletOptions(3),
   ),

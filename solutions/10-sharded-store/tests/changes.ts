@@ -21,10 +21,10 @@ export function changesTo(shard: keyof typeof threeGroups): Change[] {
   };
   return [
     { id: 'failover', title: 'a failover', change: (s) => s.restart(owner) },
-    { id: 'move', title: 'a move', change: moveAway },
+    { id: 'move', title: 'an attempted move', change: moveAway },
     {
       id: 'lost-ack',
-      title: 'a move that is not acknowledged',
+      title: 'an attempted move in which the owner cannot hear the target',
       change(s) {
         s.cut({ from: 'g4', to: owner });
         moveAway(s);
@@ -32,7 +32,7 @@ export function changesTo(shard: keyof typeof threeGroups): Change[] {
     },
     {
       id: 'both',
-      title: 'a move and a failover',
+      title: 'an attempted move and a failover',
       change(s) {
         moveAway(s);
         s.restart(owner, 'g4');
@@ -40,7 +40,7 @@ export function changesTo(shard: keyof typeof threeGroups): Change[] {
     },
     {
       id: 'transit',
-      title: 'a failover in the middle of a move',
+      title: 'a failover during an attempted move',
       change(s) {
         s.kill('g4');
         moveAway(s);
@@ -50,7 +50,7 @@ export function changesTo(shard: keyof typeof threeGroups): Change[] {
     },
     {
       id: 'return',
-      title: 'a move there and back, and a failover',
+      title: 'an attempted move there and back, and a failover',
       change(s) {
         moveAway(s);
         s.startNextMove(shard, owner);

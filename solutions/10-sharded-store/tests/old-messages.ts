@@ -27,7 +27,7 @@ const clients = numbered('c', 40);
 const longAgo = (part: 'A' | 'C', shards: readonly string[]) =>
   storeScenario(part, {
     id: part === 'A' ? 'old-request' : 'old-commit',
-    title: 'the messages of a transaction arrive again after 150 others, from 40 clients',
+    title: '40 clients run over 150 transactions, and the messages of the first ones arrive again much later',
     filters: lateCopies,
     script(s) {
       const onEach = (name: string) => shards.map((shard) => append(`${shard}/${name}`));
@@ -43,7 +43,7 @@ const longAgo = (part: 'A' | 'C', shards: readonly string[]) =>
 const repeatedMove = (id: string, link: { readonly from: string; readonly to?: string }) =>
   storeScenario('B', {
     id,
-    title: 'the messages of a move arrive again while the same move is repeated, and its transfer is lost',
+    title: 'the messages of a move arrive again while the same move is repeated, and g2 hears nothing from g1',
     takesSnapshots: true,
     filters: lateCopies,
     script(s) {
@@ -160,7 +160,7 @@ const oldCopy = (part: 'B' | 'D', id: string, what: string, begin: (script: Scri
 const oldRefusal = (hops: number) =>
   storeScenario('C', {
     id: `old-refusal-${hops}`,
-    title: `two transactions want one key, g2's first messages are slow, and the groups lose contact at step ${hops}`,
+    title: "two transactions want one key, g2's first messages are slow, and then g1 and g2 lose contact",
     owners: threeGroups,
     filters: [{ from: 'g2', to: ['g1', 'c1'], window: [0, PERIOD / 2], then: { kind: 'hold', until: 1.8 * PERIOD } }],
     script(s) {
@@ -185,7 +185,7 @@ export const oldMessages = [
   }),
   storeScenario('D', {
     id: 'old-copy-and-newer-route',
-    title: 'a shard is asked to move twice while most messages from g2 are lost, and its first owner fails over',
+    title: 'a shard is asked to move twice while other groups hardly hear from g2, and its first owner fails over',
     owners: { a: 'g1', b: 'g1' },
     // Between two of g1's ticks, only the reply to c2's commit gets through from g2.
     filters: [
@@ -256,7 +256,7 @@ export const oldMessages = [
   }),
   storeScenario('B', {
     id: 'old-move',
-    title: 'the messages of the first moves arrive again after 20 others',
+    title: 'a shard is asked to move 21 times, and the messages of the first moves arrive again much later',
     properties: [unscored(shardsPlaced)],
     filters: lateCopies,
     script(s) {

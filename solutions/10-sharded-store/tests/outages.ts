@@ -11,6 +11,7 @@ import {
   type Script,
   shardsIndependent,
   shardsPlaced,
+  showHops,
   storeScenario,
 } from '#lab/10-sharded-store';
 
@@ -34,7 +35,7 @@ function outlast(s: Script, outage = OUTAGE): void {
 const commitOutage = (hops: number, hasFailover: boolean) =>
   storeScenario(hasFailover ? 'D' : 'C', {
     id: `commit-${hasFailover ? 'failover' : 'outage'}-${hops}`,
-    title: `after message ${hops} of a commit, the groups ${hasFailover ? 'fail over and ' : ''}lose contact`,
+    title: `${showHops(hops)} into a commit, the groups ${hasFailover ? 'fail over and ' : ''}lose contact`,
     script(s) {
       s.start('c1', ...both);
       s.waitForHops(hops);
@@ -48,10 +49,10 @@ const commitOutage = (hops: number, hasFailover: boolean) =>
   });
 
 /** For designs that send only on ticks: the groups hear from each other once in a little over two periods. */
-const slowCommitOutage = (rounds: number) =>
+const slowCommitOutage = (rounds: 1 | 2) =>
   storeScenario('C', {
     id: `slow-commit-outage-${rounds}`,
-    title: `the groups lose contact for a long time, after exchange ${rounds} of a slow commit`,
+    title: `in a commit, messages between groups get through only ${rounds === 1 ? 'once' : 'twice'} before an outage`,
     script(s) {
       s.cut({ from: groups, to: groups });
       s.start('c1', ...both);
@@ -67,7 +68,7 @@ const slowCommitOutage = (rounds: number) =>
 const moveOutage = (hops: number) =>
   storeScenario('B', {
     id: `move-outage-${hops}`,
-    title: `after message ${hops} of a move, the groups lose contact for a long time`,
+    title: `${showHops(hops)} into a move, the groups lose contact for a long time`,
     properties: [unscored(shardsPlaced)],
     script(s) {
       s.commit('c1', append('a/x'));
@@ -86,7 +87,7 @@ const moveOutage = (hops: number) =>
 const clientDies = (hops: number) =>
   storeScenario('C', {
     id: `client-dies-${hops}`,
-    title: `after message ${hops} of a commit, the client dies and the next messages are lost`,
+    title: `${showHops(hops)} into a commit, the client dies and the next messages are lost`,
     script(s) {
       s.start('c1', ...both);
       s.waitForHops(hops);
@@ -105,7 +106,7 @@ const clientDies = (hops: number) =>
 const clientMovesOn = (shard: string, hops: number, isUnrelated = false) =>
   storeScenario('C', {
     id: `client-moves-on-${shard}-${hops}${isUnrelated ? '-unrelated' : ''}`,
-    title: 'a commit finishes after its client may have given up, while the next reply to that client is lost',
+    title: 'a commit is stalled until its client may have given up, and then the replies to that client are lost',
     script(s) {
       s.cut({ from: groups, to: groups });
       s.start('c1', ...both);
@@ -142,7 +143,7 @@ const blockedMove = (direction: 'out' | 'in', hops: number) =>
   storeScenario('B', {
     ...withBystander,
     id: `blocked-move-${direction}-${hops}`,
-    title: `a move is blocked after message ${hops}, while a client uses another shard of g1`,
+    title: `g2 is cut off ${showHops(hops)} into a move, while a client uses another shard of g1`,
     script: (s) => bystander(s, hops, () => (direction === 'out' ? s.startMove('a', 'g2') : s.startMove('b', 'g1'))),
   });
 
@@ -150,7 +151,7 @@ const blockedDrain = (shards: 'ab' | 'ba', hops: number) =>
   storeScenario('D', {
     ...withBystander,
     id: `blocked-drain-${shards}-${hops}`,
-    title: `a move meets a commit that is blocked after message ${hops}, while a client uses another shard of g1`,
+    title: `g2 is cut off ${showHops(hops)} into a commit, shard a is asked to move, and a client uses shard c`,
     script(s) {
       const startCommit = () => s.start('c1', ...[...shards].map((shard) => append(`${shard}/x`)));
       bystander(s, hops, startCommit, () => s.startMove('a', 'g3'));
@@ -186,7 +187,8 @@ export const outages = [
   }),
   ...[1, 2].flatMap((hops) => [blockedMove('out', hops), blockedMove('in', hops)]),
   ...[2, 4].flatMap((hops) => [blockedDrain('ab', hops), blockedDrain('ba', hops)]),
-  ...[1, 2].map(slowCommitOutage),
+  slowCommitOutage(1),
+  slowCommitOutage(2),
   ...[1, 3].flatMap((hops) => [clientMovesOn('a', hops), clientMovesOn('b', hops)]),
   ...[1, 3].flatMap((hops) => [clientMovesOn('a', hops, true), clientMovesOn('b', hops, true)]),
   ...[1, 2, 3, 4].flatMap((hops) => [moveOutage(hops), clientDies(hops)]),

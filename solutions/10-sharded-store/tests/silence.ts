@@ -11,6 +11,7 @@ import {
   PAYLOAD,
   type Script,
   shardsPlaced,
+  showHops,
   storeScenario,
 } from '#lab/10-sharded-store';
 import { type Change, changesTo, threeGroups } from './changes.ts';
@@ -19,7 +20,7 @@ import { type Change, changesTo, threeGroups } from './changes.ts';
 const stalledCommit = (shard: string, hops: 2 | 3, { id, title, change }: Change) =>
   storeScenario('D', {
     id: `stalled-${hops}-${shard}-${id}`,
-    title: `a client falls silent after message ${hops} of its commit, and shard ${shard} goes through ${title}`,
+    title: `a client falls silent ${showHops(hops)} into a commit, and shard ${shard} goes through ${title}`,
     owners: threeGroups,
     takesSnapshots: true,
     script(s) {
@@ -64,7 +65,7 @@ const abandonedAbort = (part: 'C' | 'D', shard: string, { id, title, change }: C
 const twoBehindCommit = (order: 'abc' | 'bca', hops: number) =>
   storeScenario('D', {
     id: `two-moves-behind-${order}-${hops}`,
-    title: `two shards of one group move while a commit on both is stalled after message ${hops}`,
+    title: `two groups lose contact ${showHops(hops)} into a commit, and two of its shards are asked to move`,
     owners: { a: 'g1', b: 'g2', c: 'g2' },
     properties: [unscored(shardsPlaced)],
     script(s) {
@@ -140,7 +141,7 @@ export const silence = [
   ...[2, 3, 4, 5].flatMap((hops) => [twoBehindCommit('abc', hops), twoBehindCommit('bca', hops)]),
   movedToIdleGroup,
   abandonedAbort('C', 'b', { id: 'outage', title: 'a long outage', change: (s) => s.wait(250) }),
-  unconfirmedMove('B', 'move', 'and the shard moves on', (s) => {
+  unconfirmedMove('B', 'move', 'and the shard is asked to move on', (s) => {
     s.startNextMove('a', 'g1');
     s.wait(2);
   }),

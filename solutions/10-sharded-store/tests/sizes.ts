@@ -7,7 +7,7 @@ const clients = numbered('c', 40);
 /** A request's number or timestamp must rise even if the clock has hardly moved. */
 const burst = storeScenario('A', {
   id: 'burst',
-  title: 'two clients make equal requests, many in each millisecond',
+  title: 'two clients make equal requests in quick succession, over a very fast network',
   filters: [{ window: [0, PERIOD / 20], then: { kind: 'deliver', delay: 0.05 } }],
   script(s) {
     for (const client of ['c1', 'c2']) {
@@ -24,7 +24,7 @@ export const sizes = [
   burst,
   storeScenario('B', {
     id: 'large-shard',
-    title: 'a shard with 150 keys moves, while the replies to 40 clients are lost',
+    title: 'a shard with 150 keys is asked to move, while the replies to 40 clients are lost',
     script(s) {
       const batches = times(5, (batch) => times(30, (i) => `a/${30 * batch + i}`));
       for (const keys of batches) s.commit('c1', ...keys.map((key) => append(key)));

@@ -113,7 +113,7 @@ const overtaken = ({ id, title, change }: Change) =>
 export const specialCases = [
   storeScenario('B', {
     id: 'deleted-while-away',
-    title: 'a shard is asked to move away and back, and its only key is deleted in between',
+    title: 'a shard is asked to move away and back, and in between a client tries to delete its only key',
     script(s) {
       s.commit('c1', append('a/x'));
       s.cut({ from: 'g2', to: 'g1' });
@@ -129,7 +129,7 @@ export const specialCases = [
   }),
   storeScenario('B', {
     id: 'read-at-former-owner',
-    title: 'a write and a read follow a move, while the former owner hears nothing from the new one',
+    title: 'a write and a read follow a request to move, while the old owner hears nothing from the new one',
     script(s) {
       s.cut({ from: 'g2', to: 'g1' });
       s.startMove('a', 'g2');
@@ -144,7 +144,7 @@ export const specialCases = [
   }),
   storeScenario('B', {
     id: 'empty-shard',
-    title: 'a delete empties a shard, which then moves before the retry',
+    title: "a client is cut off as it tries to delete a shard's only key, and the shard is asked to move",
     script(s) {
       s.commit('c1', append('a/x'));
       s.start('c1', remove('a/x'));
@@ -161,7 +161,7 @@ export const specialCases = [
   }),
   storeScenario('B', {
     id: 'swap',
-    title: 'two groups exchange their shards at the same moment',
+    title: 'two groups are asked to exchange their shards at the same moment',
     script(s) {
       s.commit('c1', append('a/x'));
       s.startMove('a', 'g2', 'o1');
@@ -212,7 +212,7 @@ export const specialCases = [
   }),
   storeScenario('D', {
     id: 'two-in-transit',
-    title: 'a group fails over while two of its shards are on their way',
+    title: 'two shards are asked to move to a group that cannot be reached, and their owner fails over',
     owners: { a: 'g1', b: 'g1' },
     script(s) {
       s.commit('c1', append('a/x'));

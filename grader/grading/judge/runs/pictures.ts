@@ -3,7 +3,7 @@
 import type { NodePlan } from '../../../engine/simulator/plan.ts';
 import { picturesAfter } from '../../../engine/simulator/run-state.ts';
 import type { TraceEvent } from '../../../engine/trace/events.ts';
-import type { Box, DrawPicture, Picture } from '../../../engine/trace/picture.ts';
+import { type Box, type DrawPicture, legendSentences, type Picture } from '../../../engine/trace/picture.ts';
 import { mentions } from '../../../engine/trace/text.ts';
 import type { Counterexample } from '../report.ts';
 
@@ -47,5 +47,8 @@ export function earlierOf(
         last.columns[it.column] === then.picture.columns[column] && it.detail === detail && mentions(it.text, text),
     );
   if (now !== undefined && !now.isDown && now.summary === row.summary && row.boxes.every(remains)) return {};
-  return { earlier: { event: event.n, picture: { ...then.picture, rows: [row] } } };
+  const legend = legendSentences(then.picture)
+    .filter((it) => !last.legend.includes(it))
+    .join(' ');
+  return { earlier: { event: event.n, picture: { ...then.picture, rows: [row], legend } } };
 }

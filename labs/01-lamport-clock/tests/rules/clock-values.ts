@@ -15,7 +15,7 @@ import {
 } from '#course';
 import { arrivalsBetween, notSetForward, setBack, twoClocks } from './causes/readings.ts';
 import type { PhysicalTypes } from './protocols.ts';
-import { round, tick } from './rounding.ts';
+import { round, roundDown, tick } from './rounding.ts';
 
 const { cause, property } = typed<PhysicalTypes>();
 
@@ -157,7 +157,8 @@ function tooEarly(state: Known, shown: Reading, verb: string): Violation | undef
   state.least[node] = shown;
   const least = runOn(state, known, at, -1);
   if (time >= least - tick) return undefined;
-  const because = `${node} ${verb} ${round(time)}, although its clock must show ${round(least)} or more by now (IR2′).`;
+  const due = `its clock must show ${roundDown(least)} or more by now (IR2′)`;
+  const because = `${node} ${verb} ${round(time)}, although ${due}.`;
   return new Violation(because, known.ref, ref);
 }
 

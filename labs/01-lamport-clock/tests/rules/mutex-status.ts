@@ -142,7 +142,10 @@ function wrongStatus(state: Accounts, node: NodeId, ref: Ref): Violation | undef
   // The queue may omit requests: Ricart and Agrawala's algorithm remembers only those that it has not answered.
   const stale = queue.find((it) => it.time !== (it.process === node ? requested : own(known.queue, it.process)));
   if (stale !== undefined)
-    return wrong(`a request from ${stale.process} (${stale.time})`, 'there is no such request, or it was released');
+    return wrong(
+      `a request from ${stale.process} with T_m = ${stale.time}`,
+      'there is no such request, or it was released',
+    );
   if (requested !== null && !state.compared) state.compared = Object.keys(known.queue).length > 0;
   return undefined;
 }

@@ -23,6 +23,8 @@ const optionsOf = (context: PropertyContext<CommitTypes>): CommitOptions[] =>
 
 /** Δ of this world, in µs. */
 export const delayIn = (context: PropertyContext<CommitTypes>): number => 1000 * (optionsOf(context)[0]?.delay ?? 0);
+/** "15Δ (150 ms)", because a diagram shows times in ms. `delay` is in µs. */
+export const deltas = (count: number, delay: number): string => `${count}Δ (${Math.round(count * delay) / 1000} ms)`;
 export const coordinatorIn = (context: PropertyContext<CommitTypes>): NodeId =>
   optionsOf(context)[0]?.coordinator ?? '';
 /** Each participant's initial balances. */

@@ -3,7 +3,7 @@
 import { entry, type Fold, type NodeId, Overdue, own, type Ref, showName, typed } from '#course';
 import { finding } from './causes/story.ts';
 import { abortedNeedlessly, whyUndecided } from './causes/waits.ts';
-import { type ByTx, coordinatorIn, delayIn, patience, settle, type Work, writersOf } from './ledger.ts';
+import { type ByTx, coordinatorIn, delayIn, deltas, patience, settle, type Work, writersOf } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
 import { noLongWaits } from './waits.ts';
 
@@ -98,5 +98,6 @@ export const commitsInTime = property<NoFailures>({
   cause: 'Without faults, no step needs a timer. Look in the diagram for a message that waits for one.',
   kind: 'eventually',
   ...noFailures,
-  missing: (state) => tooSlow(state, (time) => time > 5 && time < Infinity, 'took more than 5Δ to commit it'),
+  missing: (state) =>
+    tooSlow(state, (time) => time > 5 && time < Infinity, `took more than ${deltas(5, state.delay)} to commit it`),
 });

@@ -7,6 +7,7 @@ import {
   type ByTx,
   coordinatorIn,
   delayIn,
+  deltas,
   learnWork,
   newsIn,
   patience,
@@ -58,7 +59,7 @@ export const decidesInTime = property<Collecting>({
       delete state.open[tx];
       state.exercised = true;
       if (at <= begun.at + (patience + 0.5) * state.delay) return state;
-      const because = `${node} takes more than ${patience}Δ to decide ${showName(tx)}.`;
+      const because = `${node} takes more than ${deltas(patience, state.delay)} to decide ${showName(tx)}.`;
       return new Overdue(because, { nodes: [node], duty: `decide ${showName(tx)}`, since: begun.ref, until: ref });
     },
   },
@@ -116,7 +117,8 @@ const asks = (fellowsOf: (work: Work) => NodeId[]) =>
         const questions = state.owed[node]?.[tx] ?? [];
         const late = questions.find((it) => at > it.at + (patience + 0.5) * state.delay);
         if (late !== undefined) {
-          const because = `${node} is in doubt about ${showName(tx)}, but has not asked ${late.to} for ${patience}Δ.`;
+          const limit = deltas(patience, state.delay);
+          const because = `${node} is in doubt about ${showName(tx)}, but has not asked ${late.to} for ${limit}.`;
           return new Overdue(because, { nodes: [node], duty: `ask ${late.to} about ${showName(tx)}`, since: late.ref });
         }
         const asked = questions.find((it) => it.to === to);

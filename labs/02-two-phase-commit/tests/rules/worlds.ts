@@ -73,7 +73,8 @@ export const expectDecided = (
   outcome?: Outcome,
 ): Step[] =>
   nodes.map((node) => {
-    const sentence = `${why}, but ${node} did not report the ${outcome ?? 'outcome'} of ${tx} within ${delays}Δ.`;
+    const limit = `${delays}Δ (${delays * delay} ms)`;
+    const sentence = `${why}, but ${node} did not report the ${outcome ?? 'outcome'} of ${tx} within ${limit}.`;
     return steps.expect(decides(node, tx, outcome), delays * delay, sentence);
   });
 

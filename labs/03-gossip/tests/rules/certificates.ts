@@ -145,6 +145,8 @@ const lives = {
 /** By this many ms after the last activation, even a site that is in no hurry has discarded every certificate. */
 export const longAfter = ({ tau1, tau2 }: Lifetimes): number => 3 * (tau1 + tau2);
 
+const several = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+
 export const certificatesExpire = property<Lives>({
   ...lives,
   id: 'certificates-expire',
@@ -165,7 +167,8 @@ export const certificatesExpire = property<Lives>({
       if (age < longAfter(state)) return state;
       state.exercised ||= state.wasActive;
       const count = status.certificates + status.dormant;
-      const because = `${node} still counts death certificates (${count}), ${age} ms after the last one was activated.`;
+      const left = several(count, 'death certificate');
+      const because = `${node} still counts ${left}, ${age} ms after the last activation.`;
       return count === 0 ? state : new Violation(because, state.ref, ref);
     },
   },
@@ -189,7 +192,7 @@ export const certificatesOnTime = property<Lives>({
       text: 'After τ₁, only the sites that a certificate lists in `sites` may keep it, and it may list only r.',
     },
     {
-      saying: ['has passed for all of them'],
+      saying: ['has passed since the last activation'],
       text: 'Check for expiry at the start of every handler, and count a certificate’s age from `activated`.',
     },
   ],
@@ -226,12 +229,12 @@ export const certificatesOnTime = property<Lives>({
       const [because] = [
         age > tau1 &&
           certificates > 0 &&
-          `${node} still has active death certificates (${certificates}), although τ₁ (${tau1} ms) has passed ` +
-            'for all of them.',
+          `${node} still has ${several(certificates, 'active death certificate')}, although τ₁ (${tau1} ms) has ` +
+            'passed since the last activation.',
         age > tau1 + tau2 &&
           dormant > 0 &&
-          `${node} still has dormant death certificates (${dormant}), although τ₁ + τ₂ (${tau1 + tau2} ms) has ` +
-            'passed for all of them.',
+          `${node} still has ${several(dormant, 'dormant death certificate')}, although τ₁ + τ₂ ` +
+            `(${tau1 + tau2} ms) has passed since the last activation.`,
         state.dormant > retention * state.deletions &&
           `The sites' dormant certificates add up to at least ${state.dormant}, but r is ${retention}, so the ` +
             `deletions in this run allow at most ${retention * state.deletions}.`,

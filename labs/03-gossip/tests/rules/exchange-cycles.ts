@@ -44,6 +44,9 @@ const many = 50;
 const cyclesAt = ({ period }: Beginnings, { cycles }: Beginning, at: Micros): number =>
   period === null ? cycles : toMillis(at) / period;
 
+/** With timers, the rules measure time, and the site may have run fewer cycles than that time allows. */
+const unitOf = ({ period }: Beginnings): string => (period === null ? 'cycle' : 'period');
+
 const often = (every: number) => (every === 1 ? 'in every cycle' : `every ${every} cycles`);
 
 /**
@@ -74,7 +77,7 @@ const beginnings = (rule: Rule, isExact: boolean) =>
         const most = isExact ? 1.25 * state.every + 0.75 : 20 * state.every;
         if (idle > most && Object.keys(state.sites).length > 1) {
           const because =
-            `${node} has not started an exchange for ${Math.floor(idle)} cycles; ` +
+            `${node} has not started an exchange for ${Math.floor(idle)} ${unitOf(state)}s; ` +
             `it should start one ${often(state.every)}.`;
           const since = site.begun === 0 ? 'start' : site.ref;
           return new Overdue(because, { nodes: [node], duty: 'start an exchange', since });
@@ -100,7 +103,7 @@ const beginnings = (rule: Rule, isExact: boolean) =>
         site.partners[to] = true;
         state.exercised ||= site.begun > 1;
         const left = Object.keys(state.sites).find((it) => it !== node && site.partners[it] !== true);
-        const elapsed = now <= 1 ? 'one cycle' : `${Math.ceil(now)} cycles`;
+        const elapsed = now <= 1 ? `one ${unitOf(state)}` : `${Math.ceil(now)} ${unitOf(state)}s`;
         const because =
           site.begun > 2 + (1.2 * now) / state.every
             ? `${node} has started ${site.begun} exchanges within ${elapsed}; ` +

@@ -62,6 +62,9 @@ interface Telling {
 /** In cycles. A site's own timer may be slow, which `rumour-cycles` charges for. */
 const silentMaxIn = ({ cycles }: RumourOptions): number => (cycles === 'timer' ? 20 : 6);
 
+/** With timers, the rules measure time, and the site may have run fewer cycles than that time allows. */
+const unitIn = ({ cycles }: RumourOptions): string => (cycles === 'timer' ? 'periods' : 'cycles');
+
 const tellerOf = ({ sites }: Telling, { node }: { readonly node: NodeId }): Teller =>
   sites[node] ?? entry(sites, node, { isHot: false, untold: table(), silent: none() });
 
@@ -71,7 +74,7 @@ function offer(state: Telling, fact: Pick<Facts['request'], 'node' | 'at' | 'ref
   const [key] = Object.keys(site.untold);
   const silentMax = silentMaxIn(state.options);
   if (key === undefined || state.isAlone || countIn(site.silent, state.options, fact.at) <= silentMax) return state;
-  const silence = `has spread nothing for ${silentMax} cycles`;
+  const silence = `has spread nothing for ${silentMax} ${unitIn(state.options)}`;
   const because = `${fact.node} has never spread the new rumour ${showName(key)}, and ${silence}.`;
   return new Overdue(because, {
     nodes: [fact.node],
@@ -174,7 +177,8 @@ export const interestIsLost = property<Interest>({
         if (!feedback) noteContact(state, nameOf(rumour), fact);
         const contacts = contactsOf(state, fact.node)[nameOf(rumour)];
         if (contacts === undefined || contacts.count <= most) continue;
-        const cycles = `${contacts.count} cycles with ${feedback ? 'only unnecessary contacts' : 'contacts'}`;
+        const kind = feedback ? 'only unnecessary contacts' : 'contacts';
+        const cycles = `${contacts.count} ${unitIn(state.options)} with ${kind}`;
         const because = `${fact.node} still spreads ${showName(rumour.key)} after ${cycles}, although k is ${k}.`;
         return new Overdue(because, {
           nodes: [fact.node],

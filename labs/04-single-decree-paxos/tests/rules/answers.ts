@@ -4,7 +4,16 @@ import { type Facts, type NodeId, Overdue, type Ref, type Rule, typed, Violation
 import type { PaxosMessage } from '../../messages.ts';
 import { missingAnswer } from './causes/acceptor.ts';
 import { findings } from './causes/run.ts';
-import { deltaOf, isAcceptor, isLearner, optionsOf, type PaxosTypes, REACTION_MAX, show } from './protocol.ts';
+import {
+  deltaOf,
+  inDeltas,
+  isAcceptor,
+  isLearner,
+  optionsOf,
+  type PaxosTypes,
+  REACTION_MAX,
+  show,
+} from './protocol.ts';
 
 const { property } = typed<PaxosTypes>();
 
@@ -98,14 +107,19 @@ function improper({ audience }: Answers, desk: Desk, fact: Facts<PaxosTypes>['se
 
 /** An acceptor must answer for these reasons within `delays` Δ. `check` judges each message that it sends. */
 const answering = (about: Rule, reasons: readonly Reason[], delays: number, check?: typeof improper) => {
-  const overdue = (node: NodeId, { duties: [duty] }: Desk, at: number): Violation | undefined => {
+  const overdue = (
+    { patience }: Answers,
+    node: NodeId,
+    { duties: [duty] }: Desk,
+    at: number,
+  ): Violation | undefined => {
     if (duty === undefined || duty.until >= at) return undefined;
     const { asked, waiting, ref } = duty;
     const [what, answer] =
       asked.type === 'prepare' ? [`promise ${asked.n}`, 'its promise'] : [`accept ${show(asked)}`, '`accepted`'];
     const because =
       `${node} was asked to ${what}, and had seen no higher number. ` +
-      `Within ${delays} Δ it did not send ${answer} to ${waiting.join(', ')}.`;
+      `Within ${inDeltas(delays, patience / delays / 1000)} it did not send ${answer} to ${waiting.join(', ')}.`;
     return new Overdue(because, { nodes: [node], duty: `send ${answer}`, since: ref });
   };
   const nothing = (): Desk => ({ heard: {}, highest: 0, accept: { n: 0, isCutOff: false }, promised: 0, duties: [] });
@@ -127,25 +141,27 @@ const answering = (about: Rule, reasons: readonly Reason[], delays: number, chec
     on: {
       deliver(state, fact) {
         const desk = state.of[fact.node];
-        return desk === undefined ? state : (overdue(fact.node, desk, fact.at) ?? asked(state, desk, fact, reasons));
+        return desk === undefined
+          ? state
+          : (overdue(state, fact.node, desk, fact.at) ?? asked(state, desk, fact, reasons));
       },
       send(state, fact) {
         const desk = state.of[fact.node];
         if (desk === undefined) return state;
-        return overdue(fact.node, desk, fact.at) ?? check?.(state, desk, fact) ?? answered(state, desk, fact);
+        return overdue(state, fact.node, desk, fact.at) ?? check?.(state, desk, fact) ?? answered(state, desk, fact);
       },
       crash(state, { node, at }) {
         const desk = state.of[node];
         if (desk === undefined) return state;
-        const late = overdue(node, desk, at);
+        const late = overdue(state, node, desk, at);
         if (desk.duties.some(({ asked }) => asked.type === 'accept')) desk.accept = { ...desk.accept, isCutOff: true };
         desk.duties = [];
         return late ?? state;
       },
     },
-    atEnd: ({ of, end }) =>
-      Object.entries(of)
-        .map(([node, desk]) => overdue(node, desk, end))
+    atEnd: (state) =>
+      Object.entries(state.of)
+        .map(([node, desk]) => overdue(state, node, desk, state.end))
         .find((found) => found !== undefined),
   });
 };

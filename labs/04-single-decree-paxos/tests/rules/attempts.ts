@@ -4,7 +4,7 @@ import { entry, type NodeId, Overdue, type Ref, typed, type Violation } from '#c
 import type { PaxosOptions } from '../../messages.ts';
 import { lateAttempt, stuckProposer } from './causes/progress.ts';
 import { findings, optionsIn } from './causes/run.ts';
-import { acceptedIn, deltaOf, halfOf, isProposer, optionsOf, type PaxosTypes, valueIn } from './protocol.ts';
+import { acceptedIn, deltaOf, halfOf, inDeltas, isProposer, optionsOf, type PaxosTypes, valueIn } from './protocol.ts';
 
 const { property } = typed<PaxosTypes>();
 
@@ -48,7 +48,7 @@ function silent({ of, delta, silence }: Patience, at: number): Violation | undef
     if (!(wants || isAsked) || done || at <= since.at + silence * delta + 1000) continue;
     const task = wants ? 'a value to propose' : 'a learner to answer';
     const tried = n === 0 ? 'It has made no attempt' : `Its attempt with number ${n} has failed`;
-    const because = `${node} has ${task}. ${tried}, and it has sent nothing for ${silence} Δ.`;
+    const because = `${node} has ${task}. ${tried}, and it has sent nothing for ${inDeltas(silence, delta / 1000)}.`;
     return new Overdue(because, { nodes: [node], duty: 'make an attempt', since: since.ref });
   }
   return undefined;

@@ -146,9 +146,9 @@ function unchosen(state: Learning, value: string, ref: Ref, says: string): Viola
   }
   const accepted = Object.entries(votes).flatMap(([proposal, acceptors]) => {
     const [n] = proposal.split(' ', 1);
-    return proposal === `${n} ${value}` ? [`with number ${n} by ${Object.keys(acceptors).sort().join(', ')}`] : [];
+    return proposal === `${n} ${value}` ? [`with number ${n} (by ${Object.keys(acceptors).sort().join(', ')})`] : [];
   });
-  const how = accepted.length === 0 ? 'by nobody' : accepted.join('; ');
-  const needs = `to be chosen, it needs ${majority} acceptors with the same number`;
-  return new Violation(`${says}, but it was accepted ${how}; ${needs}.`, ref, ref);
+  const how = accepted.length === 0 ? 'by nobody' : accepted.join(' and ');
+  const needs = `To be chosen, it needs ${majority} acceptors with the same number`;
+  return new Violation(`${says}, but it was accepted ${how}. ${needs}.`, ref, ref);
 }

@@ -4,7 +4,7 @@ import { eventOf, type NodeId, Overdue, type Ref, showName, typed, Violation } f
 import { ignoredNews, mistimedQuery } from './causes/learner.ts';
 import { findings, occasionOf } from './causes/run.ts';
 import { learnedInTheEnd } from './progress.ts';
-import { deltaOf, isLearner, learnedIn, majorityOf, type PaxosTypes, REACTION_MAX } from './protocol.ts';
+import { deltaOf, inDeltas, isLearner, learnedIn, majorityOf, type PaxosTypes, REACTION_MAX } from './protocol.ts';
 
 const { property } = typed<PaxosTypes>();
 
@@ -23,7 +23,8 @@ interface Asking {
 function overdue({ since, delta }: Asking, at: number): Violation | undefined {
   for (const [node, last] of Object.entries(since)) {
     if (at <= last.at + ASKS_TO * delta + 1000) continue;
-    const because = `${node} has not learned the value, and has not asked a proposer for ${ASKS_TO} Δ.`;
+    const limit = inDeltas(ASKS_TO, delta / 1000);
+    const because = `${node} has not learned the value, and has not asked a proposer for ${limit}.`;
     return new Overdue(because, { nodes: [node], duty: 'ask a proposer', since: last.ref });
   }
   return undefined;
@@ -68,7 +69,11 @@ export const learnerAsks = property<Asking>({
       if (!last.hasAsked || eventOf(last.ref) === eventOf(ref)) return state;
       if (at >= last.at + ASKS_FROM * state.delta - 1000) return state;
       const wait = Math.floor((10 * (at - last.at)) / state.delta) / 10;
-      return new Violation(`${node} asked, and asks just ${wait} Δ later.`, last.ref, ref);
+      return new Violation(
+        `${node} asked, and asks just ${wait} Δ later (Δ = ${state.delta / 1000} ms).`,
+        last.ref,
+        ref,
+      );
     },
   },
   atEnd: (state) => overdue(state, state.end),
@@ -95,7 +100,8 @@ interface Listening {
 function deaf({ of, patience }: Listening, node: NodeId, at: number): Violation | undefined {
   const told = of[node]?.told ?? null;
   if (told === null || at <= told.at + patience) return undefined;
-  const because = `${node} can now tell what was chosen, but ${REACTION_MAX} Δ later it has not learned it.`;
+  const limit = inDeltas(REACTION_MAX, patience / REACTION_MAX / 1000);
+  const because = `${node} can now tell what was chosen, but ${limit} later it has not learned it.`;
   return new Overdue(because, { nodes: [node], duty: 'learn the chosen value', since: told.ref });
 }
 

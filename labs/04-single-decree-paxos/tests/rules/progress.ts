@@ -81,7 +81,7 @@ function nothingChosen(state: Progress): Overdue | undefined {
   const because =
     `${node} was asked to propose ${showName(value)}, but nothing was ever chosen; ` +
     `${heals ? 'after the network healed, ' : ''}${numbers} prepared.`;
-  return new Overdue(because, { nodes: [node], duty: 'get a value chosen', since: ref });
+  return new Overdue(because, { nodes: Object.keys(wanted), isAny: true, duty: 'get a value chosen', since: ref });
 }
 
 function nothingLearned(state: Progress): Overdue | undefined {
@@ -140,7 +140,7 @@ const duelling = (limit: number): Fold<Progress, PaxosTypes> => ({
         `${out.node} sends proposal ${out.n}, and ${node} prepares ${message.n} before it is chosen. ` +
         `${limit} proposals in a row were pre-empted like this.`;
       const since = state.wanted[out.node]?.ref ?? 'start';
-      return new Overdue(because, { nodes: [out.node, node], duty: 'get a value chosen', since });
+      return new Overdue(because, { nodes: [out.node, node], isAny: true, duty: 'get a value chosen', since });
     },
   },
 });

@@ -1,7 +1,7 @@
 /** Steps for this lab's scripts. The steps common to all labs are in `steps` of `#course`. */
 import { type Json, type NodeId, type Step, steps, type Watch } from '#course';
 import type { PaxosMessage, ProposerRequest } from '../../messages.ts';
-import { REACTION_MAX } from './protocol.ts';
+import { inDeltas, REACTION_MAX } from './protocol.ts';
 import { DELTA, named } from './worlds.ts';
 
 export const prepare = (n: number): PaxosMessage => ({ type: 'prepare', n });
@@ -35,6 +35,9 @@ export const soon = 1.5 * DELTA;
 /** Deadlines for liveness rules, which a slow program must meet too: for one message, and for a few attempts. */
 export const reaction = (REACTION_MAX + 0.5) * DELTA;
 export const eventually = 400 * DELTA;
+
+/** For a sentence: "400 Δ (8000 ms)". */
+export const deltas = (count: number, delta = DELTA): string => inDeltas(count, delta);
 
 /** `count` must be that of the world, because a report names them all. */
 export const anyAcceptor = (count = 3): NodeId[] => named('a', count);

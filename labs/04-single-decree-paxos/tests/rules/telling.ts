@@ -6,7 +6,7 @@ import { ignoredQuery, keptSecret } from './causes/learner.ts';
 import { stuckProposer } from './causes/progress.ts';
 import { findings } from './causes/run.ts';
 import { messagesPerDecision } from './costs.ts';
-import { deltaOf, isProposer, majorityOf, optionsOf, type PaxosTypes } from './protocol.ts';
+import { deltaOf, inDeltas, isProposer, majorityOf, optionsOf, type PaxosTypes } from './protocol.ts';
 
 const { property } = typed<PaxosTypes<'proposer'>>();
 
@@ -87,10 +87,11 @@ interface Telling extends Knowledge {
   owes: boolean;
 }
 
-function untold({ owed }: Telling, at: number): Violation | undefined {
+function untold({ owed, delta }: Telling, at: number): Violation | undefined {
   const [first] = owed;
   if (first === undefined || first.until >= at) return undefined;
-  const because = `${first.from} knows what was chosen. ${first.why}, but it did not tell ${first.to} within Δ.`;
+  const silence = `it did not tell ${first.to} within ${inDeltas(1, delta / 1000)}`;
+  const because = `${first.from} knows what was chosen. ${first.why}, but ${silence}.`;
   return new Overdue(because, { nodes: [first.from], duty: `tell ${first.to} what was chosen`, since: first.ref });
 }
 

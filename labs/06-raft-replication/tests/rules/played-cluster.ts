@@ -104,7 +104,7 @@ export class PlayedCluster {
     const server = usual !== undefined && (network.isHealed || draw.happens(0.8)) ? usual : draw.pick(ranked);
     const backers = this.rotated(backersOf(server));
     const jump = draw.pick([...repeated(1, { times: 5 }), 2, 3, 90]);
-    const term = Math.max(...backers.map((it) => it.term)) + draw.unusual('jump in terms', jump, Math.min(jump, 5));
+    const term = Math.max(...backers.map((it) => it.term)) + draw.unusual('term increase of', jump, Math.min(jump, 5));
     const rival = new Rival(server, term);
     this.rival = rival;
     for (const it of backers) if (!rival.leads) rival.hears(it.id, it.answer(server.id, rival.request));

@@ -363,7 +363,7 @@ function postponed({ handlers }: Leadership, from: Ran, until: Ran | undefined):
   for (const name of timersOf(from)) {
     const again = between.find((it) => it !== from && timersOf(it).includes(name));
     if (again !== undefined && !between.some(({ timer }) => timer === name))
-      return ` It sets the timer ${name} there, and restarts it in #${again.n}, on ${triggerOf(again)}.`;
+      return ` It sets the timer \`${name}\` there, and restarts it in #${again.n}, on ${triggerOf(again)}.`;
   }
   return '';
 }

@@ -146,7 +146,10 @@ const answerRule = (rule: Rule & { readonly goal: string }, flawOf: Flaw) =>
       if (arrived !== undefined && before?.role !== 'leader' && after.role !== 'leader' && isStrict) {
         const answer = answers.find((it) => it.answer.id === arrived.request.id)?.answer;
         if (answer?.type !== 'refused' || answer.reason !== 'notLeader')
-          return `${node} is a ${after.role}, but does not refuse ${describeRequest(arrived.request)} with notLeader.`;
+          return (
+            `${node} is a ${after.role}, but does not refuse ` +
+            `${describeRequest(arrived.request)} with \`notLeader\`.`
+          );
       }
       let isReached = false;
       for (const { answer, ref } of answers) {
@@ -154,12 +157,12 @@ const answerRule = (rule: Rule & { readonly goal: string }, flawOf: Flaw) =>
         const word = answer.type === 'changed' ? answer.type : answer.reason;
         if (asked === undefined && !isStrict) continue;
         if (asked === undefined)
-          return `${node} answers id ${answer.id} with ${word}, but has received no such request since it booted.`;
+          return `${node} answers id ${answer.id} with \`${word}\`, but has received no such request since it booted.`;
         if (after.role !== 'leader') asked.reasons.add('notLeader');
         const flaw = flawOf(answer, asked, handler, leader);
         if (flaw)
           return new Violation(
-            `${node} answers ${describeRequest(asked.request)} with ${word}. ${flaw}`,
+            `${node} answers ${describeRequest(asked.request)} with \`${word}\`. ${flaw}`,
             asked.moment.ref,
             ref,
           );
@@ -199,7 +202,7 @@ export const reasonsAccurate = answerRule(
       'A leader keeps trying a transfer for at least electionTimeoutMin.',
     source: 'the handout',
     cause: [
-      { ...stalled, saying: ['with invalid within'] },
+      { ...stalled, saying: ['should be refused with `invalid`'] },
       {
         saying: ['but does not refuse'],
         text: 'Check your role before anything else, and answer in the same handler.',

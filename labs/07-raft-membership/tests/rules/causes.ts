@@ -216,8 +216,8 @@ export function quorumNotChecked(run: Run): string | undefined {
   const [timer, other] = new Set(later.filter(isRepeated).map((it) => it.timer));
   if (timer === undefined || other !== undefined) return passes || undefined;
   return (
-    `Only the timer ${timer} repeats at ${node} in that time, so if the quorum check has a timer of its own, that is ` +
-    `not running. ${passes}`
+    `Only the timer \`${timer}\` repeats at ${node} in that time, so if the quorum check has a timer of its own, ` +
+    `that is not running. ${passes}`
   ).trim();
 }
 
@@ -312,7 +312,7 @@ export const refusedByTimer = finding(({ n, timer, earlier, outputs }, { first }
   const set = earlier.findLast((it) => timersSetIn(it).some(({ name }) => name === timer));
   if (set === undefined || first === undefined || !outputs.some(({ type }) => type === 'refused')) return undefined;
   const when = set.n < first.n ? ', before this request arrived' : '';
-  return `The refusal comes when the timer ${timer} fires in #${n}. That timer was set in #${set.n}${when}.`;
+  return `The refusal comes when the timer \`${timer}\` fires in #${n}. That timer was set in #${set.n}${when}.`;
 });
 
 // ── Roles ───────────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -332,6 +332,17 @@ export const forgotLeader = finding(({ node, before, earlier }) => {
   return `The status of ${node} stops naming a leader ${raft.occasionOf(forgot)}.`;
 });
 
+/** `late`: the handler that comes too late. */
+function noTimerFired(run: Run, late: Ran | undefined): string | undefined {
+  if (late === undefined) return undefined;
+  const earlier = raft.leadingUpTo(run, late).slice(0, -1);
+  const last = earlier.at(-1);
+  if (last === undefined) return undefined;
+  const names = [...raft.timersAfter(earlier).keys()].map((name) => `\`${name}\``);
+  const has = names.length === 0 ? 'has no timer set' : `has set only ${names.join(', ')}, and no timer fires in time`;
+  return `After #${last.n}, ${late.node} ${has}. Check where the heartbeat timer is set.`;
+}
+
 export function heartbeatMissing(run: Run): string | undefined {
   const [leader] = run.wait?.nodes ?? [];
   const member = /has sent (\S+) no heartbeat/.exec(run.because)?.[1] ?? '';
@@ -339,8 +350,8 @@ export function heartbeatMissing(run: Run): string | undefined {
   const waited = handlersOf(run, leader).filter(({ n }) => n > (run.wait?.since ?? 0));
   const fired = waited.slice(0, -1).filter(({ timer }) => timer !== undefined);
   const beat = fired.findLast((it) => sendsEntries(it)) ?? fired.at(-1);
-  if (beat === undefined) return `No timer fires at ${leader} in time. Check where the heartbeat timer is set.`;
+  if (beat === undefined) return noTimerFired(run, waited.at(-1));
   const whom = beat.after?.configuration.learners.includes(member) ? `the learner ${member}` : member;
   const others = sendsEntries(beat) ? 'sends heartbeats, but none' : 'sends nothing';
-  return `When the timer ${beat.timer} fires in #${beat.n}, ${leader} ${others} to ${whom}.`;
+  return `When the timer \`${beat.timer}\` fires in #${beat.n}, ${leader} ${others} to ${whom}.`;
 }

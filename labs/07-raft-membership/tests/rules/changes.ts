@@ -44,7 +44,10 @@ const isOnlyChange =
       index = raft.configurationIndexOf(log, index - 1);
     if (index <= log.snapshotIndex || office.hasCommitted(index, node, previous)) return undefined;
     const having = raft.describeVotes(new Set([node, ...office.matches.followersWith(index, office.term)]), previous);
-    return `${appends}. The configuration before it, at index ${index}, is not committed: ${having} have it.`;
+    return (
+      `${appends}. The configuration before it, at index ${index}, is not committed. ` +
+      `According to the replies in term ${office.term}, these servers have it: ${having}.`
+    );
   };
 
 const hasOwnCommit =

@@ -79,7 +79,8 @@ const mustChange = (node: NodeId, request: raft.Change, within = timeFor(request
   steps.expect(
     steps.output(node, { type: 'changed', id: request.id }),
     within,
-    `${node} does not answer ${describeRequest(request)} with changed within ${within} ms.`,
+    `The request ${describeRequest(request)} should succeed, ` +
+      `but ${node} does not answer \`changed\` within ${within} ms.`,
   );
 
 /** A missing `changed` violates the scenario's own rule. An immediate refusal ends the run at once. */
@@ -97,7 +98,8 @@ export const mustRefuse = (node: NodeId, request: raft.OperatorRequest, reason: 
   steps.expect(
     steps.output(node, { type: 'refused', id: request.id, reason }),
     within,
-    `${node} does not refuse ${describeRequest(request)} with ${reason} within ${within} ms.`,
+    `The request ${describeRequest(request)} should be refused with \`${reason}\`, ` +
+      `but ${node} does not give that answer within ${within} ms.`,
   );
 
 /** A missing reply violates the scenario's own rule. */

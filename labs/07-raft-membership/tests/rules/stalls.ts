@@ -176,7 +176,7 @@ function notCommitted(leader: Leader): Finding {
   const having = [node, ...acks.flatMap(({ from }) => from ?? [])];
   if (!areQuorum(having, configuration)) return firstOf(voters, (id) => notRepaired(leader, id));
   const tally = raft.describeVotes(new Set(having), configuration);
-  const facts = `${tally} have index ${index}, but ${node} does not commit it.`;
+  const facts = `${node} does not commit index ${index}, although these servers have it: ${tally}.`;
   const changed = reign.findLast(changeIn);
   if (changed === undefined || acks.some(({ n }) => n > changed.n)) return facts;
   return `${facts} Since the change in #${changed.n}, that needs no further reply, so count after an append too.`;
@@ -228,7 +228,7 @@ function neverGivesUp(leader: Leader, asked: Ran): string {
   const next = leader.reign.find(
     (it) => it.n > asked.n && (it.timer === timer || timersSetIn(it).some(({ name }) => name === timer)),
   );
-  const set = `The timer ${timer} from #${asked.n}`;
+  const set = `The timer \`${timer}\` from #${asked.n}`;
   if (next === undefined) return `${set} has not fired.`;
   return next.timer === timer ? `${set} fires in #${next.n}, without an answer.` : `${set} is postponed in #${next.n}.`;
 }

@@ -58,12 +58,7 @@ export const statements = {
     'commands-answered': about('replication', 'liveness', {
       rule: 'A server answers every get, set and ping at once, and refuses a write only when it has to.',
       cause: [
-        saying(
-          ['refused a write', 'did not accept a write'],
-          'Check the count for minReplicas. A replica counts if its last psync or ack is less than maxLag old, ' +
-            'however far behind it is, and exactly minReplicas of them are enough.',
-          replication.refusedDespiteReport,
-        ),
+        saying(['refused a write', 'did not accept a write'], replication.refusedDespiteReport),
         saying('two replies', 'A branch does not return after it has replied.'),
       ],
       goal: 'a server answers a command',
@@ -326,13 +321,7 @@ export const statements = {
     }),
     'majority-flags': about('gossip', 'guarantee', {
       rule: 'A node is flagged FAIL only if a majority of the masters have recently found it silent.',
-      cause: [
-        saying(
-          'of silence',
-          'A suspicion needs nodeTimeout without a heartbeat in this boot, and the next heartbeat ends it.',
-        ),
-        saying('That takes', cluster.invalidReports),
-      ],
+      cause: [saying('of silence', cluster.earlySuspicion), saying('That takes', cluster.invalidReports)],
       goal: 'a node collects a majority of reports',
     }),
     'failures-detected': about('gossip', 'liveness', {

@@ -150,12 +150,28 @@ function droppedByManifest(run: Run, miss: Miss, isOtherTablet: boolean): string
     (it) => it.log === file && it.by.n > by.n && it.by.n < miss.answer.n && !(isOtherTablet && it.split),
   );
   const lastGood = manifests.findLastIndex(({ redo, tables }) => redo <= place || isCovered(run, miss, tables));
-  const dropping = manifests[lastGood + 1]?.by;
+  const dropping = manifests[lastGood + 1];
   if (dropping === undefined) return undefined;
-  const finding =
-    `The manifest of #${dropping.n} has its redo point after ${miss.what}, which was logged in #${by.n}, ` +
-    'but none of its tables has that entry.';
-  const [author, reply] = [senderOf(run, dropping), replyTo(run, by)];
+  const what = `${miss.what}, which was logged in #${by.n}`;
+  const manifest = `manifest of #${dropping.by.n}`;
+  const inTables = entriesIn(run).filter((it) => !it.isLog && it.by.n <= dropping.by.n);
+  const former = inTables.findLast((it) => isSame(entry, it.entry));
+  if (former !== undefined)
+    return `${showName(former.file)} had ${what}. The ${manifest} names neither it nor another table with that entry.`;
+
+  // A table that reaches further into the log was meant to have the entry, so the redo point is not to blame.
+  const later = log.slice(place + 1);
+  const table = sent(run.handlers, 'create').find(
+    (it) =>
+      dropping.tables.includes(it.file) && later.some((next) => carries(it.records, (e) => isSame(next.entry, e))),
+  );
+  if (table !== undefined && !carries(table.records, (it) => isSame(entry, it)))
+    return (
+      `${table.by.node} builds ${showName(table.file)} in #${table.by.n} without ${what}, ` +
+      `although that table has a later entry. No other table in the ${manifest} has it either.`
+    );
+  const finding = `No table in the ${manifest} has ${what}, and a recovery no longer replays it from the log.`;
+  const [author, reply] = [senderOf(run, dropping.by), replyTo(run, by)];
   if (!author || !reply || !bootUntil(run, reply).includes(author) || author === reply) return finding;
   return `${finding} ${author.node} sends the manifest in #${author.n}, before the log's reply arrives in #${reply.n}.`;
 }

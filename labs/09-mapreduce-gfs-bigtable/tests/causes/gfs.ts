@@ -1,8 +1,7 @@
 /** What a failing run of part B shows about its cause. */
 import type { FailingRun, NodeId, RanHandler } from '#course';
 import type { GfsMessage, GfsOptions, Of, Replica } from '../../messages.ts';
-import type { Acknowledged } from '../rules/gfs.ts';
-import type { GfsTypes } from '../rules/protocols.ts';
+import type { Acknowledged, GfsTypes } from '../rules/protocols.ts';
 import { showRecord } from '../rules/words.ts';
 import {
   bootUntil,
@@ -108,8 +107,7 @@ function whyMissing(run: Run, node: NodeId, record: Acknowledged, until: number)
     ({ message, before }) => message.version === current && versionOf(before) < current,
   );
   if (current < version || upgrade === undefined) {
-    if (isMember) return undefined;
-    if (current === 0) return `${node} has no replica of the chunk yet: its version is 0.`;
+    if (isMember || current === 0) return undefined;
     return (
       `${node} has version ${current}, and is not a replica of version ${version}, ` +
       `in which ${name} was acknowledged.`
@@ -147,11 +145,23 @@ function whyMissing(run: Run, node: NodeId, record: Acknowledged, until: number)
   return leftOut ?? `${copies}, without ${name}. ${whyMissing(run, source.node, record, source.n) ?? ''}`.trimEnd();
 }
 
+/** The master hands out a server that, for all it knows, has no replica. */
+function namedWithoutCopy(run: Run, node: NodeId): string | undefined {
+  const { second } = run;
+  if (second === undefined || sent([second], 'locations').length === 0) return undefined;
+  const heartbeat = received(bootUntil(run, second), 'heartbeat').findLast(({ from }) => from === node);
+  if (heartbeat?.message.version !== 0) return undefined;
+  return (
+    `The master's last heartbeat from ${node} (#${heartbeat.n}) reports version 0, ` +
+    `so it names ${node} without waiting to hear that a copy has arrived.`
+  );
+}
+
 /** For a violation whose first chunkserver lacks the record that its first fact acknowledges. */
 export function missingRecord(run: Run): string | undefined {
   const record = run.first && outputs([run.first], 'appended')[0];
   const node = run.because.split(/\W/).find((word) => optionsOf(run).chunkservers.includes(word));
-  return record && node && whyMissing(run, node, record, Infinity);
+  return record && node && (whyMissing(run, node, record, Infinity) ?? namedWithoutCopy(run, node));
 }
 
 export function smallLease(run: Run): string | undefined {
@@ -182,7 +192,8 @@ export function fastMaster(run: Run): string | undefined {
   const { lease, drift } = optionsOf(run);
   const { ms, sentence } = masterWait(run);
   if (ms < Math.floor(lease / (1 + drift))) return undefined;
-  return `${sentence} Its clock may be fast, so on that clock it must wait for lease × (1 + drift).`;
+  const wait = `lease × (1 + drift), which is ${Math.round(lease * (1 + drift))} ms`;
+  return `${sentence} Its clock may be fast, so on that clock it must wait for ${wait}.`;
 }
 
 export function earlyGrant(run: Run): string {
@@ -199,10 +210,11 @@ export function latePrimary(run: Run): string | undefined {
   const grant = senderOf(run, arrival);
   if (!arrival || !grant) return undefined;
   const gets = `${second.node} gets its last lease in #${arrival.n}`;
-  const advice = 'At each append, compare now() with sentAt + lease × (1 − drift).';
+  const { lease, drift } = optionsOf(run);
+  const length = Math.round(lease * (1 - drift));
+  const advice = `At each append, compare now() with sentAt + lease × (1 − drift), which is sentAt + ${length} ms.`;
   const ms = msBetween(arrival, second);
-  if (ms < optionsOf(run).lease)
-    return `${gets}, ${msBetween(grant, arrival)} ms after the master sent it in #${grant.n}. ${advice}`;
+  if (ms < lease) return `${gets}, ${msBetween(grant, arrival)} ms after the master sent it in #${grant.n}. ${advice}`;
   const pause = events.findLast((it) => it.kind === 'pause' && it.node === second.node && it.n < second.n);
   const between = pause && pause.n > arrival.n ? ` In between, it pauses (#${pause.n}).` : '';
   return `${gets}, ${ms} ms before it sends the \`write\`.${between} ${advice}`;

@@ -75,6 +75,9 @@ export function rowModel(columns?: readonly string[]): Model<readonly Pair[], Ro
   };
 }
 
+/** Requests may overlap, so the checker needs a client for each. Reports show this name. */
+const clientOf = (id: string): string => `request ${id}`;
+
 /**
  * Judges a row whenever an answer could contradict its history, so that a run ends at the first wrong answer, and so
  * that model checks can use the rule.
@@ -86,13 +89,14 @@ function linearizableRows(rule: Rule): AnyProperty {
     stepsMax: 20_000,
     invoke({ request }) {
       const input = request as TabletRequest;
-      return isAboutRow(input) ? { client: input.id, id: input.id, input } : undefined;
+      return isAboutRow(input) ? { client: clientOf(input.id), id: input.id, input } : undefined;
     },
     answer({ value }) {
       const output = value as TabletOutput;
       // The workloads give `compact` and `split` ids that start with their type.
       if (isChange(output) || /^(compact|split)/.test(output.id)) return undefined;
-      return { client: output.id, id: output.id, output: output.type === 'row' ? sorted(output.cells) : output.type };
+      const { id } = output;
+      return { client: clientOf(id), id, output: output.type === 'row' ? sorted(output.cells) : output.type };
     },
   });
   if (whole.kind !== 'always') return whole;
@@ -108,7 +112,8 @@ function linearizableRows(rule: Rule): AnyProperty {
         const state = whole.on.output?.(before, fact) ?? before;
         if (state instanceof Violation) return state;
         const { id, type } = fact.value as TabletOutput;
-        const answered = type === 'ok' ? undefined : state.operations.findLast(({ client }) => client === id)?.input;
+        const answered =
+          type === 'ok' ? undefined : state.operations.findLast(({ client }) => client === clientOf(id))?.input;
         if (answered === undefined) return state;
         // Only the cells that a get returns, or the refusal of a write that somebody has read, can be wrong.
         const mayContradict = answered.type === 'get' ? type !== 'refused' : type === 'refused';

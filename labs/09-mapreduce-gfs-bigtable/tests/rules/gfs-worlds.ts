@@ -17,9 +17,9 @@ import {
 import type { GfsMessage, GfsOptions } from '../../messages.ts';
 import { promises } from './domain.ts';
 import { clockOf, healthy, PERIOD, sends, someOf, stall } from './faults.ts';
-import { type Acknowledged, clientsAnswered, completeReplicas, gfsSafety, reReplicated } from './gfs.ts';
+import { clientsAnswered, completeReplicas, gfsSafety, reReplicated } from './gfs.ts';
 import { LEASE } from './liberties.ts';
-import { type GfsTypes, partB } from './protocols.ts';
+import { type Acknowledged, type GfsTypes, partB } from './protocols.ts';
 
 const { workload, endsWhen } = typed<GfsTypes>();
 
@@ -284,9 +284,9 @@ function gfsWorld(draw: Draw, focus: Focus): PlannedWorld {
 }
 
 const titles = {
-  leases: 'primaries are cut off while clocks drift',
-  replicas: 'replicas go stale, return and are replaced',
-  repairs: 'one change of replicas overtakes another',
+  leases: 'chunkservers fall silent while clocks drift',
+  replicas: 'chunkservers fall silent for long enough to be replaced, and return',
+  repairs: 'chunkservers fall silent, and the messages that replace them are late or repeated',
 };
 
 export const gfsStorm = (id: string, focus: Focus, seeds: number) =>

@@ -18,7 +18,7 @@ import {
 } from '#course';
 import type { Replica } from '../../messages.ts';
 import * as why from '../causes/gfs.ts';
-import type { GfsTypes } from './protocols.ts';
+import type { Acknowledged, GfsTypes } from './protocols.ts';
 import { showRecord } from './words.ts';
 
 const { cause, property } = typed<GfsTypes>();
@@ -26,12 +26,6 @@ const { cause, property } = typed<GfsTypes>();
 const guarantee = { class: 'safety', isGuarantee: true, kind: 'always' } as const;
 const leases = { source: 'GFS §3.1', lecture: 'the-google-file-system' };
 const appends = { source: 'GFS §3.3', lecture: 'record-append' };
-
-export interface Acknowledged {
-  readonly id: string;
-  readonly version: number;
-  readonly offset: number;
-}
 
 export const holds = ({ records }: Replica, { id, offset }: Acknowledged): boolean => records[offset]?.id === id;
 

@@ -69,3 +69,10 @@ export type TabletTypes = TypesOf<ReturnType<typeof bigtable>, messages.TabletOp
 
 /** `scatter` is not deterministic: it sends each word to a random key. Each map task reads one of the `splits`. */
 export type Job = { readonly kind: 'word-count' | 'inverted-index' | 'scatter'; readonly splits: readonly string[] };
+
+/** A record that was acknowledged to its client. */
+export interface Acknowledged {
+  readonly id: string;
+  readonly version: number;
+  readonly offset: number;
+}

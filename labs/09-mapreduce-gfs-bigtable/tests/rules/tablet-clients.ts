@@ -15,7 +15,7 @@ export const remove = (row: string): Operation => ({ type: 'delete', row });
 export const compact: Operation = { type: 'compact' };
 export const split: Operation = { type: 'split', row: 'm' };
 
-/** The nth request of a run. Each has a client of its own, whose name is its id. `step`: see `lastStepOf`. */
+/** The nth request of a run. `step`: see `lastStepOf`. */
 export function requestOf(operation: Operation, nth: number, step?: number): TabletRequest {
   const prefix = operation.type === 'compact' || operation.type === 'split' ? operation.type : 'c';
   const id = `${prefix}${nth}${step === undefined ? '' : `-last${step}`}`;

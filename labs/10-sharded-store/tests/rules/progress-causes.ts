@@ -180,11 +180,8 @@ function leftoverLock(run: Run, stuck: Exchange): string | undefined {
     const earlier = own.findLast(({ n, before }) => n < taken.n && holds(before, holder, key));
     const wait = waitForShard(run, stuck);
     const andThen = (first: string, second: string | undefined) => (second ? `${first} ${second}` : first);
-    if (!serves(taken.before, shard) && serves(taken.after, shard) && !isRestart(taken))
-      return andThen(
-        `Shard ${shard} came to ${node} in #${taken.n} with ${lock}, which is still held${although}.`,
-        wait,
-      );
+    // It is right for a lock to move with its shard. Who should have told the new owner depends on the design.
+    if (!serves(taken.before, shard) && serves(taken.after, shard) && !isRestart(taken)) return wait;
     if (earlier !== undefined)
       return andThen(`${node} stopped listing ${lock} in #${earlier.n}, but has listed it again ${since}`, wait);
     return andThen(`${node} has listed ${lock} ${since}`, wait ?? silenceAfter(run, taken));
@@ -256,6 +253,10 @@ function unansweredClient(run: Run, stuck: Exchange): string | undefined {
   return `${linkWords(run, asked.node, target, asked.n)} ${target} serves no shard that ${id} needs.`;
 }
 
+/** If a lock is in the way, it is right to fail. */
+const needlessFailure = (run: Run, stuck: Exchange): string | undefined =>
+  locksBefore(run, stuck).length > 0 ? undefined : howAnswered(run, stuck);
+
 export const stuckCauses: readonly LikelyCause[] = [
   ...saying(
     ['There is a deadlock'],
@@ -265,7 +266,7 @@ export const stuckCauses: readonly LikelyCause[] = [
   groupFinding(aboutStuck((run, { shards }) => firstOf(shards, (shard) => unservedShard(run, shard)))),
   ...[blockedByOthers, forgottenWait, unansweredClient].map((look) => groupFinding(aboutStuck(look))),
   finding(aboutStuck(silentClient)),
-  finding(aboutStuck(howAnswered)),
+  finding(aboutStuck(needlessFailure)),
 ];
 
 export const earlyUnknownCauses = saying(
@@ -281,7 +282,7 @@ function wrongFirstOwner(run: Run, shard: string): string | undefined {
 
 /** What became of the request, and which move of another shard may have held it up. */
 function needsOthers(run: Run, stuck: Exchange): string | undefined {
-  const what = unansweredClient(run, stuck) ?? howAnswered(run, stuck);
+  const what = unansweredClient(run, stuck) ?? needlessFailure(run, stuck);
   const owners = stuck.shards.flatMap((shard) => ownersOf(run, shard));
   const move = exchangesIn(run).findLast(({ request, shards: [shard = ''], asked }) => {
     if (request.type !== 'move' || stuck.shards.includes(shard)) return false;

@@ -11,6 +11,9 @@ import { type Statuses, whoWaits } from './waits.ts';
 
 const { workload, whereOutput } = typed<StoreTypes>();
 
+/** For a title: how long `waitForHops` waits. How many messages a program sends in that time depends on its design. */
+export const showHops = (hops: number): string => `${hops - 0.5} message delays`;
+
 /** Each method adds steps to the script. */
 export class Script {
   readonly steps: Step[] = [];

@@ -8,6 +8,20 @@ import type { Box, DrawPicture, Json, NodeView, Picture, PictureRow } from '#cou
 const INDICES_MIN = 4;
 const INDICES_MAX = 12;
 
+/** A longer legend would be cut off. */
+const LEGEND_MAX = 200;
+
+/** As many of the sentences as fit. The most important come first. */
+export const legendOf = (...sentences: readonly (string | false)[]): string =>
+  sentences.reduce<string>((legend, sentence) => {
+    const longer = sentence ? `${legend} ${sentence}`.trim() : legend;
+    return longer.length <= LEGEND_MAX ? longer : legend;
+  }, '');
+
+/** A report explains only what its picture shows. In the playground, the legend stays the same from step to step. */
+const explainsDashes = (rows: readonly PictureRow[], violation: string): boolean =>
+  !violation || rows.some(({ boxes }) => boxes.some(({ isTentative }) => isTentative));
+
 type Fields = { readonly [field: string]: Json | undefined };
 const fieldsOf = (value: Json | undefined): Fields => Object(value);
 const countOf = (value: Json | undefined): number => (Number.isSafeInteger(value) ? Math.max(0, Number(value)) : 0);
@@ -37,25 +51,28 @@ const termAt = ({ entries, first }: Log, index: number): number => countOf(field
 export const elections: DrawPicture = (nodes, violation) => {
   const logs = serversOf(nodes).map(logOf);
   const indices = indicesOf(logs, 0, violation);
-  const legend = 'A term or a vote is dashed until the server has written it to hardState.';
+  const rows = logs.map((log): PictureRow => {
+    const { view } = log;
+    const { role, term, votedFor, leader } = fieldsOf(view.status);
+    if (role === undefined) return rowOf(view, []);
+    const stored = fieldsOf(view.stored('hardState'));
+    const colour = countOf(term);
+    const isTermUnwritten = countOf(stored.currentTerm) < colour;
+    const isVoteUnwritten = isTermUnwritten || stored.votedFor !== votedFor;
+    const boxes: Box[] = [{ column: 0, text: String(term), colour, isTentative: isTermUnwritten }];
+    if (votedFor) boxes.push({ column: 1, text: textOf(votedFor), colour, isTentative: isVoteUnwritten });
+    if (leader && view.isUp) boxes.push({ column: 2, text: textOf(leader), colour });
+    for (const [i, index] of indices.entries())
+      if (index <= log.last) boxes.push({ column: 3 + i, text: `${termAt(log, index)}`, colour: termAt(log, index) });
+    return { ...rowOf(view, boxes), summary: view.isUp ? roleOf(view) : '' };
+  });
   return {
-    legend: indices.length === 0 ? legend : `${legend} Each log entry shows its term.`,
+    legend: legendOf(
+      explainsDashes(rows, violation) && 'A term or a vote is dashed until the server has written it to hardState.',
+      indices.length > 0 && 'Each log entry shows its term.',
+    ),
     columns: ['term', 'voted for', 'leader', ...indices.map(String)],
-    rows: logs.map((log): PictureRow => {
-      const { view } = log;
-      const { role, term, votedFor, leader } = fieldsOf(view.status);
-      if (role === undefined) return rowOf(view, []);
-      const stored = fieldsOf(view.stored('hardState'));
-      const colour = countOf(term);
-      const isTermUnwritten = countOf(stored.currentTerm) < colour;
-      const isVoteUnwritten = isTermUnwritten || stored.votedFor !== votedFor;
-      const boxes: Box[] = [{ column: 0, text: String(term), colour, isTentative: isTermUnwritten }];
-      if (votedFor) boxes.push({ column: 1, text: textOf(votedFor), colour, isTentative: isVoteUnwritten });
-      if (leader && view.isUp) boxes.push({ column: 2, text: textOf(leader), colour });
-      for (const [i, index] of indices.entries())
-        if (index <= log.last) boxes.push({ column: 3 + i, text: `${termAt(log, index)}`, colour: termAt(log, index) });
-      return { ...rowOf(view, boxes), summary: view.isUp ? roleOf(view) : '' };
-    }),
+    rows,
   };
 };
 
@@ -71,13 +88,27 @@ export function logs(nodes: readonly NodeView[], violation = '', least = violati
       ? { ...row, summary: [row.summary, 'empty log'].filter(Boolean).join(', ') }
       : row;
   });
-  const hasSets = rows.some(({ boxes }) => boxes.some(({ detail }) => detail?.startsWith('{')));
-  const sets = hasSets ? ' A configuration reads {voters}→{new voters}+{learners}.' : '';
+  const hasEntries = !violation || all.some(({ entries }) => entries.length > 0);
+  const [named, index, term] = /(\d+)@(\d+)/.exec(violation) ?? [];
   return {
-    legend: `An entry shows its term and command, and ${dashed}${sets}`,
+    legend: legendOf(
+      hasEntries && `An entry shows its term and command${explainsDashes(rows, violation) ? `, and ${dashed}` : '.'}`,
+      notationOfSets(rows),
+      named !== undefined && `${named} means index ${index}, term ${term}.`,
+      rows.some(({ summary }) => /^(learner|non-member)/.test(summary)) &&
+        "Labels follow each server's own configuration.",
+    ),
     columns: [...indices.map(String), ...(later ? ['later'] : [])],
     rows,
   };
+}
+
+/** Explains the parts of a configuration that these rows have. */
+function notationOfSets(rows: readonly PictureRow[]): string | false {
+  const sets = rows.flatMap(({ boxes }) => boxes.flatMap(({ detail }) => (detail?.startsWith('{') ? detail : [])));
+  const joint = sets.some((it) => it.includes('}+{')) ? '+{new voters}' : '';
+  const learners = sets.some((it) => it.includes(' L{')) ? ' L{learners}' : '';
+  return sets.length > 0 && `A configuration reads {voters}${joint}${learners}.`;
 }
 
 /** Only the terms of the entries, as in Figures 7 and 8. */
@@ -138,8 +169,9 @@ function boxesOf(log: Log, indices: readonly number[]): Box[] {
 function commandOf({ type, op, voters, next, learners }: Fields): string {
   if (type === 'noop') return 'no-op';
   if (type === 'configuration') {
-    const joint = Array.isArray(next) ? `→${setOf(next)}` : '';
-    return `${setOf(voters)}${joint}${Array.isArray(learners) && learners.length > 0 ? `+${setOf(learners)}` : ''}`;
+    // As in `describeVoters`, + always joins the two sets of voters.
+    const joint = Array.isArray(next) ? `+${setOf(next)}` : '';
+    return `${setOf(voters)}${joint}${Array.isArray(learners) && learners.length > 0 ? ` L${setOf(learners)}` : ''}`;
   }
   if (type !== 'client') return '?';
   const { type: kind, key, value } = fieldsOf(op);

@@ -114,7 +114,9 @@ export function earlyEntry(run: Run): string | undefined {
 
 function betweenRivals(run: Run, mine: Turn, theirs: Turn): string | undefined {
   if (mine.time === undefined || theirs.time === undefined) return undefined;
-  const [early, late] = mine.time < theirs.time ? [mine, theirs] : [theirs, mine];
+  const placeOf = ({ node }: Turn) => run.nodes.findIndex((it) => it.node === node);
+  const isMineFirst = (mine.time - theirs.time || placeOf(mine) - placeOf(theirs)) < 0;
+  const [early, late] = isMineFirst ? [mine, theirs] : [theirs, mine];
   const unaware = unheard(run, late, early.node) ?? unheard(run, early, late.node);
   if (unaware !== undefined || late.granted === undefined) return unaware;
   const { n, after } = late.granted;
@@ -126,8 +128,9 @@ function betweenRivals(run: Run, mine: Turn, theirs: Turn): string | undefined {
   if (early.time === late.time)
     return (
       early.granted &&
-      `Both requests have T_m = ${late.time}, and each process entered as if its own came first: ${early.node} in ` +
-        `#${early.granted.n}, and ${late.node} in #${n}.${status || ' All must break such a tie in the same way.'}`
+      `Both requests have T_m = ${late.time}, so ⇒ puts ${early.node}'s first: ${early.node} is before ${late.node} ` +
+        `in \`nodes\`. Yet ${late.node} entered in #${n}, after it had received that request in #${last.n}.` +
+        (status || ' Check how it breaks a tie.')
     );
   if (!hasQueues) return undefined;
   return (

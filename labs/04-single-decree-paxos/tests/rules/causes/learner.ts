@@ -4,9 +4,9 @@ import { isLearner, isProposer } from '../protocol.ts';
 import { awaitedProposer } from './progress.ts';
 import {
   duplicateIn,
-  inDeltas,
   lastBoot,
   lateTimer,
+  lengthOf,
   majorityAt,
   majorityIn,
   occasionOf,
@@ -117,7 +117,7 @@ export function mistimedQuery(run: Run, most: number): string | undefined {
   if (wait !== undefined) return lateTimer(run, first, most);
   const asks = `${second.node} asks ${occasionOf(second)}.`;
   const timer = timerBehind(run, second);
-  return timer === undefined ? asks : `${asks} It set that timer in #${timer.setIn.n}, for ${inDeltas(run, timer.ms)}.`;
+  return timer === undefined ? asks : `${asks} It set that timer in #${timer.setIn.n}, for ${lengthOf(run, timer.ms)}.`;
 }
 
 /** An agent knows what was chosen, and does not say so. */

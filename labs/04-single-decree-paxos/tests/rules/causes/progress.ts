@@ -3,9 +3,9 @@ import type { NodeId } from '#course';
 import { isProposer } from '../protocol.ts';
 import {
   type Handler,
-  inDeltas,
   lastBoot,
   lateTimer,
+  lengthOf,
   majorityAt,
   occasionOf,
   optionsIn,
@@ -91,13 +91,14 @@ function failedPhase1(run: Run, attempt: readonly Handler[], next: Handler | und
   if (refusal !== undefined && latest !== undefined && latest <= refusal.message.promised)
     return (
       `In #${refusal.n}, ${node} hears that ${refusal.from} has promised ${refusal.message.promised}, but in ` +
-      `#${last.n} it prepares only ${latest}. Use the refusal to pick a higher number.`
+      `#${last.n} it prepares only ${latest}, which ${refusal.from} cannot promise. Check how the next number is ` +
+      'computed.'
     );
   if (refusal !== undefined || next === undefined) return undefined;
   if (next.event.at - start.event.at < 2000 * delay)
     return (
-      `${node} prepares in #${start.n}, and starts again ${occasionOf(next)}. The promises may take 2 Δ to arrive, ` +
-      'and it does not wait that long.'
+      `${node} prepares in #${start.n}, and starts again ${occasionOf(next)}. The promises may take ` +
+      `${lengthOf(run, 2 * delay)} to arrive, and it does not wait that long.`
     );
   const asked = recipients(attempt, 'prepare');
   if (acceptors.every((it) => asked.includes(it))) return undefined;
@@ -139,14 +140,16 @@ export function endlessDuel(run: Run): string | undefined {
   // A proposer that counts ticks waits for longer than its timer runs.
   if (timers.some(({ setIn }) => setIn.timer !== undefined && !isStep(setIn))) return undefined;
   const { ms, setIn } = timers.reduce((a, b) => (b.ms >= a.ms ? b : a));
-  const lengths = [...new Set(timers.map((it) => inDeltas(run, it.ms)))];
-  const share = timers.length === RECENT ? 'All' : timers.length;
-  const start = `${share} of the last ${RECENT} retries start after a timer of`;
+  const lengths = [...new Set(timers.map((it) => lengthOf(run, it.ms)))];
+  const share = timers.length === RECENT ? 'Each' : timers.length;
+  const verb = share === 'Each' || share === 1 ? 'starts' : 'start';
+  const start = `${share} of the last ${RECENT} retries ${verb} after a timer of`;
   const such = `such as the one set in #${setIn.n}`;
   // A fixed timeout may have one length for each phase.
   if (lengths.length <= 2) return `${start} ${lengths.join(' or ')}, ${such}. ${advice}`;
   if (ms >= 4 * optionsIn(run).delay) return undefined;
-  return `${start} at most ${inDeltas(run, ms)}, ${such}. An attempt may take 4 Δ. ${advice}`;
+  const reason = 'An attempt may take 4 Δ, so the pauses must grow longer than that.';
+  return `${start} at most ${lengthOf(run, ms, Math.ceil)}, ${such}. ${reason}`;
 }
 
 /** Why a proposer that was told to lead could not send its accepts when the value arrived. */

@@ -111,7 +111,9 @@ export function timerBehind({ handlers }: Run, { node, n, timer }: Handler): Tim
     : timersAfter(handlers.filter((it) => it.node === node && it.n < n)).get(timer);
 }
 
-export const inDeltas = (run: Run, ms: number): string => `${Math.round((100 * ms) / optionsIn(run).delay) / 100} Δ`;
+/** "1.828 ms (0.09 Δ)". An upper bound needs `Math.ceil`, or it may be false. */
+export const lengthOf = (run: Run, ms: number, round = Math.round): string =>
+  `${round(1000 * ms) / 1000} ms (${round((100 * ms) / optionsIn(run).delay) / 100} Δ)`;
 
 /** Why no timer woke an agent within `limit` Δ of a handler. */
 export function lateTimer(run: Run, since: Handler, limit: number): string | undefined {
@@ -128,7 +130,10 @@ export function lateTimer(run: Run, since: Handler, limit: number): string | und
   if (others.length > 0) return undefined;
   const { ms, setIn, isPostponed } = timer;
   if (ms > most)
-    return `In #${setIn.n}, ${node} sets its timer for ${inDeltas(run, ms)}. It may wait at most ${limit} Δ.`;
+    return (
+      `In #${setIn.n}, ${node} sets its timer for ${lengthOf(run, ms)}. ` +
+      `It may wait at most ${lengthOf(run, most)}.`
+    );
   if (!isPostponed || setIn.n <= since.n || setIn.sends.length > 0) return undefined;
   return `${node} sets its timer again ${occasionOf(setIn)}. That replaces the earlier deadline with a later one.`;
 }

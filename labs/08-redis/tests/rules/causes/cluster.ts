@@ -54,6 +54,12 @@ export function firstOwnerNamed(run: Run): Finding {
     : undefined;
 }
 
+export function earlySuspicion(run: Run): Finding {
+  const nodeTimeout = viewOf(run, run.second?.node)?.options.nodeTimeout;
+  if (nodeTimeout === undefined) return undefined;
+  return `A suspicion needs nodeTimeout (${nodeTimeout} ms) without a heartbeat in this boot. The next one ends it.`;
+}
+
 /** The heartbeats that a node without a majority may have counted. */
 export function invalidReports(run: Run): Finding {
   const { second, because } = run;
@@ -69,7 +75,8 @@ export function invalidReports(run: Run): Finding {
     return age >= 2 * nodeTimeout + period ? `${report} is ${age} ms old` : `${report} comes from a replica`;
   });
   if (flaws.length === 0) return 'Check the count: only masters count, each of them once, and half is not a majority.';
-  return `The other reports about ${suspect} do not count: ${list(flaws)}.`;
+  const limit = flaws.some((it) => it.endsWith('ms old')) ? ` Here nodeTimeout is ${nodeTimeout} ms.` : '';
+  return `The other reports about ${suspect} do not count: ${list(flaws)}.${limit}`;
 }
 
 export function rowReplaced(run: Run): Finding {

@@ -36,13 +36,19 @@ function awaitedWrite(run: Run, wait: Ran): Ran | undefined {
   return bootUpTo(run, wait).findLast((it) => isWrite(it) && clientOf(it) === clientOf(wait));
 }
 
-/** Whether a master answered NOREPLICAS, although a replica had recently reported its ID. */
-export function refusedDespiteReport(run: Run): boolean {
+/** A master answered NOREPLICAS, although a replica had recently reported its ID. */
+export function refusedDespiteReport(run: Run): Finding {
   const command = refusal(run, 'NOREPLICAS');
-  if (!command) return false;
+  if (!command) return undefined;
   const { maxLag = 0 } = viewOf(run, command.node)?.options ?? {};
-  return reportsIn(bootUpTo(run, command)).some(
-    (it) => it.message.replId === command.after?.replId && msBetween(it, command) <= maxLag,
+  const report = reportsIn(bootUpTo(run, command)).findLast(
+    (it) => it.message.replId === command.after?.replId && msBetween(it, command) < maxLag,
+  );
+  if (!report) return undefined;
+  return (
+    `The ${report.message.type} from ${report.from} in #${report.n} was ${msBetween(report, command)} ms old, and ` +
+    `maxLag is ${maxLag} ms. Check the count for minReplicas: such a replica counts however far behind it is, and ` +
+    'exactly minReplicas of them are enough.'
   );
 }
 

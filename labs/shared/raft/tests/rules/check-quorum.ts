@@ -3,9 +3,10 @@
 import { Overdue, Violation } from '#course';
 import { findings } from './causes/run.ts';
 import { lostLoyalty } from './causes/timers.ts';
-import { describeVotes, isQuorum, isVoter, sameConfiguration } from './configurations.ts';
+import { describeVoters, isQuorum, isVoter, sameConfiguration } from './configurations.ts';
 import {
   configurationIn,
+  describeHearing,
   elapsed,
   grantsVote,
   handlerRule,
@@ -36,7 +37,7 @@ export const leaderStickiness = handlerRule({
     if (since === null || !isWithin(options.electionTimeoutMin, since, handler, server)) return false;
     const grants = grantsVote(handler) || sentIn(handler, 'preVoteReply')?.granted;
     if (!grants && after.term === before.term) return true;
-    const knows = since === handler ? 'is leader' : `heard from its leader ${elapsed(since, handler)} ago`;
+    const knows = since === handler ? 'is leader' : `${describeHearing(since)} ${elapsed(since, handler)} ago`;
     const does = grants ? 'grants' : 'adopts the term of';
     return new Violation(`${node} ${knows}, yet it ${does} the ${message.type} from ${from}.`, since.ref, ref);
   },
@@ -67,12 +68,13 @@ export const checkQuorum = handlerRule({
     const patience = 2 * options.electionTimeoutMax;
     const heard = [...memory].flatMap(([peer, last]) => (isOverdue(patience, last, handler, server) ? [] : peer));
     if (isQuorum(cluster, (id) => id === node || heard.includes(id))) return false;
-    const who = cluster.isFixed
-      ? `${heard.length} of its ${memory.size} peers`
-      : `only ${describeVotes(new Set(heard.filter((id) => isVoter(cluster, id))), cluster)}`;
+    const voters = heard.filter((id) => isVoter(cluster, id));
+    const except = voters.length === 0 ? '' : ` except ${voters.join(', ')}`;
+    const who = cluster.isFixed ? `${heard.length} of its ${memory.size} peers` : `no voter${except}`;
     const because =
       `${node} still leads term ${after.term}. ` +
-      `In the last ${patience} ms ${who} answered a heartbeat from this term.`;
+      `In the last ${patience} ms, ${who} answered a heartbeat from this term.` +
+      (cluster.isFixed ? '' : ` The voters are ${describeVoters(cluster)}.`);
     const silent = [...memory].flatMap(([peer, last]) => (heard.includes(peer) ? [] : last.ref));
     return new Overdue(because, { nodes: [node], duty: 'step down', since: Math.max(0, ...silent) });
   },

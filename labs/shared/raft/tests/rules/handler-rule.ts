@@ -199,6 +199,12 @@ export function leftOut(handler: Handler, server: Server, type: Type): NodeId | 
 export const hearsLeader = ({ message, before }: Handler): boolean =>
   message !== null && isFromLeader(message) && message.term >= before.term;
 
+/** For a handler in which `hearsLeader` holds. The server may not have accepted the sender as its leader. */
+export function describeHearing({ from, message, before, after }: Handler): string {
+  if (after.leader === from && after.term === message?.term) return 'heard from its leader';
+  return `received ${message?.type} for ${message?.term === before.term ? 'its own' : 'a newer'} term`;
+}
+
 /** `candidate`: by default the sender of the message, or any server if there is no message. */
 export const grantsVote = ({ sends, from }: Handler, candidate = from): boolean =>
   sends.some(({ to, message }) => message.type === 'voteReply' && message.granted && to === (candidate ?? to));

@@ -8,6 +8,7 @@ export * from './all.ts';
 export * from './candidates.ts';
 export { staleWinner } from './causes/logs.ts';
 export { leadingUpTo, occasionOf } from './causes/run.ts';
+export { timersAfter } from './causes/timers.ts';
 export * from './check-quorum.ts';
 export * from './configurations.ts';
 export * from './domain.ts';

@@ -3,7 +3,7 @@
 import { type Facts, type NodeId, type PropertyContext, type Ref, typed, Violation } from '#course';
 import type { HardState } from '../../messages.ts';
 import { findings } from './causes/run.ts';
-import { forgottenVote, minorityLeader, secondVote, unstoredState } from './causes/votes.ts';
+import { forgottenVote, minorityLeader, secondVote, strayHeartbeat, unstoredState } from './causes/votes.ts';
 import { figure2 } from './figure-2.ts';
 import { describeState, hardStateOf, isFromLeader, isJudged, isYes, preparedState, type RaftTypes } from './servers.ts';
 
@@ -13,11 +13,13 @@ interface Leaders {
   [term: number]: { readonly node: NodeId; readonly ref: Ref };
 }
 
+/** A server that sends heartbeats acts as leader, whatever its status says. */
 function leads(leaders: Leaders, { node, ref }: Facts['crash'], term: number): Leaders | Violation {
   leaders[term] ??= { node, ref };
   const first = leaders[term];
   if (first.node === node) return leaders;
-  return new Violation(`${first.node} and ${node} are both leaders of term ${term}.`, first.ref, ref);
+  const claim = `${first.node} and ${node} are both leaders of term ${term}`;
+  return new Violation(`Judging by their heartbeats or statuses, ${claim}.`, first.ref, ref);
 }
 
 export const electionSafety = property<Leaders>({
@@ -27,7 +29,7 @@ export const electionSafety = property<Leaders>({
   rule: 'At most one leader is elected per term.',
   source: 'Raft §5.2, Figure 3',
   cause: [
-    ...findings(secondVote, minorityLeader),
+    ...findings(strayHeartbeat, secondVote, minorityLeader),
     'Any two majorities have a server in common, so either a server voted twice in this term, or one of the two ' +
       'leaders had no majority. Count the votes that reached each of them.',
   ],
@@ -70,20 +72,30 @@ interface Votes {
   exercised: boolean;
 }
 
+/** Completes "it …" for each kind of fact in which a server can vote for itself. */
+const ownVotes = {
+  send: 'sends a heartbeat, which counts as a vote for itself',
+  status: 'leads',
+  write: 'stores a vote for itself',
+};
+
 /** Once a term has a leader, only the votes for that leader keep another server from winning it. */
-function changedVote({ latest, leaders }: Votes, { node, ref }: Facts['crash'], now: HardState): Violation | undefined {
+function changedVote({ latest, leaders }: Votes, { node, ref }: Facts['crash'], now: HardState, ownVote: string) {
   const vote = latest[node];
   const { currentTerm, votedFor } = now;
   if (vote?.currentTerm !== currentTerm || vote.votedFor === votedFor) return undefined;
   if ((leaders[currentTerm] ?? vote.votedFor) !== vote.votedFor) return undefined;
-  const then = votedFor === null ? 'erases this vote' : votedFor === node ? 'leads' : `votes for ${votedFor}`;
-  const because = `${node} voted for ${vote.votedFor} in term ${currentTerm}. In the same term it ${then}.`;
-  return new Violation(because, vote.ref, ref);
+  const then = votedFor === null ? 'erases this vote' : votedFor === node ? ownVote : `votes for ${votedFor}`;
+  const did =
+    vote.votedFor === node
+      ? `acted as leader of term ${currentTerm}, which counts as a vote for itself`
+      : `voted for ${vote.votedFor} in term ${currentTerm}`;
+  return new Violation(`${node} ${did}. In the same term it ${then}.`, vote.ref, ref);
 }
 
-function casts(votes: Votes, fact: Facts['crash'], currentTerm: number, votedFor: NodeId): Votes | Violation {
+function casts(votes: Votes, fact: Facts['crash'], currentTerm: number, votedFor: NodeId, ownVote: string) {
   const { node, ref } = fact;
-  const changed = changedVote(votes, fact, { currentTerm, votedFor });
+  const changed = changedVote(votes, fact, { currentTerm, votedFor }, ownVote);
   if (votedFor === node) votes.leaders[currentTerm] ??= node;
   if (!isJudged(node)) return votes;
   votes.exercised ||= votedFor !== node;
@@ -96,19 +108,20 @@ export const oneVotePerTerm = property<Votes>({
   class: 'safety',
   rule: 'A server’s vote counts for at most one candidate per term, including itself, and is kept while it counts.',
   source: 'Raft §5.2',
-  cause: findings(forgottenVote),
+  cause: findings(strayHeartbeat, forgottenVote),
   lecture: 'votes',
   kind: 'always',
   initial: () => ({ latest: {}, leaders: {}, exercised: false }),
   on: {
     send(votes, fact) {
       const votedFor = voteIn(fact);
-      return votedFor === undefined ? votes : casts(votes, fact, fact.message.term, votedFor);
+      return votedFor === undefined ? votes : casts(votes, fact, fact.message.term, votedFor, ownVotes.send);
     },
-    status: (votes, fact) => (fact.after?.role === 'leader' ? casts(votes, fact, fact.after.term, fact.node) : votes),
+    status: (votes, fact) =>
+      fact.after?.role === 'leader' ? casts(votes, fact, fact.after.term, fact.node, ownVotes.status) : votes,
     write(votes, fact) {
       const stored = written(fact);
-      return (stored && changedVote(votes, fact, stored)) ?? votes;
+      return (stored && changedVote(votes, fact, stored, ownVotes.write)) ?? votes;
     },
   },
   goal: 'a server votes for another server',
@@ -164,7 +177,7 @@ export const survivesCrashes = property<Disks>({
       saying: ['but replaces it with'],
       text: 'Write hardState as { currentTerm, votedFor }, and only after you have read it at boot.',
     },
-    ...findings(unstoredState),
+    ...findings(strayHeartbeat, unstoredState),
   ],
   lecture: 'stable-storage',
   kind: 'always',
@@ -181,10 +194,11 @@ export const survivesCrashes = property<Disks>({
     crash,
     send(state, fact) {
       const { node, to, message } = fact;
-      if (isFromLeader(message)) return relies(state, fact, 'leads', message.term, node);
+      if (isFromLeader(message)) return relies(state, fact, `sends ${message.type}`, message.term, node);
       if (!isYes(message)) return state;
       if (message.type === 'voteReply') return relies(state, fact, `votes for ${to}`, message.term, to);
-      return relies(state, fact, 'acknowledges its leader', message.term);
+      const does = message.type === 'appendReply' ? `answers ${to} with success: true` : `sends ${message.type}`;
+      return relies(state, fact, does, message.term);
     },
     status(state, fact) {
       const { node, ref, before, after: status } = fact;

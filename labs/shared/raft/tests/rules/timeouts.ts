@@ -7,6 +7,7 @@ import { isAlone, isVoter } from './configurations.ts';
 import {
   beginsTerm,
   configurationIn,
+  describeHearing,
   elapsed,
   grantsVote,
   type Handler,
@@ -23,7 +24,7 @@ const reset = (handler: Handler, did: string) => ({ handler, did });
 
 /** Why Figure 2 resets the timer in this handler, if it does. */
 function reasonToReset(handler: Handler): string | undefined {
-  if (hearsLeader(handler)) return 'heard from its leader';
+  if (hearsLeader(handler)) return describeHearing(handler);
   if (grantsVote(handler)) return 'granted a vote';
   if (sentIn(handler, 'preVote')) return 'asked for pre-votes';
   return beginsTerm(handler) ? 'started an election' : undefined;

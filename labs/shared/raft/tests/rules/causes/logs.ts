@@ -13,6 +13,18 @@ function endOfLog(run: Run, { node }: Ran): LogEnd {
   return { lastLogIndex: view.first('log') + entries.length - 1, lastLogTerm: Number(fieldsOf(entries.at(-1)).term) };
 }
 
+/** Names only the mistakes that would give the wrong answer for these two logs. */
+function differentTerms({ from }: Ran, theirs: LogEnd, own: LogEnd): string {
+  const isAhead = theirs.lastLogTerm > own.lastLogTerm;
+  const lengthsAgree = isAhead ? theirs.lastLogIndex > own.lastLogIndex : theirs.lastLogIndex < own.lastLogIndex;
+  const stringsAgree = String(theirs.lastLogTerm) > String(own.lastLogTerm) === isAhead;
+  const strings = stringsAgree ? '' : ' Compare the terms as numbers: as strings, they are in the opposite order.';
+  if (!lengthsAgree) return `The last terms differ, so they decide, whatever the lengths.${strings}`;
+  const both = `The log of ${from} is ${isAhead ? 'ahead' : 'behind'} in both last term and length.`;
+  if (isAhead || !stringsAgree) return both + strings;
+  return `${both} Check that the answer depends on the logs at all, and that they are compared the right way round.`;
+}
+
 /** Which case of the up-to-date rule applies to the request in this handler. */
 function comparison(run: Run, asked: Ran): string | undefined {
   const { node, message } = asked;
@@ -24,8 +36,7 @@ function comparison(run: Run, asked: Ran): string | undefined {
   if (!run.because.includes(`${node}'s ${describeEnd(own)}`)) return undefined;
   const isCompacted = own.lastLogIndex > 0 && viewOf(run, node)?.log('log').length === 0;
   const hint = isCompacted ? ` The last entry of ${node} is in its snapshot.` : '';
-  if (message.lastLogTerm !== own.lastLogTerm)
-    return `The last terms differ, so they decide, whatever the lengths. Compare them as numbers.${hint}`;
+  if (message.lastLogTerm !== own.lastLogTerm) return differentTerms(asked, message, own) + hint;
   if (message.lastLogIndex === own.lastLogIndex) return `The logs end alike, and an equal log is good enough.${hint}`;
   return `The last terms are equal, so the longer log wins. Compare lastLogIndex with your last index.${hint}`;
 }

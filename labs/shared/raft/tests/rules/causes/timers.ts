@@ -4,14 +4,14 @@ import { DRIFT, sentIn } from '../handler-rule.ts';
 import { isFromLeader, isJudged } from '../servers.ts';
 import { between, leadingUpTo, occasionOf, type Ran, type Run, viewOf } from './run.ts';
 
-interface Timer {
+interface Timer<H = Ran> {
   readonly ms: number;
-  readonly setIn: Ran;
+  readonly setIn: H;
 }
 
 /** By name: the timers that are set after these handlers of one boot. */
-function timersAfter(handlers: readonly Ran[]): Map<string, Timer> {
-  const timers = new Map<string, Timer>();
+export function timersAfter<H extends Pick<Ran, 'timer' | 'event'>>(handlers: readonly H[]): Map<string, Timer<H>> {
+  const timers = new Map<string, Timer<H>>();
   for (const handler of handlers) {
     if (handler.timer !== undefined) timers.delete(handler.timer);
     for (const effect of handler.event.effects) {
@@ -29,7 +29,7 @@ const timerBehind = (run: Run, handler: Ran): Timer | undefined =>
 const describeTimer = (name: string, { ms, setIn }: Timer): string =>
   `In #${setIn.n}, ${setIn.node} sets its timer \`${name}\` for ${showMs(millis(ms))}`;
 
-const timesOut = (handler: Ran): boolean =>
+export const timesOut = (handler: Ran): boolean =>
   handler.timer !== undefined && (handler.before?.term !== handler.after?.term || Boolean(sentIn(handler, 'preVote')));
 
 const beats = ({ sends }: Ran): boolean => sends.some(({ message }) => isFromLeader(message));
@@ -92,8 +92,12 @@ export function earlyElection(run: Run): string | undefined {
   if (name === undefined || timer === undefined)
     return `${node} starts the election ${occasionOf(second)}, not on a timeout.`;
   if (name !== electionTimerOf(run, node)) return undefined;
-  if (timer.setIn.n < first.n)
-    return `${node} does not reset its timer \`${name}\` in #${first.n}, so it still runs from #${timer.setIn.n}.`;
+  if (timer.setIn.n < first.n) {
+    const stale = `${node} does not reset its timer \`${name}\` in #${first.n}, so it runs on from #${timer.setIn.n}.`;
+    const { message, after } = first;
+    const isIgnored = message !== undefined && after !== null && after.term < message.term;
+    return isIgnored ? `${stale} It does not adopt the newer term of that ${message.type} either.` : stale;
+  }
   const advice = timer.setIn === first ? ' Draw the timeout from the range in this.options.' : '';
   return `${describeTimer(name, timer)}.${advice}`;
 }

@@ -1,8 +1,9 @@
 /** What a failing run shows about terms, votes and their count. */
 import type { NodeId } from '#course';
 import { sentIn } from '../handler-rule.ts';
-import { describeState, hardStateOf, isJudged } from '../servers.ts';
+import { describeState, hardStateOf, isFromLeader, isJudged } from '../servers.ts';
 import { between, leadingUpTo, occasionOf, type Ran, type Run } from './run.ts';
+import { timesOut } from './timers.ts';
 
 export function missedTerm({ second }: Run): string | undefined {
   const { n, node, message, before, after } = second ?? {};
@@ -74,11 +75,33 @@ export function falseWin(run: Run): string | undefined {
   const term = second?.after?.term;
   if (second === undefined || term === undefined) return undefined;
   if (because.includes('becomes leader')) return miscount(run, second, 'voteReply', term);
-  const sends = `${second.node} sends the heartbeats ${occasionOf(second)}.`;
-  const deposed = leadingUpTo(run, second).findLast(({ before }) => before?.role === 'leader');
-  return deposed === undefined
-    ? sends
-    : `${sends} It stopped being leader in #${deposed.n}, and must stop its heartbeats then.`;
+  return `${second.node} sends the heartbeats ${occasionOf(second)}.${howDeposed(run, second)}`;
+}
+
+/** Empty if the server has not led in this boot. */
+function howDeposed(run: Run, sender: Ran): string {
+  const deposed = leadingUpTo(run, sender).findLast(({ before }) => before?.role === 'leader');
+  if (deposed === undefined) return '';
+  if (!timesOut(deposed)) return ` It stopped being leader in #${deposed.n}, and must stop its heartbeats then.`;
+  return (
+    ` It was leader until #${deposed.n}, when its own timer \`${deposed.timer}\` made it stand for election. ` +
+    'A leader has no election timeout, so cancel or ignore that timer.'
+  );
+}
+
+/** For the rules that take a heartbeat as a claim to lead: finds one from a server that is not the leader. */
+export function strayHeartbeat(run: Run): string | undefined {
+  for (const sender of [run.second, run.first]) {
+    const { before, after } = sender ?? {};
+    // A handler that a crash has cut off reports no status.
+    if (sender === undefined || !after || sender.event.cut !== undefined) continue;
+    if (before?.role === 'leader' || after.role === 'leader') continue;
+    const sent = sender.sends.find(({ message }) => isFromLeader(message) && message.term >= after.term);
+    if (sent === undefined) continue;
+    const sends = `${sender.node} is a ${after.role}, but sends ${sent.message.type} ${occasionOf(sender)}.`;
+    return sends + howDeposed(run, sender);
+  }
+  return undefined;
 }
 
 export function falsePreVote(run: Run): string | undefined {
