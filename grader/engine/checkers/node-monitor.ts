@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '#contract';
 import { type Millis, millis, type OrPlain, showMs, toMillis } from '../base/time.ts';
-import type { Ref } from '../trace/events.ts';
+import { eventOf, type Ref, refOf } from '../trace/events.ts';
 import type { Facts, ProtocolTypes } from '../trace/facts.ts';
 import type { Findings, Handler, Monitor } from './monitor.ts';
 import { Overdue, type PropertyContext, Violation } from './property.ts';
@@ -60,7 +60,8 @@ export abstract class NodeMonitor<
   }
 
   crashed({ at, ref }: Facts['crash'], handler: Handler<T>): void {
-    this.now = { at: toMillis(at), ref };
+    // What it sent is a fact of the handler, which is the event before the crash.
+    this.now = { at: toMillis(at), ref: handler.sends.length > 0 ? refOf(eventOf(ref) - 1, 0) : ref };
     this.interrupted(handler);
   }
 

@@ -24,7 +24,7 @@ type Seen =
   | { readonly kind: 'output' | 'status'; readonly ref: Ref; readonly node: string; readonly value: Json };
 
 export class ScriptRunner implements Director {
-  readonly discarded = new Set<Ref>();
+  readonly finalFates = new Map<Ref, 'sent' | 'dropped'>();
   private readonly steps: readonly Step[];
   private world!: WorldState; // set by `begin`, before anything happens
   private at = 0;
@@ -45,7 +45,7 @@ export class ScriptRunner implements Director {
   private readonly lastRequests = new Map<string | undefined, Ref>();
   private deadline: Entry | undefined;
   private readonly holds: Matcher[] = [];
-  private heldBack: HeldMessage[] = [];
+  private heldBack: (HeldMessage & { readonly at: number })[] = [];
   private readonly identities = new Map<Ref, Sent>();
 
   constructor(steps: readonly Step[]) {
@@ -93,7 +93,7 @@ export class ScriptRunner implements Director {
     this.seen.push({ kind: 'sent', ref: fact.ref, sent, at: fact.at });
     if (this.showsProgress?.(fact.node, fact.to, fact.message)) this.progressAt = fact.at;
     if (sent.from === sent.to || !this.holds.some((holds) => holds(sent, fact.at))) return undefined;
-    this.heldBack.push({ sent, ref: fact.ref });
+    this.heldBack.push({ sent, ref: fact.ref, at: fact.at });
     return 'held';
   }
 
@@ -267,8 +267,11 @@ export class ScriptRunner implements Director {
     const wanted = action.kind === 'release-all' ? () => true : matcher(action.match);
     for (const item of this.heldBack) {
       if (!wanted(item.sent, this.world.now)) stillHeld.push(item);
-      else if (action.kind === 'discard') this.discarded.add(item.ref);
-      else release(this.world, item.sent, item.ref);
+      else if (action.kind === 'discard') this.finalFates.set(item.ref, 'dropped');
+      else {
+        if (item.at === this.world.now) this.finalFates.set(item.ref, 'sent');
+        release(this.world, item.sent, item.ref);
+      }
     }
     this.heldBack = stillHeld;
   }

@@ -92,8 +92,8 @@ export interface Director {
   sent(sent: Sent, fact: Facts['send']): 'held' | 'sent' | undefined;
   /** The messages that it has not yet allowed to arrive. */
   held(): readonly HeldMessage[];
-  /** The sends whose messages it held back, and then dropped. */
-  readonly discarded?: ReadonlySet<Ref>;
+  /** By send: the messages that it held back, but then dropped, or released at the same instant. */
+  readonly finalFates?: ReadonlyMap<Ref, 'sent' | 'dropped'>;
   delivered(from: NodeState, to: NodeState, fact: Facts['deliver']): void;
   output(fact: Facts['output']): void;
   status(fact: Facts['status']): void;

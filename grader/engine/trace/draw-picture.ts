@@ -1,5 +1,6 @@
 /** Turns the nodes of a run into a picture that any view can draw safely: harmless, short and of a bounded size. */
 import type { Json } from '#contract';
+import { groupBy } from '../base/groups.ts';
 import type { Box, Colour, DrawPicture, NodeView, Picture, PictureRow } from './picture.ts';
 import { short } from './short.ts';
 import { harmless, mentions, shorten } from './text.ts';
@@ -52,20 +53,27 @@ function fieldsOf(status: Json): ReadonlyMap<string, Json> {
   return new Map(typeof status === 'object' && !Array.isArray(status) ? Object.entries(status) : [['status', status]]);
 }
 
-/** At most `max` rows, in their order. Those of the `wanted` nodes are the last to go, and empty ones the first. */
+/**
+ * At most `max` rows, in their order. Those of the `wanted` nodes are the last to go, and empty ones the first. Forty
+ * clients c1 to c40 do not crowd out the servers.
+ */
 export function someRows(rows: readonly PictureRow[], max: number, wanted: (node: string) => boolean): PictureRow[] {
   const rankOf = ({ node, isHighlighted, boxes }: PictureRow) => {
     if (wanted(node)) return 0;
     return isHighlighted ? 1 : boxes.length > 0 ? 2 : 3;
   };
-  const kept = new Set(rows.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, max));
+  if (rows.length <= max) return [...rows];
+  const kindOf = ({ node }: PictureRow) => node.replace(/\d+$/, '');
+  const alike = groupBy(rows, kindOf);
+  const placeOf = (row: PictureRow) => alike.get(kindOf(row))?.indexOf(row) ?? 0;
+  const kept = new Set(rows.toSorted((a, b) => rankOf(a) - rankOf(b) || placeOf(a) - placeOf(b)).slice(0, max));
   return rows.filter((row) => kept.has(row));
 }
 
 function bounded({ legend, columns, rows }: Picture, nodes: readonly NodeView[], violation = ''): Picture {
   const down = new Set(nodes.filter(({ isUp }) => !isUp).map(({ node }) => node));
   const width = Math.min(columns.length, COLUMNS_MAX);
-  const more = rows.length > ROWS_MAX ? ` Only ${ROWS_MAX} of the ${rows.length} nodes are shown.` : '';
+  const more = rows.length > ROWS_MAX ? ` The run has ${rows.length} nodes, too many to show.` : '';
   return {
     legend: clipped(legend, 200) + more,
     columns: columns.slice(0, width).map((heading) => clipped(heading, 24)),

@@ -3,7 +3,7 @@
 import { shortLab } from '../../views/reports/commands.ts';
 import { hang } from '../../views/reports/layout.ts';
 import { shown, styleOf } from '../../views/reports/style.ts';
-import { pointsNotJudged, scoreWords } from '../../views/reports/text.ts';
+import { notJudgedWords, scoreWords } from '../../views/reports/text.ts';
 import { keysOf } from './keys.ts';
 import { menuOf, newsOf, statusOf, topicSection } from './sections.ts';
 import { isEarly, isStale, reportOf, type WatchState } from './state.ts';
@@ -35,10 +35,10 @@ function sectionsOf(state: WatchState): string[][] {
     return [say(menu.question), say(entry), keys];
   }
   const report = reportOf(state);
-  const waiting = report === undefined ? 0 : pointsNotJudged(report);
+  const waiting = report && notJudgedWords(report);
   const score = report &&
     !isEarly(state) && [
-      `Lab ${shortLab(lab.id)}: ${scoreWords(report)}.${waiting === 0 ? '' : ` Not judged yet: ${waiting}.`}`,
+      `Lab ${shortLab(lab.id)}: ${scoreWords(report)}.${waiting === undefined ? '' : ` Not judged yet: ${waiting}.`}`,
       ...report.parts.map(({ id, title, points, of }) => `Part ${id}, ${title}: ${points} of ${of}.`),
     ];
   const topic = topicSection(state, style, Number.POSITIVE_INFINITY);

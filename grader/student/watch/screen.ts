@@ -6,9 +6,8 @@ import { shortLab } from '../../views/reports/commands.ts';
 import { cappedPoints } from '../../views/reports/deductions.ts';
 import { clip, ends, hang } from '../../views/reports/layout.ts';
 import { isUnfinished } from '../../views/reports/next-step.ts';
-import { standingIn, worstStanding } from '../../views/reports/overview.ts';
+import { pointsNotJudged, standingIn, worstStanding } from '../../views/reports/overview.ts';
 import { plural, type Style, shown, styleOf } from '../../views/reports/style.ts';
-import { pointsNotJudged } from '../../views/reports/text.ts';
 import { keysOf, type Scrolling } from './keys.ts';
 import { menuOf, newsOf, statusOf, topicSection } from './sections.ts';
 import { isEarly, isStale, reportOf, topicOf, topics, type WatchState } from './state.ts';
@@ -83,7 +82,9 @@ function heading(state: WatchState, style: Style): string {
   const { lab, test, part, view } = state;
   const report = isEarly(state) ? undefined : reportOf(state);
   const only = test ?? (part === undefined ? undefined : `part ${part}`);
-  const waiting = report === undefined ? 0 : pointsNotJudged(report);
+  // There is no room to count the bonus points that have not been judged.
+  const counted = report?.parts.filter(({ id, bonus }) => !bonus && !report.unstarted.includes(id)) ?? [];
+  const waiting = counted.reduce((sum, part) => sum + pointsNotJudged(part), 0);
   const right = [
     ...(only === undefined ? [] : [`only ${only}`]),
     ...(report === undefined || report.of === 0 ? [] : [`${report.points} of ${plural(report.of, 'point')}`]),

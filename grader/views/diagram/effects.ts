@@ -192,15 +192,14 @@ function timerWordings({ effects }: Group, event: HandlerEvent, context: RowCont
 function storeWordings({ effects }: Group, store: Store): Wordings {
   const written = new Map<string, Json>();
   applyWrites(written, effects);
-  const hasOneKey = new Set([...store.keys(), ...written.keys()]).size === 1;
-  const wording = (width: number, most: number, needsKey: boolean) => {
+  const wording = (width: number, most: number) => {
     const texts = [...written].map(([key, value]) => {
       const news = differences(store.get(key) ?? {}, value);
       if (news.length === 0 && store.has(key) && !isScalar(value)) return `${idText(key)} unchanged`;
       if (!isRecord(value) || !news[0]?.[0]) return `${idText(key)}=${brief(value, 2 * width)}`;
       news.sort(([, a], [, b]) => Number(isScalar(b)) - Number(isScalar(a)));
       const fields = news.map(([path, part]) => `${path.slice(1)}=${brief(part, width)}`);
-      return `${needsKey ? `${idText(key)}: ` : ''}${someOf(fields, most)}`;
+      return `${idText(key)}: ${someOf(fields, most)}`;
     });
     // After the fields of a record, another key would look like one more field.
     if (texts.length <= groupsMax.usual && [...written.values()].some(isRecord)) return `stores ${texts.join(' and ')}`;
@@ -209,8 +208,8 @@ function storeWordings({ effects }: Group, store: Store): Wordings {
   const whole = [...written].map(([key, value]) => `${idText(key)}=${recordText(value, widths.usual)}`);
   const times = effects.length > written.size ? ` (${effects.length}${glue}writes)` : '';
   return [
-    wording(widths.narrow, 4, !hasOneKey) + times,
-    wording(widths.usual, 8, true) + times,
+    wording(widths.narrow, 4) + times,
+    wording(widths.usual, 8) + times,
     `stores ${someOf(whole, groupsMax.usual)}${times}`,
   ];
 }

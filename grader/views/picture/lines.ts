@@ -7,6 +7,7 @@ import { asciiOf, padEnd, shorten, widthOf, wrap } from '../../engine/trace/text
 import { columnWidths, extentOf } from './columns.ts';
 
 const ROWS_MAX = 9;
+const NAMES_MAX = 6;
 const NO_DETAILS = 'The details of the boxes do not fit here.';
 
 interface Look {
@@ -84,7 +85,10 @@ export function pictureLines(whole: Picture, { width, unicode, isWanted = () => 
   const legend = [
     whole.legend.replaceAll('dashed', 'in round brackets').replaceAll('Dashed', 'In round brackets'),
     ...(words === brief && rows.some(({ boxes }) => boxes.some(({ detail }) => detail)) ? [NO_DETAILS] : []),
-    ...(omitted.length === 0 ? [] : [`Not shown: ${nodeList(omitted)}.`]),
+    // `whole` may already lack some nodes, so those that are left out cannot be counted.
+    ...(omitted.length === 0
+      ? []
+      : [`Not shown: ${nodeList(omitted.slice(0, NAMES_MAX))}${omitted.length > NAMES_MAX ? ' and others' : ''}.`]),
   ];
   const text = spelt(legend.join(' ').trim());
   return [...lines, ...(text === '' ? [] : wrap(text, width, 4, spelt('…')))].map((line) => cut(line.trimEnd(), width));

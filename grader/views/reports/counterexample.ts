@@ -328,8 +328,11 @@ export function runWords(test: FailedTest): string {
 }
 
 /** A title describes the whole test, of which a counterexample may be only a part. */
-export const titleWords = ({ id, title, counterexample }: FailedTest): string =>
-  `${id}: ${title}${isShrunk(counterexample) ? ' (shrunk to a part of its run)' : ''}`;
+export function titleWords({ id, title, kind, pinnedFrom, counterexample }: FailedTest): string {
+  if (kind === 'storm' || pinnedFrom !== undefined)
+    return `${id}: ${title} (one random run may have only some of this)`;
+  return `${id}: ${title}${isShrunk(counterexample) ? ' (shrunk to a part of its run)' : ''}`;
+}
 
 /** Whether shrinking removed events. Merely rounding the times is not worth mentioning. */
 const isShrunk = ({ shrunk, events }: Counterexample): boolean => shrunk !== null && shrunk.fromEvents > events.length;

@@ -46,7 +46,8 @@ export function ranEntries({ events, focus, where }: Counterexample): Entry[] {
   const { ran = [] } = event;
   const largest = ran.toSorted((a, b) => Number(b === main) - Number(a === main) || b.lines.length - a.lines.length);
   const kept = new Set(largest.slice(0, NAMES_MAX));
-  const names = new Set([...ran.filter((it) => kept.has(it)), ...ran].map((it) => asCode(shortName(it.name))));
+  // The place is that of the first name.
+  const names = new Set([main, ...ran.filter((it) => kept.has(it)), ...ran].map((it) => asCode(shortName(it.name))));
   const place = { file: main.file, line: main.from };
   return [{ kind: 'source', label: `Ran in #${event.n}`, place, text: listed([...names], NAMES_MAX), ran: main }];
 }

@@ -37,6 +37,12 @@ export function standingOfPart(report: GradeReport, part: PartResult): Standing 
   return worst === 'passed' ? 'not-yet' : worst;
 }
 
+/** How many more points the part may get from the rules that have not been judged yet. */
+export function pointsNotJudged({ properties, points, of, cap }: PartResult): number {
+  const waiting = properties.reduce((total, it) => total + (standingOf(it) === 'not-yet' ? it.of : 0), 0);
+  return Math.min(waiting, (cap?.points ?? of) - points);
+}
+
 const capNotes = { safety: 'unsafe', 'gives-up': 'gets stuck', exception: 'throws', endless: 'does not end' };
 
 /** What goes with a part's points: "at step A2, so far". */
@@ -46,7 +52,8 @@ export function partNote(report: GradeReport, part: PartResult): string {
   else if (isUnfinished(report, part.id)) notes.push(`at step ${nextStepOf(report, part.id)?.id}`);
   else if (part.cap !== null && (part.cap.part === part.id || cappedPoints(part) > 0))
     notes.push(part.cap.part === part.id ? capNotes[part.cap.cause] : `limited by part ${part.cap.part}`);
-  if (testsOfPart(report, part).some(({ why }) => why === 'skipped') && part.points > 0) notes.push('so far');
+  const mayChange = pointsNotJudged(part) > 0 || testsOfPart(report, part).some(({ why }) => why === 'skipped');
+  if (mayChange && part.points > 0) notes.push('so far');
   return notes.join(', ');
 }
 

@@ -29,8 +29,8 @@ import { firstSteps } from './first-steps.ts';
 import { clip, countRepeats, hang, padEnd } from './layout.ts';
 import { isExpected } from './next-step.ts';
 import { openedRunLines, printedLines, undrawnLines } from './opened-run.ts';
-import { hasRules, overview } from './overview.ts';
-import { plainPage, plural, type Standing, type Style, shown, standingOf, styleOf, type TextOptions } from './style.ts';
+import { hasRules, overview, pointsNotJudged } from './overview.ts';
+import { plainPage, plural, type Standing, type Style, shown, styleOf, type TextOptions } from './style.ts';
 import { heading, summary } from './summary.ts';
 import { type TopicOptions, topicLines } from './topic-lines.ts';
 import { failureOf, openRules, type Topic, topicsOf } from './topics.ts';
@@ -126,10 +126,10 @@ export const renderOpenedRun = (run: OpenedRun, options: TextOptions): string =>
 
 export function scoreSentence(report: GradeReport): string {
   if (report.asked.test !== null && !report.parts.some(hasRules)) return 'This test earns no points.';
-  const waiting = pointsNotJudged(report);
+  const waiting = notJudgedWords(report);
   return (
     `${scoreWords(report)}${report.asked.test === null ? '' : ' for this test'}.` +
-    (waiting === 0 ? '' : ` Not judged yet: ${plural(waiting, 'point')}.`)
+    (waiting === undefined ? '' : ` Not judged yet: ${waiting}.`)
   );
 }
 
@@ -298,13 +298,15 @@ function standInSentences({ hasStandIns, tests, unstarted, seeds, asked }: Grade
 export const STAND_INS =
   'Some tests run our nodes alongside yours when your teacher grades. Here, yours play both roles.';
 
-export const pointsNotJudged = ({ parts, unstarted }: GradeReport): number =>
-  parts
-    .filter(({ id }) => !unstarted.includes(id))
-    .reduce((sum, { properties, points, of, cap }) => {
-      const waiting = properties.reduce((total, it) => total + (standingOf(it) === 'not-yet' ? it.of : 0), 0);
-      return sum + Math.min(waiting, (cap?.points ?? of) - points);
-    }, 0);
+/** "3 points and 2 bonus points". Undefined if everything has been judged. */
+export function notJudgedWords({ parts, unstarted }: GradeReport): string | undefined {
+  const started = parts.filter(({ id }) => !unstarted.includes(id));
+  const words = (isBonus: boolean, unit: string) => {
+    const sum = started.reduce((total, part) => total + (part.bonus === isBonus ? pointsNotJudged(part) : 0), 0);
+    return sum === 0 ? [] : [plural(sum, unit)];
+  };
+  return [...words(false, 'point'), ...words(true, 'bonus point')].join(' and ') || undefined;
+}
 
 /** Omits "0 of 0 points" when only a bonus part was requested. */
 export function scoreWords({

@@ -38,6 +38,10 @@ function kept(all: readonly number[], wanted: readonly number[], room: number): 
   return [...new Set([...descending(wanted), ...descending(all)])].slice(0, room).sort((a, b) => a - b);
 }
 
+/** A sentence for the legend of a report whose picture has too little room, or ''. */
+const omission = (violation: string, shown: number, all: number, what: string): string =>
+  violation !== '' && shown < all ? ` Only ${shown} of ${all} ${what} are shown.` : '';
+
 function events(nodes: readonly NodeView<ClockTypes>[], violation: string): Picture {
   const outputs = nodes.map((view) => view.outputs.map(({ value }) => value));
   const all = outputs.flat();
@@ -49,7 +53,9 @@ function events(nodes: readonly NodeView<ClockTypes>[], violation: string): Pict
   );
   const senderOf = (id: string) => outputs.findIndex((own) => own.some((it) => it.kind === 'send' && it.id === id));
   return {
-    legend: 'Each event is drawn under its stamp. A send and its receive have the same id.',
+    legend:
+      'Each event is drawn under its stamp. A send and its receive have the same id.' +
+      omission(violation, stamps.length, new Set(all.map(({ stamp }) => stamp)).size, 'stamps'),
     columns: stamps.map(String),
     rows: nodes.map(({ node, status }, place) => ({
       node,
@@ -115,6 +121,7 @@ function newest(lists: readonly (readonly Item[])[], wanted: number[], count: nu
   const longest = Math.max(...lists.map(({ length }) => length));
   const places = kept([...Array(longest).keys()], wanted, count);
   return {
+    longest,
     numbers: places.map((place) => place + 1),
     boxes: lists.map((list) =>
       places.flatMap((place, i): Box[] => (list[place] ? [{ ...list[place], column: first + i }] : [])),
@@ -146,10 +153,10 @@ function vectors(nodes: readonly NodeView<VectorTypes>[], violation: string): Pi
   // Keep the broadcasts that the violation names, at the processes that it names.
   const named = lists.filter((_, place) => mentions(violation, ids[place] ?? ''));
   const wanted = named.flatMap((list) => list.flatMap(({ text }, i) => (mentions(violation, showName(text)) ? i : [])));
-  const { numbers, boxes } = newest(lists, wanted, Math.max(2, COLUMNS_MAX - ids.length), ids.length);
+  const { longest, numbers, boxes } = newest(lists, wanted, Math.max(2, COLUMNS_MAX - ids.length), ids.length);
   const deliveries = numbers.length > 0 ? ', then the broadcasts in the order in which the process delivered them' : '';
   return withDashes('arrived, but not delivered', violation, {
-    legend: `Each vector clock${deliveries}.`,
+    legend: `Each vector clock${deliveries}.${omission(violation, numbers.length, longest, 'positions')}`,
     columns: [...ids, ...numbers.map(ordinal)],
     rows: nodes.map(({ node, status }, place) => {
       const held = lists[place]?.filter((it) => it.isTentative).length ?? 0;
@@ -177,10 +184,12 @@ function readings(nodes: readonly NodeView<PhysicalTypes>[], violation: string):
   );
   const named = nodes.filter(({ node }) => mentions(violation, node));
   const wanted = named.flatMap(({ outputs }) => [...outputs.keys()].slice(-2));
-  const { numbers, boxes } = newest(lists, wanted, violation === '' ? 6 : 4, 0);
+  const { longest, numbers, boxes } = newest(lists, wanted, violation === '' ? 6 : 4, 0);
   const hasSteps = boxes.flat().some(({ detail }) => detail !== undefined);
   return {
-    legend: `The readings of each clock in ms${hasSteps ? ', each with the change since the previous one' : ''}.`,
+    legend:
+      `The readings of each clock in ms${hasSteps ? ', each with the change since the previous one' : ''}.` +
+      omission(violation, numbers.length, longest, 'readings'),
     columns: numbers.map((n) => `read ${n}`),
     rows: nodes.map(({ node, options }, place) => ({
       node,

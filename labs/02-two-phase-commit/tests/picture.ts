@@ -59,6 +59,8 @@ const looks: { readonly [state: string]: Pick<Box, 'colour' | 'isTentative'> } =
   committed: { colour: 'good' },
   aborted: { colour: 'bad' },
   'voted no': { colour: 'bad' },
+  'output commit': { colour: 'good' },
+  'output abort': { colour: 'bad' },
 };
 
 function bank(nodes: readonly Process[], violation: string): Picture {
@@ -72,13 +74,21 @@ function bank(nodes: readonly Process[], violation: string): Picture {
   const shown = all.filter((tx) => chosen.includes(tx));
   const accounts = nodes.map((process) => accountsOf(process, isNamed));
   const width = Math.max(0, ...accounts.map(({ length }) => length));
-  const locks = violation === '' || holders.length > 0 ? ' and locks' : '';
+  const isReport = violation !== '';
+  const balances = nodes.flatMap(({ status }) => Object.keys(status?.balances ?? {}));
+  const legend = [
+    width > 0 ? 'Balances, then the state of each transaction.' : 'The state of each transaction.',
+    omission(accounts.flat().length, balances.length, 'balances'),
+    omission(shown.length, all.length, 'transactions'),
+    nodes.some((process) => shown.some((tx) => stateOf(process, tx, true)?.startsWith('output'))) &&
+      '"Output": in the past; not in its status now.',
+  ];
   return withDashes('undecided', violation, {
-    legend: `Balances${locks}, then the state of each transaction.`,
+    legend: isReport ? legend.filter(Boolean).join(' ') : 'Balances and locks, then the state of each transaction.',
     columns: [...Array.from({ length: width }, () => ''), ...shown],
     rows: nodes.map((process, i) => {
       const transactions = shown.flatMap((tx, column): Box[] => {
-        const text = stateOf(process, tx);
+        const text = stateOf(process, tx, isReport);
         if (text === undefined) return [];
         // The peers that the test plays need no log.
         const records = !process.role.startsWith('played') && { detail: recordsOf(process, tx) };
@@ -91,6 +101,9 @@ function bank(nodes: readonly Process[], violation: string): Picture {
     }),
   });
 }
+
+const omission = (shown: number, all: number, what: string) =>
+  shown < all && `Only ${shown} of ${all} ${what} are shown.`;
 
 /** The last `most` distinct values. */
 const last = <T>(values: readonly T[], most: number): T[] => [...new Set([...values].reverse())].slice(0, most);
@@ -111,14 +124,24 @@ function accountsOf({ status }: Process, isNamed: (name: string) => boolean): Bo
   });
 }
 
-/** A status need not list every transaction, so outputs, votes and requests fill the gaps. */
-function stateOf({ status, outputs, sent, requests, isUp, boot }: Process, tx: Tx): string | undefined {
+/**
+ * A status need not list every transaction, so outputs, votes and requests fill the gaps. A report says when it goes by
+ * an output, because the process may have forgotten that since.
+ */
+function stateOf(process: Process, tx: Tx, isReport = false): string | undefined {
+  const { status, outputs, sent, requests, isUp, boot } = process;
   const listed = own<string>(status?.tx, tx);
   const decided = outputs.findLast(({ value }) => value.tx === tx);
   // A node that crashes inside a handler reports no new status.
   const isStale = !isUp && (listed === 'prepared' ? decided?.boot === boot : listed === 'collecting');
   if (listed !== undefined && !isStale) return listed;
-  if (decided !== undefined) return done(decided.value.outcome);
+  if (decided !== undefined) {
+    const { outcome } = decided.value;
+    if (!isReport) return done(outcome);
+    const opposite = outcome === 'commit' ? 'abort' : 'commit';
+    const saysBoth = sent.some(({ message: it }) => it.tx === tx && 'outcome' in it && it.outcome === opposite);
+    return saysBoth ? `output ${outcome}, but sent ${opposite}` : `output ${outcome}`;
+  }
   const message = sent.findLast(({ message }) => message.type === 'vote' && message.tx === tx)?.message;
   if (message?.type === 'vote') return message.vote === 'read-only' ? message.vote : `voted ${message.vote}`;
   const begin = requests.find(({ request }) => request.type === 'begin' && request.tx === tx);

@@ -7,6 +7,9 @@ type Site = NodeView<GossipTypes>;
 
 const KEYS_MAX = 6;
 
+/** A longer legend would be cut off. */
+const LEGEND_MAX = 200;
+
 const DOUBTFUL = 'certificate?';
 const DISCARDED = 'discarded';
 
@@ -42,7 +45,8 @@ export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
       const { time, site: origin } = entry.stamp;
       const text = entry.value === null ? certificateText(site) : entry.value || '""';
       const source = text === DISCARDED ? '' : sourceOf(site, entry);
-      const detail = key === named && violation.includes('stamp') ? `stamped ${time}, ${origin}` : source;
+      const stamped = text === DISCARDED ? `(stamp ${time}, ${origin})` : `stamped ${time}, ${origin}`;
+      const detail = key === named && violation.includes('stamp') ? stamped : source;
       return [{ column, text, detail, colour: colours.get(nameOf(entry)) ?? 0, isTentative }];
     });
     const counts = countsAt(site);
@@ -76,9 +80,11 @@ function legendOf(rows: readonly PictureRow[], violation: string): string {
     boxes.some(({ text }) => text === DOUBTFUL) && '"?": may be gone, since the status counts fewer.',
     boxes.some(({ text }) => text === DISCARDED) && '"Discarded": the status counts no certificate.',
     hasDashes && 'Dashed: out of date.',
-  ]
-    .filter(Boolean)
-    .join(' ');
+    violation !== '' && '"Latest" and "out of date" go by the stamps.',
+  ].reduce<string>(
+    (legend, it) => (it && legend.length + it.length < LEGEND_MAX ? `${legend} ${it}`.trim() : legend),
+    '',
+  );
 }
 
 const keysAt = ({ requests }: Site): string[] =>

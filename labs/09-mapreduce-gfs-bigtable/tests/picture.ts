@@ -106,14 +106,17 @@ function timeline(nodes: readonly NodeView<JobTypes>[], violation: string): Pict
     return { node, summary: '', boxes };
   };
   const rows = nodes.map(rowOf);
+  const total = Math.max(lastStop, periodOf(now) + 1);
+  const stop = Math.min(first + PERIODS, total);
   return {
     legend: legendOf(
-      'Map and reduce executions, by period. Starts and lengths are rounded down.',
-      first > 0 && `What came before period ${first} is cut off.`,
+      `Map and reduce executions, by period of ${period} ms. Starts and lengths are rounded down.`,
+      stop - first < total && `Only periods ${first} to ${stop - 1} of ${total} are shown.`,
+      stop < total && 'No execution starts later.',
       ...executionMarks(rows),
     ),
     // Headings of equal width keep the columns equal in a terminal.
-    columns: times(Math.min(PERIODS, Math.max(lastStop, periodOf(now) + 1) - first), (i) => `${first + i}`.padEnd(2)),
+    columns: times(stop - first, (i) => `${first + i}`.padEnd(2)),
     rows,
   };
 }
@@ -169,7 +172,8 @@ function replicas(nodes: readonly NodeView<GfsTypes>[], violation: string): Pict
       'Records by offset.',
       hasBox(rows, isDashed) && 'Dashed: not acknowledged at this offset.',
       hasBox(rows, ({ text }) => text === '·') && 'A dot is padding.',
-      rows.some((it) => it.isHighlighted) && 'Primary: it has received a lease for its own version.',
+      rows.some((it) => it.isHighlighted) && 'Primary: it has a running lease for its version.',
+      rows.some(({ summary }) => summary.endsWith('stale')) && 'Stale: a later version has had a lease.',
       length > OFFSETS && `${OFFSETS} of ${length} offsets are shown.`,
     ),
     columns: times(Math.max(1, Math.min(OFFSETS, length - first)), (i) => `${first + i}`),
@@ -200,7 +204,8 @@ function layers(nodes: readonly NodeView<TabletTypes>[], violation: string): Pic
   const files = filesIn(nodes);
   const manifests = files.flatMap(({ records }) => records.findLast((it): it is Manifest => 'redo' in it) ?? []);
   const hasEntries = files.filter(({ records }) => records.some((it) => 'row' in it));
-  const logs = hasEntries.filter(({ isImmutable }) => !isImmutable).slice(-2);
+  const allLogs = hasEntries.filter(({ isImmutable }) => !isImmutable);
+  const logs = allLogs.slice(-2);
   const allTables = hasEntries.filter(({ isImmutable }) => isImmutable);
   const kept = allTables.toSorted((a, b) => matters(a) - matters(b)).slice(-4);
   const tables = allTables.filter((it) => kept.includes(it));
@@ -225,6 +230,7 @@ function layers(nodes: readonly NodeView<TabletTypes>[], violation: string): Pic
     shows(/=/) && `A put is row=value${shows(/\.\S*=/) ? ' or row.column=value' : ''}.`,
     shows(/×/) && '×row is a deletion.',
     stored.some(isDashed) && 'Dashed: in no current manifest.',
+    allLogs.length > logs.length && `${logs.length} of ${allLogs.length} logs are shown.`,
     allTables.length > tables.length && `${tables.length} of ${allTables.length} SSTables are shown.`,
   ];
   return {

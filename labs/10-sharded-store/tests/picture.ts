@@ -4,7 +4,21 @@ import { attemptIn, idsIn, isSuccess, type StoreTypes, shardsIn } from './rules/
 
 type View = NodeView<StoreTypes>;
 
-function groupRow({ node, status }: View, shards: readonly string[], violation: string): PictureRow {
+const ANSWERED = '(answered)';
+
+/** The wait that the violation names, or else the first. */
+function showWaits({ status }: View, nodes: readonly View[], violation: string): string {
+  const waits = status?.waits ?? [];
+  const wait = waits.find(({ waiter, on }) => mentions(violation, `${waiter} waits for ${on}`)) ?? waits[0];
+  if (wait === undefined) return '';
+  const isAnswered = nodes.some(({ outputs }) =>
+    outputs.some(({ value }) => value.id === wait.waiter && value.type !== 'unknown'),
+  );
+  const more = waits.length > 1 ? `, +${waits.length - 1} more` : '';
+  return `${wait.waiter}${isAnswered ? ` ${ANSWERED}` : ''} waits for ${wait.on}${more}`;
+}
+
+function groupRow({ node, status }: View, shards: readonly string[], waits: string): PictureRow {
   const boxes = shards.flatMap((shard, column): Box[] => {
     const locks = status?.locks?.filter(({ key }) => key.charAt(0) === shard) ?? [];
     const holders = [...new Set(locks.map(({ holder }) => holder))].join(' ');
@@ -12,12 +26,9 @@ function groupRow({ node, status }: View, shards: readonly string[], violation: 
       return locks.length === 0 ? [] : [{ column, text: `not served, locked by ${holders}` }];
     return [{ column, colour: column, text: locks.length === 0 ? 'served' : `locked by ${holders}` }];
   });
-  const waits = status?.waits ?? [];
-  const wait = waits.find(({ waiter, on }) => mentions(violation, `${waiter} waits for ${on}`)) ?? waits[0];
   // Only in part E.
   const role: string | undefined = Object(status).role;
-  const summary = role ?? (wait === undefined ? '' : `${wait.waiter} waits for ${wait.on}`);
-  return { node, summary, boxes, isHighlighted: role === 'leader' };
+  return { node, summary: role ?? waits, boxes, isHighlighted: role === 'leader' };
 }
 
 /** The latest that the violation names, or else the latest of all. */
@@ -49,10 +60,17 @@ export const picture: DrawPicture<StoreTypes> = (nodes, violation) => {
   const shards = Object.keys(nodes[0]?.options.owners ?? {});
   const showsEarlier = nodes.some((node) => shownRequest(node, violation) !== node.requests.at(-1)?.request);
   const which = showsEarlier ? 'request in the violation, or else its latest' : 'latest request';
-  const rows = nodes.map((node) => (node.role === 'client' ? clientRow : groupRow)(node, shards, violation));
+  const rows = nodes.map((node) =>
+    node.role === 'client'
+      ? clientRow(node, shards, violation)
+      : groupRow(node, shards, showWaits(node, nodes, violation)),
+  );
   const isAnyOpen = rows.some(({ boxes }) => boxes.some((it) => it.isTentative));
+  const late = rows.some(({ summary }) => summary.includes(ANSWERED))
+    ? ' A group may still wait after the answer, for example for an acknowledgement.'
+    : '';
   return {
-    legend: `Each group's shards, and each client's ${which}${isAnyOpen ? ', dashed while it is open' : ''}.`,
+    legend: `Each group's shards, and each client's ${which}${isAnyOpen ? ', dashed while it is open' : ''}.${late}`,
     columns: shards.map((shard) => `shard ${shard}`),
     rows,
   };

@@ -225,7 +225,9 @@ function everyReplayCut(name: keyof typeof WORK_CUTS, memtableSize: number, tabl
       { servers: ['t2'], batches: [[get('a')], [put('a', 'first')]], cut: { match } },
     ];
   });
-  const title = `a flush stops before its ${name}, if any, and the next recovery at each of its steps in turn`;
+  const title =
+    `a server is stopped in a burst of puts, at its next ${name}, if any, ` +
+    'and its successor at each step of a recovery in turn';
   return replayScenario(`replays-without-${name}`, title, lab.tabletOptions(2, { memtableSize, tablesMax }), turns);
 }
 

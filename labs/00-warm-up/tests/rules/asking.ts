@@ -136,7 +136,7 @@ export const messagesPerAnswer = property<Patience>({
       const waited = Math.round(millisBetween(question.at, at));
       if (question.asks <= 2 + Math.floor(waited / state.resendMs)) return state;
       const because =
-        `${node} has asked ${showName(id)} ${question.asks} times in ${waited} ms: ` +
+        `${node} sends ask number ${question.asks} for ${showName(id)} ${waited} ms after the request, but ` +
         `once every resendMs = ${state.resendMs} ms is enough.`;
       return new Violation(because, question.ref, ref);
     },

@@ -167,7 +167,9 @@ export function silentServer(run: Run): string | undefined {
     return `In #${answer.n}, ${server} did not send the answer to ${node}, which had asked.`;
   const ask = own.find((it) => it.n > (answer?.n ?? -1) && receives(it, 'ask', id) && !it.event.cut);
   if (ask === undefined) return undefined;
-  const restart = own.find(({ boot }) => boot === ask.boot && boot > (answer?.boot ?? 1));
+  const sinceBoot = own.filter(({ boot }) => boot === ask.boot && boot > (answer?.boot ?? 1));
+  // A restart does not explain why a new question is ignored if others are answered.
+  const restart = answer === undefined && sinceBoot.some((it) => it.sends.length > 0) ? undefined : sinceBoot[0];
   const when = `#${ask.n}${restart === undefined ? '' : `, after the restart in #${restart.n}`}`;
   if (answer === undefined) return `${name} reached ${server} in ${when}, but ${server} sent no answer with that id.`;
   return (
@@ -204,8 +206,8 @@ export function wrongTicket(run: Run): string | undefined {
     if (!isRepeated) return halfWritten(own);
     if (namesInheritedKey(run)) return undefined;
     return (
-      `${answered}, and gave it another ticket in #${second.n}, with no crash in between. Look up the id first, and ` +
-      'repeat the ticket that it already has.'
+      `${answered}, and gave it another ticket in #${second.n}, with no crash in between. Check how it records ` +
+      'an id, and how it looks one up.'
     );
   }
   const asked = own.find((it) => receives(it, 'ask', id))?.n ?? 0;

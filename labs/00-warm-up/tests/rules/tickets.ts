@@ -33,7 +33,7 @@ export const executedAtMostOnce = property<Tickets>({
     cause({ text: wrongTicket }),
     cause({
       if: namesInheritedKey,
-      text: 'The tickets are kept in a plain object, which already has keys such as `constructor`. Use a Map.',
+      text: 'If you keep the tickets in a plain object, use a Map: an object already has keys such as `constructor`.',
     }),
     cause({
       unless: ['crash'],

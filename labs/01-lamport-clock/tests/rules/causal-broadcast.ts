@@ -124,7 +124,7 @@ const needlessWait: Rule = {
     'processes that the sender had not delivered.',
   source: 'Birman, Schiper & Stephenson 1991',
   cause: [
-    cause({ saying: ['has had time'], text: stuckBroadcast }),
+    cause({ saying: ['has still not been delivered'], text: stuckBroadcast }),
     cause({
       if: countsArrivals,
       text: '`after` counts broadcasts that have arrived but are still held back, so others must wait for them too.',
@@ -204,7 +204,7 @@ function undelivered({ owed }: Owed): Overdue | undefined {
     .sort(([, a], [, b]) => a.ref - b.ref);
   if (late === undefined) return undefined;
   const [id, { nodes, ref }] = late;
-  const because = `${showName(id)} has had time to arrive, but has still not been delivered at ${nodes.join(', ')}.`;
+  const because = `${showName(id)} has still not been delivered at ${nodes.join(', ')} when the run ends.`;
   return new Overdue(because, { nodes, duty: `deliver ${showName(id)}`, since: ref });
 }
 

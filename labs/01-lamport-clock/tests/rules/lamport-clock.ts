@@ -89,7 +89,7 @@ export const totalOrder = beforeTest(
     isGuarantee: true,
     rule: 'a ⇒ b orders events by their times.',
     source: 'Lamport 1978, the total ordering ⇒',
-    cause: 'The processes matter only if the times are equal. Compare times as numbers: as strings, "10" < "9".',
+    cause: 'The processes matter only if the times are equal. If you compare times as strings, "10" < "9".',
     lecture: 'total-order',
   },
   (a, b) => [a.time < b.time, `the times ${a.time} and ${b.time} differ, so they determine the result`],
@@ -105,9 +105,9 @@ export const tiesByNodes = beforeTest(
       'No event comes before itself.',
     source: 'Lamport 1978, the total ordering ⇒; handout, the model',
     cause: [
-      { saying: ['before itself'], text: 'The positions are compared with <= instead of <.' },
-      'Every process must break ties in the same way. ' +
-        'Order processes by their position in `nodes`, because as strings "n10" < "n2".',
+      { saying: ['before itself'], text: 'Check whether a comparison uses <= where it needs <.' },
+      'Every process must break ties in the same way, by position in `nodes`. ' +
+        'If you compare ids as strings, "n10" < "n2".',
     ],
     lecture: 'total-order',
   },

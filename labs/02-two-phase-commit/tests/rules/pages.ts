@@ -47,11 +47,11 @@ export const pagesOf = (pages: Pages): number[] => Object.keys(pages).map(Number
 export const dirtyPage = (pages: Pages): number | undefined =>
   pagesOf(pages).find((page) => !isClean(pages, page) && !isLost(pages, page));
 
-/** `copy 0 holds "b", copy 1 is bad`. */
+/** `copy 0 holds "b" and copy 1 is bad`. */
 export const holding = (pages: Pages, page: number): string =>
   copiesOf(pages, page)
     .map(({ data, bad }, copy) => `copy ${copy} ${bad ? 'is bad' : `holds ${showValue(data)}`}`)
-    .join(', ');
+    .join(' and ');
 
 /** T_D in µs. The extra millisecond allows for programs that divide T_D and round. */
 export const repairTimeIn = (context: PropertyContext<StableTypes>): number =>

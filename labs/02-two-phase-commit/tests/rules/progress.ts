@@ -160,7 +160,7 @@ function unnamedWriter({ work }: Doubts, fact: Facts<CommitTypes>['send']): Viol
   if (unnamed === undefined || !writers.includes(to)) return undefined;
   const because =
     `${unnamed} has an add in ${showName(message.tx)}, ` +
-    `but the prepare does not list it among the writers, so ${to} cannot ask it when in doubt.`;
+    `but the prepare for ${to} does not list it among the writers.`;
   return new Violation(because, ref, ref);
 }
 

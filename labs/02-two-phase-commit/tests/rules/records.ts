@@ -172,9 +172,7 @@ export const yesIsRecorded = recordFirst(
   },
   1,
   ({ message }) => (message?.type === 'vote' && message.vote === 'yes' ? message.tx : undefined),
-  (node, tx) =>
-    `${node} votes yes on ${showName(tx)}, but its log has no durable record of ${showName(tx)}: ` +
-    'if it crashed now, it would know nothing about it.',
+  (node, tx) => `${node} votes yes on ${showName(tx)}, but its log has no durable record of ${showName(tx)}.`,
 );
 
 /**
@@ -194,9 +192,7 @@ export const acknowledgedIsRecorded = recordFirst(
   2,
   ({ state, message }) =>
     message?.type === 'acknowledge' && own(state.told, message.tx) === 'commit' ? message.tx : undefined,
-  (node, tx) =>
-    `${node} acknowledges ${showName(tx)}, but the outcome is not durable in its log: ` +
-    'if it crashed now, it would have to ask, and the others may have forgotten.',
+  (node, tx) => `${node} acknowledges ${showName(tx)}, but the outcome is not durable in its log.`,
 );
 
 /**
@@ -221,8 +217,7 @@ export const commitIsRecorded = recordFirst(
   1,
   announcedCommit,
   (node, tx) =>
-    `${node} announces the commit of ${showName(tx)}, but its log has no durable record of ${showName(tx)}: ` +
-    'if it crashed now, it would not know about the commit.',
+    `${node} announces the commit of ${showName(tx)}, but its log has no durable record of ${showName(tx)}.`,
 );
 
 /** Once some process has said "abort", others may repeat it without a record. */

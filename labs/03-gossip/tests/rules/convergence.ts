@@ -1,6 +1,17 @@
 /** Convergence: whether all copies end up equal. Judged from the answers to the `get`s that end every run. */
 
-import { entry, type Facts, type NodeId, Overdue, type Ref, type Rule, showName, typed, Violation } from '#course';
+import {
+  entry,
+  type Facts,
+  type NodeId,
+  Overdue,
+  type PropertyContext,
+  type Ref,
+  type Rule,
+  showName,
+  typed,
+  Violation,
+} from '#course';
 import { certificateNotKeptAnywhere, certificateRestamped } from './causes/certificates.ts';
 import { entryNotKept, exchangesStop, notExchanged, notMailed, sumsCollide } from './causes/exchanges.ts';
 import { finding } from './causes/runs.ts';
@@ -48,25 +59,43 @@ interface Ending {
   readonly sums: { [site: NodeId]: string | undefined };
   /** By site and id: the changes that it has yet to report as done. */
   readonly owed: { [site: NodeId]: { [id: string]: Change } };
+  /** In µs, and only for the words of a violation. Undefined if the sites have no certificates that expire. */
+  readonly times: Times | undefined;
+}
+
+interface Times {
+  /** τ₁ + τ₂ */
+  readonly lifetime: number;
+  /** By key: the last request to delete it. */
+  readonly deleted: { [key: string]: number };
+  /** By key and site: its last `stored`. */
+  readonly stored: { [where: string]: number };
+}
+
+function timesIn({ nodes, options }: PropertyContext<GossipTypes>): Times | undefined {
+  const { tau1, tau2 = 0 } = options[nodes[0] ?? ''] ?? {};
+  return tau1 === undefined ? undefined : { lifetime: 1000 * (tau1 + tau2), deleted: table(), stored: table() };
 }
 
 const fold = {
-  initial: ({ nodes }: { readonly nodes: readonly NodeId[] }): Ending => ({
-    nodes,
+  initial: (context: PropertyContext<GossipTypes>): Ending => ({
+    nodes: context.nodes,
     latest: table(),
-    answers: Object.fromEntries(nodes.map((node) => [node, table()])),
+    answers: Object.fromEntries(context.nodes.map((node) => [node, table()])),
     deletions: table(),
     cutOff: table(),
     restamped: table(),
     overwritten: table(),
     sums: table(),
-    owed: Object.fromEntries(nodes.map((node) => [node, table()])),
+    owed: Object.fromEntries(context.nodes.map((node) => [node, table()])),
+    times: timesIn(context),
   }),
   on: {
     request(state: Ending, fact: Facts<GossipTypes>['request']): Ending {
       const { node, request, ref } = fact;
       if (request.type === 'get') (state.answers[node] ?? {})[request.key] = { id: request.id, ref };
       if (request.type === 'delete') entry(state.deletions, `${request.key} ${node}`, []).push(null);
+      if (request.type === 'delete' && state.times) state.times.deleted[request.key] = fact.at;
       const change = changeOf(request, fact);
       if (change !== undefined) (state.owed[node] ?? {})[change.id] = change;
       return state;
@@ -87,6 +116,7 @@ const fold = {
     output(state: Ending, fact: Facts<GossipTypes>['output']): Ending {
       const { node, ref, value: output } = fact;
       if (output.type === 'stored') state.sums[node] = undefined;
+      if (output.type === 'stored' && state.times) state.times.stored[`${output.key} ${node}`] = fact.at;
       let told = toldBy(fact);
       if (output.type === 'updated') {
         // A change that is reported as complete counts, whatever was stored.
@@ -190,6 +220,17 @@ function aboutSums({ nodes, answers, sums }: Ending, { node, last }: Outcome): s
   return other === undefined ? '' : ` ${node} and ${other} send the same checksum, although their copies differ.`;
 }
 
+/** A further sentence, if a deleted item is back so late that only an awakened certificate can stop it. */
+function aboutAwakening({ times }: Ending, { node, last }: Outcome): string {
+  const [deleted, stored] = [times?.deleted[last.key], times?.stored[`${last.key} ${node}`]];
+  if (!times || last.value !== null || deleted === undefined || stored === undefined) return '';
+  if (stored - deleted <= times.lifetime) return '';
+  return (
+    ` ${node} stores the obsolete copy ${Math.round((stored - deleted) / 1000)} ms after the deletion. That is more ` +
+    `than τ₁ + τ₂ (${times.lifetime / 1000} ms), but an awakening starts these periods again.`
+  );
+}
+
 const noAnswer = {
   saying: ['never output updated', 'never answered the get'],
   text: 'The handler of that request has no such output, or gives it the wrong id or key.',
@@ -257,7 +298,7 @@ function lasting(change: 'a deletion' | 'an update', about: Rule) {
     exercised: (state) => covered(state).length > 0,
     atEnd(state) {
       const lost = covered(state).find(({ told, last }) => !state.latest[last.key]?.some((it) => matches(told, it)));
-      return lost && new Violation(explained(lost), lost.ref, lost.ref);
+      return lost && new Violation(explained(lost) + aboutAwakening(state, lost), lost.ref, lost.ref);
     },
   });
 }
@@ -300,7 +341,7 @@ export const staysDeleted = lasting('a deletion', {
   id: 'stays-deleted',
   rule:
     'An item that was deleted and has not been updated since does not come back for good, if its obsolete copies ' +
-    'return within τ₁, or within τ₁ + τ₂ if a retention site is up.',
+    'return within τ₁, or within τ₁ + τ₂ if a retention site is up. An awakening starts these periods again.',
   source: 'Demers et al. 1987, §2 and §2.1',
   cause: [finding(certificateNotKeptAnywhere)],
   lecture: 'death-certificates',

@@ -189,7 +189,7 @@ function notLater({ held }: Stamps, told: Told, { node, ref }: Output): Violatio
   if (before === undefined || told.stamp.time >= before.stamp.time) return undefined;
   const because =
     `${node} gives ${named(told)} the stamp ${show(told.stamp)}, which is not later than ${show(before.stamp)} of ` +
-    `its previous entry (${described(before)}), so the update is lost.`;
+    `its previous entry (${described(before)}).`;
   return new Violation(because, before.ref, ref);
 }
 

@@ -122,7 +122,7 @@ export const replicationLiberties = (setting: raft.LibertySetting): Liberty[] =>
 export const refusesOldRequests = (convention: Rule): Liberty =>
   liberty<{ [request: string]: true }>({
     id: 'refuses-old-requests',
-    does: 'refuses a request from an earlier term instead of staying silent',
+    does: 'refuses an appendEntries or installSnapshot from an earlier term instead of staying silent',
     convention,
     triedIn: 'old-round-refused',
     watchedIn: ['old-requests'],

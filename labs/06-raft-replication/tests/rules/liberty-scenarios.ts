@@ -104,7 +104,7 @@ function hintsLeftOut({ scenario, cluster, liveness }: Setting): Test {
 export const oldRoundRefused = (scenario: Setting['scenario']): Test =>
   withPlayedFollower(scenario, {
     id: 'old-round-refused',
-    title: 'a leader restarts and stands again; a follower refuses its old requests, and that arrives after a read',
+    title: 'a leader restarts and stands again; a follower’s refusals of its old requests arrive after a read',
     about: readConfirmed,
     nodes: servers([{ term: 1 }], 2),
     script: [

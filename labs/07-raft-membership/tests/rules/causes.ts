@@ -118,7 +118,7 @@ export const snapshotTaken: readonly LikelyCause[] = [
   }, 'The snapshot has your latest configuration, but that comes from an entry that the snapshot does not cover.'),
   guess(
     (_, run) => isInSnapshot(run, { voters: run.nodes.map(({ node }) => node), next: null, learners: [] }),
-    'The snapshot has every server as a voter. Take the voters from the log, not from this.nodes as in lab 06.',
+    'The snapshot has every server as a voter. If you take them from this.nodes as in lab 06, use the log instead.',
   ),
   guess(
     (_, { because }) => /with (\{\S*\})(?! \+).* is \1 \+/.test(because),

@@ -99,7 +99,7 @@ export const carriedOutWithin = (ms: number, rule: Rule) =>
         const { asked, isDone } = state;
         if (asked === null || isDone || millisBetween(asked.at, at) <= ms) return state;
         const duty = `carry out ${describeRequest(asked.request)}`;
-        return new Overdue(`${asked.node} does not ${duty} within ${ms} ms.`, {
+        return new Overdue(`${asked.node} does not ${duty} within ${ms} ms, including the tolerance.`, {
           nodes: [asked.node],
           duty,
           since: asked.ref,

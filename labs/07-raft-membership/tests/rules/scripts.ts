@@ -80,7 +80,7 @@ const mustChange = (node: NodeId, request: raft.Change, within = timeFor(request
     steps.output(node, { type: 'changed', id: request.id }),
     within,
     `The request ${describeRequest(request)} should succeed, ` +
-      `but ${node} does not answer \`changed\` within ${within} ms.`,
+      `but ${node} does not answer \`changed\` within ${within} ms, including the tolerance.`,
   );
 
 /** A missing `changed` violates the scenario's own rule. An immediate refusal ends the run at once. */
@@ -99,7 +99,7 @@ export const mustRefuse = (node: NodeId, request: raft.OperatorRequest, reason: 
     steps.output(node, { type: 'refused', id: request.id, reason }),
     within,
     `The request ${describeRequest(request)} should be refused with \`${reason}\`, ` +
-      `but ${node} does not give that answer within ${within} ms.`,
+      `but ${node} does not give that answer within ${within} ms, including the tolerance.`,
   );
 
 /** A missing reply violates the scenario's own rule. */
@@ -117,7 +117,11 @@ export function mustBeMade(request: raft.Change, within: number): Step {
 }
 
 export const mustLead = (node: NodeId, within = CHANGE): Step =>
-  steps.expect(raft.becomes(node, 'leader'), within, `${node} does not become leader within ${within} ms.`);
+  steps.expect(
+    raft.becomes(node, 'leader'),
+    within,
+    `${node} does not become leader within ${within} ms${within === CHANGE ? ', including the tolerance' : ''}.`,
+  );
 
 /**
  * A leader asked to leave may hand over instead, so from `at` ms the operator repeatedly asks the other servers too.

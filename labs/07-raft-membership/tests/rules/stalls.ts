@@ -179,7 +179,10 @@ function notCommitted(leader: Leader): Finding {
   const facts = `${node} does not commit index ${index}, although these servers have it: ${tally}.`;
   const changed = reign.findLast(changeIn);
   if (changed === undefined || acks.some(({ n }) => n > changed.n)) return facts;
-  return `${facts} Since the change in #${changed.n}, that needs no further reply, so count after an append too.`;
+  return (
+    `${facts} Since the change in #${changed.n}, that needs no further reply. ` +
+    'Check that you also count after an append.'
+  );
 }
 
 function staysJoint(leader: Leader): Finding {

@@ -97,7 +97,7 @@ export const successorStands = raft.handlerRule({
     },
     guess(
       ({ earlier }) => earlier.some(({ message }) => message?.type === 'timeoutNow'),
-      'The flag outlives an earlier timeoutNow. Pass it to that one election instead of keeping it in a field.',
+      'There was an earlier timeoutNow. If you keep its flag in a field, check that it lasts for only one election.',
     ),
   ],
   lecture: 'leadership-transfer',

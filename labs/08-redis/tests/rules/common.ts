@@ -15,6 +15,9 @@ export function list(nodes: Iterable<NodeId>): string {
   return all.length > 1 ? `${all.slice(0, -1).join(', ')} and ${all.at(-1)}` : (all[0] ?? 'nobody');
 }
 
+/** A node, in a sentence about `self`. */
+export const nameOf = (node: NodeId | undefined, self: NodeId): string => (node === self ? 'itself' : `${node}`);
+
 /** Too few nodes, in a sentence about `self`: "nobody", or "only itself and b". */
 export const only = (nodes: readonly NodeId[], self: NodeId): string =>
-  nodes.length === 0 ? 'nobody' : `only ${list(nodes.map((it) => (it === self ? 'itself' : it)))}`;
+  nodes.length === 0 ? 'nobody' : `only ${list(nodes.map((it) => nameOf(it, self)))}`;

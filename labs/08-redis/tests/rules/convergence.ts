@@ -1,7 +1,7 @@
 /** What must be true in the end. Each function takes the nodes that are up, and says what is still missing. */
 import { type NodeId, showName } from '#course';
 import type { ClusterStatus, SentinelStatus, ServerStatus } from '../../messages.ts';
-import { isAt, showPosition, showRole } from './common.ts';
+import { isAt, nameOf, showPosition, showRole } from './common.ts';
 import { slotOf } from './nodes.ts';
 
 type Status = ServerStatus | SentinelStatus | ClusterStatus;
@@ -88,10 +88,13 @@ export function ownerMissing(statuses: Statuses): Lack | undefined {
       const first = nodes[0]?.[1].slots[slot];
       // A collision can be resolved only while both masters are running.
       const isStuck = first?.epoch === epoch && !(statuses.has(owner) && statuses.has(first.owner));
+      const other = nodes[0]?.[0] ?? node;
       if (first?.owner !== owner && !isStuck)
         return {
-          because: `${nodes[0]?.[0]} assigns slot ${slot} to ${first?.owner}, but ${node} assigns it to ${owner}.`,
-          nodes: [nodes[0]?.[0] ?? node, node],
+          because:
+            `${other} assigns slot ${slot} to ${nameOf(first?.owner, other)}, ` +
+            `but ${node} assigns it to ${nameOf(owner, node)}.`,
+          nodes: [other, node],
           duty: `agree on the owner of slot ${slot}`,
         };
     }
@@ -123,9 +126,10 @@ export function moveUnfinished(
   for (const [node, { slots, data }] of having(statuses, 'slots'))
     for (const [slot, target] of moves) {
       const owner = slots[slot]?.owner ?? '';
+      const down = owner === '' || statuses.has(owner) ? '' : ', which is down';
       if (!target.includes(owner) || !statuses.has(owner))
         return {
-          because: `${node} still assigns slot ${slot} to ${owner}.`,
+          because: `${node} still assigns slot ${slot} to ${nameOf(owner, node)}${down}.`,
           nodes: [owner, ...target].filter((it) => statuses.has(it)),
           duty: `finish moving slot ${slot}`,
         };

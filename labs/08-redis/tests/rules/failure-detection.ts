@@ -2,7 +2,7 @@
 import { type Handler, type Moment, showMs as ms, type NodeId, NodeMonitor, ROUNDING } from '#course';
 import type { ClusterOptions, CommandOf, MessageOf, Owner, Reply } from '../../messages.ts';
 import { showReply } from './commands.ts';
-import { only } from './common.ts';
+import { nameOf, only } from './common.ts';
 import { majorityOf, slotOf } from './nodes.ts';
 import type { ClusterTypes } from './protocol.ts';
 import type { RuleId } from './statements.ts';
@@ -130,8 +130,7 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
     for (const { message: sent } of sends)
       if (sent.type === 'fail' && !before.failed.includes(sent.node) && !newlyFlagged.includes(sent.node))
         this.fail('majority-flags', `announced that ${sent.node} has failed, but has not flagged it`);
-    if (after.failed.includes(this.self))
-      return this.fail('failures-detected', 'flagged itself, and no heartbeat will clear that');
+    if (after.failed.includes(this.self)) return this.fail('failures-detected', 'flagged itself FAIL');
     for (const node of newlyFlagged) {
       if (node === told) continue;
       const reporters = this.validReporters(node);
@@ -218,7 +217,7 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
       if (reply.slot !== slot || reply.node !== owner || owner === this.self)
         this.fail(
           'clients-redirected',
-          `${answered} (slot ${reply.slot}, ${reply.node}), but its table names ${owner}`,
+          `${answered} (slot ${reply.slot}, ${reply.node}), but its table names ${nameOf(owner, this.self)}`,
         );
       this.exercised('clients-redirected');
     } else if (showReply(reply) === 'CLUSTERDOWN') {
@@ -230,6 +229,6 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
         );
       this.exercised('minority-stops');
     } else if (!this.shared.isMoving(key) && (owner !== this.self || showReply(reply) !== 'NOREPLICAS'))
-      this.fail('clients-redirected', `${answered}. Its table names ${owner}`);
+      this.fail('clients-redirected', `${answered}. Its table names ${nameOf(owner, this.self)}`);
   }
 }

@@ -76,7 +76,12 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
           ({ data }) => valueIn(data, message.key) !== null,
         );
       else if (message.type === 'handOver')
-        this.needsGone(`handed slot ${message.slot} over`, message.slot, (key) => this.slotOf(key) === message.slot);
+        this.needsGone(
+          `handed slot ${message.slot} over`,
+          message.slot,
+          'a key of that slot',
+          (key) => this.slotOf(key) === message.slot,
+        );
     }
     if (after !== before) this.judgeData();
   }
@@ -121,9 +126,9 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
     );
   }
 
-  private needsGone(did: string, slot: number, isGone: (key: string) => boolean): void {
+  private needsGone(did: string, slot: number, what: string, isGone: (key: string) => boolean): void {
     this.needsMark(did, slot, 'migrating');
-    this.needs(did, 'still had a copy', ({ data }) => !data.some(([key]) => isGone(key)));
+    this.needs(did, `still had ${what}`, ({ data }) => !data.some(([key]) => isGone(key)));
   }
 
   private judgeValue(key: string, value: string | null, did: string): void {
@@ -171,16 +176,16 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
         this.fail('one-home', `${answered} after it had sent a copy to the target`, this.copied.get(key));
     } else if (reply.type === 'ask') {
       const target = mastersOf(this.options.shards, this.after.slots)[targets.get(slot) ?? -1];
-      this.needsGone(answered, slot, (it) => it === key);
-      const why = isOwner ? `the target is ${target}` : 'no longer owns the slot';
+      this.needsGone(answered, slot, 'that key', (it) => it === key);
+      const why = isOwner ? `the target is ${target}` : 'does not own the slot';
       if (reply.node !== target || reply.slot !== slot || !isOwner)
         this.fail('ask-followed', `${answered} (slot ${reply.slot}, ${reply.node}), but ${why}`);
       this.exercised('ask-followed');
     } else {
       const mayRefuse = showReply(reply) === 'CLUSTERDOWN' || (isOwner && this.markOf(slot, 'migrating') !== undefined);
       const isAllowed = reply.type === 'moved' ? !isInvited : mayRefuse;
-      if (!isAllowed)
-        this.fail('ask-followed', `${answered}, but is ${isInvited ? 'importing' : 'not migrating'} slot ${slot}`);
+      const state = isInvited ? 'is importing' : isOwner ? 'is not migrating' : 'does not own';
+      if (!isAllowed) this.fail('ask-followed', `${answered}, but ${state} slot ${slot}`);
     }
   }
 }

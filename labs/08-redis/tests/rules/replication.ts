@@ -75,7 +75,8 @@ export class ReplicationMonitor extends NodeMonitor<ServerTypes, Histories, Rule
     if (!masters.includes(this.after.master))
       this.fail(
         'role-kept',
-        `is ${showRole(this.after.master)}, but was told to be ${showRole(masters[0] ?? null)}`,
+        `is ${showRole(this.after.master)}, ` +
+          `but ${order ? 'was told to be' : 'its options make it'} ${showRole(masters[0] ?? null)}`,
         order,
       );
   }

@@ -1,7 +1,7 @@
 /** Part C: the slot table, and the elections that change it. */
 import { type Handler, type Moment, showMs as ms, type NodeId, NodeMonitor, ROUNDING, replyIn, Votes } from '#course';
 import type { Claim, MessageOf, Owner } from '../../messages.ts';
-import { list, showRole } from './common.ts';
+import { list, nameOf, showRole } from './common.ts';
 import { mastersOf } from './failure-detection.ts';
 import { majorityOf } from './nodes.ts';
 import type { ClusterTypes } from './protocol.ts';
@@ -25,7 +25,6 @@ interface Election extends Moment {
 /** Since its master was flagged FAIL, at least `rank` replicas have been ahead of it. */
 type Outage = Moment & { rank: number };
 
-const showRow = (row: Owner | undefined): string => `${row?.owner} (epoch ${row?.epoch})`;
 const isSame = (a: Owner | undefined, b: Owner): boolean => a?.owner === b.owner && a.epoch === b.epoch;
 
 export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
@@ -47,6 +46,24 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
 
   private shardOf(node: NodeId): number {
     return this.options.shards.findIndex((it) => it.includes(node));
+  }
+
+  private showRow(row: Owner | undefined): string {
+    return `${nameOf(row?.owner, this.self)} (epoch ${row?.epoch})`;
+  }
+
+  private showClaim({ owner, epoch }: Owner): string {
+    return `${owner === this.self ? 'its own' : `${owner}'s`} claim (epoch ${epoch})`;
+  }
+
+  private showReplaced(claim: Owner, newer: Owner): string {
+    return `it knows that ${this.showClaim(newer)} has replaced ${this.showClaim(claim)}`;
+  }
+
+  private showChange(slot: number, old: Owner, row: Owner): string {
+    if (this.isBooting) return `booted with slot ${slot} assigned to ${this.showRow(row)}`;
+    if (old.owner === row.owner) return `changed the epoch of slot ${slot} from ${old.epoch} to ${row.epoch}`;
+    return `gave slot ${slot} to ${this.showRow(row)}`;
   }
 
   protected judge(handler: Handler<ClusterTypes>): void {
@@ -103,13 +120,16 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     if (claim.owner !== this.self) this.takenEpochs.add(claim.epoch);
     for (const slot of claim.slots)
       if ((this.after.slots[slot]?.epoch ?? -1) < claim.epoch)
-        this.fail('claims-spread', `ignored the newer claim of ${showRow(claim)} to slot ${slot}`);
+        this.fail('claims-spread', `ignored the newer claim that assigns slot ${slot} to ${this.showRow(claim)}`);
     if (message.type === 'update') return;
     this.highestEpoch = Math.max(this.highestEpoch, message.currentEpoch);
     if (this.shard.includes(handler.from)) this.siblings.set(handler.from, { ...this.now, says: message });
     const newer = this.newerThan(claim);
     if (newer && (replyIn(handler, 'update')?.claim.epoch ?? -1) <= claim.epoch)
-      this.fail('claims-spread', `did not tell ${handler.from} that ${showRow(newer)} has replaced ${showRow(claim)}`);
+      this.fail(
+        'claims-spread',
+        `did not tell ${handler.from} of a newer claim, although ${this.showReplaced(claim, newer)}`,
+      );
   }
 
   private judgeClaim(message: MessageOf<'heartbeat' | 'update' | 'askFailover'>): void {
@@ -119,7 +139,8 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
       if (!isSame(after.slots[slot], claim) && !isSame(before.slots[slot], claim))
         this.fail(
           'newest-claim-wins',
-          `said that ${showRow(claim)} has slot ${slot}, but its table names ${showRow(after.slots[slot])}`,
+          `said that slot ${slot} belongs to ${this.showRow(claim)}, ` +
+            `but its table names ${this.showRow(after.slots[slot])}`,
         );
     if (type === 'update' || after !== before) return;
     const omitsSlot = after.slots.some((row, slot) => isSame(row, claim) && !claim.slots.includes(slot));
@@ -139,21 +160,22 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
       const old = before.slots[slot] ?? row;
       if (!this.isBooting && isSame(old, row)) return;
       const shown = this.show(slot, row);
-      const fail = (why: string) =>
-        this.fail('newest-claim-wins', `gave slot ${slot} to ${showRow(row)}, ${why}`, shown);
+      const fail = (why: string) => this.fail('newest-claim-wins', `${this.showChange(slot, old, row)}, ${why}`, shown);
       const losesTie = row.epoch === old.epoch && nodes.indexOf(row.owner) > nodes.indexOf(old.owner);
-      if (row.epoch < shown.epoch || losesTie) fail(`although it had known of ${showRow(shown)}`);
+      if (row.epoch < shown.epoch || losesTie) fail(`although it had known of ${this.showClaim(shown)}`);
       if (this.isBooting) return;
       if (isSame(claim, row) && claim?.slots.includes(slot)) {
         this.exercised('newest-claim-wins');
         this.exercised('claims-spread');
       } else if (row.owner === this.self) this.judgeOwnClaim(handler, slot, old, row.epoch);
-      else fail('although no message said so');
+      else fail('although no claim that had just arrived said so');
       this.changed = this.now;
     });
     const master = mastersOf([this.shard], after.slots)[0];
-    if ((after.master ?? this.self) !== master)
-      this.fail('owner-serves', `is ${showRole(after.master)}, but its table makes ${master} the master of its shard`);
+    if ((after.master ?? this.self) !== master) {
+      const who = master === this.self ? 'it' : master;
+      this.fail('owner-serves', `is ${showRole(after.master)}, but its table makes ${who} the master of its shard`);
+    }
     const left = after.slots.findIndex(({ owner }) => owner !== this.self && this.shard.includes(owner));
     if (this.isBooting && master === this.self && left >= 0)
       this.fail('claims-spread', `restarted as a master, but left slot ${left} with ${after.slots[left]?.owner}`);
@@ -196,9 +218,9 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     const { before, after } = this;
     if (before.master !== null) return 'it is a replica';
     const isFlagged = before.failed.includes(claim.owner) || after.failed.includes(claim.owner);
-    if (!isFlagged) return `it has not flagged ${claim.owner} FAIL`;
+    if (!isFlagged) return `it has not flagged ${nameOf(claim.owner, this.self)} FAIL`;
     const newer = this.newerThan(claim);
-    return newer && `it knows that ${showRow(newer)} has replaced ${showRow(claim)}`;
+    return newer && this.showReplaced(claim, newer);
   }
 
   private judgeVote(handler: Handler<ClusterTypes>, { epoch, claim }: MessageOf<'askFailover'>): void {
@@ -261,9 +283,10 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     this.exercised('best-stands-first');
     if (!this.shared.replIds.has(this.after.replId))
       this.fail('masters-elect', 'asked for votes, although it has copied nothing since its boot', this.boot);
-    if (outage === undefined)
-      this.fail('best-stands-first', 'asked for votes, although its master is not flagged FAIL');
-    else if (this.age(outage) < outage.rank * this.options.period - ROUNDING)
+    if (outage === undefined) {
+      const why = this.before.master === null ? 'it was a master' : 'its master is not flagged FAIL';
+      this.fail('best-stands-first', `asked for votes, although ${why}`);
+    } else if (this.age(outage) < outage.rank * this.options.period - ROUNDING)
       this.fail(
         'best-stands-first',
         `stood only ${ms(this.age(outage))} after it had flagged its master FAIL, ` +

@@ -51,7 +51,7 @@ export const statements = {
       rule: "A reply matches the server's data, and only a master accepts a write.",
       cause: [
         saying('is null, but it holds ""', 'An empty value is mistaken for a missing one.'),
-        saying('but answered a set with ok', 'The command is executed without a check of the role.'),
+        saying('but answered a set with ok', 'Check how it tests its role before it executes a write.'),
       ],
       goal: 'a master acknowledges a write',
     }),
@@ -59,7 +59,7 @@ export const statements = {
       rule: 'A server answers every get, set and ping at once, and refuses a write only when it has to.',
       cause: [
         saying(['refused a write', 'did not accept a write'], replication.refusedDespiteReport),
-        saying('two replies', 'A branch does not return after it has replied.'),
+        saying('two replies', 'Look for a branch that goes on after it has replied.'),
       ],
       goal: 'a server answers a command',
     }),
@@ -107,12 +107,16 @@ export const statements = {
       goal: 'a master sends a partial resynchronisation',
     }),
     'wait-honest': about('wait', 'guarantee', {
-      rule: "WAIT counts only replicas that have the client's last write.",
+      rule:
+        "WAIT counts only replicas that have the client's last write. No replica reports a position that it has not" +
+        ' reached.',
       cause: [saying("the client's last write", replication.overcounted)],
       goal: 'WAIT confirms a write',
     }),
     'wait-answered': about('wait', 'liveness', {
-      rule: 'WAIT returns as soon as it has enough replicas, at its timeout, or when the master is demoted.',
+      rule:
+        'WAIT returns as soon as it has enough replicas, at its timeout, or when the master is demoted. It counts ' +
+        "each replica that has recently reported the client's last write.",
       cause: [
         saying('did not answer wait 2 with', replication.unconfirmed),
         saying('which had enough replicas', replication.enoughUnnoticed),
@@ -125,7 +129,7 @@ export const statements = {
         ),
         saying(
           ['block for', 'before its timeout'],
-          'Each wait needs a deadline of its own, which other waits do not move.',
+          'Another wait overlapped with this one. If they share a timer or a deadline, give each its own.',
           replication.waitsOverlap,
         ),
       ],
@@ -139,10 +143,12 @@ export const statements = {
   },
   B: {
     'quorum-detects': about('sentinel', 'guarantee', {
-      rule: 'A failover starts only when a quorum of sentinels has found the master down.',
+      rule:
+        'A failover starts only when a quorum of sentinels has found the master down, each after downAfter without ' +
+        'a valid reply.',
       cause: [
         saying(['said that', 'ms earlier'], sentinel.earlySuspicion),
-        saying('currently regarded', sentinel.invalidOpinions),
+        saying('a current opinion', sentinel.invalidOpinions),
       ],
       goal: 'a sentinel asks for votes',
     }),
@@ -152,7 +158,9 @@ export const statements = {
       goal: 'a sentinel votes for another',
     }),
     'majority-authorises': about('sentinel', 'guarantee', {
-      rule: 'A sentinel replaces the master only with votes from both a majority and a quorum.',
+      rule:
+        'A sentinel replaces the master only with votes from both a majority and a quorum, in the epoch of those ' +
+        'votes, and not after it has learned of a newer configuration.',
       cause: [
         saying('with the votes of', miscounted),
         saying('its latest attempt was', sentinel.wrongEpochAnnounced),
@@ -187,7 +195,9 @@ export const statements = {
       goal: 'a sentinel adopts a configuration',
     }),
     'configuration-spreads': about('epochs', 'liveness', {
-      rule: 'A sentinel passes on its latest configuration and epoch, and adopts any newer ones.',
+      rule:
+        'A sentinel passes on its latest configuration and epoch, and adopts any newer ones. Its epoch never falls,' +
+        ' and it stands only in a new one.',
       cause: [
         saying(
           'ignored the newer configuration',
@@ -233,7 +243,9 @@ export const statements = {
       goal: 'a sentinel asks for votes',
     }),
     'failover-in-time': about('sentinel', 'cost', {
-      rule: 'A sentinel takes each step of a failover within a few periods of when it becomes possible.',
+      rule:
+        'A sentinel sends pings and hellos in every period, and takes each step of a failover within a few periods ' +
+        'of when it becomes possible.',
       cause: [
         saying(
           'refused to vote',
@@ -255,7 +267,7 @@ export const statements = {
         ),
         saying(
           'did not repeat its order',
-          'Only a pong from that server with `master: null` shows that it has obeyed.',
+          'It must repeat the order until a pong from that server says `master: null`.',
         ),
         saying('is still a master', sentinel.uncorrected),
       ],
@@ -320,12 +332,14 @@ export const statements = {
       goal: 'a node answers CLUSTERDOWN',
     }),
     'majority-flags': about('gossip', 'guarantee', {
-      rule: 'A node is flagged FAIL only if a majority of the masters have recently found it silent.',
+      rule:
+        'A node is suspected only after nodeTimeout of silence, and flagged FAIL only if a majority of the masters ' +
+        'have recently suspected it.',
       cause: [saying('of silence', cluster.earlySuspicion), saying('That takes', cluster.invalidReports)],
       goal: 'a node collects a majority of reports',
     }),
     'failures-detected': about('gossip', 'liveness', {
-      rule: 'A failed node is flagged FAIL, and a node that returns is cleared.',
+      rule: 'A failed node is flagged FAIL, and a node that returns is cleared. No node flags itself.',
       cause: [
         saying(
           'a fail message named it',
@@ -340,12 +354,16 @@ export const statements = {
       goal: 'a node collects a majority of reports',
     }),
     'newest-claim-wins': about('claims', 'guarantee', {
-      rule: 'A slot changes hands only for a claim with a higher epoch, and a crash never undoes that.',
-      cause: [saying('gave slot', cluster.rowReplaced)],
+      rule:
+        "A slot's owner or epoch changes only for a claim to that slot with a higher epoch, and a crash never " +
+        'undoes that. The claims that a node sends match its table.',
+      cause: [saying(['gave slot', 'changed the epoch', 'booted with slot'], cluster.rowReplaced)],
       goal: 'a node adopts a claim',
     }),
     'claims-spread': about('claims', 'liveness', {
-      rule: 'A node makes complete claims, adopts newer claims and epochs, and corrects older claims.',
+      rule:
+        'A node makes complete claims, adopts newer claims and epochs, and corrects older claims. It obeys a ' +
+        'takeover, and any epoch that it chooses is higher than all that it knows of.',
       cause: [
         saying(
           'ignored the newer claim',
@@ -359,7 +377,7 @@ export const statements = {
         ),
         saying(
           'restarted as a master',
-          'A new claim must be stored with a single write, so that a crash cannot leave a part of it.',
+          'If it stores a new claim with several writes, a crash can leave a part of it.',
           ({ handlers, second }) => at(handlers, second?.node).some((it) => isCutShort(it) && it.writes.length > 0),
         ),
         saying(
@@ -371,7 +389,10 @@ export const statements = {
       goal: 'a node adopts a claim',
     }),
     'masters-elect': about('claims', 'guarantee', {
-      rule: 'A replica takes over only if it has synchronised and has valid votes from a majority of the masters.',
+      rule:
+        'A replica takes over only if it has synchronised and has valid votes from a majority of the masters. Only ' +
+        'a master votes, for one replica in each epoch, and only to replace an owner that it has flagged FAIL and ' +
+        'whose claim is still the newest.',
       cause: [
         saying('voted for both', secondVote),
         saying('with the votes of', miscounted),
@@ -381,18 +402,20 @@ export const statements = {
         ),
         saying(
           'without having stood',
-          'The claim uses currentEpoch, or the epoch after it, instead of the epoch that the votes were for.',
+          'Check that the claim has the epoch that the votes were for, and not currentEpoch or the one after it.',
           ({ second }) => second?.message?.type === 'vote' && second.message.epoch < (second.after?.currentEpoch ?? 0),
         ),
         saying(
           'copied nothing',
-          'A replica without a replication ID must not stand: its win would erase the data of its shard.',
+          'A replica without a replication ID must not stand: its win could erase the data of its shard.',
         ),
       ],
       goal: 'a replica wins an election',
     }),
     'best-stands-first': about('claims', 'result', {
-      rule: 'Once its master has failed, a replica waits one period for each replica that is ahead of it.',
+      rule:
+        'A replica stands only while its master is flagged FAIL, and first waits one period for each replica that ' +
+        'is ahead of it.',
       cause: [saying('its rank was', cluster.replicaAhead)],
       goal: 'a replica asks for votes',
     }),
@@ -427,7 +450,10 @@ export const statements = {
   },
   D: {
     'one-home': about('moving', 'guarantee', {
-      rule: 'No key has two homes: once the target has served a key, the source never does.',
+      rule:
+        'No key has two homes: once the target has served a key, the source never does. The source accepts no write' +
+        ' to a key that it has sent, and a target that does not own the slot yet serves only commands with ' +
+        '`asking`.',
       cause: [
         saying(
           'does not own slot',
@@ -440,7 +466,7 @@ export const statements = {
         ),
         saying(
           'after the target had served',
-          'This master used to be a replica. It must know the marks and the deletions of its old master.',
+          'This master used to be a replica. Check whether it has the marks and the deletions of its old master.',
           ({ handlers, second }) => at(handlers, second?.node).some(isPromotion),
         ),
       ],
@@ -452,7 +478,9 @@ export const statements = {
       goal: 'a slot with keys changes hands',
     }),
     'steps-replicated': about('moving', 'safety', {
-      rule: 'A master announces a step of a move only after its replicas have it.',
+      rule:
+        'A master announces a step of a move only after its replicas have it. Its snapshots include the marks of ' +
+        'unfinished moves.',
       cause: [saying('have the mark', cluster.markNotAnEntry), saying(' while ', cluster.announcedEarly)],
       goal: 'a master confirms a step',
     }),

@@ -341,7 +341,7 @@ export function surplusTables(run: Run): string | undefined {
   if (manifest === undefined) return undefined;
   const { tables, by } = manifest;
   if (tables.length > optionsOf(run).tablesMax)
-    return `The last manifest (#${by.n}) names ${tables.length} tables, so too few are merged.`;
+    return `The last manifest (#${by.n}) names ${tables.length} tables, which is more than \`tablesMax\`.`;
   const gone = outputs(run.handlers, 'removed', 'renamed').map(({ file }) => file);
   const unused = entriesIn(run).find(({ file, isLog }) => !isLog && !tables.includes(file) && !gone.includes(file));
   return unused && `The last manifest (#${by.n}) does not name ${showName(unused.file)}, but that table still exists.`;

@@ -151,10 +151,7 @@ function namedWithoutCopy(run: Run, node: NodeId): string | undefined {
   if (second === undefined || sent([second], 'locations').length === 0) return undefined;
   const heartbeat = received(bootUntil(run, second), 'heartbeat').findLast(({ from }) => from === node);
   if (heartbeat?.message.version !== 0) return undefined;
-  return (
-    `The master's last heartbeat from ${node} (#${heartbeat.n}) reports version 0, ` +
-    `so it names ${node} without waiting to hear that a copy has arrived.`
-  );
+  return `The master names ${node}, although its last heartbeat from ${node} (#${heartbeat.n}) reports version 0.`;
 }
 
 /** For a violation whose first chunkserver lacks the record that its first fact acknowledges. */
@@ -212,7 +209,7 @@ export function latePrimary(run: Run): string | undefined {
   const gets = `${second.node} gets its last lease in #${arrival.n}`;
   const { lease, drift } = optionsOf(run);
   const length = Math.round(lease * (1 - drift));
-  const advice = `At each append, compare now() with sentAt + lease × (1 − drift), which is sentAt + ${length} ms.`;
+  const advice = `Check that each append compares now() with sentAt + lease × (1 − drift), or sentAt + ${length} ms.`;
   const ms = msBetween(arrival, second);
   if (ms < lease) return `${gets}, ${msBetween(grant, arrival)} ms after the master sent it in #${grant.n}. ${advice}`;
   const pause = events.findLast((it) => it.kind === 'pause' && it.node === second.node && it.n < second.n);
@@ -275,7 +272,10 @@ export function wrongRead(run: Run): string | undefined {
     );
   const isFresh = (it: Handler) => (senderOf(run, it)?.n ?? 0) > request.n;
   if (!received(own, 'locations').some((it) => isFresh(it) && it.message.replicas.includes(from)))
-    return `${node} reads from ${from} (#${n}), which the master has not named to it since this read began.`;
+    return (
+      `${node} reads from ${from} (#${asked?.node === node ? asked.n : n}), ` +
+      'which the master has not named to it since this read began.'
+    );
   return undefined;
 }
 

@@ -94,7 +94,7 @@ export function wrongInput(run: Run): string | undefined {
   );
   if (altered !== undefined)
     return (
-      `The part that ${by.node} gets from ${altered.from} in #${altered.n} ` +
+      `The part that ${by.node} gets from ${altered.from === by.node ? 'itself' : altered.from} in #${altered.n} ` +
       `is not what map task ${altered.map} produced for reduce task ${index}.`
     );
   const isUsed = ([key]: Pair) => groups.some((it) => it.key === key);
@@ -137,7 +137,10 @@ export function unsortedGroups(run: Run): string | undefined {
   );
   if (call === undefined) return undefined;
   const { node, n } = call.by;
-  return `The groups that ${node} passes to \`reduce\` in #${n} are not sorted. Compare their keys with \`<\`.`;
+  return (
+    `The groups that ${node} passes to \`reduce\` in #${n} are not sorted. ` +
+    'If it does sort them, check that it compares their keys with `<`.'
+  );
 }
 
 export function earlyEnd(run: Run): string | undefined {
@@ -202,12 +205,12 @@ function unreportedWork(run: Run, late: Handlers): string | undefined {
     const early = currentBoot(run, node).filter((it) => !late.includes(it));
     const map = mapResults(early).find(({ index }) => !heartbeats.some(({ maps }) => maps.includes(index)));
     if (map !== undefined)
-      return `${node} finishes map task ${map.index} in #${map.by.n}, but none of its heartbeats reports it.`;
+      return `${node} finishes map task ${map.index} in #${map.by.n}, but its heartbeats never list it as finished.`;
     for (const [index, report] of reports.entries()) {
       if (report !== undefined || heartbeats.some((it) => it.reduces.includes(index))) continue;
       const commit = commitOf(run, index);
       if (commit && !late.includes(commit) && early.some((it) => it === senderOf(run, commit)))
-        return `${node} commits reduce task ${index} in #${commit.n}, but none of its heartbeats reports it.`;
+        return `${node} commits reduce task ${index} in #${commit.n}, but its heartbeats never list it as committed.`;
     }
   }
   return undefined;
@@ -246,8 +249,8 @@ function stuckWorker(run: Run, late: Handlers, node: NodeId): string | undefined
     return `The \`assign\` of #${again.n} still names ${source} as the source of map task ${map}, but ${why}.`;
   if (!isSame(running, task)) return undefined;
   return (
-    `${node} asks ${source} for the output of map task ${map} in #${by.n}, but ${why}. ` +
-    `${node}'s last heartbeat still shows ${nameOf(task)} as running.`
+    `${node} asks ${source === node ? 'itself' : source} for the output of map task ${map} in #${by.n}, ` +
+    `but ${why}. ${node}'s last heartbeat still shows ${nameOf(task)} as running.`
   );
 }
 

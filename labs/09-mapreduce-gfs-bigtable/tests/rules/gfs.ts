@@ -105,7 +105,9 @@ export const appendsReplicated = property<Chunk>({
   id: 'appends-replicated',
   ...guarantee,
   ...appends,
-  rule: 'An acknowledged record is on every current replica, at the offset that the client was given, and stays there.',
+  rule:
+    'An acknowledged record is on every current replica, at the offset that the client was given, and stays ' +
+    'there. Its version has the full number of replicas.',
   cause: [cause({ saying: ['is acknowledged in version'], text: why.smallLease }), cause({ text: why.missingRecord })],
   goal: 'an append is acknowledged',
   exercised: ({ acknowledged }) => acknowledged.length > 0,
@@ -244,7 +246,9 @@ export const readsComplete = property<Reads>({
   ...guarantee,
   source: 'GFS §2.7.2',
   lecture: 'record-append',
-  rule: 'A read returns each record that was acknowledged before it began, and no record twice.',
+  rule:
+    'A read returns each record that was acknowledged before it began, no record twice, and none that nobody ' +
+    'has appended.',
   cause: [cause({ text: why.wrongRead })],
   goal: 'a read follows an acknowledged append',
   exercised: ({ isExercised }) => isExercised,

@@ -121,9 +121,13 @@ function unservedShard(run: Run, shard: string): string | undefined {
     const why = last?.to === left.node ? `${last.id} asks for it to be at ${last.to}` : 'no move required that';
     return `${gone}, although ${why}.`;
   }
-  const restart = run.handlers.find((it) => it.n > left.n && it.node === left.node && isRestart(it));
+  // A group that sends to the destination after a failover has remembered the move.
+  const lastSent = sending(run, left.node, move.to).at(-1)?.n ?? 0;
+  const restart = run.handlers.find(
+    (it) => it.n > Math.max(left.n, lastSent) && it.node === left.node && isRestart(it),
+  );
   // In some designs, the operator carries the shard.
-  const isDirect = sending(run, left.node, move.to).some(({ n }) => n >= left.n);
+  const isDirect = lastSent >= left.n;
   const link = isDirect ? ` ${linkWords(run, left.node, move.to, left.n)}` : '';
   return `${gone}${restart ? `, and failed over in #${restart.n}` : ''}.${link}`;
 }

@@ -79,7 +79,9 @@ export const answered = property<Calls>({
   id: 'answered',
   class: 'liveness',
   kind: 'eventually',
-  rule: 'Once the faults stop, every client that is alive answers its request.',
+  rule:
+    'Once the faults stop, every client that is alive answers its request. It may answer `unknown` only after ' +
+    '20 periods.',
   source: 'Gray and Lamport 2006, §2',
   lecture: 'retries',
   cause: [...earlyUnknownCauses, ...stuckCauses],

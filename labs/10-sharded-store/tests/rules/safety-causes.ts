@@ -159,10 +159,11 @@ const lockLeftBehind = inConflicts((run, { one, key, shard }) =>
     if (!holds(left.before, one.id, key) || !isUndecided || !arrival || holds(arrival.after, one.id, key))
       return undefined;
     const restart = run.handlers.find((it) => it.node === left.node && isRestart(it) && it.n > left.n);
+    const mayHaveForgotten = restart !== undefined && restart.n < arrival.n && !holds(restart.after, one.id, key);
     return (
       `${left.node} gave up shard ${shard} in #${left.n} while ${one.id} held a lock on ${showName(key)}, and ` +
       `${arrival.node} began to serve it in #${arrival.n} without that lock.` +
-      (restart !== undefined && restart.n < arrival.n ? ` In between, ${left.node} failed over (#${restart.n}).` : '')
+      (mayHaveForgotten ? ` In between, ${left.node} failed over (#${restart.n}).` : '')
     );
   }),
 );
@@ -176,11 +177,7 @@ const lockIgnored = inConflicts((run, { one, other, key }) => {
   if (shared === undefined || !holds(shared.before, one.id, key)) return undefined;
   const { node, n } = shared;
   const writer = writes(other, key) ? other : one;
-  const restart = run.handlers.find((it) => it.node === node && isRestart(it) && holds(it.before, one.id, key));
-  return (
-    `In #${n}, ${node} gave ${other.id} ${lock} while ${one.id} held one, although ${writer.id} writes that key.` +
-    (restart && restart.n < n ? ` ${node} had failed over in #${restart.n}, while ${one.id} held its lock.` : '')
-  );
+  return `In #${n}, ${node} gave ${other.id} ${lock} while ${one.id} held one, although ${writer.id} writes that key.`;
 });
 
 const readUnlocked = inConflicts(({ handlers }, { one, other, key }) => {
@@ -213,7 +210,9 @@ const missingWrite = inConflicts((run, conflict) => {
     return `${facts} ${done.node} and ${arrival.node} both served shard ${shard} from #${arrival.n}.`;
   if (arrival !== undefined) return `${facts} In between, ${arrival.node} began to serve the shard (#${arrival.n}).`;
   const later = run.handlers.filter((it) => it.node === done.node && isBetween(it));
-  const restart = later.find(isRestart);
+  // A failover is no suspect if the group has stored or sent the value since.
+  const lastSign = later.findLast((it) => mentions(JSON.stringify([it.writes, it.sends]), value))?.n ?? 0;
+  const restart = later.find((it) => isRestart(it) && it.n > lastSign);
   if (restart !== undefined) return `${facts} In between, ${done.node} failed over (#${restart.n}).`;
   if (release !== undefined) return `${facts} Check whether ${done.node} had the right decision, and applied it.`;
   const { message, n } = arrivals.findLast((it) => it.node === done.node && it.n < done.n) ?? {};
@@ -265,8 +264,8 @@ const changesSinceRequest = groupFinding((run) => {
   ];
   if (changes.length === 0) return undefined;
   return (
-    `Since ${writer.id} was requested, ${changes.join(', and ')}. Even after that, a repeated message about ` +
-    `${writer.id} must not be taken for a new one.`
+    `Since ${writer.id} was requested, ${changes.join(', and ')}. If a message about ${writer.id} came again ` +
+    'after that, check that it was not taken for a new one.'
   );
 });
 

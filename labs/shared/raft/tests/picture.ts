@@ -93,7 +93,7 @@ export function logs(nodes: readonly NodeView[], violation = '', least = violati
   return {
     legend: legendOf(
       hasEntries && `An entry shows its term and command${explainsDashes(rows, violation) ? `, and ${dashed}` : '.'}`,
-      notationOfSets(rows),
+      notationOfSets(rows, violation),
       named !== undefined && `${named} means index ${index}, term ${term}.`,
       rows.some(({ summary }) => /^(learner|non-member)/.test(summary)) &&
         "Labels follow each server's own configuration.",
@@ -104,11 +104,13 @@ export function logs(nodes: readonly NodeView[], violation = '', least = violati
 }
 
 /** Explains the parts of a configuration that these rows have. */
-function notationOfSets(rows: readonly PictureRow[]): string | false {
+function notationOfSets(rows: readonly PictureRow[], violation: string): string | false {
   const sets = rows.flatMap(({ boxes }) => boxes.flatMap(({ detail }) => (detail?.startsWith('{') ? detail : [])));
   const joint = sets.some((it) => it.includes('}+{')) ? '+{new voters}' : '';
   const learners = sets.some((it) => it.includes(' L{')) ? ' L{learners}' : '';
-  return sets.length > 0 && `A configuration reads {voters}${joint}${learners}.`;
+  const [bare] = (violation && /(?<=[{,])\d+/.exec(sets.join())) || [];
+  const digits = bare === undefined ? '' : `, with ${bare} for s${bare}`;
+  return sets.length > 0 && `A configuration reads {voters}${joint}${learners}${digits}.`;
 }
 
 /** Only the terms of the entries, as in Figures 7 and 8. */

@@ -72,7 +72,7 @@ export function earlyDelivery(run: Run): string | undefined {
     const had = all.filter((it) => it.origin === missing.origin && done.has(it.id)).length;
     return (
       `The \`after\` of ${showName(id)} counts ${count.says} of ${missing.origin}'s broadcasts, but ${node} ` +
-      `delivered it in #${n}, when it had delivered ${had} of them. Compare every count with the deliveries so far.`
+      `delivered it in #${n}, when it had delivered ${had} of them. Check how it counts and compares them.`
     );
   }
   return undefined;

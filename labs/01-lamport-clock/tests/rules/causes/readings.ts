@@ -76,7 +76,7 @@ export function lateRound(run: Run): string | undefined {
   if (set.ms > most + tick)
     return (
       `In #${set.n}, ${node} set ${timer} for ${round(set.ms)} ms of its local clock. In τ of real time, the ` +
-      `slowest clock advances only τ(1 − κ) = ${round(most)} ms.`
+      `slowest clock advances only τ(1 − κ) = ${round(most)} ms, where κ = ${Number(options.kappa.toPrecision(4))}.`
     );
   const fired = since.find((it) => it.n > set.n && it.timer === set.name);
   if (fired !== undefined && fired.n <= (again?.n ?? Infinity))

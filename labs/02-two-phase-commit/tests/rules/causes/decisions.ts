@@ -1,5 +1,6 @@
 /** Findings for the safety rules of parts B and C. */
 import { mentions, own, showName } from '#course';
+import type { Outcome } from '../../../messages.ts';
 import { recordOf } from '../ledger.ts';
 import { type Finder, firstOf, type Handler, type Run, type Story, storiesOf } from './story.ts';
 import { paragraph } from './timers.ts';
@@ -7,13 +8,19 @@ import { paragraph } from './timers.ts';
 const recordsOf = ({ tx }: Story, handlers: readonly Handler[]) =>
   handlers.flatMap(({ n, writes }) => writes.filter(({ op }) => recordOf(op) === tx).map((it) => ({ ...it, n })));
 
-/** What a restart between the two handlers has to do with it, if the first wrote a record. */
-function forgetting(story: Story, earlier: Handler, later: Handler): string {
-  const restart = story.restart(earlier, later);
+/** Where a node may have forgotten its yes or an outcome between the two handlers, or ''. */
+function forgetting(story: Story, earlier: Handler, later: Handler, known: Outcome | 'yes'): string {
+  const lapse = story.lapse(earlier, later, known);
+  if (lapse === undefined) return '';
+  const { node } = lapse;
+  if (lapse.event.cause.kind !== 'start') return `The status of ${node} drops ${story.name} in #${lapse.n}.`;
   // A later forced write makes a lazy one durable.
-  const since = story.at(earlier.node).filter(({ n, boot }) => n > earlier.n && boot === earlier.boot);
+  const since = story.at(node).filter(({ n }) => n > earlier.n && n < lapse.n);
   const isLazy = recordsOf(story, [earlier]).at(-1)?.lazy && since.every(({ writes }) => writes.every((it) => it.lazy));
-  return paragraph(restart, restart !== '' && isLazy && `The record in #${earlier.n} is lazy.`);
+  return paragraph(
+    lapse === later ? `That is when ${node} restarts.` : `In between, ${node} restarts in #${lapse.n}.`,
+    isLazy && `The record in #${earlier.n} is lazy.`,
+  );
 }
 
 /** A participant that voted yes decides without having been told. */
@@ -28,7 +35,7 @@ export const decidesAlone: Finder = (story) =>
       return paragraph(
         `${node} votes yes in #${yes.n}, and then says "${outcome}"${on ?? ''} in #${first.n}, although no process ` +
           'has told it so.',
-        story.restart(yes, first),
+        forgetting(story, yes, first, 'yes'),
       );
     });
   });
@@ -43,7 +50,7 @@ export const votesAfterRefusing: Finder = (story) =>
     if (handlers.some((it) => it.n <= refusal.n && story.receives(it, { outcome: 'abort' }))) return undefined;
     return paragraph(
       `${node} says "abort" in #${refusal.n}, but votes yes in #${yes.n}.`,
-      forgetting(story, refusal, yes),
+      forgetting(story, refusal, yes, 'abort'),
     );
   });
 
@@ -73,7 +80,7 @@ export const forgetsAcknowledged: Finder = (story) =>
     return paragraph(
       `${node} acknowledges the commit in #${acknowledges.n}, which allows the coordinator to forget it, but is ` +
         `in doubt in #${doubt.n}.`,
-      forgetting(story, acknowledges, doubt),
+      forgetting(story, acknowledges, doubt, 'commit'),
     );
   });
 
@@ -97,7 +104,7 @@ export const coordinatorSaysBoth: Finder = (story) => {
   if (waiting === undefined || story.outputs(abort)) return undefined;
   return paragraph(
     `${node} commits in #${commit.n}, but says "abort" in #${abort.n}, with no acknowledgement from ${waiting}.`,
-    story.restart(commit, abort),
+    forgetting(story, commit, abort, 'commit'),
   );
 };
 
@@ -112,8 +119,8 @@ export const decidesAgain: Finder = (story) => {
     return `${node} decides in #${earlier.n}, but takes the prepare in #${n} for a new transaction.`;
   const opposite = story.outputs(earlier, 'commit') ? 'abort' : 'commit';
   if (!story.says(again, opposite) && !story.state(again)?.startsWith(opposite)) return undefined;
-  if (earlier.boot !== again.boot)
-    return paragraph(`${node} decides in #${earlier.n}, and differently in #${n}.`, forgetting(story, earlier, again));
+  const forgets = forgetting(story, earlier, again, opposite === 'abort' ? 'commit' : 'abort');
+  if (forgets !== '') return `${node} decides in #${earlier.n}, and differently in #${n}. ${forgets}`;
   const trigger = message?.type ?? (timer === undefined ? 'request' : 'timer');
   return paragraph(
     `${node} decides in #${earlier.n}, but lets the ${trigger} in #${n} change the outcome.`,
@@ -134,7 +141,7 @@ export const commitsTooSoon: Finder = (story) => {
   return paragraph(
     `${node} commits in #${commit.n}, with no vote from ${voter}.`,
     votes.length === Object.keys(story.work).length &&
-      `It has received ${votes.length} votes, but some are from the same participant. Count the voters.`,
+      `Of its ${votes.length} votes, some are from the same participant. Check whether it counts votes or voters.`,
   );
 };
 
@@ -157,7 +164,9 @@ export function lockIgnored(run: Run): string | undefined {
   const onlyReads = ({ work }: Story) => !work[node]?.some((op) => op.account === account && op.type === 'add');
   return (
     paragraph(
-      holds.boot !== votes.boot && `${node} restarts between the two votes, and must then lock the account again.`,
+      holds.boot !== votes.boot &&
+        !isLocked(votes.before) &&
+        `${node} restarts between the two votes, and must then lock the account again.`,
       onlyReads(holder) && `${holder.name} only reads the account, but that locks it too.`,
       onlyReads(other) && `${other.name} only reads the account, but a read must respect a lock too.`,
     ) || undefined

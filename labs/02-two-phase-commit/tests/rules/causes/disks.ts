@@ -60,7 +60,7 @@ export const unfinishedPut = finding((run, page) => {
   const { effects } = put.event;
   const answer = effects.findIndex(({ kind }) => kind === 'output');
   if (effects.slice(answer).some((it) => it.kind === 'put' && it.page === page))
-    return `In #${put.n}, ${put.node} answers first, and writes afterwards.`;
+    return `In #${put.n}, ${put.node} answers before it has finished writing the page.`;
   const skipped = copies.filter((copy) => !putsOf(put, page).some((it) => it.copy === copy));
   const which = skipped.length === 2 ? 'either copy' : `copy ${skipped[0]}`;
   const unwritten = skipped.length > 0 ? `In #${put.n}, ${put.node} does not write ${which}.` : undefined;

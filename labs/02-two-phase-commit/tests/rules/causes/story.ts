@@ -1,7 +1,7 @@
 /** For the likely causes of parts B and C: what a run says about the transaction that its violation names. */
 import { type FailingRun, mentions, type NodeId, own, type RanHandler, showName, typed } from '#course';
 import type { CommitMessage, Outcome } from '../../../messages.ts';
-import { type Tx, type Work, writersOf } from '../ledger.ts';
+import { done, type Tx, type Work, writersOf } from '../ledger.ts';
 import type { CommitTypes } from '../protocols.ts';
 
 export type Run = FailingRun<CommitTypes>;
@@ -85,13 +85,20 @@ export class Story {
     return Object.keys(this.work).filter((node) => !votes.some(({ from }) => from === node));
   }
 
-  /** A sentence about a restart between two handlers of one node, or ''. */
-  restart(earlier: Handler, later: Handler): string {
-    if (earlier.boot === later.boot) return '';
-    const boot = this.at(later.node).find((it) => it.boot === later.boot);
-    return boot === later
-      ? `That is when ${later.node} restarts.`
-      : `In between, ${later.node} restarts in #${boot?.n}.`;
+  /**
+   * Where a node may have lost what it knew in `earlier`, its yes or an outcome: the first handler up to `later` that
+   * restarts it or drops the transaction from its status, after the last one that shows that it still knows.
+   */
+  lapse(earlier: Handler, later: Handler, known: Outcome | 'yes'): Handler | undefined {
+    const knows = (it: Handler) =>
+      known === 'yes'
+        ? this.state(it) === 'prepared' || this.sends(it, { vote: 'yes' })
+        : this.state(it) === done(known) || this.says(it, known);
+    const drops = (it: Handler) =>
+      it !== later && !it.event.cut && own(it.before?.tx, this.tx) !== undefined && this.state(it) === undefined;
+    const since = this.at(later.node).filter(({ n }) => n > earlier.n && n <= later.n);
+    const lastSign = since.findLastIndex((it) => it !== later && knows(it));
+    return since.slice(lastSign + 1).find((it) => it.event.cause.kind === 'start' || drops(it));
   }
 
   private fits(message: CommitMessage, pattern: Pattern): boolean {

@@ -60,7 +60,7 @@ function shortfallAt(run: Run, node: NodeId, key: string): string | undefined {
 
   let due: Due | undefined;
   for (const handler of handlersAt(run, node)) {
-    const { n, request, after, event, boot } = handler;
+    const { n, request, after, event } = handler;
     const now = timeOf(handler);
     if (due !== undefined && now > due.activated + lifeOf(due) - slack) due = undefined;
     if (request !== undefined && request.type !== 'get' && request.type !== 'cycle' && request.key === key) {
@@ -76,9 +76,10 @@ function shortfallAt(run: Run, node: NodeId, key: string): string | undefined {
     const facts = `In #${due.handler.n}, ${node} ${due.how}`;
     const none = `no ${isActive ? 'active ' : ''}certificate`;
     if (due.handler === handler) return `${facts}, but its status then counts ${none}.`;
-    const when = event.cause.kind === 'start' ? `after its restart in #${n}` : `in #${n}`;
+    const isRestart = event.cause.kind === 'start';
+    const when = isRestart ? `after its restart in #${n}` : `in #${n}`;
     const until = Math.floor(due.activated + (isActive ? tau1 : lifeOf(due)));
-    const isUnwritten = boot !== due.handler.boot && due.handler.writes.every(({ op }) => op.kind === 'delete');
+    const isUnwritten = isRestart && due.handler.writes.every(({ op }) => op.kind === 'delete');
     return (
       `${facts}, so the certificate should ${isActive ? 'be active' : 'be kept'} until about ${until} ms. ` +
       `But ${when}, at ${now} ms, the status counts ${none}.` +

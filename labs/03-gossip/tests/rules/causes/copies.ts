@@ -1,7 +1,18 @@
 /** Findings about one site's copy: its stamps, and how it stores its entries. */
 import { showName, showValue } from '#course';
 import { isSame, named, show, type Told } from '../entries.ts';
-import { bootOf, type Handler, handlersAt, has, keyOf, type Run, receivedIn, sentIn, storedIn } from './runs.ts';
+import {
+  bootOf,
+  type Handler,
+  handlersAt,
+  has,
+  keyOf,
+  type Run,
+  receivedIn,
+  restartSince,
+  sentIn,
+  storedIn,
+} from './runs.ts';
 
 /** A number in storage that followed the time of an entry back from `greatest`, and stayed below it. */
 function timeGoesBack(earlier: readonly Handler[], greatest: number): string | undefined {
@@ -37,16 +48,18 @@ export function stampTooEarly(run: Run): string | undefined {
   const facts =
     `${node} stores an entry for ${showName(key)} with the time ${entry.stamp.time} in #${handler.n}, but issues ` +
     `the time ${time} in #${n}.`;
-  if (handler.boot === update.boot)
-    return `${facts} Make each new time later than those that the site has stored, whatever its clock says.`;
+  const restart = restartSince(run, handler, update, (it) => has([it], entry));
+  if (restart === undefined) {
+    const whose = entry.stamp.site === node ? '' : ', whichever site issued it';
+    const gone = entry.value === null ? ', even if the certificate has since been discarded' : '';
+    return `${facts} A new time must be later than the stored one${whose}${gone}.`;
+  }
   const isDiscarded = earlier.some((it) => it.n > handler.n && it.writes.some(({ op }) => op.kind === 'delete'));
   const advice =
     entry.value === null && isDiscarded
       ? 'That time belonged to a certificate, so it must be stored separately before the certificate is discarded.'
       : 'It should continue from the greatest time that it has ever stored, whichever site issued it.';
-  return (
-    timeGoesBack(earlier, entry.stamp.time) ?? `${facts} In between, it restarts in #${bootOf(run, update)}. ${advice}`
-  );
+  return timeGoesBack(earlier, entry.stamp.time) ?? `${facts} In between, it restarts in #${restart}. ${advice}`;
 }
 
 /** The violation's last handler takes an entry from a message, although the site has a later one. */
@@ -128,6 +141,7 @@ export function entryAltered(run: Run): string | undefined {
   const otherValuesIn = (it: Handler) => storedIn(it).filter(({ value }) => value !== wrong.value);
   const original = handlersAt(run, node).find((it) => it.n < n && has(otherValuesIn(it), wrong));
   if (original === undefined) return undefined;
-  const restart = original.boot === handler.boot ? '' : ` It has restarted since, in #${bootOf(run, handler)}.`;
+  const boot = restartSince(run, original, handler, (it) => has([it], wrong) && it.value !== wrong.value);
+  const restart = boot === undefined ? '' : ` It has restarted since, in #${boot}.`;
   return `In #${original.n}, ${node} stored another value of ${showName(wrong.key)} with this stamp.${restart}`;
 }

@@ -4,7 +4,6 @@ import { compare, entriesOf, isSame, named, show, type Told } from '../entries.t
 import { lostInRestart } from './copies.ts';
 import {
   blamed,
-  bootOf,
   firstOf,
   type Handler,
   handlersAt,
@@ -14,6 +13,7 @@ import {
   ownSites,
   type Run,
   receivedIn,
+  restartSince,
   stalledTimer,
   storedIn,
   timersSet,
@@ -59,7 +59,8 @@ function notKept(run: Run, node: NodeId, wanted: Told): string | undefined {
     return it.n >= stores.n && own !== undefined && !isSame(own.stamp, wanted.stamp);
   });
   if (replaces === undefined) return lostInRestart(run, wanted, handlers.at(-1) ?? stores);
-  const restart = replaces.boot === stores.boot ? '' : `, after its restart in #${bootOf(run, replaces)}`;
+  const boot = restartSince(run, stores, replaces, (it) => has([it], wanted));
+  const restart = boot === undefined ? '' : `, after its restart in #${boot}`;
   const facts = `${node} stores the ${entry} in #${stores.n}, but replaces it in #${replaces.n}${restart}.`;
   return facts + whyItWins(wanted, entryIn(replaces));
 }
@@ -169,7 +170,7 @@ export function sumsCollide(run: Run): string | undefined {
   if (others.length > 0)
     return (
       `The items differ for ${others.length + 1} keys, and the sum hides that. It must cover the key and the whole ` +
-      'stamp of every entry. Sort the entries and hash them as one string, so that equal changes cannot cancel.'
+      'stamp of every entry. If it combines a hash for each entry, check that equal changes cannot cancel.'
     );
   const [one, other] = [a.get(key), b.get(key)];
   const isTie = one?.stamp.time === other?.stamp.time && one?.value === other?.value;

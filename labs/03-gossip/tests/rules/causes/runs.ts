@@ -46,6 +46,18 @@ export function keyOf({ because, handlers }: Run): string | undefined {
 export const bootOf = (run: Run, { node, boot }: Handler): number | undefined =>
   handlersAt(run, node).find((it) => it.boot === boot)?.n;
 
+/** The restart before `later`, unless the site has output or sent the entry since, and so has not lost it there. */
+export function restartSince(
+  run: Run,
+  earlier: Handler,
+  later: Handler,
+  isIt: (entry: Told) => boolean,
+): number | undefined {
+  if (earlier.boot === later.boot) return undefined;
+  const since = handlersAt(run, later.node).filter(({ n, boot }) => boot === later.boot && n < later.n);
+  return since.some((it) => [...storedIn(it), ...sentIn(it)].some(isIt)) ? undefined : bootOf(run, later);
+}
+
 export const timersSet = ({ event }: Handler) => event.effects.filter((it) => it.kind === 'set-timer');
 
 /** Why a site that needs a timer for its cycles has none that fires in time. */

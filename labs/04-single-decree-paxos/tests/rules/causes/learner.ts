@@ -50,10 +50,10 @@ export function hastyConclusion(run: Run): string | undefined {
   if (duplicate !== undefined) return duplicate;
   const count =
     `By #${second.n}, ${node} has received \`accepted\` for number ${last.message.n} from ${shareOf(run, same)}` +
-    `${sinceRestart(own)}. It must wait for more than half.`;
+    `${sinceRestart(own)}, which is not a majority.`;
   const other = heard.findLast((it) => !same.includes(it));
   if (other === undefined || senders(heard).length < majorityIn(run)) return count;
-  return `${count} The acceptance in #${other.n} is for number ${other.message.n}, and does not count towards that.`;
+  return `${count} The acceptance in #${other.n} is for number ${other.message.n}, and must be counted separately.`;
 }
 
 /** A learner has received all that it needs. */

@@ -64,7 +64,7 @@ export function duplicateIn(answers: readonly Receipt<'promise' | 'accepted'>[])
     if (first === undefined) continue;
     return (
       `${node} receives \`${message.type}\` for ${message.n} from ${from} twice, in #${first.n} and #${n}. ` +
-      'Count acceptors, not messages.'
+      'Check whether it counts that acceptor twice.'
     );
   }
   return undefined;

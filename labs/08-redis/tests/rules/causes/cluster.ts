@@ -212,7 +212,8 @@ export function announcedEarly(run: Run): Finding {
   const promotion = boot.findLast(isPromotion);
   const inherited =
     promotion?.after?.offset === position.offset
-      ? ` It must also wait for the steps from before its promotion in #${promotion.n}.`
+      ? ` It has added no entry since its promotion in #${promotion.n}. Check whether it waits for the steps from ` +
+        `before that, and whether it counts ${lagging.node} among the replicas to wait for.`
       : '';
   return `${second.node} did not wait: it was at ${showPosition(position)}, and ${knew}.${inherited}`;
 }

@@ -74,13 +74,28 @@ export function noTimer({ wait }: Run): Finding {
   return `${node} has no timer set, so nothing makes it send the next one.`;
 }
 
-/** Why a restart may have undone what this handler did. `what`: "its vote". */
-export function forgotten({ handlers }: Run, handler: Ran | undefined, what: string): Finding {
-  const restart = at(handlers, handler?.node).findLast(isBoot);
-  if (!handler || !restart || restart.n <= handler.n) return undefined;
+const restartsAfter = ({ handlers }: Run, handler: Ran | undefined): Ran[] =>
+  at(handlers, handler?.node).filter((it) => handler && isBoot(it) && it.n > handler.n);
+
+/** For something that the status shows, and that was gone after the last restart. `what`: "its role". */
+export function forgotten(run: Run, handler: Ran | undefined, what: string): Finding {
+  const restarts = restartsAfter(run, handler);
+  // The rule judges every boot that finishes, so the node remembered at the earlier ones.
+  const good = restarts.slice(0, -1).findLast(({ event }) => !event.cut);
+  if (!good) return notRestored(run, handler, what);
+  return (
+    `${good.node} still had ${what} after its restart in #${good.n}, but not after the one in ` +
+    `#${restarts.at(-1)?.n}. Look at what it stores in between.`
+  );
+}
+
+/** Why a restart may have undone what this handler did. */
+function notRestored(run: Run, handler: Ran | undefined, what: string): Finding {
+  const restart = restartsAfter(run, handler).at(-1);
+  if (!handler || !restart) return undefined;
   const { node, n, writes } = handler;
   if (writes.some(({ lazy }) => lazy)) return `${node} wrote lazily in #${n}, and a crash can undo a lazy write.`;
-  if (isCutShort(handler))
+  if (isCutShort(handler) && writes.length === 0)
     return `${node} crashed in the middle of #${n}. It must store ${what} before it sends anything that depends on it.`;
   if (writes.length === 0) return `${node} stored nothing in #${n}, and restarted in #${restart.n}.`;
   return (
@@ -99,9 +114,20 @@ export function secondVote(run: Run): Finding {
   const [node] = run.because.split(' ');
   const epoch = numberAfter('in epoch', run);
   const votes = sent(at(run.handlers, node), 'vote', 'askVote').filter(({ message }) => message.epoch === epoch);
-  const [first, second] = [votes[0], votes.at(-1)];
-  if (!first || !second) return undefined;
-  if (first.boot !== second.boot) return forgotten(run, first, 'its vote');
+  const second = votes.at(-1);
+  if (!second) return undefined;
+  const candidateOf = ({ message, to }: typeof second) => (message.type === 'vote' ? to : node);
+  const others = votes.filter((it) => candidateOf(it) !== candidateOf(second));
+  // If it gave the first vote again in its last boot, no restart is to blame.
+  const first = others.find(({ boot }) => boot === second.boot) ?? others[0];
+  if (!first) return undefined;
+  if (first.boot !== second.boot) {
+    // A refusal in that epoch suggests that it did remember.
+    const hasRefused = received(bootUpTo(run, second), 'askVote', 'askFailover').some(
+      (it) => it.message.epoch === epoch && it.from !== candidateOf(first) && !isAmong(votes, it),
+    );
+    return hasRefused ? undefined : notRestored(run, first, 'its vote');
+  }
   return first.message.type !== second.message.type
     ? `An askVote is also the sender's vote for itself, so ${node} cannot both stand and vote in one epoch.`
     : `${node} did not restart between #${first.n} and #${second.n}, so look at how it compares the epoch of a ` +
@@ -146,7 +172,7 @@ export function lastElection(run: Run, candidates: readonly NodeId[]) {
   const split =
     rival && gap <= period / 10
       ? `${node} (#${start.n}) and ${rival.node} (#${rival.n}) both stood in epoch ${epoch}, ${gap} ms apart. ` +
-        'Candidates must break the tie before every attempt, for example with a random wait.'
+        'If that keeps happening, check that something breaks the tie before every attempt, such as a random wait.'
       : undefined;
   const votes = received(at(run.handlers, node), 'vote').filter(({ message }) => message.epoch === epoch);
   return { node, n: start.n, epoch, voters: lastOfEach(votes).map(({ from }) => from), split };

@@ -195,7 +195,7 @@ export function overcounted(run: Run): Finding {
       ? `a report from before the promotion in #${promotion.n}`
       : 'an offset in another history';
   const report = `In #${foreign.n}, ${foreign.from} reported ${showPosition(foreign.message)}`;
-  return `${wrote}. ${report}, but ${flaw} must not count.`;
+  return `${wrote}. ${report}. Check that it does not count ${flaw}.`;
 }
 
 /** Follows the write of the last `wait` to each replica, and the report back. */
@@ -249,8 +249,8 @@ export function laterWriteAwaited(run: Run): Finding {
   const behind = lastOfEach(reportsIn(boot)).find(({ message: it }) => it.replId === replId && it.offset < offset);
   if (!behind) return undefined;
   return (
-    `${behind.from} had not reported the write in #${latest.n}, but that does not matter. A wait needs only the ` +
-    'last write that its own client made before it.'
+    `${behind.from} had not reported the write in #${latest.n}. If the wait needs that write, it asks too much: ` +
+    'only the last write that its own client made before it matters.'
   );
 }
 

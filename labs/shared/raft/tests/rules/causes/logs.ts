@@ -18,7 +18,7 @@ function differentTerms({ from }: Ran, theirs: LogEnd, own: LogEnd): string {
   const isAhead = theirs.lastLogTerm > own.lastLogTerm;
   const lengthsAgree = isAhead ? theirs.lastLogIndex > own.lastLogIndex : theirs.lastLogIndex < own.lastLogIndex;
   const stringsAgree = String(theirs.lastLogTerm) > String(own.lastLogTerm) === isAhead;
-  const strings = stringsAgree ? '' : ' Compare the terms as numbers: as strings, they are in the opposite order.';
+  const strings = stringsAgree ? '' : ' If you compare the terms as strings, they are in the opposite order.';
   if (!lengthsAgree) return `The last terms differ, so they decide, whatever the lengths.${strings}`;
   const both = `The log of ${from} is ${isAhead ? 'ahead' : 'behind'} in both last term and length.`;
   if (isAhead || !stringsAgree) return both + strings;
@@ -38,7 +38,7 @@ function comparison(run: Run, asked: Ran): string | undefined {
   const hint = isCompacted ? ` The last entry of ${node} is in its snapshot.` : '';
   if (message.lastLogTerm !== own.lastLogTerm) return differentTerms(asked, message, own) + hint;
   if (message.lastLogIndex === own.lastLogIndex) return `The logs end alike, and an equal log is good enough.${hint}`;
-  return `The last terms are equal, so the longer log wins. Compare lastLogIndex with your last index.${hint}`;
+  return `The last terms are equal, so the longer log wins. Check how the last indices are compared.${hint}`;
 }
 
 export const staleLogGranted = (run: Run): string | undefined => run.second && comparison(run, run.second);

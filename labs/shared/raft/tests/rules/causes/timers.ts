@@ -163,7 +163,7 @@ export function noLeader(run: Run): string | undefined {
     return undefined;
   if (one.electionTimeoutMin === one.electionTimeoutMax) return undefined;
   const { node, n } = other.timer.setIn;
-  return `${describeTimer(one.name, one.timer)}, and so does ${node} in #${n}. Draw each timeout with this.random().`;
+  return `${describeTimer(one.name, one.timer)}, and so does ${node} in #${n}. Check that each timeout is random.`;
 }
 
 /** Why a server with a live leader listened to a candidate. */

@@ -135,7 +135,7 @@ function lostPreVote(run: Run, last: Ran): string {
 export function secondVote({ handlers, second }: Run): string | undefined {
   const term = second?.after?.term;
   const firstVotes = new Map<NodeId, { readonly candidate: NodeId; readonly n: number; readonly boot: number }>();
-  for (const { node, n, boot, sends } of handlers) {
+  for (const { node, n, boot, sends, before } of handlers) {
     for (const { to, message } of sends) {
       const isVote = message.type === 'requestVote' || (message.type === 'voteReply' && message.granted);
       if (!isVote || message.term !== term || !isJudged(node)) continue;
@@ -143,7 +143,8 @@ export function secondVote({ handlers, second }: Run): string | undefined {
       const first = firstVotes.get(node) ?? { candidate, n, boot };
       firstVotes.set(node, first);
       if (first.candidate === candidate) continue;
-      const then = first.boot === boot ? 'then' : 'after a restart';
+      const remembers = before?.term === term && before?.votedFor === first.candidate;
+      const then = first.boot === boot || remembers ? 'then' : 'after a restart';
       const votes = `for ${first.candidate} in #${first.n}, and ${then} for ${candidate} in #${n}`;
       return `${node} voted twice in term ${term}: ${votes}.`;
     }
@@ -203,7 +204,10 @@ export function unstoredState(run: Run): string | undefined {
     if (written.lazy) return `The write of hardState in #${writer?.n} is lazy, so a crash can undo it.`;
     const kinds = event.effects.map(({ kind }) => kind);
     if (writer === second && kinds.indexOf('send') < kinds.lastIndexOf('write'))
-      return `In #${second.n}, ${node} sends first and writes hardState afterwards. A crash can come in between.`;
+      return (
+        `In #${second.n}, ${node} sends first, and only then writes ${describeState(written)} to hardState. ` +
+        'A crash can come in between.'
+      );
     const yes = second.sends.find(({ message }) => message.type === 'voteReply' && message.granted);
     if (yes === undefined || yes.to === after.votedFor) return undefined;
     return `${node} does store its votedFor, but has not set it to ${yes.to}.`;
