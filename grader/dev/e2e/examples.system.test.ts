@@ -42,6 +42,7 @@ import { Message, type Options } from '../messages.ts';
 const [node, id, asked] = ['p1', 'q1', { ref: 'start' }] as const;
 type Sent = { type: 'clone' } | { type: 'refused' };
 const { liberty, whereMessage } = typed<Omit<TypesOf<typeof ring>, 'message'> & { message: Sent }>();
+const { cause } = typed<Omit<TypesOf<typeof ring>, 'message'> & { message: { type: 'vote'; granted: boolean } }>();
 const ofInteroperable = properties[0]!;
 `;
 

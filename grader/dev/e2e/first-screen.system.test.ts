@@ -16,7 +16,7 @@ async function gradeWith(lab: string, file: string, edits: [string, string][], a
   const text = renderText(report, { width: 80, color: false, unicode: true, typeErrors });
   const line = program.files.get(file)!.split(edits[0]![1])[0]!.split('\n').length;
   const screen = text.split('\n').slice(0, 24).join(' ').replace(/ +/g, ' ');
-  return { first: report.failures[0]!, typeErrors, screen, place: `solutions/${lab}/${file}:${line}:` };
+  return { first: report.failures[0]!, typeErrors, screen, text, place: `solutions/${lab}/${file}:${line}:` };
 }
 
 test('`in` on a Set: the simplest test comes before the safety violation in a storm', async () => {
@@ -29,14 +29,14 @@ test('`in` on a Set: the simplest test comes before the safety violation in a st
   expect(screen).toContain(`Warning ${place}`);
 });
 
-test('`for … in`: an unrelated type error comes after the failure, and storage needs no cast', async () => {
-  const { screen, place, typeErrors } = await gradeWith('05-raft-election', 'server.ts', [
+test('`for … in`: an unrelated type error is left out, and storage needs no cast', async () => {
+  const { screen, text, place, typeErrors } = await gradeWith('05-raft-election', 'server.ts', [
     ["this.broadcast({ type: 'requestVote'", "for (const peer in this.peers) this.send(peer, { type: 'requestVote'"],
     [' as HardState | undefined;', "; this.storage.get('other')?.term;"],
   ]);
   expect(typeErrors).toMatchObject([{ text: expect.stringContaining("Property 'term'") }]);
-  expect(screen).toMatch(RegExp(`Refused.*Warning ${place}.*Type error`));
-  expect(screen).not.toContain('fix this first');
+  expect(screen).toMatch(RegExp(`Refused.*Warning ${place}`));
+  expect(text).not.toContain("Property 'term'");
 });
 
 test('a Set of a string', async () => {
@@ -54,7 +54,8 @@ test('tasks compared with ==', async () => {
   const { first, screen, place } = await gradeWith(MAP_REDUCE, 'coordinator.ts', [
     ['a?.phase === b.phase && a.index === b.index', 'a == b'],
   ]);
-  expect(first).toMatchObject({ test: 'first-job', because: expect.stringContaining('has been started before') });
+  // The tasks that run twice in the first test are only a cost.
+  expect(first).toMatchObject({ id: 'tasks-in-parallel' });
   expect(screen).toContain(`Warning ${place}`);
 });
 
@@ -63,7 +64,7 @@ test('the likely cause of a job that hangs says where it has stopped', async () 
     test: 'jobs',
     seed: 5,
   });
-  expect(noFile.screen).toMatch(/Likely cause The file system answers w\d's `rename` of \S+ with `missing`/);
+  expect(noFile.screen).toMatch(/Likely cause w\d's `rename` of \S+ fails with `missing`/);
   const noEnd = await gradeWith(MAP_REDUCE, 'coordinator.ts', [["this.output({ type: 'finished' })", 'void 0']], {
     test: 'output-lost',
   });

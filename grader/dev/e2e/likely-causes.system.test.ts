@@ -29,7 +29,19 @@ const testCode = ['labs', 'solutions']
   .map((path) => readFileSync(join(courseRoot, path), 'utf8'))
   .join('\n')
   .replace(/['"`] \+\s+['"`]/g, '')
-  .replace(/saying: \[.*?\]/gs, '');
+  .replace(/saying: \[.*?\]/gs, '')
+  .replaceAll('\\`', '`');
+
+/** How many characters of a phrase must be in the code, if the rest comes from a `${…}`. */
+const LITERAL_MIN = 9;
+
+const isInCode = (phrase: string): boolean =>
+  testCode.includes(phrase) ||
+  [...phrase].some((_, cut) => {
+    const [start, end] = [phrase.slice(0, cut), phrase.slice(cut)];
+    if (start.length >= LITERAL_MIN && testCode.includes(`${start}\${`)) return true;
+    return end.length >= LITERAL_MIN && testCode.includes(`}${end}`);
+  });
 
 describe.each(readdirSync(join(courseRoot, 'labs')).filter((it) => /^\d/.test(it)))('%s', async (lab) => {
   const suite = await loadSuite(lab);
@@ -55,7 +67,7 @@ describe.each(readdirSync(join(courseRoot, 'labs')).filter((it) => /^\d/.test(it
   });
 
   test('the phrases that select a violation have not been reworded', () => {
-    expect(causes.flatMap(({ saying = [] }) => saying).filter((phrase) => !testCode.includes(phrase))).toEqual([]);
+    expect(causes.flatMap(({ saying = [] }) => saying).filter((phrase) => !isInCode(phrase))).toEqual([]);
   });
 
   test('conditions name only types that the lab has', () => {

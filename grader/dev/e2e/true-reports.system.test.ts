@@ -46,7 +46,7 @@ test('a candidate counts refusals: its requests arrive, and the code that counte
   ];
   const { run, text } = await graded(ELECTION, { 'server.ts': [edit] }, { test: 'both-refuse' });
   expect(text).not.toMatch(/dropped|held back/);
-  expect(text).toContain('is not random here');
+  expect(text).toContain('the election timeout is not random');
   const event = run.events.find(({ n }) => n === run.focus);
   const main = event?.kind === 'handler' ? mainFunctionOf(event) : undefined;
   expect(main?.name).toBe('Server.handleVoteReply');

@@ -9,7 +9,7 @@ export interface ClientLines {
   readonly operations: readonly DrawnOperation[];
   /** Earlier operations that are not in the drawing. */
   readonly hidden: number;
-  /** The longest orders without the operation marked 2, and the state at their end. */
+  /** Some orders that explain the history without the operation marked 2, and the state at their end. */
   readonly orders: readonly { readonly texts: readonly string[]; readonly state: string }[];
 }
 
@@ -87,7 +87,7 @@ function ordersOf(
   if (orders.length === 0) return [];
   const many = orders.length > 1;
   const lead =
-    `The longest order${many ? 's' : ''} without ${pen.marks[2]?.trim()}, and the state at ` +
+    `${many ? 'Some orders that fit' : 'An order that fits'} without ${pen.marks[2]?.trim()}, and the state at ` +
     `${many ? 'their ends' : 'its end'}:`;
   return [
     lead,

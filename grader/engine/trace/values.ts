@@ -60,18 +60,23 @@ function inEntries(before: Composite, after: Composite, parent: readonly string[
   const old = new Map(before.entries);
   const nameOf = (key: string) => (name === '' ? key : after.kind === 'object' ? `${name}.${key}` : `${name}[${key}]`);
   const isSet = after.kind === 'set';
+  // If some entries were left out, one that is missing may still be there, and one that appears may not be new.
+  const [wasWhole, isWhole] = [before, after].map(({ entries }) => entries.every(([key]) => key !== MORE));
   for (const [key, value] of after.entries) {
     const was = old.get(key);
     old.delete(key);
-    if (was === undefined) {
+    if (key === MORE) {
+      const text = `${name} (too large to compare)`;
+      if (was !== value) changes.push({ path: [...parent, key], value, text });
+    } else if (was === undefined) {
       const added = valueText(value, BRIEF);
       const text = isSet ? `${name} (adds ${added})` : `${nameOf(key)} = ${added}`;
-      changes.push({ path: [...parent, key], value, text });
+      changes.push({ path: [...parent, key], value, ...(wasWhole && { text }) });
     } else if (!isEqual(was, value)) changes.push(...inValue(was, value, [...parent, key], nameOf(key)));
   }
   for (const [key, was] of old) {
     const text = isSet ? `${name} (removes ${valueText(was, BRIEF)})` : `${nameOf(key)} (removed)`;
-    changes.push({ path: [...parent, key], text });
+    changes.push({ path: [...parent, key], ...(isWhole && key !== MORE && { text }) });
   }
   return changes;
 }

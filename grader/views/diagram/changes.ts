@@ -25,12 +25,14 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
   const doubtful = context.past.doubtful.get(event.node) ?? [];
   const isNews = (change: FieldChange) => !isStored(change, event) && !doubtful.some((it) => overlap(it, change));
   const all = changes.filter(({ text }) => text !== undefined);
-  const listed = context.verbose ? all : distinct(all.filter(isNews), aliasKey);
+  const listed = context.verbose ? all : all.filter(isNews);
   if (listed.length === 0) return [];
   listed.sort((a, b) => rankOf(a, context) - rankOf(b, context));
   // Such an event is often the one that forgets what the run waits for.
   if (context.detailed.has(event.n))
     listed.sort((a, b) => Number(a.value !== undefined) - Number(b.value !== undefined));
+  const firsts = new Set(distinct(listed, aliasKey));
+  listed.sort((a, b) => Number(firsts.has(b)) - Number(firsts.has(a)));
   const isRestart = cause.kind === 'start' && cause.boot > 1;
   if (isRestart) listed.sort((a, b) => Number(isNothing(b.value)) - Number(isNothing(a.value)));
   const wording = (most: number, write: (change: FieldChange) => string) =>
@@ -43,10 +45,12 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
     // Which other fields changed says more than the old values do. A restart always names them.
     const named = listed.slice(0, most).map(fieldName);
     const others = [...new Set(listed.slice(most).map(fieldName))].filter((it) => !named.includes(it));
+    const hasUnnamed = listed.slice(most).some((it) => named.includes(fieldName(it)));
+    const also = [...others, ...(hasUnnamed ? ['…'] : [])];
     if (!isRestart || others.length === 0) wordings.push(wording(most, wholeText));
     if (others.length > 0)
       wordings.push(
-        `${wording(most, isDetailed ? wholeText : newValueText).slice(0, -1)}also ${someOf(others, isRestart ? LOST_MAX : CHANGES_MAX)}`,
+        `${wording(most, isDetailed ? wholeText : newValueText).slice(0, -1)}also ${someOf(also, isRestart ? LOST_MAX : CHANGES_MAX)}`,
       );
   }
   return [{ topic: 'changes', wordings }];
@@ -55,7 +59,7 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
 /** Whether one of the two fields is the other, or a part of it. */
 const overlap = (a: FieldChange, b: FieldChange): boolean => a.path.every((key, i) => key === (b.path[i] ?? key));
 
-/** Several paths may lead to one object. Its change then has the same last two names and the same values. */
+/** Several paths may lead to one object, and repeat its change. So changes that are equal in this way come last. */
 const aliasKey = ({ path, text = '' }: FieldChange): string => `${path.slice(-2)} ${text.slice(text.indexOf(' '))}`;
 
 /** Whether a field with this value is missing, null or an empty collection. */
@@ -89,7 +93,7 @@ const wholeText = ({ text = '' }: FieldChange): string => text;
 function newValueText({ text = '', value }: FieldChange): string {
   const [, path, rest = ''] = /^((?:"[^"]*"|[^\s"])+) (.*)$/.exec(text) ?? [];
   if (path === undefined) return text;
-  const name = path.replace(/^(\w+\.)+(?=\w+[.[])/, '');
+  const name = path.replace(/^(\w+\.)+(?=\w+[.[])/, '…');
   if (value === undefined || rest.startsWith('(adds ')) return `${name} ${rest}`;
   const now = valueText(value, widths.narrow);
   return `${name} → ${now.includes('…') ? valueText(value, 0) : now}`;

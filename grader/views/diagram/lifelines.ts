@@ -145,7 +145,10 @@ function involved(shown: readonly Shown[], nodes: readonly NodeId[], facts: read
     if (item.kind === 'lost') senders.add(item.from);
     if (item.kind === 'handler' && item.cause.kind === 'deliver') senders.add(item.cause.from);
   }
-  if (active.size === 0) return nodes.slice(0, fewColumns);
+  if (active.size === 0) {
+    const starting = nodes.filter((node) => shown.some((item) => 'node' in item && item.node === node));
+    return starting.length === 0 ? nodes.slice(0, fewColumns) : starting;
+  }
   const both = nodes.filter((node) => active.has(node) || senders.has(node));
   return both.length <= fewColumns ? both : both.filter((node) => active.has(node));
 }

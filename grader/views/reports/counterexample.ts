@@ -13,6 +13,7 @@ import type { Picture } from '../../engine/trace/picture.ts';
 import { quorumLines } from '../../engine/trace/quorums.ts';
 import { mentions } from '../../engine/trace/text.ts';
 import type { Counterexample, Failure, GradeReport, TestResult, Verdict, Wait } from '../../grading/judge/report.ts';
+import { blamesValue } from '../../grading/judge/runs/unusual-values.ts';
 import { citedIn } from '../diagram/cited.ts';
 import { type DiagramOptions, diagram } from '../diagram/diagram.ts';
 import { only, type Shown } from '../diagram/excerpt.ts';
@@ -92,7 +93,7 @@ export function briefLines(run: Counterexample, verdict: Verdict, style: Style):
 export function claimEntries(counterexample: Counterexample, verdict: Verdict, engineNote: Entry[] = []): Entry[] {
   const { rule, source, because, wait, property, where, diagnosis } = counterexample;
   return [
-    ...entry.sentence('Rule', rule && ruleWords(rule, source)),
+    ...entry.sentence('Rule', rule && ruleName(counterexample) + ruleWords(rule, source)),
     ...entry.sentence(labelOf(verdict, counterexample), because, verdict),
     ...entry.sentence('Waiting', wait && waitWords(counterexample, wait)),
     ...entry.sentence('Instead', wait?.instead),
@@ -100,6 +101,12 @@ export function claimEntries(counterexample: Counterexample, verdict: Verdict, e
     ...entry.source('Where', where),
     ...entry.sentence('Diagnosis', diagnosis),
   ];
+}
+
+/** A heading names the rule that loses points. If the run breaks another, that one needs its own name. */
+function ruleName({ spec, diagnosis }: Counterexample): string {
+  const id = spec?.split('#')[1];
+  return id !== undefined && diagnosis !== undefined && !blamesValue(diagnosis) ? `${id}: ` : '';
 }
 
 const CALL_NOTES_MAX = 12;
@@ -140,9 +147,12 @@ type PicturedRun = Pick<Counterexample, 'pictures' | 'events'> &
   Partial<Pick<Counterexample, 'facts' | 'because' | 'earlier' | 'wait'>>;
 
 /** After an exception or a crash in the middle of a handler, the node does not report its new status. */
-export function stateCaption({ events }: PicturedRun): string {
-  const caption = 'State at the end';
+export function stateCaption({ events, facts = [], wait }: PicturedRun): string {
   const last = events.at(-1);
+  // The diagram may end at the last fact.
+  const wentOn =
+    wait === undefined && last !== undefined && facts.length > 0 && facts.every(({ event }) => event < last.n);
+  const caption = wentOn ? `State at the end, after #${last.n}` : 'State at the end';
   if (last?.kind !== 'handler' || (last.nodeError === undefined && last.cut === undefined)) return caption;
   return `${caption} (${name(last.node)} did not finish #${last.n}, so its status is from before)`;
 }

@@ -12,7 +12,7 @@ import { distinct } from '../diagram/kinds.ts';
 import { stuckNodes, type WaitingRun } from '../diagram/wait-events.ts';
 
 /** How many nodes are described, how many of those with their fields, and how many items of any list. */
-const most = { nodes: 8, withFields: 3, items: 4, writes: 2 };
+const most = { nodes: 8, withFields: 4, items: 4, writes: 2 };
 /** In characters: for a small field, for any value, and for all the fields of a node. */
 const widths = { small: 32, value: 160, fields: 560 };
 

@@ -14,7 +14,7 @@ export const picture: DrawPicture<WarmUpTypes> = (nodes, violation) => {
   // Outside a report, one legend serves a whole run.
   const hasDashes = violation === '' || rows.some(({ boxes }) => boxes.some((it) => it.isTentative));
   const dashes = hasDashes ? ' Dashed: none is reported yet.' : '';
-  return { legend: `The tickets that clients reported and the server sent: T2 is ticket 2.${dashes}`, columns, rows };
+  return { legend: `The tickets that clients reported and the server sent: Tn is ticket n.${dashes}`, columns, rows };
 };
 
 /** The questions that the violation names, and as many of the newest as there is room for. */

@@ -55,7 +55,7 @@ export const lostAsk = partB.scenario({
     expect(
       steps.sends('c1', 's', { type: 'ask' }),
       500,
-      'Asks are lost for the first 20 ms, and c1 did not repeat q1 to the server within the next 500 ms.',
+      'The test drops any ask in the first 20 ms, and c1 did not repeat q1 to the server within the next 500 ms.',
     ),
     given(answered('c1', 'q1'), 100, 'c1 sent another ask, but no answer to q1 arrived.'),
     expect(reports('c1', 'q1'), 100, 'The answer to q1 reached c1, but c1 did not report it.'),

@@ -78,6 +78,7 @@ function bank(nodes: readonly Process[], violation: string): Picture {
   const balances = nodes.flatMap(({ status }) => Object.keys(status?.balances ?? {}));
   const legend = [
     width > 0 ? 'Balances, then the state of each transaction.' : 'The state of each transaction.',
+    shown.length > 0 && "Records: only those in log('tx').",
     omission(accounts.flat().length, balances.length, 'balances'),
     omission(shown.length, all.length, 'transactions'),
     nodes.some((process) => shown.some((tx) => stateOf(process, tx, true)?.startsWith('output'))) &&

@@ -28,13 +28,21 @@ export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
   const colours = new Map([...new Set(updates.map(nameOf))].map((name, i) => [name, i]));
   const hasCounts = violation.includes('certificate') && nodes.some((site) => countsAt(site) !== undefined);
 
+  /** With the latest stamp but another value, an entry is neither ahead nor behind. */
+  function isTied(entry: Told): boolean {
+    const last = latest.get(entry.key);
+    const rivals = [...updates, ...[...copies.values()].flatMap((copy) => copy.get(entry.key) ?? [])];
+    if (last === undefined || !isSame(entry.stamp, last.stamp)) return false;
+    return rivals.some((it) => it.key === entry.key && isSame(it.stamp, entry.stamp) && it.value !== entry.value);
+  }
+
   function rowOf(site: Site): PictureRow {
     const { node } = site;
     if (isScripted(node)) return { node, summary: 'scripted', boxes: [] };
     const copy = copies.get(node) ?? new Map<string, Told>();
     function isCurrent(key: string): boolean {
       const [own, last] = [copy.get(key), latest.get(key)];
-      return own === undefined ? (last?.value ?? null) === null : nameOf(own) === nameOf(last);
+      return own === undefined ? (last?.value ?? null) === null : nameOf(own) === nameOf(last) || isTied(own);
     }
     const hot = site.isUp && site.status !== null && 'hot' in site.status ? site.status.hot : [];
     const boxes = keys.flatMap((key, column): Box[] => {
@@ -53,12 +61,14 @@ export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
     if (hasCounts && counts !== undefined)
       boxes.push({ column: keys.length, text: `${counts.certificates} active, ${counts.dormant} dormant` });
     const isBehind = ![...latest.keys(), ...copy.keys()].every(isCurrent);
+    const hasTie = [...copy.values()].some(isTied);
+    const state = isBehind ? 'out of date' : hasTie ? 'one stamp, two values' : 'has the latest values';
     return {
       node,
-      summary: hot.length > 0 ? 'has a hot rumour' : isBehind ? 'out of date' : 'has the latest values',
+      summary: hot.length > 0 ? 'has a hot rumour' : state,
       ...(hot.length > 0 && { badge: 'hot', isHighlighted: true }),
       // The circles take on the colour of the newest update as it reaches them.
-      ...(!isBehind && colours.size > 0 && { colour: colours.get(nameOf(counted.at(-1))) ?? 0 }),
+      ...(!isBehind && !hasTie && colours.size > 0 && { colour: colours.get(nameOf(counted.at(-1))) ?? 0 }),
       boxes,
     };
   }

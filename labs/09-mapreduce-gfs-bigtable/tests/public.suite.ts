@@ -31,7 +31,7 @@ const mapReduce = [
   ...(['map', 'reduce'] as const).map((phase) =>
     partA.scenario({
       id: `${phase}-lost`,
-      title: `a worker dies during its first ${phase} task, if any`,
+      title: `a worker dies during its first ${phase} task, or after waiting in vain for one`,
       ownRule: lab.jobFinishes,
       properties: [...lab.jobSafety.map(unscored), lab.jobFinishes],
       world: lab.calmJob(words, lab.jobOptions(words, 3, { reduces: 3 }), () => 3 * PERIOD),

@@ -67,10 +67,12 @@ export const picture: DrawPicture<StoreTypes> = (nodes, violation) => {
   );
   const isAnyOpen = rows.some(({ boxes }) => boxes.some((it) => it.isTentative));
   const late = rows.some(({ summary }) => summary.includes(ANSWERED))
-    ? ' A group may still wait after the answer, for example for an acknowledgement.'
+    ? ' A group may still wait after the answer.'
     : '';
   return {
-    legend: `Each group's shards, and each client's ${which}${isAnyOpen ? ', dashed while it is open' : ''}.${late}`,
+    legend:
+      `The shards that each group serves, and those that each client reads, writes or moves in its ${which}` +
+      `${isAnyOpen ? ', dashed while it is open' : ''}.${late}`,
     columns: shards.map((shard) => `shard ${shard}`),
     rows,
   };

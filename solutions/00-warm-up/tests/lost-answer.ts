@@ -15,7 +15,7 @@ export const lostAnswer = warmUp.partB.scenario({
     steps.expect(
       warmUp.reports('c1', 'q1'),
       patience,
-      'Nothing but the first answer is lost, yet c1 reported no answer to q1.',
+      "c1 reported no answer to q1. The test drops only the server's first answer, if it sends one.",
     ),
     warmUp.end,
   ],

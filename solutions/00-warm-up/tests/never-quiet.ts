@@ -28,7 +28,7 @@ export const neverQuiet = warmUp.partB.scenario({
     steps.expect(
       steps.output('c1', { id: 'q1' }),
       warmUp.GRACE,
-      'Nothing but the first ask is lost, yet c1 reported no answer to q1.',
+      "c1 reported no answer to q1. The test drops only c1's first ask, if it sends one.",
     ),
     warmUp.end,
   ],

@@ -222,7 +222,7 @@ const everybodyRestarts = ['c', 'p1', 'p2'].flatMap((node) => [steps.crash(node)
 
 const littleToDo = scenario({
   id: 'little-to-do',
-  title: 'everybody restarts with an empty log, and after transactions that change nothing or have a single writer',
+  title: 'all processes restart at the start, and again after each of several transactions with at most one writer',
   properties: [lab.ac1Agreement, lab.ac2NoReversal, lab.trueBalances, lab.ac5EverybodyDecides],
   ownRule: lab.ac5EverybodyDecides,
   world: calm(2, 150),

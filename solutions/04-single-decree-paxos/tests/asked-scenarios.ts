@@ -140,8 +140,8 @@ export const askedScenarios: readonly Test[] = [
       expect(
         sends('a2', 'p1', { type: 'accepted', value: 'x' }),
         eventually,
-        'a1 has accepted x, and l1 asked p1. Only the first prepare and the first accept to each acceptor are lost, ' +
-          `but a2 did not accept x from p1 within ${paxos.deltas(400)}.`,
+        `a1 has accepted x, and l1 asked p1, but a2 did not accept x from p1 within ${paxos.deltas(400)}. ` +
+          "a3 is down, and the test drops only p1's first prepare and first accept to each acceptor, if it sends them.",
       ),
     ],
   }),

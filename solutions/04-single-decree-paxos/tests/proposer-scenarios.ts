@@ -172,12 +172,12 @@ export const proposerScenarios: readonly Test[] = [
       expect(
         sends('p1', paxos.anyAcceptor(), { type: 'accept' }),
         eventually,
-        'Only the first prepare to each acceptor is lost, but p1 never got as far as an accept.',
+        "p1 never got as far as an accept. a1 is down, and the test drops only p1's first prepare to each acceptor.",
       ),
       expect(
         persuades('p1', 'x'),
         eventually,
-        'Only the first accept to each acceptor is lost, but no acceptor ever accepted x.',
+        "No acceptor ever accepted x. a1 is down, and the test drops only p1's first prepare and first accept to each.",
       ),
     ],
   }),
@@ -231,7 +231,8 @@ export const proposerScenarios: readonly Test[] = [
       expect(
         persuades('p1', 'x'),
         eventually,
-        'p1 was told to lead, then to propose x. Only the first accept to each acceptor is lost, but none accepted x.',
+        'p1 was told to lead, then to propose x, but no acceptor accepted x. ' +
+          "The test drops only p1's first accept to each acceptor, if it sends one.",
       ),
     ],
   }),

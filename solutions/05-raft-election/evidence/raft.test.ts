@@ -65,7 +65,7 @@ test('a later lab names the violated rule of lab 05, and its notes', async () =>
     property: 'election-safety-kept',
     rule: raft.oneVotePerTerm.rule,
     because:
-      's1 voted for p1 in term 1. In the same term it votes for p2. This is the rule one-vote-per-term from lab 05.',
+      's1 voted for p1 in term 1. In the same term it votes for p2. This is one-vote-per-term, one of the rules from lab 05.',
     lecture: '05-raft-election/notes.md#votes',
     spec: '05-raft-election/spec.md#one-vote-per-term',
   });

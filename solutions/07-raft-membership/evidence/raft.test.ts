@@ -94,7 +94,7 @@ test('a message that our server cannot use is reported as the rule that it viola
   const [result] = (await reportOf({ program, test: 'two-of-ours' })).failures;
   expect(result?.counterexample).toMatchObject({
     property: 'earlier-safety-kept',
-    because: expect.stringContaining('This is the rule entries-sent from lab 06.'),
+    because: expect.stringContaining('This is entries-sent, one of the rules from lab 06.'),
   });
 });
 

@@ -93,19 +93,19 @@ const sentinel = [
   }),
   recovery('B', {
     id: 'winner-dies',
-    title: 'the master dies, and a sentinel dies just after its order to promote the best replica, if any',
+    title: 'the master dies, and a sentinel dies just after promoting the best replica, or later if it does not',
     nodes: withSentinels(3, three),
     script: [onlyS1Stands, ...masterDies, upTo(promotes('b')), crash('s1'), ...heal],
   }),
   recovery('B', {
     id: 'winner-restarts',
-    title: 'the master dies, a sentinel restarts just after its order to the best replica, if any, and that one dies',
+    title: 'the master dies, a sentinel restarts once it has had time to promote the best replica, which dies',
     nodes: withSentinels(1, four),
     script: [...masterDies, upTo(promotes('b')), crash('s1'), wait(PERIOD), crash('b'), restart('s1')],
   }),
   recovery('B', {
     id: 'winner-pauses',
-    title: 'a sentinel pauses just after its order to promote b, if any, and the others cannot hear b',
+    title: 'a sentinel pauses just after promoting b, or later if it does not; the others cannot hear b',
     nodes: withSentinels(3, three),
     script: [
       onlyS1Stands,
@@ -161,7 +161,7 @@ const a2IsAhead = [startServing, hold(copiesTo('a3')), ...write('a1', 1, keyOf(0
 const cluster = [
   recovery('C', {
     id: 'candidate-dies',
-    title: 'a master dies, and its best replica dies just after its request for votes, if any',
+    title: 'a master dies, and its best replica dies just after asking for votes, or later if it does not ask',
     nodes: clusterOf([3, 1, 1]),
     script: [...a2IsAhead, upTo(stands('a2')), crash('a2'), replaced('a1', 'a3')],
   }),
@@ -181,7 +181,7 @@ const cluster = [
   }),
   recovery('C', {
     id: 'voters-restart',
-    title: 'a master dies, and the others restart just after the request for their votes, if any',
+    title: 'a master dies, and the others restart just after being asked for votes, or later if nobody asks',
     nodes: clusterOf([2, 1, 1]),
     script: [
       synchronise,

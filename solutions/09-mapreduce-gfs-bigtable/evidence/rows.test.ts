@@ -77,5 +77,5 @@ test('a column that is cut at its colon: one put, one get, and nothing about lea
     expect.stringMatching(/answers .*`put \S+ "b:c"=/),
     expect.stringMatching(/answers .*`get /),
   ]);
-  expect(cause).toMatch(/^Rows, columns or values are mixed up/);
+  expect(cause).toMatch(/was put in column "b:c" of row "a" \(#\d+\), which is another cell/);
 });

@@ -78,7 +78,7 @@ function noRetry({ node, id, name, own }: Question, ask: Handler): string | unde
       return `${afterAsk}, ${theTimer} fired in #${later.n}, but onTimer did not ask ${name} again.`;
     const change = later.event.effects.findLast((it) => 'name' in it && it.name === timer.name);
     if (change?.kind === 'cancel-timer')
-      return `${afterAsk}, it cancelled ${theTimer} in #${later.n}, although ${name} had no answer yet.`;
+      return `${afterAsk}, it cancelled ${theTimer} in #${later.n}, although ${name} had not been answered.`;
     if (change !== undefined && later !== ask)
       return (
         `${afterAsk}, it set ${theTimer} again in #${later.n}, before it had fired. Setting a timer replaces the ` +

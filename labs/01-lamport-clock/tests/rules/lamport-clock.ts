@@ -77,7 +77,7 @@ const beforeTest = (
   call: { file: 'lamport-clock.ts', export: 'before' },
   check(args, answer) {
     const [correct, why] = expected(...(args as unknown as [Stamped, Stamped, NodeId[]])); // the test's cases
-    return answer === correct ? undefined : `${why}: ${correct}.`;
+    return answer === correct ? undefined : `${why}. It must return ${correct}.`;
   },
 });
 

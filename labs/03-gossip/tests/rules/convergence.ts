@@ -233,7 +233,7 @@ function aboutAwakening({ times }: Ending, { node, last }: Outcome): string {
 
 const noAnswer = {
   saying: ['never output updated', 'never answered the get'],
-  text: 'The handler of that request has no such output, or gives it the wrong id or key.',
+  text: 'The handler of that request has no such output, or the output does not match the request.',
 };
 
 /** Of the rules that rest on anti-entropy. */

@@ -34,7 +34,7 @@ export const commitLatency: Rule = {
       saying: ['with a deferred command'],
       text:
         'Appending, sending and counting a command must not wait for the next heartbeat. If you batch with a timer, ' +
-        'it must be shorter than half a heartbeatInterval, and later requests must not restart it.',
+        'it must be shorter than half a heartbeatInterval, and later requests must not postpone it.',
     },
     cause({ text: deferral }),
   ],

@@ -213,7 +213,7 @@ export const reasonsAccurate = answerRule(
       },
       {
         saying: ['no such request'],
-        text: 'An answer must carry the id of its request, and no request survives a restart.',
+        text: 'An answer must carry the id of a request that the server has received since it started.',
       },
       { saying: ['already answered'], text: 'The request is not closed when it is answered.' },
       { saying: ['No other request is open'], text: 'Look at what makes the leader busy, and where that is cleared.' },

@@ -183,6 +183,8 @@ export const miscounted = finding(({ view }, run) => enoughIf(view, run));
 
 /** For a candidate that has a quorum and does not win. */
 export const needsTooMany = finding(({ node, after, view }, run) => {
+  if (areQuorum([node], after.configuration))
+    return `In its latest configuration, ${node}'s own vote is a quorum, so it must win without waiting for a reply.`;
   const [tally] = talliesIn(run.because);
   if (tally === undefined) return undefined;
   const { voters, next, learners } = after.configuration;
@@ -192,8 +194,6 @@ export const needsTooMany = finding(({ node, after, view }, run) => {
     learners.length > 0 && lacks([...voters, ...(next ?? []), ...learners]) && 'needed a majority of all members',
     !areQuorum(tally.servers, view.options.configuration) && 'used the configuration in its options',
   ].filter((it) => typeof it === 'string');
-  if (areQuorum([node], after.configuration))
-    return `No reply is needed here, so ${node} must count with its latest configuration as soon as it stands.`;
   return ways.length === 0 ? undefined : `These votes would be too few if ${node} ${ways.join(', or if it ')}.`;
 });
 

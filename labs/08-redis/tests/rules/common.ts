@@ -21,3 +21,10 @@ export const nameOf = (node: NodeId | undefined, self: NodeId): string => (node 
 /** Too few nodes, in a sentence about `self`: "nobody", or "only itself and b". */
 export const only = (nodes: readonly NodeId[], self: NodeId): string =>
   nodes.length === 0 ? 'nobody' : `only ${list(nodes.map((it) => nameOf(it, self)))}`;
+
+/** Too few votes or reports, in a sentence about `self`: "no vote", or "only its own vote and b's". */
+export function onlyFrom(nodes: readonly NodeId[], self: NodeId, what: string): string {
+  const others = nodes.filter((it) => it !== self).map((it) => `${it}'s`);
+  const [first, ...rest] = nodes.includes(self) ? ['its own', ...others] : others;
+  return first === undefined ? `no ${what}` : `only ${list([`${first} ${what}`, ...rest])}`;
+}

@@ -2,7 +2,7 @@
 import { type Handler, type Moment, showMs as ms, type NodeId, NodeMonitor, ROUNDING } from '#course';
 import type { ClusterOptions, CommandOf, MessageOf, Owner, Reply } from '../../messages.ts';
 import { showReply } from './commands.ts';
-import { nameOf, only } from './common.ts';
+import { nameOf, only, onlyFrom } from './common.ts';
 import { majorityOf, slotOf } from './nodes.ts';
 import type { ClusterTypes } from './protocol.ts';
 import type { RuleId } from './statements.ts';
@@ -138,7 +138,7 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
         this.fail(
           'majority-flags',
           `flagged ${node} FAIL. That takes ${this.majority} masters, ` +
-            `and it had valid reports from ${only(reporters, this.self)}`,
+            `and it had ${onlyFrom(reporters, this.self, 'valid report')}`,
         );
       this.unannounced.add(node);
       this.flagged.set(node, this.now);

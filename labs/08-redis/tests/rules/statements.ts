@@ -115,8 +115,8 @@ export const statements = {
     }),
     'wait-answered': about('wait', 'liveness', {
       rule:
-        'WAIT returns as soon as it has enough replicas, at its timeout, or when the master is demoted. It counts ' +
-        "each replica that has recently reported the client's last write.",
+        'WAIT returns as soon as it has enough replicas, at its timeout, or when the master is demoted. A replica ' +
+        "counts if its latest report is recent, and has the master's ID and the client's last write.",
       cause: [
         saying('did not answer wait 2 with', replication.unconfirmed),
         saying('which had enough replicas', replication.enoughUnnoticed),
@@ -148,7 +148,7 @@ export const statements = {
         'a valid reply.',
       cause: [
         saying(['said that', 'ms earlier'], sentinel.earlySuspicion),
-        saying('a current opinion', sentinel.invalidOpinions),
+        saying('current opinion', sentinel.invalidOpinions),
       ],
       goal: 'a sentinel asks for votes',
     }),
@@ -159,10 +159,11 @@ export const statements = {
     }),
     'majority-authorises': about('sentinel', 'guarantee', {
       rule:
-        'A sentinel replaces the master only with votes from both a majority and a quorum, in the epoch of those ' +
-        'votes, and not after it has learned of a newer configuration.',
+        'A sentinel replaces the master only with votes from both a majority and a quorum, and only in the epoch of ' +
+        'those votes. It stops if a hello gives it another master, or a configuration from a later epoch than that ' +
+        'of the votes.',
       cause: [
-        saying('with the votes of', miscounted),
+        saying('but it needs', miscounted),
         saying('its latest attempt was', sentinel.wrongEpochAnnounced),
         saying(
           'after it had learned',
@@ -196,8 +197,9 @@ export const statements = {
     }),
     'configuration-spreads': about('epochs', 'liveness', {
       rule:
-        'A sentinel passes on its latest configuration and epoch, and adopts any newer ones. Its epoch never falls,' +
-        ' and it stands only in a new one.',
+        'A sentinel passes on its latest configuration and epoch, and adopts any newer ones. While it is up, its ' +
+        'currentEpoch never falls. It stands only in an epoch that is higher than its configEpoch and every ' +
+        'currentEpoch that it has received.',
       cause: [
         saying(
           'ignored the newer configuration',
@@ -244,8 +246,8 @@ export const statements = {
     }),
     'failover-in-time': about('sentinel', 'cost', {
       rule:
-        'A sentinel sends pings and hellos in every period, and takes each step of a failover within a few periods ' +
-        'of when it becomes possible.',
+        'A sentinel sends pings and hellos at least every 1.5 periods, and takes each step of a failover within a ' +
+        'few periods of when it becomes possible.',
       cause: [
         saying(
           'refused to vote',
@@ -333,8 +335,8 @@ export const statements = {
     }),
     'majority-flags': about('gossip', 'guarantee', {
       rule:
-        'A node is suspected only after nodeTimeout of silence, and flagged FAIL only if a majority of the masters ' +
-        'have recently suspected it.',
+        'A node is suspected only after nodeTimeout without a heartbeat from it, or while it is flagged FAIL. It is ' +
+        'flagged only if a majority of the masters have recently suspected it, or a fail message names it.',
       cause: [saying('of silence', cluster.earlySuspicion), saying('That takes', cluster.invalidReports)],
       goal: 'a node collects a majority of reports',
     }),
@@ -355,15 +357,16 @@ export const statements = {
     }),
     'newest-claim-wins': about('claims', 'guarantee', {
       rule:
-        "A slot's owner or epoch changes only for a claim to that slot with a higher epoch, and a crash never " +
-        'undoes that. The claims that a node sends match its table.',
+        "A slot's owner or epoch changes only for a claim to that slot that has a higher epoch or wins a tie. Its " +
+        'epoch never falls, even across crashes. The claims that a node sends match its table.',
       cause: [saying(['gave slot', 'changed the epoch', 'booted with slot'], cluster.rowReplaced)],
       goal: 'a node adopts a claim',
     }),
     'claims-spread': about('claims', 'liveness', {
       rule:
-        'A node makes complete claims, adopts newer claims and epochs, and corrects older claims. It obeys a ' +
-        'takeover, and any epoch that it chooses is higher than all that it knows of.',
+        'A node makes complete claims, adopts newer claims and epochs, and corrects older claims. Any new epoch that ' +
+        'it chooses is higher than every epoch in its table and every currentEpoch that it has received. A replica ' +
+        'obeys a takeover command.',
       cause: [
         saying(
           'ignored the newer claim',
@@ -390,9 +393,9 @@ export const statements = {
     }),
     'masters-elect': about('claims', 'guarantee', {
       rule:
-        'A replica takes over only if it has synchronised and has valid votes from a majority of the masters. Only ' +
-        'a master votes, for one replica in each epoch, and only to replace an owner that it has flagged FAIL and ' +
-        'whose claim is still the newest.',
+        'Unless it is ordered to, a replica takes over only if it has synchronised and has valid votes from a ' +
+        'majority of the masters. Only a master votes, for at most one replica in each epoch, and only to replace an ' +
+        'owner that it has flagged FAIL and whose claim is not outdated according to its own table.',
       cause: [
         saying('voted for both', secondVote),
         saying('with the votes of', miscounted),
@@ -451,9 +454,9 @@ export const statements = {
   D: {
     'one-home': about('moving', 'guarantee', {
       rule:
-        'No key has two homes: once the target has served a key, the source never does. The source accepts no write' +
-        ' to a key that it has sent, and a target that does not own the slot yet serves only commands with ' +
-        '`asking`.',
+        'No key has two homes: once the target has served a key, the source never does. The source accepts no write ' +
+        'to a key that it has sent. Until the target owns the slot, it executes a command for that slot only if the ' +
+        'command has `asking`.',
       cause: [
         saying(
           'does not own slot',

@@ -106,8 +106,8 @@ export const appendsReplicated = property<Chunk>({
   ...guarantee,
   ...appends,
   rule:
-    'An acknowledged record is on every current replica, at the offset that the client was given, and stays ' +
-    'there. Its version has the full number of replicas.',
+    'An acknowledged record is on every current replica, at the offset that the client was given, and stays there. ' +
+    'It is acknowledged only in a version that has at least the full number of replicas.',
   cause: [cause({ saying: ['is acknowledged in version'], text: why.smallLease }), cause({ text: why.missingRecord })],
   goal: 'an append is acknowledged',
   exercised: ({ acknowledged }) => acknowledged.length > 0,
@@ -247,8 +247,8 @@ export const readsComplete = property<Reads>({
   source: 'GFS §2.7.2',
   lecture: 'record-append',
   rule:
-    'A read returns each record that was acknowledged before it began, no record twice, and none that nobody ' +
-    'has appended.',
+    'A read returns each record that was acknowledged before it began. It never returns a record twice, or one that ' +
+    'nobody has appended.',
   cause: [cause({ text: why.wrongRead })],
   goal: 'a read follows an acknowledged append',
   exercised: ({ isExercised }) => isExercised,

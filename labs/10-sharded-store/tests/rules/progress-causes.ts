@@ -61,7 +61,10 @@ function linkWords(run: Run, from: NodeId, to: NodeId, since: number): string {
     if (repeated(run, replies) !== undefined) return `${from} and ${to} keep sending to each other (#${last?.n}).`;
     return `${keeps} (#${got.n}), but ${to} has sent nothing back${last ? ` since #${last.n}` : ''}.`;
   }
-  const silent = `${from} has sent nothing to ${to} since #${sent.at(-1)?.n ?? since}`;
+  const silent =
+    sending(run, from, to).length === 0
+      ? `${from} has never sent anything to ${to}`
+      : `${from} has sent nothing to ${to} since #${sent.at(-1)?.n ?? since}`;
   const other = groupsIn(run).find((group) => group !== from && repeated(run, sending(run, from, group)));
   if (other !== undefined) return `${silent}, but it keeps sending to ${other}.`;
   if (!isGroup(run, from)) return `${silent}.`;

@@ -80,8 +80,8 @@ export const answered = property<Calls>({
   class: 'liveness',
   kind: 'eventually',
   rule:
-    'Once the faults stop, every client that is alive answers its request. It may answer `unknown` only after ' +
-    '20 periods.',
+    'Once the faults stop, every client that is alive answers its request. It may answer `unknown` only if the ' +
+    'request is at least 20 periods old.',
   source: 'Gray and Lamport 2006, §2',
   lecture: 'retries',
   cause: [...earlyUnknownCauses, ...stuckCauses],

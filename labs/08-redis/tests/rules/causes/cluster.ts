@@ -63,16 +63,20 @@ export function earlySuspicion(run: Run): Finding {
 /** The heartbeats that a node without a majority may have counted. */
 export function invalidReports(run: Run): Finding {
   const { second, because } = run;
-  const [, suspect = '', valid = ''] = /flagged (\w+) FAIL.* from (.*)/.exec(because) ?? [];
+  const [, suspect = '', valid = ''] = /flagged (\w+) FAIL.* masters, (.*)/.exec(because) ?? [];
   if (!second) return undefined;
   const { nodeTimeout = 0, period = 0 } = viewOf(run, second.node)?.options ?? {};
   const heartbeats = received(bootUpTo(run, second), 'heartbeat').filter(({ from }) => !mentions(valid, from));
   const flaws = lastOfEach(heartbeats.filter(({ message }) => message.suspects.includes(suspect))).map((it) => {
     const report = `${it.from}'s in #${it.n}`;
-    const next = heartbeats.find(({ from, n }) => from === it.from && n > it.n);
+    const own = heartbeats.filter(({ from }) => from === it.from);
+    const next = own.find(({ n }) => n > it.n);
     if (next) return `${report} was withdrawn in #${next.n}`;
     const age = msBetween(it, second);
-    return age >= 2 * nodeTimeout + period ? `${report} is ${age} ms old` : `${report} comes from a replica`;
+    if (age >= 2 * nodeTimeout + period) return `${report} is ${age} ms old`;
+    const asMaster = own.findLast(({ message }) => message.claim.owner === it.from);
+    if (!asMaster?.message.suspects.includes(suspect)) return `${report} comes from a replica`;
+    return `${it.from} was a master when it sent the one in #${asMaster.n}, but is a replica in #${it.n}`;
   });
   if (flaws.length === 0) return 'Check the count: only masters count, each of them once, and half is not a majority.';
   const limit = flaws.some((it) => it.endsWith('ms old')) ? ` Here nodeTimeout is ${nodeTimeout} ms.` : '';

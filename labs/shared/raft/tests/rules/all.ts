@@ -44,8 +44,8 @@ export const electionKept = (): KeptRules =>
   });
 
 /**
- * All of them combined into one rule per class, for the later labs. A violation ends with "This is the rule
- * one-vote-per-term from lab 05." `goalOf` is a rule about the new work, whose goal a run must reach.
+ * All of them combined into one rule per class, for the later labs. A violation ends with "This is
+ * one-vote-per-term, one of the rules from lab 05." `goalOf` is a rule about the new work, whose goal a run must reach.
  */
 export const electionRulesKept = (goalOf: AnyProperty, { kept = electionKept() } = {}): AnyProperty[] =>
   inherited({

@@ -107,10 +107,10 @@ export const majorityWins = handlerRule({
   source: 'Raft §5.2',
   cause: [
     {
-      saying: ['votes: 1 of 1 ('],
+      saying: ['these votes: 1 of 1 ('],
       text: 'In a cluster of one no reply ever arrives, so also count the votes when the election starts.',
     },
-    'One of these votes is not counted, or the threshold is too high. Your own vote counts too.',
+    'A vote is not counted, or the threshold is too high. Your own vote counts too.',
   ],
   lecture: 'elections',
   goal: 'a candidate wins',
@@ -121,6 +121,8 @@ export const majorityWins = handlerRule({
     if (after.role !== 'candidate') return becomesLeader(handler);
     const cluster = configurationIn(before, server);
     if (!isQuorum(cluster, (id) => binding.has(id))) return false;
+    if (isQuorum(cluster, (id) => id === node))
+      return `${node} remains a candidate in term ${after.term}, although it is the only voter.`;
     return `${node} remains a candidate in term ${after.term}, with these votes: ${describeVotes(yes, cluster)}.`;
   },
 });

@@ -54,12 +54,12 @@ export const figure2: Rule = {
 function onStaleMessage(handler: Handler): HandlerFinding {
   const { message, from, before, after } = handler;
   if (message === null || message.term >= before.term || message.type === 'preVoteReply') return false;
-  const then = (does: string) => `${describeReceipt(handler)} It ${does}.`;
+  const then = (does: string) => `${describeReceipt(handler)} ${does}.`;
   if (grantsVote(handler) || (after.term === before.term && after.votedFor !== before.votedFor))
-    return then(`votes for ${after.votedFor ?? from}`);
-  if (sentIn(handler, 'appendReply', from)?.success) return then('answers with success: true');
-  if (after.role === 'follower' && before.role !== 'follower') return then('steps down');
-  return after.leader === from && before.leader !== from && then(`accepts ${from} as its leader`);
+    return then(`It votes for ${after.votedFor ?? from}`);
+  if (sentIn(handler, 'appendReply', from)?.success) return then('It answers with success: true');
+  if (after.role === 'follower' && before.role !== 'follower') return then('It steps down');
+  return after.leader === from && before.leader !== from && then(`It accepts ${from} as its leader`);
 }
 
 function onNewerTerm(handler: Handler): HandlerFinding {

@@ -57,7 +57,7 @@ export function fixedTimeouts(nodes: readonly NodePlan[]): string | undefined {
   });
   if (fixed.length === 0) return undefined;
   const whose = fixed.map(({ id }) => id).join(', ');
-  return `The election timeout is not random here: its minimum and maximum are equal at ${whose}.`;
+  return `At ${whose}, the election timeout is not random: its minimum and maximum are equal.`;
 }
 
 /** Timeouts whose range is much wider than the margin of the rules. */
