@@ -113,7 +113,7 @@ async function startTerm(): Promise<void> {
 describe('a visitor', () => {
   test('npm start', async () => {
     expect(await run(startScriptIn(kitRoot), visitor)).toMatch(
-      /^0 .*100 of 100 points.* 1 line missing - this.votedFor.*crashes.*both leaders.*voted twice.*lockstep watch 00.*lockstep init/,
+      /^0 .*100 of 100 points.* 1 line missing - this.votedFor.*crashes.*both act as leader.*voted twice.*lockstep watch 00.*lockstep init/,
     );
   });
 

@@ -70,7 +70,7 @@ test.each([
   ['Wrong result', 0, historyOf([0, 1, 'x+a', '_'], [2, 6, 'x+b x', 'a ba'], [2, 0, 'x-'])],
   ['Wrong result', 0, historyOf([0, 0, 'x+a x+b'], [1, 2, 'x', 'b'])],
   ['Duplicate write', 0, historyOf([0, 1, 'x+a', '_'], [2, 3, 'x', 'aa'])],
-  ['Duplicate write', 0, historyOf([0, 1, 'x+a', 'a'])],
+  ['Future read', 0, historyOf([0, 1, 'x+a', 'a'])],
   ['Aborted read', 0, historyOf([0, 1, 'x+a', 'aborted'], [2, 3, 'x', 'a'])],
   ['Garbage read', 0, historyOf([0, 1, 'x', 'a'], [2, 3, 'x+a', '_'])],
   ['Wrong result', 0, historyOf([0, 1, 'x+a x', '_ _'])],
@@ -152,7 +152,7 @@ test.each([
   ['read uncommitted', ['Non-repeatable read', 'Intermediate read', 'Aborted read'], ['Dirty write']],
   ['no isolation', ['Dirty write', 'Intermediate read'], ['Aborted read']],
 ] as const)('correct ops with %s never give a "Wrong result"', (isolation, expected, prevented) => {
-  const impossible = ['Wrong result', 'Garbage read', 'Duplicate write', ...prevented];
+  const impossible = ['Wrong result', 'Garbage read', 'Duplicate write', 'Future read', ...prevented];
   const names = new Set<string>();
   for (let seed = 1; seed <= 4000; seed++) {
     const history = weakHistory(seed, isolation);

@@ -87,7 +87,7 @@ function ordersOf(
   if (orders.length === 0) return [];
   const many = orders.length > 1;
   const lead =
-    `${many ? 'Some orders that fit' : 'An order that fits'} without ${pen.marks[2]?.trim()}, and the state at ` +
+    `${many ? 'Some valid orders' : 'A valid order'} without ${pen.marks[2]?.trim()}, and the state at ` +
     `${many ? 'their ends' : 'its end'}:`;
   return [
     lead,

@@ -12,8 +12,8 @@ export type RunDetails = readonly (Details & { readonly n: number })[];
 export const GAP =
   'from here until near the end, most fields are left out, and so are printed lines if there are too many';
 
-/** Whether the fields are incomplete from this note on. */
-export const isGap = ({ text }: Note): boolean => text === GAP;
+/** Whether the fields are incomplete from this event on. */
+export const hasGap = ({ notes = [] }: Details): boolean => notes.some(({ text }) => text === GAP);
 
 export function withDetails(events: readonly TraceEvent[], details: RunDetails): TraceEvent[] {
   const byEvent = new Map(details.map((it) => [it.n, it]));

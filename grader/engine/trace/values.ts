@@ -62,12 +62,12 @@ function inEntries(before: Composite, after: Composite, parent: readonly string[
   const isSet = after.kind === 'set';
   // If some entries were left out, one that is missing may still be there, and one that appears may not be new.
   const [wasWhole, isWhole] = [before, after].map(({ entries }) => entries.every(([key]) => key !== MORE));
+  const tooLarge = `${name} (too large to compare)`;
   for (const [key, value] of after.entries) {
     const was = old.get(key);
     old.delete(key);
     if (key === MORE) {
-      const text = `${name} (too large to compare)`;
-      if (was !== value) changes.push({ path: [...parent, key], value, text });
+      if (was !== value) changes.push({ path: [...parent, key], value, text: tooLarge });
     } else if (was === undefined) {
       const added = valueText(value, BRIEF);
       const text = isSet ? `${name} (adds ${added})` : `${nameOf(key)} = ${added}`;
@@ -76,7 +76,7 @@ function inEntries(before: Composite, after: Composite, parent: readonly string[
   }
   for (const [key, was] of old) {
     const text = isSet ? `${name} (removes ${valueText(was, BRIEF)})` : `${nameOf(key)} (removed)`;
-    changes.push({ path: [...parent, key], ...(isWhole && key !== MORE && { text }) });
+    changes.push({ path: [...parent, key], ...(isWhole && { text: key === MORE ? tooLarge : text }) });
   }
   return changes;
 }

@@ -23,9 +23,11 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
   if (event.cut?.lost && !context.verbose) return [];
   // For the same reason, a restart must not claim to lose a value that the node may never have had.
   const doubtful = context.past.doubtful.get(event.node) ?? [];
-  const isNews = (change: FieldChange) => !isStored(change, event) && !doubtful.some((it) => overlap(it, change));
+  const isNews = (change: FieldChange) => !isStored(change, event) && !doubtful.some((it) => contains(it, change));
+  const withoutOldValue = (change: FieldChange) =>
+    doubtful.some((it) => contains(change, it)) ? { ...change, text: newValueText(change) } : change;
   const all = changes.filter(({ text }) => text !== undefined);
-  const listed = context.verbose ? all : all.filter(isNews);
+  const listed = context.verbose ? all : all.filter(isNews).map(withoutOldValue);
   if (listed.length === 0) return [];
   listed.sort((a, b) => rankOf(a, context) - rankOf(b, context));
   // Such an event is often the one that forgets what the run waits for.
@@ -56,8 +58,8 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
   return [{ topic: 'changes', wordings }];
 }
 
-/** Whether one of the two fields is the other, or a part of it. */
-const overlap = (a: FieldChange, b: FieldChange): boolean => a.path.every((key, i) => key === (b.path[i] ?? key));
+/** Whether the field of `part` is that of `whole`, or lies inside it. */
+const contains = (whole: FieldChange, part: FieldChange): boolean => whole.path.every((key, i) => key === part.path[i]);
 
 /** Several paths may lead to one object, and repeat its change. So changes that are equal in this way come last. */
 const aliasKey = ({ path, text = '' }: FieldChange): string => `${path.slice(-2)} ${text.slice(text.indexOf(' '))}`;
@@ -84,7 +86,7 @@ function fieldName({ text = '' }: FieldChange): string {
       .replace(/\[.*?\]/g, '')
       .split(' ')[0]
       ?.split('.') ?? [];
-  return harmless(names.findLast((it) => /^[#$\w]\D+$/.test(it)) ?? names[0] ?? '');
+  return harmless(names.findLast((it) => /^[#$\w]+$/.test(it) && !/^[a-z]?\d+$/.test(it)) ?? names[0] ?? '');
 }
 
 const wholeText = ({ text = '' }: FieldChange): string => text;
@@ -94,7 +96,7 @@ function newValueText({ text = '', value }: FieldChange): string {
   const [, path, rest = ''] = /^((?:"[^"]*"|[^\s"])+) (.*)$/.exec(text) ?? [];
   if (path === undefined) return text;
   const name = path.replace(/^(\w+\.)+(?=\w+[.[])/, '…');
-  if (value === undefined || rest.startsWith('(adds ')) return `${name} ${rest}`;
+  if (value === undefined || rest.startsWith('(')) return `${name} ${rest}`;
   const now = valueText(value, widths.narrow);
   return `${name} → ${now.includes('…') ? valueText(value, 0) : now}`;
 }

@@ -9,7 +9,7 @@ const TIMES_MIN = 3;
 const GAPS_MAX = 2.5;
 
 /** A round is looked for among this many of the last steps that repeat. */
-const STARTS_MAX = 400;
+const WINDOW = 400;
 
 /** The steps whose kind keeps occurring at their node until the time `end`, in µs. */
 export function repeating(steps: readonly Step[], end: number): Step[] {
@@ -39,7 +39,7 @@ export function wholeRoundOf(repeats: readonly Step[], max: number): Step[] | un
   const among = new Set(repeats);
   const isRoot = ({ parent }: Step) => parent === undefined || !among.has(parent);
   // Nodes that only answer each other have no root, so any step can begin their round.
-  const last = repeats.slice(-STARTS_MAX);
+  const last = repeats.slice(-WINDOW);
   const starts = last.some(isRoot) ? last.filter(isRoot) : last;
   for (const start of starts.toReversed()) {
     const later = new Set<Step>();

@@ -7,7 +7,7 @@ import { isFault } from '../../engine/trace/awaited.ts';
 import { clientLines } from '../../engine/trace/client-lines.ts';
 import { cycleLines } from '../../engine/trace/cycle.ts';
 import { describeNote, name, nodeList } from '../../engine/trace/describe.ts';
-import { isGap } from '../../engine/trace/details.ts';
+import { hasGap } from '../../engine/trace/details.ts';
 import type { NodeError, TraceEvent } from '../../engine/trace/events.ts';
 import type { Picture } from '../../engine/trace/picture.ts';
 import { quorumLines } from '../../engine/trace/quorums.ts';
@@ -103,7 +103,7 @@ export function claimEntries(counterexample: Counterexample, verdict: Verdict, e
   ];
 }
 
-/** A heading names the rule that loses points. If the run breaks another, that one needs its own name. */
+/** A failure that needs a liberty is headed by the convention that it costs, so the broken rule needs its own name. */
 function ruleName({ spec, diagnosis }: Counterexample): string {
   const id = spec?.split('#')[1];
   return id !== undefined && diagnosis !== undefined && !blamesValue(diagnosis) ? `${id}: ` : '';
@@ -192,7 +192,7 @@ export function runLines(run: DrawnRun, style: Style): string[] {
 
 /** What the reader must know before the diagram. */
 function setupWords({ caveat, played = [], events }: DrawnRun): string | undefined {
-  const gap = events.find((it) => it.kind === 'handler' && it.notes?.some(isGap));
+  const gap = events.find((it) => it.kind === 'handler' && hasGap(it));
   const sentences = [
     caveat,
     played.length > 0 && `The test plays ${nodeList(played)}.`,
@@ -339,9 +339,8 @@ export function runWords(test: FailedTest): string {
 
 /** A title describes the whole test, of which a counterexample may be only a part. */
 export function titleWords({ id, title, kind, pinnedFrom, counterexample }: FailedTest): string {
-  if (kind === 'storm' || pinnedFrom !== undefined)
-    return `${id}: ${title} (one random run may have only some of this)`;
-  return `${id}: ${title}${isShrunk(counterexample) ? ' (shrunk to a part of its run)' : ''}`;
+  if (kind === 'storm' || pinnedFrom !== undefined) return `${id}: ${title} (a single run may not include all of this)`;
+  return `${id}: ${title}${isShrunk(counterexample) ? ' (only part of it is shown)' : ''}`;
 }
 
 /** Whether shrinking removed events. Merely rounding the times is not worth mentioning. */

@@ -67,7 +67,7 @@ class Shortener {
   }
 
   private counterexample(whole: Counterexample, path: string): Counterexample {
-    const cited = [...new Set([...whole.facts.map(({ event }) => event), ...citedIn(whole)])];
+    const cited = citedIn(whole);
     const cause = whole.cause && this.sentence(whole.cause, `${path}/cause`);
     const facts = whole.facts.map((it, i) => ({ ...it, text: this.sentence(it.text, `${path}/facts/${i}/text`) }));
     return this.run({ ...this.reason(whole, path), cause, facts }, path, [

@@ -2,7 +2,7 @@
 import type { NodeId } from '#contract';
 import { groupBy } from '../../engine/base/groups.ts';
 import { describeEffect, describeSides, name, nodeList } from '../../engine/trace/describe.ts';
-import { isGap } from '../../engine/trace/details.ts';
+import { hasGap } from '../../engine/trace/details.ts';
 import { effectOf, eventOf, type HandlerEvent, type TraceEvent } from '../../engine/trace/events.ts';
 import { typeOf, word } from '../../engine/trace/short.ts';
 import { harmless, listOf, mentions } from '../../engine/trace/text.ts';
@@ -25,7 +25,8 @@ function listed(items: readonly string[], max = most.items): string {
 
 /** Follows "Waiting": "for s2 to commit index 3, since #12. It is overdue when the run ends, 400 ms later." */
 export function waitWords({ events }: WaitingRun, { nodes, isAny, duty, since, until, endMicros }: Wait): string {
-  const who = isAny ? listOf(nodes.map(name), 'or') : nodeList(nodes) || 'some node';
+  const who =
+    nodes.length > most.nodes ? nodeList(nodes) : listOf(nodes.map(name), isAny ? 'or' : 'and') || 'some node';
   const timeOf = (event: number | null) => (event === null ? 0 : events.find(({ n }) => n === event)?.at);
   const began = timeOf(since);
   const ended = until === undefined ? endMicros : timeOf(until);
@@ -57,7 +58,7 @@ export function endRows(run: WaitingRun, wait: Wait): EndRow[] {
   const byNode = groupBy(events, (event) => ('node' in event ? event.node : ''));
   const handlersOf = (node: NodeId) => byNode.get(node)?.filter((it) => it.kind === 'handler') ?? [];
   const outageAt = (node: NodeId) => outageOf(byNode.get(node) ?? []);
-  const named = run.nodes.filter((node) => mentions(`${run.because} ${run.cause}`, node));
+  const named = run.nodes.filter((node) => mentions([run.because, run.cause].join(' '), node));
   const active = run.nodes.filter((node) => timersAt(node, wait).length > 0);
   const all = [...new Set([...wait.nodes, ...named, ...stuckNodes(run, wait), ...active, ...run.nodes])].filter(
     (node) => byNode.has(node) && !played.includes(node),
@@ -71,7 +72,7 @@ export function endRows(run: WaitingRun, wait: Wait): EndRow[] {
   const open = nodes.filter((node) => outageAt(node)?.kind !== 'crash' && handlersOf(node).some((it) => it.changes));
   const kindOf = (node: NodeId) => (named.includes(node) ? node : roleOf(node));
   const withFields = distinct(open, kindOf).slice(0, most.withFields);
-  const hasGaps = events.some((it) => it.kind === 'handler' && it.notes?.some(isGap));
+  const hasGaps = events.some((it) => it.kind === 'handler' && hasGap(it));
   const rows = nodes.map((node) => {
     const handlers = handlersOf(node);
     const outage = outageAt(node);
@@ -114,7 +115,7 @@ function flightWords(events: readonly TraceEvent[], { inFlight }: Wait): string 
     const more = others.length === 0 ? '' : ` and ${others.length} more`;
     return `${first?.text} (#${first?.n}${more}${first?.held})`;
   });
-  return `In flight: ${listed(items)}.`;
+  return `In flight: ${items.slice(0, most.items).join(', ')}${items.length > most.items ? ', and others' : ''}.`;
 }
 
 function partitionWords(events: readonly TraceEvent[]): string[] {

@@ -41,7 +41,7 @@ export const stepChecks = [
       script: [
         hold({ type: 'ask' }),
         asks('c1', 'q1'),
-        expect(asksFor('q1'), 500, 'c1 never asked q1.'),
+        expect(asksFor('q1'), 500, 'c1 did not ask q1 within 500 ms.'),
         asks('c1', 'q2'),
         expect(asksFor('q1'), 500, 'While two questions were unanswered, c1 did not ask q1 again.'),
         expect(asksFor('q1'), 1000, 'c1 asked q1 twice without an answer, but not a third time.'),
@@ -55,7 +55,7 @@ export const stepChecks = [
       world: calm,
       script: [
         asks('c1', 'q1'),
-        expect(asksFor('q1'), 500, 'c1 never asked q1.'),
+        expect(asksFor('q1'), 500, 'c1 did not ask q1 within 500 ms.'),
         expect(reports('c1', 'q1'), 100, 'c1 did not report the answer to q1.'),
         never(asksFor('q1'), 500, 'c1 asked q1 again, after it had reported the answer.'),
       ],

@@ -1,5 +1,6 @@
 /** The pictures of state: events along logical time, request queues, vectors with deliveries, and clock readings. */
 import { type Box, type DrawPicture, mentions, type NodeId, type NodeView, type Picture, showName } from '#course';
+import { ordinal } from './rules/ordinal.ts';
 import {
   type AnyPartTypes,
   type ClockTypes,
@@ -83,7 +84,7 @@ function queues(nodes: readonly NodeView<MutexTypes>[], violation: string): Pict
   const senders = 2 * ids.length <= COLUMNS_MAX ? ids : ids.filter((id) => mentions(violation, id)).slice(0, 2);
   return withDashes('a process’s own request, unless it is holding', violation, {
     legend:
-      'The queue in each status, which this picture sorts by ⇒.' +
+      'Each process’s clock, state and queue, all according to its status. This picture sorts the queue by ⇒.' +
       (senders.length > 0 ? ' A "from" column shows the largest time received from that process.' : ''),
     columns: [...ids.slice(0, places).map((_, i) => (i === 0 ? 'queue' : '')), ...senders.map((id) => `from ${id}`)],
     rows: nodes.map(({ node, status, received }, place) => {
@@ -127,11 +128,6 @@ function newest(lists: readonly (readonly Item[])[], wanted: number[], count: nu
       places.flatMap((place, i): Box[] => (list[place] ? [{ ...list[place], column: first + i }] : [])),
     ),
   };
-}
-
-function ordinal(n: number): string {
-  const isTeen = Math.floor(n / 10) % 10 === 1;
-  return `${n}${isTeen ? 'th' : (['th', 'st', 'nd', 'rd'][n % 10] ?? 'th')}`;
 }
 
 function broadcastsAt({ options, outputs, received }: NodeView<VectorTypes>, ids: readonly NodeId[]): Item[] {

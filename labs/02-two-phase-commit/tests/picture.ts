@@ -46,7 +46,8 @@ function pages({ node, pages, requests, status }: Storage, violation: string): P
     );
   });
   return withDashes('the two differ', violation, {
-    legend: 'The last successful write to each copy, or null, even if it has gone bad since.',
+    legend:
+      'Each box shows what was last written successfully to that copy (null: nothing). It may have gone bad since.',
     columns: shown.flatMap((page) => [`page ${page}, copy 0`, `page ${page}, copy 1`]),
     rows: [{ node, summary: lost.length === 0 ? 'lists no page as lost' : `lists as lost: ${lost.join(', ')}`, boxes }],
   });
@@ -78,11 +79,10 @@ function bank(nodes: readonly Process[], violation: string): Picture {
   const balances = nodes.flatMap(({ status }) => Object.keys(status?.balances ?? {}));
   const legend = [
     width > 0 ? 'Balances, then the state of each transaction.' : 'The state of each transaction.',
-    shown.length > 0 && "Records: only those in log('tx').",
     omission(accounts.flat().length, balances.length, 'balances'),
     omission(shown.length, all.length, 'transactions'),
     nodes.some((process) => shown.some((tx) => stateOf(process, tx, true)?.startsWith('output'))) &&
-      '"Output": in the past; not in its status now.',
+      'A box with "output" shows an outcome that the process has output, but that its status does not list.',
   ];
   return withDashes('undecided', violation, {
     legend: isReport ? legend.filter(Boolean).join(' ') : 'Balances and locks, then the state of each transaction.',
@@ -151,5 +151,5 @@ function stateOf(process: Process, tx: Tx, isReport = false): string | undefined
 
 function recordsOf({ log }: Process, tx: Tx): string {
   const count = log('tx').filter((record: Json) => Object(record).tx === tx).length;
-  return count === 1 ? 'with 1 record' : `with ${count} records`;
+  return `with ${count} in log('tx')`;
 }

@@ -1,5 +1,5 @@
 /** The picture of state: the servers' logs, side by side. */
-import type { DrawPicture, Json, NodeView } from '#course';
+import { type DrawPicture, type Json, listOf, type NodeView } from '#course';
 import { legendOf, logs } from '../../shared/raft/tests/picture.ts';
 import { configurationFrom, describeConfiguration } from '../../shared/raft/tests/rules/configurations.ts';
 import { fieldsOf } from '../../shared/raft/tests/rules/servers.ts';
@@ -19,7 +19,7 @@ function configurationsOf(nodes: readonly NodeView[]): string {
     holders.set(text, [...(holders.get(text) ?? []), node]);
   }
   const parts = [...holders].map(
-    ([text, ids]) => `${ids.join(', ')} ${ids.length === 1 ? 'reports' : 'report'} ${text}`,
+    ([text, ids]) => `${listOf(ids)} ${ids.length === 1 ? 'reports' : 'report'} the configuration ${text}`,
   );
   return parts.length === 0 ? '' : `${parts.join('; ')}.`;
 }

@@ -40,7 +40,7 @@ const mapReduce = [
   ),
   partA.scenario({
     id: 'output-lost-early',
-    title: 'a worker dies after its first map task, if any, and the other workers are slow at theirs',
+    title: 'a worker dies once it has finished a map task, and the other workers are slow at theirs',
     ownRule: lab.jobFinishes,
     properties: [...lab.jobSafety.map(unscored), lab.jobFinishes],
     world: lab.calmJob(
@@ -52,7 +52,7 @@ const mapReduce = [
   }),
   partA.scenario({
     id: 'output-lost',
-    title: 'a worker dies after its first map task, if any, and only one worker is left',
+    title: 'a worker dies once it has finished a map task, and only one worker is left',
     ownRule: lab.jobFinishes,
     properties: [...lab.jobSafety, lab.jobFinishes],
     world: lab.calmJob(words, lab.jobOptions(words, 2), () => 3 * PERIOD),

@@ -48,7 +48,8 @@ const neverQuiet = partC.scenario({
     expect(
       steps.output('p2', { type: 'deliver', id: 'b4' }),
       85,
-      'p2 delivered b2 promptly on a quiet network, but had not delivered b4 85 ms later.',
+      'p2 delivered b2 promptly on a quiet network. In the 85 ms after that, p1 was asked to broadcast b4, but p2 ' +
+        'did not deliver it.',
     ),
   ],
 });

@@ -42,7 +42,7 @@ const doubledVote = scenario({
 /** p1's yes arrives late, but the timeout for p2 still counts from the start of the transaction. */
 const voteMissing = scenario({
   id: 'vote-missing',
-  title: 'one vote arrives late; another participant never hears of the transaction and does not vote',
+  title: 'one vote arrives late; another participant never receives its prepare',
   properties: [lab.ac1Agreement],
   ownRule: lab.noLongWaits,
   world: calm(2, 60, {
@@ -144,7 +144,7 @@ const locked = scenario({
     begins('t4', { p2: [read('p2.a')], p3: [read('p3.b')] }),
     decided('t4'),
     begins('t5', { p1: [add('p1', 10)], p3: [add('p3', -10)] }),
-    ...expectDecided('No other transaction touches the accounts p1 and p3', ['c'], 't5', 20, 'commit'),
+    ...expectDecided('No other transaction touches the accounts named "p1" and "p3"', ['c'], 't5', 20, 'commit'),
     steps.releaseAll,
   ],
 });

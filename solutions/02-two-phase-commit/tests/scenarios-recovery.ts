@@ -145,17 +145,19 @@ const notPutOff = scenario({
     steps.expect(
       steps.sends('p1', 'p2', { type: 'inquire', tx: 't1' }),
       settle * delay,
-      'p1 voted yes on t1, and no outcome from c reaches it. Other work keeps arriving, and p1 has not asked p2.',
+      'p1 voted yes on t1, and no outcome from c reaches it. Other work keeps arriving, and p1 has not asked p2 ' +
+        'since its vote.',
     ),
   ],
 });
 
-const asksAboutBoth = (why: string): Step[] =>
+/** The wait for t2 begins only when the wait for t1 is over. */
+const asksAboutBoth = (why: string, since: string): Step[] =>
   Object.entries({ t1: 'p2', t2: 'p3' }).map(([tx, to]) =>
     steps.expect(
       steps.sends('p1', to, { type: 'inquire', tx }),
       settle * delay,
-      `${why}, but has not asked ${to} about ${tx}.`,
+      `${why}, but has not asked ${to} about ${tx} ${tx === 't1' ? since : 'since its inquiry to p2'}.`,
     ),
   );
 
@@ -171,10 +173,10 @@ const twoDoubts = scenario({
     givenYes('p1'),
     begins('t2', transfer(30, 'p1.b', 'p3.b')),
     givenYes('p1'),
-    ...asksAboutBoth('p1 voted yes on t1 and t2'),
+    ...asksAboutBoth('p1 voted yes on t1 and t2', 'since the second of those votes'),
     steps.crash('p1'),
     steps.restart('p1'),
-    ...asksAboutBoth('p1 restarted before it was told the outcome of t1 or t2'),
+    ...asksAboutBoth('p1 restarted before it was told the outcome of t1 or t2', 'since the restart'),
   ],
 });
 
@@ -208,7 +210,7 @@ export const recoveryScenarios = [
   askedByOne('told-last', 'p3', 'p1'),
   refuses(
     'not-voted',
-    'the coordinator is gone, and one participant has never heard of the transaction',
+    'the coordinator is gone, and one participant never receives its prepare',
     'c is down and p2 never received its prepare',
     [noPrepare],
     small,

@@ -11,7 +11,7 @@ export const isLarge = (draw: Draw): boolean => draw.chance('large') < 0.15;
 
 /** Some keys are folders of others, and in some runs two long keys differ only at their ends. */
 export function keysOf(draw: Draw, count: number): string[] {
-  const stem = draw.chance('long keys') < 0.1 ? draw.unusual('key', 'é'.repeat(300), 'user') : 'user';
+  const stem = draw.chance('long keys') < 0.1 ? draw.unusual('key prefix', 'é'.repeat(300), 'user') : 'user';
   const ordinary = (place: number) => (place < 2 ? `${stem}${'/1'.repeat(place)}` : `k${place}`);
   return textsOf(draw, promises.keys, count, ordinary, 'keys');
 }
@@ -59,7 +59,7 @@ export function historyOf(
     const key = twin?.key ?? keys[i] ?? draw.pick(keys, 'updated key', i);
     entries.push({ key, value: someValue(draw, i), stamp: { time, site } });
   }
-  const boundary = draw.unusual('time', draw.pick(boundaries, 'boundary'), 0);
+  const boundary = draw.unusual('times around', draw.pick(boundaries, 'boundary'), 0);
   const crossing = boundary - draw.pick(entries, 'crossing').stamp.time;
   const shift = Math.max(0, Math.min(crossing, promises.times.to - (entries.at(-1)?.stamp.time ?? 0)));
   return entries.map((entry) => ({ ...entry, stamp: { ...entry.stamp, time: entry.stamp.time + shift } }));

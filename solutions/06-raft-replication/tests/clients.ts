@@ -78,12 +78,12 @@ export const clientTests: readonly Test[] = [
     [hold({ to: ['s3', 's4', 's5'] }), ask('s1', command), reachesFollower, wait(raft.DELAY + 1)],
     5,
   ),
-  leaderDies('before-replying', 'at a follower, whose reply is lost', [
+  leaderDies('before-replying', 'at a follower, whose reply never arrives', [
     hold({ to: 's1' }),
     ask('s1', command),
     reachesFollower,
   ]),
-  leaderDies('after-a-read', 'read by another client, while its own reply is lost', [
+  leaderDies('after-a-read', 'read by another client, while its own reply never arrives', [
     ...raft.commits('s1', command),
     ...asks('s1', read('bob', 1)),
   ]),

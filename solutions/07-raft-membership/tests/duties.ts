@@ -116,7 +116,7 @@ export const dutyTests: readonly Test[] = [
 
   harmIn('B').scenario({
     id: 'transfer-unheard',
-    title: 'every timeoutNow is lost; much later, a client sends a command',
+    title: 'timeoutNow never arrives; much later, a client sends a command',
     ...transferFails(steps.hold({ type: 'timeoutNow' })),
   }),
 

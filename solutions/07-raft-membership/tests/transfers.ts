@@ -160,7 +160,7 @@ export const transferTests: readonly Test[] = [
 
   scenario({
     id: 'transfer-after-promotion',
-    title: 'four times, a transfer whose timeoutNow is lost follows a promotion, each time later',
+    title: 'four times, a transfer whose timeoutNow never arrives follows a promotion, each time later',
     about: raft.reasonsAccurate,
     nodes: machines('s1 s2', configuration('s1', 's2'), { s1: raft.timeout(400) }),
     script: [
@@ -197,7 +197,7 @@ export const transferTests: readonly Test[] = [
 
   scenario({
     id: 'operator-retries',
-    title: 'every timeoutNow is lost, the successor keeps answering, and the operator keeps retrying',
+    title: 'timeoutNow never arrives, the successor keeps answering, and the operator keeps retrying',
     about: raft.transferAbandoned,
     nodes: machines('s1 s2', pair),
     requests: [450, 600, 750].map((at, i) => ({ at, node: 's1', request: transfer(2 + i, 's2') })),

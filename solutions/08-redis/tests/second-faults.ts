@@ -121,7 +121,7 @@ const sentinel = [
   }),
   recovery('B', {
     id: 'master-returns-in-failover',
-    title: 'the master returns just after the order to promote its replica, if any, and nobody can hear that replica',
+    title: 'the master returns as soon as its replica is told to take over, and nobody can hear that replica',
     nodes: withSentinels(1, ['a', 'b']),
     script: [...masterDies, upTo(promotes('b')), hold({ from: 'b' }), restart('a'), wait(12 * PERIOD), ...heal],
   }),
@@ -259,7 +259,7 @@ const moves = [
   }),
   recovery('D', {
     id: 'slot-won-back',
-    title: 'the source dies, and its hand-over, if any, is held up until its replica has had time to stand',
+    title: 'the source dies, and any hand-over from it is held up until its replica has had time to stand',
     nodes: clusterOf([2, 1, 1, 1, 1]),
     // The two claim the slot before either hears from the other.
     filters: [{ from: ['a2', 'b1'], to: ['a2', 'b1'], then: { kind: 'deliver', delay: 4 } }],

@@ -109,7 +109,7 @@ function interruptedRepair(type: string, victim: 'sender' | 'receiver', fate: 'r
   ];
   return lab.chunkScenario(
     `${type === 'newVersion' ? 'version' : type}-${victim}-${fate}`,
-    `a replica dies, and the ${victim} of the next ${type} message, if any, ${fate}`,
+    `a replica dies, and if a ${type} message follows, its ${victim} ${fate}`,
     [
       ...appends('c1', 'a'),
       wait(FIRST_FAULT),

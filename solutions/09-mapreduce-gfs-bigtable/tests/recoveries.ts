@@ -226,7 +226,7 @@ function everyReplayCut(name: keyof typeof WORK_CUTS, memtableSize: number, tabl
     ];
   });
   const title =
-    `a server is stopped in a burst of puts, at its next ${name}, if any, ` +
+    `a server is stopped in a burst of puts, if it gets to its next ${name}, ` +
     'and its successor at each step of a recovery in turn';
   return replayScenario(`replays-without-${name}`, title, lab.tabletOptions(2, { memtableSize, tablesMax }), turns);
 }
@@ -271,7 +271,7 @@ export const interruptedSplits = Object.entries(SPLIT_CUTS).map(([name, match]) 
   ];
   return lab.partD.scenario({
     id: `split-without-${name.replace(' ', '-')}`,
-    title: `a split stops twice before its ${name}, if any, and is tried again after more writes`,
+    title: `a split is stopped twice before any ${name}, and is tried again after more writes`,
     ownRule: lab.splitCompletes,
     properties: [unscored(lab.splitLinearizable), lab.splitCompletes],
     world: worldOf(lab.tabletOptions(3), turns, [split, get('a'), get('m'), get('z'), put('z', 'y'), get('z')]),
@@ -288,7 +288,7 @@ export const firstCompactions = Object.entries(WORK_CUTS).map(([name, match]) =>
   ];
   return lab.partD.scenario({
     id: `halves-without-${name}`,
-    title: `the first compaction of each half stops before its ${name}, if any, and the next leaves no rows`,
+    title: `the first compaction of each half is stopped before any ${name}, and the next leaves no rows`,
     ownRule: lab.splitCompletes,
     properties: [unscored(lab.splitLinearizable), lab.splitCompletes],
     world: worldOf(lab.tabletOptions(4), turns, [split, get('a'), get('m'), put('z', 'x'), get('z')]),

@@ -42,7 +42,7 @@ function directScenario(id: string, title: string, script: (asks: Asks) => Step[
 const pausedRecovery = (nth: number) =>
   directScenario(
     `paused-recovery-${nth}`,
-    `a server pauses at reply ${nth} of its recovery, if any, while another has time to take over`,
+    `a server pauses if its recovery gets to reply ${nth}, and another has time to take over`,
     (asks) => [
       ...asks('t1', put('a', 'x'), put('a', 'y'), put('a', 'z')),
       crash('t1'),

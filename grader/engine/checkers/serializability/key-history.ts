@@ -71,8 +71,7 @@ export class KeyHistory {
       if (writer === undefined) return found('Garbage read', (it) => `but nobody had appended ${it} to that key`);
       if (writer.answer?.results === null) return this.abortedRead(reader, list, value, writer);
       if (earlier.has(value)) return found('Duplicate write', (it) => `but ${writer.name} appends ${it} only once`);
-      if (writer === reader)
-        return found('Duplicate write', (it) => `with the ${it} that it was about to append, as if it ran twice`);
+      if (writer === reader) return found('Future read', (it) => `including the ${it} that it was about to append`);
       if (follows !== undefined && !earlier.has(follows)) {
         const order = (it: string) => `but ${writer.name} appends ${short(follows, 20)} before ${it}`;
         const deleter = this.deletersDuring(writer).find(({ answer }) => answer?.results !== null);

@@ -203,7 +203,10 @@ describe('in lab 05', () => {
     const { failures } = await reportOf({ program: forgetful, part: 'A', quick: true, show: 'all' });
     expect(failures[0]?.id).toBe('survives-crashes');
     const leaders = failures.find(({ id }) => id === 'election-safety')?.counterexample;
-    expect(leaders).toMatchObject({ property: 'election-safety', because: expect.stringContaining('both leaders') });
+    expect(leaders).toMatchObject({
+      property: 'election-safety',
+      because: expect.stringContaining('both act as leader'),
+    });
   });
 
   test('only the first failures are explained, but each of an official run can be seen without the key', async () => {

@@ -87,12 +87,17 @@ export function withCheckedDiagnoses(
     .filter(({ test }) => test.kind === 'storm' || test.kind === 'scenario')
     .filter(({ failure }) => ['violated', 'threw'].includes(failure.verdict) && failure.length <= witnessesMax.events)
     .sort((a, b) => a.failure.length - b.failure.length);
+  const known = new Map<Occurrence, boolean>();
+  const isWitness = (it: Occurrence) => {
+    if (!known.has(it)) known.set(it, isOrdinary(it));
+    return known.get(it);
+  };
   return failures.map((failure, place) => {
     const { counterexample } = failure;
     if (!counterexample || !blamesValue(counterexample.diagnosis)) return failure;
     const { severity = 0 } = groups[place]?.all[0].failure ?? {};
     const witnesses = candidates.filter((it) => it.failure.severity <= severity).slice(0, witnessesMax.runs);
-    return witnesses.some(isOrdinary) ? { ...failure, counterexample: withoutDiagnosis(counterexample) } : failure;
+    return witnesses.some(isWitness) ? { ...failure, counterexample: withoutDiagnosis(counterexample) } : failure;
   });
 }
 

@@ -4,8 +4,7 @@ import type { NodeBackend } from '../../../engine/simulator/backend.ts';
 import { randomIn } from '../../../engine/simulator/node-actions.ts';
 import type { NodeState } from '../../../engine/simulator/node-state.ts';
 import { describeEffect, describeFact } from '../../../engine/trace/describe.ts';
-import type { RunDetails } from '../../../engine/trace/details.ts';
-import { isGap } from '../../../engine/trace/details.ts';
+import { hasGap, type RunDetails } from '../../../engine/trace/details.ts';
 import type { HandlerEvent } from '../../../engine/trace/events.ts';
 import { short } from '../../../engine/trace/short.ts';
 import { type Composite, noFields, type Value, valueText, withChanges } from '../../../engine/trace/values.ts';
@@ -113,7 +112,7 @@ export function questionsAt(
   const { states, coverage, details, nodes } = inspect(numbers, test, run, job, runner);
   // Without a boot, the details only say that printing changes this run.
   if (!details.some(({ file }) => file !== undefined)) return [];
-  const gap = details.find(({ notes }) => notes?.some(isGap))?.n ?? Number.POSITIVE_INFINITY;
+  const gap = details.find(hasGap)?.n ?? Number.POSITIVE_INFINITY;
   return events.flatMap((event): Described | [] => {
     const before = states.get(event.n);
     const code = codeIn(

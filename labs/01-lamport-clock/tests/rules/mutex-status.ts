@@ -54,10 +54,17 @@ export const clockAndStatus = property<Accounts>({
   source: 'Lamport 1978, IR1 and IR2; handout, part B',
   cause: [
     cause({ saying: ['sends a message with time'], text: clockBehind }),
-    { saying: ['holding: '], text: '`holding` is true from the `granted` output until the `release` request.' },
+    {
+      saying: ['holding: '],
+      text:
+        'Check the `status` getter. Its `holding` must be true from the `granted` output until the `release` ' +
+        'request, and false otherwise.',
+    },
     {
       saying: ['requested: '],
-      text: '`requested` is the T_m that was sent until the `release` request, and then null.',
+      text:
+        'Check the `status` getter. Its `requested` must be the T_m that was sent until the `release` request, and ' +
+        'then null.',
     },
     {
       saying: ['it has sent or received'],
@@ -124,7 +131,7 @@ function wrongStatus(state: Accounts, node: NodeId, ref: Ref): Violation | undef
   if (known === undefined || known.shown === null) return undefined;
   const { time, requested, holding, queue } = known.shown;
   const wrong = (field: string, why: string) =>
-    new Violation(`The status of ${node} shows ${field}; ${why}.`, known.ref, ref);
+    new Violation(`The status of ${node} shows ${field}, but ${why}.`, known.ref, ref);
   if (holding !== known.holding)
     return wrong(
       `holding: ${holding}`,

@@ -38,6 +38,14 @@ const isCommit = (cost: Cost): boolean => votesOf(cost, 'no') === 0 && writersOf
 const fateOf = (cost: Cost): string =>
   isCommit(cost) ? 'is committed' : votesOf(cost, 'no') > 0 ? 'is aborted' : 'only reads';
 
+/** The rule's figures leave out that an abort may cross a vote which would have made it unnecessary. */
+function allowanceIn({ votes, excused, isAborted }: Cost): string {
+  const crossed = Object.keys(votes).filter((node) => votes[node] !== 'yes' && !excused.includes(node));
+  if (!isAborted || crossed.length === 0) return '';
+  const whose = crossed.length === 1 ? 'whose vote' : 'whose votes';
+  return ` That allows for telling ${crossed.join(' and ')}, ${whose} had not arrived when the abort was first sent.`;
+}
+
 /** `most`: how many messages or forced writes a transaction may cost. */
 const atMost = (
   what: 'messages' | 'forced writes',
@@ -102,7 +110,8 @@ const atMost = (
         const because =
           `${showName(tx)}, with ${Object.keys(cost.work).length} participants, ` +
           `${fateOf(cost)} and takes ${refs.length} ` +
-          `${refs.length === 1 ? what.slice(0, -1) : what}; the limit is ${enough}.`;
+          `${refs.length === 1 ? what.slice(0, -1) : what}; the limit is ${enough}.` +
+          (what === 'messages' ? allowanceIn(cost) : '');
         return new Violation(because, first, tooMany);
       }
       return undefined;

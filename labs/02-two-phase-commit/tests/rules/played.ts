@@ -42,7 +42,7 @@ export const playedIds = (count: number): NodeId[] => Array.from({ length: count
 function drawAccounts(draw: Draw, has: Mixture): Balances {
   const count = within(draw, { from: 2, to: 16 }, 'accounts');
   const { from, to } = has('large amounts') ? promises.opening : usual.opening;
-  const range = { from, to: draw.unusual('largest balance', to, usual.opening.to) };
+  const range = { from, to: draw.unusual('upper limit on balances', to, usual.opening.to) };
   const names = textsOf(draw, promises.accounts, count, (i) => `account ${i + 1}`, 'accounts');
   return Object.fromEntries(names.map((name) => [name, within(draw, range, 'opening', name)]));
 }
@@ -51,7 +51,7 @@ function drawAccounts(draw: Draw, has: Mixture): Balances {
 function drawOps(draw: Draw, has: Mixture, accounts: Balances, node: NodeId, tx: Tx): Op[] {
   const names = isPlayed(node) ? [`${node}.a`, `${node}.b`] : Object.keys(accounts);
   const onlyReads = has('readers') && draw.chance('only reads', tx, node) < 0.2;
-  const most = has('large amounts') ? draw.unusual('largest amount', promises.amount.to, 10) : 10;
+  const most = has('large amounts') ? draw.unusual('upper limit on amounts', promises.amount.to, 10) : 10;
   const ops: Op[] = [];
   for (let n = draw.integer(1, 3, 'ops', tx, node); n > 0; n--) {
     const account = draw.pick(names, 'account', tx, node, n);

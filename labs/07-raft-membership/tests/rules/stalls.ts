@@ -180,7 +180,7 @@ function notCommitted(leader: Leader): Finding {
   const changed = reign.findLast(changeIn);
   if (changed === undefined || acks.some(({ n }) => n > changed.n)) return facts;
   return (
-    `${facts} Since the change in #${changed.n}, that needs no further reply. ` +
+    `${facts} After the change in #${changed.n}, that needs no further reply. ` +
     'Check that you also count after an append.'
   );
 }

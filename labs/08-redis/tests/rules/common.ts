@@ -1,5 +1,5 @@
 /** What the monitors of several roles need. */
-import { type NodeId, showName } from '#course';
+import { listOf, type NodeId, showName } from '#course';
 import type { Position, ServerStatus } from '../../messages.ts';
 
 export const showPosition = ({ replId, offset }: Position): string =>
@@ -11,8 +11,7 @@ export const showRole = (master: NodeId | null): string => (master === null ? 'a
 
 /** "a, b and c". */
 export function list(nodes: Iterable<NodeId>): string {
-  const all = [...nodes];
-  return all.length > 1 ? `${all.slice(0, -1).join(', ')} and ${all.at(-1)}` : (all[0] ?? 'nobody');
+  return listOf([...nodes]) || 'nobody';
 }
 
 /** A node, in a sentence about `self`. */

@@ -92,8 +92,8 @@ export function ownerMissing(statuses: Statuses): Lack | undefined {
       if (first?.owner !== owner && !isStuck)
         return {
           because:
-            `${other} assigns slot ${slot} to ${nameOf(first?.owner, other)}, ` +
-            `but ${node} assigns it to ${nameOf(owner, node)}.`,
+            `${other} and ${node} disagree about the owner of slot ${slot}: ` +
+            `${other} names ${first?.owner ?? 'nobody'}, and ${node} names ${owner}.`,
           nodes: [other, node],
           duty: `agree on the owner of slot ${slot}`,
         };

@@ -250,12 +250,12 @@ export const statements = {
         'few periods of when it becomes possible.',
       cause: [
         saying(
-          'refused to vote',
+          'did not send its vote',
           'A sentinel must vote even if it regards the master as up.',
           sentinel.votesOnlyIfDown,
         ),
         saying(
-          'refused to vote',
+          'did not send its vote',
           'An epoch that equals currentEpoch still gets a vote, if it is the first request in that epoch.',
           ({ second }) => second?.message?.type === 'askVote' && second.message.epoch === second.before?.currentEpoch,
         ),
@@ -446,7 +446,7 @@ export const statements = {
       rule: 'In the end, all nodes agree on the owner of each slot, and a failed master has been replaced.',
       cause: [
         saying(['has not replaced', 'has taken over'], cluster.stuckElection),
-        saying('assigns it to', cluster.rivalClaims),
+        saying('disagree about the owner', cluster.rivalClaims),
       ],
       missing: awaiting(({ statuses }) => end.ownerMissing(statuses)),
     }),

@@ -323,7 +323,8 @@ function wrongArrival(run: Run, arrival: Handler | undefined): string | undefine
   if (arrival === undefined) return undefined;
   const { node, n } = arrival;
   const shard = shardNamedIn(run);
-  if (isRestart(arrival)) return `${node} did not list shard ${shard} before its failover, but did after it (#${n}).`;
+  if (isRestart(arrival))
+    return `${node} did not list shard ${shard} just before its failover, but did after it (#${n}).`;
   if (arrival.before === null) return wrongFirstOwner(run, shard);
   const moves = movesOf(run, shard);
   const refused = moves.findLast(({ request }) => request.type === 'move' && request.to === node);

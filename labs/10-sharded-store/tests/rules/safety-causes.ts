@@ -104,7 +104,10 @@ const wrongOwner = groupFinding((run) =>
     const own = arrivals.findLast((arrival) => arrival.node === node);
     const answered = `answered ${it.id} in #${n}`;
     if (own !== undefined && isRestart(own))
-      return `${node} did not serve shard ${shard} before its failover, but did after it (#${own.n}), and ${answered}.`;
+      return (
+        `${node} was not serving shard ${shard} just before its failover (#${own.n}), but served it afterwards, ` +
+        `and ${answered}.`
+      );
     // A former owner may go on listing a shard, but it must not use it.
     const rival = arrivals.at(-1);
     const hasLeft = departuresOf(run, shard).some((left) => left.n > (rival?.n ?? 0) && left.n < n);
@@ -246,7 +249,7 @@ function mayHaveRepeated(run: Run): boolean {
   return since.some((it) => it.timer !== undefined && it.sends.length > 0) || new Set(sends).size < sends.length;
 }
 
-const NO_REPEATS = 'Since the write was requested, nothing was sent on a timer, and no message arrived twice.';
+const NO_REPEATS = 'After the write was requested, nothing was sent on a timer, and no message arrived twice.';
 
 /** "a" in "t2 saw a/x = [v1]" */
 const shardSeenIn = ({ because }: Run): string => /saw "?(\w)\//.exec(because)?.[1] ?? '';
@@ -259,13 +262,13 @@ const changesSinceRequest = groupFinding((run) => {
   const arrival = arrivalsOf(run, shard).find((it) => isBetween(it) && !isRestart(it));
   const restart = run.handlers.find((it) => isBetween(it) && isRestart(it) && serves(it.after, shard));
   const changes = [
-    ...(arrival ? [`shard ${shard} has gone to ${arrival.node} (#${arrival.n})`] : []),
-    ...(restart ? [`${restart.node} has failed over (#${restart.n})`] : []),
+    ...(arrival ? [`shard ${shard} went to ${arrival.node} (#${arrival.n})`] : []),
+    ...(restart ? [`${restart.node} failed over (#${restart.n})`] : []),
   ];
   if (changes.length === 0) return undefined;
   return (
-    `Since ${writer.id} was requested, ${changes.join(', and ')}. If a message about ${writer.id} came again ` +
-    'after that, check that it was not taken for a new one.'
+    `After ${writer.id} was requested, ${changes.join(', and ')}. If a message about ${writer.id} came again ` +
+    'later, check that it was not taken for a new one.'
   );
 });
 
@@ -320,7 +323,7 @@ export const safetyCauses: readonly LikelyCause[] = [
   ...saying(['Wrong result'], earlyAnswer, ownWriteMisapplied),
   ...saying(['Garbage read'], earlyAnswer, valueOfOtherKey),
   ...saying(
-    ['Duplicate write'],
+    ['Duplicate write', 'Future read'],
     changesSinceRequest,
     cause({
       if: mayHaveRepeated,
@@ -328,7 +331,7 @@ export const safetyCauses: readonly LikelyCause[] = [
     }),
   ),
   ...saying(
-    ['about to append'],
+    ['Future read'],
     cause({
       if: (run) => !mayHaveRepeated(run),
       text:

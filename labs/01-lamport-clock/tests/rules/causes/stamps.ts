@@ -1,6 +1,7 @@
 /** Parts A and C: what a failing run shows about its events and their stamps. Undefined means that it shows nothing. */
 import { type FailingRun, mentions, type RanHandler, showName } from '#course';
 import { show } from '../events.ts';
+import { ordinal } from '../ordinal.ts';
 import type { ClockTypes, LogicalTypes, VectorTypes } from '../protocols.ts';
 
 type Run = FailingRun<LogicalTypes>;
@@ -61,7 +62,7 @@ function wrongCount({ handlers, nodes }: FailingRun<VectorTypes>, handler: RanHa
   for (const { of, now, had, i } of counts.filter((it) => it.of !== node)) {
     const heard = message?.stamp[i] ?? 0;
     if (now === Math.max(had, heard)) continue;
-    const has = `In #${n}, ${node}'s stamp has ${now} at position ${i + 1}, which in \`nodes\` belongs to ${of}.`;
+    const has = `In #${n}, ${node}'s stamp has ${now} in the ${ordinal(i + 1)} position, which belongs to ${of}.`;
     return message === undefined
       ? `${has} It had ${had} before, and only a message may change another process’s count.`
       : `${has} It must be the larger of ${had}, which ${node} had before, and ${heard} from the message.`;

@@ -87,8 +87,11 @@ export const falselyLost = finding((run, page) => {
   for (const copy of good) {
     const { length } = badGetsOf(answer, page, copy);
     if (length === 0 || length >= most) continue;
-    const often = length === 1 ? 'once' : `${length} times`;
-    return `In #${n}, copy ${copy} looks bad only ${often}. A careful get tries \`softReads\` = ${most} times.`;
+    const often = length === 1 ? 'once' : length === 2 ? 'twice' : `${length} times`;
+    return (
+      `In #${n}, ${node} gives up on copy ${copy} after it has looked bad ${often}. ` +
+      `A careful get tries \`softReads\` = ${most} times.`
+    );
   }
   const unread = good.filter((copy) => badGetsOf(answer, page, copy).length === 0);
   if (unread.length === 0) return undefined;

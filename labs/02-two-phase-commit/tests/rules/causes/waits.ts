@@ -156,7 +156,7 @@ function doesNotAsk(story: Story, node: NodeId, whom: readonly NodeId[]): string
   const since = `since ${start === handlers[0] ? 'its restart in ' : ''}#${start.n}`;
   if (last === undefined)
     return paragraph(
-      `${node} has been in doubt ${since}, and has asked nobody about ${story.name}.`,
+      `${node} is in doubt about ${story.name}, but has asked nobody about it ${since}.`,
       timerOf(story, start),
     );
   const isIdle = story.run.wait?.timers.every((it) => it.node !== node);

@@ -99,10 +99,19 @@ export function lostInRestart(run: Run, entry: Told, end: Handler): string | und
   if (op.kind === 'delete') return `${written}, but it deletes that storage key in #${last.n}.`;
   if (lazy) return undefined;
   // A crash may have cut off the output of a later entry for the same key, which is no loss.
-  const keys = last.request && 'key' in last.request ? [last.request.key] : receivedIn(last).map((it) => it.key);
-  if (keys.includes(entry.key) || contains(op, entry))
+  const concernsKey = (it: Handler) => {
+    const keys = it.request && 'key' in it.request ? [it.request.key] : receivedIn(it).map((told) => told.key);
+    return keys.includes(entry.key) || contains((changeIn(it) ?? write).op, entry);
+  };
+  if (concernsKey(last))
     return `${node} writes ${place} in #${last.n}. Look at how it reads that back when it restarts in #${restart}.`;
-  return `${written}, but it overwrites that in #${last.n}, which does not concern ${showName(entry.key)}.`;
+  const changes = handlers.filter((it) => it.n >= n && it.n <= restart && changeIn(it));
+  const kept = changes.findLast(concernsKey) ?? stores;
+  const next = changes.find((it) => it.n > kept.n) ?? last;
+  return (
+    `In #${kept.n}, which concerns ${showName(entry.key)}, ${node} writes ${place}. It overwrites that in ` +
+    `#${next.n}, which does not concern ${showName(entry.key)}.`
+  );
 }
 
 /** The layout of the storage is up to the program, so this looks only for the entry's value and time. */

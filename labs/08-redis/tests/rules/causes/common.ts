@@ -150,7 +150,7 @@ export function miscounted(run: Run): Finding {
     return `${second.node} also had a vote from ${stray.from}, in #${stray.n}, but that one ${flaw}. ${check}`;
   }
   if (repeated) return `The vote from ${repeated.from} arrived again in #${repeated.n}. ${check}`;
-  return `No other voter had answered ${second.node} in this boot. Check how many votes it needs, and how it counts.`;
+  return `No other vote had reached ${second.node} in this boot. Check how many votes it needs, and how it counts.`;
 }
 
 /** The last election of these candidates that has had time for its votes. `split` is set if a rival stood with it. */

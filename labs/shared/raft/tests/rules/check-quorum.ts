@@ -1,6 +1,6 @@
 /** With the option `checkQuorum`, followers stick with their leader, and a leader that has lost them steps down. */
 
-import { Overdue, Violation } from '#course';
+import { listOf, Overdue, Violation } from '#course';
 import { findings } from './causes/run.ts';
 import { lostLoyalty } from './causes/timers.ts';
 import { describeVoters, isQuorum, isVoter, sameConfiguration } from './configurations.ts';
@@ -69,7 +69,7 @@ export const checkQuorum = handlerRule({
     const heard = [...memory].flatMap(([peer, last]) => (isOverdue(patience, last, handler, server) ? [] : peer));
     if (isQuorum(cluster, (id) => id === node || heard.includes(id))) return false;
     const voters = heard.filter((id) => isVoter(cluster, id));
-    const except = voters.length === 0 ? '' : ` except ${voters.join(', ')}`;
+    const except = voters.length === 0 ? '' : ` except ${listOf(voters)}`;
     const who = cluster.isFixed ? `${heard.length} of its ${memory.size} peers` : `no voter${except}`;
     const because =
       `${node} still leads term ${after.term}. ` +

@@ -18,8 +18,7 @@ function leads(leaders: Leaders, { node, ref }: Facts['crash'], term: number): L
   leaders[term] ??= { node, ref };
   const first = leaders[term];
   if (first.node === node) return leaders;
-  const claim = `${first.node} and ${node} are both leaders of term ${term}`;
-  return new Violation(`Judging by their heartbeats or statuses, ${claim}.`, first.ref, ref);
+  return new Violation(`${first.node} and ${node} both act as leader of term ${term}.`, first.ref, ref);
 }
 
 export const electionSafety = property<Leaders>({

@@ -3,6 +3,7 @@ import {
   type Draw,
   drawFaults,
   type FaultProfile,
+  listOf,
   type MessageFilter,
   maybe,
   type NodeId,
@@ -56,7 +57,7 @@ export function fixedTimeouts(nodes: readonly NodePlan[]): string | undefined {
     return electionTimeoutMin !== undefined && electionTimeoutMin === electionTimeoutMax;
   });
   if (fixed.length === 0) return undefined;
-  const whose = fixed.map(({ id }) => id).join(', ');
+  const whose = listOf(fixed.map(({ id }) => id));
   return `At ${whose}, the election timeout is not random: its minimum and maximum are equal.`;
 }
 

@@ -64,9 +64,20 @@ export function withheldVote(run: Run): string | undefined {
   const isCleared = run.handlers.some((it) => hasOldVote(it) && sentIn(it, 'voteReply')?.granted);
   const early = hasOldVote(first) && !isCleared ? ' Also check that it clears its old vote before it decides.' : '';
   return (
-    `${node} refuses in #${n}, although it has not voted and is in the candidate's term. Look at how it compares ` +
-    `the logs. ${logs}${early}`
+    `${node} refuses in #${n}, although it is in the candidate's term and has not voted in it. Look at how it ` +
+    `compares the logs. ${logs}${early}`
   ).trim();
+}
+
+/** The replies in which a server grants a vote or a pre-vote for a log that ends at `end`. */
+function grantsForSameLog(run: Run, node: Ran['node'], end: LogEnd) {
+  return run.handlers.flatMap((it) => {
+    const { message } = it;
+    if (it.node !== node || (message?.type !== 'requestVote' && message?.type !== 'preVote')) return [];
+    const reply = sentIn(it, 'voteReply') ?? sentIn(it, 'preVoteReply');
+    const isSame = message.lastLogIndex === end.lastLogIndex && message.lastLogTerm === end.lastLogTerm;
+    return isSame && reply?.granted ? [reply] : [];
+  });
 }
 
 export function wrongPreVoteAnswer(run: Run): string | undefined {
@@ -77,9 +88,11 @@ export function wrongPreVoteAnswer(run: Run): string | undefined {
   if (because.includes('grants it'))
     return message.term <= before.term ? `The pre-vote is not for a newer term than that of ${node}.` : logs;
   if (!because.includes('refuses it')) return undefined;
-  if (before.votedFor === null) return logs;
+  // A server that accepts the same log elsewhere in the run probably compares logs correctly.
+  const grants = grantsForSameLog(run, second.node, message);
+  if (before.votedFor === null) return grants.some(({ type }) => type === 'preVoteReply') ? undefined : logs;
   const voted = `${node} has voted in term ${before.term}, which must not prevent a pre-vote for term ${message.term}.`;
-  return `${voted} ${logs ?? ''}`.trim();
+  return logs === undefined || grants.length > 0 ? voted : `${voted} ${logs}`;
 }
 
 /** How the log in a candidate's request differs from the one that it has. */

@@ -1,5 +1,5 @@
 /** What a failing run shows about a server's timers. Their names are the program's own, so they go by what they do. */
-import { millis, type NodeId, showMs } from '#course';
+import { listOf, millis, type NodeId, showMs } from '#course';
 import { DRIFT, sentIn } from '../handler-rule.ts';
 import { isFromLeader, isJudged } from '../servers.ts';
 import { between, leadingUpTo, occasionOf, type Ran, type Run, viewOf } from './run.ts';
@@ -141,7 +141,7 @@ export function noLeader(run: Run): string | undefined {
   const { handlers, wait } = run;
   const up = wait?.nodes.filter(isJudged) ?? [];
   const idle = up.filter((node) => !wait?.timers.some((it) => it.node === node));
-  if (idle.length > 0) return `At the end, no timer is set at ${idle.join(', ')}.`;
+  if (idle.length > 0) return `At the end, no timer is set at ${listOf(idle)}.`;
   const latest = up.flatMap((node) => {
     const name = electionTimerOf(run, node);
     const last = handlers.findLast((it) => it.node === node && timesOut(it));
