@@ -68,7 +68,7 @@ test('edit, fail, hint, fix, pass, next lab; and after kill -9 it resumes', asyn
     client,
     read(client).replace(/todo\(".*/, "this.output({ type: 'answered', id: message.id, ticket: message.ticket });"),
   );
-  await first.shows(/D★ ○ 0 of 20.*Part A is done.*Part B · Next: B1\..*did not repeat q1/s);
+  await first.shows(/D★ ○ 0 of 20.*Part A is done.*Part B · Next: B1\..*did not repeat/s);
   write(client, read(client).replace(/todo\('B.*/g, 'false;'));
   await first.shows(/Part B · [\w-]+ · counterexample.*Likely/s);
   first.pty.write('h');

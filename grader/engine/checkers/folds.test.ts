@@ -45,7 +45,7 @@ test.each([false, true])('only the first inherited violation counts, and names i
   const properties = inherited({ kept, from: 'lab 1', notes: '', properties: [2400, 9, 3].map(atMost), goalOf });
   const folds = run(properties, toTheEnd);
   expect(violationsIn(folds)).toEqual(['old-safety-kept at 6']);
-  expect(folds.violated[0]?.violation.because).toBe('Crashed. This is crash-3 from lab 1.');
+  expect(folds.violated[0]?.violation.because).toBe('Crashed. This is crash-3, one of the rules from lab 1.');
   expect(properties.map((it) => folds.reached(it))).toEqual([true]);
 });
 

@@ -59,7 +59,7 @@ test('a picture is harmless and bounded, whatever the lab draws', () => {
     columns: Array.from({ length: 1100 }, () => text),
     rows: nodes.map(({ node }) => ({ node, summary: text, boxes })),
   }));
-  expect([legend, columns.length, rows.length]).toEqual(['All. Only 32 of the 1000 nodes are shown.', 40, 32]);
+  expect([legend, columns.length, rows.length]).toEqual(['All. The run has 1000 nodes, too many to show.', 40, 32]);
   const clipped = `\\u{1b}[2J${'x'.repeat(22)}…`;
   expect(rows[0]?.boxes).toEqual([
     { column: 0, span: 2, text: clipped },

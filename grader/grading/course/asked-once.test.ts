@@ -19,7 +19,7 @@ test('each request meets each change', () => {
 test('the request comes between the stall and the change, and the change keeps its other fields', () => {
   expect(askedOnce(requests, changes)[2]).toEqual({
     id: 'read-across-c',
-    title: 'a read is sent only once, and waits while c restarts',
+    title: 'a read is requested only once, and waits while c restarts',
     script: [crash('c'), ask('a', 'read'), restart('c'), wait(1)],
     nodes: ['a', 'c'],
   });

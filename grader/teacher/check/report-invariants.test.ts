@@ -36,7 +36,11 @@ test('a sound run has no problems', () => expect(untruthsIn(sound)).toEqual([]))
 
 test.each<[string, Partial<Counterexample>]>([
   ['and yet it arrives', { events: [asks('dropped'), answers] }],
-  ['never reached it', { events: [asks('dropped'), { ...answers, cause: { kind: 'request', request: null } }] }],
+  ['have not reached it', { events: [asks('dropped'), { ...answers, cause: { kind: 'request', request: null } }] }],
+  [
+    'have not reached it',
+    { events: [asks(), handler(1, 'b', { kind: 'request', request: null }, send('a', { type: 'askReply' }))] },
+  ],
   ['has no clock', { isUntimed: true, because: 'a waits for 5 ms.' }],
   [
     'a timer fires early',

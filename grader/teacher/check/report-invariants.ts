@@ -52,8 +52,10 @@ function unheardPeers(run: Counterexample): string[] {
       const back = `${send.to} ${node}`;
       const unheard = heard.has(back) ? [] : (sends.get(back) ?? []);
       const isAnswer = unheard.some(({ message }) => mayAnswer(typeOf(send.message), typeOf(message)));
-      if (played.includes(node) && isAnswer && unheard.every(({ fate }) => fate !== 'sent'))
-        return [`in #${n} of its run, the scripted ${node} answers ${send.to}, whose messages never reached it`];
+      // Any other message may simply cross one that is still on its way.
+      const cannotCross = typeOf(send.message).endsWith('Reply') || unheard.every(({ fate }) => fate !== 'sent');
+      if (played.includes(node) && isAnswer && cannotCross)
+        return [`in #${n} of its run, the scripted ${node} answers ${send.to}, whose messages have not reached it`];
       sends.set(`${node} ${send.to}`, [...(sends.get(`${node} ${send.to}`) ?? []), send]);
     }
   }

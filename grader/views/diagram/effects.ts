@@ -188,7 +188,7 @@ function timerWordings({ effects }: Group, event: HandlerEvent, context: RowCont
   return [`sets ${names}`, `sets timer ${names}`, whole];
 }
 
-/** Only the last value of each key, and only what is new in it. A crash may fall between writes, so they are counted. */
+/** Only what is new in the last value of each key. A crash may fall between writes, so they are counted. */
 function storeWordings({ effects }: Group, store: Store): Wordings {
   const written = new Map<string, Json>();
   applyWrites(written, effects);

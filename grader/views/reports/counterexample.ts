@@ -13,7 +13,6 @@ import type { Picture } from '../../engine/trace/picture.ts';
 import { quorumLines } from '../../engine/trace/quorums.ts';
 import { mentions } from '../../engine/trace/text.ts';
 import type { Counterexample, Failure, GradeReport, TestResult, Verdict, Wait } from '../../grading/judge/report.ts';
-import { blamesValue } from '../../grading/judge/runs/unusual-values.ts';
 import { citedIn } from '../diagram/cited.ts';
 import { type DiagramOptions, diagram } from '../diagram/diagram.ts';
 import { only, type Shown } from '../diagram/excerpt.ts';
@@ -89,11 +88,21 @@ export function briefLines(run: Counterexample, verdict: Verdict, style: Style):
   ];
 }
 
-/** The rule, the violation and its location. `engineNote`: what the JavaScript engine says about an exception. */
-export function claimEntries(counterexample: Counterexample, verdict: Verdict, engineNote: Entry[] = []): Entry[] {
+/**
+ * The rule, the violation and its location. `engineNote`: what the JavaScript engine says about an exception.
+ * `heading`: the id under which the failure is listed.
+ */
+export function claimEntries(
+  counterexample: Counterexample,
+  verdict: Verdict,
+  engineNote: Entry[] = [],
+  heading = counterexample.property,
+): Entry[] {
   const { rule, source, because, wait, property, where, diagnosis } = counterexample;
+  // A failure that needs a liberty is listed under the convention that it costs, and not under the broken rule.
+  const ruleName = heading === property ? '' : `${property}: `;
   return [
-    ...entry.sentence('Rule', rule && ruleName(counterexample) + ruleWords(rule, source)),
+    ...entry.sentence('Rule', rule && ruleName + ruleWords(rule, source)),
     ...entry.sentence(labelOf(verdict, counterexample), because, verdict),
     ...entry.sentence('Waiting', wait && waitWords(counterexample, wait)),
     ...entry.sentence('Instead', wait?.instead),
@@ -101,12 +110,6 @@ export function claimEntries(counterexample: Counterexample, verdict: Verdict, e
     ...entry.source('Where', where),
     ...entry.sentence('Diagnosis', diagnosis),
   ];
-}
-
-/** A failure that needs a liberty is headed by the convention that it costs, so the broken rule needs its own name. */
-function ruleName({ spec, diagnosis }: Counterexample): string {
-  const id = spec?.split('#')[1];
-  return id !== undefined && diagnosis !== undefined && !blamesValue(diagnosis) ? `${id}: ` : '';
 }
 
 const CALL_NOTES_MAX = 12;

@@ -88,7 +88,7 @@ export function topicEntries(
       }
       return {
         typeError: cause,
-        claim: claimEntries(test.counterexample, verdict, engineNoteOf(id)),
+        claim: claimEntries(test.counterexample, verdict, engineNoteOf(id), id),
         advice: [...others, ...causeEntries(test.counterexample)],
         about: aboutEntries(test),
       };

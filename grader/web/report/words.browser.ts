@@ -109,8 +109,11 @@ const QUOTED_MAX = 14;
 /** The line or, if it begins a function that ran, that function up to the last line that it executed. */
 function quotation(source: string, line: number, ran: RanFunction | undefined): TemplateResult {
   if (ran === undefined) return excerptListing(source, line, line);
-  const last = ran.to - ran.from < QUOTED_MAX ? ran.to : (ran.lines.at(-1) ?? ran.to);
-  return excerptListing(source, Math.max(ran.from, last - QUOTED_MAX + 1), last, [], ran.lines);
+  if (ran.to - ran.from < QUOTED_MAX) return excerptListing(source, ran.from, ran.to, [], ran.lines);
+  const last = ran.lines.at(-1) ?? ran.to;
+  // The line before the first that ran is often its `case`. Those above it belong to other branches.
+  const first = ran.lines.find((it) => last - it < QUOTED_MAX - 1) ?? last;
+  return excerptListing(source, Math.max(ran.from, first - 1), last, [], ran.lines);
 }
 
 /** An element whose content is drawn from data that may be forged. */

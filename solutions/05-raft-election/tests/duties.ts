@@ -19,6 +19,7 @@ const winsWithoutOne = (id: string, size: number): Test =>
     world: raft.amongScripted(size, 3 * LIMIT),
     script: [
       steps.given(steps.sent({ from: 's1', type: 'requestVote' }), LIMIT, 's1 did not start an election.'),
+      steps.wait(raft.ARRIVED),
       ...raft.times(size - 2, (nth) => [steps.ask(`p${nth}`, { to: 's1', message: raft.voteReply(1) })]),
       steps.expect(
         raft.becomes('s1', 'leader'),

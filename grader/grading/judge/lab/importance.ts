@@ -86,8 +86,8 @@ function simplestFailing(judged: readonly JudgedTest[], found: readonly Occurren
 /**
  * Whether this failure of the simplest test should come before those of the others. A cost or a convention never comes
  * before something more serious. A hang does not come before a broken step, nor before a wrong result in a hand-written
- * test of its part, unless the hang is in the part's first test (`isFirst`). An exception that needs a liberty says less
- * than the rule that the same liberty breaks in another test.
+ * test of its part, unless the hang is in the part's first test (`isFirst`). An exception that needs a liberty says
+ * less than the rule that the same liberty breaks in another test.
  */
 function isBasic({ test, failure }: Occurrence, isFirst: boolean, all: readonly Occurrence[]): boolean {
   if (failure.verdict === 'todo' || failure.excused?.verdict === 'threw') return false;

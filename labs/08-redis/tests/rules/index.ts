@@ -5,6 +5,7 @@ export { disturbedMove } from './moving-world.ts';
 export * from './nodes.ts';
 export * from './protocol.ts';
 export * from './recovery.ts';
+export type { RedisTypes } from './roles.ts';
 export { about } from './statements.ts';
 export { stormOf } from './storms.ts';
 export * from './worlds.ts';

@@ -5,7 +5,8 @@ import type { Mark } from '../../messages.ts';
 import { epochShared, masterMissing, moveUnfinished, ownerMissing, type Statuses } from './convergence.ts';
 import { judging, rules } from './monitor.ts';
 import { cluster, get, keyIn, PERIOD, sentinels, servers, set, shardsOf, slotTable } from './nodes.ts';
-import { type ClusterTypes, partA, partB, partC, partD, type RedisTypes } from './protocol.ts';
+import { type ClusterTypes, partA, partB, partC, partD } from './protocol.ts';
+import type { RedisTypes } from './roles.ts';
 import type { RuleId } from './statements.ts';
 import { endsWithout } from './worlds.ts';
 

@@ -16,7 +16,7 @@ import type { Position, Received, Reply } from '../../messages.ts';
 import { epochShared, type Lack, masterMissing, ownerMissing, replicaBehind, type Statuses } from './convergence.ts';
 import { promises } from './domain.ts';
 import * as redis from './nodes.ts';
-import type { RedisTypes } from './protocol.ts';
+import type { RedisTypes } from './roles.ts';
 
 export const networkOf = (period: number, filters: readonly MessageFilter[]) =>
   ({ delay: [period / 200, period / 25], filters }) as const;

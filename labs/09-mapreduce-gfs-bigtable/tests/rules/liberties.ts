@@ -1,9 +1,9 @@
 /** What the scripted master does, although some designs never would. */
-import { type Rule, typed } from '#course';
+import { type Rule, testsOf, typed } from '#course';
 import type { GfsMessage } from '../../messages.ts';
 import { oldWriteConfirmed } from '../causes/gfs.ts';
 import { PERIOD } from './faults.ts';
-import type { GfsTypes } from './protocols.ts';
+import { chunkservers, type GfsTypes } from './protocols.ts';
 
 // `GfsTypes` is inferred from the protocol, which lists this liberty.
 const { liberty } = typed<{
@@ -45,3 +45,5 @@ export const interruptsLease = liberty<{ endsAt: number }>({
   },
   instead: ({ message, at }, { endsAt }) => (message.type === 'newVersion' && at < endsAt ? [] : undefined),
 });
+
+export const chunkserversOfB = testsOf('B', { ...chunkservers, liberties: [interruptsLease] });

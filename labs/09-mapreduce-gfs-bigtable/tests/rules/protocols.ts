@@ -1,7 +1,6 @@
 /** The protocols of lab 09, and the types of their rules. */
 import { type Protocol, roleOf, type TypesOf, testsOf } from '#course';
 import * as messages from '../../messages.ts';
-import { interruptsLease } from './liberties.ts';
 
 const service = (name: string) => ({ file: 'services.ts', export: name });
 
@@ -52,13 +51,8 @@ const bigtable = (id: string, name: string) =>
 
 export const partA = testsOf('A', mapReduce);
 export const partB = testsOf('B', gfs);
-/** For the tests in which the master and the clients are scripted. */
-export const chunkserversOfB = testsOf('B', {
-  ...gfs,
-  id: 'chunkservers',
-  roles: { chunkserver, scripted },
-  liberties: [interruptsLease],
-});
+/** For the tests in which the master and the clients are scripted. `liberties.ts` completes it. */
+export const chunkservers = { ...gfs, id: 'chunkservers', roles: { chunkserver, scripted } };
 export const partC = testsOf('C', bigtable('bigtable', 'TabletServer'));
 export const partD = testsOf('D', bigtable('split', 'SplittingServer'));
 

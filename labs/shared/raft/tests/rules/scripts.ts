@@ -40,14 +40,18 @@ export const appendReply = (term: number, success = true): RaftMessage => ({
   matchIndex: 0,
 });
 
+/** By then, a message that has been sent has arrived, unless the script holds it back. In ms. */
+export const ARRIVED = DELAY + 1;
+
 /**
  * A scripted server sends s1 a message, and the script continues after `ms`. By default, that is once s1 has handled
- * it.
+ * it. Before a reply, the server waits for what s1 has just sent, because nobody can answer a request in flight.
  */
-export const says = (from: NodeId, message: RaftMessage, ms = DELAY + 1): Step[] => [
-  steps.ask(from, { to: 's1', message }),
-  steps.wait(ms),
-];
+export function says(from: NodeId, message: RaftMessage, ms = ARRIVED): Step[] {
+  const sends = steps.ask(from, { to: 's1', message });
+  if (!message.type.endsWith('Reply')) return [sends, steps.wait(ms)];
+  return [steps.wait(ARRIVED), sends, steps.wait(Math.max(ARRIVED, ms - ARRIVED))];
+}
 
 /** The server changes to this role, in this term or in any. */
 export const becomes = (node: NodeId, role: Role, term?: number): Watch =>
