@@ -68,19 +68,19 @@ test.each<[clocks.PropertyTestOf, args: Json[], correct: boolean, why: string]>(
     clocks.tiesByNodes,
     [at(1, 'n2'), at(1, 'n10')],
     true,
-    'the order of nodes breaks the tie, and n2 comes first: true.',
+    'the order of nodes breaks the tie, and n2 comes first. It must return true.',
   ],
   [clocks.totalOrder, [at(1, 'n2'), at(1, 'n2')], false, 'false.'],
   [clocks.happenedBefore, [[1, 0], [1, 1]], true, 'true.'], // biome-ignore format: a row of the table
   [clocks.happenedBefore, [[1, 1], [1, 0]], false, 'false.'], // biome-ignore format: as above
   [clocks.happenedBefore, [[9, 0], [10, 0]], true, 'true.'], // biome-ignore format: as above
-  [clocks.happenedBefore, [[2, 1], [2, 1]], false, 'before itself: false.'], // biome-ignore format: as above
+  [clocks.happenedBefore, [[2, 1], [2, 1]], false, 'itself. It must return false.'], // biome-ignore format: as above
   [clocks.concurrent, [[1, 0], [0, 1]], true, 'true.'], // biome-ignore format: as above
   [clocks.concurrent, [[1, 0], [1, 1]], false, 'false.'], // biome-ignore format: as above
 ])('what a property test says about correct and wrong answers (%#)', (propertyTest, args, correct, why) => {
   const all = propertyTest.part === 'A' ? [...args, ['n2', 'n10']] : args;
   expect(propertyTest.check(all, correct)).toBeUndefined();
-  expect(propertyTest.check(all, !correct)).toMatch(new RegExp(`${why.replace('.', '\\.')}$`));
+  expect(propertyTest.check(all, !correct)).toMatch(new RegExp(`${why.replaceAll('.', '\\.')}$`));
 });
 
 const network: clocks.Network = { diameter: 2, kappa: 0.01, tau: 100, mu: 5, xi: 1 };
