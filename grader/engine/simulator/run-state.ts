@@ -66,6 +66,7 @@ class Tracker {
       stored: (key: string) => store.get(key),
       keys: () => store.keys(''),
       pages: new Map<number, readonly [Json | undefined, Json | undefined]>(),
+      badPages: [new Set<number>(), new Set<number>()] as const,
       requests: [] as NodeView['requests'][number][],
       outputs: [] as NodeView['outputs'][number][],
       sent: [] as NodeView['sent'][number][],
@@ -74,6 +75,11 @@ class Tracker {
   }
 
   add(event: TraceEvent): void {
+    if (event.kind === 'disk') {
+      this.catchUp();
+      if (event.change === 'revives') this.view.badPages[event.copy].delete(event.page);
+      else this.view.badPages[event.copy].add(event.page);
+    }
     if (event.kind !== 'handler' && event.kind !== 'crash') return;
     this.catchUp();
     const { view } = this;
@@ -108,6 +114,7 @@ class Tracker {
     } else if (effect.kind === 'put' && effect.fate === 'good') {
       const [first, second] = view.pages.get(effect.page) ?? [];
       view.pages.set(effect.page, effect.copy === 0 ? [effect.data, second] : [first, effect.data]);
-    }
+      view.badPages[effect.copy].delete(effect.page);
+    } else if (effect.kind === 'put' && effect.fate === 'bad') view.badPages[effect.copy].add(effect.page);
   }
 }

@@ -1,12 +1,13 @@
 /** Turns the nodes of a run into a picture that any view can draw safely: harmless, short and of a bounded size. */
 import type { Json } from '#contract';
-import { groupBy } from '../base/groups.ts';
 import type { Box, Colour, DrawPicture, NodeView, Picture, PictureRow } from './picture.ts';
 import { short } from './short.ts';
 import { harmless, mentions, shorten } from './text.ts';
 
 const ROWS_MAX = 32;
 const COLUMNS_MAX = 40;
+/** Views wrap a legend, so this only guards against one that quotes a program's huge value. */
+const LEGEND_MAX = 600;
 
 /** `violation`: as in `DrawPicture`. */
 export function pictureOf(nodes: readonly NodeView[], draw: DrawPicture | undefined, violation = ''): Picture {
@@ -24,16 +25,17 @@ function defaultPicture(nodes: readonly NodeView[]): Picture {
   const hasStatus = nodes.some(({ status }) => status !== null);
   const statuses = nodes.map((it) => (hasStatus ? fieldsOf(it.status) : latestOf(it)));
   const columns = [...new Set(statuses.flatMap((fields) => [...fields.keys()]))].slice(0, 8);
-  const seen = columns.map((): string[] => []);
+  const seen = columns.map(() => new Map<string, number>());
   const hasRoles = nodes.some(({ role }) => role !== nodes[0]?.role);
   const boxesOf = (fields: ReadonlyMap<string, Json> | undefined): Box[] =>
     columns.flatMap((name, column) => {
       const value = fields?.get(name);
       if (value === undefined) return [];
       const text = short(value, hasStatus ? 20 : 30);
-      const texts = seen[column] ?? [];
-      if (!texts.includes(text)) texts.push(text);
-      return [{ column, text, ...(value !== null && { colour: texts.indexOf(text) + 1 }) }];
+      const colours = seen[column] ?? new Map<string, number>();
+      const colour = colours.get(text) ?? colours.size + 1;
+      colours.set(text, colour);
+      return [{ column, text, ...(value !== null && { colour }) }];
     });
   return {
     legend: hasStatus ? 'The status that each node last reported.' : 'What each node last received, sent and output.',
@@ -64,9 +66,14 @@ export function someRows(rows: readonly PictureRow[], max: number, wanted: (node
   };
   if (rows.length <= max) return [...rows];
   const kindOf = ({ node }: PictureRow) => node.replace(/\d+$/, '');
-  const alike = groupBy(rows, kindOf);
-  const placeOf = (row: PictureRow) => alike.get(kindOf(row))?.indexOf(row) ?? 0;
-  const kept = new Set(rows.toSorted((a, b) => rankOf(a) - rankOf(b) || placeOf(a) - placeOf(b)).slice(0, max));
+  const counts = new Map<string, number>();
+  const ranked = rows.map((row) => {
+    const place = counts.get(kindOf(row)) ?? 0;
+    counts.set(kindOf(row), place + 1);
+    return { row, rank: rankOf(row), place };
+  });
+  ranked.sort((a, b) => a.rank - b.rank || a.place - b.place);
+  const kept = new Set(ranked.slice(0, max).map(({ row }) => row));
   return rows.filter((row) => kept.has(row));
 }
 
@@ -75,7 +82,7 @@ function bounded({ legend, columns, rows }: Picture, nodes: readonly NodeView[],
   const width = Math.min(columns.length, COLUMNS_MAX);
   const more = rows.length > ROWS_MAX ? ` The run has ${rows.length} nodes, too many to show.` : '';
   return {
-    legend: clipped(legend, 200) + more,
+    legend: clipped(legend, LEGEND_MAX) + more,
     columns: columns.slice(0, width).map((heading) => clipped(heading, 24)),
     rows: someRows(rows, ROWS_MAX, (node) => mentions(violation, node)).map(
       ({ node, summary, badge, colour, isHighlighted, boxes }) => ({

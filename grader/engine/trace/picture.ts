@@ -7,7 +7,7 @@ import type { Json, NodeId } from '#contract';
 import type { JsonTypes, ProtocolTypes } from './facts.ts';
 
 export interface Picture {
-  /** How to read the boxes, in one short sentence. A terminal replaces "dashed" with "in round brackets". */
+  /** How to read the boxes, in a few short sentences. A terminal replaces "dashed" with "in round brackets". */
   readonly legend: string;
   /** The headings above the boxes, such as log indices. */
   readonly columns: readonly string[];
@@ -66,6 +66,8 @@ export interface NodeView<T extends ProtocolTypes = JsonTypes> {
   readonly keys: () => readonly string[];
   /** The last data that it put successfully on each of the two copies of each page. */
   readonly pages: ReadonlyMap<number, readonly [Json | undefined, Json | undefined]>;
+  /** For each of the two copies, the pages that have gone bad since then. */
+  readonly badPages: readonly [ReadonlySet<number>, ReadonlySet<number>];
   /** These four cover all boots, oldest first. */
   readonly requests: readonly (When & { readonly request: T['request'] })[];
   readonly outputs: readonly (When & { readonly value: T['output'] })[];
@@ -88,3 +90,16 @@ export type DrawPicture<T extends ProtocolTypes = any> = (
 
 /** A legend may explain only what its picture uses. So pictures that share one legend need the sentences of all. */
 export const legendSentences = ({ legend }: Picture): string[] => legend.split(/(?<=\.) /).filter((it) => it !== '');
+
+/** Joins the sentences that apply. */
+export const legendOf = (...sentences: readonly (string | false)[]): string => sentences.filter(Boolean).join(' ');
+
+/** A report explains only what its picture shows. Elsewhere, `violation` is '', and one legend serves a whole run. */
+export const explainsDashes = (rows: readonly PictureRow[], violation: string): boolean =>
+  violation === '' || rows.some(({ boxes }) => boxes.some(({ isTentative }) => isTentative));
+
+/** Adds what dashed boxes mean to the legend, if it `explainsDashes`. */
+export function withDashes(meaning: string, violation: string, picture: Picture): Picture {
+  const dashes = explainsDashes(picture.rows, violation) && `Dashed: ${meaning}.`;
+  return { ...picture, legend: legendOf(picture.legend, dashes) };
+}

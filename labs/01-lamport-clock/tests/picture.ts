@@ -1,5 +1,14 @@
 /** The pictures of state: events along logical time, request queues, vectors with deliveries, and clock readings. */
-import { type Box, type DrawPicture, mentions, type NodeId, type NodeView, type Picture, showName } from '#course';
+import {
+  type Box,
+  type DrawPicture,
+  mentions,
+  type NodeId,
+  type NodeView,
+  type Picture,
+  showName,
+  withDashes,
+} from '#course';
 import { ordinal } from './rules/ordinal.ts';
 import {
   type AnyPartTypes,
@@ -26,12 +35,6 @@ export const picture: DrawPicture<AnyPartTypes> = (nodes, violation) => {
 };
 
 const badgeOf = (time: number): string => (time < 1000 ? `${time}` : '…');
-
-/** Adds what dashed boxes mean, unless a report has none. Outside a report, one legend serves a whole run. */
-function withDashes(meaning: string, violation: string, picture: Picture): Picture {
-  const hasDashes = violation === '' || picture.rows.some(({ boxes }) => boxes.some((it) => it.isTentative));
-  return hasDashes ? { ...picture, legend: `${picture.legend} Dashed: ${meaning}.` } : picture;
-}
 
 /** The wanted numbers, and as many of the largest others as there is room for, in ascending order. */
 function kept(all: readonly number[], wanted: readonly number[], room: number): number[] {

@@ -4,11 +4,13 @@ import {
   type DrawPicture,
   type Json,
   type Loose,
+  legendOf,
   mentions,
   type NodeView,
   own,
   type Picture,
   showName,
+  withDashes,
 } from '#course';
 import { done, type Tx } from './rules/ledger.ts';
 import type { CommitTypes, StableTypes } from './rules/protocols.ts';
@@ -20,23 +22,19 @@ const PAGES_MAX = 4;
 const TRANSACTIONS_MAX = 4;
 const ACCOUNTS_MAX = 3;
 
-/** Adds what dashed boxes mean, unless a report has none. Outside a report, one legend serves a whole run. */
-function withDashes(meaning: string, violation: string, picture: Picture): Picture {
-  const hasDashes = violation === '' || picture.rows.some(({ boxes }) => boxes.some((it) => it.isTentative));
-  return hasDashes ? { ...picture, legend: `${picture.legend} Dashed: ${meaning}.` } : picture;
-}
-
 export const picture: DrawPicture = (nodes, violation) =>
   nodes[0]?.role === 'storage' ? pages(nodes[0], violation) : bank(nodes, violation);
 
-function pages({ node, pages, requests, status }: Storage, violation: string): Picture {
+function pages({ node, pages, badPages, requests, status }: Storage, violation: string): Picture {
   const asked = requests.flatMap(({ request }) => ('page' in request ? [request.page] : []));
   const named = Array.from(violation.matchAll(/page (\d+)/gi), ([, page]) => Number(page));
   const shown = last([...pages.keys(), ...asked, ...named], PAGES_MAX).sort((a, b) => a - b);
   const lost = status?.lost ?? [];
   const boxes = shown.flatMap((page, i) => {
-    const texts = [0, 1].map((copy) => JSON.stringify(pages.get(page)?.[copy] ?? null));
-    const colour = lost.includes(page) ? 'bad' : 'good';
+    const texts = [0, 1].map((copy) =>
+      badPages[copy]?.has(page) ? 'bad' : JSON.stringify(pages.get(page)?.[copy] ?? null),
+    );
+    const colour = lost.includes(page) || texts.includes('bad') ? 'bad' : 'good';
     return texts.map(
       (text, copy): Box => ({
         column: 2 * i + copy,
@@ -46,8 +44,7 @@ function pages({ node, pages, requests, status }: Storage, violation: string): P
     );
   });
   return withDashes('the two differ', violation, {
-    legend:
-      'Each box shows what was last written successfully to that copy (null: nothing). It may have gone bad since.',
+    legend: 'Each box shows what was last written successfully to that copy (null: nothing), or that it has gone bad.',
     columns: shown.flatMap((page) => [`page ${page}, copy 0`, `page ${page}, copy 1`]),
     rows: [{ node, summary: lost.length === 0 ? 'lists no page as lost' : `lists as lost: ${lost.join(', ')}`, boxes }],
   });
@@ -85,7 +82,7 @@ function bank(nodes: readonly Process[], violation: string): Picture {
       'A box with "output" shows an outcome that the process has output, but that its status does not list.',
   ];
   return withDashes('undecided', violation, {
-    legend: isReport ? legend.filter(Boolean).join(' ') : 'Balances and locks, then the state of each transaction.',
+    legend: isReport ? legendOf(...legend) : 'Balances and locks, then the state of each transaction.',
     columns: [...Array.from({ length: width }, () => ''), ...shown],
     rows: nodes.map((process, i) => {
       const transactions = shown.flatMap((tx, column): Box[] => {

@@ -1,14 +1,11 @@
 /** Each site's copy of the database, and where each entry came from, which shows how an update spreads. */
-import type { Box, DrawPicture, NodeView, PictureRow } from '#course';
+import { type Box, type DrawPicture, explainsDashes, legendOf, type NodeView, type PictureRow } from '#course';
 import { compare, entriesOf, isSame, keyIn, type Told } from './rules/entries.ts';
 import { type GossipTypes, isScripted } from './rules/protocols.ts';
 
 type Site = NodeView<GossipTypes>;
 
 const KEYS_MAX = 6;
-
-/** A longer legend would be cut off. */
-const LEGEND_MAX = 200;
 
 const DOUBTFUL = 'certificate?';
 const DISCARDED = 'discarded';
@@ -49,7 +46,7 @@ export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
       const entry = copy.get(key);
       const isTentative = !isCurrent(key);
       const isMissed = key === named || (isTentative && violation !== '');
-      if (entry === undefined) return isMissed ? [{ column, text: 'no entry', isTentative }] : [];
+      if (entry === undefined) return isMissed ? [{ column, text: 'none reported', isTentative }] : [];
       const { time, site: origin } = entry.stamp;
       const text = entry.value === null ? certificateText(site) : entry.value || '""';
       const source = text === DISCARDED ? '' : sourceOf(site, entry);
@@ -76,24 +73,20 @@ export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
   const rows = nodes.map(rowOf);
   // Two keys may differ only by a space at the end.
   const columns = keys.map((key) => (key === key.trim() ? key : `"${key}"`));
-  return { legend: legendOf(rows, violation), columns: hasCounts ? [...columns, 'status'] : columns, rows };
+  return { legend: legendFor(rows, violation), columns: hasCounts ? [...columns, 'status'] : columns, rows };
 };
 
 /** In a report, it explains only what the boxes use. Elsewhere, one legend serves a whole run. */
-function legendOf(rows: readonly PictureRow[], violation: string): string {
+function legendFor(rows: readonly PictureRow[], violation: string): string {
   const boxes = rows.flatMap((row) => row.boxes);
   const hasSources = violation === '' || boxes.some(({ detail }) => detail?.startsWith('from'));
-  const hasDashes = violation === '' || boxes.some((it) => it.isTentative);
-  return [
+  return legendOf(
     "Each site's copy, according to its outputs.",
     hasSources && '"From" names the first sender.',
     boxes.some(({ text }) => text === DOUBTFUL) && '"?": may be gone, since the status counts fewer.',
     boxes.some(({ text }) => text === DISCARDED) && '"Discarded": the status counts no certificate.',
-    hasDashes && 'Dashed: out of date.',
+    explainsDashes(rows, violation) && 'Dashed: out of date.',
     violation !== '' && '"Latest" and "out of date" go by the stamps.',
-  ].reduce<string>(
-    (legend, it) => (it && legend.length + it.length < LEGEND_MAX ? `${legend} ${it}`.trim() : legend),
-    '',
   );
 }
 

@@ -1,5 +1,13 @@
 /** Promises and acceptances: a column for each proposal number. It is drawn from messages, as the rules judge them. */
-import { type Box, type DrawPicture, mentions, type NodeView, type PictureRow } from '#course';
+import {
+  type Box,
+  type DrawPicture,
+  explainsDashes,
+  legendOf,
+  mentions,
+  type NodeView,
+  type PictureRow,
+} from '#course';
 import type { AcceptorStatus, LearnerStatus, Proposal, ProposerStatus } from '../messages.ts';
 import { acceptedIn, isAcceptor, isLearner, majorityOf, type PaxosTypes } from './rules/protocol.ts';
 
@@ -118,18 +126,16 @@ export const picture: DrawPicture<PaxosTypes> = (agents, violation) => {
     });
     return { node: agent.node, ...labelsOf(agent), boxes };
   });
-  return { legend: legendOf(rows, violation), columns: numbers.map(String), rows };
+  return { legend: legendFor(rows, violation), columns: numbers.map(String), rows };
 };
 
 /** In a report, it explains only what the boxes use. Elsewhere, one legend serves a whole run. */
-function legendOf(rows: readonly PictureRow[], violation: string): string {
+function legendFor(rows: readonly PictureRow[], violation: string): string {
   const hasNews = rows.some(({ node, boxes }) => isLearner(node) && (violation === '' || boxes.length > 0));
-  const hasDashes = violation === '' || rows.some(({ boxes }) => boxes.some((it) => it.isTentative));
-  return [
+  return legendOf(
     'Columns are proposal numbers.',
     hasNews && "A learner's boxes are the acceptances that it has heard of.",
-    hasDashes && 'A box is dashed unless it shows a proposal that a majority has reported as accepted.',
-  ]
-    .filter(Boolean)
-    .join(' ');
+    explainsDashes(rows, violation) &&
+      'A box is dashed unless it shows a proposal that a majority has reported as accepted.',
+  );
 }

@@ -1,6 +1,6 @@
 /** The picture of state: the servers' logs, side by side. */
-import { type DrawPicture, type Json, listOf, type NodeView } from '#course';
-import { legendOf, logs } from '../../shared/raft/tests/picture.ts';
+import { type DrawPicture, type Json, legendOf, listOf, type NodeView } from '#course';
+import { logs } from '../../shared/raft/tests/picture.ts';
 import { configurationFrom, describeConfiguration } from '../../shared/raft/tests/rules/configurations.ts';
 import { fieldsOf } from '../../shared/raft/tests/rules/servers.ts';
 

@@ -1,5 +1,5 @@
 /** The picture of state: each server's position, data and lost writes, and what sentinels and cluster nodes believe. */
-import { type Box, type DrawPicture, mentions, type NodeView, type PictureRow, showValue } from '#course';
+import { type Box, type DrawPicture, legendOf, mentions, type NodeView, type PictureRow, showValue } from '#course';
 import type { SentinelStatus } from '../messages.ts';
 import type { ClusterTypes, RedisTypes } from './rules/index.ts';
 
@@ -8,8 +8,6 @@ type BoxOf = (server: Server) => Omit<Box, 'column'> | false | undefined;
 type Column = readonly [heading: string, boxOf: BoxOf];
 
 const KEYS_MAX = 3;
-/** The engine cuts a longer legend off. */
-const LEGEND_MAX = 200;
 const brief = (text: string) => (text.length > 9 ? `${text.slice(0, 4)}…${text.slice(-4)}` : text || "''");
 /** A history keeps its colour. The weights tell similar IDs apart, such as a#2 and b#1. */
 const colourOf = (id: string) => [...brief(id)].reduce((sum, it, i) => sum + it.charCodeAt(0) * (i ? i + 2 : 1), 3);
@@ -118,17 +116,13 @@ export const picture: DrawPicture<RedisTypes> = (nodes, violation) => {
   const epochs = hasEpochs ? 'm@2: master m, with configuration epoch 2.' : '';
   if (servers.length === 0) return { legend: epochs, columns: ['master'], rows };
   const has = (column: string) => columns.some(([heading]) => heading === column);
-  const notes = [
+  const legend = legendOf(
+    "ID:offset: a server's position.",
     has('keys') && `Only ${KEYS_MAX} keys are shown.`,
     rows.some(({ boxes }) => boxes.some((it) => it.isTentative)) && 'Dashed: no other server has this value.',
     has('lost') && 'Lost: a write that the server acknowledged and no longer has.',
     epochs,
     has('FAIL') && 'FAIL: the nodes it has flagged.',
-  ].filter(Boolean);
-  const full = ["ID:offset: a server's position.", ...notes].join(' ');
-  return {
-    legend: full.length <= LEGEND_MAX ? full : notes.join(' '),
-    columns: columns.map(([heading]) => heading),
-    rows,
-  };
+  );
+  return { legend, columns: columns.map(([heading]) => heading), rows };
 };

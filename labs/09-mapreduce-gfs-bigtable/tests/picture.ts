@@ -2,6 +2,7 @@
 import {
   type Box,
   type DrawPicture,
+  legendOf,
   mentions,
   type NodeView,
   type Picture,
@@ -22,7 +23,6 @@ const ENTRIES = 3;
 
 const brief = (text: string) => (text.length > 10 ? `${text.slice(0, 9)}…` : text || "''");
 
-const legendOf = (...sentences: (string | false)[]) => sentences.filter(Boolean).join(' ');
 const hasBox = (rows: readonly PictureRow[], fits: (box: Box) => unknown) => rows.some(({ boxes }) => boxes.some(fits));
 const isDashed = ({ isTentative }: Box) => isTentative;
 
@@ -63,7 +63,7 @@ function summaryOf(view: NodeView<JobTypes>, violation: string): PictureRow {
 
 function boxOf({ name, type, isRunning, isCancelled }: ReturnType<typeof executionsOf>[number], column: number): Box {
   const colour = isCancelled ? 'bad' : type === 'map' ? 1 : 2;
-  return { column, text: `${name}${isCancelled ? ' ×' : ''}`, colour, isTentative: isRunning };
+  return { column, text: `${name}${isCancelled ? '×' : ''}`, colour, isTentative: isRunning };
 }
 
 const executionMarks = (rows: readonly PictureRow[]) => [

@@ -2,25 +2,20 @@
  * Raft's state as the paper draws it: the logs side by side, with a colour for each term. A program may store anything,
  * so nothing here trusts a schema.
  */
-import type { Box, DrawPicture, Json, NodeView, Picture, PictureRow } from '#course';
+import {
+  type Box,
+  type DrawPicture,
+  explainsDashes,
+  type Json,
+  legendOf,
+  type NodeView,
+  type Picture,
+  type PictureRow,
+} from '#course';
 
 /** The minimum and maximum number of indices drawn. The minimum leaves room for entries yet to come. */
 const INDICES_MIN = 4;
 const INDICES_MAX = 12;
-
-/** A longer legend would be cut off. */
-const LEGEND_MAX = 200;
-
-/** As many of the sentences as fit. The most important come first. */
-export const legendOf = (...sentences: readonly (string | false)[]): string =>
-  sentences.reduce<string>((legend, sentence) => {
-    const longer = sentence ? `${legend} ${sentence}`.trim() : legend;
-    return longer.length <= LEGEND_MAX ? longer : legend;
-  }, '');
-
-/** A report explains only what its picture shows. In the playground, the legend stays the same from step to step. */
-const explainsDashes = (rows: readonly PictureRow[], violation: string): boolean =>
-  !violation || rows.some(({ boxes }) => boxes.some(({ isTentative }) => isTentative));
 
 type Fields = { readonly [field: string]: Json | undefined };
 const fieldsOf = (value: Json | undefined): Fields => Object(value);
@@ -82,17 +77,18 @@ export function logs(nodes: readonly NodeView[], violation = '', least = violati
   const indices = indicesOf(all, least, violation);
   const later = Math.max(0, ...all.map(({ last }) => last)) > (indices.at(-1) ?? 0);
   const rows = all.map((log) => {
-    const row = rowOf(log.view, boxesOf(log, indices));
+    const row = rowOf(log.view, boxesOf(log, indices, violation !== ''));
     // In a report, a row without boxes would look like an omission.
     return violation && log.last === 0
       ? { ...row, summary: [row.summary, 'empty log'].filter(Boolean).join(', ') }
       : row;
   });
   const hasEntries = !violation || all.some(({ entries }) => entries.length > 0);
+  const shows = violation ? 'starts with its term' : 'shows its term and command';
   const [named, index, term] = /(\d+)@(\d+)/.exec(violation) ?? [];
   return {
     legend: legendOf(
-      hasEntries && `An entry shows its term and command${explainsDashes(rows, violation) ? `, and ${dashed}` : '.'}`,
+      hasEntries && `An entry ${shows}${explainsDashes(rows, violation) ? `, and ${dashed}` : '.'}`,
       notationOfSets(rows, violation),
       named !== undefined && `${named} means index ${index}, term ${term}.`,
       rows.some(({ summary }) => /^(learner|non-member)/.test(summary)) &&
@@ -105,7 +101,9 @@ export function logs(nodes: readonly NodeView[], violation = '', least = violati
 
 /** Explains the parts of a configuration that these rows have. */
 function notationOfSets(rows: readonly PictureRow[], violation: string): string | false {
-  const sets = rows.flatMap(({ boxes }) => boxes.flatMap(({ detail }) => (detail?.startsWith('{') ? detail : [])));
+  const sets = rows.flatMap(({ boxes }) =>
+    boxes.flatMap(({ text, detail }) => /^\d+ \{.*/.exec(`${text} ${detail ?? ''}`) ?? []),
+  );
   const joint = sets.some((it) => it.includes('}+{')) ? '+{new voters}' : '';
   const learners = sets.some((it) => it.includes(' L{')) ? ' L{learners}' : '';
   const [bare] = (violation && /(?<=[{,])\d+/.exec(sets.join())) || [];
@@ -147,7 +145,7 @@ function indicesOf(all: readonly Log[], least: number, violation: string): numbe
   return Array.from({ length: Math.min(INDICES_MAX, end - from + 1) }, (_, i) => from + i);
 }
 
-function boxesOf(log: Log, indices: readonly number[]): Box[] {
+function boxesOf(log: Log, indices: readonly number[], isReport: boolean): Box[] {
   const { view, entries, first, last, snapshot, commit } = log;
   const [from = 1] = indices;
   const boxes: Box[] = [];
@@ -160,9 +158,11 @@ function boxesOf(log: Log, indices: readonly number[]): Box[] {
     if (index <= snapshot || index < first || index > last) continue;
     const term = termAt(log, index);
     const detail = commandOf(fieldsOf(fieldsOf(entries[index - first]).command));
-    boxes.push({ column, text: String(term), detail, colour: term, isTentative: index > commit });
+    // A narrow terminal drops the details, but a report cannot do without the configurations.
+    const words = isReport && detail.startsWith('{') ? { text: `${term} ${detail}` } : { text: String(term), detail };
+    boxes.push({ column, ...words, colour: term, isTentative: index > commit });
   }
-  if (last > 0 && last < from) boxes.push({ column: 0, text: `← ${last}`, detail: 'last index' });
+  if (last > 0 && last < from) boxes.push({ column: 0, text: `ends at ${last}` });
   if (last >= from + indices.length)
     boxes.push({ column: indices.length, text: `… ${last}`, isTentative: last > Math.max(commit, snapshot) });
   return boxes;
