@@ -26,10 +26,13 @@ async function graded(lab: string, program: string | Edits, asked: Asked, checks
   return { report, first, run, typeErrors: found?.typeErrors, text: lines.replace(/\s+/g, ' ') };
 }
 
+const CLOCKS = '01-lamport-clock';
+const COMMIT = '02-two-phase-commit';
 const GOSSIP = '03-gossip';
 const PAXOS = '04-single-decree-paxos';
 const ELECTION = '05-raft-election';
 const REPLICATION = '06-raft-replication';
+const MEMBERSHIP = '07-raft-membership';
 const STORE = '10-sharded-store';
 
 test('two leaders: the picture has both, and the model check has no times', async () => {
@@ -64,7 +67,7 @@ test('an empty log reports the current term: the cause leads, and a part with al
 });
 
 test('storage is never read after a restart: no harmless type error is quoted, and a print never ran', async () => {
-  const { text, typeErrors } = await graded(
+  const { run, text, typeErrors } = await graded(
     PAXOS,
     {
       'acceptor.ts': [
@@ -78,7 +81,8 @@ test('storage is never read after a restart: no harmless type error is quoted, a
   expect(typeErrors).not.toEqual([]);
   expect(text).toMatch(/After the restart in #\d+, a1 never read `acceptor` from its storage; `recover` never ran/);
   expect(text).toContain('never reaches the print at acceptor.ts:10');
-  expect(text).not.toMatch(/Type error|before you send|Write first/);
+  expect(text).not.toContain('Type error');
+  expect(run.cause).not.toMatch(/\bsends?\b/);
 });
 
 test('a failed expectation says what was sent instead, and that event is the focus', async () => {
@@ -132,5 +136,30 @@ test('no value is blamed if the program also fails with ordinary ones', async ()
 
 test("lab 10 shows the guilty group and the student's own fields", async () => {
   const { text } = await graded(STORE, 'drain-skips-readers', { test: 'slow-reader-after-move' });
+  expect(text).toMatch(/State at the end .* g2 \[not served, locked by t1\]/);
+  expect(text).toContain('prepare(attempt.id=t1');
+  expect(text).toContain('state.branches[0]');
   expect(text).not.toMatch(/isTicking|group\.state/);
+});
+
+test('a transaction that is drawn has a beginning, and a restart that is cut short shows what was lost', async () => {
+  const { text } = await graded(COMMIT, 'work-lost-in-a-crash', { test: 'recovery-cut-off' });
+  expect(text).toMatch(/begin\(tx=t2.*outcome\(tx=t2/);
+  expect(text).toMatch(/had it finished:.*70 → 100/);
+});
+
+test('the picture shows which copy of a page is bad', async () => {
+  const { text } = await graded(COMMIT, 'no-read-back', { part: 'A' });
+  expect(text).toMatch(/State at the end .*\(bad *\) \("a"/);
+});
+
+test('a legend is not cut off, and explains only what the picture has', async () => {
+  expect((await graded(CLOCKS, 'ties-to-the-other', { part: 'B' })).text).toContain('unless it is holding.');
+  const { text } = await graded(MEMBERSHIP, 'distance-from-commit', { test: 'learner-behind-a-backlog' });
+  expect(text).toMatch(/\(1 \{1,2,3\}\) .* A configuration reads/);
+});
+
+test('the code of the event that the likely cause cites is named', async () => {
+  const { text } = await graded(GOSSIP, 'has-all-up-to-its-time', { test: 'scripted-mail' });
+  expect(text).toMatch(/Likely cause .*#(\d+).* Ran in #\1 [^#]*`resolve`/);
 });

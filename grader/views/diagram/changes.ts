@@ -19,8 +19,10 @@ const UNBROKEN = 36;
 /** Empty if the event's stores say it all. */
 export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[] {
   const { changes = [], cause } = event;
-  // A handler always runs to its end, so some of these would come after the crash.
-  if (event.cut?.lost && !context.verbose) return [];
+  const isRestart = cause.kind === 'start' && cause.boot > 1;
+  // A handler always runs to its end, so some of these would come after the crash. But only the first of several
+  // restarts in a row can show what the node has lost.
+  if (event.cut?.lost && !isRestart && !context.verbose) return [];
   // For the same reason, a restart must not claim to lose a value that the node may never have had.
   const doubtful = context.past.doubtful.get(event.node) ?? [];
   const isNews = (change: FieldChange) => !isStored(change, event) && !doubtful.some((it) => contains(it, change));
@@ -35,10 +37,9 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
     listed.sort((a, b) => Number(a.value !== undefined) - Number(b.value !== undefined));
   const firsts = new Set(distinct(listed, aliasKey));
   listed.sort((a, b) => Number(firsts.has(b)) - Number(firsts.has(a)));
-  const isRestart = cause.kind === 'start' && cause.boot > 1;
   if (isRestart) listed.sort((a, b) => Number(isNothing(b.value)) - Number(isNothing(a.value)));
   const wording = (most: number, write: (change: FieldChange) => string) =>
-    `${isRestart ? 'across the crash:' : 'changes'} ${someOf(listed.map(write).map(withoutSameParent).map(unbroken), most)}`;
+    `${leadOf(event, isRestart)} ${someOf(listed.map(write).map(withoutSameParent).map(unbroken), most)}`;
   if (context.verbose) return [{ topic: 'changes', wordings: [wording(listed.length, wholeText)] }];
   const isDetailed = isCited(event, context) || isRestart;
   const wordings: string[] = [];
@@ -56,6 +57,11 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
       );
   }
   return [{ topic: 'changes', wordings }];
+}
+
+function leadOf({ cut }: HandlerEvent, isRestart: boolean): string {
+  if (cut?.lost) return isRestart ? 'across the crash, had it finished:' : 'would have changed';
+  return isRestart ? 'across the crash:' : 'changes';
 }
 
 /** Whether the field of `part` is that of `whole`, or lies inside it. */

@@ -3,10 +3,12 @@ import { citedEvents } from '../../engine/trace/describe.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
 
 export type CitingRun = Pick<Counterexample, 'events' | 'facts' | 'focus' | 'wait'> &
-  Partial<Pick<Counterexample, 'cause' | 'because'>>;
+  Partial<Pick<Counterexample, 'cause' | 'because' | 'diagnosis'>>;
 
-export function citedIn({ events, facts, focus, wait, cause }: CitingRun): number[] {
-  const inWords = [cause, wait?.instead].flatMap((sentence) => citedEvents(sentence ?? ''));
+export function citedIn({ events, facts, focus, wait, because, diagnosis, cause }: CitingRun): number[] {
+  const inWords = [because, wait?.duty, wait?.instead, diagnosis, cause].flatMap((sentence) =>
+    citedEvents(sentence ?? ''),
+  );
   const numbers = new Set([...facts.map(({ event }) => event), focus, ...inWords]);
   return events.flatMap(({ n }) => (numbers.has(n) ? n : []));
 }

@@ -96,15 +96,17 @@ function groupsOf(event: HandlerEvent, printed: ReadonlyMap<number, unknown>, co
     const last = groups.at(-1);
     const isUnmarked = last?.marks.length === 0 && marks.length === 0;
     const mayJoin = last !== undefined && !context.verbose && !printed.has(start);
-    if (
-      mayJoin &&
-      (isUnmarked ? areAlike(last.effects[0], effect) : last.effects.every((it) => isSameSend(it, effect)))
-    ) {
+    if (mayJoin && (isUnmarked ? areAlike(last.effects[0], effect) : continuesBroadcast(last, effect, marks))) {
       last.effects.push(effect);
       last.marks.push(...marks);
     } else groups.push({ effects: [effect], start, marks });
   }
   return groups;
+}
+
+/** Two facts never share a phrase, because the reader could not tell which send is which. */
+function continuesBroadcast(group: Group, effect: TraceEffect, marks: readonly number[]): boolean {
+  return (group.marks.length === 0 || marks.length === 0) && group.effects.every((it) => isSameSend(it, effect));
 }
 
 /** Whether they send the same message to different nodes. */

@@ -159,3 +159,11 @@ test('a round has every step that repeats, at every node, or else it is not call
   };
   expect([1, 4, 11, 12].map(roundOf)).toEqual([3, 9, 23, 'a part']);
 });
+
+test('a played peer is drawn if its answer was dropped', () => {
+  const run = new Run();
+  const asked = run.ask('a', { type: 'go' }, [send('b', { type: 'question' }), send('c', { type: 'question' })]);
+  const lost = run.deliver(asked, 'b', [unsent('a', { type: 'answer' }, 'dropped')]);
+  run.deliver(asked, 'c');
+  expect(waitEvents({ ...drawn(run), played: ['b', 'c'] }, waiting).history).toEqual(new Set([asked, lost]));
+});

@@ -52,7 +52,7 @@ export function waitEvents(run: WaitingRun, wait: Wait): WaitEvents {
   const { events, facts, played = [] } = run;
   const steps = stepsOf(events, played);
   const faults = events.filter(isFault).slice(-eventsMax.faults);
-  const history = new Set([...citedIn(run), ...numbersOf(faults)]);
+  const history = new Set([...citedIn(run), ...numbersOf(faults), ...numbersOf(playedLosses(run))]);
   const { cycleFrom } = wait;
   const forgetting = removals(steps, wait.since);
   // A model check finds a shortest path, and knows exactly what repeats.
@@ -152,6 +152,14 @@ const numbersOf = (events: readonly { readonly n: number }[]): number[] => event
 
 const isDisturbed = (effect: TraceEffect): boolean =>
   effect.kind === 'send' && (effect.fate === 'dropped' || effect.copies > 1);
+
+/** The last handlers of played nodes whose message to the program was dropped. Without them, a peer seems silent. */
+function playedLosses({ events, played = [] }: WaitingRun): TraceEvent[] {
+  const isLoss = (it: TraceEffect) => it.kind === 'send' && it.fate === 'dropped' && !played.includes(it.to);
+  return events
+    .filter((event) => event.kind === 'handler' && played.includes(event.node) && event.effects.some(isLoss))
+    .slice(-eventsMax.disturbed);
+}
 
 function downAtTheEnd(events: readonly TraceEvent[]): Set<NodeId> {
   const down = new Set<NodeId>();

@@ -6,7 +6,7 @@
 import { isFault } from '../../engine/trace/awaited.ts';
 import { clientLines } from '../../engine/trace/client-lines.ts';
 import { cycleLines } from '../../engine/trace/cycle.ts';
-import { describeNote, name, nodeList } from '../../engine/trace/describe.ts';
+import { describeNote, name, nodeList, timeOf } from '../../engine/trace/describe.ts';
 import { hasGap } from '../../engine/trace/details.ts';
 import type { NodeError, TraceEvent } from '../../engine/trace/events.ts';
 import type { Picture } from '../../engine/trace/picture.ts';
@@ -69,7 +69,9 @@ export function counterexampleLines(
   return [
     ...entryLines([...claimEntries(counterexample, verdict), ...callEntries(counterexample.call)], style, folder),
     ...entryLines(causeEntries(counterexample), style, folder),
-    ...(counterexample.events.length === 0 ? [] : ['', ...runLines(counterexample, style), '']),
+    ...(counterexample.events.length === 0
+      ? factLines(counterexample, style)
+      : ['', ...runLines(counterexample, style), '']),
     ...drawingLines(counterexample, style),
     ...stateLines(counterexample, style),
     ...entryLines(readEntries(counterexample), style),
@@ -241,7 +243,7 @@ function captionOf({ kind, numbers }: KeyEvents, { events }: DrawnRun): string |
     case 'all':
       return `${share}: the others happen at nodes that the test plays.`;
     case 'needed':
-      return `${share}: these are enough to cause the failure.`;
+      return `${share}: the key ones. The others fall in the gaps of the # column.`;
     case 'nearest':
       return `${share}: those closest to the failure. The cause may be among the others.`;
     default:
@@ -358,11 +360,12 @@ function eventWords(counterexample: Counterexample): string {
   );
 }
 
-/** The two facts in words, for a reader who does not get the diagram. */
-export function factLines({ facts }: Counterexample, style: Style): string[] {
-  const lines = facts.flatMap(({ event, text }, i) =>
-    hang(`  ${style.circled(i === 0 ? 1 : 2)} #${event}  `, text, style.width),
-  );
+/** The two facts in words, for a reader who does not get the diagram. A real cluster has times, but no events. */
+export function factLines({ facts, events, isUntimed }: Counterexample, style: Style): string[] {
+  const lines = facts.flatMap(({ event, atMicros, text }, i) => {
+    const when = events.length === 0 && !isUntimed ? timeOf(atMicros) : `#${event}`;
+    return hang(`  ${style.circled(i === 0 ? 1 : 2)} ${when}  `, text, style.width);
+  });
   return lines.length === 0 ? [] : [...lines, ''];
 }
 

@@ -1,5 +1,5 @@
 /** What a report says about the code that a run executed, and about the code that it did not. */
-import { name } from '../../engine/trace/describe.ts';
+import { citedEvents, name } from '../../engine/trace/describe.ts';
 import type { HandlerEvent, RanFunction, TraceEvent, Unreached } from '../../engine/trace/events.ts';
 import { typeOf, word } from '../../engine/trace/short.ts';
 import { listOf, mentions } from '../../engine/trace/text.ts';
@@ -23,25 +23,40 @@ const asCode = (name: string): string => `\`${name}\``;
 
 /**
  * The function that deals with this kind of event. Programs usually name it after the message or the request, as in
- * `onVoteReply`. Otherwise it is the handler itself.
+ * `onVoteReply`. One such function may only forward to another, so the one that executed the most lines is chosen.
+ * If there is none, it is the handler itself.
  */
 export function mainFunctionOf({ cause, ran = [] }: HandlerEvent): RanFunction | undefined {
   const letters = (text: string) => text.toLowerCase().replace(/[^a-z]/g, '');
   const handler = ran.find((it) => shortName(it.name) === handlerNames[cause.kind]) ?? ran[0];
   const subject = cause.kind === 'deliver' ? cause.message : cause.kind === 'request' ? cause.request : null;
   const type = letters(typeOf(subject));
-  // In another file, a function that is called just `read` is more likely to be a getter.
-  const prefixesIn = (file: string) => ['on', 'handle', 'receive', ...(file === handler?.file ? [''] : [])];
-  const isNamed = (it: RanFunction) =>
-    prefixesIn(it.file).some((prefix) => letters(shortName(it.name)) === prefix + type);
-  return (type === '' ? undefined : ran.find(isNamed)) ?? handler;
+  if (type === '') return handler;
+  const names = [type, `${type}d`, `${type}ed`, `on${type}`, `handle${type}`, `receive${type}`];
+  const named = ran.filter((it) => names.includes(letters(shortName(it.name))));
+  // In another file, a short function that is called just `read` is more likely to be a getter.
+  const isSure = (it: RanFunction) => it.file === handler?.file || !letters(shortName(it.name)).startsWith(type);
+  const candidates = named.some(isSure) || handler === undefined ? named : [handler, ...named];
+  return candidates.toSorted((a, b) => b.lines.length - a.lines.length)[0];
 }
 
-/** The code of the handler that broke the rule. An exception has its own line, which says more. */
-export function ranEntries({ events, focus, where }: Counterexample): Entry[] {
-  const event = events.find(({ n }) => n === focus);
-  const main = event?.kind === 'handler' && where === null ? mainFunctionOf(event) : undefined;
-  if (event?.kind !== 'handler' || main === undefined) return [];
+/**
+ * The code of the handler that broke the rule and, if the likely cause points only to other events, of the last of
+ * those. An exception has its own line, which says more.
+ */
+export function ranEntries({ events, focus, where, cause }: Counterexample): Entry[] {
+  if (where !== null) return [];
+  const handlers = events.filter((it) => it.kind === 'handler');
+  const cited = citedEvents(cause ?? '');
+  const blamed = cited.some((n) => n === focus)
+    ? undefined
+    : handlers.findLast(({ n, ran }) => ran && cited.includes(n));
+  return handlers.filter((it) => it === blamed || it.n === focus).flatMap(entriesOf);
+}
+
+function entriesOf(event: HandlerEvent): Entry[] {
+  const main = mainFunctionOf(event);
+  if (main === undefined) return [];
   // If there are too many, those that did the most stay.
   const { ran = [] } = event;
   const largest = ran.toSorted((a, b) => Number(b === main) - Number(a === main) || b.lines.length - a.lines.length);

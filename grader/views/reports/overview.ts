@@ -43,14 +43,14 @@ export function pointsNotJudged({ properties, points, of, cap }: PartResult): nu
   return Math.min(waiting, (cap?.points ?? of) - points);
 }
 
-const capNotes = { safety: 'unsafe', 'gives-up': 'gets stuck', exception: 'throws', endless: 'does not end' };
+const capNotes = { safety: 'unsafe', 'gives-up': 'fails basic cases', exception: 'throws', endless: 'does not end' };
 
 /** What goes with a part's points: "at step A2, so far". */
 export function partNote(report: GradeReport, part: PartResult): string {
   const notes: string[] = [];
   if (isUnstarted(report, part)) notes.push(todosOf(report, part).length > 0 ? 'not started' : 'optional');
   else if (isUnfinished(report, part.id)) notes.push(`at step ${nextStepOf(report, part.id)?.id}`);
-  else if (part.cap !== null && (part.cap.part === part.id || cappedPoints(part) > 0))
+  else if (part.cap !== null && (part.cap.part === part.id || part.points >= part.cap.points || cappedPoints(part) > 0))
     notes.push(part.cap.part === part.id ? capNotes[part.cap.cause] : `limited by part ${part.cap.part}`);
   const mayChange = pointsNotJudged(part) > 0 || testsOfPart(report, part).some(({ why }) => why === 'skipped');
   if (mayChange && part.points > 0) notes.push('so far');

@@ -91,8 +91,7 @@ function checkLines(run: Counterexample | null, style: Style, options: TopicOpti
 }
 
 function failingRunLines(run: Counterexample, style: Style, options: TopicOptions): string[] {
-  if (run.events.length === 0) return [];
-  if (options.showsRun === false) return factLines(run, style);
+  if (run.events.length === 0 || options.showsRun === false) return factLines(run, style);
   if (options.diagrams === false) return [...factLines(run, style), ...finalStateLines(run, style)];
   return [...drawingLines(run, style), ...runLines(run, style), '', ...stateLines(run, style)];
 }

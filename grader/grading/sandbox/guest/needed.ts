@@ -13,8 +13,7 @@ import { PartialReplay, RecordedSchedule } from '../../../engine/simulator/parti
 import type { WorldPlan } from '../../../engine/simulator/plan.ts';
 import type { World } from '../../../engine/simulator/world.ts';
 import { isFault } from '../../../engine/trace/awaited.ts';
-import { eventOf, refOf, type TraceEvent } from '../../../engine/trace/events.ts';
-import { typeOf } from '../../../engine/trace/short.ts';
+import { eventOf, type HandlerEvent, refOf, type TraceEvent } from '../../../engine/trace/events.ts';
 import { makeWorld, type Run, type WorldTest } from '../../course/make-world.ts';
 import { withOnly } from '../../course/rules-of.ts';
 
@@ -78,9 +77,9 @@ export function recordFailure(
 }
 
 /**
- * The numbers of the events to draw, in order: the faults, and what else it takes to fail with the same sentence. The
- * events of played nodes are left out, and so are first boots from empty storage that only set timers.
- * Null if the failure does not recur when its schedule is replayed.
+ * The numbers of the events to draw, in order: the faults, and what else it takes to fail with the same sentence and
+ * the same values. The events of played nodes are left out, and so are first boots from empty storage that only set
+ * timers. Null if the failure does not recur when its schedule is replayed.
  */
 export function findNeeded(
   test: WorldTest,
@@ -92,9 +91,10 @@ export function findNeeded(
   if (failure === undefined) return null;
   const isPlayed = (event: TraceEvent) => event.kind === 'handler' && played.has(event.node);
   const isAlwaysDrawn = (event: TraceEvent) => isFault(event) || failure.cited.includes(event.n);
-  const kinds = events.map(effectKinds);
-  // Otherwise the replay might fail for a reason of its own, which the recorded events do not show.
-  const actsAlike = (event: TraceEvent) => isPlayed(event) || effectKinds(event) === kinds[event.n];
+  const recorded = events.map(valuesIn);
+  // A diagram shows the recorded values. If one of them came from an event that is left out, it would seem to come
+  // from nowhere, like the commit of a transaction that nobody began.
+  const actsAlike = (event: TraceEvent) => isPlayed(event) || valuesIn(event) === recorded[event.n];
   const needed = neededEvents({
     events,
     budget: request.budget,
@@ -106,19 +106,26 @@ export function findNeeded(
     },
   });
   const isPlainBoot = (event: TraceEvent) =>
-    event.kind === 'handler' && event.cause.kind === 'start' && !preloaded.has(event.node) && kinds[event.n] === '';
+    event.kind === 'handler' &&
+    event.cause.kind === 'start' &&
+    !preloaded.has(event.node) &&
+    visibleEffects(event).length === 0;
   const hidden = new Set(
     events.filter((event) => (isPlayed(event) || isPlainBoot(event)) && !isAlwaysDrawn(event)).map(({ n }) => n),
   );
   return needed?.filter((n) => !hidden.has(n)) ?? null;
 }
 
-function effectKinds(event: TraceEvent): string {
+/** What a handler receives, sends, stores and outputs, as a string to compare. */
+function valuesIn(event: TraceEvent): string {
   if (event.kind !== 'handler') return '';
-  const kinds = event.effects.flatMap((effect) => {
-    if (effect.kind === 'send') return [`send ${typeOf(effect.message)}`];
-    if (effect.kind === 'output') return [`output ${typeOf(effect.value)}`];
-    return effect.kind === 'write' || effect.kind === 'put' ? [effect.kind] : [];
+  return JSON.stringify([event.cause.kind === 'deliver' ? event.cause.message : null, visibleEffects(event)]);
+}
+
+/** A send lacks its fate, because a replay has no network. */
+function visibleEffects({ effects }: HandlerEvent): object[] {
+  return effects.flatMap((effect): object[] => {
+    if (effect.kind === 'send') return [{ to: effect.to, message: effect.message }];
+    return effect.kind === 'write' || effect.kind === 'put' || effect.kind === 'output' ? [effect] : [];
   });
-  return [...new Set(kinds)].sort().join();
 }
