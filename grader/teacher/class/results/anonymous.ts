@@ -4,10 +4,10 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
-import { describeFact } from '../../../engine/trace/describe.ts';
+import { citedEvents, describeFact } from '../../../engine/trace/describe.ts';
 import { effectOf, type TraceEvent } from '../../../engine/trace/events.ts';
 import type { Manifest } from '../../../grading/course/manifest.ts';
-import type { Counterexample } from '../../../grading/judge/report.ts';
+import type { Counterexample, Wait } from '../../../grading/judge/report.ts';
 import { ownPathsOf } from '../../../grading/loader/own-files.ts';
 import { rootFor } from '../../../grading/loader/root.ts';
 
@@ -114,13 +114,53 @@ function unquoted(text: string, quoted: string, pseudonym: string): string {
   return text;
 }
 
-/** Leaves out what the program printed, its fields, and the text of its exception. */
+/** Those of the fields that are present. Only listed fields are published, so that a new one cannot leak. */
+const pick = <T extends object, K extends keyof T>(from: T, keys: readonly K[]) =>
+  Object.fromEntries(keys.filter((key) => from[key] !== undefined).map((key) => [key, from[key]])) as Pick<T, K>;
+
+/** Leaves out what a handler printed, its node's fields, the code that ran, and the text of its exception. */
 function withoutDetails(event: TraceEvent): TraceEvent {
-  if (event.kind !== 'handler') return event;
-  const { nodeError, cause, notes: _notes, changes: _changes, file: _file, ...rest } = event;
-  // The cause comes first, so that `Pseudonyms` meets a string in the request before it meets it in the effects.
-  return { cause, ...rest, ...(nodeError && { nodeError: { kind: nodeError.kind, text: '…' } }) };
+  const common = ['n', 'at', 'kind'] as const;
+  switch (event.kind) {
+    case 'handler':
+      return {
+        // `Pseudonyms` must meet a string in the request before it meets it in the effects.
+        ...pick(event, [...common, 'node', 'cause', 'effects', 'cut', 'status']),
+        ...(event.nodeError && { nodeError: { kind: event.nodeError.kind, text: '…' } }),
+      };
+    case 'lost':
+      return pick(event, [...common, 'node', 'from', 'message', 'sent', 'why']);
+    case 'lost-request':
+      return pick(event, [...common, 'node', 'request']);
+    case 'crash':
+      return pick(event, [...common, 'node', 'inHandler']);
+    case 'pause':
+    case 'resume':
+      return pick(event, [...common, 'node']);
+    case 'disk':
+      return pick(event, [...common, 'node', 'copy', 'page', 'change']);
+    case 'clock':
+      return pick(event, [...common, 'node', 'rate', 'stepMs']);
+    case 'partition':
+    case 'heal':
+      return pick(event, [...common, 'sides', 'oneWay']);
+    case 'healed':
+      return pick(event, common);
+    case 'observe':
+      return pick(event, [...common, 'node', 'status']);
+    default:
+      return event satisfies never;
+  }
 }
+
+const anonymousWait = (wait: Wait, pseudonyms: Pseudonyms): Wait => ({
+  ...pick(wait, ['nodes', 'isAny', 'since', 'until', 'endMicros', 'cycleFrom', 'inFlight']),
+  timers: wait.timers.map((timer) => pseudonyms.inData(pick(timer, ['node', 'name', 'dueMicros']))),
+  ...pseudonyms.inTexts(pick(wait, ['duty', 'instead'])),
+});
+
+/** Times and the positions of effects are large numbers, like students' ids, but the simulator chooses them. */
+const simulated = new Set(['at', 'atMicros', 'dueMicros', 'endMicros', 'inFlight', 'ref', 'sent']);
 
 /**
  * The counterexample of a violated rule, without its seed, transcript, notes, exception texts and source locations, and
@@ -128,36 +168,39 @@ function withoutDetails(event: TraceEvent): TraceEvent {
  * the program's), or if the program uses a student's id as a number.
  */
 export function anonymous(given: Counterexample, vocabulary: Vocabulary): Counterexample | undefined {
-  const { property, rule, source, cause, lecture, spec, nodes, played, needed, because, drawing, pictures } = given;
   if (given.events.length === 0) return undefined;
-  const pseudonyms = new Pseudonyms(vocabulary, nodes);
+  const pseudonyms = new Pseudonyms(vocabulary, given.nodes);
   const events = pseudonyms.inData(given.events.map(withoutDetails));
-  const facts = given.facts.flatMap((fact) => {
-    const event = events.find(({ n }) => n === fact.event);
-    return event === undefined ? [] : { ...fact, text: describeFact(event, effectOf(fact.ref)) };
+  const facts = given.facts.flatMap(({ ref, event: number, atMicros }) => {
+    const event = events.find(({ n }) => n === number);
+    return event === undefined ? [] : { ref, event: number, atMicros, text: describeFact(event, effectOf(ref)) };
   });
-  const wait = given.wait && {
-    ...given.wait,
-    timers: given.wait.timers.map((timer) => ({ ...timer, name: pseudonyms.inData(timer.name) })),
-    duty: pseudonyms.inTexts(given.wait.duty),
-  };
-  const texts = pseudonyms.inTexts({ because, ...(drawing && { drawing }), ...(pictures && { pictures }) });
-  // Times and the positions of effects are large numbers too, but the simulator chooses them.
-  const data = JSON.stringify([events, texts], (key, it) => (key === 'at' || key === 'sent' ? undefined : it));
-  if (data.match(/\d{5,}/g)?.some((number) => vocabulary.people.has(number))) return undefined;
-  const lesson = { property, rule, source, cause, lecture, ...(spec && { spec }) };
-  return {
-    ...lesson,
-    ...texts,
-    ...(wait && { wait }),
-    ...(played && { played }),
-    ...(needed && { needed }),
-    nodes,
+  const fromRun = {
+    ...(given.wait && { wait: anonymousWait(given.wait, pseudonyms) }),
+    ...pseudonyms.inTexts(pick(given, ['because', 'cause', 'drawing', 'pictures', 'earlier'])),
     events,
     facts,
+  };
+  const data = JSON.stringify(fromRun, (key, it) => {
+    // As a string, it keeps a field of the program's that happens to be called `at`.
+    if (chosen.has(key)) return JSON.stringify(it);
+    return simulated.has(key) ? undefined : it;
+  });
+  if (data.match(/\d{5,}/g)?.some((number) => vocabulary.people.has(number))) return undefined;
+  return {
+    // No program can put any text into these.
+    ...pick(given, ['property', 'rule', 'source', 'lecture', 'spec']),
+    ...pick(given, ['nodes', 'played', 'isUntimed', 'caveat', 'needed']),
+    ...fromRun,
     where: null,
     seed: null,
     shrunk: null,
     transcript: null,
   };
+}
+
+/** Whether a likely cause can be shown without its run. Any of its words may then be a quotation of the program. */
+export function canStandAlone(cause: string, { course, people }: Vocabulary): boolean {
+  const isFit = (word: string) => !people.has(word.toLowerCase()) && (course.has(word) || isLabel(word));
+  return citedEvents(cause).length === 0 && wordsOf(cause).every(isFit);
 }

@@ -3,7 +3,7 @@ import { gradingOf } from '#dev/edited-solution';
 import { halfWay, skeleton } from '#dev/sample-endings';
 import { sampleReport } from '#dev/sample-reports';
 import { refOf, type TraceEvent } from '../../../engine/trace/events.ts';
-import type { Counterexample, GradeReport } from '../../../grading/judge/report.ts';
+import { Counterexample, type GradeReport } from '../../../grading/judge/report.ts';
 import { loadManifest } from '../../../grading/loader/load-manifest.ts';
 import { courseRoot } from '../../../grading/loader/root.ts';
 import { anonymous, vocabularyOf } from './anonymous.ts';
@@ -72,8 +72,8 @@ test('the example is the run that needs the fewest events, and only those are dr
 });
 
 test('a likely cause belongs to the run that is shown, and does not depend on the order of the students', async () => {
-  const withoutRuns = ['A crash.', 'A pause.', null].map((cause) =>
-    student(`${cause}`, changed({ cause, events: [] })),
+  const withoutRuns = ['A crash.', 'A pause.', null].map((cause, place) =>
+    student(`s${place}`, changed({ cause, events: [] })),
   );
   expect(textOf(await pageOf(withoutRuns))).toContain('A crash.');
   expect(await pageOf(withoutRuns.toReversed())).toBe(await pageOf(withoutRuns));
@@ -100,6 +100,10 @@ describe('nothing on the page says whose program it is', () => {
         cause: { kind: 'request', request: { type: 'ask', id: 'question-17' } },
         notes: [{ text: name, after: 0 }],
         changes: [{ path: [name], value: name, text: name }],
+        file: name,
+        ran: [{ name, file: name, from: 1, to: 1, lines: [1] }],
+        unread: { keys: [name], readers: [name] },
+        unreached: { ranges: [], prints: [{ file: name, line: 1 }] },
         effects: [
           { kind: 'send', to: 'p2', message: data, fate: 'sent', copies: 1 },
           { kind: 'set-timer', name, ms: 1 },
@@ -123,6 +127,16 @@ describe('nothing on the page says whose program it is', () => {
     return {
       ...sample,
       because: `p1 sent "${name}" for question-17.`,
+      cause: `p1 never cancels ${name}.`,
+      wait: {
+        nodes: ['p1'],
+        duty: `answer ${name}`,
+        instead: `In #0, p1 outputs ${name}.`,
+        since: null,
+        endMicros: 0,
+        timers: [{ node: 'p1', name, dueMicros: 1000 }],
+        inFlight: [],
+      },
       where: { file: `${name}.ts`, line: 1 },
       facts: [{ ref: refOf(0, 1), event: 0, atMicros: 0, text: name }],
       events,
@@ -150,6 +164,40 @@ describe('nothing on the page says whose program it is', () => {
 
   test("a run with a student's id as a number is not shown", () => {
     expect([20261234, 1234].map((it) => anonymous(runWith(it), vocabulary) !== undefined)).toEqual([false, true]);
+  });
+
+  test('nor is one that has the id only in a sentence, or in a field that is named like a time', () => {
+    const run = runWith('x');
+    const changes: Partial<Counterexample>[] = [
+      { cause: 'p1 counts to 20261234.' },
+      { wait: { ...run.wait!, instead: 'p1 outputs 20261234.' } },
+      { events: [{ kind: 'observe', n: 2, at: 0, node: 'p1', status: { at: 20261234 } }] },
+    ];
+    for (const change of changes) expect(anonymous({ ...run, ...change }, vocabulary)).toBeUndefined();
+  });
+
+  test('a field that is added later is not published', () => {
+    const run = runWith('x');
+    const grown = <T>(it: T): T => ({ ...it, author: 'Long' });
+    const wait = grown({ ...run.wait!, timers: run.wait!.timers.map(grown) });
+    const later = grown({ ...run, wait, events: run.events.map(grown), facts: run.facts.map(grown) });
+    expect(anonymous(later, vocabulary)).toEqual(anonymous(run, vocabulary));
+  });
+
+  test('each field of a counterexample comes from the test and is kept, or is cleaned, or is left out', () => {
+    const testedAbove = ['events', 'facts', 'wait', 'nodes'];
+    const fields = Object.keys(Counterexample.properties).filter((it) => !testedAbove.includes(it));
+    const signed = { ...runWith('Zebedee'), ...Object.fromEntries(fields.map((it) => [it, 'Zebedee'])) };
+    const found: Record<string, unknown> = anonymous(signed, vocabulary)!;
+    const fieldsWith = (value: string | null) => fields.filter((it) => (found[it] ?? null) === value).join(' ');
+    expect(fieldsWith('Zebedee')).toBe('property rule source lecture spec played isUntimed caveat needed');
+    expect(fieldsWith('anon1')).toBe('because cause drawing pictures earlier');
+    expect(fieldsWith(null)).toBe('where seed shrunk focus call diagnosis transcript');
+  });
+
+  test.each(['quillfeather', 'Long', '20261234', '#3'])('a cause without a run cannot mention %s', async (text) => {
+    const report = changed({ cause: `p1 forgets ${text}.`, events: [] });
+    expect(await pageOf([student('20261234', report, '20261234', 'Zebedee Long')])).not.toContain('p1 forgets');
   });
 
   test('a real program that signs all it can', async () => {

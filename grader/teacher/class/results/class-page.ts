@@ -11,7 +11,7 @@ import { escaped } from '../../../views/viewer/svg.ts';
 import { bundle } from '../../../web/page/bundle.ts';
 import { pageOf } from '../../../web/page/pages.ts';
 import { renderCounterexamplePage } from '../../../web/report/html.ts';
-import { anonymous, vocabularyOf } from './anonymous.ts';
+import { anonymous, canStandAlone, vocabularyOf } from './anonymous.ts';
 import type { Result, Score } from './result.ts';
 
 type Student = Pick<Result, 'name' | 'id' | 'team' | 'score'>;
@@ -55,7 +55,7 @@ export async function classPage<S extends Student>(
       if (!report || !vocabulary || !failure?.counterexample) continue;
       // A rule that includes those of an earlier lab has one cause for each of them.
       const { rule, cause } = failure.counterexample;
-      if (rule === mistake.rule.rule && cause !== null) mistake.causes.push(cause);
+      if (rule === mistake.rule.rule && cause !== null && canStandAlone(cause, vocabulary)) mistake.causes.push(cause);
       const counterexample = anonymous(failure.counterexample, vocabulary);
       const example = counterexample && { counterexample, isUnstarted: report.unstarted.includes(failure.part) };
       if (example && (!mistake.example || byLength(example, mistake.example) < 0)) mistake.example = example;
