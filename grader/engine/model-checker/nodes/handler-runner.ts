@@ -20,6 +20,11 @@ export interface Setting {
   readonly bounds: Bounds;
   /** Distinguish one shared object from two equal ones from the start. Used for single runs. */
   readonly tellsApart?: boolean;
+  /**
+   * Believe a handler that appears only to print the time. Checking that takes reruns, which a tracer would mistake
+   * for the handler's own work, and only a search needs the result.
+   */
+  readonly trustsPrints?: boolean;
 }
 
 /** What one handler did. */

@@ -228,7 +228,7 @@ export class LocalStates implements NodeRunner {
    */
   private askAboutClock(question: Question, form?: Form): Outcome {
     const outcome = this.ask(question, form);
-    if (outcome.ran.readsClock || !outcome.ran.printsClock) return outcome;
+    if (outcome.ran.readsClock || !outcome.ran.printsClock || this.setting.trustsPrints) return outcome;
     const summaryOf = ({ ran, fields }: Outcome) => JSON.stringify([ran, fields?.kind === 'written' && fields.text]);
     const readsClock = summaryOf(outcome) !== summaryOf(this.ask({ ...question, clock: MUCH_LATER }, form));
     const again = this.ask(question, form); // the caller needs the node and its store as this question leaves them
