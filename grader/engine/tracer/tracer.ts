@@ -119,6 +119,7 @@ export class Tracer implements NodeBackend {
   }
 
   private onBoot(boot: Readonly<Boot>): void {
+    this.program.onBoot?.(boot);
     const { node } = boot.actions;
     if (!this.isOpen(node)) return;
     const place = () => ({ at: this.program.where(boot.program?.position() ?? -1), after: node.run.effects.length });

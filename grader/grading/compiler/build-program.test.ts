@@ -228,3 +228,9 @@ export class Forms {
   expect(all('lambda')).toEqual([4, 0, -6]);
   expect([1, 2, 3].map((a) => answer('switched', a))).toEqual([2, 40, 3]);
 });
+
+test('code that is too deep only once it is instrumented is a problem, and not an exception', async () => {
+  const files = new Map([['main.ts', `export const main = ${'() => '.repeat(700)}1;`]]);
+  const result = buildProgram({ files, entries: [{ file: 'main.ts', export: 'main' }] });
+  await expect(result).resolves.toMatchObject({ problems: [{ text: 'the compiler gave up on this file' }] });
+});

@@ -9,13 +9,14 @@ import { literalsOf } from './literals.ts';
 import { fieldPlaces, memberNames } from './members.ts';
 import { checkPrintOnly } from './print-only.ts';
 import { printsIn } from './prints.ts';
-import { probesIn, reach, withoutProbes } from './probes.ts';
+import { canBeProbed, probesIn, withoutProbes } from './probes.ts';
 import type { BuildResult, Problem } from './program.ts';
 import { checkRestrictions } from './restrictions.ts';
 import { namesOf } from './scope.ts';
-import { GAVE_UP, type ReadResult, readSource, type SourceFile } from './source-file.ts';
+import { GAVE_UP, gaveUpOn, type ReadResult, readSource, type SourceFile } from './source-file.ts';
 import { composeMaps, inlineMap, programMap } from './source-maps.ts';
 import { isStateless } from './stateless.ts';
+import { isDeeplyNested } from './syntax.ts';
 import { wrap } from './wrap.ts';
 
 export interface BuildInput {
@@ -31,7 +32,7 @@ export interface BuildInput {
   readonly cache?: BuildCache | undefined;
   /** URL of the folder the files come from (`file:///…/labs/01-lamport-clock/`): adds a source map for a debugger. */
   readonly sourceRoot?: string | undefined;
-  /** Adds `BuiltProgram.probed`, with probes in the files that are handed in. */
+  /** Adds `BuiltProgram.probed`, with probes in the files that are handed in, if every file `canBeProbed`. */
   readonly measuresCoverage?: boolean;
 }
 
@@ -91,10 +92,16 @@ async function linkUsable(
     const program = await link(input, usable);
     return problems.length === 0 ? { kind: 'built', program } : { kind: 'rejected', problems, unusable, rest: program };
   } catch (error) {
-    const more = bundlingProblems(error, usable);
+    const more = [...bundlingProblems(error, usable), ...nestingProblems(error, usable)];
     if (more.length === 0) throw error;
     return linkUsable(input, sources, [...problems, ...more]);
   }
+}
+
+/** Instrumenting makes code deeper, so a file that could be read may still overflow the stack. */
+function nestingProblems(error: unknown, sources: ReadonlyMap<string, SourceFile>): Problem[] {
+  if (!/stack space|call stack|too much recursion/.test(String(error))) return [];
+  return [...sources.values()].filter(({ ast }) => isDeeplyNested(ast)).map(({ name }) => gaveUpOn(name));
 }
 
 /** A problem in a file also makes every file that imports a value from it unusable. */
@@ -125,8 +132,7 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
   const handedIn = [...sources.values()].filter(({ name }) => isOwn(name));
   const prints = printsIn(handedIn);
   const ownMembers = new Set([...sources.values()].flatMap(memberNames));
-  // Removing the probes would also change a string that looks like one.
-  const isProbed = input.measuresCoverage && ![...sources.values()].some(({ js }) => js.includes(reach));
+  const isProbed = input.measuresCoverage && [...sources.values()].every(canBeProbed);
   const found = isProbed ? handedIn.map((source) => probesIn(source, prints.regions)) : [];
   const ordinary = found.flatMap((it) => [...it.probes]);
   const printing = found.flatMap((it) => [...it.prints]);

@@ -61,7 +61,7 @@ test('probes change neither a result nor the number of steps', () => {
 test('they report the lines that run, and those that print apart from the others', () => {
   expect(probed.call(-1).lines).toEqual([2, 3]);
   expect(probed.call(0).lines).toEqual([2, 4, 5]);
-  expect(probed.call(1).lines.slice(0, 4)).toEqual([2, 4, -6, 7]);
+  expect(probed.call(1).lines.slice(0, 5)).toEqual([2, 4, -6, -6, 7]);
 });
 
 test('each belongs to the outermost function around it', () => {
@@ -84,4 +84,9 @@ test('an ordinary build has none, and neither has a given file', async () => {
 test('a string that looks like a probe keeps its value', async () => {
   const source = "export const main = () => '$lockstep_' + 'reach(1)';";
   expect((await load({ measuresCoverage: true, source }, false)).call(0).outcome[0]).toBe('$lockstep_reach(1)');
+});
+
+test.each([190, 1000])('an expression that is nested %i levels deep still builds', async (depth) => {
+  const source = `export const main = (n: number) => ${'n === 0 ? 1 : '.repeat(depth)}2;`;
+  expect((await load({ measuresCoverage: true, source })).call(1).outcome[0]).toBe(2);
 });

@@ -1,13 +1,13 @@
 /** Chooses where a build measures coverage: at each statement of a function, and at each branch of an expression. */
 import type { AnyNode } from 'acorn';
-import type { Probe } from './program.ts';
+import type { PrintProbe, Probe } from './program.ts';
 import { placeOf, type SourceFile } from './source-file.ts';
-import { childrenOf, isFunction, keyName, nodesIn } from './syntax.ts';
+import { childrenOf, isDeeplyNested, isFunction, keyName, nodesIn } from './syntax.ts';
 
 export interface Probes {
   readonly probes: Map<AnyNode, Probe>;
-  /** The calls that print. They are kept separate, because they are not where to look for a bug. */
-  readonly prints: Map<AnyNode, Pick<Probe, 'file' | 'line'>>;
+  /** Those in code that only prints. They are kept separate, because that is not where to look for a bug. */
+  readonly prints: Map<AnyNode, PrintProbe>;
 }
 
 /** The name of the function that a probe calls. */
@@ -19,6 +19,12 @@ export const reach = '$lockstep_reach';
  */
 export const withoutProbes = (code: string): string => code.replace(/\$lockstep_reach\([\de]+\)/g, '0');
 
+/**
+ * False if probes could break a file that works without them. Removing them would also change a string that looks like
+ * one, and their parentheses make deeply nested code much deeper.
+ */
+export const canBeProbed = ({ js, ast }: SourceFile): boolean => !js.includes(reach) && !isDeeplyNested(ast);
+
 /** `printing`: the code that only prints. */
 export function probesIn(source: SourceFile, printing: ReadonlySet<AnyNode>): Probes {
   const { name: file } = source;
@@ -27,24 +33,19 @@ export function probesIn(source: SourceFile, printing: ReadonlySet<AnyNode>): Pr
 
   const addProbes = (node: AnyNode, owner: Probe['function'], isInPrint = false) => {
     for (const part of probedParts(node)) {
+      if (part.type === 'BlockStatement') continue;
       const code = part.type === 'ExpressionStatement' ? part.expression : part;
-      // esbuild gives the `if` of an `else if` no source position of its own.
-      const line = lineAt(part.type === 'IfStatement' ? part.test.start : part.start);
-      if (printing.has(code) && code.type === 'CallExpression') found.prints.set(part, { file, line });
-      if (part.type === 'BlockStatement' || isInPrint || printing.has(code)) continue;
-      const end = endOfHead(part);
-      const readsStorage = source.js.slice(part.start, end).includes('storage.get(');
-      const isInline =
-        !part.type.endsWith('Statement') && !part.type.endsWith('Declaration') && !beginsLine(part, source);
-      const lastLine = Math.max(line, lineAt(end - 1));
-      found.probes.set(part, {
+      const readsStorage = source.js.slice(part.start, endOfHead(part)).includes('storage.get(');
+      const probe = {
         file,
-        line,
-        lastLine,
-        ...(isInline && { isInline }),
+        line: lineAt(startOf(part)),
+        lines: ownLinesOf(part, lineAt),
         ...(readsStorage && { readsStorage }),
         function: owner,
-      });
+      };
+      if (isInPrint || printing.has(code))
+        found.prints.set(part, { ...probe, isCall: printing.has(code) && code.type === 'CallExpression' });
+      else found.probes.set(part, probe);
     }
     for (const child of childrenOf(node)) addProbes(child, owner, isInPrint || printing.has(child));
   };
@@ -60,10 +61,35 @@ export function probesIn(source: SourceFile, printing: ReadonlySet<AnyNode>): Pr
   return found;
 }
 
-/** Whether only an operator precedes the node on its line of the student's source. */
-function beginsLine(node: AnyNode, source: SourceFile): boolean {
-  const { line, column } = placeOf(source, node.start);
-  return /^[\s?:&|(]*$/.test((source.lines[line - 1] ?? '').slice(0, column - 1));
+/** esbuild gives no source position to the `if` of an `else if`, nor to every opening parenthesis. */
+function startOf(node: AnyNode): number {
+  if (node.type === 'IfStatement') return node.test.start;
+  if (node.type === 'ParenthesizedExpression') return startOf(node.expression);
+  const first = node.type.endsWith('Expression') && childrenOf(node).find(({ start }) => start === node.start);
+  return first ? startOf(first) : node.start;
+}
+
+/** See `Probe.lines`. A line with nothing but brackets goes with the innermost probe around it. */
+function ownLinesOf(part: AnyNode, lineAt: (offset: number) => number): number[] {
+  const linesOf = (node: AnyNode, end: number) => {
+    const from = lineAt(startOf(node));
+    return Array.from({ length: lineAt(end - 1) - from + 1 }, (_, i) => from + i);
+  };
+  const own = [part];
+  const nested: AnyNode[] = [];
+  // The loop also visits the nodes that it adds.
+  for (const node of own)
+    for (const child of childrenOf(node)) {
+      const mayBeSkipped = ['BlockStatement', 'SwitchCase', 'CatchClause'].includes(child.type);
+      if (mayBeSkipped || probedParts(node).includes(child)) nested.push(child);
+      else own.push(child);
+    }
+  const first = lineAt(startOf(part));
+  const taken = new Set(nested.flatMap((node) => linesOf(node, node.end)));
+  const free = linesOf(part, endOfHead(part)).filter((line) => !taken.has(line));
+  const words = own.filter(({ type }) => type === 'Identifier' || type === 'Literal');
+  const withWords = words.map(({ start }) => lineAt(start)).filter((line) => line > first);
+  return [...new Set([first, ...free, ...withWords])];
 }
 
 /** Where the code of a statement ends, or else where the first statement inside it begins. */
@@ -91,8 +117,9 @@ function probedParts(node: AnyNode): readonly AnyNode[] {
     case 'ForInStatement':
     case 'ForOfStatement':
     case 'WhileStatement':
-    case 'DoWhileStatement':
       return [node.body];
+    case 'DoWhileStatement':
+      return [node.body, node.test];
     default:
       return [];
   }

@@ -9,14 +9,18 @@ export type { Problem, Program } from '../loader/program.ts';
 export interface Probe {
   readonly file: string;
   readonly line: number;
-  /** The last line of its code, not counting a block that it has, such as the body of a loop. */
-  readonly lastLine: number;
-  /** Set for a branch of an expression whose line has other code too. That line may run without it. */
-  readonly isInline?: boolean;
+  /** The lines with its own code, which excludes that of the probes inside it. Several probes may share a line. */
+  readonly lines: readonly number[];
   /** Set if it calls `storage.get`. */
   readonly readsStorage?: boolean;
   /** The outermost function around it, such as "Server.onTimer", with its first and last line. */
   readonly function: { readonly name: string; readonly from: number; readonly to: number };
+}
+
+/** A probe in code that only prints. */
+export interface PrintProbe extends Probe {
+  /** Whether it is at the call that prints, as opposed to a condition around it, or a part of an argument. */
+  readonly isCall: boolean;
 }
 
 /** The same program, but it reports each probe that it reaches (`LoadHooks.reach`), and so runs more slowly. */
@@ -24,8 +28,8 @@ export interface ProbedProgram {
   readonly code: string;
   /** By number. */
   readonly probes: readonly Probe[];
-  /** The statements that print. Their numbers follow those of `probes`. */
-  readonly prints: readonly Pick<Probe, 'file' | 'line'>[];
+  /** Their numbers follow those of `probes`. */
+  readonly prints: readonly PrintProbe[];
 }
 
 export interface BuiltProgram {

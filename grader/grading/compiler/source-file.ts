@@ -71,10 +71,10 @@ export async function readSource(name: string, text: string, { minifySyntax = fa
 /** The text of the only problem that depends on the machine. */
 export const GAVE_UP = 'the compiler gave up on this file';
 
-const tooIntricate = (file: string): ReadResult => ({
-  kind: 'unreadable',
-  problems: [wholeFile(file, GAVE_UP, 'Look for an expression or a block that is nested hundreds of levels deep.')],
-});
+export const gaveUpOn = (file: string): Problem =>
+  wholeFile(file, GAVE_UP, 'Look for an expression or a block that is nested hundreds of levels deep.');
+
+const tooIntricate = (file: string): ReadResult => ({ kind: 'unreadable', problems: [gaveUpOn(file)] });
 
 function syntaxProblem(file: string, text: string, message: Message): Problem {
   const fix = 'Fix the syntax here: often a bracket, comma or quote is missing on this line or the one before.';

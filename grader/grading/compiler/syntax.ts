@@ -30,6 +30,13 @@ export function nodesIn(root: AnyNode): readonly AnyNode[] {
   return nodes;
 }
 
+/** Whether the tree has more than 200 levels. It takes a few times as many to overflow the stack. */
+export function isDeeplyNested(root: AnyNode): boolean {
+  let level = [root];
+  for (let depth = 0; depth < 200; depth++) level = level.flatMap(childrenOf);
+  return level.length > 0;
+}
+
 export function isFunction(node: AnyNode): node is FunctionNode {
   return (
     node.type === 'FunctionDeclaration' || node.type === 'FunctionExpression' || node.type === 'ArrowFunctionExpression'

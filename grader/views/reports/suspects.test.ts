@@ -20,7 +20,7 @@ function textOf(rows?: readonly (readonly [name: string, failing: number, passin
   const probes = rows?.map(([name, failing, passing], place) => ({
     file: 'a.ts',
     line: place + 1,
-    lastLine: place + 1,
+    lines: [place + 1],
     function: { name, from: 1, to: 9 },
     failing,
     passing,

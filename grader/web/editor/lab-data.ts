@@ -64,14 +64,14 @@ export interface JudgeCommand {
 
 const Names = Type.Array(Type.String());
 const Numbers = Type.Array(Type.Number());
-const Place = Type.Object({ file: Type.String(), line: Type.Number() });
 const Probe = Type.Object({
-  ...Place.properties,
-  lastLine: Type.Number(),
-  isInline: Type.Optional(Type.Boolean()),
+  file: Type.String(),
+  line: Type.Number(),
+  lines: Numbers,
   readsStorage: Type.Optional(Type.Boolean()),
   function: Type.Object({ name: Type.String(), from: Type.Number(), to: Type.Number() }),
 });
+const PrintProbe = Type.Object({ ...Probe.properties, isCall: Type.Boolean() });
 
 /** A `BuildResult` that a schema can describe, because it has no Map. */
 export const Built = Type.Object({
@@ -85,7 +85,9 @@ export const Built = Type.Object({
     imports: Type.Record(Type.String(), Names),
     literals: Type.Record(Type.String(), Type.Array(Type.Object({ type: Type.String(), keys: Names }))),
     stateless: Type.Boolean(),
-    probed: Type.Optional(Type.Object({ code: Type.String(), probes: Type.Array(Probe), prints: Type.Array(Place) })),
+    probed: Type.Optional(
+      Type.Object({ code: Type.String(), probes: Type.Array(Probe), prints: Type.Array(PrintProbe) }),
+    ),
   }),
   problems: Type.Array(checked.Problem),
   unusable: Type.Array(Type.Tuple([Type.String(), checked.Problem])),

@@ -3,7 +3,7 @@
 import type { Json, NodeId } from '#contract';
 import type { NodeBackend } from '../../../engine/simulator/backend.ts';
 import { START } from '../../../engine/simulator/effects.ts';
-import type { LiveProgram } from '../../../engine/simulator/live-backend.ts';
+import type { Boot, LiveProgram } from '../../../engine/simulator/live-backend.ts';
 import { watchingReads } from '../../../engine/simulator/storage-view.ts';
 import type { Details } from '../../../engine/trace/details.ts';
 import type { RanFunction, Unreached, Unread } from '../../../engine/trace/events.ts';
@@ -35,6 +35,8 @@ const KEYS_MAX = 3;
 export class Executions {
   private readonly built: BuiltProgram;
   private readonly probes: readonly Probe[];
+  /** `probes`, and then those in code that only prints. */
+  private readonly allProbes: readonly Probe[];
   private readonly scope: Scope;
   /** For some handlers of the student's nodes, by event: the numbers of the probes that it reached, in that order. */
   private readonly byEvent = new Map<number, Set<number>>();
@@ -42,12 +44,15 @@ export class Executions {
   /** The files with the classes of the student's nodes. */
   private readonly files = new Set<string>();
   private readonly restarts: Restart[] = [];
-  /** The entry of `byEvent` for the handler that is running. A `status` getter is not part of any handler. */
-  private current: Set<number> | undefined;
+  /** The latest of each node. */
+  private readonly boots = new Map<NodeId, Readonly<Boot>>();
+  /** The handler that is running, with its entry of `byEvent`. */
+  private current: { readonly node: NodeId; readonly reached: Set<number> } | undefined;
 
   constructor(built: BuiltProgram, scope: Scope) {
     this.built = built;
     this.probes = built.probed?.probes ?? [];
+    this.allProbes = [...this.probes, ...(built.probed?.prints ?? [])];
     this.scope = scope;
   }
 
@@ -61,9 +66,12 @@ export class Executions {
     const reach = (probe: number) => {
       if (this.isOver) return;
       this.reached.add(probe);
-      this.current?.add(probe);
+      const { current } = this;
+      // A model check reads the status together with the handler, but the getter is no part of it.
+      if (current && this.boots.get(current.node)?.actions.mode !== 'status') current.reached.add(probe);
     };
-    return { ...program, start: (hooks) => program.start({ ...hooks, reach }) };
+    const onBoot = (boot: Readonly<Boot>) => this.boots.set(boot.actions.node.id, boot);
+    return { ...program, onBoot, start: (hooks) => program.start({ ...hooks, reach }) };
   }
 
   /** The same backend, whose handlers are followed here. */
@@ -85,8 +93,8 @@ export class Executions {
           const unread = new Map(store.keys('').map((key) => [key, store.get(key)]));
           this.restarts.push({ event: this.scope.event(), node: id, file, unread, hasRead: false });
         }
-        this.current = new Set();
-        if (this.scope.isKept(this.scope.event())) this.byEvent.set(this.scope.event(), this.current);
+        this.current = { node: id, reached: new Set() };
+        if (this.scope.isKept(this.scope.event())) this.byEvent.set(this.scope.event(), this.current.reached);
         watchingReads((key) => this.noteRead(id, key), handle);
         this.current = undefined;
       },
@@ -145,7 +153,7 @@ export class Executions {
     const firsts = new Map<string, Probe>();
     for (const number of reached) {
       const probe = this.probes[number];
-      // A model check reads the status together with the handler.
+      // A print or a host may read the status, which changes nothing.
       if (probe === undefined || probe.function.name.endsWith('.status')) continue;
       if (!firsts.has(functionKey(probe))) firsts.set(functionKey(probe), probe);
     }
@@ -157,7 +165,7 @@ export class Executions {
 
   private unreached(): Unreached {
     const ranges: { file: string; from: number; to: number }[] = [];
-    for (const file of new Set(this.probes.map((it) => it.file))) {
+    for (const file of new Set(this.allProbes.map((it) => it.file))) {
       for (const [line, hasRun] of this.linesOf(this.reached, (it) => it.file === file)) {
         const last = ranges.at(-1);
         if (hasRun) continue;
@@ -168,28 +176,19 @@ export class Executions {
     // A file that has no part in the run was not expected to print.
     const used = new Set([...this.files, ...[...this.reached].map((number) => this.probes[number]?.file)]);
     const prints = this.built.probed?.prints.filter(
-      ({ file }, place) => used.has(file) && !this.reached.has(this.probes.length + place),
+      ({ file, isCall }, place) => isCall && used.has(file) && !this.reached.has(this.probes.length + place),
     );
-    return { ranges, prints: prints ?? [] };
+    return { ranges, prints: prints?.map(({ file, line }) => ({ file, line })) ?? [] };
   }
 
-  /**
-   * The lines of some probes of one file, in ascending order, and whether each ran. The innermost probes decide: those
-   * that begin on the line or, failing that, closest above it.
-   */
+  /** The lines of some probes of one file, in ascending order, and whether any code on each of them ran. */
   private linesOf(reached: ReadonlySet<number>, isWanted: (probe: Probe) => boolean): [number, boolean][] {
-    const lines = new Map<number, { readonly begins: number; readonly hasRun: boolean }>();
-    for (const [number, probe] of this.probes.entries()) {
+    const lines = new Map<number, boolean>();
+    for (const [number, probe] of this.allProbes.entries()) {
       if (!isWanted(probe)) continue;
-      for (let line = probe.line; line <= probe.lastLine; line++) {
-        const known = lines.get(line);
-        if (known !== undefined && probe.isInline && line === probe.line) continue;
-        const isBetter =
-          known === undefined || probe.line > known.begins || (probe.line === known.begins && !known.hasRun);
-        if (isBetter) lines.set(line, { begins: probe.line, hasRun: reached.has(number) });
-      }
+      for (const line of probe.lines) lines.set(line, lines.get(line) || reached.has(number));
     }
-    return [...lines].sort(([a], [b]) => a - b).map(([line, { hasRun }]) => [line, hasRun]);
+    return [...lines].sort(([a], [b]) => a - b);
   }
 }
 
