@@ -85,6 +85,19 @@ test.each([
 });
 
 test.each([
+  ['Wrong result', historyOf([0, 5, 'x+a x', '_ _'], [1, 2, 'x-', 'aborted'])],
+  ['Wrong result', historyOf([0, 5, 'x+a x', '_ _'], [1, 2, 'x-', '_'])],
+  ['Wrong result', historyOf([0, 0, 'x+a x+b'], [0, 1, 'x-', '_'], [1, 2, 'x', 'b'])],
+  ['Wrong result or dirty write', historyOf([0, 5, 'x+a x', '_ _'], [4, 9, 'x-', 'a'])],
+  ['Wrong result or dirty write', historyOf([0, 5, 'x+a x', '_ _'], [4, 0, 'x-'])],
+  ['Non-repeatable read', historyOf([0, 1, 'x+a', '_'], [2, 5, 'x-', 'aborted'], [3, 6, 'x x', 'a _'])],
+])('%s: a delete is not blamed merely because it is concurrent (case %#)', (name, history) => {
+  const result = checkStrictlySerializable(history);
+  expect(result).toMatchObject({ name });
+  expect(JSON.stringify(result)).not.toContain('t2');
+});
+
+test.each([
   ['Non-repeatable read: t1 wrote x between two reads of t2.', historyOf([0, 5, 'x+a', '_'], [1, 6, 'x x', '_ a'])],
   [
     'Lost update: t1 wrote x after t2 read it, and before t2 wrote it.',

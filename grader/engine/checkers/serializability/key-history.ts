@@ -74,7 +74,9 @@ export class KeyHistory {
       if (writer === reader) return found('Future read', (it) => `including the ${it} that it was about to append`);
       if (follows !== undefined && !earlier.has(follows)) {
         const order = (it: string) => `but ${writer.name} appends ${short(follows, 20)} before ${it}`;
-        const deleter = this.deletersDuring(writer).find(({ answer }) => answer?.results !== null);
+        const deleter = this.deletersDuring(writer).find(
+          (it) => it.answer === undefined || this.hasDeleted(it, follows),
+        );
         if (deleter === undefined || list.includes(follows)) return found('Wrong result', order);
         return found('Dirty write', (it) => `${order(it)}, as if the delete of ${deleter.name} came in between`);
       }
@@ -106,22 +108,42 @@ export class KeyHistory {
       const op = reader.ops[place] as ListOp; // in bounds
       return { kind: 'interleaving', reader, writer, op, value, hasWritten, earlier, later };
     }
-    const remover = this.removerOf(reader, earlier, later);
-    if (remover === undefined) return undefined;
-    const change = `${word(this.key)} changed from ${showList(earlier)} to ${showList(later)}`;
-    const what = `${change} between two ops of ${reader.name}, while ${remover.name} was writing to it.`;
-    return anomaly(hasWritten ? 'Dirty write' : 'Non-repeatable read', what, [remover, reader]);
+    return this.removal(reader, hasWritten, earlier, later);
   }
 
-  /** A concurrent transaction that can have turned one list into the other, by a delete or by undoing its writes. */
-  private removerOf(reader: Transaction, earlier: List, later: List): Transaction | undefined {
+  /** Undefined unless another transaction can have turned one list into the other, by a delete or by a rollback. */
+  private removal(reader: Transaction, hasWritten: boolean, earlier: List, later: List): Anomaly | undefined {
     const kept = earlier.filter((value) => later.includes(value));
     if (!isPrefix(kept, earlier) || !isPrefix(kept, later)) return undefined;
+    const name = hasWritten ? 'Dirty write' : 'Non-repeatable read';
+    const change = `${word(this.key)} changed from ${showList(earlier)} to ${showList(later)}`;
+    const what = `${change} between two ops of ${reader.name}`;
+    const blame = (it: Transaction) => anomaly(name, `${what}, while ${it.name} was writing to it.`, [it, reader]);
+
     const losers = earlier.slice(kept.length).map((value) => this.writerOf(value));
-    if (losers.length > 0 && losers.every((writer) => writer?.answer === undefined)) return losers[0];
+    if (losers[0] !== undefined && losers.every((writer) => writer?.answer === undefined)) return blame(losers[0]);
     if (kept.length > 0) return undefined;
-    // Only a delete that is undone makes a list longer.
-    return this.deletersDuring(reader).find(({ answer }) => earlier.length > 0 || !answer?.results);
+
+    const suspects = this.deletersDuring(reader).filter((it) => {
+      if (it.answer === undefined) return true;
+      // A read may have seen a delete that was then undone.
+      if (it.answer.results === null) return !hasWritten;
+      return earlier.some((value) => this.hasDeleted(it, value));
+    });
+    if (suspects.length === 0) return undefined;
+    // Any other suspect may just as well have run after the reader, or not at all.
+    const deleter = suspects.find(({ answer }) => answer?.results && answer.at < (reader.answer?.at ?? Infinity));
+    if (deleter !== undefined) return blame(deleter);
+    if (!hasWritten) return anomaly(name, `${what}.`, [reader]);
+    const either = 'Either it does not see its own write, or a concurrent delete came in between.';
+    return anomaly('Wrong result or dirty write', `${what}. ${either}`, [reader]);
+  }
+
+  /** Whether the transaction's own results show that it deleted this value. */
+  private hasDeleted({ ops, answer }: Transaction, value: string): boolean {
+    return ops.some(
+      ({ type, key }, place) => type === 'delete' && key === this.key && answer?.results?.[place]?.includes(value),
+    );
   }
 
   private deletersDuring(transaction: Transaction): Transaction[] {
