@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { toMicros } from '../base/time.ts';
+import { refOf } from '../trace/events.ts';
 import type { JsonTypes } from '../trace/facts.ts';
 import { Folds } from './folds.ts';
 import { type Handler, monitored } from './monitor.ts';
@@ -81,4 +82,19 @@ test('a pause restarts a deadline, and keeps old information valid for one perio
     monitor.handled(handled(ms), { request: null, from: '', message: null, sends: [], outputs: [] });
   }
   expect(found).toEqual(['expired at 120, citing 120', 'late at 121, citing 100', 'expired at 121, citing 121']);
+});
+
+test('an interrupted handler is cited, even if other events come between it and the crash', () => {
+  class Strict extends NodeMonitor<JsonTypes & { options: { period: number } }, null, string> {
+    protected judge() {}
+    protected override interrupted() {
+      this.fail('sent', '');
+    }
+  }
+  const cited: number[] = [];
+  const violated = (_: string, { second }: Violation) => void cited.push(second);
+  const monitor = new Strict('a', { period: 10 }, null, { violated, exercised() {} });
+  const sends = [{ ...at(1), ref: refOf(3, 1), to: 'b', message: 0 }];
+  monitor.crashed({ ...at(2), ref: refOf(7, 0) }, { request: null, from: '', message: null, sends, outputs: [] });
+  expect(cited).toEqual([refOf(3, 0)]);
 });

@@ -60,8 +60,9 @@ export abstract class NodeMonitor<
   }
 
   crashed({ at, ref }: Facts['crash'], handler: Handler<T>): void {
-    // What it sent is a fact of the handler, which is the event before the crash.
-    this.now = { at: toMillis(at), ref: handler.sends.length > 0 ? refOf(eventOf(ref) - 1, 0) : ref };
+    // What it sent is a fact of the handler. During a slow write, other events come between that and the crash.
+    const [sent] = handler.sends;
+    this.now = { at: toMillis(at), ref: sent === undefined ? ref : refOf(eventOf(sent.ref), 0) };
     this.interrupted(handler);
   }
 

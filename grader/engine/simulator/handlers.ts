@@ -135,6 +135,7 @@ function carryOut(world: WorldState, node: NodeState, effects: readonly Effect[]
     applyEffect(world, node, effect, refOf(event, place + 1));
     if (!world.finishesHandler) break;
     const takesTime = effect.kind === 'write' && !effect.lazy && node.plan.writeLatency !== undefined;
+    // A stopped run cannot wait. Its report stays true, because it gives times only to events, and not to effects.
     if (takesTime && world.outcome === undefined) return waitForWrite(world, node, effects, place + 1, before);
   }
   if (world.finishesHandler) finishHandler(world, node, before);
