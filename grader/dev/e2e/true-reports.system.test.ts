@@ -49,6 +49,8 @@ test('a candidate counts refusals: its requests arrive, and the code that counte
   ];
   const { run, text } = await graded(ELECTION, { 'server.ts': [edit] }, { test: 'both-refuse' });
   expect(text).not.toMatch(/dropped|held back/);
+  const effects = run.events.flatMap((it) => (it.kind === 'handler' ? it.effects : []));
+  expect(effects).not.toContainEqual(expect.objectContaining({ fate: 'sent', copies: 0 }));
   expect(text).toContain('the election timeout is not random');
   const event = run.events.find(({ n }) => n === run.focus);
   const main = event?.kind === 'handler' ? mainFunctionOf(event) : undefined;
