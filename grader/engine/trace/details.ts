@@ -57,16 +57,16 @@ const isNote: Check = (value) => isRecord(value, { text: isString, after: Number
 const isPath: Check = (value) => isList(value, isString) && (value as unknown[]).length <= DEPTH_MAX + 1;
 const isChange: Check = (value) => isRecord(value, { path: isPath }, { value: isValue, text: isString });
 
-const listOf =
+const isListOf =
   (check: Check): Check =>
   (value) =>
     isList(value, check);
 const rangeFields = { file: isString, from: Number.isSafeInteger, to: Number.isSafeInteger };
 const isRanFunction: Check = (it) =>
-  isRecord(it, { ...rangeFields, name: isString, lines: listOf(Number.isSafeInteger) });
-const isUnread: Check = (it) => isRecord(it, { keys: listOf(isString), readers: listOf(isString) });
+  isRecord(it, { ...rangeFields, name: isString, lines: isListOf(Number.isSafeInteger) });
+const isUnread: Check = (it) => isRecord(it, { keys: isListOf(isString), readers: isListOf(isString) });
 const isUnreached: Check = (it) =>
-  isRecord(it, { ranges: listOf((range) => isRecord(range, rangeFields)), prints: listOf(isPlace) });
+  isRecord(it, { ranges: isListOf((range) => isRecord(range, rangeFields)), prints: isListOf(isPlace) });
 
 /** Notes and details come from guests and from files, and neither is trusted. */
 export const areNotes = (value: unknown): value is readonly Note[] => isList(value, isNote);
@@ -79,8 +79,8 @@ export const areDetails = (value: unknown): value is RunDetails =>
       {
         file: isString,
         notes: areNotes,
-        changes: listOf(isChange),
-        ran: listOf(isRanFunction),
+        changes: isListOf(isChange),
+        ran: isListOf(isRanFunction),
         unread: isUnread,
         unreached: isUnreached,
       },

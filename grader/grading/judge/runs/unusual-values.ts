@@ -5,6 +5,7 @@
 
 import type { UnusualValue } from '../../../engine/base/substitutes.ts';
 import type { TraceEvent } from '../../../engine/trace/events.ts';
+import { listOf } from '../../../engine/trace/text.ts';
 
 const NAMED_MAX = 3;
 const CHARACTERS_MAX = 24;
@@ -18,10 +19,7 @@ export const blamesValue = (diagnosis = ''): boolean => diagnosis.startsWith(OPE
 export function diagnosisOf(values: readonly UnusualValue[]): string {
   const names = values.slice(-NAMED_MAX).map(({ what, value }) => `the ${what} ${literalOf(value)}`);
   if (values.length > NAMED_MAX) names.push(`${values.length - NAMED_MAX} more`);
-  const last = names.pop();
-  return names.length === 0
-    ? `${OPENING} an ordinary value in place of ${last}.`
-    : `${OPENING} ordinary values in place of ${names.join(', ')} and ${last}.`;
+  return `${OPENING} ${names.length === 1 ? 'an ordinary value' : 'ordinary values'} in place of ${listOf(names)}.`;
 }
 
 const literalOf = (value: string | number): string =>
