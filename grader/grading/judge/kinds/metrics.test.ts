@@ -99,3 +99,16 @@ test('a checked median can be wrong even if the mean is correct', () => {
   expect(verdicts(judged([{ m: 6 }, ...times(3, { m: 2 })], ran(4), one))).toBe('time passed');
   expect(verdicts(judged(times(4, { m: 3 }), ran(4), one))).toBe('time violated');
 });
+
+test.each([
+  [[8, 8, 8, 8], '8 ms'],
+  [[6, 6, 6, 10], 'at least 7 ms (1 run was cut off at 10)'],
+  [[10, 10, 10, 10], 'at least 10 ms (4 runs were cut off at 10)'],
+])('the mean of %j is %s', (values, words) => {
+  const row = { table: '', name: '', published: { p5: 3, p50: 3, p90: 3, p99: 3, max: 3, mean: 3 }, cutOff: 10 };
+  const metrics = [{ of: (state: State) => state.m, unit: 'ms', row, ...held('time', 3, 1) }];
+  const states = values.map((m) => ({ m }));
+  expect(judged(states, ran(4), { ...two, metrics }).ruleVerdicts.get('time')).toMatchObject({
+    because: `The mean of 4 runs is ${words}. It should be between 2 and 4.`,
+  });
+});

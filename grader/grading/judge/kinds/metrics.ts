@@ -158,12 +158,17 @@ function compared(metric: Metric, values: readonly number[], missing: number, sh
   const { mean, reference, tolerance, atMost } = shown;
   if (reference === null || tolerance === null) return passed;
   const over = values.length === 1 ? '1 run' : `${values.length} runs`;
-  const verdictOn = (found: number, wanted: number, what: string): RuleVerdict => {
+  const cutOff = metric.row?.cutOff ?? Infinity;
+  const cut = values.filter((value) => value >= cutOff).length;
+  const aboutCut = cut === 0 ? '' : ` (${cut === 1 ? '1 run was' : `${cut} runs were`} cut off at ${cutOff})`;
+  const verdictOn = (found: number, wanted: number, what: 'mean' | 'median'): RuleVerdict => {
     if (found <= wanted + tolerance && (atMost || found >= wanted - tolerance)) return passed;
     const least = rounded(wanted - tolerance);
     const most = rounded(wanted + tolerance);
     const expected = atMost ? `at most ${most}` : `between ${least} and ${most}`;
-    return violated(`The ${what} of ${over} is ${found} ${metric.unit}. It should be ${expected}.`);
+    const isLowerBound = what === 'mean' ? cut > 0 : found >= cutOff;
+    const value = `${isLowerBound ? 'at least ' : ''}${found} ${metric.unit}`;
+    return violated(`The ${what} of ${over} is ${value}${aboutCut}. It should be ${expected}.`);
   };
   const median = metric.held?.reference.median;
   const onMedian = median === undefined ? passed : verdictOn(percentilesOf(values).p50, median, 'median');
