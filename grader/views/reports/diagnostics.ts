@@ -25,13 +25,23 @@ const isAt = (it: Place, where: Place | null | undefined): boolean => it.file ==
 const isFormality = ({ text }: TypeProblem): boolean =>
   /implicitly has|of type 'unknown'|[tT]ype '[^']*\bJson\b|on type '(never|\{\}|object)'/.test(text);
 
-/**
- * Most type errors are in code that works. These are not: a misspelt name, which is `undefined` at run time, a missing
- * argument, and a condition whose result is always the same.
- */
+/** Most type errors are in code that works. These are not. */
+const likelyBugs = [
+  // A misspelt name, which is `undefined` at run time, or a misspelt string.
+  /does not exist (on|in) type/,
+  /^(Argument of type|Type) '"[^"]+"' is not assignable to (parameter of )?type '["A-Z]/,
+  // A missing argument, `return` or `break`.
+  /Expected \d.* arguments?, but got|must return a value|^Fallthrough case/,
+  // A condition whose result is always the same.
+  /have no overlap|will always return|is always (truthy|falsy)/,
+];
+
 const isLikelyBug = (error: TypeProblem): boolean =>
-  !isFormality(error) &&
-  /does not exist (on|in) type|Expected \d.* arguments?, but got|have no overlap|will always return/.test(error.text);
+  !isFormality(error) && likelyBugs.some((it) => it.test(error.text));
+
+/** These say why some code never runs: a `case` that cannot match, a misnamed handler, or a method that is replaced. */
+const explainsDeadCode = ({ text }: TypeProblem): boolean =>
+  /is not comparable to type '(?!never')|'override' modifier because it is not declared|^Duplicate function/.test(text);
 
 /** Those in the file of `where` come first, and of those, the nearest. */
 function nearestFirst<T extends Place>(all: readonly T[], where: Place | null | undefined): T[] {
@@ -48,14 +58,16 @@ export interface DiagnosticEntries {
 
 /**
  * A type error counts as the cause only if the program threw at its line. Nothing is said about a line that the
- * failure's run does not execute.
+ * failure's run does not execute, unless its error is the reason. `subject` is `untested` if no run established some
+ * rule, and undefined if nothing has gone wrong yet.
  */
 export function diagnosticEntries(
   report: GradeReport,
   typeErrors: readonly TypeProblem[],
-  failure: Failure | undefined,
+  subject: Failure | 'untested' | undefined,
   style: Pick<Style, 'unicode' | 'ellipsis'>,
 ): DiagnosticEntries {
+  const failure = subject === 'untested' ? undefined : subject;
   const where = failure?.where;
   const hasRun = (it: Place) => mayHaveRun(failure?.counterexample ?? { events: [] }, it);
   const warnings = nearestFirst((report.warnings ?? []).filter(hasRun), where);
@@ -71,7 +83,7 @@ export function diagnosticEntries(
       cause: [...entry.sentence('TypeScript', textOf(cause), 'threw'), ...entry.source('Where', cause)],
       others,
     };
-  const likely = failure && errors.find((it) => isLikelyBug(it) && hasRun(it));
+  const likely = subject && errors.find((it) => explainsDeadCode(it) || (isLikelyBug(it) && hasRun(it)));
   return { cause: [], others: [...others, ...(likely ? entry.source('Type error', likely, textOf(likely)) : [])] };
 }
 

@@ -61,7 +61,7 @@ export function topicEntries(
   style: Pick<Style, 'unicode' | 'ellipsis'>,
   engine = 'Node.js',
 ): TopicEntries {
-  const diagnose = (failure?: Failure) => diagnosticEntries(report, typeErrors, failure, style);
+  const diagnose = (subject?: Failure | 'untested') => diagnosticEntries(report, typeErrors, subject, style);
   const engineNoteOf = (id: string) =>
     entry.sentence(`${engine} says`, shown(engineNotes.find((it) => it.failure === id)?.text, style.unicode));
   switch (topic.kind) {
@@ -70,7 +70,7 @@ export function topicEntries(
     case 'todo':
       return { ...noEntries, claim: todoEntries(report, topic.part), advice: diagnose().others };
     case 'open':
-      return { ...noEntries, claim: openEntries(report, topic.part), advice: diagnose().others };
+      return { ...noEntries, claim: openEntries(report, topic.part), advice: diagnose('untested').others };
     case 'next-step': {
       const { step } = topic;
       // A step that has not been written yet needs no other explanation.
