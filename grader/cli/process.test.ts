@@ -55,6 +55,7 @@ test('a counterexample is replayed in another process', async () => {
   const replayed = await lockstep(/replay \.lockstep\S+/.exec(graded.out)?.[0] ?? graded.err);
   expect([graded.err, replayed.err]).toEqual(['', '']);
   expect(replayed.out).toContain('If it crashed now');
+  expect(replayed.out, "a variant's lines are in no folder").toMatch(/ server\.ts:\d+/);
 });
 
 test('before `npm ci`, the command says so', () => {

@@ -3,7 +3,7 @@
  * the current program runs on the same schedule, which shows whether the bug is fixed.
  */
 import { basename, resolve } from 'node:path';
-import { describeInFull, describeUntimed } from '../../engine/trace/describe.ts';
+import { describeInFull, describeUntimedInFull } from '../../engine/trace/describe.ts';
 import { harmlessJson } from '../../engine/trace/text.ts';
 import type { Transcript } from '../../engine/trace/transcript.ts';
 import { CourseError, UsageError } from '../../grading/course/errors.ts';
@@ -14,7 +14,7 @@ import type { Counterexample, Failure, OpenedRun } from '../../grading/judge/rep
 import { type ReplayOutcome, replayTranscript } from '../../grading/judge/runs/replay.ts';
 import type { Program } from '../../grading/loader/program.ts';
 import { save } from '../../grading/loader/save.ts';
-import { programFlags, programName, quoted, shortLab, sourceFolder } from '../../views/reports/commands.ts';
+import { folderOfLines, programFlags, programName, quoted, shortLab } from '../../views/reports/commands.ts';
 import { hang } from '../../views/reports/layout.ts';
 import { renderProblems } from '../../views/reports/problems.ts';
 import { plural, styleOf } from '../../views/reports/style.ts';
@@ -122,7 +122,7 @@ function showRecorded(
             'The recording still matches, and this is the verdict of the current tests.',
         );
       if (args.full) terminal.out(`\n${everyEvent(outcome.counterexample)}\n`);
-      const folder = sourceFolder(transcript.lab, transcript.program);
+      const folder = folderOfLines(transcript.lab, transcript.program);
       terminal.out(`\n${renderCounterexample(outcome.counterexample, { ...lookOf(terminal), folder })}\n`);
       const typed = quoted(args.file);
       if (!args.full)
@@ -190,7 +190,7 @@ function heading({ lab, test, seed, choices, program }: Transcript, { ink, dot }
 
 /** Every event of the run, one per line. The diagram shows only those that matter. */
 const everyEvent = ({ events, isUntimed }: Pick<Counterexample, 'events' | 'isUntimed'>): string =>
-  events.map(isUntimed ? describeUntimed : describeInFull).join('\n');
+  events.map(isUntimed ? describeUntimedInFull : describeInFull).join('\n');
 
 async function replayLive(
   args: ReplayArguments,
@@ -230,7 +230,7 @@ async function replayLive(
     terminal.out(
       args.format === 'json'
         ? jsonOf({ format: 1, ...about(transcript), outcome: { kind: 'rejected', problems } })
-        : renderProblems(problems, sourceFolder(lab.id, program.label), lookOf(terminal)),
+        : renderProblems(problems, folderOfLines(lab.id, program.label), lookOf(terminal)),
     );
     return exit.missing;
   } finally {
@@ -268,7 +268,7 @@ function showLive(
     `${heading(transcript, style)}\n${style.paint(kind === 'no-longer-breaks' ? 'passed' : 'violated', sentence)}\n`,
   );
   if (found !== undefined) {
-    const look = { ...lookOf(terminal), folder: sourceFolder(transcript.lab, transcript.program) };
+    const look = { ...lookOf(terminal), folder: folderOfLines(transcript.lab, transcript.program) };
     terminal.out(`\n${renderFailure(found, look)}`);
     return code;
   }

@@ -32,8 +32,8 @@ export async function show(args: ShowArguments, context: Context): Promise<ExitC
   const { test, seed, nodes, events, what, isShortest } = await runUntil(lab.id, args.until, args.test);
   terminal.status(null);
   const last = events.at(-1)?.n ?? 0;
-  const origin =
-    test.kind === 'model-check' ? `the world ${test.id} (the ms column counts steps)` : `${test.id}, seed ${seed}`;
+  const isUntimed = test.kind === 'model-check';
+  const origin = isUntimed ? `the world ${test.id}` : `${test.id}, seed ${seed}`;
   const how = isShortest
     ? `No schedule of ${origin} gets there in fewer steps.`
     : `This run of ${origin} is short, but perhaps not the shortest: not every schedule could be tried.`;
@@ -41,9 +41,13 @@ export async function show(args: ShowArguments, context: Context): Promise<ExitC
     `Lab ${shortLab(lab.id)}, the solution, ${plural(events.length, 'event')}, until: ${what.replace(/\.$/, '')}. ` +
     `${how}`;
   const { width, unicode } = args.out === undefined ? styleOf(terminal) : { width: 100, unicode: true };
-  const lines = [...hang('', about, width), '', ...diagram(events, nodes, { width, unicode, facts: [refOf(last, 0)] })];
+  const lines = [
+    ...hang('', about, width),
+    '',
+    ...diagram(events, nodes, { width, unicode, isUntimed, facts: [refOf(last, 0)] }),
+  ];
   const isSvg = (args.format ?? args.out?.slice(-3).toLowerCase()) === 'svg';
-  const text = isSvg ? await svgFile({ nodes, events, marks: [last] }, about) : `${lines.join('\n')}\n`;
+  const text = isSvg ? await svgFile({ nodes, events, isUntimed, marks: [last] }, about) : `${lines.join('\n')}\n`;
   if (args.out === undefined) {
     terminal.out(text);
     return exit.ok;

@@ -1,7 +1,7 @@
 /** The result of a nemesis run on a real cluster, as text and as a self-contained page. */
 import type { History } from '../../engine/checkers/consistency/history.ts';
 import type { Counterexample, Verdict } from '../../grading/judge/report.ts';
-import { programFlags, programName, shortLab, sourceFolder } from '../../views/reports/commands.ts';
+import { folderOfLines, programFlags, programName, shortLab } from '../../views/reports/commands.ts';
 import { counterexampleLines } from '../../views/reports/counterexample.ts';
 import { preOf } from '../../views/reports/figures.ts';
 import { hang } from '../../views/reports/layout.ts';
@@ -66,7 +66,7 @@ function adviceOf({ lab, program, verdict }: NemesisReport): [text: string, comm
 
 function violationLines({ counterexample, verdict, lab, program }: NemesisReport, options: TextOptions): string[] {
   if (counterexample === null) return [];
-  const context = { verdict, folder: sourceFolder(lab, program) };
+  const context = { verdict, folder: folderOfLines(lab, program) };
   return counterexampleLines(shown(counterexample, options.unicode), styleOf(options), context);
 }
 

@@ -20,6 +20,8 @@ import { harmless, shorten } from './text.ts';
 interface Limits {
   readonly value: number;
   readonly effects: number;
+  /** The run has no clock, as in a model check, so a timer's duration means nothing. */
+  readonly isUntimed?: boolean | undefined;
 }
 const brief: Limits = { value: 60, effects: 6 };
 /** For a reader who asked for everything; a megabyte-sized value is still shortened. */
@@ -44,11 +46,12 @@ export const describeEvent = (event: TraceEvent): string => numbered(event, brie
 /** The same with long values and all effects. */
 export const describeInFull = (event: TraceEvent): string => numbered(event, full);
 
-/** The same without the time, for a model check. */
-export const describeUntimed = (event: TraceEvent): string => `#${event.n} ${sentenceOf(event, full)}`;
+/** The same two without times, for a model check. */
+export const describeUntimed = (event: TraceEvent): string => numbered(event, { ...brief, isUntimed: true });
+export const describeUntimedInFull = (event: TraceEvent): string => numbered(event, { ...full, isUntimed: true });
 
 const numbered = (event: TraceEvent, limits: Limits): string =>
-  `#${event.n} ${timeOf(event.at)} ${sentenceOf(event, limits)}`;
+  `#${event.n}${limits.isUntimed ? '' : ` ${timeOf(event.at)}`} ${sentenceOf(event, limits)}`;
 
 /** The numbers of the events that a sentence cites, as in "sent in #4". */
 export const citedEvents = (sentence: string): number[] =>
@@ -98,15 +101,15 @@ function describeCause(node: NodeId, cause: Cause, { value: max } = brief): stri
 }
 
 /** `value`: the maximum width of a value. */
-export const describeEffect = (effect: TraceEffect, value = brief.value): string =>
-  effectWords(effect, { ...brief, value });
+export const describeEffect = (effect: TraceEffect, value = brief.value, isUntimed = false): string =>
+  effectWords(effect, { ...brief, value, isUntimed });
 
-function effectWords(effect: TraceEffect, { value: max }: Limits): string {
+function effectWords(effect: TraceEffect, { value: max, isUntimed }: Limits): string {
   switch (effect.kind) {
     case 'send':
       return `sends ${message(effect.message, max)} to ${name(effect.to)}${fateOf(effect)}`;
     case 'set-timer':
-      return `sets timer ${word(effect.name)} for ${short(rounded(effect.ms))} ms`;
+      return `sets timer ${word(effect.name)}${isUntimed ? '' : ` for ${short(rounded(effect.ms))} ms`}`;
     case 'cancel-timer':
       return `cancels timer ${word(effect.name)}`;
     case 'write':

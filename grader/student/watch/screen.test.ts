@@ -1,7 +1,9 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
 import { cannotRun, clients, halfWay, nodeErrors, skeleton, typo, unusable } from '#dev/sample-endings';
+import { sampleReport, withDeductions } from '#dev/sample-reports';
 import { widthOf } from '../../engine/trace/text.ts';
+import { cappedPoints } from '../../views/reports/deductions.ts';
 import { plainRenderer } from './plain.ts';
 import { full, type Move, play, quick, save } from './play.fixture.ts';
 import { screen } from './screen.ts';
@@ -71,4 +73,17 @@ test('plain: sentences, and only what is new', async () => {
   ];
   const { states } = play(moves, { height: undefined, unicode: false, diagrams: false });
   await expect(states.map(plainRenderer()).join('')).toMatchFileSnapshot('golden/plain.txt');
+});
+
+test("a part with all its points has passed, even if one of its tests violates another part's rule", () => {
+  const { parts, tests } = quick(halfWay).report;
+  const moved = tests.map((it) => (it.id === 'grants-storm' ? { ...it, part: 'A' } : it));
+  const [, board] = screen(play([quick(halfWay, { parts, tests: moved })]).state);
+  expect(board).toMatch(/^A ✔ (\d+) of \1 /);
+});
+
+test('the heading does not mention a cap', () => {
+  const graded = quick({}, withDeductions(sampleReport({})));
+  expect(graded.report.parts.some((it) => cappedPoints(it) > 0)).toBe(true);
+  expect(screen(play([graded]).state)[0]).not.toContain('capped');
 });

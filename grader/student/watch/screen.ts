@@ -3,11 +3,10 @@ import { stripVTControlCharacters } from 'node:util';
 import { takeColumns, widthOf, wrap } from '../../engine/trace/text.ts';
 import type { GradeReport, PartResult } from '../../grading/judge/report.ts';
 import { shortLab } from '../../views/reports/commands.ts';
-import { cappedPoints } from '../../views/reports/deductions.ts';
 import { clip, ends, hang } from '../../views/reports/layout.ts';
 import { isUnfinished } from '../../views/reports/next-step.ts';
-import { pointsNotJudged, standingIn, worstStanding } from '../../views/reports/overview.ts';
-import { plural, type Style, shown, styleOf } from '../../views/reports/style.ts';
+import { standingIn, standingOfPart, totalNotJudged, worstStanding } from '../../views/reports/overview.ts';
+import { plural, type Standing, type Style, shown, styleOf } from '../../views/reports/style.ts';
 import { keysOf, type Scrolling } from './keys.ts';
 import { menuOf, newsOf, statusOf, topicSection } from './sections.ts';
 import { isEarly, isStale, reportOf, topicOf, topics, type WatchState } from './state.ts';
@@ -83,13 +82,11 @@ function heading(state: WatchState, style: Style): string {
   const report = isEarly(state) ? undefined : reportOf(state);
   const only = test ?? (part === undefined ? undefined : `part ${part}`);
   // There is no room to count the bonus points that have not been judged.
-  const counted = report?.parts.filter(({ id, bonus }) => !bonus && !report.unstarted.includes(id)) ?? [];
-  const waiting = counted.reduce((sum, part) => sum + pointsNotJudged(part), 0);
+  const waiting = report === undefined ? 0 : totalNotJudged(report, false);
   const right = [
     ...(only === undefined ? [] : [`only ${only}`]),
     ...(report === undefined || report.of === 0 ? [] : [`${report.points} of ${plural(report.of, 'point')}`]),
     ...(report?.bonus ? [`${report.bonus} bonus`] : []),
-    ...(report?.parts.some((it) => cappedPoints(it) > 0) ? ['capped'] : []),
     ...(waiting === 0 ? [] : [`${waiting} not judged yet`]),
   ].join(', ');
   const left = `Lab ${shortLab(lab.id)} ${style.dot} ${shown(lab.title, style.unicode)}`;
@@ -113,14 +110,16 @@ function bodyOf(state: WatchState, style: Style, room: number): string[] {
 function boardOf(state: WatchState, style: Style, isTall: boolean): string[] {
   const report = reportOf(state);
   if (report === undefined) return [];
-  const parts = report.parts.map((part) => ({ part, marks: marksOf(state, report, part.id, style) }));
+  const parts = report.parts.map((part) => ({ part, marks: marksOf(state, report, part.id) }));
   const star = (bonus: boolean) => (!bonus ? '' : style.unicode ? '★' : '*');
   const pointsOf = ({ points, of }: PartResult) => `${isEarly(state) ? '?' : points} of ${of}`;
   if (!isTall) {
     const cells = parts.map(({ part, marks }) => {
-      const standing = worstStanding(marks.map((it) => it.standing));
-      const worst = marks.find((it) => it.standing === standing);
-      return `${part.id}${star(part.bonus)} ${worst?.text ?? ' '} ${pointsOf(part)}`;
+      // The mark goes with the points, unless the tests are ahead of them.
+      const isAhead = isEarly(state) || marks.some((it) => it.hasChanged);
+      const standing = isAhead ? worstStanding(marks.map((it) => it.standing)) : standingOfPart(report, part);
+      const isOld = isStale(state) && marks.every((it) => it.isOld || it.standing !== standing);
+      return `${part.id}${star(part.bonus)} ${markText(standing, isOld, style)} ${pointsOf(part)}`;
     });
     return [cells.join('    ')];
   }
@@ -129,11 +128,14 @@ function boardOf(state: WatchState, style: Style, isTall: boolean): string[] {
     const name = `Part ${part.id}${star(part.bonus).padEnd(1)} ${shown(part.title, style.unicode)}`;
     const shownMarks = marks.length + 20 + points.length > style.width ? [] : marks;
     const left = ends(name, '', style.width - shownMarks.length - points.length, style.ellipsis);
-    return left + shownMarks.map(({ text }) => text).join('') + points;
+    return left + shownMarks.map((it) => markText(it.standing, it.isOld, style)).join('') + points;
   });
 }
 
-function marksOf(state: WatchState, report: GradeReport, part: string, style: Style) {
+const markText = (standing: Standing, isOld: boolean, style: Style): string =>
+  style.paint(isOld ? 'not-yet' : standing, style.mark(standing));
+
+function marksOf(state: WatchState, report: GradeReport, part: string) {
   const { phase } = state;
   const ended = phase.kind === 'grading' && phase.depth === 'quick' ? phase.ended : {};
   return report.tests
@@ -144,7 +146,7 @@ function marksOf(state: WatchState, report: GradeReport, part: string, style: St
       const fresh = isToDo && ended[test.id] !== 'passed' ? undefined : ended[test.id];
       const standing = fresh ?? standingIn(report, test);
       const isOld = isStale(state) && ended[test.id] === undefined;
-      return { standing, text: style.paint(isOld ? 'not-yet' : standing, style.mark(standing)) };
+      return { standing, isOld, hasChanged: standing !== standingIn(report, test) };
     });
 }
 

@@ -25,11 +25,8 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
   if (event.cut?.lost && !isRestart && !context.verbose) return [];
   // For the same reason, a restart must not claim to lose a value that the node may never have had.
   const doubtful = context.past.doubtful.get(event.node) ?? [];
-  const isNews = (change: FieldChange) => !isStored(change, event) && !doubtful.some((it) => contains(it, change));
-  const withoutOldValue = (change: FieldChange) =>
-    doubtful.some((it) => contains(change, it)) ? { ...change, text: newValueText(change) } : change;
   const all = changes.filter(({ text }) => text !== undefined);
-  const listed = context.verbose ? all : all.filter(isNews).map(withoutOldValue);
+  const listed = context.verbose ? all : certainChanges(all, doubtful).filter((it) => !isStored(it, event));
   if (listed.length === 0) return [];
   listed.sort((a, b) => rankOf(a, context) - rankOf(b, context));
   // Such an event is often the one that forgets what the run waits for.
@@ -62,6 +59,15 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
 function leadOf({ cut }: HandlerEvent, isRestart: boolean): string {
   if (cut?.lost) return isRestart ? 'across the crash, had it finished:' : 'would have changed';
   return isRestart ? 'across the crash:' : 'changes';
+}
+
+/** What can be said of `changes` without relying on the earlier ones that are `doubtful`. */
+export function certainChanges(changes: readonly FieldChange[], doubtful: readonly FieldChange[]): FieldChange[] {
+  return changes
+    .filter((change) => !doubtful.some((it) => contains(it, change)))
+    .map((change) =>
+      doubtful.some((it) => contains(change, it)) ? { ...change, text: newValueText(change) } : change,
+    );
 }
 
 /** Whether the field of `part` is that of `whole`, or lies inside it. */

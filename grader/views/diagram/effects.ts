@@ -132,7 +132,7 @@ function groupPhrases(group: Group, event: HandlerEvent, store: Store, context: 
   if (first.kind === 'send') return [sendPhrase(group, event, context)];
   if (context.verbose) {
     const strokes = first.kind === 'output' ? [point(event.node, 'output')] : [];
-    return [{ topic: 'other', wordings: [describeEffect(first, widths.verbose)], strokes }];
+    return [{ topic: 'other', wordings: [describeEffect(first, widths.verbose, context.isUntimed)], strokes }];
   }
   switch (first.kind) {
     case 'output':

@@ -196,7 +196,7 @@ export function runLines(run: DrawnRun, style: Style): string[] {
 }
 
 /** What the reader must know before the diagram. */
-function setupWords({ caveat, played = [], events }: DrawnRun): string | undefined {
+export function setupWords({ caveat, played = [], events }: Omit<DrawnRun, 'facts'>): string | undefined {
   const gap = events.find((it) => it.kind === 'handler' && hasGap(it));
   const sentences = [
     caveat,

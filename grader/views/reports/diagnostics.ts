@@ -2,7 +2,7 @@
 
 import type { TypeProblem, Warning } from '../../grading/diagnostics/type-checker.ts';
 import type { Failure, GradeReport } from '../../grading/judge/report.ts';
-import { sourceFolder } from './commands.ts';
+import { folderOfLines } from './commands.ts';
 import { entryLines, header } from './counterexample.ts';
 import { type Entry, entry } from './entries.ts';
 import { mayHaveRun } from './executed.ts';
@@ -116,5 +116,5 @@ export function warningSection(
     ),
   ];
   if (entries.length === 0) return [];
-  return ['', header(WARNINGS, style), ...entryLines(entries, style, sourceFolder(report.lab.id, report.program))];
+  return ['', header(WARNINGS, style), ...entryLines(entries, style, folderOfLines(report.lab.id, report.program))];
 }

@@ -3,6 +3,7 @@ import { eventOf, type HandlerEvent, type TraceEvent } from '../../engine/trace/
 import { isIdleEvent } from '../../engine/trace/idle.ts';
 import { typeOf } from '../../engine/trace/short.ts';
 import type { Counterexample, OpenedRun } from '../../grading/judge/report.ts';
+import { citedIn } from '../diagram/cited.ts';
 import { drawnEvents } from '../diagram/key-events.ts';
 import { wordsIn } from '../viewer/words.ts';
 
@@ -30,7 +31,7 @@ export class EventFilter {
 
   constructor(run: Run) {
     const { events } = run;
-    const cited = factsOf(run).map(({ event }) => event);
+    const cited = 'facts' in run ? citedIn(run) : [];
     const idle = idleEvents(events);
     const busy = events.filter(({ n }) => !idle.has(n) || cited.includes(n) || n === events.at(-1)?.n);
     if ('facts' in run && (run.needed !== undefined || run.wait !== undefined)) {

@@ -28,6 +28,7 @@ export function explanationOf(
     ...row('Diagnosis', counterexample.diagnosis),
     ...facts.map(({ event, text }) => ({ term: '①②'.charAt(marks.indexOf(event)), text, event })),
     ...row('Likely cause', cause),
+    ...row('Setup', counterexample.caveat),
     ...row('Exact rule', spec && `labs/${spec}`),
     ...row('Read', lecture && `lectures/${lecture}`),
   ];

@@ -7,6 +7,7 @@ import { pictureShape } from '../picture/svg.ts';
 import { spaceTimeOf } from '../viewer/space-time.ts';
 import { escaped, svgOf } from '../viewer/svg.ts';
 import { drawingLines, earlierCaption, stateCaption } from './counterexample.ts';
+import { namedIn } from './named.ts';
 import { plainPage, shown, styleOf } from './style.ts';
 import { roundCaption } from './wait-words.ts';
 
@@ -27,7 +28,14 @@ export function counterexampleFigures(given: Counterexample, room?: number): str
     `<figcaption>${caption}</figcaption></figure>`;
   const waiting = wait && waitEvents(counterexample, wait);
   const marks = [...new Set(facts.map(({ event }) => event))];
-  const run = spaceTimeOf({ nodes, events, marks, isUntimed, shown: kept.size < events.length ? kept : undefined });
+  const run = spaceTimeOf({
+    nodes,
+    events,
+    marks,
+    ...namedIn(counterexample),
+    isUntimed,
+    shown: kept.size < events.length ? kept : undefined,
+  });
   const alt = `Space-time diagram. ${run.rows.map(({ lines }) => lines.join(', ')).join('. ')}.`;
   const captions = [
     ...facts.map(({ event, text }) => `${'①②'.charAt(marks.indexOf(event))} ${escaped(text)}`),

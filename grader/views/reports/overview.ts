@@ -38,9 +38,15 @@ export function standingOfPart(report: GradeReport, part: PartResult): Standing 
 }
 
 /** How many more points the part may get from the rules that have not been judged yet. */
-export function pointsNotJudged({ properties, points, of, cap }: PartResult): number {
+function pointsNotJudged({ properties, points, of, cap }: PartResult): number {
   const waiting = properties.reduce((total, it) => total + (standingOf(it) === 'not-yet' ? it.of : 0), 0);
   return Math.min(waiting, (cap?.points ?? of) - points);
+}
+
+/** The same for all the parts that have been started: either the bonus parts, or the others. */
+export function totalNotJudged({ parts, unstarted }: GradeReport, isBonus: boolean): number {
+  const counted = parts.filter(({ id, bonus }) => bonus === isBonus && !unstarted.includes(id));
+  return counted.reduce((total, part) => total + pointsNotJudged(part), 0);
 }
 
 const capNotes = { safety: 'unsafe', 'gives-up': 'fails basic cases', exception: 'throws', endless: 'does not end' };

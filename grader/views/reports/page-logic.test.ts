@@ -84,6 +84,13 @@ test('idle events are hidden once they are routine, and a filter finds what was 
   expect([numbers({ text: ' here' }), numbers({ node: 'b' }), numbers({ scope: 'all' }).length]).toEqual([[4], [6], 9]);
 });
 
+test('an idle event stays if the report points to it', () => {
+  const events = Array.from({ length: 9 }, (_, n) => delivery(n, 'beat'));
+  const sample = sampleReport(halfWay).failures[0]!.counterexample!;
+  const { scopes } = new EventFilter({ ...sample, events, facts: [], focus: 4, cause: 'In #6, a does nothing.' });
+  expect(scopes.get('busy')?.map(({ n }) => n)).toEqual([0, 1, 4, 6, 8]);
+});
+
 test('a page leaves a huge run to its saved transcript, unless it starts with that run', async () => {
   const sample = sampleReport(halfWay);
   const events = Array.from({ length: 10_000 }, (_, n) => delivery(n, 'beat'));

@@ -29,7 +29,7 @@ import { firstSteps } from './first-steps.ts';
 import { clip, countRepeats, hang, padEnd } from './layout.ts';
 import { isExpected } from './next-step.ts';
 import { openedRunLines, printedLines, undrawnLines } from './opened-run.ts';
-import { hasRules, overview, pointsNotJudged } from './overview.ts';
+import { hasRules, overview, totalNotJudged } from './overview.ts';
 import { plainPage, plural, type Standing, type Style, shown, styleOf, type TextOptions } from './style.ts';
 import { heading, summary } from './summary.ts';
 import { type TopicOptions, topicLines } from './topic-lines.ts';
@@ -299,10 +299,9 @@ export const STAND_INS =
   'Some tests run our nodes alongside yours when your teacher grades. Here, yours play both roles.';
 
 /** "3 points and 2 bonus points". Undefined if everything has been judged. */
-export function notJudgedWords({ parts, unstarted }: GradeReport): string | undefined {
-  const started = parts.filter(({ id }) => !unstarted.includes(id));
+export function notJudgedWords(report: GradeReport): string | undefined {
   const words = (isBonus: boolean, unit: string) => {
-    const sum = started.reduce((total, part) => total + (part.bonus === isBonus ? pointsNotJudged(part) : 0), 0);
+    const sum = totalNotJudged(report, isBonus);
     return sum === 0 ? [] : [plural(sum, unit)];
   };
   return [...words(false, 'point'), ...words(true, 'bonus point')].join(' and ') || undefined;

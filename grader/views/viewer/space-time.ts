@@ -3,7 +3,7 @@ import type { Json, NodeId } from '#contract';
 import { describeNodeError } from '../../engine/trace/describe.ts';
 import { eventOf, type HandlerEvent, refOf, type Send, sentOf, type TraceEvent } from '../../engine/trace/events.ts';
 import { short, typeOf } from '../../engine/trace/short.ts';
-import { harmless, shorten, widthOf } from '../../engine/trace/text.ts';
+import { harmless, mentions, shorten, widthOf } from '../../engine/trace/text.ts';
 import type { PictureAfter, Row, SpaceTime, Span } from './rows.ts';
 import { type Language, sidesOf, type Words, wordsIn } from './words.ts';
 
@@ -18,6 +18,10 @@ export interface ShownRun {
   readonly stateAfter?: ReadonlyMap<number, object> | undefined;
   readonly label?: ((message: Json) => string) | undefined;
   readonly operations?: boolean | undefined;
+  /** The violation. The nodes that it names keep their lifelines. */
+  readonly because?: string | undefined;
+  /** Adds the ids that must stay visible to `text`, which is a short form of `value`. */
+  readonly withIds?: (text: string, value: Json) => string;
   /** The events have no times, as in a model check. */
   readonly isUntimed?: boolean | undefined;
   /** A row also names the messages whose arrival has no row. */
@@ -39,11 +43,16 @@ export function spaceTimeOf(run: ShownRun, language: Language = 'en'): SpaceTime
   return builder.result();
 }
 
-/** When there are many nodes, only the marked ones and those that acted last get their own lifeline. */
-function namedNodes({ nodes, events, marks }: ShownRun): readonly NodeId[] {
+/** When there are many nodes, a lifeline goes to the marked ones, those in `because`, and those that acted last. */
+function namedNodes({ nodes, events, marks, because = '' }: ShownRun): readonly NodeId[] {
   if (nodes.length <= LANES_MAX) return nodes;
-  const ranked = [...events.filter(({ n }) => marks.includes(n)), ...events.toReversed()];
-  const kept = [...new Set(ranked.flatMap((event) => ('node' in event ? event.node : [])))].slice(0, LANES_MAX - 1);
+  const nodesOf = (some: readonly TraceEvent[]) => some.flatMap((event) => ('node' in event ? event.node : []));
+  const ranked = [
+    ...nodesOf(events.filter(({ n }) => marks.includes(n))),
+    ...nodes.filter((node) => mentions(because, node)),
+    ...nodesOf(events.toReversed()),
+  ];
+  const kept = [...new Set(ranked)].slice(0, LANES_MAX - 1);
   return nodes.filter((node) => kept.includes(node));
 }
 
@@ -53,6 +62,7 @@ class Builder {
   private readonly run: ShownRun;
   private readonly words: Words;
   private readonly named: readonly NodeId[];
+  private readonly withIds: NonNullable<ShownRun['withIds']>;
   private readonly rows: Row[] = [];
   private readonly spans: Span[] = [];
   /** Spans that have not ended, by kind and lane. */
@@ -72,6 +82,7 @@ class Builder {
     this.run = run;
     this.words = words;
     this.named = namedNodes(run);
+    this.withIds = run.withIds ?? ((text) => text);
     this.landed = new Set(run.events.map(sentOf));
     this.drawn = new Set(run.events.filter(({ n }) => run.shown?.has(n) ?? true).map(sentOf));
   }
@@ -103,13 +114,13 @@ class Builder {
     const results = event.kind === 'handler' ? this.resultsOf(event, changed) : [];
     const result = shorten(results.join('; '), ROW_MAX - Math.min(widthOf(cause), ROW_MAX / 3));
     const isShared = 'node' in event && !this.named.includes(event.node);
-    const lines = this.words.lines(event);
+    const lines = this.words.lines(event, this.run.isUntimed);
     this.rows.push({
       n: event.n,
       ms: this.run.isUntimed ? '' : String(Math.round(event.at / 100) / 10),
       lane: 'node' in event ? this.laneOf(event.node) : -1,
       sign,
-      cause: shorten(harmless(isShared ? `${event.node}: ${cause}` : cause), ROW_MAX - widthOf(result)),
+      cause: this.fitted(event, isShared ? `${event.node}: ${cause}` : cause, ROW_MAX - widthOf(result)),
       result,
       ...(mark > 0 && { mark }),
       ...(arrow && { arrow }),
@@ -210,7 +221,14 @@ class Builder {
   }
 
   private text(value: Json): string {
-    return this.run.label?.(value) ?? short(value, 56);
+    return this.run.label?.(value) ?? this.withIds(short(value, 56), value);
+  }
+
+  /** An id that would be cut off the end of the event's `cause` moves to the front. */
+  private fitted(event: TraceEvent, cause: string, width: number): string {
+    const source = event.kind === 'handler' ? event.cause : event;
+    const input = 'message' in source ? source.message : 'request' in source ? source.request : null;
+    return shorten(this.withIds(shorten(harmless(cause), width), input), width);
   }
 
   private causeOf(event: TraceEvent): readonly [Row['sign'], string] {

@@ -1,12 +1,14 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { longRun } from '#dev/long-run';
-import { eventOf, sentOf, type TraceEvent } from '../../engine/trace/events.ts';
+import { eventOf, type HandlerEvent, refOf, sentOf, type TraceEvent } from '../../engine/trace/events.ts';
 import { markupOf } from '../picture/markup.ts';
+import { namedIn } from '../reports/named.ts';
 import { layoutOf, rowAt, wrappedText, yOf } from './layout.ts';
 import { relationsTo, statesAt } from './rows.ts';
 import { spaceTimeOf } from './space-time.ts';
 import { rowsOf, svgOf } from './svg.ts';
+import { languages } from './words.ts';
 
 /** Lamport's →, from its definition. */
 function happenedBefore(events: readonly TraceEvent[], a: number, b: number): boolean {
@@ -72,6 +74,7 @@ test('many nodes share a lifeline, but a marked one keeps its own', () => {
   const events = nodes.map((node, n): TraceEvent => ({ kind: 'crash', n, at: n, node, inHandler: false }));
   const { lanes, rows } = spaceTimeOf({ nodes, events, marks: [7] });
   expect([lanes.length, lanes[0], lanes.at(-1), rows[8]?.cause]).toEqual([12, 'n7', 'others', 'n8: crashes']);
+  expect(spaceTimeOf({ nodes, events, marks: [7], because: 'n20 is stale.' }).lanes.slice(0, 2)).toEqual(['n7', 'n20']);
 });
 
 test('what a program says is never markup', () => {
@@ -87,4 +90,47 @@ test('what a program says is never markup', () => {
   };
   const run = { nodes: [text, 'p'], events: [event], marks: [] };
   expect(svgOf(spaceTimeOf(run), text)).not.toContain('<i>');
+});
+
+const boot: HandlerEvent = { kind: 'handler', n: 0, at: 0, node: 'a', cause: { kind: 'start', boot: 1 }, effects: [] };
+
+test('a shortened message keeps the transaction that the violation names', () => {
+  const message = { type: 'prepare', attempt: { client: 'c1', coordinator: 'g1', epoch: 1, number: 1, tx: 't7' } };
+  const events: TraceEvent[] = [
+    { ...boot, cause: { kind: 'request', request: { type: 'transact', id: 't7' } } },
+    { ...boot, n: 1, cause: { kind: 'deliver', from: 'a', message, sent: refOf(0, 1) } },
+  ];
+  const causeWith = (because: string) =>
+    spaceTimeOf({ nodes: ['a'], events, marks: [], ...namedIn({ nodes: ['a'], events, because }) }).rows[1]?.cause;
+  expect(causeWith('t8 read a stale value.')).not.toContain('t7');
+  expect(causeWith('t7 read a stale value.')).toContain('attempt.tx=t7');
+
+  // A long result leaves room for only the start of the message.
+  events[1] = {
+    ...boot,
+    n: 1,
+    cause: {
+      kind: 'deliver',
+      from: 'a',
+      message: { type: 'vote', answer: 'y'.repeat(20), tx: 't7' },
+      sent: refOf(0, 1),
+    },
+    status: { log: 'x'.repeat(80) },
+  };
+  expect(causeWith('t8 read a stale value.')).not.toContain('t7');
+  expect(causeWith('t7 read a stale value.')).toContain('tx=t7');
+});
+
+test('a row can name a message whose arrival has no row', () => {
+  const resultsWith = (namesEverySend: boolean) =>
+    spaceTimeOf({ ...longRun(6), shown: new Set([0, 1, 4]), namesEverySend }).rows.map(({ result }) => result);
+  expect(resultsWith(false).join()).not.toContain('token');
+  expect(resultsWith(true)).toEqual(['token sent to p4', '', 'seen=4; token on its way to p3']);
+});
+
+test.each(languages)('a model check shows no times in %s', (language) => {
+  const events: TraceEvent[] = [{ ...boot, effects: [{ kind: 'set-timer', name: 'election', ms: 60 }] }];
+  const rowWith = (isUntimed: boolean) => spaceTimeOf({ nodes: ['a'], events, marks: [], isUntimed }, language).rows[0];
+  expect(rowWith(false)?.lines.at(-1)).toMatch(/60 ms$/);
+  expect(rowWith(true)?.lines.at(-1)).toMatch(/election$/);
 });

@@ -35,7 +35,7 @@ export interface Words {
   /** For a row, where space is tight. */
   readonly brief: { readonly [K in Signed | OfWorld]: string };
   /** The event in full: its cause, then each effect. */
-  readonly lines: (event: TraceEvent) => string[];
+  readonly lines: (event: TraceEvent, isUntimed?: boolean) => string[];
   readonly stepper: StepperWords;
 }
 
@@ -62,11 +62,11 @@ const en: Words = {
     healed: 'no more faults',
     observe: 'observed',
   },
-  lines(event) {
+  lines(event, isUntimed) {
     if (event.kind !== 'handler') return [describeFact(event, 0)];
     const cut = event.cut === undefined ? [] : [describeCut(event)];
     const nodeError = event.nodeError === undefined ? [] : [describeNodeError(event.nodeError)];
-    const done = event.effects.map((effect) => describeEffect(effect));
+    const done = event.effects.map((effect) => describeEffect(effect, undefined, isUntimed));
     for (const note of event.notes?.toReversed() ?? [])
       done.splice(Math.min(note.after, event.effects.length), 0, describeNote(note));
     return [describeFact(event, 0), ...done, ...cut, ...nodeError];
@@ -107,10 +107,10 @@ const zh: Words = {
     healed: '不再有故障',
     observe: '被观察',
   },
-  lines(event) {
+  lines(event, isUntimed) {
     switch (event.kind) {
       case 'handler':
-        return [`${event.node} ${zhCause(event.cause)}`, ...event.effects.flatMap(zhEffect)];
+        return [`${event.node} ${zhCause(event.cause)}`, ...event.effects.flatMap((it) => zhEffect(it, isUntimed))];
       case 'lost':
         return [`${event.from} 发给 ${event.node} 的 ${short(event.message)} 丢失`];
       case 'lost-request':
@@ -155,12 +155,12 @@ function zhCause(cause: Cause): string {
 
 const zhFates = { sent: '', dropped: '（丢失）', cut: '（链路中断）', held: '（被延迟）' };
 
-function zhEffect(effect: TraceEffect): string[] {
+function zhEffect(effect: TraceEffect, isUntimed = false): string[] {
   switch (effect.kind) {
     case 'send':
       return [`向 ${effect.to} 发送 ${short(effect.message)}${zhFates[effect.fate]}`];
     case 'set-timer':
-      return [`设置定时器 ${effect.name}：${Math.round(effect.ms * 1000) / 1000} ms`];
+      return [`设置定时器 ${effect.name}${isUntimed ? '' : `：${Math.round(effect.ms * 1000) / 1000} ms`}`];
     case 'cancel-timer':
       return [`取消定时器 ${effect.name}`];
     case 'write':

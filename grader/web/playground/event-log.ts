@@ -1,7 +1,7 @@
 /** The events of a session, with what their handlers printed and changed. */
 import type { NodeId } from '#contract';
 import type { NodeBackend } from '../../engine/simulator/backend.ts';
-import { describeEvent } from '../../engine/trace/describe.ts';
+import { describeEvent, describeUntimed } from '../../engine/trace/describe.ts';
 import { type Details, withDetails } from '../../engine/trace/details.ts';
 import type { TraceEvent } from '../../engine/trace/events.ts';
 import { isIdleEvent } from '../../engine/trace/idle.ts';
@@ -27,6 +27,7 @@ const SEARCHED_MAX = 10_000;
 
 interface Entry {
   readonly step: number;
+  readonly isUntimed: boolean;
   /** These two are computed when they are first needed. */
   isIdle?: boolean;
   text?: string;
@@ -68,9 +69,10 @@ export class EventLog {
     return this.tracer;
   }
 
-  add(event: TraceEvent, step: number): void {
+  /** `isUntimed`: the event is on a model check's path, where timers ignore the clock. */
+  add(event: TraceEvent, step: number, isUntimed: boolean): void {
     this.events.push(event);
-    this.entries.push({ step });
+    this.entries.push({ step, isUntimed });
   }
 
   /** Call it when the run takes a different course. */
@@ -94,7 +96,8 @@ export class EventLog {
       entry.isIdle ??= isIdleEvent(this.detailed(event));
       // Someone who searches for a word also wants the heartbeats that contain it.
       if (entry.isIdle && !showsIdle && wanted === '') continue;
-      entry.text ??= describeEvent(this.detailed(event));
+      const describe = entry.isUntimed ? describeUntimed : describeEvent;
+      entry.text ??= describe(this.detailed(event));
       if (entry.text.toLowerCase().includes(wanted)) found.push({ n, step: entry.step, text: entry.text });
     }
     return found;

@@ -120,6 +120,8 @@ export const Frame = object({
   /** A test's own schedule is still in charge. */
   isScripted: Type.Boolean(),
   hasManualTimers: Type.Boolean(),
+  /** The run still follows a model check's path, which has an order but no clock. */
+  isUntimed: Type.Boolean(),
   msPerSecond: Type.Number(),
   rules: list(Type.String()),
   layout: Type.Union([Type.Literal('ring'), object({ rows: Groups }), object({ columns: Groups })]),

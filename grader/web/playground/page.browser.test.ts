@@ -136,6 +136,40 @@ test.for(labFolders())('%s: every world and challenge opens offline, and is acce
   expect(await barriers(page)).toEqual([]);
 });
 
+test('winning "Elect two leaders in one term" shows two leaders', async () => {
+  const page = await visitSolution('05-raft-election');
+  await page.getByLabel('World or challenge').selectOption('play-two-leaders');
+  await page.getByRole('heading', { name: 'Challenge:' }).waitFor();
+  await page.locator('.stage[aria-busy=false]').waitFor();
+  const select = async (server: string) => {
+    await page.keyboard.press(server.slice(1));
+    await page.getByRole('heading', { name: `Node ${server}` }).waitFor();
+  };
+  const deliver = async (from: string, to: string) => {
+    await page
+      .locator('.list button', { hasText: `${from} → ${to}` })
+      .first()
+      .click();
+    await page.getByRole('heading', { name: `Message from ${from} to ${to}` }).waitFor();
+    await press(page, 'd', new RegExp(`${to} receives .* from ${from}`));
+  };
+  const elect = async (server: string) => {
+    await select(server);
+    await press(page, 't', new RegExp(`${server}: timer election fires`));
+    await deliver(server, 's2');
+    await deliver('s2', server);
+  };
+  await elect('s1');
+  await select('s2');
+  await press(page, 'c', /s2 crashes/);
+  await press(page, 'c', /s2 restarts/);
+  await elect('s3');
+  expect(await page.locator('.card.won').textContent()).toMatch(/s1 and s3 .*leader/);
+  expect(await page.locator('svg.cluster text', { hasText: 'leader' }).count()).toBe(2);
+  const table = await page.locator('.picture-box text').allTextContents();
+  expect(table.join(' ')).toMatch(/s1 leader .*s2 follower .*s3 leader /);
+});
+
 test('a student finds a bug by keyboard, saves the run, and fixes the bug', async () => {
   const lab = '00-warm-up';
   const mine = join(folder, 'mine');

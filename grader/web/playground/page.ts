@@ -3,7 +3,7 @@
 import { type BuildCache, buildProgram } from '../../grading/compiler/build-program.ts';
 import { sourceHash, suiteHash } from '../../grading/loader/hash.ts';
 import type { Program } from '../../grading/loader/program.ts';
-import { shortLab, sourceFolder } from '../../views/reports/commands.ts';
+import { folderOfLines, shortLab } from '../../views/reports/commands.ts';
 import { escaped } from '../../views/viewer/svg.ts';
 import { bundle } from '../page/bundle.ts';
 import { singleFilePage } from '../page/document.ts';
@@ -47,5 +47,5 @@ export async function standalonePage(
 
 export async function pageProgram(lab: LoadedLab, program: Program, cache?: BuildCache): Promise<PageProgram> {
   const result = await buildProgram({ ...program, entries: lab.entries, cache });
-  return pageProgramOf(result, program.label, sourceFolder(lab.manifest.id, program.label), sourceHash(program));
+  return pageProgramOf(result, program.label, folderOfLines(lab.manifest.id, program.label), sourceHash(program));
 }

@@ -1,7 +1,7 @@
 /** What each action does, how a run is rewound and saved, and how a person takes over from a test. */
 import { describe, expect, test } from 'vitest';
 import { isAction, type Move } from '../../engine/simulator/actions.ts';
-import { describeEvent } from '../../engine/trace/describe.ts';
+import { describeEvent, describeUntimed } from '../../engine/trace/describe.ts';
 import { withDetails } from '../../engine/trace/details.ts';
 import { decodeTranscript } from '../../engine/trace/transcript.ts';
 import { splitChoices } from '../../grading/course/make-world.ts';
@@ -232,7 +232,10 @@ describe('a counterexample', async () => {
     const { because, events = [] } = session.counterexample() ?? {};
     expect(original).toMatchObject({ because, events: withDetails(events, saved.transcript.details ?? []) });
     expect(session.frame().events.map(({ text }) => text)).toEqual(
-      original?.events.slice(-40).map(describeEvent).reverse(),
+      original?.events
+        .slice(-40)
+        .map(kind === 'model-check' ? describeUntimed : describeEvent)
+        .reverse(),
     );
 
     const fixed = solution.playground.open(run, solution.built);
@@ -245,7 +248,9 @@ describe('a counterexample', async () => {
       const other = solution.playground.open(run, built);
       other.seek(step);
       const inFlight = other.frame().messages.map(({ key }) => key);
+      expect(other.frame().isUntimed).toBe(kind === 'model-check');
       act(other);
+      expect(other.frame().isUntimed).toBe(false);
       expect(other.frame().messages.map(({ key, arrives }) => arrives !== undefined && key)).toEqual(inFlight);
       playAtRandom(other, step, 12);
       const replayed = await replayTranscript(other.transcript(origin(lab)), [lab]);

@@ -171,6 +171,7 @@ export class Session {
       step: this.step,
       steps: this.furthest,
       isScripted: this.isScripted,
+      isUntimed: this.isUntimed,
       outsideModel: setup.outsideModel.filter((entry) => this.past.some((action) => rulesOut(entry, action))),
       ending: this.ending,
       refusal,
@@ -224,6 +225,10 @@ export class Session {
     return this.setup.isScripted && this.world.taken === 0;
   }
 
+  private get isUntimed(): boolean {
+    return this.setup.test.kind === 'model-check' && this.isScripted;
+  }
+
   private buttonsOf(node: NodeId): readonly RequestButton[] {
     return this.setup.buttons.filter(({ nodes }) => nodes?.includes(node) ?? true);
   }
@@ -264,7 +269,7 @@ export class Session {
     const test = hasRules ? this.setup.test : withOnly(this.setup.test, null);
     this.hasRules = hasRules;
     const event = (event: TraceEvent) => {
-      this.log.add(event, this.step);
+      this.log.add(event, this.step, this.isUntimed);
       this.state.add(event);
     };
     const manual = { ...this.runOf({ ...run, actions }), isManual: true };

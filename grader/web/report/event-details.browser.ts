@@ -3,7 +3,8 @@ import { html, nothing } from 'lit-html';
 import { describeCut, describeEffect, describeFact, describeNodeError } from '../../engine/trace/describe.ts';
 import type { HandlerEvent, Note, TraceEvent } from '../../engine/trace/events.ts';
 import type { Picture } from '../../engine/trace/picture.ts';
-import { noFields, withChanges } from '../../engine/trace/values.ts';
+import { type Composite, noFields, withChanges } from '../../engine/trace/values.ts';
+import { certainChanges } from '../../views/diagram/changes.ts';
 import { earlierCaption, nodeErrorOf, stateCaption } from '../../views/reports/counterexample.ts';
 import { factsOf, type Run } from '../../views/reports/event-filter.ts';
 import { mainFunctionOf } from '../../views/reports/executed.ts';
@@ -30,26 +31,45 @@ export function eventAccount(run: Run, event: TraceEvent, ms: string, around: Su
   return html`<div class="event" aria-live="polite">
     <h2>${isMarked ? markBadge(run, event.n) : nothing}<span class="when">#${event.n}${ms === '' ? '' : ` · ${ms} ms`}</span>
       ${describeFact(event, 0)}</h2>
-    ${event.kind === 'handler' ? effectList(event, around) : nothing}
+    ${event.kind === 'handler' ? effectList(run, event, around) : nothing}
   </div>`;
 }
 
-function effectList(event: HandlerEvent, around: Surroundings) {
-  const { effects, notes = [], changes = [], nodeError, cut } = event;
-  const items = effects.map((effect) => html`<li>${describeEffect(effect)}</li>`);
+function effectList(run: Run, event: HandlerEvent, around: Surroundings) {
+  const { effects, notes = [], nodeError, cut } = event;
+  const items = effects.map((effect) => html`<li>${describeEffect(effect, undefined, run.isUntimed)}</li>`);
   for (const note of notes.toReversed())
     items.splice(Math.min(note.after, effects.length), 0, html`<li>${printedLine(note, around)}</li>`);
-  const changed = changes.flatMap(({ text }) =>
-    text ? html`<li>changes <code class="changed">${text}</code></li>` : [],
-  );
-  const all = [...changed, ...items];
+  const all = [...changeItems(run, event), ...items];
   const more = all.length - EFFECTS_MAX;
-  if (all.length === 0 && !nodeError && !cut) return html`<p class="quiet">The handler does nothing.</p>`;
+  // A restart that lists nothing may still have recovered its fields.
+  if (all.length === 0 && !nodeError && !cut)
+    return isRestart(event) ? nothing : html`<p class="quiet">The handler does nothing.</p>`;
   return html`<ul>
     ${nodeError && html`<li class="is-failed">${prose(describeNodeError(nodeError))}</li>`}
     ${all.slice(0, EFFECTS_MAX)}${more > 0 ? html`<li>and ${plural(more, 'more line')}</li>` : nothing}
     ${cut && html`<li class="is-failed">${describeCut(event)}</li>`}
   </ul>`;
+}
+
+const isRestart = ({ cause }: HandlerEvent): boolean => cause.kind === 'start' && cause.boot > 1;
+
+/**
+ * The simulator runs a handler to its end, and a crash then takes back its last effects. So some of the changes and
+ * lines that were recorded for it would come after the crash.
+ */
+const isCutShort = (event: HandlerEvent | undefined): boolean => Boolean(event?.cut?.lost);
+
+const handlersUpTo = ({ events }: Run, { n, node }: Pick<HandlerEvent, 'n' | 'node'>): HandlerEvent[] =>
+  events.filter((it) => it.kind === 'handler').filter((it) => it.node === node && it.n <= n);
+
+function changeItems(run: Run, event: HandlerEvent) {
+  if (isCutShort(event)) return [];
+  const listedIn = (it: HandlerEvent | undefined) => it?.changes?.filter(({ text }) => text) ?? [];
+  const previous = handlersUpTo(run, event).at(-2);
+  const changes = certainChanges(listedIn(event), isCutShort(previous) ? listedIn(previous) : []);
+  const lead = isRestart(event) ? 'across the crash:' : 'changes';
+  return changes.map(({ text }) => html`<li>${lead} <code class="changed">${text}</code></li>`);
 }
 
 function printedLine({ at, text }: Note, around: Surroundings) {
@@ -64,23 +84,35 @@ export function stateAfter(run: Run, event: TraceEvent, spaceTime: SpaceTime, ro
   const isLast = event.n === run.events.at(-1)?.n;
   const title = isLast ? stateCaption(run) : `State after #${event.n}`;
   const current = run.pictures?.findLast((it) => it.event <= event.n);
-  const earlier = isLast && 'earlier' in run ? run.earlier : undefined;
-  const before = earlier && drawn(earlierCaption(earlier), earlier.picture);
+  // It is evidence for the violation, so it stays in view from then on, wherever the pane opens.
+  const earlier = 'earlier' in run ? run.earlier : undefined;
+  const before = earlier && earlier.event < event.n ? drawn(earlierCaption(earlier), earlier.picture) : nothing;
   if (current !== undefined) return html`${drawn(title, current.picture)}${before}`;
   if (statesAt(spaceTime, row).some((state) => state.size > 0))
-    return html`<h3>${title}</h3><table class="statuses">${statusRows(spaceTime, row)}</table>`;
+    return html`<h3>${title}</h3><table class="statuses">${statusRows(spaceTime, row)}</table>${before}`;
   const last = run.pictures?.at(-1);
-  return last === undefined ? nothing : drawn(stateCaption(run), last.picture);
+  return last === undefined ? nothing : html`${drawn(stateCaption(run), last.picture)}${before}`;
 }
 
 /** The fields of the event's node. The test's own nodes have none to show. `expanded`: see `fieldTree`. */
-export function fieldsAfter({ events }: Run, event: TraceEvent, expanded: Set<string>) {
+export function fieldsAfter(run: Run, event: TraceEvent, expanded: Set<string>) {
   if (!('node' in event)) return nothing;
-  const changesOf = (it: TraceEvent) => (it.kind === 'handler' && it.node === event.node && it.changes) || [];
-  const before = withChanges(noFields, events.filter(({ n }) => n < event.n).flatMap(changesOf));
-  const after = withChanges(before, changesOf(event));
-  if (after.entries.length === 0) return nothing;
-  return html`<h3>Fields of ${event.node} after #${event.n}</h3>${fieldTree(after, before, expanded)}`;
+  const handlers = handlersUpTo(run, event);
+  const last = handlers.pop();
+  if (last === undefined) return nothing;
+  const drawn = (when: string, fields: Composite, old = fields) =>
+    fields.entries.length === 0
+      ? nothing
+      : html`<h3>Fields of ${event.node} ${when}</h3>${fieldTree(fields, old, expanded)}`;
+  const earlierChanges = handlers.flatMap(({ changes = [] }) => changes);
+  const before = withChanges(noFields, earlierChanges);
+  if (isCutShort(last)) return drawn(`before #${last.n}`, before);
+  const after = withChanges(before, last.changes ?? []);
+  if (last.n === event.n) return drawn(`after #${event.n}`, after, isCutShort(handlers.at(-1)) ? after : before);
+  const isDown = run.events.some(
+    (it) => it.kind === 'crash' && it.node === event.node && last.n < it.n && it.n <= event.n,
+  );
+  return drawn(isDown ? 'before the crash' : `after #${event.n}`, after);
 }
 
 export interface HandlerSource {
@@ -120,8 +152,15 @@ export function handlerSource(run: Run, event: TraceEvent, around: Surroundings)
   const main = mainFunctionOf(event);
   if (main !== undefined) {
     const functions = [main, ...(event.ran ?? []).filter((it) => it !== main)];
-    const content = functions.map(({ from, to, lines, ...it }) => contentOf({ ...it, first: from, last: to }, lines));
-    return { content, line: places[0]?.line ?? main.from };
+    const content = functions.map(({ from, to, lines, ...it }) =>
+      contentOf({ ...it, first: from, last: to }, isCutShort(event) ? undefined : lines),
+    );
+    if (isCutShort(event)) {
+      const why = remark(`${event.node} crashes partway through this handler, so some of this code may not have run.`);
+      return { content: [why.content, content] };
+    }
+    const branch = branchOf(sourceOf(main.file, around) ?? '', { ...main, first: main.from, last: main.to }, event);
+    return { content, line: places[0]?.line ?? branch?.line ?? main.from };
   }
   const excerpts: (Method & { file: string })[] = [];
   const isShown = (place: { file: string; line: number }) =>

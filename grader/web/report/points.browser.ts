@@ -59,8 +59,9 @@ export function ruleList(report: GradeReport) {
       ...part.properties.filter(isListed).map((it) => rowOf(it, `${it.points} of ${it.of}`)),
       ...part.charges.map((it) => rowOf(it, `−${it.of}`, chargeSentence(it, part))),
     ];
-    if (part.cap !== null && cappedPoints(part) > 0)
-      rows.push(resultRow('violated', 'capped', `−${cappedPoints(part)}`, capWords(part.cap, part.id)));
+    // The sentences above the lists explain a cap, except in the report of a single test.
+    const why = part.cap !== null && report.asked.test !== null ? capWords(part.cap, part.id) : '';
+    if (cappedPoints(part) > 0) rows.push(resultRow('violated', 'capped', `−${cappedPoints(part)}`, why));
     return html`<h3>${partName(part)} · ${part.title}</h3><ul class="result-list">${rows}</ul>`;
   });
   if (sections.length === 0) return nothing;

@@ -2,7 +2,7 @@
 import { html, nothing } from 'lit-html';
 import { repeat } from 'lit-html/directives/repeat.js';
 import type { Failure, GradeReport } from '../../grading/judge/report.ts';
-import { sourceFolder } from '../../views/reports/commands.ts';
+import { folderOfLines } from '../../views/reports/commands.ts';
 import { WARNINGS } from '../../views/reports/diagnostics.ts';
 import { entry } from '../../views/reports/entries.ts';
 import type { Run } from '../../views/reports/event-filter.ts';
@@ -118,7 +118,7 @@ export class ReportView {
     return {
       host,
       files: shown?.files,
-      folder: hasPaths ? sourceFolder(shown.report.lab.id, shown.report.program) : '',
+      folder: hasPaths ? folderOfLines(shown.report.lab.id, shown.report.program) : '',
     };
   }
 

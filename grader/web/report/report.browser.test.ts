@@ -8,9 +8,10 @@ import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { barriers } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
+import { gradingOf } from '#dev/edited-solution';
 import { longRun } from '#dev/long-run';
 import { halfWay, skeleton } from '#dev/sample-endings';
-import { sampleReport } from '#dev/sample-reports';
+import { sampleReport, withDeductions } from '#dev/sample-reports';
 import type { Counterexample, GradeReport, OpenedRun } from '../../grading/judge/report.ts';
 import { renderHtml, renderOpenedRunPage } from './html.ts';
 import type { ShownReport } from './report-host.ts';
@@ -120,6 +121,76 @@ test('a report is one file, opens at the contradiction, and works by keyboard', 
   const drawnWidth = async () => Number(await page.locator('svg.rows').getAttribute('width'));
   await expect.poll(drawnWidth, { timeout: 60_000 }).toBeLessThan(390);
   expect(await page.locator('#pane-run').evaluate((it) => it.scrollWidth - it.clientWidth)).toBe(0);
+});
+
+async function visitVariant(lab: string, id: string, test: string): Promise<Page> {
+  const { programOf, reportOf } = gradingOf(lab);
+  const program = programOf({ kind: 'variant', id }, {});
+  return visit(await renderHtml(await reportOf({ program, test, quick: true }), { program }));
+}
+
+/** Steps back to the latest event whose account matches. */
+async function stepBackTo(page: Page, wanted: RegExp): Promise<void> {
+  const previous = page.getByRole('button', { name: 'Previous event' });
+  while (!wanted.test(await page.locator('.event').innerText())) {
+    expect(await previous.isEnabled(), `an event matches ${wanted}`).toBe(true);
+    await previous.click();
+  }
+}
+
+test('the lines that ran are marked, and the card says which nodes the test plays', async () => {
+  const page = await visitVariant('05-raft-election', 'refusals-count', 'both-refuse');
+  expect(await chosenEvent(page)).toMatch(/receives voteReply.*granted=false/);
+  for (const place of ['.item.chosen', '.handler'])
+    expect((await page.locator(`${place} .line.ran`).allTextContents()).join('\n')).toContain('backers.add(');
+  expect(await page.locator('.handler .line:not(.ran)', { hasText: 'this.handleRequestVote' }).count()).toBe(1);
+  expect(await page.locator('.small-print').innerText()).toMatch(/Setup.*not random.*The test plays/s);
+  expect(await page.locator('.item.chosen').innerText(), 'a variant is in no folder').toMatch(/\sserver\.ts:\d+/);
+});
+
+test('a handler that a crash cuts short shows nothing that may come after the crash', async () => {
+  const page = await visitVariant('02-two-phase-commit', 'decided-is-said-once', 'output-cut-off');
+  expect(await chosenEvent(page), 'a wait opens where it begins').toContain('p1 restarts');
+  for (const event of [/p1 crashes/, /crashes after 1 of 3 effects/]) {
+    await stepBackTo(page, event);
+    expect(await page.locator('.account').innerText()).toMatch(/Fields of p1 before #\d+.*outcomes: \{\}/s);
+    expect(await page.locator('.account .changed, .handler .ran').count()).toBe(0);
+  }
+  expect(await page.locator('.handler').innerText()).toContain('crashes partway');
+});
+
+test('a restart says what the crash has lost', async () => {
+  const page = await visitVariant('04-single-decree-paxos', 'promise-in-memory', 'after-a-crash');
+  await stepBackTo(page, /restarts/);
+  expect(await page.locator('.event').innerText()).toMatch(/across the crash: \S*promised/);
+  await stepBackTo(page, /crashes/);
+  expect(await page.locator('.account').innerText()).toContain('before the crash');
+});
+
+test('a model check shows no times, with or without scripts', async () => {
+  const page = await visitVariant('05-raft-election', 'vote-not-restored', 'three-terms');
+  await stepBackTo(page, /sets timer election/);
+  expect(await page.locator('.run-view').innerText()).not.toMatch(/\d ms\b/);
+  expect(await page.locator('noscript').textContent()).not.toMatch(/timer election for/);
+});
+
+test('the earlier picture is there when the pane opens before the end of the run', async () => {
+  const page = await visitVariant('02-two-phase-commit', 'reader-in-phase-two', 'cost-of-reading');
+  const captions = await page.locator('.account h3', { hasText: 'State' }).allTextContents();
+  expect(captions).toEqual(['State after #13', 'State after #5']);
+});
+
+test('a run opens at the handler that broke the rule, even if a fact comes later', async () => {
+  const report = tracedReport();
+  Object.assign(report.failures[0]?.counterexample ?? {}, { focus: 3 });
+  expect(await chosenEvent(await visit(await renderHtml(report)))).toContain('#3 ');
+});
+
+test('a cap is explained once, and a mark uses an everyday word', async () => {
+  const capped = await visit(await renderHtml(sampleReport({}, withDeductions(sampleReport({})))));
+  expect((await capped.locator('.report-view').textContent())?.match(/safety violation/g)).toHaveLength(1);
+  const open = await visit(await renderHtml(sampleReport(halfWay)));
+  expect(await open.locator('.standing.is-open').first().getAttribute('aria-label')).toBe('inconclusive');
 });
 
 test('without scripts, a report is the text of a terminal', async () => {

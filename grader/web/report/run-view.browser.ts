@@ -4,6 +4,7 @@ import { live } from 'lit-html/directives/live.js';
 import type { TraceEvent } from '../../engine/trace/events.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
 import { EventFilter, type Filter, type Run, type Scope } from '../../views/reports/event-filter.ts';
+import { namedIn } from '../../views/reports/named.ts';
 import { count, plural } from '../../views/reports/style.ts';
 import { spaceTimeOf } from '../../views/viewer/space-time.ts';
 import { DiagramView } from '../page/diagram.browser.ts';
@@ -96,7 +97,9 @@ export class RunView {
     reading.events = reading.filters.apply(reading.filter);
     const shown = reading.events.length < run.events.length ? new Set(reading.events.map(({ n }) => n)) : undefined;
     const { nodes, events, isUntimed } = run;
-    const spaceTime = spaceTimeOf({ nodes, events, isUntimed, marks: marksOf(run), shown, namesEverySend: true });
+    const named = 'because' in run ? namedIn(run) : {};
+    const marks = marksOf(run);
+    const spaceTime = spaceTimeOf({ nodes, events, isUntimed, ...named, marks, shown, namesEverySend: true });
     // The diagram needs its element, and the details need the diagram's rows.
     delete reading.diagram;
     if (!this.surface.element.querySelector('.scroller')) this.draw(reading);

@@ -3,7 +3,7 @@ import { html, nothing } from 'lit-html';
 import type { Failure } from '../../grading/judge/report.ts';
 import type { Problem } from '../../grading/loader/program.ts';
 import { failureCommand, quoted, transcriptPath } from '../../views/reports/commands.ts';
-import { failedTestOf, rerunCommand } from '../../views/reports/counterexample.ts';
+import { failedTestOf, rerunCommand, setupWords } from '../../views/reports/counterexample.ts';
 import { type Entry, entry } from '../../views/reports/entries.ts';
 import type { Run } from '../../views/reports/event-filter.ts';
 import { runOfTopic } from '../../views/reports/opened-run.ts';
@@ -52,7 +52,7 @@ export function explanation(
     ${entryList(advice, around)}
     ${failed && waitSummary(failed, goTo, around)}
     ${actions}
-    <div class="small-print">${entryList([...entry.sentence('Setup', run?.caveat), ...about], around)}</div>`;
+    <div class="small-print">${entryList([...entry.sentence('Setup', run && setupWords(run)), ...about], around)}</div>`;
 }
 
 function commandEntries({ report, runsFolder }: ShownReport, failure: Failure): Entry[] {

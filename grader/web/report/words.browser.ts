@@ -32,9 +32,12 @@ export function toneOf(standing: Standing): string {
   return standing === 'not-yet' ? 'is-waiting' : 'is-failed';
 }
 
+/** A mark is on the first screen, so it uses the same everyday word as the count of tests. */
+const markWords: Record<Standing, string> = { ...verdictWords, 'not-established': 'inconclusive' };
+
 export const markOf = (standing: Standing) =>
-  html`<span class="standing ${toneOf(standing)}" role="img" aria-label=${verdictWords[standing]}
-    title=${verdictWords[standing]}>${styleOf(plainPage).mark(standing)}</span>`;
+  html`<span class="standing ${toneOf(standing)}" role="img" aria-label=${markWords[standing]}
+    title=${markWords[standing]}>${styleOf(plainPage).mark(standing)}</span>`;
 
 export const sourceOf = (file: string, { files = {} }: Surroundings): string | undefined =>
   Object.hasOwn(files, file) ? files[file] : undefined;

@@ -85,6 +85,7 @@ export async function simulate(figure: Figure): Promise<SimulatedFigure> {
       shown,
       label,
       operations,
+      isUntimed: test.kind === 'model-check',
       stateAfter: fieldsAfter(guarded('state', figure.state), plans, events),
       // The default picture would only repeat the table of states.
       pictures: draw && !panels ? picturesAfter(shown, draw, present, events) : undefined,

@@ -54,11 +54,13 @@ export function timeline(player: Player, frame: Frame) {
       @click=${() => player.setPlaying(!isPlaying)}>${isPlaying ? 'Pause' : 'Play'}<kbd aria-hidden="true">Space</kbd></button>
     ${button('Back', () => player.go({ kind: 'back' }), 'ArrowLeft', frame.step === 0)}
     ${button('Step', () => player.go({ kind: 'forward' }), 'ArrowRight', isOver)}
-    <input type="range" aria-label="Timeline" aria-valuetext=${msOf(frame.at)} min="0" max=${frame.steps}
+    <input type="range" aria-label="Timeline" aria-valuetext=${positionOf(frame, frame.at)} min="0" max=${frame.steps}
       .value=${live(String(frame.step))} @input=${seek}>
-    <span class="clock">${msOf(player.now)}</span>
+    <span class="clock">${positionOf(frame, player.now)}</span>
     <select aria-label="Speed" title="Speed" @change=${(event: Event) => player.setSpeed(Number(inputOf(event).value))}>
       ${speeds.map(option)}
     </select>
   </div>`;
 }
+
+const positionOf = ({ isUntimed, step }: Frame, at: number): string => (isUntimed ? `step ${step}` : msOf(at));

@@ -46,7 +46,7 @@ export function nodeControls(player: Player, frame: Frame, it: FrameNode) {
     moveButton(player, name, [{ kind: 'fire', node, timer: name }], i === 0 ? 'T' : undefined),
   );
   const outputs = it.outputs.map(
-    ({ at, text }) => html`<span class="line" title=${text}><i>${msOf(at)}</i> ${text}</span>`,
+    ({ at, text }) => html`<span class="line" title=${text}><i>${frame.isUntimed ? '' : msOf(at)}</i> ${text}</span>`,
   );
   const status = conditionOf(it) || it.status;
   return html`<h2 class="line" title=${status}>Node ${node} <small>${status}</small></h2>

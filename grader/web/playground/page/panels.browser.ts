@@ -98,7 +98,7 @@ function eventList(player: Player, { events, latest }: Frame) {
   const shown = addsLatest ? [latest, ...events] : events;
   if (shown.length === 0) return html`<p class="key">${latest ? 'No event matches.' : 'Nothing has happened yet.'}</p>`;
   const item = ({ n, step, text }: FrameEvent) => {
-    const [, label = '', rest = text] = /^(#\d+ .*? ms)(.*)$/s.exec(text) ?? [];
+    const [, label = '', rest = text] = /^(#\d+(?: [\d.]+ ms)?)(.*)$/s.exec(text) ?? [];
     const current = n === latest?.n && !isClockRunning;
     return html`<li class=${classMap({ current, idle: current && addsLatest === true })}><button type="button"
       title=${text} @click=${() => player.go({ kind: 'seek', step })}><i>${label}</i>${rest}</button></li>`;
