@@ -130,11 +130,13 @@ export const describeNote = ({ at, text }: Note): string =>
   harmless(at === undefined ? `(${text})` : `${at.file}:${at.line} prints: ${text}`);
 
 /** `changes term 1 → 2, votes Set{} → Set{"s1"}`, with up to `most` changes. Empty if there are none. */
-function describeChanges({ changes = [] }: HandlerEvent, most: number): string[] {
+function describeChanges({ changes = [], cut }: HandlerEvent, most: number): string[] {
   const texts = changes.flatMap(({ text }) => text ?? []);
   const more = texts.length > most ? ` and ${texts.length - most} more` : '';
   const listed = texts.slice(0, most).map(harmless);
-  return texts.length === 0 ? [] : [`changes ${listed.join(', ')}${more}`];
+  // A handler always runs to its end, even if a crash then takes back its last effects.
+  const verb = cut?.lost ? 'would have changed' : 'changes';
+  return texts.length === 0 ? [] : [`${verb} ${listed.join(', ')}${more}`];
 }
 
 /** To microseconds, like the times of events. */

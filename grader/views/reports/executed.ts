@@ -64,7 +64,12 @@ function entriesOf(event: HandlerEvent): Entry[] {
   // The place is that of the first name.
   const names = new Set([main, ...ran.filter((it) => kept.has(it)), ...ran].map((it) => asCode(shortName(it.name))));
   const place = { file: main.file, line: main.from };
-  return [{ kind: 'source', label: `Ran in #${event.n}`, place, text: listed([...names], NAMES_MAX), ran: main }];
+  const source = { kind: 'source', label: `Ran in #${event.n}`, place } as const;
+  const text = listed([...names], NAMES_MAX);
+  // We know after which effect the node crashed, but not on which line.
+  return [
+    event.cut?.lost ? { ...source, text: `${text}, as far as the crash allowed` } : { ...source, text, ran: main },
+  ];
 }
 
 /**
