@@ -5,7 +5,7 @@
 
 import { judgeWithEtcd, labWithEtcd, loadEtcd, type Plays } from '../../cluster/etcd.ts';
 import type { Failure, TestResult } from '../../grading/judge/report.ts';
-import { shortLab, sourceFolder } from '../../views/reports/commands.ts';
+import { folderOfLines, shortLab } from '../../views/reports/commands.ts';
 import { hang } from '../../views/reports/layout.ts';
 import { plural, shown, styleOf } from '../../views/reports/style.ts';
 import { renderCounterexample } from '../../views/reports/text.ts';
@@ -46,7 +46,7 @@ export async function etcd({ plays, solution, part, seeds }: EtcdArguments, cont
   const first = failed.find(({ failure }) => failure?.counterexample)?.failure;
   if (first?.counterexample) {
     const { width, color, unicode } = terminal;
-    const options = { width, color, unicode, folder: sourceFolder(lab.id, program.label) };
+    const options = { width, color, unicode, folder: folderOfLines(lab.id, program.label) };
     terminal.out(`\n${style.ink.bold(first.test)}\n${renderCounterexample(first.counterexample, options)}`);
   }
   const runs = results.reduce((sum, { runs }) => sum + runs.tried, 0);

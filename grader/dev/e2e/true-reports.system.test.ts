@@ -147,7 +147,7 @@ test("lab 10 shows the guilty group and the student's own fields", async () => {
 test('a transaction that is drawn has a beginning, and a restart that is cut short shows what was lost', async () => {
   const { text } = await graded(COMMIT, 'work-lost-in-a-crash', { test: 'recovery-cut-off' });
   expect(text).toMatch(/begin\(tx=t2.*outcome\(tx=t2/);
-  expect(text).toMatch(/had it finished:.*70 → 100/);
+  expect(text).toMatch(/had the restart finished:.*70 → 100/);
 });
 
 test('the picture shows which copy of a page is bad', async () => {

@@ -2,7 +2,7 @@
 import type { Json, NodeId } from '#contract';
 import { pictureOf } from '../trace/draw-picture.ts';
 import type { HandlerEvent, TraceEffect, TraceEvent } from '../trace/events.ts';
-import type { DrawPicture, NodeView, Picture } from '../trace/picture.ts';
+import type { Damage, DrawPicture, NodeView, Picture } from '../trace/picture.ts';
 import type { NodePlan } from './plan.ts';
 import { Store } from './store.ts';
 
@@ -66,7 +66,7 @@ class Tracker {
       stored: (key: string) => store.get(key),
       keys: () => store.keys(''),
       pages: new Map<number, readonly [Json | undefined, Json | undefined]>(),
-      badPages: [new Set<number>(), new Set<number>()] as const,
+      damage: [new Map<number, Damage>(), new Map<number, Damage>()] as const,
       requests: [] as NodeView['requests'][number][],
       outputs: [] as NodeView['outputs'][number][],
       sent: [] as NodeView['sent'][number][],
@@ -77,8 +77,7 @@ class Tracker {
   add(event: TraceEvent): void {
     if (event.kind === 'disk') {
       this.catchUp();
-      if (event.change === 'revives') this.view.badPages[event.copy].delete(event.page);
-      else this.view.badPages[event.copy].add(event.page);
+      this.view.damage[event.copy].set(event.page, event.change === 'revives' ? 'revived' : 'bad');
     }
     if (event.kind !== 'handler' && event.kind !== 'crash') return;
     this.catchUp();
@@ -114,7 +113,7 @@ class Tracker {
     } else if (effect.kind === 'put' && effect.fate === 'good') {
       const [first, second] = view.pages.get(effect.page) ?? [];
       view.pages.set(effect.page, effect.copy === 0 ? [effect.data, second] : [first, effect.data]);
-      view.badPages[effect.copy].delete(effect.page);
-    } else if (effect.kind === 'put' && effect.fate === 'bad') view.badPages[effect.copy].add(effect.page);
+      view.damage[effect.copy].delete(effect.page);
+    } else if (effect.kind === 'put' && effect.fate === 'bad') view.damage[effect.copy].set(effect.page, 'bad');
   }
 }

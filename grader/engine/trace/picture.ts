@@ -46,6 +46,8 @@ export interface Box {
   readonly isTentative?: boolean;
 }
 
+export type Damage = 'bad' | 'revived';
+
 /** `boot` counts from 1. `at`: when the handler began, in µs. */
 type When = { readonly boot: number; readonly at: number };
 
@@ -66,8 +68,8 @@ export interface NodeView<T extends ProtocolTypes = JsonTypes> {
   readonly keys: () => readonly string[];
   /** The last data that it put successfully on each of the two copies of each page. */
   readonly pages: ReadonlyMap<number, readonly [Json | undefined, Json | undefined]>;
-  /** For each of the two copies, the pages that have gone bad since then. */
-  readonly badPages: readonly [ReadonlySet<number>, ReadonlySet<number>];
+  /** For each of the two copies, the pages that have gone bad since then. One that has revived may hold other data. */
+  readonly damage: readonly [ReadonlyMap<number, Damage>, ReadonlyMap<number, Damage>];
   /** These four cover all boots, oldest first. */
   readonly requests: readonly (When & { readonly request: T['request'] })[];
   readonly outputs: readonly (When & { readonly value: T['output'] })[];

@@ -18,12 +18,9 @@ const UNBROKEN = 36;
 
 /** Empty if the event's stores say it all. */
 export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[] {
-  const { changes = [], cause } = event;
-  const isRestart = cause.kind === 'start' && cause.boot > 1;
-  // A handler always runs to its end, so some of these would come after the crash. But only the first of several
-  // restarts in a row can show what the node has lost.
-  if (event.cut?.lost && !isRestart && !context.verbose) return [];
-  // For the same reason, a restart must not claim to lose a value that the node may never have had.
+  const { changes = [] } = event;
+  if (!showsChanges(event) && !context.verbose) return [];
+  // A restart must not claim to lose a value that the node may never have had.
   const doubtful = context.past.doubtful.get(event.node) ?? [];
   const all = changes.filter(({ text }) => text !== undefined);
   const listed = context.verbose ? all : certainChanges(all, doubtful).filter((it) => !isStored(it, event));
@@ -34,11 +31,11 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
     listed.sort((a, b) => Number(a.value !== undefined) - Number(b.value !== undefined));
   const firsts = new Set(distinct(listed, aliasKey));
   listed.sort((a, b) => Number(firsts.has(b)) - Number(firsts.has(a)));
-  if (isRestart) listed.sort((a, b) => Number(isNothing(b.value)) - Number(isNothing(a.value)));
+  if (isRestart(event)) listed.sort((a, b) => Number(isNothing(b.value)) - Number(isNothing(a.value)));
   const wording = (most: number, write: (change: FieldChange) => string) =>
-    `${leadOf(event, isRestart)} ${someOf(listed.map(write).map(withoutSameParent).map(unbroken), most)}`;
+    `${changesLead(event)} ${someOf(listed.map(write).map(withoutSameParent).map(unbroken), most)}`;
   if (context.verbose) return [{ topic: 'changes', wordings: [wording(listed.length, wholeText)] }];
-  const isDetailed = isCited(event, context) || isRestart;
+  const isDetailed = isCited(event, context) || isRestart(event);
   const wordings: string[] = [];
   for (let most = isDetailed ? CHANGES_MIN : 1; most <= CHANGES_MAX; most++) {
     if (!isDetailed && most <= listed.length) wordings.push(wording(most, newValueText));
@@ -47,18 +44,27 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
     const others = [...new Set(listed.slice(most).map(fieldName))].filter((it) => !named.includes(it));
     const hasUnnamed = listed.slice(most).some((it) => named.includes(fieldName(it)));
     const also = [...others, ...(hasUnnamed ? ['…'] : [])];
-    if (!isRestart || others.length === 0) wordings.push(wording(most, wholeText));
+    if (!isRestart(event) || others.length === 0) wordings.push(wording(most, wholeText));
     if (others.length > 0)
       wordings.push(
-        `${wording(most, isDetailed ? wholeText : newValueText).slice(0, -1)}also ${someOf(also, isRestart ? LOST_MAX : CHANGES_MAX)}`,
+        `${wording(most, isDetailed ? wholeText : newValueText).slice(0, -1)}also ${someOf(also, isRestart(event) ? LOST_MAX : CHANGES_MAX)}`,
       );
   }
   return [{ topic: 'changes', wordings }];
 }
 
-function leadOf({ cut }: HandlerEvent, isRestart: boolean): string {
-  if (cut?.lost) return isRestart ? 'across the crash, had it finished:' : 'would have changed';
-  return isRestart ? 'across the crash:' : 'changes';
+export const isRestart = ({ cause }: HandlerEvent): boolean => cause.kind === 'start' && cause.boot > 1;
+
+/**
+ * A handler always runs to its end, so if a crash cuts it short, some of its changes would come after the crash. A
+ * restart shows them anyway, because only the first of several in a row can show what the node has lost.
+ */
+export const showsChanges = (event: HandlerEvent): boolean => !event.cut?.lost || isRestart(event);
+
+/** The words that introduce the changes. */
+export function changesLead(event: HandlerEvent): string {
+  if (event.cut?.lost) return isRestart(event) ? 'had the restart finished:' : 'would have changed';
+  return isRestart(event) ? 'across the crash:' : 'changes';
 }
 
 /** What can be said of `changes` without relying on the earlier ones that are `doubtful`. */

@@ -243,7 +243,7 @@ function captionOf({ kind, numbers }: KeyEvents, { events }: DrawnRun): string |
     case 'all':
       return `${share}: the others happen at nodes that the test plays.`;
     case 'needed':
-      return `${share}: the key ones. The others fall in the gaps of the # column.`;
+      return `The key events (${count(numbers.size)} of ${count(events.length)}). The # column skips the rest.`;
     case 'nearest':
       return `${share}: those closest to the failure. The cause may be among the others.`;
     default:

@@ -5,7 +5,7 @@ import type { Failure, GradeReport } from '../../grading/judge/report.ts';
 import { folderOfLines } from './commands.ts';
 import { entryLines, header } from './counterexample.ts';
 import { type Entry, entry } from './entries.ts';
-import { mayHaveRun } from './executed.ts';
+import { mayHaveRun, mayUseFile } from './executed.ts';
 import { clip } from './layout.ts';
 import { plural, type Style, shown } from './style.ts';
 
@@ -69,7 +69,8 @@ export function diagnosticEntries(
 ): DiagnosticEntries {
   const failure = subject === 'untested' ? undefined : subject;
   const where = failure?.where;
-  const hasRun = (it: Place) => mayHaveRun(failure?.counterexample ?? { events: [] }, it);
+  const run = failure?.counterexample ?? { events: [] };
+  const hasRun = (it: Place) => mayHaveRun(run, it);
   const warnings = nearestFirst((report.warnings ?? []).filter(hasRun), where);
   const others = warningEntries(warnings, WARNINGS_MAX, style);
   // A warning says more than a type error on the same line does.
@@ -83,7 +84,10 @@ export function diagnosticEntries(
       cause: [...entry.sentence('TypeScript', textOf(cause), 'threw'), ...entry.source('Where', cause)],
       others,
     };
-  const likely = subject && errors.find((it) => explainsDeadCode(it) || (isLikelyBug(it) && hasRun(it)));
+  if (subject === undefined) return { cause: [], others };
+  const likely =
+    errors.find((it) => isLikelyBug(it) && hasRun(it)) ??
+    errors.find((it) => explainsDeadCode(it) && mayUseFile(run, it.file));
   return { cause: [], others: [...others, ...(likely ? entry.source('Type error', likely, textOf(likely)) : [])] };
 }
 

@@ -4,7 +4,8 @@ import { mainFunctionOf } from './executed.ts';
 type Ran = readonly [name: string, file: string, lines: number];
 
 test.each<[type: string, others: Ran[], expected: string]>([
-  ['promise', [['promised', 'a.ts', 2]], 'promised'],
+  ['promise', [['promised', 'a.ts', 6]], 'promised'],
+  ['accept', [['accepted', 'a.ts', 1]], 'onMessage'],
   ['read', [['read', 'b.ts', 1]], 'onMessage'],
   ['read', [['onRead', 'b.ts', 1]], 'onRead'],
   [

@@ -34,8 +34,11 @@ export function mainFunctionOf({ cause, ran = [] }: HandlerEvent): RanFunction |
   if (type === '') return handler;
   const names = [type, `${type}d`, `${type}ed`, `on${type}`, `handle${type}`, `receive${type}`];
   const named = ran.filter((it) => names.includes(letters(shortName(it.name))));
-  // In another file, a short function that is called just `read` is more likely to be a getter.
-  const isSure = (it: RanFunction) => it.file === handler?.file || !letters(shortName(it.name)).startsWith(type);
+  // A short function may be a getter if it is called `accepted`, or if it is in another file and called just `read`.
+  const isSure = (it: RanFunction) => {
+    const name = letters(shortName(it.name));
+    return name === type ? it.file === handler?.file : !name.startsWith(type);
+  };
   const candidates = named.some(isSure) || handler === undefined ? named : [handler, ...named];
   return candidates.toSorted((a, b) => b.lines.length - a.lines.length)[0];
 }
@@ -68,7 +71,9 @@ function entriesOf(event: HandlerEvent): Entry[] {
   const text = listed([...names], NAMES_MAX);
   // We know after which effect the node crashed, but not on which line.
   return [
-    event.cut?.lost ? { ...source, text: `${text}, as far as the crash allowed` } : { ...source, text, ran: main },
+    event.cut?.lost
+      ? { ...source, text: `${text} (or only the part before the crash)` }
+      : { ...source, text, ran: main },
   ];
 }
 
@@ -105,3 +110,10 @@ export function unprintedWords(run: Run): string | undefined {
 /** False only if the run is known not to execute this line. */
 export const mayHaveRun = (run: Run, { file, line }: { readonly file: string; readonly line: number }): boolean =>
   !unreachedIn(run)?.ranges.some((it) => it.file === file && it.from <= line && line <= it.to);
+
+/** False only if the run is known to have neither a node nor a handler's code in this file. */
+export function mayUseFile({ events }: Run, file: string): boolean {
+  const handlers = events.filter((it) => it.kind === 'handler');
+  const files = handlers.flatMap((it) => [it.file ?? [], it.ran?.map((ran) => ran.file) ?? []].flat());
+  return files.length === 0 || files.includes(file);
+}

@@ -4,7 +4,7 @@ import { describeCut, describeEffect, describeFact, describeNodeError } from '..
 import type { HandlerEvent, Note, TraceEvent } from '../../engine/trace/events.ts';
 import type { Picture } from '../../engine/trace/picture.ts';
 import { type Composite, noFields, withChanges } from '../../engine/trace/values.ts';
-import { certainChanges } from '../../views/diagram/changes.ts';
+import { certainChanges, changesLead, isRestart, showsChanges } from '../../views/diagram/changes.ts';
 import { earlierCaption, nodeErrorOf, stateCaption } from '../../views/reports/counterexample.ts';
 import { factsOf, type Run } from '../../views/reports/event-filter.ts';
 import { mainFunctionOf } from '../../views/reports/executed.ts';
@@ -52,8 +52,6 @@ function effectList(run: Run, event: HandlerEvent, around: Surroundings) {
   </ul>`;
 }
 
-const isRestart = ({ cause }: HandlerEvent): boolean => cause.kind === 'start' && cause.boot > 1;
-
 /**
  * The simulator runs a handler to its end, and a crash then takes back its last effects. So some of the changes and
  * lines that were recorded for it would come after the crash.
@@ -64,11 +62,11 @@ const handlersUpTo = ({ events }: Run, { n, node }: Pick<HandlerEvent, 'n' | 'no
   events.filter((it) => it.kind === 'handler').filter((it) => it.node === node && it.n <= n);
 
 function changeItems(run: Run, event: HandlerEvent) {
-  if (isCutShort(event)) return [];
+  if (!showsChanges(event)) return [];
   const listedIn = (it: HandlerEvent | undefined) => it?.changes?.filter(({ text }) => text) ?? [];
   const previous = handlersUpTo(run, event).at(-2);
   const changes = certainChanges(listedIn(event), isCutShort(previous) ? listedIn(previous) : []);
-  const lead = isRestart(event) ? 'across the crash:' : 'changes';
+  const lead = changesLead(event);
   return changes.map(({ text }) => html`<li>${lead} <code class="changed">${text}</code></li>`);
 }
 
@@ -106,7 +104,7 @@ export function fieldsAfter(run: Run, event: TraceEvent, expanded: Set<string>) 
       : html`<h3>Fields of ${event.node} ${when}</h3>${fieldTree(fields, old, expanded)}`;
   const earlierChanges = handlers.flatMap(({ changes = [] }) => changes);
   const before = withChanges(noFields, earlierChanges);
-  if (isCutShort(last)) return drawn(`before #${last.n}`, before);
+  if (isCutShort(last)) return isRestart(last) ? nothing : drawn(`before #${last.n}`, before);
   const after = withChanges(before, last.changes ?? []);
   if (last.n === event.n) return drawn(`after #${event.n}`, after, isCutShort(handlers.at(-1)) ? after : before);
   const isDown = run.events.some(

@@ -25,15 +25,13 @@ const ACCOUNTS_MAX = 3;
 export const picture: DrawPicture = (nodes, violation) =>
   nodes[0]?.role === 'storage' ? pages(nodes[0], violation) : bank(nodes, violation);
 
-function pages({ node, pages, badPages, requests, status }: Storage, violation: string): Picture {
+function pages({ node, pages, damage, requests, status }: Storage, violation: string): Picture {
   const asked = requests.flatMap(({ request }) => ('page' in request ? [request.page] : []));
   const named = Array.from(violation.matchAll(/page (\d+)/gi), ([, page]) => Number(page));
   const shown = last([...pages.keys(), ...asked, ...named], PAGES_MAX).sort((a, b) => a - b);
   const lost = status?.lost ?? [];
   const boxes = shown.flatMap((page, i) => {
-    const texts = [0, 1].map((copy) =>
-      badPages[copy]?.has(page) ? 'bad' : JSON.stringify(pages.get(page)?.[copy] ?? null),
-    );
+    const texts = [0, 1].map((copy) => damage[copy]?.get(page) ?? JSON.stringify(pages.get(page)?.[copy] ?? null));
     const colour = lost.includes(page) || texts.includes('bad') ? 'bad' : 'good';
     return texts.map(
       (text, copy): Box => ({
@@ -43,8 +41,9 @@ function pages({ node, pages, badPages, requests, status }: Storage, violation: 
       }),
     );
   });
-  return withDashes('the two differ', violation, {
-    legend: 'Each box shows what was last written successfully to that copy (null: nothing), or that it has gone bad.',
+  return withDashes('the two boxes differ', violation, {
+    legend:
+      'Each box shows what was last written successfully to that copy (null: nothing), unless it has gone bad since.',
     columns: shown.flatMap((page) => [`page ${page}, copy 0`, `page ${page}, copy 1`]),
     rows: [{ node, summary: lost.length === 0 ? 'lists no page as lost' : `lists as lost: ${lost.join(', ')}`, boxes }],
   });
