@@ -107,8 +107,10 @@ const termsAndVotes = [
     among(3, {}, raft.voteRules, wins),
     among(4, {}, raft.voteRules, [
       stands(1),
+      raft.asksForVotes(1),
       ...says('p3', voteReply(1)),
       stands(2),
+      raft.asksForVotes(2),
       ...says('p2', voteReply(1)),
       ...says('p3', voteReply(2, false)),
       ...times(2, () => says('p1', voteReply(2))),

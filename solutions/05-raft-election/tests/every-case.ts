@@ -8,6 +8,9 @@ import * as raft from '#lab/05-raft-election';
 
 const { appendReply, heartbeat, preVote, preVoteReply, requestVote, says, voteReply } = raft;
 
+/** The heartbeat interval, in ms. */
+const INTERVAL = 50;
+
 interface Situation {
   readonly role: raft.Role;
   readonly term: number;
@@ -18,8 +21,12 @@ interface Situation {
  * How a follower of this term, which has not voted, gets into each situation. p1 is the leader, if another server is.
  */
 function situations(term: number, { preVote: asksFirst, log }: raft.Setup): Situation[] {
-  const timesOut = [steps.may(raft.becomes('s1', asksFirst ? 'preCandidate' : 'candidate'), 300)];
-  const stands = asksFirst ? [...timesOut, ...says('p1', preVoteReply(term, term + 1))] : timesOut;
+  const asks = (type: 'requestVote' | 'preVote') => raft.asksForVotes(term + 1, type, INTERVAL);
+  const timesOut = [
+    steps.may(raft.becomes('s1', asksFirst ? 'preCandidate' : 'candidate'), 300),
+    asks(asksFirst ? 'preVote' : 'requestVote'),
+  ];
+  const stands = asksFirst ? [...timesOut, ...says('p1', preVoteReply(term, term + 1)), asks('requestVote')] : timesOut;
   const leads = [...stands, ...says('p1', voteReply(term + 1))];
   return [
     ...(asksFirst ? [{ role: 'preCandidate', term, steps: timesOut } as const] : []),
@@ -76,7 +83,7 @@ function allCases(setup: raft.Setup) {
       ...says('p2', voteReply(1, false)), // a server without timers has no other handler to judge
     ];
   });
-  const world = raft.amongScripted(3, 700 * cases.length, { heartbeatInterval: 50, ...setup });
+  const world = raft.amongScripted(3, 700 * cases.length, { heartbeatInterval: INTERVAL, ...setup });
   return { world, script: [...script, steps.crash('s1')] };
 }
 

@@ -13,7 +13,8 @@ const clusterOf = (size: number, name: string): Test =>
     title: size === 1 ? 'a server is alone' : `in a cluster of ${name}, each peer in turn votes for a candidate`,
     ...about(raft.electedByMajority, raft.majorityWins),
     world: amongScripted(size, 500),
-    script: size === 1 ? [] : [stands(1), ...times(size - 1, (nth) => says(`p${nth}`, voteReply(1)))],
+    script:
+      size === 1 ? [] : [stands(1), raft.asksForVotes(1), ...times(size - 1, (nth) => says(`p${nth}`, voteReply(1)))],
   });
 
 export const voteScenarios: readonly Test[] = [
@@ -30,7 +31,7 @@ export const voteScenarios: readonly Test[] = [
         ['s1', first, second, 'p3'].map((id) => raft.server(id, raft.timeout(200))),
         500,
       ),
-      script: [stands(1), ...says(first, voteReply(1)), ...says(second, voteReply(1))],
+      script: [stands(1), raft.asksForVotes(1), ...says(first, voteReply(1)), ...says(second, voteReply(1))],
     });
   }),
 
@@ -66,8 +67,10 @@ export const voteScenarios: readonly Test[] = [
     world: amongScripted(5, 1100),
     script: [
       stands(1),
+      raft.asksForVotes(1),
       ...says('p1', voteReply(1)),
       steps.may(raft.becomes('s1', 'candidate', 2), 450),
+      raft.asksForVotes(2),
       ...says('p2', voteReply(1)),
       ...says('p3', voteReply(2)),
       ...says('p4', voteReply(1)),
@@ -86,6 +89,7 @@ export const voteScenarios: readonly Test[] = [
     world: amongScripted(5, 500),
     script: [
       stands(1),
+      raft.asksForVotes(1),
       ...times(3, () => [...says('p1', voteReply(1)), ...says('p2', voteReply(1, false))]),
       ...says('p2', requestVote(1)),
       ...says('p3', voteReply(1)),
@@ -119,8 +123,10 @@ export const voteScenarios: readonly Test[] = [
     world: amongScripted(3, 1000),
     script: [
       stands(1),
+      raft.asksForVotes(1),
       ...says('p2', heartbeat(1)),
       steps.may(raft.becomes('s1', 'candidate', 2), 450),
+      raft.asksForVotes(2),
       ...says('p2', heartbeat(1)),
       ...says('p1', voteReply(2)),
       ...says('p2', voteReply(1, false)),

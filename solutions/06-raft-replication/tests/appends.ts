@@ -50,6 +50,7 @@ function figure8(name: string, logs: readonly number[][], copy: NodeId, voters: 
 /** With the votes of p1 and p2. */
 export const wins = (term: number): Step[] => [
   may(raft.becomes('s1', 'candidate', term), 450),
+  raft.asksForVotes(term),
   ...['p1', 'p2'].flatMap((voter) => says(voter, raft.voteReply(term))),
 ];
 
@@ -208,6 +209,7 @@ export const appendTests: readonly Test[] = [
     script: [
       ask('p1', { to: 's2', message: raft.messagesOf(1, [1, 1, 1]).append(0, 3, 2) }),
       may(raft.becomes('s1', 'candidate'), 250),
+      raft.asksForVotes(3),
       ...says('p1', raft.voteReply(3)),
       ask('s1', command),
       may(raft.applies('s1', command), raft.REPAIR),

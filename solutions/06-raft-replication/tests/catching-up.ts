@@ -28,6 +28,7 @@ function repair(id: string, title: string, leader: number[], follower: number[],
     ),
     script: [
       steps.may(raft.becomes('s1', 'candidate'), 1100),
+      raft.asksForVotes(term + 1),
       ...raft.says('p1', raft.voteReply(term + 1)),
       ask('s1', command),
       mustApply('s2', command, REPAIR),

@@ -70,7 +70,12 @@ export const countingTests: readonly Test[] = [
     nodes: machines('s1 p1 p2 p3 p4 p5 p6', configuration('s1 p1 p2', 'p3 p4 p5'), {
       s1: { log: [1, change(1, 's1 p1 p2 p3', 'p4 p5')] },
     }),
-    script: [raft.stands(2), ...raft.says('p1', raft.voteReply(2)), ...raft.says('p3', raft.voteReply(2))],
+    script: [
+      raft.stands(2),
+      raft.asksForVotes(2),
+      ...raft.says('p1', raft.voteReply(2)),
+      ...raft.says('p3', raft.voteReply(2)),
+    ],
   }),
 
   scenario({

@@ -1,6 +1,6 @@
 /** What the played servers do in elections, although some designs never would. */
 import { type Liberty, type Step, typed } from '#course';
-import { says, stands, voteReply } from './scripts.ts';
+import { asksForVotes, says, stands, voteReply } from './scripts.ts';
 import type { RaftTypes } from './servers.ts';
 
 const { liberty } = typed<RaftTypes>();
@@ -20,5 +20,5 @@ export const refusesVotes = (setting: LibertySetting): Liberty =>
 export const bothRefuse: { readonly id: string; readonly title: string; readonly script: readonly Step[] } = {
   id: 'both-refuse',
   title: 'two servers tell a candidate that they will not vote for it',
-  script: [stands(1), ...says('p1', voteReply(1, false)), ...says('p2', voteReply(1, false))],
+  script: [stands(1), asksForVotes(1), ...says('p1', voteReply(1, false)), ...says('p2', voteReply(1, false))],
 };

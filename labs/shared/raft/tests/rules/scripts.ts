@@ -61,12 +61,21 @@ export const becomes = (node: NodeId, role: Role, term?: number): Watch =>
 export const stands = (term: number, role: Role = 'candidate'): Step =>
   steps.given(becomes('s1', role, term), 450, `s1 heard from no leader, but did not become ${role} in term ${term}.`);
 
+/**
+ * Comes before the first reply of an election, because s1 may send its requests up to a heartbeat interval after its
+ * status has changed, plus the tolerance of half an interval. By default, `interval` is the longest in such a script.
+ */
+export function asksForVotes(term: number, type: 'requestVote' | 'preVote' = 'requestVote', interval = 100): Step {
+  const where = (message: unknown) => Object(message).term === term;
+  return steps.may(steps.sent({ from: 's1', type, where }), 1.5 * interval);
+}
+
 /** s1, whose timeout is 200 ms, must start an election. `why` starts the sentence that says it did not. */
 export const standsAgain = (why: string): Step =>
   steps.expect(becomes('s1', 'candidate'), SILENCE * 200, `${why}, but s1 did not start an election.`);
 
 /** s1 times out, and p1 votes for it: a majority of two or three servers. */
-export const wins = (term: number): Step[] => [stands(term), ...says('p1', voteReply(term))];
+export const wins = (term: number): Step[] => [stands(term), asksForVotes(term), ...says('p1', voteReply(term))];
 
 export const times = (count: number, each: (nth: number) => readonly Step[]): Step[] =>
   Array.from({ length: count }, (_, i) => each(i + 1)).flat();
