@@ -43,9 +43,10 @@ export interface RanHandler<T extends ProtocolTypes = JsonTypes> {
   readonly sends: readonly { readonly to: NodeId; readonly message: T['message']; readonly fate: Fate }[];
   readonly outputs: readonly T['output'][];
   readonly writes: readonly { readonly op: WriteOp; readonly lazy: boolean }[];
+  readonly timersSet: readonly { readonly name: string; readonly ms: number }[];
   /** The node's status. At a restart, `before` is its last one before the crash. */
   readonly before: T['status'] | null;
   readonly after: T['status'] | null;
-  /** For everything else, such as timers and the order of the effects. */
+  /** For everything else, such as cancelled timers and the order of the effects. */
   readonly event: HandlerEvent;
 }

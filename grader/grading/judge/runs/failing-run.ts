@@ -40,6 +40,7 @@ function handlerOf(event: HandlerEvent, previous: RanHandler | undefined): RanHa
     sends: effects.filter((it) => it.kind === 'send'),
     outputs: effects.filter((it) => it.kind === 'output').map(({ value }) => value),
     writes: effects.filter((it) => it.kind === 'write'),
+    timersSet: effects.filter((it) => it.kind === 'set-timer'),
     before,
     after: status === undefined ? before : status,
     event,

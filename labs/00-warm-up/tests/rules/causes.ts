@@ -14,7 +14,6 @@ const sends = (handler: Handler, type: string, id: string) =>
   handler.sends.filter(({ message }) => message.type === type && message.id === id);
 const receives = ({ message }: Handler, type: string, id: string) => message?.type === type && message.id === id;
 const reports = ({ outputs }: Handler, id: string) => outputs.some((it) => it.id === id);
-const timersSetIn = ({ event }: Handler) => event.effects.filter((it) => it.kind === 'set-timer');
 
 /** The question that the violation is about, and all the handlers of its client. */
 function questionOf({ because, handlers, first, nodes }: Run) {
@@ -57,7 +56,7 @@ export function lateRetry(run: Run): string | undefined {
 
 /** What became of the timer that should have repeated this ask. */
 function noRetry({ node, id, name, own }: Question, ask: Handler): string | undefined {
-  const set = timersSetIn(ask);
+  const set = ask.timersSet;
   if (set.length === 0 && ask.timer !== undefined)
     return (
       `When the timer ${showValue(ask.timer)} fired in #${ask.n}, ${node} asked ${name} again, but did not set the ` +
@@ -119,7 +118,7 @@ export function needlessAsk(run: Run): string | undefined {
   if (copies !== undefined) return `${node} sent more than one ask for ${name} in a single handler, #${copies.n}.`;
   const resendMs = run.nodes.find((it) => it.node === node)?.options.resendMs ?? 0;
   for (const ask of asks) {
-    const short = timersSetIn(ask).find((it) => it.ms < resendMs && asks.some(({ timer }) => timer === it.name));
+    const short = ask.timersSet.find((it) => it.ms < resendMs && asks.some(({ timer }) => timer === it.name));
     if (short !== undefined)
       return `In #${ask.n}, ${node} set its timer for ${Math.floor(short.ms)} ms, which is less than resendMs.`;
   }

@@ -125,13 +125,7 @@ function withSnapshots(...more: AnyProperty[]): AnyProperty[] {
       properties: earlier.filter((rule) => !keepsId(rule)),
       goalOf: snapshots.logCompacted,
     }),
-    ...inherited({
-      kept,
-      from: 'lab 05',
-      notes: '05-raft-election',
-      properties: [...raft.voteRules, ...raft.timerRules, ...raft.logRules.map(knowingSnapshots)],
-      goalOf: followers.entriesStored,
-    }),
+    ...raft.electionRulesKept(followers.entriesStored, { kept, aboutLogs: raft.logRules.map(knowingSnapshots) }),
     ...earlier.filter(keepsId),
   ];
 }

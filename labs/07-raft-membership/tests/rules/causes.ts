@@ -35,8 +35,6 @@ export const orderIn = ({ request }: Ran): raft.OperatorRequest | undefined =>
 export const sendsEntries = ({ sends }: Ran, follower?: NodeId): boolean =>
   sends.some(({ to, message }) => to === (follower ?? to) && raft.isFromLeader(message));
 
-export const timersSetIn = ({ event }: Ran) => event.effects.filter((it) => it.kind === 'set-timer');
-
 const truncationIn = ({ writes }: Ran) => writes.map(({ op }) => op).find((op) => op.kind === 'truncate');
 
 /** The server that violates the rule, in the handler of the second fact. */
@@ -212,7 +210,7 @@ export function quorumNotChecked(run: Run): string | undefined {
   const ways = miscounts(view, { servers: backers(later), configuration: status.configuration }).slice(0, 1);
   if (areQuorum(backers(own), status.configuration)) ways.push('counted older replies');
   const passes = ways.length === 0 ? '' : `The quorum check would pass if ${node} ${ways.join(', or if it ')}.`;
-  const isRepeated = (it: Ran) => timersSetIn(it).some(({ name }) => name === it.timer);
+  const isRepeated = (it: Ran) => it.timersSet.some(({ name }) => name === it.timer);
   const [timer, other] = new Set(later.filter(isRepeated).map((it) => it.timer));
   if (timer === undefined || other !== undefined) return passes || undefined;
   return (
@@ -309,7 +307,7 @@ export const answeredEarly = finding((culprit, { first }) => {
 
 /** For a refusal that a timer triggers. */
 export const refusedByTimer = finding(({ n, timer, earlier, outputs }, { first }) => {
-  const set = earlier.findLast((it) => timersSetIn(it).some(({ name }) => name === timer));
+  const set = earlier.findLast((it) => it.timersSet.some(({ name }) => name === timer));
   if (set === undefined || first === undefined || !outputs.some(({ type }) => type === 'refused')) return undefined;
   const when = set.n < first.n ? ', before this request arrived' : '';
   return `The refusal comes when the timer \`${timer}\` fires in #${n}. That timer was set in #${set.n}${when}.`;

@@ -2,7 +2,7 @@
  * The likely cause of a missed deadline. Whatever the rule, the question is how far the awaited request got, so these
  * findings follow it to the first step that is missing.
  */
-import { mentions, type NodeId } from '#course';
+import { firstOf, mentions, type NodeId } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import {
   areQuorum,
@@ -14,7 +14,6 @@ import {
   type Ran,
   type Run,
   sendsEntries,
-  timersSetIn,
   type View,
 } from './causes.ts';
 import {
@@ -122,10 +121,6 @@ function ignoresCandidate(run: Run, { node, options }: View): Finding {
   return `${ignores}, although it has not heard from a leader within electionTimeoutMax.`;
 }
 
-function firstOf<T>(all: readonly T[], find: (it: T) => Finding): Finding {
-  return all.map(find).find((it) => it !== undefined);
-}
-
 // ── Replication ─────────────────────────────────────────────────────────────────────────────────────────────────────
 
 function notRepaired(leader: Leader, member: NodeId): Finding {
@@ -225,11 +220,11 @@ function wrongId({ run, reign, node }: Leader): Finding {
 /** For a request that the leader has not answered, and should have given up on. */
 function neverGivesUp(leader: Leader, asked: Ran): string {
   const isLong = ({ ms }: { readonly ms: number }) => ms > leader.options.heartbeatInterval;
-  const timer = timersSetIn(asked).find(isLong)?.name;
+  const timer = asked.timersSet.find(isLong)?.name;
   if (timer === undefined)
     return `${leader.node} sets no timeout in #${asked.n}, so check what else should end the wait.`;
   const next = leader.reign.find(
-    (it) => it.n > asked.n && (it.timer === timer || timersSetIn(it).some(({ name }) => name === timer)),
+    (it) => it.n > asked.n && (it.timer === timer || it.timersSet.some(({ name }) => name === timer)),
   );
   const set = `The timer \`${timer}\` from #${asked.n}`;
   if (next === undefined) return `${set} has not fired.`;

@@ -22,15 +22,6 @@ export const groupFinding = (text: Finder): LikelyCause =>
 export const saying = (phrases: readonly string[], ...causes: readonly (string | LikelyCause)[]): LikelyCause[] =>
   causes.map((it) => ({ ...(typeof it === 'string' ? { text: it } : it), saying: phrases }));
 
-/** The first result that is not undefined. */
-export function firstOf<Item, Result>(items: readonly Item[], look: (item: Item) => Result | undefined) {
-  for (const item of items) {
-    const result = look(item);
-    if (result !== undefined) return result;
-  }
-  return undefined;
-}
-
 /** A request, and what became of it. */
 export interface Exchange {
   readonly id: string;

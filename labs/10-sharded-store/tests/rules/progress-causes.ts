@@ -1,5 +1,5 @@
 /** The likely causes of a request that hangs or keeps failing, and of a shard that is in the wrong place. */
-import type { LikelyCause, NodeId } from '#course';
+import { firstOf, type LikelyCause, type NodeId } from '#course';
 import {
   arrivalsOf,
   cause,
@@ -7,7 +7,6 @@ import {
   type Exchange,
   exchangesIn,
   finding,
-  firstOf,
   groupFinding,
   type Handler,
   holds,

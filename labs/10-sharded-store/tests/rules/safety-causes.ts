@@ -1,5 +1,5 @@
 /** The likely causes of `strictly-serializable`. A finding looks only at the transactions of the violation. */
-import { type LikelyCause, mentions, showName } from '#course';
+import { firstOf, type LikelyCause, mentions, showName } from '#course';
 import {
   arrivalsOf,
   cause,
@@ -7,7 +7,6 @@ import {
   type Exchange,
   exchangesIn,
   finding,
-  firstOf,
   groupFinding,
   type Handler,
   holds,

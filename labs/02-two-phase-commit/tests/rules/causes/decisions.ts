@@ -1,8 +1,8 @@
 /** Findings for the safety rules of parts B and C. */
-import { mentions, own, showName } from '#course';
+import { firstOf, mentions, own, showName } from '#course';
 import type { Outcome } from '../../../messages.ts';
 import { recordOf } from '../ledger.ts';
-import { type Finder, firstOf, type Handler, type Run, type Story, storiesOf } from './story.ts';
+import { type Finder, type Handler, type Run, type Story, storiesOf } from './story.ts';
 import { paragraph } from './timers.ts';
 
 const recordsOf = ({ tx }: Story, handlers: readonly Handler[]) =>

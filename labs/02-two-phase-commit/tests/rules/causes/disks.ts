@@ -1,7 +1,7 @@
 /** The likely causes of part A. A run shows every put, but only those gets that looked bad. */
 import { type FailingRun, type RanHandler, showValue, typed } from '#course';
 import type { StableTypes } from '../protocols.ts';
-import { fateOfTimer, timersSet } from './timers.ts';
+import { fateOfTimer } from './timers.ts';
 
 type Run = FailingRun<StableTypes>;
 type Handler = RanHandler<StableTypes>;
@@ -150,7 +150,7 @@ export const notCleanedInTime = finding((run, page) => {
   if (fired[0] !== undefined) return unrepaired(run, page, fired, `on any timer, although one fires in #${fired[0].n}`);
   const last = handlers.findLast((it) => it.timer !== undefined || it.request === undefined);
   if (last === undefined) return undefined;
-  const setter = timersSet(last).length > 0 ? last : handlers.find((it) => it.n > last.n && timersSet(it).length > 0);
+  const setter = last.timersSet.length > 0 ? last : handlers.find((it) => it.n > last.n && it.timersSet.length > 0);
   return fateOfTimer(run, setter ?? last, nodes[0]?.options.cleanupEvery ?? 0) || undefined;
 });
 

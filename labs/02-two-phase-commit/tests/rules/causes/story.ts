@@ -1,5 +1,5 @@
 /** For the likely causes of parts B and C: what a run says about the transaction that its violation names. */
-import { type FailingRun, mentions, type NodeId, own, type RanHandler, showName, typed } from '#course';
+import { type FailingRun, firstOf, mentions, type NodeId, own, type RanHandler, showName, typed } from '#course';
 import type { CommitMessage, Outcome } from '../../../messages.ts';
 import { done, type Tx, type Work, writersOf } from '../ledger.ts';
 import type { CommitTypes } from '../protocols.ts';
@@ -124,14 +124,6 @@ export const finding = (...finders: readonly Finder[]) =>
       return story && firstOf(finders, (find) => find(story));
     },
   });
-
-export function firstOf<T>(items: readonly T[], find: (item: T) => string | undefined): string | undefined {
-  for (const item of items) {
-    const text = find(item);
-    if (text !== undefined) return text;
-  }
-  return undefined;
-}
 
 /** In ms. */
 export const timeBetween = (earlier: Handler, later: Handler): number =>

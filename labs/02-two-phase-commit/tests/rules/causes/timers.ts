@@ -1,24 +1,17 @@
 /** For the likely causes of all parts: what became of a timer. */
 import { type FailingRun, type RanHandler, showName } from '#course';
 
-type Handler = Pick<RanHandler, 'n' | 'node' | 'boot' | 'timer' | 'event'>;
+type Handler = Pick<RanHandler, 'n' | 'node' | 'boot' | 'timer' | 'event' | 'timersSet'>;
 type Run = Pick<FailingRun, 'wait'> & { readonly handlers: readonly Handler[] };
-
-export const timersSet = ({ event }: Handler) => event.effects.filter((it) => it.kind === 'set-timer');
 
 /**
  * Why the timer that `from` sets has not helped, or '' if the run does not show it. `most` is the longest acceptable
  * timeout in ms. `candidates`: those of the handler's timers that may be the one that counts.
  */
-export function fateOfTimer(
-  { handlers, wait }: Run,
-  from: Handler,
-  most: number,
-  candidates = timersSet(from),
-): string {
+export function fateOfTimer({ handlers, wait }: Run, from: Handler, most: number, candidates = from.timersSet): string {
   const { node } = from;
   const later = handlers.filter((it) => it.node === node && it.boot === from.boot && it.n > from.n);
-  if (timersSet(from).length === 0) {
+  if (from.timersSet.length === 0) {
     const hasAny = later.some((it) => it.timer !== undefined) || wait?.timers.some((it) => it.node === node);
     return hasAny || from.event.cut ? '' : `${node} sets no timer in #${from.n}, and none fires afterwards.`;
   }

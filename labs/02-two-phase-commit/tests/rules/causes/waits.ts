@@ -1,14 +1,14 @@
 /** Findings for a transaction that is not committed, not decided, or not asked about. */
-import { mentions, type NodeId, own, showName } from '#course';
+import { firstOf, mentions, type NodeId, own, showName } from '#course';
 import { patience, recordOf } from '../ledger.ts';
-import { type Finder, firstOf, type Handler, type Story, timeBetween } from './story.ts';
-import { fateOfTimer, paragraph, timersSet } from './timers.ts';
+import { type Finder, type Handler, type Story, timeBetween } from './story.ts';
+import { fateOfTimer, paragraph } from './timers.ts';
 
 /** Considers the timers that are named after the transaction, or else those that are not named after any. */
 function timerOf({ run, tx, delay }: Story, from: Handler): string {
   const ids = run.handlers.flatMap(({ request }) => request?.tx ?? []);
-  const named = timersSet(from).filter(({ name }) => mentions(name, tx));
-  const shared = timersSet(from).filter(({ name }) => !ids.some((id) => mentions(name, id)));
+  const named = from.timersSet.filter(({ name }) => mentions(name, tx));
+  const shared = from.timersSet.filter(({ name }) => !ids.some((id) => mentions(name, id)));
   return fateOfTimer(run, from, patience * delay, named.length > 0 ? named : shared);
 }
 

@@ -1,9 +1,8 @@
 /** Findings about death certificates. They rely on the counts in the status, since no output shows a discard. */
-import { type NodeId, showName } from '#course';
+import { firstOf, type NodeId, showName } from '#course';
 import type { Entry, Stamp } from '../../../messages.ts';
 import { compare, isSame, type Told } from '../entries.ts';
 import {
-  firstOf,
   type Handler,
   handlersAt,
   has,

@@ -1,10 +1,9 @@
 /** Findings about how entries travel by mail and by anti-entropy. */
-import { eventOf, type NodeId, showName } from '#course';
+import { eventOf, firstOf, type NodeId, showName } from '#course';
 import { compare, entriesOf, isSame, named, show, type Told } from '../entries.ts';
 import { lostInRestart } from './copies.ts';
 import {
   blamed,
-  firstOf,
   type Handler,
   handlersAt,
   has,
@@ -16,7 +15,6 @@ import {
   restartSince,
   stalledTimer,
   storedIn,
-  timersSet,
 } from './runs.ts';
 
 const sumOf = (status: Handler['after']): string | undefined => (status && 'sum' in status ? status.sum : undefined);
@@ -214,6 +212,6 @@ export function cyclesTooShort(run: Run): string | undefined {
   const { second: starts } = run;
   const { period = 0 } = optionsOf(run);
   if (starts?.timer === undefined || run.wait !== undefined) return undefined;
-  const timer = timersSet(starts).find(({ name, ms }) => name === starts.timer && ms < period);
+  const timer = starts.timersSet.find(({ name, ms }) => name === starts.timer && ms < period);
   return timer && `In #${starts.n}, ${starts.node} sets its timer for ${timer.ms} ms, but \`period\` is ${period}.`;
 }

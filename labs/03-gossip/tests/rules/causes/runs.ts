@@ -1,5 +1,5 @@
 /** What the likely causes of all parts ask about a run. */
-import { type FailingRun, type NodeId, type RanHandler, showName, typed } from '#course';
+import { type FailingRun, firstOf, type NodeId, type RanHandler, showName, typed } from '#course';
 import type { Entry } from '../../../messages.ts';
 import { entriesOf, isSame, keyIn, type Told } from '../entries.ts';
 import { type GossipTypes, isScripted } from '../protocols.ts';
@@ -10,14 +10,6 @@ export type Handler = RanHandler<GossipTypes>;
 /** A cause that reports the first of these findings. */
 export const finding = (...finders: readonly ((run: Run) => string | undefined)[]) =>
   typed<GossipTypes>().cause({ text: (run) => firstOf(finders, (find) => find(run)) });
-
-export function firstOf<T>(items: readonly T[], find: (item: T) => string | undefined): string | undefined {
-  for (const item of items) {
-    const text = find(item);
-    if (text !== undefined) return text;
-  }
-  return undefined;
-}
 
 export const handlersAt = ({ handlers }: Run, site: NodeId): Handler[] => handlers.filter(({ node }) => node === site);
 export const ownSites = ({ nodes }: Run): NodeId[] => nodes.map(({ node }) => node).filter((it) => !isScripted(it));
@@ -58,8 +50,6 @@ export function restartSince(
   return since.some((it) => [...storedIn(it), ...sentIn(it)].some(isIt)) ? undefined : bootOf(run, later);
 }
 
-export const timersSet = ({ event }: Handler) => event.effects.filter((it) => it.kind === 'set-timer');
-
 /** Why a site that needs a timer for its cycles has none that fires in time. */
 export function stalledTimer(run: Run, node: NodeId): string | undefined {
   const { cycles, period = 0, antiEntropy } = optionsOf(run);
@@ -69,11 +59,11 @@ export function stalledTimer(run: Run, node: NodeId): string | undefined {
   const isUp = run.nodes.some((it) => it.node === node && it.isUp);
   if (cycles !== 'timer' || last === undefined || !isUp) return undefined;
   const since = handlers.filter(({ n }) => n >= last.n);
-  const [timer, ...again] = since.flatMap((it) => timersSet(it).map((set) => ({ ...set, n: it.n })));
+  const [timer, ...again] = since.flatMap((it) => it.timersSet.map((set) => ({ ...set, n: it.n })));
   if (run.wait?.timers.every((it) => it.node !== node))
     return timer === undefined ? `${node} sets no timer from #${last.n} on, so its cycles stop.` : undefined;
   // If a site has several timers, we cannot tell which one starts its cycles.
-  const names = new Set(handlers.flatMap(timersSet).map(({ name }) => name));
+  const names = new Set(handlers.flatMap((it) => it.timersSet).map(({ name }) => name));
   if (timer === undefined || names.size > 1) return undefined;
   const subject = `The timer ${showName(timer.name)}, which ${node} sets in #${timer.n},`;
   if (timer.ms > 2 * period * (antiEntropy ?? 1))

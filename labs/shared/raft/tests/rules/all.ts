@@ -46,12 +46,16 @@ export const electionKept = (): KeptRules =>
 /**
  * All of them combined into one rule per class, for the later labs. A violation ends with "This is
  * one-vote-per-term, one of the rules from lab 05." `goalOf` is a rule about the new work, whose goal a run must reach.
+ * `aboutLogs` replaces `logRules`, for a lab that knows of more causes for them.
  */
-export const electionRulesKept = (goalOf: AnyProperty, { kept = electionKept() } = {}): AnyProperty[] =>
+export const electionRulesKept = (
+  goalOf: AnyProperty,
+  { kept = electionKept(), aboutLogs = logRules } = {},
+): AnyProperty[] =>
   inherited({
     kept,
     from: 'lab 05',
     notes: '05-raft-election',
-    properties: [...voteRules, ...timerRules, ...logRules],
+    properties: [...voteRules, ...timerRules, ...aboutLogs],
     goalOf,
   });
