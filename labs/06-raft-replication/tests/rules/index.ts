@@ -25,7 +25,7 @@ export * from './played-server.ts';
 export * from './played-world.ts';
 export * from './progress.ts';
 export * from './replies.ts';
-export { appendsIn } from './runs.ts';
+export { appendsIn, isRunning } from './runs.ts';
 export * from './safety.ts';
 export * from './scripts.ts';
 export * from './second-faults.ts';

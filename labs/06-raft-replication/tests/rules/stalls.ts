@@ -16,6 +16,7 @@ import {
   isRefusal,
   isReply,
   isRequest,
+  isRunning,
   type LeaderRequest,
   logOf,
   numberIn,
@@ -82,11 +83,6 @@ class Leadership {
     return replies;
   }
 }
-
-const isRunning = ({ nodes, events }: Run, node: NodeId): boolean =>
-  nodes.some((it) => it.node === node && it.isUp) &&
-  events.findLast((it) => (it.kind === 'pause' || it.kind === 'resume' || it.kind === 'crash') && it.node === node)
-    ?.kind !== 'pause';
 
 function leadershipOf(run: Run): Leadership | undefined {
   const [last] = run.nodes
@@ -166,7 +162,7 @@ function notSent(leader: Leadership, follower: NodeId, index: number): string | 
   const what = has + 1 < log.first ? 'a snapshot or the next entries' : 'the next entries';
   const sent = offer === undefined ? `never sends it ${what}` : `sends it ${what} for the last time in #${last.n}`;
   const final = requests.at(-1);
-  const [receipt] = has > 0 ? leader.receipts(has) : [];
+  const receipt = has > 0 ? leader.receipts(has).find(({ from }) => from === follower) : undefined;
   const isRepeating = final !== undefined && isLoaded(final.message) && final.handler !== last;
   if (receipt && leader.isOld(receipt) && isRepeating && final.handler.n > receipt.n)
     return (

@@ -1,5 +1,5 @@
 /** Findings for the rules that one handler violates. `stalls.ts` has those for something that never happens. */
-import { type FailingRun, type LikelyCause, type NodeId, type NodeView, type RanHandler, typed } from '#course';
+import { type FailingRun, type LikelyCause, listOf, type NodeId, type NodeView, type RanHandler, typed } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { describeRequest, leadsTo, type MembershipTypes, resultOf, without } from './requests.ts';
 
@@ -150,7 +150,7 @@ export const areQuorum = (servers: readonly NodeId[], configuration: raft.Config
 const areMajority = (servers: readonly NodeId[], voters: NodeId[]): boolean =>
   areQuorum(servers, { voters, next: null, learners: [] });
 
-/** The wrong counts under which these servers are enough. Each completes "if s1 …". */
+/** The wrong counts under which these servers are enough. Each completes "s1 must not …". */
 function miscounts(view: View, { servers, configuration }: Omit<Tally, 'text'>): string[] {
   const { voters, next } = configuration;
   const others = servers.filter((id) => !raft.isVoter(configuration, id));
@@ -160,24 +160,31 @@ function miscounts(view: View, { servers, configuration }: Omit<Tally, 'text'>):
   const previous = raft.configurationOf(log, raft.configurationIndexOf(log) - 1);
   const earlier = [previous, view.options.configuration].find((it) => areQuorum(servers, it));
   return [
-    isEnough && learners.length > 0 && `counted the non-voters ${raft.describeServers(learners)}`,
-    isEnough && others.includes(view.node) && 'counted itself, although it is not a voter',
-    next !== null && areMajority(servers, voters) && 'counted only the old voters',
-    next !== null && areMajority(servers, next) && 'counted only the new voters',
-    next !== null && areMajority(servers, [...new Set([...voters, ...next])]) && 'counted both lists as one',
-    next === null && earlier && `used the earlier configuration ${raft.describeVoters(earlier)}`,
-    next === null && others.length === 0 && 2 * servers.length === voters.length && 'took exactly half as a majority',
-    others.includes(view.node) && next === null && voters.length === 1 && 'took itself for the only voter',
+    isEnough && learners.length > 0 && `count the non-voters ${raft.describeServers(learners)}`,
+    isEnough && others.includes(view.node) && 'count itself while it is not a voter',
+    next !== null && areMajority(servers, voters) && 'count only the old voters',
+    next !== null && areMajority(servers, next) && 'count only the new voters',
+    next !== null && areMajority(servers, [...new Set([...voters, ...next])]) && 'count both lists as one',
+    next === null && earlier && `use the earlier configuration ${raft.describeVoters(earlier)}`,
+    next === null && others.length === 0 && 2 * servers.length === voters.length && 'take exactly half as a majority',
+    others.includes(view.node) && next === null && voters.length === 1 && 'take itself for the only voter',
   ].filter((it) => typeof it === 'string');
 }
 
-function enoughIf(view: View, { because }: Run): string | undefined {
-  const ways = talliesIn(because).flatMap((tally) => miscounts(view, tally));
-  return ways.length === 0 ? undefined : `These servers would be enough if ${view.node} ${ways.join(', or if it ')}.`;
+const mustNot = (mistakes: readonly string[]): string => `must not ${mistakes.join(', or ')}`;
+
+function whyTooFew(view: View, { because }: Run): string | undefined {
+  const tallies = talliesIn(because);
+  const ways = tallies.flatMap((tally) => miscounts(view, tally));
+  if (ways.length === 0) return undefined;
+  const reason = tallies.some(({ configuration }) => configuration.next !== null)
+    ? 'A joint configuration needs a majority of the old voters and a majority of the new ones'
+    : 'These servers are not a quorum';
+  return `${reason}. ${view.node} ${mustNot(ways)}.`;
 }
 
 /** For a decision without a quorum. */
-export const miscounted = finding(({ view }, run) => enoughIf(view, run));
+export const miscounted = finding(({ view }, run) => whyTooFew(view, run));
 
 /** For a candidate that has a quorum and does not win. */
 export const needsTooMany = finding(({ node, after, view }, run) => {
@@ -188,11 +195,11 @@ export const needsTooMany = finding(({ node, after, view }, run) => {
   const { voters, next, learners } = after.configuration;
   const lacks = (all: NodeId[]) => !areMajority(tally.servers, all);
   const ways = [
-    lacks(run.nodes.map((it) => it.node)) && 'needed a majority of this.nodes',
-    learners.length > 0 && lacks([...voters, ...(next ?? []), ...learners]) && 'needed a majority of all members',
-    !areQuorum(tally.servers, view.options.configuration) && 'used the configuration in its options',
+    lacks(run.nodes.map((it) => it.node)) && 'require a majority of this.nodes',
+    learners.length > 0 && lacks([...voters, ...(next ?? []), ...learners]) && 'require a majority of all members',
+    !areQuorum(tally.servers, view.options.configuration) && 'use the configuration in its options',
   ].filter((it) => typeof it === 'string');
-  return ways.length === 0 ? undefined : `These votes would be too few if ${node} ${ways.join(', or if it ')}.`;
+  return ways.length === 0 ? undefined : `These votes are a quorum. ${node} ${mustNot(ways)}.`;
 });
 
 export function quorumNotChecked(run: Run): string | undefined {
@@ -208,14 +215,14 @@ export function quorumNotChecked(run: Run): string | undefined {
     ]),
   ];
   const ways = miscounts(view, { servers: backers(later), configuration: status.configuration }).slice(0, 1);
-  if (areQuorum(backers(own), status.configuration)) ways.push('counted older replies');
-  const passes = ways.length === 0 ? '' : `The quorum check would pass if ${node} ${ways.join(', or if it ')}.`;
+  if (areQuorum(backers(own), status.configuration)) ways.push('count older replies');
+  const advice = ways.length === 0 ? '' : `In its quorum check, ${node} ${mustNot(ways)}.`;
   const isRepeated = (it: Ran) => it.timersSet.some(({ name }) => name === it.timer);
   const [timer, other] = new Set(later.filter(isRepeated).map((it) => it.timer));
-  if (timer === undefined || other !== undefined) return passes || undefined;
+  if (timer === undefined || other !== undefined) return advice || undefined;
   return (
     `Only the timer \`${timer}\` repeats at ${node} in that time, so if the quorum check has a timer of its own, ` +
-    `that is not running. ${passes}`
+    `that is not running. ${advice}`
   ).trim();
 }
 
@@ -250,8 +257,12 @@ export const askedFor = finding((culprit, { because }) => {
     const request = orderIn(handler);
     if (request === undefined || request.type === 'transfer' || !because.includes(describeRequest(request))) return [];
     const result = resultOf(request, present);
-    const outcome = result === null ? 'is not valid here' : `asks for ${raft.describeConfiguration(result)}`;
-    return `The request ${describeRequest(request)} ${outcome}.`;
+    const subject = `The request ${describeRequest(request)}`;
+    if (result === null) return `${subject} is not valid here.`;
+    const leaving = without(present.learners, ...result.learners);
+    const stayed = leaving.filter((id) => culprit.after.configuration.learners.includes(id));
+    const detail = stayed.length === 0 ? '' : `, so ${listOf(stayed)} must leave the learners`;
+    return `${subject} asks for ${raft.describeConfiguration(result)}${detail}.`;
   });
   return sentences.slice(0, 2).join(' ') || undefined;
 });
@@ -265,7 +276,7 @@ export const appendedEarly = finding((culprit, run) => {
   if (commitIndex < index)
     return `${node} appends in #${n} with commitIndex ${commitIndex}. It must wait until that has reached ${index}.`;
   if (!(index <= commitIndex && commitIndex < (changeIn(culprit)?.index ?? 0))) return undefined;
-  return `${node} takes index ${index} to be committed. ${enoughIf(view, run) ?? 'Check how it counts.'}`;
+  return `${node} takes index ${index} to be committed. ${whyTooFew(view, run) ?? 'Check how it counts.'}`;
 });
 
 export const promotedOnRefusal = finding(({ node, n, from, message, before }) =>

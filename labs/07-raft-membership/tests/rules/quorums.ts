@@ -119,7 +119,7 @@ export const readByQuorum: AnyProperty = {
   rule: 'A leader answers a read only once a quorum has confirmed, after the read arrived, that it is still the leader.',
   source: 'thesis §4.1, §6.4',
   cause: [miscounted],
-  lecture: 'learners',
+  lecture: 'the-model',
 };
 
 export const membersServed: AnyProperty = {

@@ -32,7 +32,7 @@ type Finding = string | undefined;
 const isOlder = ({ events }: Run, { event }: Ran, ms: number): boolean =>
   (events.at(-1)?.at ?? 0) - event.at > 1000 * ms;
 
-/** The server that leads at the end of the run. */
+/** The server that leads at the end of the run. One that is paused cannot be blamed for doing nothing. */
 interface Leader extends raft.MembershipStatus {
   readonly run: Run;
   readonly node: NodeId;
@@ -43,7 +43,7 @@ interface Leader extends raft.MembershipStatus {
 }
 
 function leaderOf(run: Run): Leader | undefined {
-  const leaders = run.nodes.filter(({ isUp, status }) => isUp && status?.role === 'leader');
+  const leaders = run.nodes.filter(({ node, status }) => status?.role === 'leader' && raft.isRunning(run, node));
   const [view] = leaders.sort((a, b) => (b.status?.term ?? 0) - (a.status?.term ?? 0));
   if (!view?.status) return undefined;
   const { node, options, status } = view;
@@ -80,7 +80,7 @@ const openAt = (leader: Leader, { n }: Ran): Ran | undefined =>
 
 function neverStands(run: Run, view: View): Finding {
   const { node, status, options } = view;
-  if (!view.isUp || status === null) return undefined;
+  if (!raft.isRunning(run, node) || status === null) return undefined;
   const { configuration, commitIndex } = status;
   const log = logOf(view);
   const isVoter = raft.isVoter(configuration, node);
@@ -223,12 +223,16 @@ function neverGivesUp(leader: Leader, asked: Ran): string {
   const timer = asked.timersSet.find(isLong)?.name;
   if (timer === undefined)
     return `${leader.node} sets no timeout in #${asked.n}, so check what else should end the wait.`;
-  const next = leader.reign.find(
-    (it) => it.n > asked.n && (it.timer === timer || it.timersSet.some(({ name }) => name === timer)),
-  );
   const set = `The timer \`${timer}\` from #${asked.n}`;
-  if (next === undefined) return `${set} has not fired.`;
-  return next.timer === timer ? `${set} fires in #${next.n}, without an answer.` : `${set} is postponed in #${next.n}.`;
+  for (const handler of leader.reign.filter(({ n }) => n >= asked.n)) {
+    if (handler.timer === timer) return `${set} fires in #${handler.n}, without an answer.`;
+    const last = handler.event.effects.findLast(
+      (it) => (it.kind === 'set-timer' || it.kind === 'cancel-timer') && it.name === timer,
+    );
+    if (last?.kind === 'cancel-timer') return `${set} is cancelled in #${handler.n}.`;
+    if (last !== undefined && handler !== asked) return `${set} is postponed in #${handler.n}.`;
+  }
+  return `${set} has not fired.`;
 }
 
 function notHandedOver(leader: Leader, asked: Ran, successor: NodeId): Finding {
