@@ -107,8 +107,9 @@ const atMost = (
         const first = refs[0];
         const tooMany = refs[enough];
         if (first === undefined || tooMany === undefined) continue;
+        const size = Object.keys(cost.work).length;
         const because =
-          `${showName(tx)}, with ${Object.keys(cost.work).length} participants, ` +
+          `Transaction ${showName(tx)}, with ${size} ${size === 1 ? 'participant' : 'participants'}, ` +
           `${fateOf(cost)} and takes ${refs.length} ` +
           `${refs.length === 1 ? what.slice(0, -1) : what}; the limit is ${enough}.` +
           (what === 'messages' ? allowanceIn(cost) : '');

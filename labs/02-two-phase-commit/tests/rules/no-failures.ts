@@ -1,6 +1,6 @@
 /** AC4: in the absence of faults, a transaction is committed. */
 
-import { entry, type Fold, type NodeId, Overdue, own, type Ref, showName, typed } from '#course';
+import { entry, type Fold, type NodeId, Overdue, own, type Ref, showName, showValue, typed } from '#course';
 import { finding } from './causes/story.ts';
 import { abortedNeedlessly, whyUndecided } from './causes/waits.ts';
 import { type ByTx, coordinatorIn, delayIn, deltas, patience, settle, type Work, writersOf } from './ledger.ts';
@@ -74,8 +74,8 @@ function tooSlow(state: NoFailures, isTooLong: (time: number) => boolean, words:
     const slow = [coordinator, ...writersOf(work)].filter((node) => isTooLong(timeAt(node)));
     if (slow.length === 0) continue;
     const because =
-      `${showName(tx)} began long after the last fault, on accounts that no other transaction needs, but ` +
-      `${slow.join(', ')} ${words}.`;
+      `Transaction ${showValue(tx)} began long after the last fault, on accounts that no other transaction needs, ` +
+      `but ${slow.join(', ')} ${words}.`;
     return new Overdue(because, { nodes: slow, duty: `commit ${showName(tx)}`, since: ref });
   }
   return undefined;

@@ -13,11 +13,16 @@ export const fullMajorityCommits = committingWith(isQuorum, ofInterface);
 export const fullMajorityReads = readingWith(isQuorum, ofInterface);
 
 /** Only for a test whose follower reports less than it was sent. */
-export const replyIndexUsed = committingWith(isQuorum, {
-  id: 'reply-index-used',
-  class: 'convention',
-  rule: 'A leader counts a success only up to the reply’s matchIndex, even if its request went further.',
-  source: 'etcd',
-  cause: [cause({ text: miscount })],
-  lecture: 'commitment',
-});
+export const replyIndexUsed = committingWith(
+  isQuorum,
+  {
+    id: 'reply-index-used',
+    class: 'convention',
+    rule: 'A leader counts a success only up to the reply’s matchIndex, even if its request went further.',
+    source: 'etcd',
+    cause: [cause({ text: miscount })],
+    lecture: 'commitment',
+  },
+  'The follower in this test acknowledges less than it was sent, as etcd’s may. Counting the whole request is safe ' +
+    'with the paper’s followers, but with this one, only the reply’s matchIndex counts.',
+);

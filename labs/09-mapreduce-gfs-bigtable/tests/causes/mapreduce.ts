@@ -192,6 +192,16 @@ function failedCommit(run: Run): string | undefined {
   return `${receiver}'s \`${by.message?.type}\` of ${showName(file)} fails with \`${error}\` in #${by.n}.${hint}`;
 }
 
+/** If the worker lists this map task in none of its boots: the first result that a later heartbeat leaves out. */
+function firstUnlisted(run: Run, node: NodeId, map: number): RanHandler<JobTypes> | undefined {
+  const own = run.handlers.filter((it) => it.node === node);
+  const heartbeats = sent(own, 'heartbeat');
+  if (heartbeats.some(({ maps }) => maps.includes(map))) return undefined;
+  return mapResults(own).find(
+    ({ index, by }) => index === map && heartbeats.some((it) => it.by.boot === by.boot && it.by.n > by.n),
+  )?.by;
+}
+
 /** A result that the coordinator never hears of, or does not act on. */
 function unreportedWork(run: Run, late: Handlers): string | undefined {
   const { coordinator, workers, reduces } = optionsOf(run);
@@ -204,8 +214,10 @@ function unreportedWork(run: Run, late: Handlers): string | undefined {
   for (const node of workers) {
     const early = currentBoot(run, node).filter((it) => !late.includes(it));
     const map = mapResults(early).find(({ index }) => !heartbeats.some(({ maps }) => maps.includes(index)));
-    if (map !== undefined)
-      return `${node} finishes map task ${map.index} in #${map.by.n}, but its heartbeats never list it as finished.`;
+    if (map !== undefined) {
+      const { n } = firstUnlisted(run, node, map.index) ?? map.by;
+      return `${node} finishes map task ${map.index} in #${n}, but its heartbeats never list it as finished.`;
+    }
     for (const [index, report] of reports.entries()) {
       if (report !== undefined || heartbeats.some((it) => it.reduces.includes(index))) continue;
       const commit = commitOf(run, index);
