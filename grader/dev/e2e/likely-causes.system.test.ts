@@ -1,5 +1,5 @@
 /** The likely causes of all rules of all labs have the conditions that their words call for. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { listOfCauses } from '../../engine/checkers/likely-cause.ts';
@@ -20,22 +20,41 @@ const faults: readonly (readonly [words: RegExp, circumstance: RegExp])[] = [
   [/soft read error|decay/i, /^disk fault$/],
 ];
 
-/** The code of all tests, with split strings joined, and without the phrases that refer to it. */
-const testCode = ['labs', 'solutions']
-  .flatMap((top) => readdirSync(join(courseRoot, top), { recursive: true }).map((path) => join(top, `${path}`)))
-  .filter((path) => /tests.*\.ts$/.test(path))
-  .concat('grader/engine/checkers/consistency/blame.ts')
-  .concat(['explain', 'key-history'].map((name) => `grader/engine/checkers/serializability/${name}.ts`))
-  .map((path) => readFileSync(join(courseRoot, path), 'utf8'))
-  .join('\n')
-  .replace(/['"`] \+\s+['"`]/g, '')
-  .replace(/saying: \[.*?\]/gs, '')
-  .replaceAll('\\`', '`');
+const read = (path: string): string => readFileSync(join(courseRoot, path), 'utf8');
+
+/** The files of a lab's tests, and of the labs whose rules they import. */
+function testFilesOf(lab: string): string[] {
+  const labs = new Set([lab]);
+  const files: string[] = [];
+  for (const name of labs) {
+    const own = ['labs', 'solutions']
+      .map((top) => join(top, name, 'tests'))
+      .filter((folder) => existsSync(join(courseRoot, folder)))
+      .flatMap((folder) =>
+        readdirSync(join(courseRoot, folder), { recursive: true }).map((it) => join(folder, `${it}`)),
+      )
+      .filter((path) => path.endsWith('.ts'));
+    files.push(...own);
+    for (const imported of own.flatMap((path) => read(path).match(/(?<=from '#lab\/)[^']+/g) ?? [])) labs.add(imported);
+  }
+  return files;
+}
+
+/** Their code, with split strings joined, and without the phrases that refer to it. */
+const testCodeOf = (lab: string): string =>
+  testFilesOf(lab)
+    .concat('grader/engine/checkers/consistency/blame.ts')
+    .concat(['explain', 'key-history'].map((name) => `grader/engine/checkers/serializability/${name}.ts`))
+    .map(read)
+    .join('\n')
+    .replace(/['"`] \+\s+['"`]/g, '')
+    .replace(/saying: \[.*?\]/gs, '')
+    .replaceAll('\\`', '`');
 
 /** How many characters of a phrase must be in the code, if the rest comes from a `${…}`. */
 const LITERAL_MIN = 9;
 
-const isInCode = (phrase: string): boolean =>
+const isInCode = (phrase: string, testCode: string): boolean =>
   testCode.includes(phrase) ||
   [...phrase].some((_, cut) => {
     const [start, end] = [phrase.slice(0, cut), phrase.slice(cut)];
@@ -67,7 +86,8 @@ describe.each(readdirSync(join(courseRoot, 'labs')).filter((it) => /^\d/.test(it
   });
 
   test('the phrases that select a violation have not been reworded', () => {
-    expect(causes.flatMap(({ saying = [] }) => saying).filter((phrase) => !isInCode(phrase))).toEqual([]);
+    const testCode = testCodeOf(lab);
+    expect(causes.flatMap(({ saying = [] }) => saying).filter((phrase) => !isInCode(phrase, testCode))).toEqual([]);
   });
 
   test('conditions name only types that the lab has', () => {

@@ -57,3 +57,14 @@ test.each<[string, Partial<Counterexample>]>([
 ])('it finds: %s', (words, change) => {
   expect(untruthsIn({ ...sound, ...change })).toEqual([expect.stringContaining(words)]);
 });
+
+test('after a lost request, a peer may answer the earlier one, even twice, but not both', () => {
+  const prompt = { kind: 'request', request: null } as const;
+  const before = [asks(), handler(1, 'b', answers.cause), handler(2, 'a', prompt, send('b', ask, 'dropped'))];
+  function untruthsAfter(...rounds: number[]): string[] {
+    const replies = rounds.map((round) => ({ type: 'askReply', round })).map((it) => send('a', it));
+    return untruthsIn({ ...sound, events: [...before, handler(3, 'b', prompt, ...replies)] });
+  }
+  expect(untruthsAfter(1, 1)).toEqual([]);
+  expect(untruthsAfter(1, 2)).toEqual([expect.stringContaining('have not reached it')]);
+});

@@ -41,29 +41,51 @@ function impossibleDeliveries(run: Counterexample): string[] {
   });
 }
 
-/** A scripted peer must not seem to answer what it never received. In a storm, it also speaks unprompted. */
+/** What a node has been sent by one other node, and how it has replied. */
+interface Inbox {
+  readonly sends: Send[];
+  delivered: number;
+  /** As JSON. A script repeats a reply to imitate a network that duplicates it, so each counts once. */
+  readonly replies: Set<string>;
+}
+
+/**
+ * A scripted peer must not seem to answer what it never received. It may speak unprompted, and even reply when nothing
+ * was sent to it, because that is how a script delivers a stale reply without playing out its history.
+ */
 function unheardPeers(run: Counterexample): string[] {
   const { played = [] } = run;
-  const sends = new Map<string, Send[]>();
-  const heard = new Set<string>();
+  const inboxes = new Map<string, Inbox>();
+  function inboxOf(node: string, from: string): Inbox {
+    const inbox = inboxes.get(`${node} ${from}`) ?? { sends: [], delivered: 0, replies: new Set() };
+    inboxes.set(`${node} ${from}`, inbox);
+    return inbox;
+  }
   for (const { n, node, cause, effects } of handlersOf(run)) {
-    if (cause.kind === 'deliver') heard.add(`${cause.from} ${node}`);
+    if (cause.kind === 'deliver') inboxOf(node, cause.from).delivered++;
     for (const send of effects.filter((it) => it.kind === 'send')) {
-      const back = `${send.to} ${node}`;
-      const unheard = heard.has(back) ? [] : (sends.get(back) ?? []);
-      const isAnswer = unheard.some(({ message }) => mayAnswer(typeOf(send.message), typeOf(message)));
-      // Any other message may simply cross one that is still on its way.
-      const cannotCross = typeOf(send.message).endsWith('Reply') || unheard.every(({ fate }) => fate !== 'sent');
-      if (played.includes(node) && isAnswer && cannotCross)
+      const inbox = inboxOf(node, send.to);
+      if (isReply(send)) inbox.replies.add(JSON.stringify(send.message));
+      if (played.includes(node) && answersUnheard(send, inbox))
         return [`in #${n} of its run, the scripted ${node} answers ${send.to}, whose messages have not reached it`];
-      sends.set(`${node} ${send.to}`, [...(sends.get(`${node} ${send.to}`) ?? []), send]);
+      inboxOf(send.to, node).sends.push(send);
     }
   }
   return [];
 }
 
-/** Two nodes may well send each other the same kind of request, as candidates do. */
-const mayAnswer = (type: string, request: string): boolean => type !== request;
+const isReply = ({ message }: Send): boolean => typeOf(message).endsWith('Reply');
+
+function answersUnheard(answer: Send, { sends, delivered, replies }: Inbox): boolean {
+  // Two nodes may well send each other the same kind of request, as candidates do.
+  const requests = sends.filter(({ message }) => typeOf(message) !== typeOf(answer.message));
+  if (requests.length === 0) return false;
+  // Any message but a reply may simply cross one that is still on its way.
+  if (delivered === 0) return isReply(answer) || sends.every(({ fate }) => fate !== 'sent');
+  // Each delivery explains one reply, however late. Any further reply seems to answer what was lost or held back.
+  const isMissing = sends.length > delivered && requests.some(({ fate }) => fate !== 'sent');
+  return isReply(answer) && replies.size > delivered && isMissing;
+}
 
 /** A model check shows no times. In any other run, no timer fires early, unless a clock is off. */
 function wrongTimes(run: Counterexample): string[] {
