@@ -31,7 +31,12 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
     listed.sort((a, b) => Number(a.value !== undefined) - Number(b.value !== undefined));
   const firsts = new Set(distinct(listed, aliasKey));
   listed.sort((a, b) => Number(firsts.has(b)) - Number(firsts.has(a)));
-  if (isRestart(event)) listed.sort((a, b) => Number(isNothing(b.value)) - Number(isNothing(a.value)));
+  if (isRestart(event)) {
+    listed.sort((a, b) => Number(isNothing(b.value)) - Number(isNothing(a.value)));
+    // The items of one collection must not crowd out the other fields.
+    const onePerField = new Set(distinct(listed, fieldName));
+    listed.sort((a, b) => Number(onePerField.has(b)) - Number(onePerField.has(a)));
+  }
   const wording = (most: number, write: (change: FieldChange) => string) =>
     `${changesLead(event)} ${someOf(listed.map(write).map(withoutSameParent).map(unbroken), most)}`;
   if (context.verbose) return [{ topic: 'changes', wordings: [wording(listed.length, wholeText)] }];

@@ -90,9 +90,12 @@ export function waitEvents(run: WaitingRun, wait: Wait): WaitEvents {
   const chosen = [...new Set([...best, ...links])].filter((step) => !history.has(step.n) && !round.includes(step));
   for (const { n } of chosen.slice(0, eventsMax.chosen - Math.min(round.length, eventsMax.round))) history.add(n);
   for (const n of printingEvents(events, [...history, ...numbersOf(round)], news)) history.add(n);
+  // Otherwise the steps of one loop would be split between two diagrams, with the later ones above the earlier.
+  const roundFrom = whole === undefined ? Math.min(...numbersOf(round)) : Number.POSITIVE_INFINITY;
+  const looping = [...round, ...repeats.filter(({ n }) => n > roundFrom && history.has(n))];
   // A round would have a gap if one of its steps were drawn among the others. But a fact must be in the history.
-  for (const { n } of round) if (!facts.some(({ event }) => event === n)) history.delete(n);
-  const rest = numbersOf(round).filter((n) => !history.has(n));
+  for (const { n } of looping) if (!facts.some(({ event }) => event === n)) history.delete(n);
+  const rest = [...new Set(numbersOf(looping))].filter((n) => !history.has(n));
   return {
     history,
     round: new Set(rest),

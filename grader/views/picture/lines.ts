@@ -91,5 +91,7 @@ export function pictureLines(whole: Picture, { width, unicode, isWanted = () => 
       : [`Not shown: ${nodeList(omitted.slice(0, NAMES_MAX))}${omitted.length > NAMES_MAX ? ' and others' : ''}.`]),
   ];
   const text = spelt(legend.join(' ').trim());
-  return [...lines, ...(text === '' ? [] : wrap(text, width, 4, spelt('…')))].map((line) => cut(line.trimEnd(), width));
+  return [...lines, ...(text === '' ? [] : wrap(text, width, Number.POSITIVE_INFINITY, spelt('…')))].map((line) =>
+    cut(line.trimEnd(), width),
+  );
 }

@@ -343,9 +343,9 @@ export function runWords(test: FailedTest): string {
 }
 
 /** A title describes the whole test, of which a counterexample may be only a part. */
-export function titleWords({ id, title, kind, pinnedFrom, counterexample }: FailedTest): string {
-  if (kind === 'storm' || pinnedFrom !== undefined) return `${id}: ${title} (a single run may not include all of this)`;
-  return `${id}: ${title}${isShrunk(counterexample) ? ' (only part of it is shown)' : ''}`;
+export function titleWords({ id, title, kind, counterexample }: FailedTest): string {
+  const mayBePartial = kind === 'storm' || kind === 'scenario' || isShrunk(counterexample);
+  return `${id}: ${title}${mayBePartial ? ' (this run may show only part of it)' : ''}`;
 }
 
 /** Whether shrinking removed events. Merely rounding the times is not worth mentioning. */

@@ -45,16 +45,17 @@ export function mainFunctionOf({ cause, ran = [] }: HandlerEvent): RanFunction |
 
 /**
  * The code of the handler that broke the rule and, if the likely cause points only to other events, of the last of
- * those. An exception has its own line, which says more.
+ * those at the same node. At another node, it is too often that of an innocent receiver. An exception has its own
+ * line, which says more.
  */
 export function ranEntries({ events, focus, where, cause }: Counterexample): Entry[] {
-  if (where !== null) return [];
   const handlers = events.filter((it) => it.kind === 'handler');
+  const focused = handlers.find(({ n }) => n === focus);
+  if (where !== null || focused === undefined) return [];
   const cited = citedEvents(cause ?? '');
-  const blamed = cited.some((n) => n === focus)
-    ? undefined
-    : handlers.findLast(({ n, ran }) => ran && cited.includes(n));
-  return handlers.filter((it) => it === blamed || it.n === focus).flatMap(entriesOf);
+  const own = handlers.filter(({ node }) => node === focused.node);
+  const blamed = cited.includes(focused.n) ? undefined : own.findLast(({ n }) => cited.includes(n));
+  return own.filter((it) => it === blamed || it === focused).flatMap(entriesOf);
 }
 
 function entriesOf(event: HandlerEvent): Entry[] {

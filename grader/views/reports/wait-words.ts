@@ -23,7 +23,7 @@ function listed(items: readonly string[], max = most.items): string {
   return items.slice(0, max).join(', ') + more;
 }
 
-/** Follows "Waiting": "for s2 to commit index 3, since #12. It is overdue when the run ends, 400 ms later." */
+/** Follows "Waiting": "for s2 to commit index 3, since #12. The run ends 400 ms later." */
 export function waitWords({ events }: WaitingRun, { nodes, isAny, duty, since, until, endMicros }: Wait): string {
   const who =
     nodes.length > most.nodes ? nodeList(nodes) : listOf(nodes.map(name), isAny ? 'or' : 'and') || 'some node';
@@ -32,9 +32,9 @@ export function waitWords({ events }: WaitingRun, { nodes, isAny, duty, since, u
   const ended = until === undefined ? endMicros : timeOf(until);
   const waiting = `for ${who} to ${duty}, since ${since === null ? 'the start' : `#${since}`}.`;
   if (endMicros === null || began === undefined || typeof ended !== 'number') return waiting;
-  // A rule may notice that something is overdue in the very handler that does it at last.
-  const end = until === undefined ? 'It is overdue when the run ends' : `That happens only in #${until}`;
-  return `${waiting} ${end}, ${duration(ended - began)} later.`;
+  // This must not say that it never happens: a rule may notice the delay in the very handler that ends it.
+  const end = until === undefined ? 'The run ends' : `That happens only in #${until},`;
+  return `${waiting} ${end} ${duration(ended - began)} later.`;
 }
 
 /** The captions of the parts of a report. */

@@ -20,6 +20,8 @@ interface GrantOrder {
   readonly outstanding: { [node: NodeId]: Outstanding };
   /** The latest grant. */
   last: (Stamped & { readonly ref: Ref }) | null;
+  /** The process of the latest grant, if no message has shown its T_m yet. `last` is then an earlier grant. */
+  unstamped: NodeId | null;
   contested: boolean;
 }
 
@@ -34,7 +36,7 @@ export const grantOrder = property<GrantOrder>({
   kind: 'always',
   goal: 'a request is granted while another one, already sent to all processes, is waiting',
   exercised: ({ contested }) => contested,
-  initial: ({ nodes }) => ({ nodes, outstanding: {}, last: null, contested: false }),
+  initial: ({ nodes }) => ({ nodes, outstanding: {}, last: null, unstamped: null, contested: false }),
   on: {
     request(state, { node, request, ref }) {
       const { type, id } = request;
@@ -48,7 +50,10 @@ export const grantOrder = property<GrantOrder>({
       if (type !== 'request' || to === node || own === undefined) return state;
       if (own.time === null) {
         Object.assign(own, { time, ref });
-        return (own.granted ? inOrder(state, { process: node, time, ref }) : undefined) ?? state;
+        // If another process has been granted since this one was, both hold the resource: see `gc1-one-holder`.
+        if (!own.granted || state.unstamped !== node) return state;
+        state.unstamped = null;
+        return inOrder(state, { process: node, time, ref }) ?? state;
       }
       if (own.time === time) return state;
       const because =
@@ -61,6 +66,7 @@ export const grantOrder = property<GrantOrder>({
       const own = state.outstanding[node];
       if (own?.id !== id || own.granted) return state; // `gc1-one-holder` reports this
       own.granted = true;
+      state.unstamped = own.time === null ? node : null;
       if (own.time === null) return state; // its messages may be sent later in the same handler
       return inOrder(state, { process: node, time: own.time, ref }) ?? state;
     },

@@ -38,7 +38,7 @@ export const stableProposer: Rule = {
   class: 'cost',
   rule:
     'If a proposer was told to lead, its value is learned two message delays after the request, or three via a ' +
-    'distinguished learner.',
+    'distinguished learner. Until the request, it does not repeat a successful phase 1 without a reason.',
   source: 'Lamport 2001, §3',
   cause: [
     {

@@ -56,7 +56,7 @@ const hasOwnCommit =
     const [first] = office.own;
     if (isSame(configuration, previous) || previous.next !== null) return undefined;
     if (first && office.hasCommitted(first.index, node, previous)) return undefined;
-    return `${appends}, but has not committed an entry from term ${office.term}.`;
+    return `${appends}, before it has committed an entry from term ${office.term}.`;
   };
 
 function areCaughtUp(step: Step): string | undefined {
@@ -75,7 +75,7 @@ function areCaughtUp(step: Step): string | undefined {
     if (needed > 0 && !office.matches.followersWith(needed, office.term).includes(learner))
       return (
         `${appends}. It has had index ${had} ${old ? 'for a long time' : 'since before it won'}, but ${learner} has ` +
-        `not even acknowledged index ${needed}.`
+        `not even acknowledged index ${needed}, and maxEntries is ${options.maxEntries}.`
       );
   }
   return undefined;

@@ -123,8 +123,8 @@ function whyMissing(run: Run, node: NodeId, record: Acknowledged, until: number)
     if (versionOf(before) >= version) return whyMissing(run, node, record, n - 1);
     if (current === version) return leftOut;
     return (
-      `${node} is given version ${current} in #${n} without a copy, ` +
-      `although it missed version ${version}, in which ${name} was acknowledged.`
+      `The master gives ${node} version ${current} without a copy (#${n}), although ${node} missed version ` +
+      `${version}, in which ${name} was acknowledged. Check what the master knows of that version by then.`
     );
   }
   if (has(message)) {

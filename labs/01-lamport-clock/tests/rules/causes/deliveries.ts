@@ -111,7 +111,7 @@ function whyUndelivered(run: Run, node: NodeId, broadcast: Broadcast): string | 
   if (ready === arrival.n)
     return (
       `${name} reached ${node} in #${ready} with after=${show(arrival.after)}, and no broadcast that it depends on ` +
-      'was missing. See what onMessage does with it there.'
+      `was missing. Check the test for delivery, and that ${node} has counted every delivery, its own broadcasts too.`
     );
   return (
     `${name} reached ${node} early, in #${arrival.n}. The last broadcast that it depends on was delivered in ` +

@@ -89,7 +89,8 @@ function lateSince({ handler: since, did }: Reset, handler: Handler, server: Ser
   const because =
     `${node} ${did}, and then did not start an election for ${elapsed(since, handler)}. ` +
     `Its longest timeout is ${electionTimeoutMax} ms.`;
-  return new Overdue(because, { nodes: [node], duty: 'start an election', since: since.ref });
+  const awaited = { nodes: [node], duty: 'start an election', since: since.ref };
+  return new Overdue(because, timesOut(handler) ? { ...awaited, until: handler.ref } : awaited);
 }
 
 export const noLateElection = handlerRule({
