@@ -170,3 +170,13 @@ test('an election that starts too late is not said to be missing', async () => {
   const { text } = await graded(ELECTION, 'rival-resets-candidate', { test: 'every-case' });
   expect(text).toMatch(/to start an election, since #\d+\. That happens only in #\d+/);
 });
+
+test('a part that has lost no points is not red, although its tests violate an earlier rule', async () => {
+  expect((await graded(ELECTION, 'replies-depose-nobody', {})).text).toMatch(/✘ Part A .* · Part C /);
+});
+
+test('entries that a snapshot has made stale are not said to be absent', async () => {
+  const { run } = await graded(REPLICATION, 'no-repair-at-boot', { test: 'install-storm' });
+  expect(run.because).toContain('Its log disagrees with its snapshot');
+  expect(run.cause).toContain('at boot');
+});

@@ -119,7 +119,7 @@ test('the final state has the messages in flight, and the timers, last write and
   const wait = { ...waiting, endMicros: 1000, timers: [{ node: 'a', name: 'retry', dueMicros: 5000 }], inFlight };
   expect(endRows(drawn(run), wait).map(({ term, sentences }) => `${term}: ${sentences.join(' ')}`)).toEqual([
     'Network: In flight: ping from b to a (#9).',
-    'a: Timer retry in 4 ms (postponed 3 times). Fields: open=3',
+    'a: Timer retry in 4 ms (reset 3 times). Fields: open=3',
     'b: No timer.',
     'c: Down since #4. Last write: #3 stores x = 1.',
   ]);

@@ -33,6 +33,7 @@ export function standingOfPart(report: GradeReport, part: PartResult): Standing 
   // A test of this part may fail because of a rule whose points are in another.
   if (part.points === part.of && worst !== 'not-yet')
     return tests.some(({ why }) => why === 'skipped') ? 'not-yet' : 'passed';
+  if (worst === 'violated' && part.points + pointsNotJudged(part) === part.of) return 'not-yet';
   // If all of its tests pass, it is capped because of another part.
   return worst === 'passed' ? 'not-yet' : worst;
 }

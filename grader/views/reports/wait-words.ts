@@ -133,14 +133,14 @@ const timersAt = (node: NodeId, { timers }: Wait) => timers.filter((timer) => ti
 function timerWords(node: NodeId, handlers: readonly HandlerEvent[], wait: Wait): string {
   const timers = timersAt(node, wait).map((timer) => {
     const due = wait.endMicros === null ? '' : ` in ${duration(Math.max(0, timer.dueMicros - wait.endMicros))}`;
-    const times = timesPutOff(timer.name, handlers);
-    return `${word(timer.name)}${due}${times > 2 ? ` (postponed ${times} times)` : ''}`;
+    const times = timesReset(timer.name, handlers);
+    return `${word(timer.name)}${due}${times > 2 ? ` (reset ${times} times)` : ''}`;
   });
   return timers.length === 0 ? 'No timer.' : `${timers.length === 1 ? 'Timer' : 'Timers'} ${listed(timers)}.`;
 }
 
 /** How many handlers in a row have set the timer again before it could fire. */
-function timesPutOff(timer: string, handlers: readonly HandlerEvent[]): number {
+function timesReset(timer: string, handlers: readonly HandlerEvent[]): number {
   let sets = 0;
   for (const { cause, effects } of handlers) {
     const last = effects.findLast((effect) => 'name' in effect && effect.name === timer);

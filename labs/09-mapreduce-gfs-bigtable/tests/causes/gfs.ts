@@ -288,7 +288,7 @@ function ignored(late: readonly Handler[], type: GfsMessage['type'], answer: Gfs
   const versions = isOther
     ? ` The first is for version ${message.version}, and ${node} has version ${before.version}.`
     : '';
-  return `${node} gets \`${type}\` in #${n} and #${again.n}, but sends no \`${answer}\` from then on.${versions}`;
+  return `${node} keeps getting \`${type}\`, as in #${n} and #${again.n}, but sends no \`${answer}\` in return.${versions}`;
 }
 
 /** Where the replacement of a replica has stopped. */
@@ -323,7 +323,7 @@ function idleMaster(run: Run, late: readonly Handler[], omission: string): strin
   if (first === undefined) return undefined;
   const versions = new Map(heartbeats.map(({ from, message }) => [from, message.version]));
   const heard = [...versions].sort().map(([node, version]) => `${node} (version ${version})`);
-  const finding = `From #${first.n} on, the master hears from ${heard.join(', ')}, but ${omission}.`;
+  const finding = `Late in the run, the master hears from ${heard.join(', ')} (see #${first.n}), but ${omission}.`;
   const own = currentBoot(run, first.node);
   const order = sent(own, 'newVersion', 'clone', 'lease').at(-1);
   if (order === undefined) {

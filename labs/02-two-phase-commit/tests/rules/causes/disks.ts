@@ -96,7 +96,7 @@ export const falselyLost = finding((run, page) => {
   const unread = good.filter((copy) => badGetsOf(answer, page, copy).length === 0);
   if (unread.length === 0) return undefined;
   const which = unread.length === 2 ? `page ${page}` : `copy ${unread[0]}`;
-  return `No get of ${which} looks bad in #${n}, so ${node} does not read it there, or does not use what it reads.`;
+  return `In #${n}, ${node} does not read ${which}, or does not use what it reads. (Only failed gets are drawn.)`;
 });
 
 export const wrongValue = finding((run, page) => {

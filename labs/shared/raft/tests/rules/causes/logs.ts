@@ -38,7 +38,7 @@ function comparison(run: Run, asked: Ran): string | undefined {
   const hint = isCompacted ? ` The last entry of ${node} is in its snapshot.` : '';
   if (message.lastLogTerm !== own.lastLogTerm) return differentTerms(asked, message, own) + hint;
   if (message.lastLogIndex === own.lastLogIndex) return `The logs end alike, and an equal log is good enough.${hint}`;
-  return `The last terms are equal, so the longer log wins. Check how the last indices are compared.${hint}`;
+  return `The last terms are equal, so the longer log wins. Check how you find and compare last indices.${hint}`;
 }
 
 export const staleLogGranted = (run: Run): string | undefined => run.second && comparison(run, run.second);
