@@ -29,8 +29,9 @@ async function run(root: string, options: Partial<FakeOptions> = {}, lab = '00')
     const seed = officialSeed(task.official, task.lab, 'clock-storm', 0);
     const because = `It fails at ${seed}.`;
     const property = 'clock-condition';
-    // class.html quotes the cause, so that shows whether it has read the report.
-    const counterexample = { property, rule: String(rules[property]?.[0]), seed, because, cause: because };
+    // class.html quotes the cause, so that shows whether it has read the report. A long number could be an id.
+    const cause = `It fails at ${[...String(seed)].join(' ')}.`;
+    const counterexample = { property, rule: String(rules[property]?.[0]), seed, because, cause };
     const report = sampleReport({ 'clock-storm': { verdict: 'violated', because, counterexample } });
     return { kind: 'graded', report, results: [] };
   };

@@ -288,7 +288,10 @@ function ignored(late: readonly Handler[], type: GfsMessage['type'], answer: Gfs
   const versions = isOther
     ? ` The first is for version ${message.version}, and ${node} has version ${before.version}.`
     : '';
-  return `${node} keeps getting \`${type}\`, as in #${n} and #${again.n}, but sends no \`${answer}\` in return.${versions}`;
+  return (
+    `${node} keeps getting \`${type}\`, as in #${n} and #${again.n}, ` +
+    `but sends no \`${answer}\` in return.${versions}`
+  );
 }
 
 /** Where the replacement of a replica has stopped. */
