@@ -16,7 +16,7 @@ export interface Step {
   readonly event: Extract<TraceEvent, { kind: 'handler' | 'lost' }>;
   /** What happens, without nodes, numbers or strings. Five followers that answer a heartbeat do the same thing. */
   readonly kind: string;
-  /** The kind, together with the node and the sender. */
+  /** The kind, together with the node, the sender, and any played receivers, which have no steps of their own. */
   readonly localKind: string;
   /** The step that sent its message. */
   readonly parent: Step | undefined;
@@ -39,7 +39,10 @@ export function stepsOf(events: readonly TraceEvent[], played: readonly NodeId[]
     const kind = event.kind === 'lost' ? `lost ${shapeOf(event.message)}` : `${handlerKind(event)} ${changed}`;
     const sent = sentOf(event);
     const parent = sent === undefined ? undefined : steps.get(eventOf(sent));
-    steps.set(n, { n, node, event, kind, localKind: `${node} ${senderOf(event)} ${kind}`, parent, changed });
+    const effects = event.kind === 'handler' ? event.effects : [];
+    const receivers = played.filter((id) => effects.some((it) => it.kind === 'send' && it.to === id));
+    const localKind = `${node} ${senderOf(event)} ${receivers} ${kind}`;
+    steps.set(n, { n, node, event, kind, localKind, parent, changed });
   }
   return [...steps.values()];
 }

@@ -167,3 +167,12 @@ test('a played peer is drawn if its answer was dropped', () => {
   run.deliver(asked, 'c');
   expect(waitEvents({ ...drawn(run), played: ['b', 'c'] }, waiting).history).toEqual(new Set([asked, lost]));
 });
+
+test('a round has each played peer that a node asks in turn', () => {
+  const run = new Run();
+  for (let i = 0; i < 40; i++) {
+    run.at(i);
+    run.handler('a', { kind: 'timer', name: 'ask' }, [send(i % 2 ? 'b' : 'c', { type: 'query' }), timer('ask', 1)]);
+  }
+  expect([...waitEvents({ ...drawn(run), played: ['b', 'c'] }, waiting).round]).toEqual([38, 39]);
+});

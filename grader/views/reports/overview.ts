@@ -38,11 +38,13 @@ export function standingOfPart(report: GradeReport, part: PartResult): Standing 
   return worst === 'passed' ? 'not-yet' : worst;
 }
 
-/** How many more points the part may get from the rules that have not been judged yet. */
-function pointsNotJudged({ properties, points, of, cap }: PartResult): number {
-  const waiting = properties.reduce((total, it) => total + (standingOf(it) === 'not-yet' ? it.of : 0), 0);
-  return Math.min(waiting, (cap?.points ?? of) - points);
-}
+/** The points of the rules that have not been judged yet. */
+const pointsWaiting = ({ properties }: PartResult): number =>
+  properties.reduce((total, it) => total + (standingOf(it) === 'not-yet' ? it.of : 0), 0);
+
+/** How many more points the part may get from those rules. */
+const pointsNotJudged = (part: PartResult): number =>
+  Math.min(pointsWaiting(part), (part.cap?.points ?? part.of) - part.points);
 
 /** The same for all the parts that have been started: either the bonus parts, or the others. */
 export function totalNotJudged({ parts, unstarted }: GradeReport, isBonus: boolean): number {
@@ -52,12 +54,15 @@ export function totalNotJudged({ parts, unstarted }: GradeReport, isBonus: boole
 
 const capNotes = { safety: 'unsafe', 'gives-up': 'fails basic cases', exception: 'throws', endless: 'does not end' };
 
+/** Whether its cap takes away points that it has earned, or may still earn. */
+const isLimited = (part: PartResult): boolean => cappedPoints(part) > 0 || pointsNotJudged(part) < pointsWaiting(part);
+
 /** What goes with a part's points: "at step A2, so far". */
 export function partNote(report: GradeReport, part: PartResult): string {
   const notes: string[] = [];
   if (isUnstarted(report, part)) notes.push(todosOf(report, part).length > 0 ? 'not started' : 'optional');
   else if (isUnfinished(report, part.id)) notes.push(`at step ${nextStepOf(report, part.id)?.id}`);
-  else if (part.cap !== null && (part.cap.part === part.id || part.points >= part.cap.points || cappedPoints(part) > 0))
+  else if (part.cap !== null && (part.cap.part === part.id || isLimited(part)))
     notes.push(part.cap.part === part.id ? capNotes[part.cap.cause] : `limited by part ${part.cap.part}`);
   const mayChange = pointsNotJudged(part) > 0 || testsOfPart(report, part).some(({ why }) => why === 'skipped');
   if (mayChange && part.points > 0) notes.push('so far');

@@ -8,7 +8,7 @@ type Site = NodeView<GossipTypes>;
 const KEYS_MAX = 6;
 
 const DOUBTFUL = 'certificate?';
-const DISCARDED = 'discarded';
+const DISCARDED = 'discarded?';
 
 export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
   // `nodes` is in the order of `this.nodes`, which breaks ties between stamps.
@@ -59,7 +59,10 @@ export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
       boxes.push({ column: keys.length, text: `${counts.certificates} active, ${counts.dormant} dormant` });
     const isBehind = ![...latest.keys(), ...copy.keys()].every(isCurrent);
     const hasTie = [...copy.values()].some(isTied);
-    const state = isBehind ? 'out of date' : hasTie ? 'one stamp, two values' : 'has the latest values';
+    let state = hasTie ? 'one stamp, two values' : 'has the latest values';
+    if (isBehind) state = 'out of date';
+    // Such an entry may have the highest stamp of all.
+    if (isBehind && [...copy.values()].some((it) => !colours.has(nameOf(it)))) state = 'has a made-up entry';
     return {
       node,
       summary: hot.length > 0 ? 'has a hot rumour' : state,
@@ -83,10 +86,10 @@ function legendFor(rows: readonly PictureRow[], violation: string): string {
   return legendOf(
     "Each site's copy, according to its outputs.",
     hasSources && '"From" names the first sender.',
-    boxes.some(({ text }) => text === DOUBTFUL) && '"?": may be gone, since the status counts fewer.',
-    boxes.some(({ text }) => text === DISCARDED) && '"Discarded": the status counts no certificate.',
-    explainsDashes(rows, violation) && 'Dashed: out of date.',
-    violation !== '' && '"Latest" and "out of date" go by the stamps.',
+    boxes.some(({ text }) => text === DOUBTFUL) && '"Certificate?": may be gone, since the status counts fewer.',
+    boxes.some(({ text }) => text === DISCARDED) && '"Discarded?": the status counts no certificate.',
+    explainsDashes(rows, violation) && (violation === '' ? 'Dashed: out of date.' : 'Dashed: not the latest update.'),
+    violation !== '' && '"Latest" and "out of date" go by the stamp that each update first had.',
   );
 }
 

@@ -125,12 +125,12 @@ export const clockRate = property<Running>({
   cause: [
     {
       saying: ['too far forward'],
-      text: 'A message sets C to the larger of C and T_m + `mu[from]`. Apply each correction only once.',
+      text: 'A message must set C to the larger of C and T_m + `mu[from]`. Apply each correction only once.',
     },
     cause({ text: setBack }),
     cause({
       if: (run) => arrivalsBetween(run).length === 0,
-      text: 'Between messages, C advances exactly as `now()` does. Compute it from `now()` whenever it is needed.',
+      text: 'Between messages, C must advance exactly as `now()` does. Compute it from `now()` whenever it is needed.',
     }),
   ],
   lecture: 'physical-clocks',

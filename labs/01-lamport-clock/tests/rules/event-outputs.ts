@@ -32,7 +32,7 @@ export const everyEventStamped = property<{ readonly nodes: readonly NodeId[]; r
   cause: [
     {
       saying: ['sent nothing to'],
-      text: 'A send goes to `request.to`, and a broadcast to all others, each with the id of the request.',
+      text: 'A send must go to `request.to`, and a broadcast to all others, each with the id of the request.',
     },
     cause({ text: missingEvent }),
   ],

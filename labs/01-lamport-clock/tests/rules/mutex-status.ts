@@ -72,7 +72,7 @@ export const clockAndStatus = property<Accounts>({
     },
     {
       saying: ['there is no such request'],
-      text: 'A request is queued with its sender and its T_m, and leaves every queue when it is released.',
+      text: 'A request must be queued with its sender and its T_m, and must leave every queue when it is released.',
     },
   ],
   lecture: 'mutual-exclusion',

@@ -41,7 +41,7 @@ export const disastersAreLost = property<Disasters>({
     { saying: ['its status does not list'], text: 'The status is not updated when a page is reported as lost.' },
     {
       saying: ['The status of'],
-      text: 'A page enters the status only when both copies are bad, and leaves it when it is put again.',
+      text: 'A page must enter the status only when both copies are bad, and leave it when it is put again.',
     },
   ],
   lecture: 'stable-storage',

@@ -3,7 +3,7 @@
  * transaction committed there.
  */
 
-import { entry, type Facts, type Loose, type NodeId, own, type Ref, showName, typed, Violation } from '#course';
+import { entry, type Facts, type Loose, listOf, type NodeId, own, type Ref, showName, typed, Violation } from '#course';
 import type { Balances, CommitMessage, Op } from '../../messages.ts';
 import { wrongBalance } from './causes/decisions.ts';
 import {
@@ -135,10 +135,13 @@ function shown(state: Ledger, fact: Facts<CommitTypes>['status']): Ledger | Viol
       ),
     );
     const parts = added.map(({ id, amount }) => `${amount} by ${showName(id)}`).join(', ');
+    const undone = Object.keys(committed).filter((id) => own(tx, id) === 'prepared');
     const work = parts === '' ? 'nothing has been committed here since' : `the work committed here is ${parts}`;
+    const except =
+      undone.length === 0 ? '' : `, apart from ${listOf(undone.map(showName))}, which the status lists as prepared`;
     const because =
       `The balance of ${showName(account)} is ${balance}, not ${sum}: ` +
-      `it started at ${own(opening, account)}, and ${work}.`;
+      `it started at ${own(opening, account)}, and ${work}${except}.`;
     return new Violation(because, own(committed, added.at(-1)?.id ?? '') ?? ref, ref);
   }
   state.balances[node] = expected;

@@ -44,7 +44,7 @@ const trueReports: Rule = {
     },
     {
       saying: ['but no lock on'],
-      text: '`locks` lists every account that a prepared transaction touches, even one that it only reads.',
+      text: '`locks` must list every account that a prepared transaction touches, even one that it only reads.',
     },
     cause({
       if: ({ second }) => second?.event.cause.kind === 'start' && second.boot > 1,

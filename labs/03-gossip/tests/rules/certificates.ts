@@ -185,7 +185,7 @@ export const certificatesOnTime = property<Lives>({
     { saying: ['no site was asked to delete'], ...finding(wrongAwakening) },
     {
       saying: ['but it is now'],
-      text: 'Check each certificate’s age just before you send it. A dormant one stays out of the contents.',
+      text: 'Check each certificate’s age just before you send it. A dormant one must stay out of the contents.',
     },
     {
       saying: ['add up to'],

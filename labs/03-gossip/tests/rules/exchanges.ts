@@ -34,7 +34,7 @@ export const mailToAll = typed<MailTypes>().property<Mailings>({
     cause({
       saying: ['not asked to make that update'],
       if: ({ second }) => second?.message !== undefined,
-      text: 'A site that receives mail only stores it. It neither forwards nor answers it.',
+      text: 'A site that receives mail must only store it, and neither forward nor answer it.',
     }),
     cause({
       saying: ['again, or to itself'],

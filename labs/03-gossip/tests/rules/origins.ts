@@ -1,6 +1,6 @@
 /** Every entry that a site stores or sends comes from a real update. */
 
-import { entry, type Facts, type NodeId, type Ref, typed, Violation } from '#course';
+import { entry, type Facts, type NodeId, type Ref, showName, typed, Violation } from '#course';
 import { entryAltered } from './causes/copies.ts';
 import { finding } from './causes/runs.ts';
 import { type Change, changeOf, entriesOf, named, show, type Told, table, toldBy } from './entries.ts';
@@ -102,8 +102,9 @@ function foreign(
     stamps.push(show(stamp));
     return undefined;
   }
+  const made = told.value === null ? `${showName(told.key)} was deleted` : `${named(told)} was updated`;
   const because =
-    `${named(told)} was updated ${times === 1 ? 'once' : `${times} times`}, but has ` +
+    `${made} ${times === 1 ? 'once' : `${times} times`}, but has ` +
     `${times === 1 ? 'two' : times + 1} stamps: ${stamps.join(', ')}, and at ${node} ${show(stamp)}.`;
   return new Violation(because, origin.ref, ref);
 }

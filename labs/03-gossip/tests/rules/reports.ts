@@ -145,7 +145,7 @@ export const accurateReports = property<Reports>({
     { saying: ['both must be null'], text: 'To a get, a key with a certificate does not exist.' },
     {
       saying: ['status says items'],
-      text: '`items` is the number of keys that have a value. It is safest to count them in the copy each time.',
+      text: '`items` must be the number of keys that have a value. It is safest to count them in the copy each time.',
     },
   ],
   lecture: 'the-database-and-its-stamps',

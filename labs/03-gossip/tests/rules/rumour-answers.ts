@@ -50,7 +50,7 @@ export const neededBeforeTheCycle = property<Rounds>({
     },
     {
       saying: ['had it'],
-      text: '`needed` depends on the stamp that was in the copy when the cycle started, whether it is hot or not.',
+      text: '`needed` must depend on the stamp that was in the copy when the cycle started, whether it is hot or not.',
     },
   ],
   goal: 'two sites bring the same news to a third in one cycle',

@@ -197,7 +197,7 @@ export const acceptorConventions: Rule = {
     },
     {
       saying: ['has actually promised'],
-      text: 'In a refusal, `n` is the refused number, and `promised` the highest one that you have promised.',
+      text: 'In a refusal, `n` must be the refused number, and `promised` the highest one that you have promised.',
     },
     { saying: ['Its status says'], text: 'The status must show the same state that the answers are made from.' },
     ...findings(missingAnswer),

@@ -40,11 +40,11 @@ const BOUNDARIES = [
 const drawnStart = (draw: Draw, key: string): number =>
   draw.chance('from zero', key) < 0.35 ? 0 : draw.pick(BOUNDARIES, 'boundary', key) - draw.integer(1, 9, 'below', key);
 
-const withSmallStart = (draw: Draw, counter: string, start: number): number =>
-  start < 10 ? start : draw.unusual(`first ${counter}`, start, 1);
+const withSmallStart = (draw: Draw, what: string, start: number): number =>
+  start < 10 ? start : draw.unusual(what, start, 1);
 
 export const counterStart = (draw: Draw, counter: string): number =>
-  withSmallStart(draw, counter, drawnStart(draw, counter));
+  withSmallStart(draw, `first ${counter}`, drawnStart(draw, counter));
 
 /** Names that collide with each other when they are joined to a seq, or with the keys of an ordinary object. */
 const NAMES = [['ann'], ['ann', 'bob', 'cy'], ['1', '11', ''], ['__proto__', 'constructor'], ['a', 'a:1', 'a 1', 'A']];
@@ -93,7 +93,7 @@ export class Crowd {
       : [`${name}a`, `${name}b`];
     this.keys = unusualNames(draw, 'key', draw.pick(KEYS, 'keys'));
     const drawnSeq = drawnStart(draw, `seq of ${name}`);
-    this.firstSeq = withSmallStart(draw, 'seq', drawnSeq);
+    this.firstSeq = withSmallStart(draw, 'seq offset', drawnSeq);
     this.lowered = drawnSeq - this.firstSeq;
   }
 

@@ -184,7 +184,7 @@ export const statements = {
         saying('priority is 0', 'A priority of 0 means "never promote", although a lower number is otherwise better.'),
         saying(
           'instead of',
-          'The lowest priority number wins, and the highest offset only breaks a tie. Both come from the latest ' +
+          'The lowest priority number wins, and the highest offset only breaks a tie. Both must come from the latest ' +
             'pongs.',
         ),
       ],
@@ -217,10 +217,14 @@ export const statements = {
     'careful-demotion': about('epochs', 'guarantee', {
       rule: 'A sentinel gives a newer configuration time to arrive before it imposes its own on a server.',
       cause: [
-        saying('should regard as down', 'While its own master is silent, a sentinel must not correct any server.'),
+        saying(
+          'should regard as down',
+          'A sentinel must not correct any server while its own master gives no valid reply. A pong in which that ' +
+            'master says that it follows another server is not valid.',
+        ),
         saying(
           'had disagreed for only',
-          'It may be the sentinel that has missed a failover, so it must wait. The wait starts with the first ' +
+          'It may be the sentinel that has missed a failover, so it must wait. The wait must start with the first ' +
             'pong that disagrees.',
         ),
       ],
@@ -256,7 +260,7 @@ export const statements = {
         ),
         saying(
           'did not send its vote',
-          'An epoch that equals currentEpoch still gets a vote, if it is the first request in that epoch.',
+          'An epoch that equals currentEpoch must still get a vote, if it is the first request in that epoch.',
           ({ second }) => second?.message?.type === 'askVote' && second.message.epoch === second.before?.currentEpoch,
         ),
         saying(['did not tell', 'did not ask whether'], sentinel.silenceUnnoticed),
@@ -290,12 +294,12 @@ export const statements = {
       cause: [
         saying(
           'but knows that',
-          '`asking` opens only a slot that the node is importing.',
+          '`asking` must open only a slot that the node is importing.',
           ({ second }) => !!second?.request && 'asking' in second.request && second.request.asking === true,
         ),
         saying(
           'but knows that',
-          'In a cluster, a replica redirects every command, even a get.',
+          'In a cluster, a replica must redirect every command, even a get.',
           ({ second }) => !!second?.after?.master,
         ),
         saying(
@@ -323,7 +327,7 @@ export const statements = {
       cause: [
         saying(
           'after reaching a majority',
-          'The wait starts again at every boot, and whenever the node finds itself without a majority.',
+          'The wait must start again at every boot, and whenever the node finds itself without a majority.',
         ),
         saying(
           'in touch with',
@@ -428,7 +432,7 @@ export const statements = {
         saying('a majority had voted for it', 'Votes are not counted, or the threshold is too high.'),
         saying(
           'did not list',
-          'No heartbeat from that node has arrived in this boot, so the silence counts from the boot.',
+          'No heartbeat from that node has arrived in this boot, so the silence must count from the boot.',
           ({ first }) => isBoot(first),
         ),
         saying('no heartbeat for', noTimer),
@@ -492,7 +496,7 @@ export const statements = {
       cause: [
         saying(
           'but the target is',
-          '`ask` names the slot, and the node that the table now makes the master of the shard in the mark.',
+          '`ask` must name the slot, and the node that the table now makes the master of the shard in the mark.',
         ),
       ],
       goal: 'the source answers ASK',

@@ -167,7 +167,7 @@ export function lockIgnored(run: Run): string | undefined {
       holds.boot !== votes.boot &&
         !isLocked(votes.before) &&
         `${node} restarts between the two votes, and must then lock the account again.`,
-      onlyReads(holder) && `${holder.name} only reads the account, but that locks it too.`,
+      onlyReads(holder) && `${holder.name} only reads the account, but that must lock it too.`,
       onlyReads(other) && `${other.name} only reads the account, but a read must respect a lock too.`,
     ) || undefined
   );

@@ -35,7 +35,7 @@ function wantedIn(run: Run): Told | undefined {
 
 /** A reminder of why the wanted entry wins against the site's own, where that is easy to get wrong. */
 function whyItWins(wanted: Told, own: Told | undefined): string {
-  if (own?.stamp.time === wanted.stamp.time) return ' The two times are equal, so the order of `nodes` decides.';
+  if (own?.stamp.time === wanted.stamp.time) return ' The two times are equal, so the order of `nodes` must decide.';
   return own?.value === null && wanted.value !== null ? ' A certificate wins only against an earlier stamp.' : '';
 }
 

@@ -40,11 +40,11 @@ function miscount(run: Run, { entry, stores, handlers, isHot }: Rumour, end: Han
     .map((answer) => new Set(own.filter((it) => it.cycle === answer.cycle).map(({ n }) => `#${n}`)))
     .find(({ size }) => size > 1);
   if (twins && recent.length >= k)
-    return `The answers in ${[...twins].join(' and ')} arrive in the same cycle, so they count as one.`;
+    return `The answers in ${[...twins].join(' and ')} arrive in the same cycle, so they must count as one.`;
   if (useful && new Set(all.map((it) => it.cycle)).size >= k)
     return `The \`needed: true\` in #${useful.n} must reset the count to 0.`;
   if (!isHot(stores.before) && answers.length === own.length) return '';
-  return `The count for the entry from #${stores.n} starts at 0, and answers about older entries do not add to it.`;
+  return `The count for the entry from #${stores.n} must start at 0, and must ignore answers about older entries.`;
 }
 
 export function goesCold(run: Run): string | undefined {

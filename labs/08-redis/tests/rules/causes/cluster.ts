@@ -80,7 +80,7 @@ export function invalidReports(run: Run): Finding {
   });
   if (flaws.length === 0) return 'Check the count: only masters count, each of them once, and half is not a majority.';
   const limit = flaws.some((it) => it.endsWith('ms old')) ? ` Here nodeTimeout is ${nodeTimeout} ms.` : '';
-  return `The other reports about ${suspect} do not count: ${list(flaws)}.${limit}`;
+  return `The other reports about ${suspect} must not count: ${list(flaws)}.${limit}`;
 }
 
 export function rowReplaced(run: Run): Finding {

@@ -90,7 +90,7 @@ export const preVoteAnswered = handlerRule({
       text: 'A preVote is only a question. Keep it away from the code that adopts newer terms and casts votes.',
     },
     { saying: ['gets no answer'], text: 'Answer with a refusal too, because it tells the sender your term.' },
-    { saying: ['contains asked'], text: '`asked` repeats the term of the request, and `term` is your own.' },
+    { saying: ['contains asked'], text: '`asked` must repeat the term of the request, and `term` must be your own.' },
     ...findings(wrongPreVoteAnswer),
   ],
   lecture: 'pre-vote',

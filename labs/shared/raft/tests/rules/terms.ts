@@ -76,7 +76,10 @@ export const statusAgrees = handlerRule({
         'time out.',
     },
     { saying: ['its status has votedFor'], text: 'Set votedFor to the candidate whenever you grant a vote.' },
-    { saying: ['Reply for term'], text: 'A reply carries your own term, as it is after you have adopted a newer one.' },
+    {
+      saying: ['Reply for term'],
+      text: 'A reply must carry your own term, as it is after you have adopted a newer one.',
+    },
     { saying: ['but sends requestVote for'], text: 'Increase your term before you build the request.' },
   ],
   lecture: 'terms',

@@ -43,7 +43,7 @@ export const electionTimer: Rule = {
     'time drawn uniformly between electionTimeoutMin and electionTimeoutMax.',
   source: 'Raft §5.2, Figure 2: followers',
   cause:
-    'A reset replaces the old deadline, and its timeout is drawn from the whole range: ' +
+    'A reset must replace the old deadline, and its timeout must be drawn from the whole range: ' +
     'min + this.random() · (max − min).',
   lecture: 'timeouts',
 };
@@ -168,7 +168,7 @@ const spread = (rule: Rule, isEnough: (least: number, most: number, options: Ser
       const most = Math.max(...timeouts);
       return (
         isEnough(least, most, options) ||
-        `${DRAWS} timeouts of ${handler.node} all lie between ${least} and ${most} ms. ` +
+        `The ${DRAWS} intervals between the timeouts of ${handler.node} all lie between ${least} and ${most} ms. ` +
           `Its range is ${options.electionTimeoutMin} to ${options.electionTimeoutMax} ms.`
       );
     },

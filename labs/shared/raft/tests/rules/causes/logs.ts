@@ -19,7 +19,7 @@ function differentTerms({ from }: Ran, theirs: LogEnd, own: LogEnd): string {
   const lengthsAgree = isAhead ? theirs.lastLogIndex > own.lastLogIndex : theirs.lastLogIndex < own.lastLogIndex;
   const stringsAgree = String(theirs.lastLogTerm) > String(own.lastLogTerm) === isAhead;
   const strings = stringsAgree ? '' : ' If you compare the terms as strings, they are in the opposite order.';
-  if (!lengthsAgree) return `The last terms differ, so they decide, whatever the lengths.${strings}`;
+  if (!lengthsAgree) return `The last terms differ, so they must decide, whatever the lengths.${strings}`;
   const both = `The log of ${from} is ${isAhead ? 'ahead' : 'behind'} in both last term and length.`;
   if (isAhead || !stringsAgree) return both + strings;
   return `${both} Check that the answer depends on the logs at all, and that they are compared the right way round.`;
@@ -38,7 +38,7 @@ function comparison(run: Run, asked: Ran): string | undefined {
   const hint = isCompacted ? ` The last entry of ${node} is in its snapshot.` : '';
   if (message.lastLogTerm !== own.lastLogTerm) return differentTerms(asked, message, own) + hint;
   if (message.lastLogIndex === own.lastLogIndex) return `The logs end alike, and an equal log is good enough.${hint}`;
-  return `The last terms are equal, so the longer log wins. Check how you find and compare last indices.${hint}`;
+  return `The last terms are equal, so the longer log must win. Check how you find and compare last indices.${hint}`;
 }
 
 export const staleLogGranted = (run: Run): string | undefined => run.second && comparison(run, run.second);
@@ -105,10 +105,10 @@ export function misreportedLog(run: Run): string | undefined {
   if (sent.lastLogIndex === term && sent.lastLogTerm === index) return 'lastLogIndex and lastLogTerm are swapped.';
   if (index > 0 && viewOf(run, second.node)?.log('log').length === 0)
     return `The last entry of ${second.node} is in its snapshot, which has that entry's index and term.`;
-  if (sent.lastLogIndex !== index) return 'lastLogIndex is the index of the last entry. Indices start at 1.';
+  if (sent.lastLogIndex !== index) return 'lastLogIndex must be the index of the last entry. Indices start at 1.';
   const isCurrent = [second.before?.term, second.after?.term].includes(sent.lastLogTerm);
-  const hint = isCurrent ? ' It is not currentTerm.' : '';
-  return `lastLogTerm is the term of the last entry, or 0 for an empty log.${hint}`;
+  const hint = isCurrent ? ' It must not be taken from currentTerm.' : '';
+  return `lastLogTerm must be the term of the last entry, or 0 for an empty log.${hint}`;
 }
 
 /** Finds the false report or the wrong vote that elected a leader with a stale log. Logs must not have changed. */

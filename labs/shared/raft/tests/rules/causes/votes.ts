@@ -110,7 +110,7 @@ export function falsePreVote(run: Run): string | undefined {
   if (second === undefined || !before || !after) return undefined;
   if (because.includes('despite these pre-votes'))
     return message?.type === 'preVoteReply' && message.term < before.term
-      ? `The yes in #${second.n} comes from a server whose own term is older. It counts, so match answers by \`asked\`.`
+      ? `The yes in #${second.n} comes from a server whose own term is older. It must count: match it by \`asked\`.`
       : lostPreVote(run, second);
   if (!because.includes('with these pre-votes')) return undefined;
   if (message?.type === 'preVoteReply' && before.role === 'preCandidate')
@@ -127,8 +127,8 @@ function lostPreVote(run: Run, last: Ran): string {
   const no = own.findLast(
     ({ n, from, message }) => n < round && from === last.from && message?.type === 'preVoteReply' && !message.granted,
   );
-  const again = no && ` ${no.from} said no in #${no.n}, but its answer to the new request counts.`;
-  return `Every yes since the request in #${round} counts, and so does ${last.node} itself.${again ?? ''}`;
+  const again = no && ` ${no.from} said no in #${no.n}, but its answer to the new request must count.`;
+  return `Every yes since the request in #${round} must count, and so must ${last.node} itself.${again ?? ''}`;
 }
 
 /** Finds a server that voted for two candidates in the term that has two leaders. */
