@@ -180,3 +180,8 @@ test('entries that a snapshot has made stale are not said to be absent', async (
   expect(run.because).toContain('Its log disagrees with its snapshot');
   expect(run.cause).toContain('at boot');
 });
+
+test('a record that a crash has lost is not shown as surviving', async () => {
+  const { text } = await graded('09-mapreduce-gfs-bigtable', 'lazy-records', { test: 'replicas-restart' });
+  expect(text).toMatch(/State at the end.*from before its crash\).* down, /);
+});

@@ -151,15 +151,22 @@ export function drawingLines({ drawing }: Counterexample, { width, unicode }: St
 type PicturedRun = Pick<Counterexample, 'pictures' | 'events'> &
   Partial<Pick<Counterexample, 'facts' | 'because' | 'earlier' | 'wait'>>;
 
-/** After an exception or a crash in the middle of a handler, the node does not report its new status. */
-export function stateCaption({ events, facts = [], wait }: PicturedRun): string {
+/**
+ * After an exception or a crash in the middle of a handler, the node does not report its new status. Nor does
+ * a node that is down report what it has lost.
+ */
+export function stateCaption({ events, facts = [], wait, pictures }: PicturedRun): string {
   const last = events.at(-1);
   // The diagram may end at the last fact.
   const wentOn =
     wait === undefined && last !== undefined && facts.length > 0 && facts.every(({ event }) => event < last.n);
   const caption = wentOn ? `State at the end, after #${last.n}` : 'State at the end';
-  if (last?.kind !== 'handler' || (last.nodeError === undefined && last.cut === undefined)) return caption;
-  return `${caption} (${name(last.node)} did not finish #${last.n}, so its status is from before)`;
+  const notes: string[] = [];
+  if (last?.kind === 'handler' && (last.nodeError !== undefined || last.cut !== undefined))
+    notes.push(`${name(last.node)} did not finish #${last.n}, so its status is from before`);
+  if (pictures?.at(-1)?.picture.rows.some(({ isDown, boxes }) => isDown && boxes.length > 0))
+    notes.push('the status of a node that is down is from before its crash');
+  return notes.length === 0 ? caption : `${caption} (${notes.join('; ')})`;
 }
 
 export const earlierCaption = ({ event }: NonNullable<Counterexample['earlier']>): string => `State after #${event}`;

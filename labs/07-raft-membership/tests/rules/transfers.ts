@@ -54,7 +54,7 @@ export const transferQuiet = leaderRule({
   class: 'liveness',
   rule: 'After timeoutNow, a leader appends nothing until it abandons the transfer.',
   source: 'thesis §3.10',
-  cause: 'If you append one more entry of any kind, the voters that receive it refuse the successor.',
+  cause: 'Every append must wait for the transfer, even one for a change that is already under way.',
   lecture: 'leadership-transfer',
   goal: 'a leader receives a command after its timeoutNow',
   /** Judged when the handler ends, because a leader that abandons a transfer may append first and answer afterwards. */

@@ -196,7 +196,7 @@ export function fastMaster(run: Run): string | undefined {
 export function earlyGrant(run: Run): string {
   const { hasRestarted, sentence } = masterWait(run);
   const subject = hasRestarted ? 'Unless it has stored when the old lease ends, it' : 'It';
-  return `${sentence} ${subject} must wait for a whole lease, ${optionsOf(run).lease} ms.`;
+  return `${sentence} ${subject} must wait for a whole lease, ${optionsOf(run).lease} ms, and allow for drift.`;
 }
 
 export function latePrimary(run: Run): string | undefined {
