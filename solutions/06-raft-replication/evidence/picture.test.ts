@@ -26,7 +26,7 @@ test('long logs are shown where they first conflict, and otherwise at their end'
   ]);
   const compacted = { first: 1099, entries: entries(2, 1), snapshot: { lastIncludedIndex: 1098, lastIncludedTerm: 1 } };
   const [columns, ...rows] = pictureOf(compacted, { entries: entries(5, 1) });
-  expect([columns?.slice(-9), ...rows]).toEqual(['1099 1100', 'snapshot 1 1', '← 5']);
+  expect([columns?.slice(-9), ...rows]).toEqual(['1099 1100', 'snapshot 1 1', 'ends at 5']);
 });
 
 test('a program that stores nonsense still gets its picture', () => {
