@@ -320,6 +320,9 @@ describe('the debugger', () => {
     const found = (await inGuest(program, { test, seeds: 5 })).failures[0]?.counterexample ?? expect.unreachable();
     const target = { test, property: found.property, run: runOf(found) ?? expect.unreachable() };
     expect(await pausesIn(target, program)).toEqual(['client.ts:17', 'client.ts:14', 'client.ts:17']);
+    // The second test is a model check, which has no clock.
+    const stop = expect.stringMatching(test === 'two-questions' ? /^#\d+ c\d / : /^#\d+ [\d.]+ ms c\d /);
+    expect(await prepareDebugRun({ lab, ...target }, program)).toMatchObject({ stop });
   });
 
   const hello = { test: 'hello', property: null, run: { seed: 1, choices: [] } };

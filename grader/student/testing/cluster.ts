@@ -1,7 +1,6 @@
 /** What a student's test can do to a cluster and its network. Times are ms of virtual time. */
 import type { Json, NodeId } from '#contract';
 import type { MessageName } from '../../engine/simulator/actions.ts';
-import { describeEvent } from '../../engine/trace/describe.ts';
 import { type AnyNode, type NodeClass, TestNode } from './node.ts';
 import type { Simulation } from './simulation.ts';
 
@@ -50,7 +49,7 @@ export class TestCluster {
 
   /** One line for each event so far. */
   get trace(): string {
-    return this.#simulation.events.map((event) => describeEvent(event)).join('\n');
+    return this.#simulation.trace;
   }
 
   /** The report of the violation or exception that has ended the run, if one has. */

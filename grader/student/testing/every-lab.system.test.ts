@@ -1,6 +1,7 @@
 /** In every lab, a test can start each class and each part, and a saved scenario repeats its run exactly. */
 import { describe, expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
+import { inEveryHandler } from '#dev/printing';
 import { decodeTranscript } from '../../engine/trace/transcript.ts';
 import { splitChoices } from '../../grading/course/make-world.ts';
 import { listLabs } from '../../grading/loader/labs.ts';
@@ -99,6 +100,12 @@ test.each(['promise-in-memory', 'written-lazily', 'promise-leaves-first'])(
     expect(session.frame().ending?.kind).toBe('failed');
     await expectRepeated(session, wrong);
     expect((await run(scenarioOf(session), tested(lab, { kind: 'solution' }))).error).toBeUndefined();
+
+    // A print is labelled as its event is: by its time, or by its number if the run has no clock.
+    const printed: string[] = [];
+    const printing = inEveryHandler(readProgram(lab, source), "console.log('here')");
+    await run(scenarioOf(session), new TestedLab(loadManifest(lab), printing, (line) => printed.push(line)));
+    expect(printed.at(-1)).toMatch(failures[0]?.counterexample?.isUntimed ? /^#\d+, \w+: / : /^[\d.]+ ms, \w+: /);
 
     session.seek(session.frame().step - 2);
     playAtRandom(session, 1, 12);

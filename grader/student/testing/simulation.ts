@@ -8,7 +8,7 @@ import type { LiveProgram } from '../../engine/simulator/live-backend.ts';
 import { ManualWorld } from '../../engine/simulator/manual-world.ts';
 import type { NodePlan } from '../../engine/simulator/plan.ts';
 import { RunState } from '../../engine/simulator/run-state.ts';
-import { describeNote } from '../../engine/trace/describe.ts';
+import { describeEvent, describeNote, describeUntimed } from '../../engine/trace/describe.ts';
 import { type Details, withDetails } from '../../engine/trace/details.ts';
 import type { TraceEvent } from '../../engine/trace/events.ts';
 import type { NodeView } from '../../engine/trace/picture.ts';
@@ -40,7 +40,9 @@ export interface SimulationSetup {
 
 export class Simulation {
   readonly world: ManualWorld;
-  readonly events: TraceEvent[] = [];
+  private readonly events: TraceEvent[] = [];
+  /** How many of the first events are on a model check's path, which has no clock. The first action leaves it. */
+  private untimed = 0;
   private readonly setup: SimulationSetup;
   private readonly backend: Tracer;
   /** Those of the events that have not been printed yet, by their numbers. */
@@ -59,6 +61,7 @@ export class Simulation {
     };
     const event = (event: TraceEvent) => {
       this.events.push(event);
+      if (test.kind === 'model-check' && this.world.taken === 0) this.untimed++;
       this.state.add(event);
     };
     this.setup = setup;
@@ -79,6 +82,11 @@ export class Simulation {
   /** In ms. */
   get now(): number {
     return this.world.now / 1000;
+  }
+
+  /** One line for each event so far. */
+  get trace(): string {
+    return this.events.map((it) => (it.n < this.untimed ? describeUntimed(it) : describeEvent(it))).join('\n');
   }
 
   /** What has ended the run, unless it ended well or is still going. */
@@ -190,17 +198,18 @@ export class Simulation {
 
   private report(): void {
     const details = [...this.details].map(([n, it]) => ({ n, ...it }));
-    for (const line of withDetails(this.events.slice(this.printed), details).flatMap(notesIn)) this.setup.print(line);
+    for (const event of withDetails(this.events.slice(this.printed), details)) this.printNotes(event);
     this.details.clear();
     this.printed = this.events.length;
     const failure = this.setup.isSaved ? undefined : this.failure;
     if (failure !== undefined) throw new Error(failure);
   }
-}
 
-function notesIn(event: TraceEvent): string[] {
-  if (event.kind !== 'handler') return [];
-  return (event.notes ?? []).map((note) => `${event.at / 1000} ms, ${event.node}: ${describeNote(note)}`);
+  private printNotes(event: TraceEvent): void {
+    if (event.kind !== 'handler') return;
+    const when = event.n < this.untimed ? `#${event.n}` : `${event.at / 1000} ms`;
+    for (const note of event.notes ?? []) this.setup.print(`${when}, ${event.node}: ${describeNote(note)}`);
+  }
 }
 
 const onlyFor = (id: NodeId, backend: NodeBackend): NodeBackend => ({

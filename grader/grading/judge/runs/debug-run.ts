@@ -4,7 +4,7 @@
  */
 import type { Json } from '#contract';
 import type { BootedProgram, StartBoot } from '../../../engine/simulator/live-backend.ts';
-import { describeEvent } from '../../../engine/trace/describe.ts';
+import { describeEvent, describeUntimed } from '../../../engine/trace/describe.ts';
 import type { Note, TraceEvent } from '../../../engine/trace/events.ts';
 import { Tracer } from '../../../engine/tracer/tracer.ts';
 import { buildProgram } from '../../compiler/build-program.ts';
@@ -65,15 +65,16 @@ export async function prepareDebugRun(target: DebugTarget, program: Program): Pr
   const { events, own, ending } = simulate(target, test, loaded(plain.program));
   const n = target.event ?? own.at(-1) ?? 0;
   const event = events.find((it) => it.n === n);
+  const describe = test.kind === 'model-check' ? describeUntimed : describeEvent;
   if (event === undefined || !own.includes(n)) {
     const nearest = [own.findLast((it) => it < n), own.find((it) => it > n)].filter((it) => it !== undefined);
     throw new UsageError(
-      (event ? `None of your code runs in this event:\n  ${describeEvent(event)}\n` : `This run has no event ${n}. `) +
+      (event ? `None of your code runs in this event:\n  ${describe(event)}\n` : `This run has no event ${n}. `) +
         `Try ${nearest.map((it) => `--event ${it}`).join(' or ') || 'another test'}.`,
     );
   }
   return {
-    stop: describeEvent(event),
+    stop: describe(event),
     start(onNote) {
       simulate(target, test, mapped, { n, events: events.length, onNote });
       return ending;
