@@ -185,3 +185,19 @@ test('a record that a crash has lost is not shown as surviving', async () => {
   const { text } = await graded('09-mapreduce-gfs-bigtable', 'lazy-records', { test: 'replicas-restart' });
   expect(text).toMatch(/State at the end.*from before its crash\).* down, /);
 });
+
+test.each([
+  ['a value', 'gentle-anti-entropy', 'entry.value !== null'],
+  ['a death certificate', 'gentle-certificates', 'entry.value === null'],
+])('the site that gives %s an earlier stamp is blamed, and not its origin', async (_, id, condition) => {
+  const restamped = '{ ...entry, stamp: { ...entry.stamp, time: entry.stamp.time - 1 } }';
+  const edit: [string, string] = [
+    'of entries) this.resolve(entry);',
+    `of entries) this.resolve(${condition} ? ${restamped} : entry);`,
+  ];
+  const { run } = await graded(GOSSIP, { 'anti-entropy.ts': [edit] }, { test: id });
+  const [, culprit] = /once at \w+, but has two stamps: .*, and at (\w+) /.exec(run.because) ?? [];
+  expect(run.cause).toContain(`${culprit} receives the stamp`);
+  const blamed = run.pictures?.at(-1)?.picture.rows.filter(({ summary }) => summary === 'has a made-up entry');
+  expect(blamed?.map(({ node }) => node)).toEqual([culprit]);
+});

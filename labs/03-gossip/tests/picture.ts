@@ -121,15 +121,16 @@ function updatesIn(nodes: readonly Site[]): Told[] {
   const arrived = nodes.flatMap(({ received }) =>
     received.flatMap(({ from, message }) => (isScripted(from) ? entriesOf(message) : [])),
   );
-  const made = new Map(nodes.flatMap(toldBy).map((it) => [nameOf(it), it]));
-  const own = [...made.values()]
-    .sort((a, b) => a.stamp.time - b.stamp.time)
-    .filter(({ key, value, stamp }) => {
-      const origin = originOf(stamp.site, key, value);
-      const left = requested.get(origin) ?? 0;
-      requested.set(origin, left - 1);
-      return left > 0;
-    });
+  // The site that made an update has its first stamp. Another site's clock may be behind, so the lowest is a guess.
+  const atOrigin = nodes.flatMap((site) => toldBy(site).filter(({ stamp }) => stamp.site === site.node));
+  const anywhere = nodes.flatMap(toldBy).sort((a, b) => a.stamp.time - b.stamp.time);
+  const made = new Map([...atOrigin, ...anywhere].map((it) => [nameOf(it), it]));
+  const own = [...made.values()].filter(({ key, value, stamp }) => {
+    const origin = originOf(stamp.site, key, value);
+    const left = requested.get(origin) ?? 0;
+    requested.set(origin, left - 1);
+    return left > 0;
+  });
   return [...new Map(arrived.map((it) => [nameOf(it), it])).values(), ...own];
 }
 

@@ -103,13 +103,13 @@ const partners = statisticalTest({
   }),
   metrics: [
     {
-      unit: '(the share of a site’s calls that go to its most frequent partner)',
+      unit: 'of a site’s calls made to its most frequent partner',
       of: ofSites((asked) => Math.max(...nodes.map((node) => asked.filter((it) => it === node).length)) / asked.length),
       held: { rule: gossip.residue, reference: { mean: 0.3825, tolerance: 0.05, runs: 20_000, atMost: true } },
       published: { value: '1/3, plus noise', source: 'Demers et al. 1987, §1.4' },
     },
     {
-      unit: '(the share of a site’s calls that go to the same partner as the call before)',
+      unit: 'of a site’s calls made to the same partner as the call before',
       of: ofSites((asked) => meanOf(asked.slice(1).map((it, i) => (it === asked[i] ? 1 : 0)))),
       held: { rule: gossip.residue, reference: { mean: 0.3333, tolerance: 0.064, runs: 20_000 } },
     },

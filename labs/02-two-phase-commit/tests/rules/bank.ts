@@ -129,14 +129,14 @@ function shown(state: Ledger, fact: Facts<CommitTypes>['status']): Ledger | Viol
     const balance = own(balances, account);
     const sum = expected[account];
     if (balance === undefined || balance === sum) continue;
-    const added = here().flatMap((id) =>
+    const addedBy = (id: Tx) =>
       opsOf(state.work, id, node).flatMap((op) =>
         op.type === 'add' && op.account === account && op.amount !== 0 ? [{ id, amount: op.amount }] : [],
-      ),
-    );
+      );
+    const added = here().flatMap(addedBy);
     const parts = added.map(({ id, amount }) => `${amount} by ${showName(id)}`).join(', ');
-    const undone = Object.keys(committed).filter((id) => own(tx, id) === 'prepared');
-    const work = parts === '' ? 'nothing has been committed here since' : `the work committed here is ${parts}`;
+    const undone = Object.keys(committed).filter((id) => own(tx, id) === 'prepared' && addedBy(id).length > 0);
+    const work = parts === '' ? 'no change to it has been committed since' : `the work committed here is ${parts}`;
     const except =
       undone.length === 0 ? '' : `, apart from ${listOf(undone.map(showName))}, which the status lists as prepared`;
     const because =

@@ -104,7 +104,7 @@ function foreign(
   }
   const made = told.value === null ? `${showName(told.key)} was deleted` : `${named(told)} was updated`;
   const because =
-    `${made} ${times === 1 ? 'once' : `${times} times`}, but has ` +
+    `${made} ${times === 1 ? 'once' : `${times} times`} at ${stamp.site}, but has ` +
     `${times === 1 ? 'two' : times + 1} stamps: ${stamps.join(', ')}, and at ${node} ${show(stamp)}.`;
   return new Violation(because, origin.ref, ref);
 }

@@ -321,7 +321,7 @@ function notCarriedOut(leader: Leader, asked: Ran): Finding {
   if (reason === 'invalid')
     return isAllowed ? `${node} answers invalid, although the request is valid ${table}` : undefined;
   if (answer?.value.type === 'changed') return undefined;
-  if (!isAllowed) return `The request in #${asked.n} is not valid ${table} It needs the answer \`invalid\`.`;
+  if (!isAllowed) return `The request in #${asked.n} is not valid ${table} The answer must be \`invalid\`.`;
   if (request.type === 'transfer') {
     if (/become leader|not carry out/.test(run.because)) return notHandedOver(leader, asked, request.server);
     return answer === undefined && isPast(leader, asked) ? neverGivesUp(leader, asked) : undefined;

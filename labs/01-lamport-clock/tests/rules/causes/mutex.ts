@@ -64,7 +64,7 @@ export function clockBehind({ handlers }: Run): string | undefined {
         const rule =
           time === got.time
             ? 'A request is a new event, and needs a later time.'
-            : 'The clock must pass the time of every message that arrives, and a message must carry its current value.';
+            : 'The clock must catch up with every time received, and each message must carry the current time.';
         return `${sent} ${received}. ${rule}`;
       }
       said.set(node, { time, n });

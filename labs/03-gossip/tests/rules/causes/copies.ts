@@ -136,8 +136,10 @@ export function entryAltered(run: Run): string | undefined {
   if (handler === undefined) return undefined;
   const { node, n } = handler;
   const answers = handler.outputs.flatMap((it) => (it.type === 'value' && it.stamp ? { ...it, stamp: it.stamp } : []));
+  const isNamed = (it: Told) =>
+    because.includes(named(it)) || (it.value === null && because.startsWith(`${showName(it.key)} was deleted`));
   const wrong = [...storedIn(handler), ...answers, ...sentIn(handler)].find(
-    (it) => because.includes(named(it)) && because.includes(show(it.stamp)),
+    (it) => isNamed(it) && because.includes(show(it.stamp)),
   );
   if (wrong === undefined) return undefined;
   const arrived = receivedIn(handler).find(({ key }) => key === wrong.key);
