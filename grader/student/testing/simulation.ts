@@ -41,7 +41,7 @@ export interface SimulationSetup {
 export class Simulation {
   readonly world: ManualWorld;
   private readonly events: TraceEvent[] = [];
-  /** How many of the first events are on a model check's path, which has no clock. The first action leaves it. */
+  /** How many of the first events are on a model check's path, which has no clock. `takeOver` leaves it. */
   private untimed = 0;
   private readonly setup: SimulationSetup;
   private readonly backend: Tracer;
@@ -61,7 +61,7 @@ export class Simulation {
     };
     const event = (event: TraceEvent) => {
       this.events.push(event);
-      if (test.kind === 'model-check' && this.world.taken === 0) this.untimed++;
+      if (test.kind === 'model-check' && this.world.setup.director !== undefined) this.untimed++;
       this.state.add(event);
     };
     this.setup = setup;
