@@ -65,5 +65,5 @@ test('the nemesis passes the solution', async () => {
 
 test('a store without its Raft is told how to get it', async () => {
   const output = await outputOf(makeTempFolder(), 'cluster 10 --servers 1 --data d --port 0');
-  expect(output).toMatch(/^1 .*still to do: Run `npx lockstep start 10`/);
+  expect(output).toMatch(/^1 .*still to do: Carry over your Raft from lab 06/);
 });
