@@ -57,7 +57,9 @@ export interface Storage {
    * you stored, as in `get<number>('round')`; the compiler takes your word for it.
    */
   get<Value = Json>(key: string): Value | undefined;
+  /** Stores a copy of `value` under `key`, replacing any earlier value. */
   set(key: string, value: Json, options?: WriteOptions): void;
+  /** Removes the value under `key`, if there is one. */
   delete(key: string, options?: WriteOptions): void;
   /** Returns the keys that start with `prefix`, sorted by UTF-16 code unit. */
   keys(prefix?: string): string[];
@@ -134,6 +136,7 @@ export interface NodeMembers<Message, Request, Output, Options> {
    * the same name.
    */
   setTimer(name: string, ms: number): void;
+  /** Stops the timer with this name from firing. Does nothing if it is not set. */
   cancelTimer(name: string): void;
   /**
    * Reads this node's own clock, in milliseconds. The clock drifts, differs from other nodes' clocks, and may jump
