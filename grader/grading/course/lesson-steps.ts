@@ -8,17 +8,16 @@ import type { LessonStep, PropertyTest, Rule, Scenario, StepCheck, Test } from '
 /** A scenario that exists only to check a step. Its run ends when its script does. */
 type OwnScenario = Pick<Scenario, 'protocol' | 'world' | 'script'> & Partial<Pick<Scenario, 'properties'>>;
 type OwnPropertyTest = Pick<PropertyTest, 'call' | 'cases' | 'check'>;
+type Check = (Scenario | OwnScenario | OwnPropertyTest) & Pick<StepCheck, 'about'>;
+
+/** Names the hint or common mistake, by its title in the lesson, that a student gets first if this check fails. */
+export const about = (title: string, check: Check): Check => ({ ...check, about: title });
 
 /**
  * The checks of one step, named `step-a4`, `step-a4-2`, … A check passes if its script finishes and none of its
  * properties is violated. Any scenario or property test of the lab can serve as one.
  */
-export function lessonStep(
-  id: string,
-  title: string,
-  file: string,
-  checks: readonly (Scenario | OwnScenario | OwnPropertyTest)[],
-): StepCheck[] {
+export function lessonStep(id: string, title: string, file: string, checks: readonly Check[]): StepCheck[] {
   const name = `step-${id.toLowerCase()}`;
   const ownRule: Rule = {
     id: name,
@@ -34,6 +33,7 @@ export function lessonStep(
       part: partOfStep(id),
       step: { id, title, file },
       ownRule,
+      ...(check.about !== undefined && { about: check.about }),
       ...('ownRule' in check && { testRule: check.ownRule.id }),
     };
     if ('call' in check) return { ...check, ...common, kind: 'property-test' };

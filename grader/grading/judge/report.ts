@@ -223,18 +223,39 @@ const NextStep = Type.Object(
     part: Type.String(),
     /** The steps of the part before this one, which work. */
     done: Ids,
-    /** The part still has todos, so this step matters more than the failures of its tests. */
+    /** The step to work on: the first of the report's `nextSteps`. */
+    isNext: Type.Boolean(),
+    /** The student has written something for this step, so its failure is a mistake. */
+    isAttempted: Type.Boolean(),
+    /** This part or a later one still has todos, so this step matters more than the failures of the part's tests. */
     comesFirst: Type.Boolean(),
     /** The todos of this step that are left. */
     todos: Type.Array(Type.Object({ file: Type.String(), line: Type.Integer(), text: Type.String() }, closed)),
     /** The rule of the lab whose hints fit the failure, if any. */
     rule: Type.Optional(Type.String()),
+    /** The title of the step's hint or common mistake that fits the failure, if the step has been attempted. */
+    about: Type.Optional(Type.String()),
     check: TestResult,
     failure: Failure,
   },
   closed,
 );
 export type NextStep = Static<typeof NextStep>;
+
+/** How far the program has got in the lesson, in the parts that were graded. */
+const LessonResult = Type.Object(
+  {
+    steps: Type.Array(Type.Object({ id: Type.String(), bonus: Type.Boolean(), isDone: Type.Boolean() }, closed)),
+    /**
+     * The parts whose tests run unfinished code, so that views show their steps instead of their failures and points.
+     * Such a part has steps left to write, builds on a part that has, or passes its checks and shares a file with a
+     * required part that is half written. Empty except in a quick run.
+     */
+    waiting: Ids,
+  },
+  closed,
+);
+export type LessonResult = Static<typeof LessonResult>;
 
 /** `Problem` from `loader/program.ts`. */
 const Problem = Type.Object(
@@ -299,8 +320,10 @@ export const GradeReport = Type.Object(
     failures: Type.Array(Failure),
     /** The parts that show no sign of work. Views do not present their failures as mistakes. */
     unstarted: Ids,
-    /** At most one for each part that fails its tests. Absent if there are none, and in an official run. */
+    /** At most one for each part. Absent if there are none, and in an official run. */
     nextSteps: Type.Optional(Type.Array(NextStep)),
+    /** Absent if the lab has no steps, in an official run, and if only some tests were asked for. */
+    lesson: Type.Optional(LessonResult),
     parts: Type.Array(PartResult),
     tests: Type.Array(TestResult),
     /** See `Asked.opensRun`. */

@@ -42,7 +42,8 @@ export function loadVariants(lab: string, root: string = courseRoot): Variants {
         if (files.length === 0) problem('changes nothing: it is the solution.');
         for (const file of whole) if (!handIn.includes(file)) problem(`replaces ${file}, which is not handed in.`);
         if (!parts.some((one) => one.id === part)) problem(`is for part ${part}, which the lab does not have.`);
-        return { id, title, part, files, edits };
+        const skips = [...title.matchAll(/Skips step ([A-Z]\d)\./g)].map(([, step = '']) => step);
+        return { id, title, part, files, edits, skips };
       },
     ),
   };
@@ -81,13 +82,28 @@ export const loadEquivalents = (lab: string, root: string = courseRoot): readonl
     return { id, why, edit };
   });
 
-/** The edits that take each step out of the solution, last step first. Each builds on the ones before it. */
-export const loadStepEdits = (lab: string, root: string = courseRoot): { step: string; edits: readonly Edit[] }[] =>
-  load(lab, root, 'steps', /^([A-Z]\d)$/, ([step = ''], { edits }) => ({
-    id: step.toLowerCase(),
+/** What a student writes in each step of the lesson, in order. Each builds on the ones before it. */
+export const loadStepEdits = (lab: string, root: string = courseRoot): { id: string; edits: readonly Edit[] }[] =>
+  load(lab, root, 'steps', /^([A-Z]\d)$/, ([id = ''], { edits }) => ({ id, edits })).toSorted((a, b) =>
+    a.id < b.id ? -1 : 1,
+  );
+
+/** A common mistake that the lesson lists, as edits of the program after its step. */
+export interface Mistake {
+  /** "A2: Keeping the old vote". */
+  readonly id: string;
+  readonly step: string;
+  readonly title: string;
+  readonly edits: readonly Edit[];
+}
+
+export const loadMistakes = (lab: string, root: string = courseRoot): readonly Mistake[] =>
+  load(lab, root, 'mistakes', /^([A-Z]\d): (.+)$/, ([step = '', title = ''], { head: id, edits }) => ({
+    id,
     step,
+    title,
     edits,
-  })).toSorted((a, b) => (a.step < b.step ? 1 : -1));
+  }));
 
 /**
  * The entries of one file, or none if it does not exist. `problem` completes a sentence that starts with the entry's
@@ -96,7 +112,7 @@ export const loadStepEdits = (lab: string, root: string = courseRoot): { step: s
 function load<T extends { readonly id: string }>(
   lab: string,
   root: string,
-  name: 'variants' | 'alternatives' | 'equivalents' | 'steps',
+  name: 'variants' | 'alternatives' | 'equivalents' | 'steps' | 'mistakes',
   form: RegExp,
   read: (words: readonly string[], entry: Entry, problem: (text: string) => void) => T,
 ): readonly T[] {
@@ -119,7 +135,8 @@ function load<T extends { readonly id: string }>(
       continue;
     }
     const one = read(words, entry, problem);
-    if (!/^[a-z0-9]+(-[a-z0-9]+)*$/.test(one.id)) problem('has an id that is not kebab-case.');
+    const isFromLesson = name === 'steps' || name === 'mistakes';
+    if (!isFromLesson && !/^[a-z0-9]+(-[a-z0-9]+)*$/.test(one.id)) problem('has an id that is not kebab-case.');
     if (found.some(({ id }) => id === one.id)) problem('has the same id as another entry.');
     found.push(one);
   }

@@ -5,8 +5,9 @@ import { pathToFileURL } from 'node:url';
 import { nearest } from '../../engine/base/nearest.ts';
 import { CourseError, UsageError } from '../course/errors.ts';
 import { givenFiles, givenPath, type Manifest, referenceName, solutionPath } from '../course/manifest.ts';
+import { carriedFile } from '../work/carried-file.ts';
 import { loadManifest } from './load-manifest.ts';
-import { loadStepEdits, loadVariants } from './load-variants.ts';
+import { loadMistakes, loadStepEdits, loadVariants } from './load-variants.ts';
 import { ownPathsOf } from './own-files.ts';
 import type { Program } from './program.ts';
 import { applyEdits, type Edit } from './program-edits.ts';
@@ -24,8 +25,10 @@ export type ProgramSource =
   | { readonly kind: 'solution' }
   | { readonly kind: 'variant'; readonly id: string }
   | { readonly kind: 'alternative'; readonly id: string }
-  /** The solution without this step of the lesson, or any later one. */
-  | { readonly kind: 'before-step'; readonly id: string }
+  /** The program of a student who has followed the lesson up to this step. */
+  | { readonly kind: 'before-step' | 'after-step'; readonly id: string }
+  /** One of the lesson's common mistakes: `Mistake.id`. */
+  | { readonly kind: 'mistake'; readonly id: string }
   /** A folder, as the user typed it. */
   | { readonly kind: 'folder'; readonly path: string };
 
@@ -103,7 +106,11 @@ function readOwn(manifest: Manifest, source: ProgramSource, cwd: string, root: s
     case 'alternative':
       return { label: `alternative ${source.id}`, files: readAlternative(manifest, source.id, root) };
     case 'before-step':
-      return { label: `solution before step ${source.id}`, files: readBeforeStep(manifest, source.id, root) };
+      return { label: `before step ${source.id}`, files: readSteps(manifest, (step) => step < source.id, root) };
+    case 'after-step':
+      return { label: `after step ${source.id}`, files: readSteps(manifest, (step) => step <= source.id, root) };
+    case 'mistake':
+      return { label: `mistake ${source.id}`, files: readMistake(manifest, source.id, root) };
     default:
       return source satisfies never;
   }
@@ -198,7 +205,7 @@ function readAlternative(manifest: Manifest, id: string, root: string): Map<stri
   for (const name of alternative.files)
     if (!edits.some(({ file }) => file === name))
       files.set(name, withLocalImports(courseFile(join(root, folder, name), `${folder}/${name}`)));
-  return edited(files, edits, `alternative "${id}"`, manifest.id);
+  return edited(files, edits, `alternative "${id}"`, `solutions/${manifest.id}/`);
 }
 
 function readVariant(manifest: Manifest, id: string, root: string): Map<string, string> {
@@ -207,20 +214,43 @@ function readVariant(manifest: Manifest, id: string, root: string): Map<string, 
   const variant = known.find((one) => one.id === id);
   if (variant === undefined) throw unknown('variant', id, manifest.id, known);
   const files = variant.of === undefined ? readSolution(manifest, root) : readAlternative(manifest, variant.of, root);
-  return edited(files, variant.edits, `variant "${id}"`, manifest.id);
+  return edited(files, variant.edits, `variant "${id}"`, `solutions/${manifest.id}/`);
 }
 
-function readBeforeStep(manifest: Manifest, id: string, root: string): Map<string, string> {
-  let files = readSolution(manifest, root);
-  for (const { step, edits } of loadStepEdits(manifest.id, root))
-    if (step >= id) files = edited(files, edits, `step ${step}`, manifest.id);
+/** What a student starts with: the skeleton, and the solution of the lab that this one continues. */
+function readStart({ id, handIn, continues }: Manifest, root: string): Map<string, string> {
+  const files = new Map(handIn.map((name) => [name, shippedSkeleton(id, name, root)]));
+  if (continues === undefined) return files;
+  const earlier = readSolution(loadManifest(continues.lab, root), root);
+  for (const name of continues.files)
+    files.set(name, carriedFile(continues.lab, name, earlier.get(name) ?? '', files.get(name)).text);
   return files;
 }
 
-/** The solution's files with these changes. */
-function edited(files: Map<string, string>, edits: readonly Edit[], owner: string, lab: string): Map<string, string> {
+function readSteps(manifest: Manifest, isDone: (step: string) => boolean, root: string): Map<string, string> {
+  let files = readStart(manifest, root);
+  for (const { id, edits } of loadStepEdits(manifest.id, root))
+    if (isDone(id)) files = edited(files, edits, `step ${id} of lab ${manifest.id}`, "the previous step's ");
+  return files;
+}
+
+function readMistake(manifest: Manifest, id: string, root: string): Map<string, string> {
+  const known = loadMistakes(manifest.id, root);
+  const mistake = known.find((one) => one.id === id);
+  if (mistake === undefined) throw unknown('mistake', id, manifest.id, known);
+  const files = readSteps(manifest, (step) => step <= mistake.step, root);
+  return edited(files, mistake.edits, `mistake "${id}" of lab ${manifest.id}`, "that step's ");
+}
+
+/** These files with these changes. `prefix` goes before a file's name in errors. */
+function edited(
+  files: Map<string, string>,
+  edits: readonly Edit[],
+  owner: string,
+  prefix: string,
+): Map<string, string> {
   for (const name of new Set(edits.map(({ file }) => file)))
-    files.set(name, applyEdits(owner, edits, name, files.get(name) ?? '', `solutions/${lab}/${name}`));
+    files.set(name, applyEdits(owner, edits, name, files.get(name) ?? '', prefix + name));
   return files;
 }
 

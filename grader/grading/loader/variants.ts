@@ -44,6 +44,8 @@ export interface Alternative {
   /** The hand-in files that differ from the solution. Unedited ones come from `alternatives/<id>/`. */
   readonly files: readonly string[];
   readonly edits: readonly Edit[];
+  /** The steps of the lesson that this design does without: "Skips step B2." */
+  readonly skips: readonly string[];
 }
 
 /**

@@ -4,7 +4,7 @@ import { takeColumns, widthOf, wrap } from '../../engine/trace/text.ts';
 import type { GradeReport, PartResult } from '../../grading/judge/report.ts';
 import { shortLab } from '../../views/reports/commands.ts';
 import { clip, ends, hang } from '../../views/reports/layout.ts';
-import { isUnfinished } from '../../views/reports/next-step.ts';
+import { isWaiting } from '../../views/reports/next-step.ts';
 import { standingIn, standingOfPart, totalNotJudged, worstStanding } from '../../views/reports/overview.ts';
 import { plural, type Standing, type Style, shown, styleOf } from '../../views/reports/style.ts';
 import { keysOf, type Scrolling } from './keys.ts';
@@ -142,7 +142,7 @@ function marksOf(state: WatchState, report: GradeReport, part: string) {
     .filter((test) => test.part === part)
     .map((test) => {
       // A part that is not finished does not flash red while it is graded again.
-      const isToDo = report.unstarted.includes(part) || isUnfinished(report, part);
+      const isToDo = report.unstarted.includes(part) || isWaiting(report, part);
       const fresh = isToDo && ended[test.id] !== 'passed' ? undefined : ended[test.id];
       const standing = fresh ?? standingIn(report, test);
       const isOld = isStale(state) && ended[test.id] === undefined;

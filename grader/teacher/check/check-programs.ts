@@ -11,7 +11,7 @@ import { modulesOf } from '../../grading/loader/hash.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { playgroundEntry } from '../../grading/loader/load-playground.ts';
 import { domainEntry, loadSuite } from '../../grading/loader/load-suite.ts';
-import { loadStepEdits, loadVariants } from '../../grading/loader/load-variants.ts';
+import { loadMistakes, loadStepEdits, loadVariants } from '../../grading/loader/load-variants.ts';
 import { knownPrograms, type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
 import { checkAlternative, checkSkeleton, checkSolution } from './check-correct.ts';
@@ -129,15 +129,17 @@ export function outcomeKey(lab: string): string | undefined {
 function inputsOf(manifest: Manifest): Map<string, string> {
   const lab = manifest.id;
   const { variants, alternatives } = loadVariants(lab);
+  const steps = loadStepEdits(lab);
   const claims = variants.map(({ title, source, alsoCosts, edits, ...claimed }) => claimed);
   const files = new Map([
-    ['steps', JSON.stringify(loadStepEdits(lab))],
+    ['steps', JSON.stringify([steps, loadMistakes(lab)])],
     ['key', cacheKeyOf(manifest)],
-    ['claims', JSON.stringify([manifest, claims, alternatives.map(({ id, files }) => [id, files])])],
+    ['claims', JSON.stringify([manifest, claims, alternatives.map(({ id, files, skips }) => [id, files, skips])])],
     ...graderSources(['teacher/check/check-programs.ts']),
     ...modulesOf([playgroundEntry(lab), domainEntry(lab)], manifest, courseRoot),
   ]);
   const sources: ProgramSource[] = [{ kind: 'handed-in' }, ...knownPrograms(lab)];
+  if (steps[0] !== undefined) sources.push({ kind: 'before-step', id: steps[0].id });
   for (const source of sources) {
     const program = readProgram(lab, source);
     for (const [name, text] of program.files) files.set(`${program.label}/${name}`, text);

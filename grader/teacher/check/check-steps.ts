@@ -1,69 +1,89 @@
-/** Checks that a lab's lesson, todos and step checks agree, and that each check tells its step from the one before. */
+/** Goes through a lab's lesson as a student does: one step at a time, and by way of each common mistake. */
 
-import { partOfStep, stepInHeading, stepsOf, stepTodosIn } from '../../grading/course/lesson-steps.ts';
-import type { LessonStep } from '../../grading/course/suite.ts';
-import { loadSuite, stepsEntry } from '../../grading/loader/load-suite.ts';
-import { loadStepEdits } from '../../grading/loader/load-variants.ts';
-import { type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
-import { courseRoot } from '../../grading/loader/root.ts';
-import { courseText } from './generated.ts';
+import { partOfStep, stepsOf } from '../../grading/course/lesson-steps.ts';
+import type { GradeReport } from '../../grading/judge/report.ts';
+import { loadSuite } from '../../grading/loader/load-suite.ts';
+import { loadMistakes, loadVariants, type Mistake } from '../../grading/loader/load-variants.ts';
+import type { ProgramSource } from '../../grading/loader/read-program.ts';
+import type { Alternative } from '../../grading/loader/variants.ts';
+import { standingOfPart } from '../../views/reports/overview.ts';
+import { topicsOf } from '../../views/reports/topics.ts';
 import type { LabCheck } from './lab-check.ts';
 
-const stepsOfLab = async (lab: string): Promise<LessonStep[]> => stepsOf((await loadSuite(lab)).stepChecks ?? []);
+type StepsCheck = Omit<LabCheck, 'tests'>;
 
-/** The problems that are visible without running anything. A lab need not have steps. */
-export async function stepProblems(lab: string): Promise<string[]> {
-  const entry = stepsEntry(lab, courseRoot);
-  if (entry === undefined) return [];
-  const ids = (await stepsOfLab(lab)).map(({ id }) => id);
-  const lesson = `labs/${lab}/README.md`;
-  const bold = courseText(lesson)?.match(/\*\*[^*]+\*\*/g) ?? [];
-  const todos = stepTodosIn(readProgram(lab, { kind: 'skeleton' }).files);
-  const compare = (what: string, named: readonly string[]) => [
-    ...ids.filter((id) => !named.includes(id)).map((id) => `Step ${id} has no ${what}.`),
-    ...named.filter((id) => !ids.includes(id)).map((id) => `Step ${id} has a ${what}, but no check in ${entry}.`),
-  ];
-  return [
-    ...compare(
-      `bold heading in ${lesson}`,
-      bold.flatMap((text) => stepInHeading(text.slice('**'.length)) ?? []),
-    ),
-    ...compare(
-      'todo in the skeleton',
-      todos.map(({ step }) => step),
-    ),
-    ...compare(
-      `diff in solutions/${lab}/evidence/steps.diff`,
-      loadStepEdits(lab).map(({ step }) => step),
-    ),
-    ...todos
-      .filter(({ text }) => /\b[A-Z]\d:/.test(text))
-      .map(({ file, line }) => `labs/${lab}/${file}:${line} has one todo for several steps. Give each its own.`),
-  ];
+/** What a student's own grading asks for. */
+const asStudent = { quick: true, failFast: true, show: undefined };
+
+/** `check --full` grades each program as a student does. Otherwise only the checks of the steps run. */
+export async function checkSteps(check: StepsCheck): Promise<void> {
+  const lab = check.manifest.id;
+  const ids = stepsOf((await loadSuite(lab)).stepChecks ?? []).map(({ id }) => id);
+  if (ids.length === 0) return;
+  await checkAccepted(check);
+  for (const alternative of loadVariants(lab).alternatives) await checkAccepted(check, alternative);
+  for (let count = 0; count <= ids.length; count++) await checkProgress(check, ids, count);
+  for (const mistake of loadMistakes(lab)) await checkMistake(check, mistake);
 }
 
-/** The solution has no next step, the skeleton has done none, and the solution cut off before a step names that one. */
-export async function checkSteps({ manifest, grade, say, isFull }: Omit<LabCheck, 'tests'>): Promise<void> {
-  const steps = await stepsOfLab(manifest.id);
-  if (steps.length === 0) return;
-  const expectNext = async (label: string, source: ProgramSource, wanted: string | undefined, part?: string) => {
-    const asked = part === undefined ? { onlySteps: true } : { part, quick: true, failFast: true, show: undefined };
-    const report = await grade(source, asked);
-    if (typeof report === 'string') return say(false, `${label}: ${report}`);
-    const [next] = report.nextSteps ?? [];
-    const found = next === undefined ? 'no step is next.' : `${next.id} is next. ${next.failure.because}`;
-    if (next?.id !== wanted) return say(false, `${label}: ${wanted ?? 'no step'} should be next, but ${found}`);
-    const early = report.nextSteps?.find(({ done }) => source.kind === 'skeleton' && done.length > 0);
-    if (early !== undefined) return say(false, `${label}: it passes the checks of step ${early.done[0]}.`);
-    // An exception would fail any check, so it shows nothing about this one.
-    say(next?.failure.verdict !== 'threw', `${label}: ${found}`);
-  };
-  await expectNext('solution', { kind: 'solution' }, undefined);
-  await expectNext('skeleton', { kind: 'skeleton' }, steps[0]?.id);
-  for (const { id } of steps) {
-    const source = { kind: 'before-step', id } as const;
-    await expectNext(`solution before step ${id}`, source, id);
-    // A student hears of a step only if the part's tests notice that it is missing.
-    if (isFull) await expectNext(`solution before step ${id}, in a quick run`, source, id, partOfStep(id));
-  }
+function nextWords({ nextSteps: [next] = [] }: GradeReport): string {
+  return next === undefined ? 'no step is next.' : `${next.id} is next (${next.check.id}). ${next.failure.because}`;
+}
+
+/** The checks accept a correct program. Default: the solution. */
+export async function checkAccepted({ grade, say }: StepsCheck, alternative?: Alternative): Promise<void> {
+  const label = alternative === undefined ? 'solution' : `alternative ${alternative.id}`;
+  const source: ProgramSource = alternative ? { kind: 'alternative', id: alternative.id } : { kind: 'solution' };
+  const report = await grade(source, { onlySteps: true });
+  if (typeof report === 'string') return say(false, `${label}: ${report}`);
+  const failed = (report.nextSteps ?? []).filter(({ id }) => !alternative?.skips.includes(id));
+  for (const { check, failure } of failed) say(false, `${label}: it fails ${check.id}. ${failure.because}`);
+  if (failed.length === 0) say(true, `${label}: the checks of the steps accept it.`);
+}
+
+/** After the first `count` steps, exactly those are done, the following one is next, and nothing looks wrong. */
+export async function checkProgress(check: StepsCheck, ids: readonly string[], count: number): Promise<void> {
+  const { grade, say, isFull } = check;
+  const last = ids[count - 1];
+  const label = last === undefined ? 'before the first step' : `after step ${last}`;
+  const source: ProgramSource =
+    last === undefined ? { kind: 'before-step', id: ids[0] ?? '' } : { kind: 'after-step', id: last };
+  const report = await grade(source, isFull ? asStudent : { onlySteps: true });
+  if (typeof report === 'string') return say(false, `${label}: ${report}`);
+  const problem = progressProblem(report, ids[count]) ?? (isFull ? shownProblem(report) : undefined);
+  say(problem === undefined, `${label}: ${problem ?? nextWords(report)}`);
+}
+
+function progressProblem(report: GradeReport, wanted: string | undefined): string | undefined {
+  const { nextSteps = [], lesson } = report;
+  if (nextSteps[0]?.id !== wanted) return `${wanted ?? 'no step'} should be next, but ${nextWords(report)}`;
+  const early = lesson?.steps.find(({ id, isDone }) => isDone && wanted !== undefined && id > wanted);
+  if (early !== undefined) return `step ${early.id} is ticked too early.`;
+  const tried = nextSteps.find(({ isAttempted }) => isAttempted);
+  if (tried === undefined) return undefined;
+  return (
+    `step ${tried.id} looks like a failed attempt (${tried.check.id}). It must still have its todo, and fail its ` +
+    `first check without an exception. ${tried.failure.because}`
+  );
+}
+
+/** A student who has followed the lesson sees one thing to do, and no failure. */
+function shownProblem(report: GradeReport): string | undefined {
+  const other = topicsOf(report).find((topic) => topic.kind !== 'next-step' || !topic.step.isNext);
+  if (other !== undefined)
+    return `the report also shows ${other.id}. ${other.kind === 'failure' ? `${other.failure.test}: ${other.failure.because}` : ''}`;
+  const failing = report.parts.find((part) => !['passed', 'todo', 'not-yet'].includes(standingOfPart(report, part)));
+  return failing && `part ${failing.id} is shown as failing.`;
+}
+
+/** A common mistake fails its own step, and the first hint is about it. */
+export async function checkMistake({ grade, say, isFull }: StepsCheck, { id, step, title }: Mistake): Promise<void> {
+  const label = `mistake "${id}"`;
+  const asked = isFull ? asStudent : { onlySteps: true, part: partOfStep(step) };
+  const report = await grade({ kind: 'mistake', id }, asked);
+  if (typeof report === 'string') return say(false, `${label}: ${report}`);
+  const [next] = report.nextSteps ?? [];
+  if (next?.id !== step) return say(false, `${label}: ${step} should be next, but ${nextWords(report)}`);
+  const hint = next.about === title ? '' : `its first hint is "${next.about ?? 'the usual one'}". `;
+  say(hint === '', `${label}: ${hint}${nextWords(report)}`);
 }

@@ -15,7 +15,7 @@ import { courseRoot } from '../../grading/loader/root.ts';
 import { staleSkeletons } from '../../grading/loader/skeletons.ts';
 import { skeletonProblems } from '../../grading/start/carry-over.ts';
 import { weightProblems } from './check-points.ts';
-import { stepProblems } from './check-steps.ts';
+import { lessonProblems } from './lint-lesson.ts';
 
 export async function lintLab(lab: string): Promise<string[]> {
   const problems: string[] = [];
@@ -56,7 +56,7 @@ export async function lintLab(lab: string): Promise<string[]> {
           `Add an \`expect\`, or put a \`given\` before its \`never\`.`,
       );
   }
-  problems.push(...(await stepProblems(lab)));
+  problems.push(...(await lessonProblems(lab, lesson)));
   const { variants } = loadVariants(lab);
   problems.push(...variantProblems(variants, await loadSuite(lab)));
   problems.push(...weightProblems(manifest, allTests(await loadSuite(lab)), variants));

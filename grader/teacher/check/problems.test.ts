@@ -24,7 +24,10 @@ vi.mock(import('../../grading/loader/load-variants.ts'), async (original) => {
   const wrong = real.loadVariants('00-warm-up').variants.find(({ caughtBy }) => caughtBy === 'lossy-storm')!;
   return {
     ...real,
-    loadVariants: () => ({ variants: [wrong], alternatives: [{ ...wrong, part: 'B', files: ['client.ts'] }] }),
+    loadVariants: () => ({
+      variants: [wrong],
+      alternatives: [{ ...wrong, part: 'B', skips: [], files: ['client.ts'] }],
+    }),
   };
 });
 vi.mock(import('../../grading/loader/read-program.ts'), async (original) => {

@@ -82,12 +82,17 @@ function extraRunSentences(tests: GradeReport['tests']): string[] {
   return [`To see how far the failures reach, the storms of ${parts} did ${plural(extra, 'extra run')}.`];
 }
 
-/** The sentences that go with the score. A cap on a part without points goes unmentioned. */
-export function scoreSentences({ parts, asked, tests }: Pick<GradeReport, 'parts' | 'asked' | 'tests'>): string[] {
+/** The sentences that go with the score. A cap goes unmentioned if its part has no points, or waits. */
+export function scoreSentences({
+  parts,
+  asked,
+  tests,
+  lesson,
+}: Pick<GradeReport, 'parts' | 'asked' | 'tests' | 'lesson'>): string[] {
   if (asked.test !== null) return skippedSentences(tests);
   const [only] = asked.part === null ? [] : parts;
   return [
-    ...capSentences(parts.filter((part) => uncappedPoints(part) > 0)),
+    ...capSentences(parts.filter((part) => uncappedPoints(part) > 0 && !lesson?.waiting.includes(part.id))),
     ...(only === undefined || only.buildsOn.length === 0 ? [] : [leftOutSentence(only)]),
     ...extraRunSentences(tests),
     ...skippedSentences(tests),

@@ -27,9 +27,9 @@ export function summaryOf(report: GradeReport, topic: Topic): TopicSummary {
     case 'next-step': {
       const { step } = topic;
       return {
-        standing: step.failure.verdict === 'threw' ? 'threw' : 'todo',
+        standing: step.isAttempted ? (step.failure.verdict === 'threw' ? 'threw' : 'violated') : 'todo',
         title: stepWords(step),
-        text: step.title,
+        text: step.isAttempted ? countRepeats(step.failure.because) : step.title,
       };
     }
     case 'todo':

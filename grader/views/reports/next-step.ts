@@ -1,12 +1,13 @@
 /** Says how far a program has got in the lesson, and what its next step still lacks. */
-import type { Failure, GradeReport, NextStep } from '../../grading/judge/report.ts';
+import type { GradeReport, LessonResult, NextStep } from '../../grading/judge/report.ts';
 import { gradeCommand, lessonPath } from './commands.ts';
 import { causeEntries, labelOf } from './counterexample.ts';
 import { type Entry, entry } from './entries.ts';
+import { plural } from './style.ts';
 
 /** "A1 to A3 work. Next: A4." */
-export function stepWords({ id, done }: NextStep): string {
-  const next = `Next: ${id}.`;
+export function stepWords({ id, done, isNext, isAttempted }: NextStep): string {
+  const next = isAttempted ? `${id} does not work yet.` : `${isNext ? 'Next' : 'To do'}: ${id}.`;
   if (done.length === 0) return next;
   if (done.length === 1) return `${done[0]} works. ${next}`;
   return `${done[0]} ${done.length === 2 ? 'and' : 'to'} ${done.at(-1)} work. ${next}`;
@@ -15,38 +16,44 @@ export function stepWords({ id, done }: NextStep): string {
 export const nextStepOf = ({ nextSteps }: GradeReport, part: string): NextStep | undefined =>
   nextSteps?.find((it) => it.part === part);
 
-/** Whether the part is still being written. Its tests are then expected to fail. */
-export const isUnfinished = (report: GradeReport, part: string): boolean =>
-  nextStepOf(report, part)?.comesFirst ?? false;
+/** Whether the part's tests run unfinished code. They are then expected to fail. */
+export const isWaiting = ({ lesson }: Pick<GradeReport, 'lesson'>, part: string): boolean =>
+  lesson?.waiting.includes(part) ?? false;
 
-/** An unfinished part violates rules because of the steps that it lacks, so those failures are not worth listing. */
-export const isExpected = (report: GradeReport, { verdict, part }: Failure): boolean =>
-  verdict === 'violated' && isUnfinished(report, part);
+/** "3 of 6 steps" */
+export const stepCount = (steps: LessonResult['steps'], unit = 'step'): string =>
+  `${steps.filter(({ isDone }) => isDone).length} of ${plural(steps.length, unit)}`;
 
 /** The line to open in an editor. */
 export const placeOfStep = ({ failure, todos, file }: NextStep): { file: string; line: number } =>
   failure.where ?? todos[0] ?? { file, line: 1 };
 
+const OTHER_DESIGN =
+  'The tests of this part found nothing wrong in this run. If your design differs on purpose, go on to the next part.';
+
 /** `diagnostics`: the entries about warnings and type errors. */
 export function stepEntries(report: GradeReport, step: NextStep, engineNote: Entry[], diagnostics: Entry[]): Entry[] {
+  const part = report.parts.find(({ id }) => id === step.part);
   const rerun = gradeCommand(report, `--test ${step.check.id}`);
   return [
     ...checkEntries(step, engineNote),
     ...diagnostics,
     ...workEntries(step),
+    ...(part !== undefined && part.points === part.of ? entry.sentence('Note', OTHER_DESIGN) : []),
     ...entry.document('Lesson', lessonPath(report.lab.id)),
     ...(report.unstarted.includes(step.part) ? [] : entry.command('Rerun', rerun)),
   ];
 }
 
 /** Why the check does not pass. A todo is listed with the work that is left. */
-function checkEntries({ failure, check }: NextStep, engineNote: Entry[]): Entry[] {
+function checkEntries({ failure, check, isAttempted }: NextStep, engineNote: Entry[]): Entry[] {
   const { id, verdict, because, where, counterexample } = failure;
   if (verdict === 'todo') return entry.sentence('Not yet', 'The check of this step stops at a todo.');
   const isOwnRule = check.id.startsWith(id);
-  if (counterexample === null) return entry.sentence('Not yet', because);
+  if (counterexample === null || !isAttempted) return entry.sentence('Not yet', because);
   const instead = entry.sentence('Instead', counterexample.wait?.instead);
-  if (isOwnRule) return [...entry.sentence('Not yet', because), ...instead, ...causeEntries(counterexample)];
+  if (isOwnRule)
+    return [...entry.sentence('Problem', because, 'violated'), ...instead, ...causeEntries(counterexample)];
   return [
     ...entry.sentence(labelOf(verdict, counterexample), because, verdict),
     ...instead,

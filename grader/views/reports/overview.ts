@@ -5,7 +5,7 @@ import { distributions } from './distributions.ts';
 import { experimentLines } from './experiments.ts';
 import { ends, hang } from './layout.ts';
 import { metricWords } from './metrics.ts';
-import { isUnfinished, nextStepOf } from './next-step.ts';
+import { isWaiting, nextStepOf } from './next-step.ts';
 import { count, plural, type Standing, type Style, standingOf } from './style.ts';
 import { exploredWords, partName } from './summary.ts';
 import { isUnstarted, testsOfPart, todosOf } from './unstarted.ts';
@@ -21,7 +21,9 @@ export const worstStanding = (all: readonly Standing[]): Standing =>
 export function standingIn(report: GradeReport, test: TestResult): Standing {
   const standing = standingOf(test);
   if (report.unstarted.includes(test.part) && standing !== 'not-yet') return 'todo';
-  return isUnfinished(report, test.part) && ['violated', 'not-established'].includes(standing) ? 'todo' : standing;
+  return isWaiting(report, test.part) && ['violated', 'threw', 'not-established'].includes(standing)
+    ? 'todo'
+    : standing;
 }
 
 /** False for the part of a step's check that was asked for by name. */
@@ -30,6 +32,7 @@ export const hasRules = ({ properties, charges }: PartResult): boolean => proper
 export function standingOfPart(report: GradeReport, part: PartResult): Standing {
   const tests = testsOfPart(report, part);
   const worst = worstStanding(tests.map((test) => standingIn(report, test)));
+  if (isWaiting(report, part.id) && worst !== 'rejected') return nextStepOf(report, part.id) ? 'todo' : 'not-yet';
   // A test of this part may fail because of a rule whose points are in another.
   if (part.points === part.of && worst !== 'not-yet')
     return tests.some(({ why }) => why === 'skipped') ? 'not-yet' : 'passed';
@@ -47,8 +50,11 @@ const pointsNotJudged = (part: PartResult): number =>
   Math.min(pointsWaiting(part), (part.cap?.points ?? part.of) - part.points);
 
 /** The same for all the parts that have been started: either the bonus parts, or the others. */
-export function totalNotJudged({ parts, unstarted }: GradeReport, isBonus: boolean): number {
-  const counted = parts.filter(({ id, bonus }) => bonus === isBonus && !unstarted.includes(id));
+export function totalNotJudged(report: GradeReport, isBonus: boolean): number {
+  const { parts, unstarted } = report;
+  const counted = parts.filter(
+    ({ id, bonus }) => bonus === isBonus && !unstarted.includes(id) && !isWaiting(report, id),
+  );
   return counted.reduce((total, part) => total + pointsNotJudged(part), 0);
 }
 
@@ -57,11 +63,31 @@ const capNotes = { safety: 'unsafe', 'gives-up': 'fails basic cases', exception:
 /** Whether its cap takes away points that it has earned, or may still earn. */
 const isLimited = (part: PartResult): boolean => cappedPoints(part) > 0 || pointsNotJudged(part) < pointsWaiting(part);
 
-/** What goes with a part's points: "at step A2, so far". */
+/** In points, or in steps for a part that waits, because its points rise and fall with unfinished code. */
+export function progressOfPart(report: GradeReport, { id, points, of }: PartResult) {
+  const steps = report.lesson?.steps.filter((step) => step.id.startsWith(id)) ?? [];
+  if (!isWaiting(report, id) || steps.length === 0) return { done: points, of, isInSteps: false };
+  return { done: steps.filter(({ isDone }) => isDone).length, of: steps.length, isInSteps: true };
+}
+
+/** "12 of 30", or "2 of 6 steps". */
+export function partScore(report: GradeReport, part: PartResult): string {
+  const { done, of, isInSteps } = progressOfPart(report, part);
+  return `${done} of ${isInSteps ? plural(of, 'step') : of}`;
+}
+
+function waitingNote(report: GradeReport, part: PartResult): string {
+  if (isUnstarted(report, part)) return 'not started';
+  const own = nextStepOf(report, part.id);
+  if (own !== undefined) return `at step ${own.id}`;
+  return `tested after part ${report.nextSteps?.find((step) => isWaiting(report, step.part))?.part}`;
+}
+
+/** What goes with a part's score: "unsafe, so far". */
 export function partNote(report: GradeReport, part: PartResult): string {
+  if (isWaiting(report, part.id)) return waitingNote(report, part);
   const notes: string[] = [];
   if (isUnstarted(report, part)) notes.push(todosOf(report, part).length > 0 ? 'not started' : 'optional');
-  else if (isUnfinished(report, part.id)) notes.push(`at step ${nextStepOf(report, part.id)?.id}`);
   else if (part.cap !== null && (part.cap.part === part.id || isLimited(part)))
     notes.push(part.cap.part === part.id ? capNotes[part.cap.cause] : `limited by part ${part.cap.part}`);
   const mayChange = pointsNotJudged(part) > 0 || testsOfPart(report, part).some(({ why }) => why === 'skipped');
@@ -74,9 +100,10 @@ export function partNote(report: GradeReport, part: PartResult): string {
  * was measured is shown.
  */
 export function overview(report: GradeReport, isAllWell: boolean, style: Style): string[] {
+  const scoreWidth = Math.max(8, ...report.parts.map((part) => partScore(report, part).length));
   const parts = report.parts.filter(hasRules).map((part) => {
     const standing = standingOfPart(report, part);
-    const points = `${partNote(report, part)}  ${`${part.points} of ${part.of}`.padStart(8)}`;
+    const points = `${partNote(report, part)}  ${partScore(report, part).padStart(scoreWidth)}`;
     const line = ends(`  ${partName(part, style)}`, points, style.width, style.ellipsis);
     return style.paint(standing, style.mark(standing)) + line.slice(1);
   });

@@ -5,7 +5,7 @@ import type { Counterexample, GradeReport } from '../../grading/judge/report.ts'
 import type { Program } from '../../grading/loader/program.ts';
 import { showCommand, sourceFolder } from './commands.ts';
 import { filesOfNodes, handlerNames, methodsOf } from './handlers.ts';
-import { isUnfinished, placeOfStep, stepWords } from './next-step.ts';
+import { placeOfStep, stepWords } from './next-step.ts';
 import { scoreWords } from './text.ts';
 import { openRules, type Topic, topicsOf } from './topics.ts';
 import { todosOf, todoText } from './unstarted.ts';
@@ -30,15 +30,15 @@ export function renderProblemList(report: GradeReport, files: Program['files']):
       case 'problems':
         return report.problems.map((it) => lineOf(it, 'error', `${it.text}. ${it.fix}`));
       case 'failure': {
-        if (isUnfinished(report, topic.part.id)) return [];
         const { id, because, where, counterexample } = topic.failure;
         const message = `${where ? '' : `${id}: `}${because} To see why: ${showCommand(report, id)}`;
         return [lineOf(where ?? handlerOf(counterexample, files) ?? fallback, 'error', message)];
       }
       case 'next-step': {
         const { step } = topic;
-        const message = `${stepWords(step)} ${step.title}: ${step.todos[0]?.text ?? step.failure.because}`;
-        return [lineOf(placeOfStep(step), step.failure.verdict === 'threw' ? 'error' : 'info', message)];
+        const todo = step.isAttempted ? undefined : step.todos[0];
+        const message = `${stepWords(step)} ${step.title}: ${todo?.text ?? step.failure.because}`;
+        return [lineOf(placeOfStep(step), step.isAttempted ? 'error' : 'info', message)];
       }
       case 'todo':
         return todosOf(report, topic.part).map((it) =>

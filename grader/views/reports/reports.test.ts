@@ -257,7 +257,7 @@ describe('as JSON', () => {
       problems: many(() => ({ ...where, column: 1, text, fix: text, source: text })),
       warnings: many(() => ({ ...where, column: 1, message: text })),
       failures: many((n) => (n === 0 ? failure : { ...failure, counterexample: null })),
-      nextSteps: [{ ...step, todos: many(() => ({ ...where, text })) }],
+      nextSteps: [{ ...step, isNext: true, isAttempted: false, todos: many(() => ({ ...where, text })) }],
       parts: report.parts.map((it) => ({ ...it, properties: it.properties.map((it) => ({ ...it, because: text })) })),
       tests: [check],
     };

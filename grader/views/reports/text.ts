@@ -27,7 +27,7 @@ import { scoreSentences } from './deductions.ts';
 import { warningSection } from './diagnostics.ts';
 import { firstSteps } from './first-steps.ts';
 import { clip, countRepeats, hang, padEnd } from './layout.ts';
-import { isExpected } from './next-step.ts';
+import { isWaiting, stepCount } from './next-step.ts';
 import { openedRunLines, printedLines, undrawnLines } from './opened-run.ts';
 import { hasRules, overview, totalNotJudged } from './overview.ts';
 import { plainPage, plural, type Standing, type Style, shown, styleOf, type TextOptions } from './style.ts';
@@ -156,9 +156,7 @@ function replayLines(report: GradeReport, { failure }: FailureTopic, options: Re
 function otherLines(report: GradeReport, first: Topic | undefined, most: number, style: Style): string[] {
   const topics = topicsOf(report).filter(({ id }) => id !== first?.id);
   const rules = report.parts.flatMap(({ properties, charges }) => [...properties, ...charges]);
-  const failures = topics
-    .flatMap((topic) => (topic.kind === 'failure' ? topic.failure : []))
-    .filter((failure) => !isExpected(report, failure));
+  const failures = topics.flatMap((topic) => (topic.kind === 'failure' ? topic.failure : []));
   const kindOf = (id: string, verdict: Verdict) =>
     verdict === 'violated' ? (rules.find((it) => it.id === id)?.class ?? '') : verdict === 'threw' ? 'exception' : '';
   const rows: { id: string; verdict: Standing; kind: string; because: string | null }[] = [
@@ -252,14 +250,18 @@ function closing(report: GradeReport, topic: Topic | undefined, style: Style): s
   const lines = sentences.flatMap((it) => hang('', it, style.width));
   if (isQuick && isDone) lines.push(next('Before you hand in', full));
   if (topic?.part === undefined || topic.kind === 'bonus' || seeds.kind === 'official') return lines;
+  const points =
+    isWaiting(report, topic.part.id) && !isDone
+      ? next('Your points so far', full)
+      : next('Explain the points', repeatCommand(report, '--verbose'));
   const isRule = topic.kind === 'failure' && topic.failure.verdict === 'violated' && hasRules(topic.part);
   return [
     ...lines,
     ...(asked.part === null
       ? [next(`Grade only part ${topic.part.id}`, gradeCommand(report, `--part ${topic.part.id}`))]
       : []),
-    next('Get a hint', hintCommand(lab.id, isRule ? topic.id : topic.part.id)),
-    ...(explainsPoints ? [] : [next('Explain the points', repeatCommand(report, '--verbose'))]),
+    next('Get a hint', hintCommand(lab.id, isRule || topic.kind === 'next-step' ? topic.id : topic.part.id)),
+    ...(explainsPoints ? [] : [points]),
   ];
 }
 
@@ -307,14 +309,19 @@ export function notJudgedWords(report: GradeReport): string | undefined {
   return [...words(false, 'point'), ...words(true, 'bonus point')].join(' and ') || undefined;
 }
 
-/** Omits "0 of 0 points" when only a bonus part was requested. */
-export function scoreWords({
-  points,
-  of,
-  bonus,
-  bonusOf,
-}: Pick<GradeReport, 'points' | 'of' | 'bonus' | 'bonusOf'>): string {
-  const bonusWords = `${bonus} of ${plural(bonusOf, 'bonus point')}`;
+/**
+ * Counts steps instead of points while the lesson is under way, because a step that is done right can still cost points
+ * until the next one is done. Omits "0 of 0 points" when only a bonus part was requested.
+ */
+export function scoreWords(report: Pick<GradeReport, 'points' | 'of' | 'bonus' | 'bonusOf' | 'lesson'>): string {
+  const { points, of, bonus, bonusOf, lesson } = report;
+  const waits = ({ id }: { id: string }) => isWaiting(report, id.charAt(0));
+  const required = lesson?.steps.filter((step) => !step.bonus) ?? [];
+  if (required.some(waits)) return `${stepCount(required)} done`;
+  const optional = lesson?.steps.filter((step) => step.bonus) ?? [];
+  const bonusWords = optional.some((step) => step.isDone && waits(step))
+    ? stepCount(optional, 'bonus step')
+    : `${bonus} of ${plural(bonusOf, 'bonus point')}`;
   if (of === 0 && bonusOf > 0) return bonusWords;
   return `${points} of ${plural(of, 'point')}${bonusOf === 0 ? '' : `, and ${bonusWords}`}`;
 }

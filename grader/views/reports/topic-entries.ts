@@ -74,8 +74,7 @@ export function topicEntries(
     case 'next-step': {
       const { step } = topic;
       // A step that has not been written yet needs no other explanation.
-      const isMistake = step.todos.length === 0 || step.failure.verdict === 'threw';
-      const { cause, others } = diagnose(isMistake ? step.failure : undefined);
+      const { cause, others } = diagnose(step.isAttempted ? step.failure : undefined);
       return { ...noEntries, typeError: cause, claim: stepEntries(report, step, engineNoteOf(step.check.id), others) };
     }
     case 'failure': {

@@ -4,7 +4,7 @@
  */
 
 import type { Failure, GradeReport, NextStep, PartResult } from '../../grading/judge/report.ts';
-import { isUnfinished, nextStepOf, placeOfStep } from './next-step.ts';
+import { isWaiting, nextStepOf, placeOfStep } from './next-step.ts';
 import { standingOf } from './style.ts';
 import { isUnstarted, isUntouched, testsOfPart, todosOf } from './unstarted.ts';
 
@@ -53,14 +53,17 @@ export function topicsOf(report: GradeReport): readonly Topic[] {
 }
 
 /**
- * The next step of an unfinished part comes before that part's failures, and replaces its other topics. In a finished
- * part, the failures are real, so the step follows them.
+ * A part that waits has no topic but its step. While the student follows the lesson, a step comes before its part's
+ * failures; otherwise it follows them. A later part gets no step until it has been started.
  */
 function withNextSteps(report: GradeReport, others: readonly Topic[]): Topic[] {
-  const topics = others.filter(({ kind, part }) => kind === 'failure' || !isUnfinished(report, part?.id ?? ''));
+  const isReplaced = ({ kind, part }: Topic) =>
+    part !== undefined &&
+    (isWaiting(report, part.id) || (kind !== 'failure' && nextStepOf(report, part.id)?.comesFirst));
+  const topics = others.filter((topic) => !isReplaced(topic));
   for (const part of report.parts) {
     const step = nextStepOf(report, part.id);
-    if (step === undefined) continue;
+    if (step === undefined || (isUnstarted(report, part) && !(step.isNext && step.comesFirst))) continue;
     const isBefore = ({ part: other }: Topic) =>
       other !== undefined && (other.id < part.id || (other.id === part.id && !step.comesFirst));
     const topic = { kind: 'next-step', id: step.id, part, step, where: placeOfStep(step) } as const;

@@ -2,6 +2,7 @@
 
 import { partOfStep } from '../../grading/course/lesson-steps.ts';
 import type { GradeReport, PartResult } from '../../grading/judge/report.ts';
+import { isWaiting, nextStepOf } from '../../views/reports/next-step.ts';
 import type { Request } from './page-data.ts';
 
 export interface LessonProgress {
@@ -16,23 +17,25 @@ export function progressAfter(before: LessonProgress, report: GradeReport, steps
   if (report.asked.test !== null) return before;
   let { done } = before;
   for (const part of report.parts) {
-    const own = steps.filter((id) => partOfStep(id) === part.id);
-    const now = doneIn(part, report, own);
+    const now = doneIn(part, report, before.done.includes(part.id));
     if (now !== undefined) done = [...done.filter((id) => partOfStep(id) !== part.id), ...now];
   }
   return { done, next: report.nextSteps?.[0]?.id ?? steps.find((id) => !done.includes(id)) };
 }
 
-function doneIn(part: PartResult, report: GradeReport, steps: readonly string[]): readonly string[] | undefined {
+function doneIn(part: PartResult, report: GradeReport, wasDone: boolean): readonly string[] | undefined {
   const tests = report.tests.filter((test) => test.part === part.id);
-  // A file that briefly fails to compile does not undo a step.
-  if (tests.some(({ verdict }) => verdict === 'rejected' || verdict === 'stopped')) return undefined;
-  const next = report.nextSteps?.find((it) => it.part === part.id);
+  // A file that briefly fails to compile, or hangs, does not undo a step.
+  if (tests.some(({ verdict }) => verdict === 'rejected')) return undefined;
+  if (report.tests.some(({ verdict }) => verdict === 'stopped')) return undefined;
+  const next = nextStepOf(report, part.id);
   if (next !== undefined) return next.done;
-  const isSkipped = tests.some(({ why }) => why === 'skipped');
-  if (part.points === part.of) return isSkipped ? steps : [...steps, part.id];
-  // The judge tries the steps of a part only if one of its tests fails.
-  return tests.some(({ verdict }) => ['violated', 'threw', 'todo'].includes(verdict)) ? steps : undefined;
+  if (tests.every(({ why }) => why === 'skipped')) return undefined;
+  const steps = (report.lesson?.steps ?? []).flatMap(({ id, isDone }) =>
+    isDone && partOfStep(id) === part.id ? id : [],
+  );
+  const isComplete = part.points === part.of && !tests.some(({ why }) => why === 'skipped');
+  return (isWaiting(report, part.id) ? wasDone : isComplete) ? [...steps, part.id] : steps;
 }
 
 /** The failures of a full run that a quick run could miss, so that it must retry them. */

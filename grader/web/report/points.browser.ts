@@ -7,7 +7,16 @@ import { isCutOff } from '../../grading/judge/verdict.ts';
 import { cappedPoints, capWords, chargeSentence, isListed, scoreSentences } from '../../views/reports/deductions.ts';
 import { cell, columns } from '../../views/reports/distributions.ts';
 import { metricWords } from '../../views/reports/metrics.ts';
-import { hasRules, partNote, standingIn, standingOfPart, testWords } from '../../views/reports/overview.ts';
+import { isWaiting } from '../../views/reports/next-step.ts';
+import {
+  hasRules,
+  partNote,
+  partScore,
+  progressOfPart,
+  standingIn,
+  standingOfPart,
+  testWords,
+} from '../../views/reports/overview.ts';
 import { type Standing, standingOf } from '../../views/reports/style.ts';
 import { exploredWords, testRunWords } from '../../views/reports/summary.ts';
 import { requestSentences, scoreSentence } from '../../views/reports/text.ts';
@@ -20,13 +29,14 @@ export function scoreBoard(report: GradeReport) {
   const [, points = '', rest = ''] = /^(\d*)(.*?)\.?$/s.exec(scoreSentence(report)) ?? [];
   const parts = report.parts.filter(hasRules).map((part) => {
     const standing = standingOfPart(report, part);
-    const share = Math.round((100 * part.points) / part.of) || 0;
+    const { done, of } = progressOfPart(report, part);
+    const share = Math.round((100 * done) / of) || 0;
     return html`<li class=${toneOf(standing)}>
       ${markOf(standing)}
       <span class="title" title=${part.title}><b>${partName(part)}</b> ${part.title}</span>
       <small>${partNote(report, part)}</small>
       <span class="meter" style="--share:${share}%"></span>
-      <span class="points">${part.points} of ${part.of}</span>
+      <span class="points">${partScore(report, part)}</span>
     </li>`;
   });
   return html`<h2 class="score"><b>${points}</b>${rest}</h2><ul class="parts">${parts}</ul>`;
@@ -51,8 +61,9 @@ const reason = (standing: Standing, text: string | null) =>
 export function ruleList(report: GradeReport) {
   const sections = report.parts.filter(hasRules).map((part) => {
     const rowOf = (rule: PropertyResult, points: string, more?: string) => {
-      // A part that has not been started has made no mistakes.
-      const standing = isUnstarted(report, part) ? 'todo' : standingOf(rule);
+      // Code that has not been written yet has made no mistakes.
+      const isToDo = isUnstarted(report, part) || (isWaiting(report, part.id) && rule.verdict !== 'passed');
+      const standing = isToDo ? 'todo' : standingOf(rule);
       const because = standing === 'todo' ? null : rule.because;
       const remark = more && html`<p>${more}</p>`;
       return resultRow(standing, rule.id, `${rule.class} · ${points}`, rule.rule, reason(standing, because), remark);
@@ -63,7 +74,8 @@ export function ruleList(report: GradeReport) {
     ];
     // The sentences above the lists explain a cap, except in the report of a single test.
     const why = part.cap !== null && report.asked.test !== null ? capWords(part.cap, part.id) : '';
-    if (cappedPoints(part) > 0) rows.push(resultRow('violated', 'capped', `−${cappedPoints(part)}`, why));
+    if (cappedPoints(part) > 0 && !isWaiting(report, part.id))
+      rows.push(resultRow('violated', 'capped', `−${cappedPoints(part)}`, why));
     return html`<h3>${partName(part)} · ${part.title}</h3><ul class="result-list">${rows}</ul>`;
   });
   if (sections.length === 0) return nothing;

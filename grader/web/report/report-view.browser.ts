@@ -8,7 +8,6 @@ import { entry } from '../../views/reports/entries.ts';
 import type { Run } from '../../views/reports/event-filter.ts';
 import { DEMONSTRATIONS, NOT_SHOWN } from '../../views/reports/experiments.ts';
 import { isDone, summaryOf, type TopicSummary } from '../../views/reports/headline.ts';
-import { isExpected } from '../../views/reports/next-step.ts';
 import { runOfTopic } from '../../views/reports/opened-run.ts';
 import { shown as harmless, plural } from '../../views/reports/style.ts';
 import { demonstrationEntries, openedEntries, type TopicEntries } from '../../views/reports/topic-entries.ts';
@@ -236,7 +235,7 @@ const openedTest = ({ run }: GradeReport): string | undefined => (run?.isNamed ?
  * its first step.
  */
 function itemsOf(report: GradeReport, wanted: string | undefined): Item[] {
-  const isListed = (it: Topic) => !isUntouched(report) && (it.kind !== 'failure' || !isExpected(report, it.failure));
+  const isListed = () => !isUntouched(report);
   const items: Item[] = topicsOf(report)
     .filter((it, place) => place === 0 || it.id === wanted || isListed(it))
     .map((topic) => ({ ...summaryOf(report, topic), id: topic.id, topic, run: runOfTopic(report, topic) }));

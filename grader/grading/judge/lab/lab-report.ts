@@ -22,7 +22,7 @@ import {
   wantedTests,
 } from './judge-tests.ts';
 import { type Batch, isQuick, type LabJob, wantsPart } from './lab-job.ts';
-import { isUnderWay, nextSteps, unfinishedUpTo } from './next-steps.ts';
+import { isUnstarted, judgeLesson } from './next-steps.ts';
 import { type JudgedTest, scoreParts, totals } from './score.ts';
 import { withShownRuns } from './shown-runs.ts';
 import { standInsOf, withWaiting } from './stand-ins.ts';
@@ -63,7 +63,7 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   const asked = { part: job.part ?? null, test: job.test ?? null };
   const shrinking = { bounds: boundsOf(manifest), origin: originOf(job, suite), alive: () => checkCancelled(session) };
   const stepNotes: EngineNote[] = [];
-  const steps = nextSteps(job, suite, parts, counted, {
+  const { nextSteps: steps, lesson } = judgeLesson(job, suite, parts, counted, {
     judge: (test) => judgeCheck(job, suite, test, session),
     show(test, failure) {
       const isKnown = failure.shown !== undefined || test.kind === 'property-test';
@@ -72,12 +72,12 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
       return shown;
     },
   });
-  const begun = [check?.part, ...steps.filter(isUnderWay).map(({ part }) => part)];
   const idle = unstartedParts({ parts, tests, asked }, editedParts(all, job.edited));
-  const unstarted = idle.filter((id) => !begun.includes(id));
-  const groups = byImportance(counted, { parts, unstarted }).sort(
-    (a, b) => unfinishedUpTo(a.part, steps) - unfinishedUpTo(b.part, steps),
-  );
+  const unstarted = parts
+    .filter((part) => part.id !== check?.part && isUnstarted(part, steps, idle, job))
+    .map(({ id }) => id);
+  const waits = ({ part }: { part: string }) => Number(lesson?.waiting.includes(part) ?? false);
+  const groups = byImportance(counted, { parts, unstarted }).sort((a, b) => waits(a) - waits(b));
   const runBy =
     <T>(describe: (...args: Parameters<typeof show>) => T) =>
     (it: Occurrence) => {
@@ -107,6 +107,7 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
     failures: job.showsMore && job.official ? withRecordedRuns(failures, groups, runBy(record)) : failures,
     unstarted,
     ...(steps.length > 0 && { nextSteps: steps }),
+    ...(lesson && { lesson }),
     parts,
     tests,
   };

@@ -1,9 +1,9 @@
-/** Finds the next step of the lesson in each part that does not work yet. No points depend on it. */
+/** Finds out how far a program has got in the lesson. No points depend on it. */
 import { partOfStep, stepsOf } from '../../course/lesson-steps.ts';
-import type { StepCheck, Suite } from '../../course/suite.ts';
+import { allTests, filesOf, type StepCheck, type Suite } from '../../course/suite.ts';
 import type { Shown, TestFailure } from '../kinds/test-failure.ts';
-import type { NextStep, PartResult } from '../report.ts';
-import type { LabJob } from './lab-job.ts';
+import type { LessonResult, NextStep, PartResult } from '../report.ts';
+import { isQuick, type LabJob, withImported } from './lab-job.ts';
 import type { JudgedTest } from './score.ts';
 
 export interface StepJudge {
@@ -11,51 +11,107 @@ export interface StepJudge {
   show(check: StepCheck, failure: TestFailure): Shown | undefined;
 }
 
-/** `judged`: the lab's own tests. A part that passes them needs no guidance, whatever its design. */
-export function nextSteps(
+interface JudgedLesson {
+  readonly nextSteps: NextStep[];
+  /** Undefined if the lab has no steps, or the job does not ask about them. */
+  readonly lesson?: LessonResult;
+}
+
+/** `judged`: the lab's own tests. */
+export function judgeLesson(
   job: LabJob,
-  { stepChecks = [] }: Suite,
+  suite: Suite,
   parts: readonly PartResult[],
   judged: readonly JudgedTest[],
   judge: StepJudge,
-): NextStep[] {
+): JudgedLesson {
+  const { stepChecks = [] } = suite;
   const isWanted =
     job.official === undefined && job.test === undefined && job.tests === undefined && job.show !== 'none';
   // A program that hangs would only hang again.
-  if (!(isWanted || job.onlySteps) || judged.some(({ result }) => result.verdict === 'stopped')) return [];
-  return parts.flatMap(({ id, points, of }) => {
-    const tests = judged.filter(({ result }) => result.part === id);
-    if (!job.onlySteps && (points === of || !tests.some(isUnsuccessful))) return [];
-    const checks = stepChecks.filter(({ part }) => part === id);
-    const hasTodos = job.todos.some(({ step }) => partOfStep(step) === id);
-    return nextStep(job, checks, hasTodos, judge) ?? [];
-  });
+  const hangs = judged.some(({ result }) => result.verdict === 'stopped');
+  if (!(isWanted || job.onlySteps) || hangs || stepChecks.length === 0) return { nextSteps: [] };
+
+  const nextSteps: NextStep[] = [];
+  const steps: LessonResult['steps'] = [];
+  for (const part of parts) {
+    const tests = judged.filter(({ result }) => result.part === part.id);
+    const checks = stepChecks.filter((check) => check.part === part.id);
+    const isChecked = job.onlySteps || needsChecks(job, part, tests) || isLatestWork(job, part, stepChecks);
+    const failed = isChecked ? firstFailed(checks, judge) : undefined;
+    if (failed !== undefined && failed.result.verdict !== 'rejected')
+      nextSteps.push(nextStep(job, checks, failed, nextSteps.length === 0, judge));
+    const verdicts = tests.map(({ result }) => result.verdict);
+    const works = isChecked || (verdicts.includes('passed') && !verdicts.includes('rejected'));
+    for (const { id } of stepsOf(checks))
+      steps.push({ id, bonus: part.bonus, isDone: failed === undefined ? works : id < failed.check.step.id });
+  }
+  const waiting = isQuick(job) ? waitingParts(job, suite, parts, judged, nextSteps) : [];
+  return { nextSteps, lesson: { steps, waiting } };
 }
+
+const hasTodos = ({ todos }: LabJob, part: string): boolean => todos.some(({ step }) => partOfStep(step) === part);
 
 const isUnsuccessful = ({ failures, result }: JudgedTest): boolean =>
   failures.length > 0 || result.why === 'script-unfinished' || result.why === 'never-happened';
 
+/** A part that passes its tests needs no guidance, whatever its design. */
+const needsChecks = (job: LabJob, { id, points, of }: PartResult, tests: readonly JudgedTest[]): boolean =>
+  points < of && (hasTodos(job, id) || tests.some(isUnsuccessful));
+
+/**
+ * Whether the next part is required, and still has all of its todos. Until the student moves on to it, this part's
+ * steps are checked even if it passes its tests, because some mistakes show only in a full run or in a later part.
+ */
+function isLatestWork(job: LabJob, part: PartResult, checks: readonly StepCheck[]): boolean {
+  const following = job.manifest.parts.find(({ id }) => id > part.id);
+  if (following === undefined || following.bonus || job.parts?.includes(following.id) === false) return false;
+  const steps = stepsOf(checks.filter((check) => check.part === following.id));
+  return steps.length > 0 && steps.every(({ id }) => job.todos.some(({ step }) => step === id));
+}
+
+type FailedCheck = Pick<JudgedTest, 'result' | 'failures'> & { readonly check: StepCheck };
+
+/** A property that the run never puts to the test does not fail a check. */
+function firstFailed(checks: readonly StepCheck[], judge: StepJudge): FailedCheck | undefined {
+  for (const check of checks) {
+    const { result, failures, ruleVerdicts } = judge.judge(check);
+    if (failures.length > 0 || ruleVerdicts.get(check.ownRule.id)?.verdict !== 'passed')
+      return { check, result, failures };
+  }
+  return undefined;
+}
+
 function nextStep(
   job: LabJob,
   checks: readonly StepCheck[],
-  hasTodos: boolean,
+  { check, result, failures }: FailedCheck,
+  isNext: boolean,
   judge: StepJudge,
-): NextStep | undefined {
-  const failed = firstFailed(checks, judge);
-  if (failed === undefined) return undefined;
-  const { check, result, failures } = failed;
-  if (result.verdict === 'rejected') return undefined;
+): NextStep {
   const [failure] = failures.toSorted((a, b) => a.length - b.length);
-  const shown = failure && judge.show(check, failure);
   const rule = failure?.verdict === 'violated' && failure.id !== check.ownRule.id ? failure.id : check.testRule;
   const ids = stepsOf(checks).map(({ id }) => id);
+  const done = ids.slice(0, ids.indexOf(check.step.id));
+  const todos = job.todos.flatMap(({ step, ...todo }) => (step === check.step.id ? todo : []));
+  // A student may do a step elsewhere, and leave its todo in a method that nothing calls. A later part can throw
+  // merely because the next step is missing, and an error without a line is about what is missing, as in a status.
+  const passesSome = check !== checks.find(({ step }) => step.id === check.step.id);
+  const throws = failure?.verdict === 'threw' && failure.where != null;
+  const isAttempted = failure?.verdict !== 'todo' && (todos.length === 0 || (isNext && (passesSome || throws)));
+  // Nobody looks at the run of a part that has not been started.
+  const isShown = job.show !== 'none' && (isNext || isAttempted || done.length > 0);
+  const shown = failure !== undefined && isShown ? judge.show(check, failure) : undefined;
   return {
     ...check.step,
     part: check.part,
-    done: ids.slice(0, ids.indexOf(check.step.id)),
-    comesFirst: hasTodos,
-    todos: job.todos.flatMap(({ step, ...todo }) => (step === check.step.id ? todo : [])),
+    done,
+    isNext,
+    isAttempted,
+    comesFirst: job.todos.some(({ step }) => partOfStep(step) >= check.part),
+    todos,
     ...(rule && { rule }),
+    ...(isAttempted && check.about !== undefined && { about: check.about }),
     check: result,
     failure: {
       id: failure?.id ?? check.ownRule.id,
@@ -69,23 +125,52 @@ function nextStep(
   };
 }
 
-/** A property that the run never puts to the test does not fail a check. */
-function firstFailed(checks: readonly StepCheck[], judge: StepJudge) {
-  for (const check of checks) {
-    const { result, failures, ruleVerdicts } = judge.judge(check);
-    if (failures.length > 0 || ruleVerdicts.get(check.ownRule.id)?.verdict !== 'passed')
-      return { check, result, failures };
-  }
-  return undefined;
+/** Whether the program shows any work on the step's part. */
+const isUnderWay = ({ done, isAttempted }: NextStep): boolean => done.length > 0 || isAttempted;
+
+/** Whether the part shows no sign of work. `idle`: the parts of which the tests alone say so (`unstartedParts`). */
+export function isUnstarted(
+  part: PartResult,
+  steps: readonly NextStep[],
+  idle: readonly string[],
+  job: LabJob,
+): boolean {
+  const isIdle = idle.includes(part.id);
+  const step = steps.find((it) => it.part === part.id);
+  if (step === undefined) return isIdle;
+  // A student may delete the todos of a bonus part without attempting it.
+  if (!step.comesFirst && part.bonus) return isIdle && step.done.length === 0 && step.failure.verdict !== 'threw';
+  if (isUnderWay(step)) return false;
+  // A full run explains whatever points a required part has, and every failure of a part that was asked for.
+  return isIdle || isQuick(job) || (job.part === undefined && (part.points === 0 || part.bonus));
 }
 
-/** Whether the program shows any work on the step's part. */
-export const isUnderWay = ({ done, comesFirst, todos, failure }: NextStep): boolean =>
-  done.length > 0 || (comesFirst && todos.length === 0) || failure.verdict === 'threw';
-
-/**
- * A part that is still being written waits until the parts before it work, and so do the parts after it. This is the
- * number of such parts up to the given one.
- */
-export const unfinishedUpTo = (part: string, steps: readonly NextStep[] = []): number =>
-  steps.filter((it) => it.comesFirst && it.part <= part).length;
+/** See `LessonResult.waiting`. */
+function waitingParts(
+  job: LabJob,
+  suite: Suite,
+  parts: readonly PartResult[],
+  judged: readonly JudgedTest[],
+  nextSteps: readonly NextStep[],
+): string[] {
+  const unfinished = nextSteps.filter(({ part }) => hasTodos(job, part));
+  // A bonus part may never be finished, so it must not hide what it costs the others.
+  const halfWritten = unfinished.filter(
+    (step) => isUnderWay(step) && parts.some((it) => it.id === step.part && !it.bonus),
+  );
+  const runsCodeOf = (part: string, step: NextStep) => {
+    const entries = allTests(suite).flatMap((test) => (test.part === part ? filesOf(test) : []));
+    const files = withImported(entries, job.imports);
+    const written = (suite.stepChecks ?? []).filter((check) => check.part === step.part && check.step.id <= step.id);
+    return written.some((check) => files.includes(check.step.file));
+  };
+  const waits = ({ id, buildsOn, points, of }: PartResult): boolean => {
+    if (unfinished.some(({ part }) => part === id)) return true;
+    const fails = judged.some((test) => test.result.part === id && isUnsuccessful(test));
+    if (points === of && !fails) return false;
+    if (unfinished.some(({ part }) => buildsOn.includes(part))) return true;
+    const passesChecks = !nextSteps.some(({ part }) => part === id);
+    return passesChecks && halfWritten.some((step) => step.part > id && runsCodeOf(id, step));
+  };
+  return parts.filter(waits).map(({ id }) => id);
+}
