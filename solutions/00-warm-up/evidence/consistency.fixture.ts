@@ -2,7 +2,7 @@
  * Brute-force checkers for the four models of part C, for small histories of reads and writes in which every written
  * value is different. They classify each diagram, so no answer in the exercise is judged by eye.
  */
-import { type Model, models } from '../tests/classification.ts';
+import { type Model, models } from '#lab/00-warm-up';
 import type { Operation } from './histories.fixture.ts';
 
 type Order = (before: number, after: number) => boolean;

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { checkLinearizable, checkSequential, keyValue, type Operation } from '#course';
-import { digestOf, digests, models } from '../tests/classification.ts';
+import { digestOf, digests, models } from '#lab/00-warm-up';
 import { satisfies, strongest } from './consistency.fixture.ts';
 import { drawings, parse } from './histories.fixture.ts';
 

@@ -6,6 +6,7 @@ export * from '../../messages.ts';
 export * from './asking.ts';
 export * from './causes.ts';
 export * from './domain.ts';
+export * from './histories.ts';
 export * from './protocols.ts';
 export * from './questions.ts';
 export * from './tickets.ts';
