@@ -20,7 +20,7 @@ export const hello = partA.scenario({
   ],
 });
 
-export const threeClients = partA.scenario({
+const threeClients = partA.scenario({
   id: 'three-clients',
   title: 'three clients ask three questions each, and nothing is lost',
   properties: [warmUp.answerMatches, warmUp.everyQuestionAnswered],
@@ -130,7 +130,7 @@ export const workedExample = propertyTest({
 });
 
 /** The client is scripted, so this test does not depend on yours. */
-export const restartedServer = scriptedD.scenario({
+const restartedServer = scriptedD.scenario({
   id: 'restarted-server',
   title: 'the server is asked two questions, crashes, and is asked again',
   properties: [],
