@@ -244,7 +244,7 @@ const crashesAfter = (effect: 'send' | 'write') =>
   );
 
 const rememberTheTickets = explainedStep(inServer, 'D1', 'Remember the tickets', 'server.ts', [
-  about('What the server must remember', server([...twoTickets, ...gets('q3', 3, 'c2')])),
+  about('What the server must remember', server([...twoTickets, ...gets('q3', 3, 'c2'), asks('c1', 'q1'), wait(SOON)])),
   about('Ignoring a repeated ask', { ...server([...gets('q1'), ...gets('q1')]), properties: [] }),
   about('What the server must remember', server([...twoTickets, ...gets('q1', 1), ...gets('q2', 2), ...gets('q1', 1)])),
   about('Counting asks instead of questions', server([...gets('q1', 1), ...twoTickets, counts(2)])),
