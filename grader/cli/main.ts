@@ -238,9 +238,9 @@ class CommandLine {
   private hint() {
     const command = this.command('hint', 'show the next hint, or where to look in your code')
       .argument('[lab]', currentLab)
-      .argument('[about]', 'a part (A, B, …) or a rule')
+      .argument('[about]', 'a step (A1, A2, …), a part (A, B, …) or a rule')
       .option('--level <n>', 'show the nth hint; later hints reveal more', positive)
-      .option('--all', 'show all hints for the part')
+      .option('--all', 'show all hints for the step, part or rule')
       .addOption(
         new Option('--where', 'name three functions to read first, by comparing failing and passing runs').conflicts([
           'level',
@@ -253,7 +253,7 @@ class CommandLine {
         second: string | undefined,
         flags: GradeFlags & Pick<HintArguments, 'level' | 'all' | 'where'>,
       ) => {
-        const isPart = second === undefined && /^[a-z]$/i.test(first ?? ''); // `hint B`
+        const isPart = second === undefined && /^[a-z]\d?$/i.test(first ?? ''); // `hint B`, `hint B2`
         const [lab, about] = isPart ? [undefined, first] : [first, second];
         const { hint } = await import('./commands/hint.ts');
         this.code = await hint({ lab, about, ...flags, source: sourceOf(flags) }, this.context);

@@ -1,17 +1,20 @@
 /**
  * `lockstep hint [lab] [about]`: shows one more hint each time, starting with the gentlest. The hints for a part are
- * about the rule that it broke when it was last graded. The logbook remembers that rule, and how many hints have been
- * used, including in `watch`.
+ * about the rule or step that it failed when it was last graded. The logbook remembers that, and how many hints have
+ * been used, including in `watch`.
  */
 
 import { nearest } from '../../engine/base/nearest.ts';
 import { UsageError } from '../../grading/course/errors.ts';
-import { type Hints, hintsOf } from '../../grading/course/hints.ts';
+import { type Hints, hintsOf, stepHints } from '../../grading/course/hints.ts';
+import type { Lesson } from '../../grading/course/lesson.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
-import { brokenRule, hintsUsed, hintsUsedIn, type Logbook } from '../../grading/loader/logbook.ts';
+import { loadLesson } from '../../grading/loader/load-lesson.ts';
+import { brokenRule, currentStep, hintsUsed, hintsUsedIn, type Logbook } from '../../grading/loader/logbook.ts';
 import type { ProgramSource } from '../../grading/loader/read-program.ts';
+import { hintLines } from '../../student/watch/lesson-lines.ts';
 import { hintCommand, lessonPath, whereCommand } from '../../views/reports/commands.ts';
-import { ends, hang } from '../../views/reports/layout.ts';
+import { ends } from '../../views/reports/layout.ts';
 import { plural, type Style, styleOf } from '../../views/reports/style.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
@@ -20,7 +23,7 @@ import { partOf } from '../part-of.ts';
 
 export interface HintArguments {
   readonly lab: string | undefined;
-  /** A part's letter, or a rule's id. */
+  /** A part's letter, or the id of a step or a rule. */
   readonly about?: string | undefined;
   readonly level?: number | undefined;
   readonly all?: boolean | undefined;
@@ -32,9 +35,10 @@ export async function hint(args: HintArguments, context: Context): Promise<ExitC
   const { terminal, course } = context;
   const known = await course();
   const lab = await labOf(known, args.lab);
+  const lesson = loadLesson(lab.id, known.root);
   if (args.where) {
     const { hintWhere } = await import('./hint-where.ts');
-    return hintWhere(lab, subjectOf(args.about, lab), args.source, context);
+    return hintWhere(lab, subjectOf(args.about, lab, lesson), args.source, context);
   }
   if (args.source.kind !== 'handed-in')
     throw new UsageError(
@@ -43,55 +47,62 @@ export async function hint(args: HintArguments, context: Context): Promise<ExitC
   const style = styleOf(terminal);
   const logbook = readLogbook(known.root);
   if (args.about === undefined) {
-    terminal.out(`${contents(lab, args, logbook, style).join('\n')}\n`);
+    terminal.out(`${contents(lab, lesson, args, logbook, style).join('\n')}\n`);
     return exit.ok;
   }
-  const { part, rule, id, texts } = hintsAbout(args.about, lab, args.all ? '' : logbook);
-  const command = hintCommand(lab.id, rule ?? part.id);
+  const hints = hintsAbout(args.about, lab, lesson, args.all ? '' : logbook);
+  const { part, rule, step, id, texts } = hints;
+  const subject = step ? `Step ${step.id}` : rule && `The rule ${rule}`;
+  const command = hintCommand(lab.id, step?.id ?? rule ?? part.id);
   const used = hintsUsed(logbook, lab.id, id);
   const count = texts.length;
   const last = args.all ? count : (args.level ?? Math.min(used + 1, count));
   if (last > count)
     throw new UsageError(
-      `${rule === undefined ? `Part ${part.id}` : `The rule ${rule}`} of lab ${lab.id} has ${plural(count, 'hint')}. ` +
+      `${subject ?? `Part ${part.id}`} of lab ${lab.id} has ${plural(count, 'hint')}. ` +
         `To see the last one: ${command} --level ${count}`,
     );
   const logError = last > used && log(known.root, [{ kind: 'hints', lab: lab.id, hints: id, used: last }]);
   // The same command shows the next hint only if this one is the last one recorded in the logbook.
   const next = `${command}${logError || last < used ? ` --level ${last + 1}` : ''}`;
-  const lines = [style.ink.bold(`Part ${part.id}  ${rule === undefined ? part.title : `The rule ${rule}`}`), ''];
+  const lines = [style.ink.bold(step ? `${subject}  ${step.title}` : `Part ${part.id}  ${subject ?? part.title}`), ''];
   for (let n = args.all ? 1 : (args.level ?? 1); n <= last; n++)
     lines.push(
-      ...hang(`  ${n} of ${count}  `, texts[n - 1] ?? '', style.width).map(
-        n < last && !args.all ? style.ink.dim : String,
-      ),
+      ...(step !== undefined && lines.at(-1) !== '' ? [''] : []),
+      ...hintLines(`  ${n} of ${count}  `, hints, n, lab.id, style).map(n < last && !args.all ? style.ink.dim : String),
     );
   const notes = lab.lecture ? ` See the lecture notes: ${style.ink.cyan(`lectures/${lab.lecture}/notes.md`)}` : '';
   const further =
-    rule === undefined ? notes : ` For the whole part: ${style.ink.cyan(`${hintCommand(lab.id, part.id)} --all`)}`;
+    subject === undefined ? notes : ` For the whole part: ${style.ink.cyan(`${hintCommand(lab.id, part.id)} --all`)}`;
   lines.push('', last < count ? `Still stuck? ${style.ink.cyan(next)}` : `That was the last hint.${further}`);
   lines.push(`Where to look in your code: ${style.ink.cyan(whereCommand(lab.id, args.about, 'handed in'))}`);
   terminal.out(`${lines.join('\n')}\n`);
   return exit.ok;
 }
 
-function subjectOf(about: string | undefined, lab: Manifest) {
+function subjectOf(about: string | undefined, lab: Manifest, lesson: Lesson) {
   if (about === undefined) return {};
-  const { part } = hintsAbout(about, lab, ''); // refuses a name that the lab does not have
-  return about.length === 1 ? { part: part.id } : { part: part.id, rule: about };
+  const { part, step } = hintsAbout(about, lab, lesson, ''); // refuses a name that the lab does not have
+  return about.length === 1 || step !== undefined ? { part: part.id } : { part: part.id, rule: about };
 }
 
-function hintsAbout(about: string, lab: Manifest, logbook: Logbook): Hints {
+function hintsAbout(about: string, lab: Manifest, lesson: Lesson, logbook: Logbook): Hints {
   if (about.length === 1) {
     const part = partOf(lab, about.toUpperCase());
-    return hintsOf(lab, part, brokenRule(logbook, lab.id, part.id));
+    const rule = brokenRule(logbook, lab.id, part.id);
+    const step = rule === undefined ? currentStep(logbook, lab.id, part.id) : undefined;
+    return (step && stepHints(lesson, part, step)) ?? hintsOf(lab, part, rule);
   }
-  const step = about.replace(/^step-/, '').toUpperCase();
-  if (/^[A-Z]\d$/.test(step))
+  const id = /^(?:STEP-)?([A-Z]\d)(?:-\d+)?$/.exec(about.toUpperCase())?.[1];
+  if (id !== undefined) {
+    const part = partOf(lab, id.charAt(0));
+    const current = currentStep(logbook, lab.id, part.id);
+    const hints = stepHints(lesson, part, current?.id === id ? current : { id });
+    if (hints !== undefined) return hints;
     throw new UsageError(
-      `Steps have no hints of their own: ${lessonPath(lab.id)} explains each one. ` +
-        `For a hint about the whole part: ${hintCommand(lab.id, partOf(lab, step.charAt(0)).id)}`,
+      `${lessonPath(lab.id)} has no step ${id}. For a hint about its part: ${hintCommand(lab.id, part.id)}`,
     );
+  }
   const part = lab.parts.find(({ points }) => Object.hasOwn(points, about));
   if (part !== undefined) return hintsOf(lab, part, about);
   const near = nearest(
@@ -104,11 +115,12 @@ function hintsAbout(about: string, lab: Manifest, logbook: Logbook): Hints {
   );
 }
 
-function contents(lab: Manifest, args: HintArguments, logbook: Logbook, style: Style): string[] {
-  const broken = lab.parts.find(({ id }) => brokenRule(logbook, lab.id, id) !== undefined);
+function contents(lab: Manifest, lesson: Lesson, args: HintArguments, logbook: Logbook, style: Style): string[] {
+  const broken = lab.parts.find(({ id }) => brokenRule(logbook, lab.id, id) ?? currentStep(logbook, lab.id, id));
   const command = hintCommand(lab.id, (broken ?? lab.parts[0])?.id ?? 'A');
   if (args.level !== undefined || args.all) throw new UsageError(`Specify which part you want hints for: ${command}`);
-  const lines = lab.parts.map(({ id, title, hints }) => {
+  const lines = lab.parts.map(({ id, title, hints: own }) => {
+    const hints = [...own, ...lesson.steps.flatMap((step) => (step.id.startsWith(id) ? step.hints : []))];
     const used = Math.min(hints.length, hintsUsedIn(logbook, lab.id, id)); // one hint may serve several rules
     const words = `${plural(hints.length, 'hint')}${used === 0 ? '' : `, ${used} used`}`;
     return ends(`  ${id}  ${title}`, words, style.width, style.ellipsis);

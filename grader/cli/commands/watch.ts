@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { diagnose } from '../../grading/diagnostics/type-checker.ts';
 import type { CachedResults, Judge } from '../../grading/judge/api.ts';
 import { readCache, writeCache } from '../../grading/judge/cache.ts';
+import { loadLesson } from '../../grading/loader/load-lesson.ts';
 import { watchTests } from '../../grading/loader/watch-files.ts';
 import type { View } from '../../student/watch/events.ts';
 import { keysIn } from '../../student/watch/keys.ts';
@@ -57,6 +58,7 @@ export async function watchLab(args: WatchArguments, context: Context): Promise<
   try {
     last = await watchFolder({
       labs,
+      lessons: new Map(labs.map(({ id }) => [id, loadLesson(id, course.root)])),
       lab,
       part: args.part,
       logbook: readLogbook(course.root),

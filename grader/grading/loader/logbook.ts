@@ -1,5 +1,5 @@
 /**
- * The student's logbook: the current lab, the finished parts, the hints used, the rules that are broken, and the
+ * The student's logbook: the current lab, the finished parts, the hints used, the rules and steps to fix, and the
  * failures that only longer runs have found. It is a text file with one entry per line, so that Git can merge it. Lines
  * that are not entries are preserved. Nothing here writes to disk, and no full run depends on the logbook.
  */
@@ -8,6 +8,12 @@ export const logbookPath = 'labs/logbook.txt';
 /** The text of the file; '' if it does not exist yet. */
 export type Logbook = string;
 
+/** See `NextStep`. */
+interface LoggedStep {
+  readonly id: string;
+  readonly about?: string | undefined;
+}
+
 export type LogbookEntry =
   | { readonly kind: 'current'; readonly lab: string }
   | { readonly kind: 'done'; readonly lab: string; readonly part: string; readonly isDone: boolean }
@@ -15,6 +21,8 @@ export type LogbookEntry =
   | { readonly kind: 'hints'; readonly lab: string; readonly hints: string; readonly used: number }
   /** The most important rule that the part violated when it was last graded; undefined if there was none. */
   | { readonly kind: 'broken'; readonly lab: string; readonly part: string; readonly rule: string | undefined }
+  /** The step to work on when the part was last graded; undefined if there was none. */
+  | { readonly kind: 'step'; readonly lab: string; readonly part: string; readonly step: LoggedStep | undefined }
   /** `seed`: null if the test has none; undefined once the test passes. */
   | { readonly kind: 'failed'; readonly lab: string; readonly test: string; readonly seed?: number | null };
 
@@ -35,7 +43,7 @@ export const partsDone = (logbook: Logbook, lab: string): readonly string[] => v
 export const hintsUsed = (logbook: Logbook, lab: string, hints: string): number =>
   Math.max(0, ...valuesOf(logbook, `hints ${lab} ${hints}`).map((used) => Number.parseInt(used, 10) || 0));
 
-/** Counts hints about the part as a whole and about each of its rules. */
+/** Counts hints about the part as a whole and about each of its rules and steps. */
 export function hintsUsedIn(logbook: Logbook, lab: string, part: string): number {
   const ids = new Set(valuesOf(logbook, `hints ${lab}`).map((value) => value.split(/\s/)[0] ?? ''));
   return [...ids].reduce((sum, id) => sum + (id.split('/')[0] === part ? hintsUsed(logbook, lab, id) : 0), 0);
@@ -43,6 +51,11 @@ export function hintsUsedIn(logbook: Logbook, lab: string, part: string): number
 
 export const brokenRule = (logbook: Logbook, lab: string, part: string): string | undefined =>
   valuesOf(logbook, `broken ${lab} ${part}`).at(-1);
+
+export function currentStep(logbook: Logbook, lab: string, part: string): LoggedStep | undefined {
+  const [, id, about] = /^([A-Z]\d)(?: (.+))?$/.exec(valuesOf(logbook, `step ${lab} ${part}`).at(-1) ?? '') ?? [];
+  return id === undefined ? undefined : { id, about };
+}
 
 export const failedBefore = (
   logbook: Logbook,
@@ -76,6 +89,8 @@ function lineOf(entry: LogbookEntry, logbook: Logbook): [words: string, value: s
       return [`${kind} ${lab} ${entry.hints}`, Math.max(entry.used, hintsUsed(logbook, lab, entry.hints))];
     case 'broken':
       return [`${kind} ${lab} ${entry.part}`, entry.rule];
+    case 'step':
+      return [`${kind} ${lab} ${entry.part}`, entry.step && `${entry.step.id} ${entry.step.about ?? ''}`];
     case 'failed':
       return [`${kind} ${lab} ${entry.test}`, entry.seed === null ? '' : entry.seed];
     default:

@@ -5,6 +5,7 @@ import type { GradeReport, PartResult, PropertyResult, TestResult } from '../../
 import { isCutOff } from '../../grading/judge/verdict.ts';
 import {
   brokenRule,
+  currentStep,
   failedBefore,
   type Logbook,
   type LogbookEntry,
@@ -12,7 +13,7 @@ import {
   withEntries,
 } from '../../grading/loader/logbook.ts';
 import type { Milestone } from '../../views/reports/milestone.ts';
-import { nextStepOf } from '../../views/reports/next-step.ts';
+import { isWaiting, nextStepOf } from '../../views/reports/next-step.ts';
 
 /** The tests in which the program did something wrong, or never became idle. */
 export const failedIn = (report: GradeReport | undefined): readonly TestResult[] =>
@@ -44,7 +45,9 @@ export const failureEntries = (lab: string, failed: readonly TestResult[]): Logb
 /** Whether the part is done; undefined if the report cannot tell. `done`: the parts that were done before. */
 function doneness(report: GradeReport, part: PartResult, done: readonly string[]): boolean | undefined {
   const { id, points, of, properties, buildsOn, cap, charges } = part;
+  if (isWaiting(report, id)) return nextStepOf(report, id) === undefined ? undefined : false;
   if (points === of) {
+    if (nextStepOf(report, id) !== undefined) return undefined;
     // The tests that were left out might have lowered its points.
     const hasOpenBase = report.parts.some((it) => buildsOn.includes(it.id) && it.points < it.of);
     const isSkipped = report.tests.some(
@@ -82,22 +85,27 @@ export function achievementsOf(
     const rule = ruleToFix(report, part);
     return rule === brokenRule(logbook, lab.id, part) ? [] : [{ kind: 'broken', lab: lab.id, part, rule } as const];
   });
+  const steps = graded.flatMap(({ id: part }): LogbookEntry[] => {
+    const next = report.unstarted.includes(part) ? undefined : nextStepOf(report, part);
+    const step = next && { id: next.id, about: next.about };
+    const logged = currentStep(logbook, lab.id, part);
+    return step?.id === logged?.id && step?.about === logged?.about ? [] : [{ kind: 'step', lab: lab.id, part, step }];
+  });
   const fixed = failedBefore(logbook, lab.id)
     .filter(({ test }) => report.tests.some(({ id, verdict }) => id === test && verdict === 'passed'))
     .map(({ test }): LogbookEntry => ({ kind: 'failed', lab: lab.id, test }));
   // Only a quick run retries the recorded seed.
   const failures = !isWhole ? [] : report.seeds.kind === 'quick' ? fixed : failureEntries(lab.id, failedIn(report));
-  const entries = [...parts, ...broken, ...failures];
+  const entries = [...parts, ...broken, ...steps, ...failures];
   const fresh = parts.filter(({ isDone }) => isDone).map(({ part }) => part);
   const done = partsDone(withEntries(logbook, entries), lab.id);
   return { entries, milestone: { lab, fresh, done, nextLab: labs.find(({ id }) => id > lab.id) } };
 }
 
-/** The rule that the part's hints should be about. */
+/** The rule that the part's hints should be about, unless a step comes first. */
 function ruleToFix(report: GradeReport, part: string): string | undefined {
-  if (report.unstarted.includes(part)) return undefined;
-  const step = nextStepOf(report, part);
-  if (step?.comesFirst) return step.rule;
+  if (report.unstarted.includes(part) || isWaiting(report, part) || nextStepOf(report, part)?.comesFirst)
+    return undefined;
   const first = report.failures.find((it) => it.part === part);
   return first?.verdict === 'violated' ? first.id : undefined;
 }

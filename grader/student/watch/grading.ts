@@ -22,7 +22,7 @@ const noMore = { isWanted: false, rounds: 0, runs: 0 };
 
 /** Switches to a lab. */
 export function open(
-  before: Pick<WatchState, 'labs' | 'logbook' | 'view' | 'latestGrading'>,
+  before: Pick<WatchState, 'labs' | 'lessons' | 'logbook' | 'view' | 'latestGrading'>,
   lab: Manifest,
   part?: string,
 ): Turn {
@@ -38,6 +38,7 @@ export function open(
     more: noMore,
     chosen: undefined,
     hint: undefined,
+    isSwitched: false,
     milestone: undefined,
     notice: undefined,
     menu: undefined,
@@ -157,7 +158,7 @@ export const showEarly = (state: WatchState, outcome: Graded): WatchState => ({
 function showing(state: WatchState, outcome: Graded, chosen = stillChosen(state, outcome.report)): WatchState {
   const shown = { ...state, outcome, chosen };
   const isSame = outcome.report.sourceHash === reportOf(state)?.sourceHash && topicOf(shown)?.id === topicOf(state)?.id;
-  return withHintChecked({ ...shown, offset: isSame ? state.offset : 0 });
+  return withHintChecked({ ...shown, offset: isSame ? state.offset : 0, isSwitched: isSame && state.isSwitched });
 }
 
 const logged = (entries: readonly LogbookEntry[]): WatchEffect[] =>
@@ -178,7 +179,12 @@ function proceed(state: WatchState, report: GradeReport): Turn {
     return start({ ...state, test: undefined, notice }, 'quick');
   }
   const depth = nextDepth(state);
-  const isBusy = topics(state).some(({ kind }) => kind === 'problems' || kind === 'failure');
+  // A full run of unfinished code would only find what the remaining steps are about.
+  const isBusy = topics(state).some(({ kind, part }) =>
+    kind === 'next-step'
+      ? !(part.bonus && report.unstarted.includes(part.id))
+      : kind === 'problems' || kind === 'failure',
+  );
   if (depth === undefined || isBusy || (depth === 'more' && !state.more.isWanted))
     return { state: { ...state, more: { ...state.more, isWanted: false } }, effects: [] };
   return start(state, depth);

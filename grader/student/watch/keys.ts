@@ -10,6 +10,8 @@ import {
   isStale,
   partToPlay,
   resetChoices,
+  showsStepText,
+  stepTextOf,
   type Turn,
   topicOf,
   topics,
@@ -91,11 +93,17 @@ function topicKeys(state: WatchState): Key[] {
   const { lab } = state;
   if (topic === undefined) return [];
   const keys = hintKeys(state);
+  if (stepTextOf(state) !== undefined) {
+    const switched = { ...state, isSwitched: !state.isSwitched, hint: undefined, milestone: undefined, offset: 0 };
+    keys.push(key(['s'], showsStepText(state) ? 's see result' : 's read step', () => become(switched)));
+  }
   if (all.length > 1) {
     const place = all.findIndex(({ id }) => id === topic.id);
     const turn = (by: number) => () => {
       const next = all.at((place + by) % all.length);
-      return become(withHintChecked({ ...state, chosen: next?.id, offset: 0, milestone: undefined }));
+      return become(
+        withHintChecked({ ...state, chosen: next?.id, isSwitched: false, offset: 0, milestone: undefined }),
+      );
     };
     keys.push(key(['n', ...csi('C')], 'n next', turn(1)), key(csi('D'), undefined, turn(-1)));
   }

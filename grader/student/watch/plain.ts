@@ -2,6 +2,7 @@
 
 import { shortLab } from '../../views/reports/commands.ts';
 import { hang } from '../../views/reports/layout.ts';
+import { partScore } from '../../views/reports/overview.ts';
 import { shown, styleOf } from '../../views/reports/style.ts';
 import { notJudgedWords, scoreWords } from '../../views/reports/text.ts';
 import { keysOf } from './keys.ts';
@@ -39,7 +40,7 @@ function sectionsOf(state: WatchState): string[][] {
   const score = report &&
     !isEarly(state) && [
       `Lab ${shortLab(lab.id)}: ${scoreWords(report)}.${waiting === undefined ? '' : ` Not judged yet: ${waiting}.`}`,
-      ...report.parts.map(({ id, title, points, of }) => `Part ${id}, ${title}: ${points} of ${of}.`),
+      ...report.parts.map((part) => `Part ${part.id}, ${part.title}: ${partScore(report, part)}.`),
     ];
   const topic = topicSection(state, style, Number.POSITIVE_INFINITY);
   return [(score || []).flatMap(say), ...newsOf(state, style), topic, say(statusOf(state, false)), keys];

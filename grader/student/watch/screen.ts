@@ -4,8 +4,8 @@ import { takeColumns, widthOf, wrap } from '../../engine/trace/text.ts';
 import type { GradeReport, PartResult } from '../../grading/judge/report.ts';
 import { shortLab } from '../../views/reports/commands.ts';
 import { clip, ends, hang } from '../../views/reports/layout.ts';
-import { isWaiting } from '../../views/reports/next-step.ts';
-import { standingIn, standingOfPart, totalNotJudged, worstStanding } from '../../views/reports/overview.ts';
+import { isWaiting, stepsDone } from '../../views/reports/next-step.ts';
+import { partScore, standingIn, standingOfPart, totalNotJudged, worstStanding } from '../../views/reports/overview.ts';
 import { plural, type Standing, type Style, shown, styleOf } from '../../views/reports/style.ts';
 import { keysOf, type Scrolling } from './keys.ts';
 import { menuOf, newsOf, statusOf, topicSection } from './sections.ts';
@@ -85,12 +85,18 @@ function heading(state: WatchState, style: Style): string {
   const waiting = report === undefined ? 0 : totalNotJudged(report, false);
   const right = [
     ...(only === undefined ? [] : [`only ${only}`]),
-    ...(report === undefined || report.of === 0 ? [] : [`${report.points} of ${plural(report.of, 'point')}`]),
-    ...(report?.bonus ? [`${report.bonus} bonus`] : []),
+    ...(report === undefined ? [] : scoreOf(report)),
     ...(waiting === 0 ? [] : [`${waiting} not judged yet`]),
   ].join(', ');
   const left = `Lab ${shortLab(lab.id)} ${style.dot} ${shown(lab.title, style.unicode)}`;
   return style.ink.bold(ends(left, right, view.width, style.ellipsis).trimEnd());
+}
+
+function scoreOf(report: GradeReport): string[] {
+  const steps = stepsDone(report, false);
+  if (steps !== undefined) return [steps];
+  const points = report.of === 0 ? [] : `${report.points} of ${plural(report.of, 'point')}`;
+  return [points, stepsDone(report, true) ?? (report.bonus === 0 ? [] : `${report.bonus} bonus`)].flat();
 }
 
 function bodyOf(state: WatchState, style: Style, room: number): string[] {
@@ -112,19 +118,22 @@ function boardOf(state: WatchState, style: Style, isTall: boolean): string[] {
   if (report === undefined) return [];
   const parts = report.parts.map((part) => ({ part, marks: marksOf(state, report, part.id) }));
   const star = (bonus: boolean) => (!bonus ? '' : style.unicode ? '★' : '*');
-  const pointsOf = ({ points, of }: PartResult) => `${isEarly(state) ? '?' : points} of ${of}`;
+  const pointsOf = (part: PartResult) =>
+    isEarly(state) && !isWaiting(report, part.id) ? `? of ${part.of}` : partScore(report, part);
   if (!isTall) {
     const cells = parts.map(({ part, marks }) => {
       // The mark goes with the points, unless the tests are ahead of them.
       const isAhead = isEarly(state) || marks.some((it) => it.hasChanged);
       const standing = isAhead ? worstStanding(marks.map((it) => it.standing)) : standingOfPart(report, part);
       const isOld = isStale(state) && marks.every((it) => it.isOld || it.standing !== standing);
-      return `${part.id}${star(part.bonus)} ${markText(standing, isOld, style)} ${pointsOf(part)}`;
+      const name = `${part.id}${star(part.bonus)} ${markText(standing, isOld, style)}`;
+      // The steps of all parts would not fit on one line.
+      return isWaiting(report, part.id) && report.unstarted.includes(part.id) ? name : `${name} ${pointsOf(part)}`;
     });
     return [cells.join('    ')];
   }
   return parts.map(({ part, marks }) => {
-    const points = pointsOf(part).padStart(10);
+    const points = pointsOf(part).padStart(report.lesson?.waiting.length ? 14 : 10);
     const name = `Part ${part.id}${star(part.bonus).padEnd(1)} ${shown(part.title, style.unicode)}`;
     const shownMarks = marks.length + 20 + points.length > style.width ? [] : marks;
     const left = ends(name, '', style.width - shownMarks.length - points.length, style.ellipsis);

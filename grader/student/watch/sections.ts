@@ -11,28 +11,37 @@ import { lastPrintedLines, printedLines, undrawnLines } from '../../views/report
 import { progressWords } from '../../views/reports/progress.ts';
 import { plural, type Style, shown, styleOf } from '../../views/reports/style.ts';
 import { topicLines } from '../../views/reports/topic-lines.ts';
+import type { Topic } from '../../views/reports/topics.ts';
 import type { Graded, View } from './events.ts';
-import { hintsFor, isStale, reportOf, resetChoices, topicOf, type WatchState } from './state.ts';
+import { hintLines, stepLines } from './lesson-lines.ts';
+import {
+  hintsFor,
+  isStale,
+  lessonOf,
+  reportOf,
+  resetChoices,
+  showsStepText,
+  topicOf,
+  type WatchState,
+} from './state.ts';
 
 /** The milestone, the notice and the hint. */
 export function newsOf(state: WatchState, style: Style): string[][] {
   const { milestone, notice, hint, view } = state;
   const say = (lead: string, text: string) => hang(lead, shown(text, style.unicode), style.width);
-  const { texts: hints = [], rule } = hintsFor(state) ?? {};
+  const hints = hintsFor(state);
   const topic = topicOf(state);
-  const scope =
-    topic?.kind === 'next-step' && rule === undefined
-      ? ` (This hint is about part ${topic.part.id} as a whole. The lesson explains step ${topic.id}.)`
-      : '';
   const start = (lab: string) => (view.keys ? 'press l' : `npx lockstep watch ${lab}`);
   // Without a topic, `successLines` offers the playground.
   const play = topic && howToPlay(state);
   return [
     milestone ? milestoneLines(milestone, style, { start, play }) : [],
     notice ? say('', notice.text).map(style.ink.yellow) : [],
-    hint
+    hint && hints
       ? [
-          ...say(`Hint ${hint.level} of ${hints.length}  `, (hints[hint.level - 1] ?? '') + scope).map(style.ink.cyan),
+          ...hintLines(`Hint ${hint.level} of ${hints.texts.length}  `, hints, hint.level, state.lab.id, style).map(
+            style.ink.cyan,
+          ),
           ...whereLines(state, style),
         ]
       : [],
@@ -77,10 +86,18 @@ function reportLines(
   const topic = topicOf(state);
   const printable = shown(report, style.unicode);
   const printed = printedLines(printable, topic, style);
+  const lesson = showsStepText(state) ? lessonOf(state) : undefined;
+  const linesOf = (it: Topic) =>
+    lesson !== undefined && it.kind === 'next-step'
+      ? [
+          ...stepLines(report, it, lesson, view.diagrams ? style : { ...style, divider: '' }),
+          ...warningSection(report, style),
+        ]
+      : topicLines(report, it, { ...view, engineNotes, typeErrors });
   const lines =
     topic === undefined
       ? [...successLines(state, style), ...printed, ...warningSection(report, style)]
-      : [...topicLines(report, topic, { ...view, engineNotes, typeErrors }), ...printed];
+      : [...linesOf(topic), ...printed];
   if (topic?.kind === 'problems') return lines;
   const visible = lines.slice(0, room);
   return [

@@ -1,6 +1,7 @@
 /** The state of `watch`, and values derived from it. */
 
-import { type Hints, hintsOf } from '../../grading/course/hints.ts';
+import { type Hints, hintsOf, stepHints } from '../../grading/course/hints.ts';
+import type { Lesson } from '../../grading/course/lesson.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import type { Progress } from '../../grading/judge/api.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
@@ -12,6 +13,8 @@ import type { Depth, View, WatchEffect, WatchOutcome } from './events.ts';
 
 export interface WatchState {
   readonly labs: readonly Manifest[];
+  /** By the id of their lab. */
+  readonly lessons?: ReadonlyMap<string, Lesson> | undefined;
   readonly logbook: Logbook;
   readonly view: View;
   readonly lab: Manifest;
@@ -41,6 +44,8 @@ export interface WatchState {
   readonly chosen: string | undefined;
   /** The hint that is shown (see `Hints.id`); levels start at 1. */
   readonly hint: { readonly id: string; readonly level: number } | undefined;
+  /** The student has switched between the step's text and its result (`showsStepText`). */
+  readonly isSwitched: boolean;
   readonly milestone: Milestone | undefined;
   /** Cleared by the next key press and, unless it `lasts`, by the next save. */
   readonly notice: { readonly text: string; readonly lasts?: boolean } | undefined;
@@ -72,11 +77,26 @@ export function topicOf(state: WatchState): Topic | undefined {
 export const partToPlay = (state: WatchState): string | undefined =>
   state.milestone?.fresh.at(-1) ?? topicOf(state)?.part?.id ?? state.part;
 
+export const lessonOf = ({ lessons, lab }: WatchState): Lesson | undefined => lessons?.get(lab.id);
+
+/** The lesson's text for the topic, if that is a step. */
+export function stepTextOf(state: WatchState) {
+  const topic = topicOf(state);
+  return topic?.kind === 'next-step' ? lessonOf(state)?.steps.find(({ id }) => id === topic.id) : undefined;
+}
+
+/** A step starts with its text, and turns to its result once it has been attempted. */
+export function showsStepText(state: WatchState): boolean {
+  const topic = topicOf(state);
+  return topic?.kind === 'next-step' && stepTextOf(state) !== undefined && topic.step.isAttempted === state.isSwitched;
+}
+
 /** The hints for the topic that is shown. */
 export function hintsFor(state: WatchState): Hints | undefined {
   const topic = topicOf(state);
   const part = state.lab.parts.find(({ id }) => id === topic?.part?.id);
-  if (topic?.kind === 'next-step') return part && hintsOf(state.lab, part, topic.step.rule);
+  if (topic?.kind === 'next-step')
+    return part && (stepHints(lessonOf(state), part, topic.step) ?? hintsOf(state.lab, part, topic.step.rule));
   return part && hintsOf(state.lab, part, topic?.kind === 'failure' ? topic.id : undefined);
 }
 

@@ -17,6 +17,7 @@ import type { WatchState } from './state.ts';
 
 export interface WatchOptions {
   readonly labs: readonly Manifest[];
+  readonly lessons?: WatchState['lessons'];
   readonly lab: Manifest;
   readonly part?: string | undefined;
   readonly logbook: Logbook;
@@ -49,7 +50,7 @@ const drawMs = 30;
 
 /** Runs until the user quits and grading has stopped, then returns the final state. */
 export async function watchLab(options: WatchOptions): Promise<WatchState> {
-  const { labs, logbook, view, signal } = options;
+  const { labs, lessons, logbook, view, signal } = options;
   const queue = new EventQueue<WatchEvent>();
   const post = (event: WatchEvent) => queue.post(event);
   const performer = new Performer(options, post);
@@ -58,7 +59,7 @@ export async function watchLab(options: WatchOptions): Promise<WatchState> {
   if (signal.aborted) stop();
   options.listen?.(post);
   if (options.notice !== undefined) post({ kind: 'notice', text: options.notice });
-  let turn = open({ labs, logbook, view, latestGrading: 0 }, options.lab, options.part);
+  let turn = open({ labs, lessons, logbook, view, latestGrading: 0 }, options.lab, options.part);
   let drawing: NodeJS.Timeout | undefined;
   const draw = () => {
     clearTimeout(drawing);

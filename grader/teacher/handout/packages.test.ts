@@ -75,7 +75,7 @@ describe('a copy with every lab', () => {
   test("is tried out without the teacher's packages", () => {
     const copy = courseOf({ 'package.json': files.get('package.json') ?? '' });
     linkPackages(copy);
-    const names = ['vitest', 'typescript', 'bullmq', 'csv-parse', '@dodona/dolos-core', 'marked', '@biomejs/biome'];
+    const names = ['vitest', 'typescript', 'bullmq', 'csv-parse', '@dodona/dolos-core', 'katex', '@biomejs/biome'];
     expect(names.filter((name) => existsSync(join(copy, 'node_modules', name)))).toEqual(['vitest', 'typescript']);
   });
 });

@@ -38,7 +38,7 @@ function steps(report: GradeReport, style: Style): string[] {
     orWatch,
     step('4.', 'Play', playCommand(report.lab.id), style),
     `${' '.repeat(13)}${style.ink.dim('to see your program run, or try a challenge')}`,
-    step('  ', 'Stuck?', hintCommand(report.lab.id, first.part), style),
+    step('  ', 'Stuck?', hintCommand(report.lab.id, report.nextSteps?.[0]?.id ?? first.part), style),
   ];
 }
 

@@ -20,9 +20,17 @@ export const nextStepOf = ({ nextSteps }: GradeReport, part: string): NextStep |
 export const isWaiting = ({ lesson }: Pick<GradeReport, 'lesson'>, part: string): boolean =>
   lesson?.waiting.includes(part) ?? false;
 
-/** "3 of 6 steps" */
-export const stepCount = (steps: LessonResult['steps'], unit = 'step'): string =>
-  `${steps.filter(({ isDone }) => isDone).length} of ${plural(steps.length, unit)}`;
+/**
+ * "3 of 6 steps done", for the required parts or the bonus parts; undefined unless they are being written. It takes the
+ * place of the points, because a step that is done right can still cost points until the next one is done.
+ */
+export function stepsDone(report: Pick<GradeReport, 'lesson'>, isBonus: boolean): string | undefined {
+  const steps = report.lesson?.steps.filter(({ bonus }) => bonus === isBonus) ?? [];
+  const done = steps.filter(({ isDone }) => isDone);
+  // Nobody has to start a bonus part.
+  if (!(isBonus ? done : steps).some(({ id }) => isWaiting(report, id.charAt(0)))) return undefined;
+  return `${done.length} of ${plural(steps.length, isBonus ? 'bonus step' : 'step')} done`;
+}
 
 /** The line to open in an editor. */
 export const placeOfStep = ({ failure, todos, file }: NextStep): { file: string; line: number } =>
@@ -63,7 +71,8 @@ function checkEntries({ failure, check, isAttempted }: NextStep, engineNote: Ent
   ];
 }
 
-function workEntries({ todos, file, failure }: NextStep): Entry[] {
+/** Where the step's code goes. */
+export function workEntries({ todos, file, failure }: NextStep): Entry[] {
   const { verdict, where, because } = failure;
   // The check may also stop at a todo that an earlier step has left behind, or at one of the student's own.
   const isListed = todos.some((it) => it.file === where?.file && it.line === where.line);

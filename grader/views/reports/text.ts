@@ -27,7 +27,7 @@ import { scoreSentences } from './deductions.ts';
 import { warningSection } from './diagnostics.ts';
 import { firstSteps } from './first-steps.ts';
 import { clip, countRepeats, hang, padEnd } from './layout.ts';
-import { isWaiting, stepCount } from './next-step.ts';
+import { isWaiting, stepsDone } from './next-step.ts';
 import { openedRunLines, printedLines, undrawnLines } from './opened-run.ts';
 import { hasRules, overview, totalNotJudged } from './overview.ts';
 import { plainPage, plural, type Standing, type Style, shown, styleOf, type TextOptions } from './style.ts';
@@ -309,19 +309,12 @@ export function notJudgedWords(report: GradeReport): string | undefined {
   return [...words(false, 'point'), ...words(true, 'bonus point')].join(' and ') || undefined;
 }
 
-/**
- * Counts steps instead of points while the lesson is under way, because a step that is done right can still cost points
- * until the next one is done. Omits "0 of 0 points" when only a bonus part was requested.
- */
+/** Counts steps while the lesson is under way. Omits "0 of 0 points" when only a bonus part was requested. */
 export function scoreWords(report: Pick<GradeReport, 'points' | 'of' | 'bonus' | 'bonusOf' | 'lesson'>): string {
-  const { points, of, bonus, bonusOf, lesson } = report;
-  const waits = ({ id }: { id: string }) => isWaiting(report, id.charAt(0));
-  const required = lesson?.steps.filter((step) => !step.bonus) ?? [];
-  if (required.some(waits)) return `${stepCount(required)} done`;
-  const optional = lesson?.steps.filter((step) => step.bonus) ?? [];
-  const bonusWords = optional.some((step) => step.isDone && waits(step))
-    ? stepCount(optional, 'bonus step')
-    : `${bonus} of ${plural(bonusOf, 'bonus point')}`;
+  const { points, of, bonus, bonusOf } = report;
+  const steps = stepsDone(report, false);
+  if (steps !== undefined) return steps;
+  const bonusWords = stepsDone(report, true) ?? `${bonus} of ${plural(bonusOf, 'bonus point')}`;
   if (of === 0 && bonusOf > 0) return bonusWords;
   return `${points} of ${plural(of, 'point')}${bonusOf === 0 ? '' : `, and ${bonusWords}`}`;
 }

@@ -57,7 +57,7 @@ export function topicLines(given: GradeReport, givenTopic: Topic, options: Topic
     case 'next-step':
       return [
         ...first,
-        headerOf(...(topic.part.bonus ? ['optional'] : []), stepWords(topic.step)),
+        stepHeader(topic, style),
         ...labelled(`Step ${topic.step.id}`, topic.step.title, style),
         ...linesOf(claim),
         ...(report.unstarted.includes(topic.part.id)
@@ -81,6 +81,9 @@ export function topicLines(given: GradeReport, givenTopic: Topic, options: Topic
       return topic satisfies never;
   }
 }
+
+export const stepHeader = ({ part, step }: Extract<Topic, { kind: 'next-step' }>, style: Style): string =>
+  header([`Part ${part.id}`, ...(part.bonus ? ['optional'] : []), stepWords(step)].join(` ${style.dot} `), style);
 
 /** The run of a step's check. */
 function checkLines(run: Counterexample | null, style: Style, options: TopicOptions): string[] {

@@ -235,9 +235,8 @@ const openedTest = ({ run }: GradeReport): string | undefined => (run?.isNamed ?
  * its first step.
  */
 function itemsOf(report: GradeReport, wanted: string | undefined): Item[] {
-  const isListed = () => !isUntouched(report);
   const items: Item[] = topicsOf(report)
-    .filter((it, place) => place === 0 || it.id === wanted || isListed(it))
+    .filter((it, place) => place === 0 || it.id === wanted || !isUntouched(report))
     .map((topic) => ({ ...summaryOf(report, topic), id: topic.id, topic, run: runOfTopic(report, topic) }));
   const { run } = report;
   if (run?.isNamed) {
