@@ -36,8 +36,13 @@ function eventsOf(move: Move, { latestGrading }: WatchState): WatchEvent[] {
 }
 
 /** `effects`: those of the last event. */
-export function play(moves: readonly Move[], changes: Partial<View> = {}, logbook = '') {
-  let turn = open({ labs, logbook, view: { ...view, ...changes }, latestGrading: 0 }, sampleManifest);
+export function play(
+  moves: readonly Move[],
+  changes: Partial<View> = {},
+  logbook = '',
+  { lab, lessons }: Pick<WatchState, 'lab' | 'lessons'> = { lab: sampleManifest },
+) {
+  let turn = open({ labs, lessons, logbook, view: { ...view, ...changes }, latestGrading: 0 }, lab);
   const states = [turn.state];
   for (const move of moves)
     for (const event of eventsOf(move, turn.state)) {

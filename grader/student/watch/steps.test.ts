@@ -1,59 +1,59 @@
-/** What `watch` shows of a half-finished program, in a window of 80 × 24. */
+/** What `watch` shows of a half-finished program. */
 import { expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
 import { inEveryHandler } from '#dev/printing';
+import { loadLesson } from '../../grading/loader/load-lesson.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
-import { brokenRule } from '../../grading/loader/logbook.ts';
+import { currentStep } from '../../grading/loader/logbook.ts';
+import type { ProgramSource } from '../../grading/loader/read-program.ts';
 import { plainPage } from '../../views/reports/style.ts';
 import { renderText } from '../../views/reports/text.ts';
+import type { View } from './events.ts';
 import { plainRenderer } from './plain.ts';
-import { play, quick } from './play.fixture.ts';
+import { type Move, play, quick } from './play.fixture.ts';
 import { screen } from './screen.ts';
-import { hintsFor } from './state.ts';
 
 const short = { quick: true, failFast: true, longTests: [] };
-const addTodo = (id: string): [string, string] => [
-  'export class',
-  `import { todo } from '#contract'; () => todo('${id}: x'); export class`,
-];
+const lab = loadManifest('00-warm-up');
+const lessons = new Map([[lab.id, loadLesson(lab.id)]]);
+const { programOf, reportOf } = gradingOf(lab.id);
+const gradedOf = async (source: ProgramSource) => ({
+  ...quick({}),
+  report: await reportOf({ program: inEveryHandler(programOf(source), "console.log('HERE')"), ...short }),
+});
+const untried = await gradedOf({ kind: 'before-step', id: 'B1' });
+const slipped = await gradedOf({ kind: 'mistake', id: 'B1: Setting the timer only once' });
 
-const jobs = gradingOf('09-mapreduce-gfs-bigtable');
-const threeSteps = jobs.programOf({ kind: 'before-step', id: 'A4' }, { 'worker.ts': [addTodo('A4')] });
-const report = await jobs.reportOf({ program: inEveryHandler(threeSteps, "console.log('HERE')"), part: 'A', ...short });
-const graded = { ...quick({}), report };
+const watch = (moves: Move[], changes: Partial<View> = {}) => play(moves, changes, '', { lab, lessons });
+const textAfter = (...moves: Move[]) => screen(watch(moves, { height: 99 }).state).join('\n');
 
-test('a printed line is in view with the next step, however little of the diagram is', () => {
-  for (const height of [14, 18, 24, 32, 50]) {
-    const text = screen(play([graded], { height }).state).join('\n');
+test.each([untried, slipped])('a printed line is in view with the step, however little of the diagram is', (graded) => {
+  for (const height of [18, 24, 32, 50]) {
+    const text = screen(watch([graded], { height }).state).join('\n');
     expect(text).toContain('HERE');
-    expect(text).toContain('Next: A4');
+    expect(text).toContain('B1');
   }
-  expect(plainRenderer()(play([graded], { diagrams: false }).state)).toContain('HERE');
+  expect(plainRenderer()(watch([graded], { diagrams: false }).state)).toContain('HERE');
 });
 
-test('a hint that is not about the step says so', () => {
-  expect(
-    screen(play([graded, 'h']).state)
-      .join(' ')
-      .replace(/ +/g, ' '),
-  ).toContain('The lesson explains step A4');
+test('a step shows its text until it is attempted, and s switches between its text and its result', () => {
+  expect(textAfter(untried)).toMatch(/1 of 4 steps done.*Next: B1.*Uses:/s);
+  expect(textAfter(untried, 's')).not.toContain('Uses:');
+  expect(textAfter(slipped)).toMatch(/B1 does not work yet.*Problem/s);
+  expect(textAfter(slipped, 's')).toContain('Uses:');
 });
 
-test.each([
-  ['B2', 'id, ticket });', 'late-answers-are-told-once'],
-  ['A1', 'id, ticket: 99 });', 'answer-matches'],
-])('the hints for step %s are about the rule that its check violates', async (id, output, rule) => {
-  const lab = loadManifest('00-warm-up');
-  const { programOf, reportOf } = gradingOf(lab.id);
-  const program = programOf(
-    { kind: 'before-step', id: 'B2' },
-    { 'client.ts': [addTodo(id), ['id, ticket });', output]] },
-  );
-  const { state } = play([{ ...graded, report: await reportOf({ program, part: id.charAt(0), ...short }) }]);
-  expect(hintsFor({ ...state, lab })?.rule).toBe(rule);
-  expect(brokenRule(state.logbook, state.lab.id, id.charAt(0))).toBe(rule);
+test('the first hint is about the mistake, and the logbook remembers that for `hint`', () => {
+  const about = 'Setting the timer only once';
+  expect(textAfter(slipped, 'h')).toMatch(new RegExp(`Hint 1 of \\d +${about}`));
+  expect(textAfter(untried, 'h')).not.toContain(about);
+  expect(currentStep(watch([slipped]).state.logbook, lab.id, 'B')).toEqual({ id: 'B1', about });
+});
+
+test('no full run follows while a required step is left', () => {
+  expect(watch([untried]).grading).toBeUndefined();
 });
 
 test('--show accepts the next step', () => {
-  expect(renderText(report, { ...plainPage, show: 'A4' })).not.toContain('not among');
+  expect(renderText(untried.report, { ...plainPage, show: 'B1' })).not.toContain('not among');
 });

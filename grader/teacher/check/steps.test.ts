@@ -4,32 +4,44 @@ import { describe, expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
 import { stepTodosIn } from '../../grading/course/lesson-steps.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import type { Program } from '../../grading/loader/program.ts';
 import type { ProgramSource } from '../../grading/loader/read-program.ts';
+import { headlineOf } from '../../views/reports/headline.ts';
+import { testWords } from '../../views/reports/overview.ts';
 import { plainPage } from '../../views/reports/style.ts';
 import { renderText } from '../../views/reports/text.ts';
 import { topicsOf } from '../../views/reports/topics.ts';
+import { checkAccepted, checkMistake, checkProgress } from './check-steps.ts';
+import type { LabCheck } from './lab-check.ts';
 
 const short = { quick: true, failFast: true, longTests: [] };
 const before = (id: string): ProgramSource => ({ kind: 'before-step', id });
 const importsTodo: [string, string] = ['{ Node,', '{ Node, todo,'];
 const textOf = (report: GradeReport) => renderText(report, plainPage);
 
-describe('in lab 09', () => {
-  const { programOf, reportOf } = gradingOf('09-mapreduce-gfs-bigtable');
+describe('in the Raft labs', () => {
+  const election = gradingOf('05-raft-election');
 
-  test('three steps done lead to the fourth, although no run reaches its todo', async () => {
-    const program = programOf(before('A4'), {
-      'worker.ts': [importsTodo, ['this.collect(message)', "todo('A4: collect the parts')"]],
-    });
-    const text = textOf(await reportOf({ program, part: 'A', ...short }));
-    expect(text).toMatch(/A1 to A3 work\. Next: A4\..*Shuffle.*sent no `fetch`.*worker\.ts:\d+\s+collect the parts/s);
-    expect(text).not.toMatch(/failed|failing|Likely cause|not written anything/);
+  test('a step that is unsafe without the next one does not undo the part before it', async () => {
+    // Until B3, nothing stops the heartbeats of a former leader.
+    const program = election.programOf(before('B3'));
+    const report = await election.reportOf({ program, ...short });
+    expect(report.parts[0]?.cap?.cause).toBe('safety');
+    expect(topicsOf(report).map(({ id }) => id)).toEqual(['B3']);
+    expect(textOf(report)).toMatch(/8 of 11 steps done.*Next: B3.*Part A.*tested after part B/s);
+    expect(textOf(report)).not.toMatch(/✘ Part|unsafe/);
+
+    const full = await election.reportOf({ program, longTests: [] });
+    expect(textOf(full)).toMatch(/\d+ of 100 points.*✘ Part A.*unsafe/s);
   });
 
-  test('another design that passes its tests hears nothing of the check that it fails', async () => {
-    const program = programOf({ kind: 'alternative', id: 'lazy' });
-    expect((await reportOf({ program, part: 'B', onlySteps: true })).nextSteps).toHaveLength(1);
-    expect((await reportOf({ program, part: 'B', ...short })).nextSteps).toBeUndefined();
+  test('code that has only been carried over shows no failures', async () => {
+    const { programOf, reportOf } = gradingOf('06-raft-replication');
+    const report = await reportOf({ program: programOf(before('A1')), ...short });
+    expect(headlineOf(report)).toEqual({ standing: 'todo', text: expect.stringMatching(/^Next: A1/) });
+    expect(testWords(report)).not.toContain('failed');
+    expect(topicsOf(report)).toHaveLength(1);
   });
 });
 
@@ -46,24 +58,55 @@ describe('in lab 00', () => {
     for (const text of ['B1: its own', 'A1: earlier', 'mine']) expect(await nextWith(text)).toBe('B1');
   });
 
-  test('a step that is done wrongly stays next', async () => {
-    const program = edited(before('B2'), ['this.ask(id);', "this.send('s', { type: 'ask', id });"]);
-    const [next] = (await reportOf({ program, part: 'B', ...short })).nextSteps ?? [];
-    expect(next).toMatchObject({ id: 'B1', failure: { because: expect.stringContaining('not a third time') } });
+  const forgetsTimer = { kind: 'mistake', id: 'B1: Setting the timer only once' } as const;
+  const ids = ['A1', 'B1', 'B2', 'C1', 'D1', 'D2'];
+
+  /** The problems that `run` reports, if it is given `instead` of the program that it asks for. */
+  async function problemsOf(run: (check: Omit<LabCheck, 'tests'>) => Promise<void>, instead?: ProgramSource) {
+    const problems: string[] = [];
+    await run({
+      manifest: loadManifest('00-warm-up'),
+      isFull: true,
+      grade: (source, asked) => reportOf({ program: programOf(instead ?? source), ...asked, ...short }),
+      say: (ok, text) => ok || problems.push(text),
+    });
+    return problems.join('\n');
+  }
+
+  test.each([...ids.keys()])('after %i steps, one step is next and nothing fails', async (count) => {
+    expect(await problemsOf((check) => checkProgress(check, ids, count))).toBe('');
   });
 
+  test('`check` notices a program that is not where the lesson says', async () => {
+    const afterA1 = (check: Omit<LabCheck, 'tests'>) => checkProgress(check, ids, 1);
+    expect(await problemsOf(afterA1, before('B2'))).toContain('B1 should be next, but B2 is next');
+    expect(await problemsOf(afterA1, forgetsTimer)).toContain('looks like a failed attempt');
+    const other = { id: 'B1: Other', step: 'B1', title: 'Other', edits: [] };
+    expect(await problemsOf((check) => checkMistake(check, other), forgetsTimer)).toContain('its first hint is');
+    expect(await problemsOf(checkAccepted, forgetsTimer)).toContain('it fails step-b1');
+  });
+
+  test('a failed attempt looks different from no attempt, even if its todo is still there', async () => {
+    const headline = async (program: Program) => headlineOf(await reportOf({ program, ...short }));
+    const failed = { standing: 'failed', text: expect.stringMatching(/^B1 does not work yet\. c1 /) };
+    expect(await headline(edited(before('B1')))).toEqual({ standing: 'todo', text: 'Next: B1. Ask again' });
+    expect(await headline(edited(forgetsTimer))).toEqual(failed);
+    expect(await headline(edited(forgetsTimer, ['export class', "() => todo('B1: x'); export class"]))).toEqual(failed);
+  });
+
+  const reportsTwice = () => edited(before('B2'), ["todo('B2:", "Boolean('"]);
+
   test('a program without todos sees its counterexample first', async () => {
-    const report = await reportOf({ program: edited(before('B2')), part: 'B', ...short });
-    expect(topicsOf(report)[0]?.kind).toBe('failure');
+    const solution = programOf({ kind: 'solution' });
+    const files = new Map(solution.files).set('client.ts', reportsTwice().files.get('client.ts') ?? '');
+    const report = await reportOf({ program: { ...solution, files }, part: 'B', ...short });
     expect(textOf(report)).toMatch(/^Part B · \S+ · counterexample/m);
   });
 
-  test('a mistake in a finished part comes before the next step of a later one', async () => {
-    const skeleton = programOf({ kind: 'skeleton' });
-    const files = new Map(skeleton.files).set('client.ts', edited(before('B2')).files.get('client.ts') ?? '');
-    const topics = topicsOf(await reportOf({ program: { ...skeleton, files }, ...short }));
-    expect(topics[0]).toMatchObject({ part: { id: 'B' }, failure: { counterexample: expect.anything() } });
-    expect(topics.flatMap(({ kind, id }) => (kind === 'next-step' ? id : []))).toEqual(['B2', 'C1', 'D1']);
+  test("a part's last step comes before its failures, and the later parts have no step yet", async () => {
+    const [first, ...others] = topicsOf(await reportOf({ program: reportsTwice(), ...short }));
+    expect(first).toMatchObject({ id: 'B2', step: { isAttempted: true } });
+    expect(new Set(others.map(({ kind }) => kind))).toEqual(new Set(['failure']));
   });
 
   test('a check can be run by name, and earns nothing', async () => {

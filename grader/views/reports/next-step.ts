@@ -1,5 +1,5 @@
 /** Says how far a program has got in the lesson, and what its next step still lacks. */
-import type { GradeReport, LessonResult, NextStep } from '../../grading/judge/report.ts';
+import type { GradeReport, NextStep } from '../../grading/judge/report.ts';
 import { gradeCommand, lessonPath } from './commands.ts';
 import { causeEntries, labelOf } from './counterexample.ts';
 import { type Entry, entry } from './entries.ts';
