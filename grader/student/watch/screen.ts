@@ -82,7 +82,7 @@ function heading(state: WatchState, style: Style): string {
   const report = isEarly(state) ? undefined : reportOf(state);
   const only = test ?? (part === undefined ? undefined : `part ${part}`);
   // There is no room to count the bonus points that have not been judged.
-  const waiting = report === undefined ? 0 : totalNotJudged(report, false);
+  const waiting = report === undefined || stepsDone(report, false) ? 0 : totalNotJudged(report, false);
   const right = [
     ...(only === undefined ? [] : [`only ${only}`]),
     ...(report === undefined ? [] : scoreOf(report)),

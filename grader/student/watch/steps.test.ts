@@ -13,7 +13,7 @@ import { plainRenderer } from './plain.ts';
 import { type Move, play, quick } from './play.fixture.ts';
 import { screen } from './screen.ts';
 
-const short = { quick: true, failFast: true, longTests: [] };
+const short = { quick: true, failFast: true, longTests: [], opensRun: true };
 const lab = loadManifest('00-warm-up');
 const lessons = new Map([[lab.id, loadLesson(lab.id)]]);
 const { programOf, reportOf } = gradingOf(lab.id);

@@ -42,6 +42,7 @@ describe('in the Raft labs', () => {
     expect(headlineOf(report)).toEqual({ standing: 'todo', text: expect.stringMatching(/^Next: A1/) });
     expect(testWords(report)).not.toContain('failed');
     expect(topicsOf(report)).toHaveLength(1);
+    expect(textOf(report)).toMatch(/Write +\S.*server\.ts:\d+/);
   });
 });
 
@@ -88,7 +89,7 @@ describe('in lab 00', () => {
 
   test('a failed attempt looks different from no attempt, even if its todo is still there', async () => {
     const headline = async (program: Program) => headlineOf(await reportOf({ program, ...short }));
-    const failed = { standing: 'failed', text: expect.stringMatching(/^B1 does not work yet\. c1 /) };
+    const failed = { standing: 'failed', text: expect.stringMatching(/^B1 does not work yet\. .*did not ask again/) };
     expect(await headline(edited(before('B1')))).toEqual({ standing: 'todo', text: 'Next: B1. Ask again' });
     expect(await headline(edited(forgetsTimer))).toEqual(failed);
     expect(await headline(edited(forgetsTimer, ['export class', "() => todo('B1: x'); export class"]))).toEqual(failed);

@@ -24,9 +24,18 @@ export function firstSteps(report: GradeReport, style: Style): string[] {
   return lines;
 }
 
+type Todo = Pick<Failure, 'part' | 'where' | 'because'>;
+
+/** Code that was carried over from an earlier lab does not call the first step's method yet. */
+function firstTodo({ nextSteps: [step] = [], failures }: GradeReport): Todo | undefined {
+  if (step?.failure.verdict === 'todo') return step.failure;
+  const [todo] = step?.todos ?? [];
+  if (step !== undefined && todo !== undefined) return { part: step.part, where: todo, because: todo.text };
+  return failures.find(({ verdict }) => verdict === 'todo');
+}
+
 function steps(report: GradeReport, style: Style): string[] {
-  const failures = [...(report.nextSteps ?? []).slice(0, 1).map(({ failure }) => failure), ...report.failures];
-  const first = failures.find(({ verdict }) => verdict === 'todo');
+  const first = firstTodo(report);
   if (first === undefined) return [];
   const run = `npx lockstep grade ${shortLab(report.lab.id)} --part ${first.part}`;
   const watch = `npx lockstep watch ${shortLab(report.lab.id)}`;
@@ -45,7 +54,7 @@ function steps(report: GradeReport, style: Style): string[] {
 const step = (number: string, verb: string, text: string, style: Style): string =>
   `  ${number} ${padEnd(verb, 6)}  ${style.ink.cyan(text)}`;
 
-function write(report: GradeReport, first: Failure, style: Style): string[] {
+function write(report: GradeReport, first: Todo, style: Style): string[] {
   const lead = ' '.repeat(13);
   const what = todoText(first.because);
   return [

@@ -300,8 +300,9 @@ function standInSentences({ hasStandIns, tests, unstarted, seeds, asked }: Grade
 export const STAND_INS =
   'Some tests run our nodes alongside yours when your teacher grades. Here, yours play both roles.';
 
-/** "3 points and 2 bonus points". Undefined if everything has been judged. */
+/** "3 points and 2 bonus points". Undefined if everything has been judged, or if the score counts steps. */
 export function notJudgedWords(report: GradeReport): string | undefined {
+  if (stepsDone(report, false) !== undefined) return undefined;
   const words = (isBonus: boolean, unit: string) => {
     const sum = totalNotJudged(report, isBonus);
     return sum === 0 ? [] : [plural(sum, unit)];

@@ -11,7 +11,7 @@ export const isUnstarted = (report: GradeReport, part: PartResult): boolean => r
 export function isUntouched(report: GradeReport): boolean {
   const first = report.parts.find((part) => testsOfPart(report, part).length > 0);
   if (first === undefined || report.points + report.bonus > 0 || !isUnstarted(report, first)) return false;
-  if (report.nextSteps?.some(({ done }) => done.length > 0)) return false;
+  if (report.nextSteps?.some(({ part }) => !report.unstarted.includes(part))) return false;
   return report.tests.every(({ verdict }) => ['todo', 'violated', 'not-established'].includes(verdict));
 }
 
@@ -20,7 +20,7 @@ export const todosOf = (report: GradeReport, part: Pick<PartResult, 'id'>): Fail
   report.failures.filter((it) => it.verdict === 'todo' && it.part === part.id);
 
 /** Where to write what the Todo asks for. */
-export const todoPlace = ({ lab, program }: GradeReport, { where }: Failure): string =>
+export const todoPlace = ({ lab, program }: GradeReport, { where }: Pick<Failure, 'where'>): string =>
   where === null ? lessonPath(lab.id) : `${sourceFolder(lab.id, program)}/${where.file}:${where.line}`;
 
 /** "Still to do: part A: the rules IR1 and IR2." → "the rules IR1 and IR2" */
