@@ -10,7 +10,7 @@ export function renderedFiles(root: string): Served['siteFile'] {
   return async (path) => {
     const site = await import('../../teacher/site/publisher.ts');
     publisher ??= new site.Publisher(root);
-    if (build === undefined || path.endsWith('.html')) {
+    if (build === undefined || path.endsWith('.html') || path.endsWith('-lesson.json')) {
       publisher.forget();
       build = publisher.open({ readers: 'instructors', day: publisher.dayOf() });
     }

@@ -55,7 +55,8 @@ export async function labFiles(lab: string): Promise<SiteFiles> {
   const page = labPage(built, {
     title: lab,
     course: 'Course',
-    lesson: '',
+    lesson: { reader: 'page', introduction: '', parts: [], steps: [], ending: '' },
+    plainLesson: '',
     hasNotes: false,
     labs: [lab],
     parts: undefined,

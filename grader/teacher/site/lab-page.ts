@@ -4,6 +4,7 @@
  */
 
 import type { SiteLabData } from '../../web/editor/lab-data.ts';
+import type { LessonData } from '../../web/lab/lesson-data.ts';
 import { labShell } from '../../web/lab/page.ts';
 import { dataScript, headOf } from '../../web/page/document.ts';
 import type { BuiltLab } from './lab-assets.ts';
@@ -14,7 +15,9 @@ export interface LabPlace {
   /** HTML. */
   readonly title: string;
   readonly course: string;
-  readonly lesson: string;
+  readonly lesson: LessonData;
+  /** HTML: the whole lesson, for a browser without JavaScript. */
+  readonly plainLesson: string;
   readonly hasNotes: boolean;
   /** The ids of the labs on the site. */
   readonly labs: readonly string[];
@@ -22,9 +25,8 @@ export interface LabPlace {
   readonly parts: readonly string[] | undefined;
 }
 
-const introduction = (hasHiddenTests: boolean): string =>
-  `<p class="card">You can do this lab right here, with nothing to install. Where the lesson says to save or to run
-<code>watch</code>, press <b>Grade</b>. Underlined commands work with a click. Your code stays in this browser, so
+const welcome = (hasHiddenTests: boolean): string =>
+  `<p class="card">You can do this lab right here, with nothing to install. Your code stays in this browser, so
 download it from the <b>Files</b> menu to hand it in.${
     hasHiddenTests ? '' : ' This site has only the public tests. Your teacher also runs hidden tests.'
   }</p>`;
@@ -32,8 +34,9 @@ download it from the <b>Files</b> menu to hand it in.${
 /** The page at labs/ID.html. */
 export function labPage({ data: built, hasHiddenTests }: BuiltLab, place: LabPlace): string {
   const { title, course, hasNotes, labs, parts = built.manifest.parts.map(({ id }) => id) } = place;
-  const data: SiteLabData = { ...built, site: '../', hasNotes, labs, parts };
-  const lesson = place.lesson.replace('</h1>', () => `</h1>${introduction(hasHiddenTests)}`);
+  const introduction = place.lesson.introduction.replace('</h1>', `</h1>${welcome(hasHiddenTests)}`);
+  const lesson = { ...place.lesson, introduction };
+  const data: SiteLabData = { ...built, lesson, site: '../', hasNotes, labs, parts };
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -42,7 +45,7 @@ ${headOf(`${title} · ${course}`, { loadsFiles: true, runsPrograms: true })}
 <script defer src="../assets/editor/page.js?v=${data.version}"></script>
 </head>
 <body>
-${labShell(data, `<a class="home" href="../index.html">${course}</a>`, lesson)}
+${labShell(data, `<a class="home" href="../index.html">${course}</a>`, `<noscript>${place.plainLesson}</noscript>`)}
 ${dataScript(data)}
 </body>
 </html>

@@ -189,21 +189,23 @@ export interface LabMention {
   readonly part: string;
 }
 
+/** A paragraph of links to the sections that mention this part; '' if there are none. */
+export function notesOnPart(handout: Handout, part: string, mentions: readonly LabMention[]): string {
+  const sections = mentions
+    .filter((it) => it.part === part)
+    .map(
+      ({ note, section }) =>
+        `<a href="${hrefOf(handout.page, note.page)}#${section.id}">${section.text}` +
+        `${note.chapter === handout.chapter ? '' : ` (${shortLab(note.chapter)})`}</a>`,
+    );
+  return sections.length === 0 ? '' : `<p class="forms">In the notes: ${[...new Set(sections)].join(' · ')}</p>`;
+}
+
 /** Each part of the lab links back to the sections that mention it. */
 export function handoutText(handout: Page<Handout>, mentions: readonly LabMention[]): string {
   const main = bodyOf(handout).map((html) => {
     const part = /^<h\d[^>]*>Part ([A-Z])\b/.exec(html)?.[1];
-    if (part === undefined) return html;
-    const sections = mentions
-      .filter((it) => it.part === part)
-      .map(
-        ({ note, section }) =>
-          `<a href="${hrefOf(handout.page, note.page)}#${section.id}">${section.text}` +
-          `${note.chapter === handout.chapter ? '' : ` (${shortLab(note.chapter)})`}</a>`,
-      );
-    const back =
-      sections.length === 0 ? '' : `<p class="forms">In the notes: ${[...new Set(sections)].join(' · ')}</p>`;
-    return `<span id="part-${part}"></span>${html}${back}`;
+    return part === undefined ? html : `<span id="part-${part}"></span>${html}${notesOnPart(handout, part, mentions)}`;
   });
   return main.join('\n');
 }

@@ -2,12 +2,14 @@
  * One build of one edition. It is a list of steps, each of which makes some of the site's files. A whole build takes
  * all steps, and a request for one file takes only the step that makes it, so both give the same bytes.
  */
+import { lessonFor } from '../../grading/course/lesson.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import type { Playground } from '../../grading/course/playground.ts';
 import { APPENDIX } from '../../grading/loader/chapters.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { kitOf } from '../../grading/loader/root.ts';
 import { shortLab } from '../../views/reports/commands.ts';
+import { lessonDataPath } from '../../web/lab/lesson-data.ts';
 import { messageOf } from '../../web/playground/load-lab.ts';
 import { COURSE_FILE } from '../course/entries.ts';
 import { type Assets, siteAssets } from './assets.ts';
@@ -17,6 +19,7 @@ import { homePage, type ShownRun } from './home.ts';
 import { type BuiltLab, buildLab, editorAssets, workerPaths } from './lab-assets.ts';
 import { labPage } from './lab-page.ts';
 import { leaksIn } from './leaks.ts';
+import { lessonData, withAllPassages } from './lesson.ts';
 import { type Rendered, render, titleOf } from './markdown.ts';
 import { Once } from './once.ts';
 import { brokenAnchors, lagOf, mistranslations } from './page-checks.ts';
@@ -231,10 +234,11 @@ export class SiteBuild {
     }));
   }
 
-  /** Replaces each released lesson with a page to work in. */
+  /** Replaces each released lesson with a page to work in. In a student copy, `play` serves that page. */
   private planEditor(): Step[] {
-    const { editor = 'none' } = this.edition;
+    const { editor } = this.edition;
     const lessons = this.site.handouts.filter(({ kind, isReleased }) => kind === 'lesson' && isReleased);
+    if (editor === undefined) return lessons.map((it) => this.localLessonStep(it));
     if (editor === 'none' || lessons.length === 0) return [];
     const labs = lessons.map(({ lab }) => lab);
     const labStep = (lesson: pages.Listed<pages.Handout>): Step => ({
@@ -242,6 +246,13 @@ export class SiteBuild {
       make: () => this.labFiles(lesson, labs),
     });
     return [...assetSteps(editorAssets), ...lessons.map(labStep)];
+  }
+
+  private localLessonStep(handout: pages.Listed<pages.Handout>): Step {
+    return fileStep(lessonDataPath(handout.lab), async () => {
+      await this.page(handout); // so that `file` finds its images at once
+      return JSON.stringify(lessonData(handout, 'terminal', this.mentionsOf(handout.lab), this.around(handout)));
+    });
   }
 
   /** `labs`: the ids of the labs on the site. */
@@ -259,8 +270,10 @@ export class SiteBuild {
     }
     for (const [path, text] of lab.sources) this.code.set(path, text);
     const hasNotes = this.site.notes.some(({ chapter, isReleased }) => chapter === handout.chapter && isReleased);
-    const lesson = pages.handoutText(await this.page(handout), this.mentionsOf(id));
-    const html = labPage(lab, { title, course: this.site.home.title, parts, hasNotes, labs, lesson });
+    const mentions = this.mentionsOf(id);
+    const plainLesson = pages.handoutText(await this.page(handout), mentions);
+    const lesson = lessonData(handout, 'page', mentions, this.around(handout));
+    const html = labPage(lab, { title, course: this.site.home.title, parts, hasNotes, labs, plainLesson, lesson });
     return new Map([[handout.page, html], ...lab.assets]);
   }
 
@@ -368,18 +381,31 @@ export class SiteBuild {
 
   private render(source: Source, around: Surroundings): Rendered {
     const { showsAnswers, isForInstructors, runsChallenges, figures } = around;
-    const settings = [showsAnswers, isForInstructors, runsChallenges];
+    const settings = [showsAnswers, isForInstructors, runsChallenges, this.edition.editor];
     const key = JSON.stringify([source, settings, [...around.pages]]);
     // The partial rendering of `mentionsOf` must not evict the complete one.
     const variant = JSON.stringify([source.file, figures === noFigures, [...around.playgrounds.keys()]]);
     const known = this.shared.rendered.get(variant);
-    const result = known?.key === key && known.figures === figures ? known.result : render(source, around);
+    const result = known?.key === key && known.figures === figures ? known.result : this.renderAnew(source, around);
     this.shared.rendered.set(variant, { key, figures, result });
     return result;
+  }
+
+  /** A lesson is rendered for this edition's reader, but the passages for both readers are checked. */
+  private renderAnew(source: Source, around: Surroundings): Rendered {
+    if (!isLesson(source)) return render(source, around);
+    const { editor = 'none' } = this.edition;
+    const text = lessonFor(source.text, editor === 'none' ? 'terminal' : 'page');
+    const { problems, links } = render({ ...source, text: withAllPassages(source.text) }, around);
+    const shown = render({ ...source, text }, around);
+    // A link for the other reader may lead to a heading that only they have.
+    const own = links.filter(({ file, anchor }) => shown.links.some((it) => it.file === file && it.anchor === anchor));
+    return { ...shown, problems, links: own };
   }
 }
 
 const isNote = (source: Source): source is Note => 'front' in source;
+const isLesson = (source: Source): boolean => 'kind' in source && source.kind === 'lesson';
 const numberOf = ({ chapter }: Note): string => (chapter === APPENDIX ? 'A' : String(Number(shortLab(chapter))));
 
 const fileStep = (path: string, make: () => Promise<string | Uint8Array>): Step => ({

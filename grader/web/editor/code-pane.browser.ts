@@ -60,8 +60,14 @@ export class CodePane {
   }
 
   reveal({ file, line }: Place): void {
+    this.turnTo(file, line);
+    if (this.editor.file === file) this.editor.focus();
+  }
+
+  /** Like `reveal`, but it leaves the focus alone. Default: the line that the cursor is on. */
+  turnTo(file: string, line?: number): void {
     this.open(file);
-    if (this.editor.file === file) this.editor.reveal(line);
+    if (this.editor.file === file && line !== undefined) this.editor.reveal(line);
   }
 
   say(...notices: string[]): void {

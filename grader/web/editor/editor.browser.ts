@@ -61,6 +61,9 @@ export class Editor {
     const line = lineOf(this.view.state.doc, number);
     const anchor = line.from + Math.max(0, line.text.search(/\S/));
     this.view.dispatch({ selection: { anchor }, effects: EditorView.scrollIntoView(anchor, { y: 'center' }) });
+  }
+
+  focus(): void {
     this.view.focus();
   }
 

@@ -6,6 +6,7 @@ import * as checked from '../../grading/judge/checked.ts';
 import type { Program } from '../../grading/loader/program.ts';
 import { handInOf, mayBeOwnPath, programFiles, withStandIns } from '../../grading/loader/program-files.ts';
 import { readerOf, type SoughtLab } from '../../grading/work/lab.ts';
+import type { LessonData } from '../lab/lesson-data.ts';
 import type { Files, LabPageData } from '../lab/page-data.ts';
 
 /** A class or function that the program must export. */
@@ -15,6 +16,7 @@ export interface Entry {
 }
 
 export interface SiteLabData extends LabPageData {
+  readonly lesson: LessonData;
   /** The ids of the parts that the course assigns. */
   readonly parts: readonly string[];
   /** The ids of the labs on the site. */

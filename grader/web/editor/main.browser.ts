@@ -37,7 +37,7 @@ const diagnosed = new WeakMap<Files, Promise<Found>>();
 
 const page = new LabPage(data, {
   hasFiles: false,
-  welcome: `Write the code for the lesson's first step. Then press Grade, or ${GRADE_KEY}.`,
+  welcome: 'Not graded yet.',
   code: async () => (await workers.own('playground.js')).text(),
   graphOf: (challenge) => workers.own(`graphs/${challenge}.json.gz`),
   async grade(request, signal, onProgress) {
@@ -49,6 +49,8 @@ const page = new LabPage(data, {
   },
   diagnose: diagnoseProgram,
   reveal: (place) => code.reveal(place),
+  files: () => work.files,
+  turnTo: (file, line) => code.turnTo(file, line),
   onPlayground: updatePlayground,
   onProgress(progress) {
     work.progress = progress;
@@ -190,6 +192,6 @@ async function noticeCrash(): Promise<void> {
 }
 
 void noticeCrash();
-page.openLesson(work.progress);
+page.openLesson(data.lesson, work.progress);
 drawTools();
 workers.warmUp();

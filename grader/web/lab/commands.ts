@@ -1,4 +1,5 @@
 /** Reads the commands that a lesson suggests, so that the page can offer to do the same. */
+import type { Menu } from '../playground/lab.ts';
 import type { Request } from './page-data.ts';
 
 export type LessonCommand =
@@ -21,4 +22,17 @@ export function commandIn(line: string, lab: string): LessonCommand | undefined 
   if ((name !== 'grade' && name !== 'watch') || !hasOnly('part', 'test', 'seed', 'full', 'show')) return undefined;
   const request = { part, test, seed: seed ? Number(seed) : undefined, show: values.get('show') };
   return { kind: 'grade', request: { ...request, isFull: values.has('full') } };
+}
+
+/** What the command's button says to a reader who has no terminal. */
+export function labelOf(command: LessonCommand, { challenges }: Pick<Menu, 'challenges'>): string {
+  if (command.kind === 'play') {
+    const challenge = challenges.find(({ id }) => id === command.challenge);
+    return challenge === undefined ? 'Open the playground' : `Play “${challenge.title}”`;
+  }
+  const { part, test, seed, isFull } = command.request;
+  const withSeed = seed === undefined ? '' : ` with seed ${seed}`;
+  if (test !== undefined) return `Run the test ${test}${withSeed}`;
+  if (isFull) return `Do a full run${part === undefined ? '' : ` of part ${part}`}${withSeed}`;
+  return `Grade ${part === undefined ? 'your program' : `part ${part}`}${withSeed}`;
 }

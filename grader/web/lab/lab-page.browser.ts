@@ -2,6 +2,7 @@
 import { html, nothing, render } from 'lit-html';
 import { decodeTranscript } from '../../engine/trace/transcript.ts';
 import { hintsOf } from '../../grading/course/hints.ts';
+import { stepTodosIn } from '../../grading/course/lesson-steps.ts';
 import type { Diagnostics } from '../../grading/diagnostics/type-checker.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
 import { withWarnings } from '../../views/reports/diagnostics.ts';
@@ -11,9 +12,13 @@ import type { Topic } from '../../views/reports/topics.ts';
 import { Panes } from '../page/panes.browser.ts';
 import { runIn } from '../playground/inputs.ts';
 import { type PlaygroundOptions, PlaygroundView } from '../playground/page/playground.browser.ts';
+import type { Hints } from '../report/report-host.ts';
 import { ReportView } from '../report/report-view.browser.ts';
+import { prose } from '../report/words.browser.ts';
 import type { LessonCommand } from './commands.ts';
-import { Lesson } from './lesson.browser.ts';
+import { addressOf, Lesson } from './lesson.browser.ts';
+import { type LessonData, OVERVIEW, type StepData, WHOLE } from './lesson-data.ts';
+import { LessonText } from './lesson-text.browser.ts';
 import type { Files, LabPageData, Outcome, Request, TestsDone } from './page-data.ts';
 import { failedBeforeIn, type LessonProgress, progressAfter } from './progress.ts';
 
@@ -30,6 +35,12 @@ export interface Workspace extends Pick<PlaygroundOptions, 'code' | 'graphOf' | 
   diagnose?(files: Files): Promise<Diagnostics>;
   /** Scrolls the Code pane to this line. */
   reveal(place: Place): void;
+  /** The student's files as they are now. */
+  files(): Files;
+  /** Like `reveal`, but it leaves the focus alone. Without a line, it only opens the file. */
+  turnTo(file: string, line?: number): void;
+  /** The lesson shows another screen: the id of a step, or another name that `openLesson` accepts. */
+  onStep?(step: string): void;
   /** The playground has come into view, so it needs the current program. */
   onPlayground?(): void;
   onProgress?(progress: LessonProgress): void;
@@ -37,8 +48,8 @@ export interface Workspace extends Pick<PlaygroundOptions, 'code' | 'graphOf' | 
   readonly welcome: string;
 }
 
-/** The target of links to the lesson, which is a pane of this page. */
-const LESSON = '#pane-lesson';
+/** From this width of the window, in pixels, the code and the run start side by side. */
+const THREE_COLUMNS = 1280;
 
 export class LabPage {
   readonly panes = new Panes(() => this.onPanes());
@@ -74,11 +85,12 @@ export class LabPage {
     this.lead.className = 'lead';
     this.footer.className = 'status';
     panes.element('results').append(this.lead, results);
-    results.addEventListener('click', ({ target }) => {
-      if (target instanceof Element && target.matches(`a[href="${LESSON}"]`)) panes.show('lesson');
-    });
+    panes.offerBeside('code', 'Beside the code', innerWidth >= THREE_COLUMNS ? ['run'] : []);
     document.querySelector('.shell')?.append(this.footer);
-    const links = { openSource: (place: Place) => this.openSource(place), hrefOf: (path: string) => this.hrefOf(path) };
+    const links = {
+      openSource: (place: Place) => this.openSource(place),
+      hrefOf: (path: string, topic?: Topic) => this.hrefOf(path, topic),
+    };
     const hasPlayground = data.menu.worlds.length > 0;
     const { code, graphOf, hasFiles } = workspace;
     const lab = { id: data.manifest.id, suiteHash: data.suiteHash };
@@ -91,17 +103,41 @@ export class LabPage {
       showFailure: (failure) => this.showRun(failure),
       openTest: (test) => this.showRun(test),
       hintsFor: (topic) => this.hintsFor(topic),
+      onChange: () => this.lesson?.draw(),
       ...(hasPlayground && { continueFrom: ({ base64 }, event) => this.continueFrom(base64, event) }),
     });
     this.draw();
   }
 
-  /** Call it once the Lesson pane has its text. */
-  openLesson(progress = this.progress): void {
-    const article = this.panes.element('lesson').querySelector('article') as HTMLElement; // `labShell` wrote it
-    this.lesson = new Lesson(article, this.data.manifest.id, (command) => void this.obey(command));
+  /** Call it once. `step`: where to open, unless the page's address names a place. Default: the overview. */
+  openLesson(data: LessonData, progress = this.progress, step?: string): void {
+    this.lesson = new Lesson(this.panes.element('lesson'), data, {
+      reportView: this.reportView,
+      text: new LessonText(this.data, data.reader, (command) => void this.obey(command)),
+      results: () => ({
+        progress: this.progress,
+        report: this.report,
+        failure: this.failure,
+        isStale: this.grading !== undefined || this.edits > this.editsGraded,
+      }),
+      hintsFor: (topic) => this.hintsFor(topic),
+      nextLab: () => nothing,
+      reveal: () => this.panes.show('lesson'),
+      onScreen: (screen, shown) => {
+        if (shown !== undefined) this.turnToCode(shown);
+        this.workspace.onStep?.(screen);
+      },
+    });
     this.progress = this.report ? progressAfter(progress, this.report, this.lesson.steps) : progress;
-    this.lesson.show(this.progress);
+    this.lesson.open(step);
+    this.reportView.redraw(); // its hints and links come from the lesson
+  }
+
+  /** Turns from the overview to the step that the student is working on, if they have started. */
+  resume(): void {
+    const { done, next } = this.progress;
+    const hasStarted = done.length > 0 || this.report?.nextSteps?.[0]?.isAttempted;
+    if (this.lesson?.screen === OVERVIEW && hasStarted && next !== undefined) this.lesson.goTo(next);
   }
 
   /** Replaces any grading in progress. Resolves to the report, if this grading gave one. */
@@ -137,14 +173,17 @@ export class LabPage {
     return outcome.report;
   }
 
-  /** Grades, and turns to the results unless they only say to go on with the lesson. */
+  /** Grades, and turns to the results unless the lesson shows what they say. */
   async gradeAndShow(request: Request = {}): Promise<void> {
     const graded = this.grade(request);
     const signal = this.grading?.abort.signal;
     const report = await graded;
     if (signal?.aborted) return;
-    const isOnTrack = report !== undefined && headlineOf(report).standing === 'todo' && request.test === undefined;
-    if (!isOnTrack) this.panes.prepare('results');
+    this.resume();
+    const standing = report && headlineOf(report).standing;
+    const { step, card } = this.lesson ?? {};
+    const isInStep = step !== undefined && (card !== undefined || standing !== 'failed');
+    if (request.isFull || !(isInStep || standing === 'todo')) this.panes.prepare('results');
   }
 
   /** Says why the page cannot grade. */
@@ -194,7 +233,6 @@ export class LabPage {
     if (request.isFull) this.failedBefore = failedBeforeIn(report);
     this.progress = progressAfter(before, report, this.lesson?.steps ?? []);
     if (request.show === undefined) this.finished = this.progress.done.filter((id) => !before.done.includes(id));
-    this.lesson?.show(this.progress);
     this.workspace.onProgress?.(this.progress);
     this.reportView.show(outcome);
     void this.workspace.diagnose?.(outcome.files).then(({ typeErrors, warnings }) => {
@@ -205,9 +243,31 @@ export class LabPage {
 
   private async obey(command: LessonCommand): Promise<void> {
     if (command.kind === 'play') return this.play((playground) => playground.start(command));
-    const report = await this.grade(command.request);
-    if (report !== undefined && command.request.test !== undefined) this.panes.prepare('run');
-    this.panes.show('results');
+    const { request } = command;
+    if (request.test === undefined) {
+      await this.grade(request);
+      return this.panes.show('results');
+    }
+    const report = await this.grade(request);
+    const card = report && this.reportView.cards[0];
+    if (card?.showRun !== undefined) {
+      this.reportView.choose(card.id);
+      this.panes.prepare('run');
+    }
+    // Only the results have the tables and plots of a measurement.
+    const isMeasured = report?.tests.some(({ measured }) => measured?.length);
+    if (this.lesson?.card === undefined || isMeasured) this.panes.show('results');
+  }
+
+  /** Opens the step's file, at its todo if that is still there. */
+  private turnToCode({ id, file: usual }: StepData): void {
+    const file = this.report?.nextSteps?.find((it) => it.id === id)?.file ?? usual;
+    const todos = stepTodosIn(new Map(Object.entries(this.workspace.files()))).filter(({ step }) => step === id);
+    const todo = todos.find((it) => it.file === file) ?? todos[0];
+    // The run belongs to the step that the student is leaving.
+    if (this.panes.isVisible('run') && this.lesson?.card === undefined) this.panes.prepare('code');
+    if (todo !== undefined) this.workspace.turnTo(todo.file, todo.line);
+    else if (file !== undefined) this.workspace.turnTo(file);
   }
 
   private onPanes(): void {
@@ -215,7 +275,7 @@ export class LabPage {
     this.playground?.setVisible(isVisible);
     if (!isVisible) return;
     this.workspace.onPlayground?.();
-    if (!this.hasPlayed) this.playground?.start({ part: this.progress.next?.charAt(0) });
+    if (!this.hasPlayed) this.playground?.start({ part: (this.lesson?.step?.id ?? this.progress.next)?.charAt(0) });
     this.hasPlayed = true;
   }
 
@@ -226,30 +286,51 @@ export class LabPage {
   }
 
   private openSource(place: Place): void {
-    this.panes.show('code');
+    if (!this.panes.isVisible('code')) this.panes.show('code');
     this.workspace.reveal(place);
   }
 
   /** The page on the site for a Markdown file of the course. */
-  private hrefOf(path: string): string | undefined {
+  private hrefOf(path: string, topic?: Topic): string | undefined {
     const { manifest, site, hasNotes } = this.data;
-    if (path === `labs/${manifest.id}/README.md`) return LESSON;
+    if (path.split('#')[0] === `labs/${manifest.id}/README.md`) {
+      if (topic?.kind === 'next-step') return addressOf(topic.id);
+      return topic?.part === undefined ? addressOf(WHOLE) : `#part-${topic.part.id}`;
+    }
     const [, lab, rule = ''] = /^labs\/([\w-]+)\/spec\.md(#[\w-]*)?$/.exec(path) ?? [];
     if (lab !== undefined) return `${site}labs/${lab}-spec.html${rule}`;
     const [, chapter, section = ''] = /^lectures\/([\w-]+)\/notes\.md(#[\w-]*)?$/.exec(path) ?? [];
     return chapter !== undefined && hasNotes ? `${site}${chapter}/index.html${section}` : undefined;
   }
 
-  private hintsFor(topic: Topic): readonly string[] {
+  /** A step has its hints in the lesson. The lab's manifest has those for the failures of tests. */
+  private hintsFor(topic: Topic): Hints {
+    const ofStep = topic.kind === 'next-step' ? this.lesson?.hintsOf(topic.id) : undefined;
+    if (ofStep !== undefined) return ofStep;
     const { manifest } = this.data;
     const part = manifest.parts.find(({ id }) => id === topic.part?.id);
     const rule = topic.kind === 'next-step' ? topic.step.rule : topic.kind === 'failure' ? topic.id : undefined;
-    return part === undefined ? [] : hintsOf(manifest, part, rule).texts;
+    if (part === undefined) return { id: topic.id, all: [] };
+    const { id, texts } = hintsOf(manifest, part, rule);
+    const hintOf = (text: string, place: number) => ({
+      title: `Hint ${place + 1} of ${texts.length}`,
+      content: html`<p>${prose(text)}</p>`,
+    });
+    return { id, all: texts.map(hintOf) };
   }
 
   private draw(): void {
     render(this.leadOf(), this.lead);
     render(this.statusOf(), this.footer);
+    this.lesson?.draw();
+  }
+
+  /** Shows what the status line is about. */
+  private showDetails(): void {
+    const step = this.lesson?.steps.find((id) => id === this.reportView.cards[0]?.id);
+    const isInView = step === this.lesson?.screen && this.panes.isVisible('lesson');
+    this.panes.show(step === undefined || isInView ? 'results' : 'lesson');
+    if (step !== undefined) this.lesson?.goTo(step);
   }
 
   /** What the Results pane says above the report. */
@@ -287,11 +368,11 @@ export class LabPage {
       ? html`<progress aria-label="Tests" value=${done} max=${of}></progress>
           <button type="button" @click=${stop}>Stop</button>`
       : report &&
-        html`<b>${this.edits > this.editsGraded ? 'Before your last edit: ' : ''}${scoreWords(report)}</b>
-          <button type="button" @click=${() => this.panes.show('results')}>Details</button>
+        html`<b>${this.edits > this.editsGraded ? 'Before your last edit: ' : ''}${scoreWords(report)}
+            <small>Feedback, not your grade</small></b>
+          <button type="button" @click=${() => this.showDetails()}>Details</button>
           <button type="button" title="Use every seed and schedule, as your teacher's grading does"
             @click=${() => this.gradeAndShow({ isFull: true })}>Full run</button>`;
-    return html`<p role="status" data-standing=${standing} title=${text}>${text}</p>${actions}
-      <small>Points here are feedback, not your grade.</small>`;
+    return html`<p role="status" data-standing=${standing} tabindex="0">${prose(text)}</p>${actions}`;
   }
 }

@@ -1,54 +1,236 @@
-/** Brings the lesson's HTML to life: ticks for its steps and parts, and buttons for its commands. */
-import { stepInHeading } from '../../grading/course/lesson-steps.ts';
-import { commandIn, type LessonCommand } from './commands.ts';
-import type { LessonProgress } from './progress.ts';
+/** The Lesson pane. It shows one step at a time, with its result and its hints, and each screen has an address. */
+import { html, nothing, render } from 'lit-html';
+import { keyed } from 'lit-html/directives/keyed.js';
+import { hintsOfStep } from '../../grading/course/lesson.ts';
+import { partOfStep } from '../../grading/course/lesson-steps.ts';
+import type { Topic } from '../../views/reports/topics.ts';
+import type { Hints } from '../report/report-host.ts';
+import type { Card, ReportView } from '../report/report-view.browser.ts';
+import { prose, Surface } from '../report/words.browser.ts';
+import {
+  anchorIn,
+  ENDING,
+  type LessonData,
+  OVERVIEW,
+  type PartData,
+  type StepData,
+  screenAt,
+  screensOf,
+  stepsIn,
+  WHOLE,
+} from './lesson-data.ts';
+import type { LessonText } from './lesson-text.browser.ts';
+import { cardFor, type Results, stateOf, stepResult, tickOf } from './step-result.browser.ts';
+
+/** What the pane needs from the page around it. */
+interface LessonHost {
+  readonly reportView: ReportView;
+  readonly text: LessonText;
+  results(): Results;
+  hintsFor(topic: Topic): Hints;
+  /** A template that leads to the next lab, or `nothing` while this one is not finished. */
+  nextLab(): unknown;
+  /** Brings the pane to the front. */
+  reveal(): void;
+  onScreen(screen: string, step: StepData | undefined): void;
+}
+
+export const addressOf = (screen: string): string => `#step=${screen}`;
 
 export class Lesson {
-  /** The id of a step or a part → its tick. */
-  private readonly ticks = new Map<string, HTMLElement>();
+  /** See `screensOf`. */
+  screen = '';
+  private readonly data: LessonData;
+  private readonly host: LessonHost;
+  private readonly screens: readonly string[];
+  private readonly nav = Object.assign(document.createElement('nav'), { className: 'step-nav', ariaLabel: 'Steps' });
+  private readonly article = Object.assign(document.createElement('article'), { className: 'lesson', tabIndex: 0 });
+  private readonly result: Surface;
 
-  constructor(article: HTMLElement, lab: string, run: (command: LessonCommand) => void) {
-    for (const bold of article.querySelectorAll('strong')) this.addTick(stepInHeading(bold.textContent), bold);
-    for (const heading of article.querySelectorAll('h2'))
-      this.addTick(/^Part ([A-Z])\b/.exec(heading.textContent)?.[1], heading);
-    for (const code of article.querySelectorAll('code')) addButtons(code, lab, run);
-    // Leaving the page would end a grading, and forget its report.
-    for (const link of article.querySelectorAll<HTMLAnchorElement>('a:not([href^="#"])')) link.target = '_blank';
+  /** Takes over the children of `pane`. It shows nothing until `open` is called. */
+  constructor(pane: HTMLElement, data: LessonData, host: LessonHost) {
+    this.data = data;
+    this.host = host;
+    this.screens = screensOf(data);
+    const result = document.createElement('div');
+    this.result = new Surface(result, 'report-view');
+    this.nav.hidden = this.screens.length === 0;
+    pane.replaceChildren(this.nav, this.article, result);
+    pane.removeAttribute('tabindex'); // the article scrolls, not the pane
   }
 
   get steps(): string[] {
-    return [...this.ticks.keys()].filter((id) => id.length > 1);
+    return this.data.steps.map(({ id }) => id);
   }
 
-  show({ done, next }: LessonProgress): void {
-    for (const [id, tick] of this.ticks) {
-      const state = done.includes(id) ? 'done' : id === next ? 'next' : 'to do';
-      tick.dataset.state = state;
-      tick.ariaLabel = `${state}:`;
+  /** Undefined if the screen is not a step. */
+  get step(): StepData | undefined {
+    return this.data.steps.find(({ id }) => id === this.screen);
+  }
+
+  /** Shows the screen that the page's address names, or else `wanted`, and follows the address from then on. */
+  open(wanted = OVERVIEW): void {
+    const start = screenAt(this.data, `step=${wanted}`) ?? OVERVIEW;
+    // Back must return to this screen even after a reload, when `wanted` is another.
+    if (location.hash === '' && this.screens.length > 0) history.replaceState(null, '', addressOf(start));
+    const follow = () => {
+      this.nav.querySelector<HTMLElement>(':popover-open')?.hidePopover();
+      this.host.reveal();
+      this.showAddress(start);
+      // The arrows keep the focus, so that they can be pressed again. Any other link has just disappeared.
+      if (!document.activeElement?.matches('.step-nav > a')) this.article.focus({ preventScroll: true });
+    };
+    addEventListener('hashchange', follow);
+    addEventListener('click', ({ target }) => {
+      // A link to the current address changes nothing, but the pane may be behind another.
+      if (target instanceof Element && target.closest('a')?.getAttribute('href') === location.hash) follow();
+    });
+    this.showAddress(start);
+  }
+
+  /** Like following a link, but the focus stays where it is. */
+  goTo(screen: string): void {
+    if (screen === this.screen || !this.screens.includes(screen)) return;
+    history.pushState(null, '', addressOf(screen));
+    this.showAddress(screen);
+  }
+
+  /** Undefined if the lesson has no such step, or no hints for it. */
+  hintsOf(id: string): Hints | undefined {
+    const step = this.data.steps.find((it) => it.id === id);
+    const about = this.host.results().report?.nextSteps?.find((it) => it.id === id)?.about;
+    const hints = step === undefined ? [] : hintsOfStep(step, about);
+    const all = hints.map((it) => ({ title: it.title, content: this.host.text.of(it.html) }));
+    return all.length === 0 ? undefined : { id, about, all };
+  }
+
+  /** The item of the report that is shown below the step. */
+  get card(): Card | undefined {
+    return this.step && cardFor(this.screen, this.host.results(), this.host.reportView.cards);
+  }
+
+  draw(): void {
+    const { screen, step, card } = this;
+    const { reportView } = this.host;
+    // A test that the lesson asks the student to run is about this step. Any other failure has hints of its own.
+    const topic = this.host.results().report?.asked.test === null ? card?.topic : undefined;
+    const hints = topic?.part === undefined ? this.hintsOf(screen) : this.host.hintsFor(topic);
+    this.article.dataset.screen = screen;
+    render(this.navigation(), this.nav);
+    render(keyed(screen, html`${this.content()}${hints && reportView.hints.cards(hints)}`), this.article);
+    this.result.attempt(() => this.result.draw(step && keyed(screen, this.resultOf(step, card, hints))));
+  }
+
+  private showAddress(otherwise: string): void {
+    const fragment = location.hash.slice(1);
+    const target = () => this.article.querySelector(`[id="${CSS.escape(anchorIn(fragment))}"]`);
+    const staysWhole = this.screen === WHOLE && target() !== null;
+    const screen = staysWhole ? WHOLE : (screenAt(this.data, fragment) ?? otherwise);
+    if (screen !== this.screen) {
+      this.screen = screen;
+      this.draw();
+      this.article.scrollTo(0, 0);
+      this.host.onScreen(screen, this.step);
     }
+    target()?.scrollIntoView();
   }
 
-  private addTick(id: string | undefined, heading: HTMLElement): void {
-    if (id === undefined || this.ticks.has(id)) return;
-    const tick = Object.assign(document.createElement('span'), { className: 'step-tick', role: 'img' });
-    heading.prepend(tick);
-    this.ticks.set(id, tick);
+  private neighbour(by: -1 | 1): string | undefined {
+    return this.screen === WHOLE ? undefined : this.screens[this.screens.indexOf(this.screen) + by];
+  }
+
+  private nameOf(screen: string) {
+    const step = this.data.steps.find(({ id }) => id === screen);
+    if (step !== undefined) return html`${this.tick(screen)}${screen} · ${prose(step.title)}`;
+    const names: Record<string, string> = { [OVERVIEW]: 'Overview', [ENDING]: 'Finish', [WHOLE]: 'Whole lesson' };
+    return names[screen] ?? this.data.parts.find(({ id }) => id === screen)?.title;
+  }
+
+  private tick(id: string) {
+    return tickOf(stateOf(id, this.host.results()));
+  }
+
+  private navigation() {
+    const arrow = (to: string | undefined, label: string, sign: string) =>
+      html`<a class="button" role="link" href=${to ? addressOf(to) : nothing} aria-disabled=${to === undefined}
+        aria-label=${label} title=${label}>${sign}</a>`;
+    const link = (screen: string) =>
+      html`<a href=${addressOf(screen)} aria-current=${screen === this.screen ? 'step' : nothing}
+        ?autofocus=${screen === this.screen}>${this.nameOf(screen)}</a>`;
+    const parts = this.data.parts.map((part) => {
+      const steps = stepsIn(this.data, part.id);
+      return steps.length === 0 ? link(part.id) : html`<p>${prose(part.title)}</p>${steps.map(({ id }) => link(id))}`;
+    });
+    const place = this.steps.indexOf(this.screen);
+    return html`${arrow(this.neighbour(-1), 'Previous step', '←')}
+      <button type="button" popovertarget="step-list" title="All steps"><span>${this.nameOf(this.screen)}</span>
+        <small>${place < 0 ? nothing : `${place + 1}/${this.steps.length}`}</small></button>
+      <div id="step-list" popover>${link(OVERVIEW)}${parts}<hr>${link(ENDING)}${link(WHOLE)}</div>
+      ${arrow(this.neighbour(1), 'Next step', '→')}`;
+  }
+
+  private content() {
+    const { data, screen, step } = this;
+    const { text } = this.host;
+    const ending = html`${text.of(data.ending)}${this.host.nextLab()}`;
+    if (screen === WHOLE) return html`${text.of(data.introduction)}${data.parts.map((it) => this.whole(it))}${ending}`;
+    if (screen === ENDING) return html`${this.stepsLeft()}${ending}`;
+    if (screen === OVERVIEW) return html`${text.of(data.introduction)}<p>${this.nextLink('Start')}</p>`;
+    const part = data.parts.find(({ id }) => id === partOfStep(screen)) as PartData; // each step is in a part
+    if (step === undefined) return html`${this.whole(part)}<p>${this.nextLink('Next')}</p>`;
+    const isFirst = stepsIn(data, part.id)[0] === step;
+    return html`${isFirst ? this.introductionOf(part) : nothing}
+      <h3 id=${step.anchor}>${step.id} · ${prose(step.title)}</h3>
+      ${this.bodyOf(step)}${part.notes && html`<details><summary>Notes</summary>${text.of(part.notes)}</details>`}`;
+  }
+
+  private stepsLeft() {
+    const { done } = this.host.results().progress;
+    const left = this.steps.filter((id) => !done.includes(id));
+    if (left.length === 0) return html`<p class="card won">Every step works.</p>`;
+    return html`<p class="card">Steps left:${left.map((id) => html` ${linkTo(id)}`)}</p>`;
+  }
+
+  private introductionOf(part: PartData) {
+    return html`<span id="part-${part.id}"></span><h2 id=${part.anchor}>${this.tick(part.id)}${prose(part.title)}</h2>
+      ${this.host.text.of(part.html)}`;
+  }
+
+  private bodyOf(step: StepData) {
+    const { text } = this.host;
+    const mistakes = step.mistakes.map(
+      (it) => html`<div class="hint"><b>${prose(it.title)}</b>${text.of(it.html)}</div>`,
+    );
+    return html`${text.of(step.html + step.uses)}
+      ${mistakes.length === 0 ? nothing : html`<details><summary>Common mistakes</summary>${mistakes}</details>`}`;
+  }
+
+  /** A part with all of its steps. */
+  private whole(part: PartData) {
+    const { text } = this.host;
+    const steps = stepsIn(this.data, part.id).map(
+      (step) => html`<h3 id=${step.anchor}><a href=${addressOf(step.id)}>${this.nameOf(step.id)}</a></h3>
+        ${this.bodyOf(step)}
+        ${step.hints.map((it) => html`<details><summary>Hint: ${it.title}</summary>${text.of(it.html)}</details>`)}`,
+    );
+    return html`${this.introductionOf(part)}${text.of(part.notes)}${steps}`;
+  }
+
+  private nextLink(label: string) {
+    return html`<a class="button primary" href=${addressOf(this.neighbour(1) ?? ENDING)}>${label}</a>`;
+  }
+
+  private resultOf(step: StepData, card: Card | undefined, hints: Hints | undefined) {
+    const { reportView } = this.host;
+    const showHint = () => this.article.querySelector('.hints > :last-child')?.scrollIntoView();
+    return stepResult(step.id, this.host.results(), {
+      card,
+      printed: reportView.printed(),
+      hintButton: hints && reportView.hints.button(hints, showHint),
+      nextLink: this.nextLink('Next'),
+      linkTo,
+    });
   }
 }
 
-function addButtons(code: HTMLElement, lab: string, run: (command: LessonCommand) => void): void {
-  const isBlock = code.parentElement?.tagName === 'PRE';
-  const lines = (isBlock ? code.textContent : code.textContent.replace(/\s+/g, ' ')).split(/(?<=\n)/);
-  if (!lines.some((line) => commandIn(line, lab))) return;
-  code.replaceChildren(
-    ...lines.flatMap((line) => {
-      const command = commandIn(line, lab);
-      if (command === undefined) return line;
-      const [typed = ''] = line.split(/ {2}|\n/);
-      const button = Object.assign(document.createElement('button'), { type: 'button', textContent: typed });
-      button.title = 'Do this here';
-      button.addEventListener('click', () => run(command));
-      return [button, line.slice(typed.length)];
-    }),
-  );
-}
+const linkTo = (step: string) => html`<a href=${addressOf(step)}>${step}</a>`;

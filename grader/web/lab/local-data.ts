@@ -28,6 +28,8 @@ export interface Fragment {
   /** Without a topic, the playground opens a world for this part, or this challenge. */
   readonly part?: string | undefined;
   readonly challenge?: string | undefined;
+  /** A screen of the lesson, to show beside the code. */
+  readonly step?: string | undefined;
 }
 
 /** "part=B", or '' for the default. */

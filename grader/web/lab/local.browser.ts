@@ -3,6 +3,7 @@ import { html, render } from 'lit-html';
 import { pageData } from '../page/panes.browser.ts';
 import { listing } from '../report/listing.browser.ts';
 import { LabPage, type Place } from './lab-page.browser.ts';
+import { lessonDataPath } from './lesson-data.ts';
 import type { Fragment, LocalData, ServerEvent } from './local-data.ts';
 import type { Files, TestsDone } from './page-data.ts';
 
@@ -29,11 +30,15 @@ const page = new LabPage(data, {
     onProgress = listener;
     return (await ask('grade', { method: 'POST', body: JSON.stringify(request), signal })).json();
   },
-  reveal(place) {
-    showCode(place);
-    page.panes.element('code').querySelector(`[data-line="${place.line}"]`)?.scrollIntoView({ block: 'center' });
-  },
+  files: () => files,
+  reveal: ({ file, line }) => turnTo(file, line),
+  turnTo,
 });
+
+function turnTo(file: string, line?: number): void {
+  showCode(line === undefined ? { file } : { file, line });
+  page.panes.element('code').querySelector(`[data-line="${line}"]`)?.scrollIntoView({ block: 'center' });
+}
 
 function showCode(place: Partial<Place>): void {
   shown = place;
@@ -52,21 +57,17 @@ function showCode(place: Partial<Place>): void {
   );
 }
 
-/** Takes the lesson from the course site's page. It is fetched separately, because the kit has to render it first. */
+/** The lesson is fetched separately, because the kit has to render it first. */
 async function loadLesson(): Promise<void> {
-  const article = page.panes.element('lesson').querySelector('article') as HTMLElement; // `labShell` wrote it
-  const url = new URL(`${data.site}labs/${data.manifest.id}.html`, location.href);
+  const { id } = data.manifest;
   try {
-    const handout = new DOMParser().parseFromString(await (await ask(url.href)).text(), 'text/html');
-    for (const name of ['href', 'src'])
-      for (const element of handout.querySelectorAll(`#text [${name}]:not([href^="#"])`))
-        element.setAttribute(name, new URL(element.getAttribute(name) ?? '', url).href);
-    article.replaceChildren(...(handout.querySelector('#text')?.childNodes ?? []));
-    page.openLesson();
-  } catch {
-    article.replaceChildren(`The lesson cannot be shown here. Read it in labs/${data.manifest.id}/README.md.`);
+    page.openLesson(await (await ask(data.site + lessonDataPath(id))).json());
+  } catch (error) {
+    const text = `The lesson cannot be shown here, so read it in labs/${id}/README.md. ${(error as Error).message}`;
+    page.panes.element('lesson').querySelector('article')?.replaceChildren(text);
   }
 }
+const lessonLoaded = loadLesson();
 
 /** Only for the first grading. */
 let topic = wanted.topic;
@@ -83,6 +84,8 @@ async function onEvent(event: ServerEvent): Promise<void> {
   topic = undefined;
   const report = await page.grade(show === undefined ? {} : { part: wanted.part, test: wanted.test, show });
   if (report !== undefined && show !== undefined) page.choose(show);
+  await lessonLoaded;
+  if (isEdit || wanted.step === undefined) page.resume();
 }
 
 let server: EventSource | undefined;
@@ -114,5 +117,4 @@ followWhileVisible();
 const { run } = data;
 if (run !== undefined) page.play((playground) => playground.openRun(run));
 else if (topic !== undefined) page.panes.show('results');
-else page.play((playground) => playground.start(wanted));
-void loadLesson();
+else if (wanted.step === undefined) page.play((playground) => playground.start(wanted));

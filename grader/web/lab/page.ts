@@ -13,11 +13,11 @@ export const labPageData = ({ manifest, playground }: LoadedLab): Omit<LabPageDa
   menu: playground.menu,
 });
 
-/** `home`: HTML for a link to the course. `lesson`: HTML. */
+/** `home`: HTML for a link to the course. `lesson`: HTML, which is shown until the page's script replaces it. */
 export function labShell({ manifest, menu }: LabPageData, home: string, lesson: string): string {
   const playground = { id: 'playground', title: 'Playground', side: 'right' } as const;
   return shellOf(`${home}<p>Lab ${shortLab(manifest.id)} · ${escaped(manifest.title)}</p>`, [
-    { id: 'lesson', title: 'Lesson', side: 'left', content: `<article class="lesson">${lesson}</article>` },
+    { id: 'lesson', title: 'Lesson', side: 'left', content: `<article class="lesson prose">${lesson}</article>` },
     { id: 'results', title: 'Results', side: 'left' },
     { id: 'code', title: 'Code', side: 'right' },
     { id: 'run', title: 'Run', side: 'right' },

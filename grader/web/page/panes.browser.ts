@@ -1,4 +1,5 @@
-/** Makes the frame of `shell.ts` work: its tabs and its theme button. */
+/** Makes the frame of `shell.ts` work: its tabs, its splitters and its theme button. */
+import { addSplitter } from './splitter.browser.ts';
 
 /** What `dataScript` wrote into the page. */
 export const pageData = <Data>(): Data => JSON.parse(document.getElementById('data')?.textContent ?? '');
@@ -12,6 +13,10 @@ export class Panes {
   readonly tools = elementOf('tools');
   private readonly main = document.querySelector('.panes') as HTMLElement; // the frame has it
   private readonly onChange: () => void;
+  /** See `offerBeside`. `beside`: the panes that it stays beside. */
+  private companion: { readonly id: string; readonly button: HTMLElement; readonly beside: Set<string> } | undefined;
+  /** The selected pane of the right side. */
+  private right = '';
 
   /** `onChange` is called whenever a pane may have appeared or disappeared, but never from the constructor. */
   constructor(onChange = () => {}) {
@@ -26,7 +31,23 @@ export class Panes {
       list.addEventListener('keydown', (event) => this.onKey(event, tabs));
       this.select(tabs[0] as HTMLElement); // a side has a pane
     }
+    if (lists.length > 1) addSplitter(this.main, 'left', 'Width of the left pane');
     addEventListener('resize', onChange);
+  }
+
+  /** Adds a button that keeps this pane of the right side in view beside the others. It starts on for `panes`. */
+  offerBeside(id: string, label: string, panes: readonly string[]): void {
+    const button = Object.assign(document.createElement('button'), { type: 'button', textContent: label });
+    const beside = new Set(panes);
+    button.className = 'beside';
+    button.addEventListener('click', () => {
+      if (!beside.delete(this.right)) beside.add(this.right);
+      this.show(this.right);
+    });
+    this.main.querySelector('.tabs.right')?.after(button);
+    addSplitter(this.main, 'middle', 'Width of the middle pane');
+    this.companion = { id, button, beside };
+    this.placeCompanion();
   }
 
   element(id: string): HTMLElement {
@@ -58,7 +79,20 @@ export class Panes {
       tab.tabIndex = tab === chosen ? 0 : -1;
       this.element(paneIdOf(tab)).hidden = tab !== chosen;
     }
-    this.main.dataset.front = list.classList.contains('left') ? 'left' : 'right';
+    const side = list.classList.contains('left') ? 'left' : 'right';
+    this.main.dataset.front = side;
+    if (side === 'right') this.right = paneIdOf(chosen);
+    this.placeCompanion();
+  }
+
+  private placeCompanion(): void {
+    if (this.companion === undefined) return;
+    const { id, button, beside } = this.companion;
+    const isBeside = beside.has(this.right);
+    button.hidden = this.right === id;
+    button.ariaPressed = String(isBeside);
+    this.element(id).classList.toggle('middle', isBeside);
+    this.element(id).hidden = this.right !== id && !isBeside;
   }
 
   private onKey(event: KeyboardEvent, tabs: readonly HTMLElement[]): void {

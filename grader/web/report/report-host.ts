@@ -11,6 +11,21 @@ export interface ShownReport extends ReportNotes {
   readonly runsFolder?: string | undefined;
 }
 
+export interface Hint {
+  /** Unique among its `Hints`. */
+  readonly title: string;
+  /** A value for a template. */
+  readonly content: unknown;
+}
+
+export interface Hints {
+  /** The same for as long as they are about the same step or rule. */
+  readonly id: string;
+  /** The title of the first hint, if that was chosen for the mistake at hand. */
+  readonly about?: string | undefined;
+  readonly all: readonly Hint[];
+}
+
 /** What a host cannot do is left out, or is shown as a command or a path. */
 export interface ReportHost {
   /** Brings the Run pane to the front. */
@@ -23,10 +38,12 @@ export interface ReportHost {
   /** Asks for a report whose `run` is a run of this test, with `isNamed` set. */
   openTest?(id: string): void;
   openSource?(place: { file: string; line: number }): void;
-  /** The URL of a document such as `labs/01-lamport-clock/spec.md#one-holder`. */
-  hrefOf?(path: string): string | undefined;
+  /** The URL of a document such as `labs/01-lamport-clock/spec.md#one-holder`. `topic`: the one that refers to it. */
+  hrefOf?(path: string, topic?: Topic): string | undefined;
   /** They are revealed one at a time. */
-  hintsFor?(topic: Topic): readonly string[];
+  hintsFor?(topic: Topic): Hints;
+  /** The view's `cards`, `hints` or `printed` may have changed. */
+  onChange?(): void;
   /** Continues in the playground, after the event with this number. */
   continueFrom?(transcript: { name: string; base64: string }, event: number): void;
 }

@@ -13,11 +13,12 @@ import { shown as harmless, plural } from '../../views/reports/style.ts';
 import { demonstrationEntries, openedEntries, type TopicEntries } from '../../views/reports/topic-entries.ts';
 import { type Topic, topicsOf } from '../../views/reports/topics.ts';
 import { isUntouched } from '../../views/reports/unstarted.ts';
+import { HintLog } from './hints.browser.ts';
 import { experimentTables, ruleList, scoreBoard, scoreNotes, testList } from './points.browser.ts';
 import type { ReportHost, ShownReport } from './report-host.ts';
 import { printedList } from './run-summary.browser.ts';
 import { RunView } from './run-view.browser.ts';
-import { explanation, topicDetails } from './topic-details.browser.ts';
+import { briefDetails, explanation, topicDetails } from './topic-details.browser.ts';
 import { entryList, markOf, prose, Surface, type Surroundings, toneOf } from './words.browser.ts';
 
 /** Something that the reader can choose: a topic, the run that was asked for, or a demonstration. */
@@ -29,10 +30,21 @@ interface Item extends TopicSummary {
   readonly entries?: TopicEntries;
 }
 
+/** An item, for another pane to show. */
+export interface Card extends Omit<Item, 'run' | 'entries'> {
+  /** A template. It throws if the report is forged, so draw it on a `Surface`. */
+  details(): unknown;
+  /** Undefined if it has no run to draw. */
+  readonly showRun: (() => void) | undefined;
+}
+
 /** The id of the item for `report.run`. No topic's id has a space. */
 const OPENED = 'opened run';
 
 export class ReportView {
+  readonly hints = new HintLog(() => this.redraw());
+  /** The items of the report, most important first. */
+  cards: readonly Card[] = [];
   private readonly surface: Surface;
   private readonly runView: RunView;
   private readonly host: ReportHost;
@@ -47,8 +59,8 @@ export class ReportView {
   private request: { id: string; isAnswered: boolean } | undefined;
   /** The test whose run the host was asked for. */
   private opening: string | undefined;
-  /** How many hints the reader has seen, by topic. */
-  private readonly hintsSeen = new Map<string, number>();
+  /** The run that goes with the chosen item. */
+  private run: Run | undefined;
 
   /** Takes over the children of both elements. */
   constructor(results: HTMLElement, run: HTMLElement, host: ReportHost) {
@@ -62,6 +74,8 @@ export class ReportView {
     this.attempt(() => {
       const before = this.shown?.report;
       this.shown = undefined;
+      this.cards = [];
+      this.run = undefined;
       // A worker's message can hold more than JSON can, such as something that lit-html would take for a template.
       const { files, ...data }: ShownReport = JSON.parse(JSON.stringify(given));
       this.shown = { ...harmless(data, true), files };
@@ -83,6 +97,15 @@ export class ReportView {
       this.draw();
       this.revealChosen();
     });
+  }
+
+  redraw(): void {
+    this.attempt(() => this.draw());
+  }
+
+  /** What the program printed in the run that is shown, or `nothing`. Draw it on a `Surface`. */
+  printed(): unknown {
+    return this.run === undefined ? nothing : printedList(this.run, 'Printed', (event) => this.goTo(event));
   }
 
   /** The host will not deliver the run that it was asked for. */
@@ -109,6 +132,7 @@ export class ReportView {
 
   private attempt(work: () => void): void {
     if (!this.surface.attempt(work)) this.runView.clear('There is no run, because the result cannot be shown.');
+    this.host.onChange?.();
   }
 
   private surroundings(): Surroundings {
@@ -138,6 +162,8 @@ export class ReportView {
     // Lines that were printed in another run could be confused with those of the chosen one.
     const other = chosen?.run === undefined && !isLooking ? report.run : undefined;
     const run = chosen?.run ?? other;
+    this.run = run;
+    this.cards = items.map((it) => this.cardOf(shown, it));
     const listOf = (some: readonly Item[]) =>
       repeat(
         some,
@@ -191,27 +217,32 @@ export class ReportView {
     </section>`;
   }
 
-  private bodyOf(shown: ShownReport, { id, run, topic, entries }: Item, isLooking: boolean) {
+  private cardOf(shown: ShownReport, { run, entries, ...item }: Item): Card {
+    const { id, topic } = item;
     const around = this.surroundings();
-    const goTo = (event: number) => this.goTo(event);
-    const hints = (topic && this.host.hintsFor?.(topic)) ?? [];
-    const seen = Math.min(hints.length, this.hintsSeen.get(id) ?? 0);
-    const hint = () => {
-      this.hintsSeen.set(id, seen + 1);
-      this.attempt(() => this.draw());
+    const goTo = (event?: number) => {
+      this.choose(id);
+      this.goTo(event);
     };
-    const hintCards = hints
-      .slice(0, seen)
-      .map((text, i) => html`<p class="card warning"><b>Hint ${i + 1} of ${hints.length}.</b> ${prose(text)}</p>`);
-    const hintButton = html`<button type="button" aria-disabled=${seen === hints.length} @click=${hint}>
-      ${seen === 0 ? 'Show a hint' : seen < hints.length ? 'Show the next hint' : 'No more hints'}
-    </button>`;
+    const hasRun = Boolean(run?.events.length) || (topic?.kind === 'failure' && lacksRun(shown.report, topic.failure));
+    return {
+      ...item,
+      details: () =>
+        topic ? briefDetails(shown, topic, goTo, around) : entries && explanation(entries, run, nothing, goTo, around),
+      showRun: hasRun ? () => goTo() : undefined,
+    };
+  }
+
+  private bodyOf(shown: ShownReport, { run, topic, entries }: Item, isLooking: boolean) {
+    const around = { ...this.surroundings(), topic };
+    const goTo = (event: number) => this.goTo(event);
+    const hints = topic && this.host.hintsFor?.(topic);
     const runButton = html`<button type="button" class="primary" @click=${() => this.goTo()}>
       Step through the run
     </button>`;
-    const actions = html`<div class="hints" aria-live="polite">${hintCards}</div>
+    const actions = html`${hints && this.hints.cards(hints)}
       <div class="actions">
-        ${run?.events.length ? runButton : nothing}${hints.length > 0 ? hintButton : nothing}
+        ${run?.events.length ? runButton : nothing}${hints && this.hints.button(hints)}
         ${isLooking ? html`<span class="quiet" role="status">${LOOKING}</span>` : nothing}
       </div>`;
     if (topic !== undefined) return topicDetails(shown, topic, actions, goTo, around);

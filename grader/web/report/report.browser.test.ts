@@ -52,7 +52,7 @@ const hostScript = `
   const actions = ['revealRun', 'showFailure', 'openTest', 'openSource', 'continueFrom'];
   const host = Object.fromEntries(actions.map((name) => [name, (...args) => calls.push([name, ...args])]));
   host.hrefOf = (path) => 'https://course.invalid/' + path;
-  host.hintsFor = () => ['First hint.', 'Second hint.'];
+  host.hintsFor = () => ({ id: 'A', all: [{ title: 'First hint' }, { title: 'Second hint' }] });
   window.view = new ReportView(document.getElementById('results'), document.getElementById('pane-run'), host);`;
 
 /** It has no content security policy, so only the view itself keeps a report from running a script. */
@@ -230,7 +230,7 @@ test('a host that can act gets requests instead of commands', async () => {
   const report = tracedReport();
   await show(page, { report, files });
   expect(await page.locator('.report-view').textContent()).not.toMatch(/npx|--full|--verbose|labs\//);
-  await page.getByRole('button', { name: 'Show a hint' }).click();
+  await page.getByRole('button', { name: 'Hint', exact: true }).click();
   expect(await page.locator('.hints').textContent()).toMatch(/^(?!.*Second).*First hint/s);
   await page.locator('.handler [data-line="6"]').click();
   await page.getByRole('button', { name: 'Previous event' }).click();

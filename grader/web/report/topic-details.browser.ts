@@ -34,6 +34,17 @@ export function topicDetails(shown: ShownReport, topic: Topic, actions: unknown,
   return explanation(all, run, actions, goTo, around, hasFacts);
 }
 
+/** For the little room below a step: the reason and the program's prints come first, and there is no small print. */
+export function briefDetails(shown: ShownReport, topic: Topic, goTo: GoTo, around: Surroundings) {
+  const { report } = shown;
+  if (topic.kind === 'problems') return problemList(report.problems, around);
+  const { typeError, claim, advice } = topicEntries(report, topic, shown, styleOf(plainPage), 'JavaScript');
+  const isReason = (it: Entry) => it.kind === 'sentence' && (it.verdict !== undefined || it.label === 'Instead');
+  const others = claim.filter((it) => !isReason(it) && it.kind !== 'document');
+  const entries = { typeError, claim: claim.filter(isReason), advice: [...others, ...advice], about: [] };
+  return explanation(entries, runOfTopic(report, topic), nothing, goTo, around, false);
+}
+
 export function explanation(
   { typeError, claim, advice, about }: TopicEntries,
   run: Run | undefined,

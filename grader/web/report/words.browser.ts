@@ -5,6 +5,7 @@ import { sentenceMax } from '../../views/reports/counterexample.ts';
 import { type Entry, type Place, placeText } from '../../views/reports/entries.ts';
 import { clip, countRepeats } from '../../views/reports/layout.ts';
 import { plainPage, type Standing, styleOf, verdictWords } from '../../views/reports/style.ts';
+import type { Topic } from '../../views/reports/topics.ts';
 import { excerptListing } from './listing.browser.ts';
 import type { ReportHost, ShownReport } from './report-host.ts';
 
@@ -14,6 +15,8 @@ export interface Surroundings {
   readonly files: ShownReport['files'];
   /** The prefix for the program's files; '' for none. */
   readonly folder: string;
+  /** The topic that is being explained, if any. */
+  readonly topic?: Topic | undefined;
 }
 
 export const showsCommands = ({ host }: Surroundings): boolean => host.showFailure === undefined;
@@ -63,9 +66,9 @@ export function clickable(code: TemplateResult, file: string, { host }: Surround
   return html`<div class="clickable" @click=${open}>${code}</div>`;
 }
 
-function documentLink(path: string, { host }: Surroundings) {
+function documentLink(path: string, { host, topic }: Surroundings) {
   const isInCourse = /^(labs|lectures)(\/\w[\w.-]*)+(#[^\s/]*)?$/.test(path);
-  const href = isInCourse ? host.hrefOf?.(path) : undefined;
+  const href = isInCourse ? host.hrefOf?.(path, topic) : undefined;
   if (href === undefined) return html`<code>${path}</code>`;
   const [file = '', section] = path.split('#');
   const name = file.startsWith('lectures/')

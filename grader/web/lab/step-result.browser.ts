@@ -1,0 +1,87 @@
+/** What the last grading says about one step. It stays in view below the step's text. */
+import { html, nothing } from 'lit-html';
+import { partOfStep } from '../../grading/course/lesson-steps.ts';
+import type { GradeReport } from '../../grading/judge/report.ts';
+import { nextStepOf } from '../../views/reports/next-step.ts';
+import type { Card } from '../report/report-view.browser.ts';
+import type { LessonProgress } from './progress.ts';
+
+/** What the page knows about the program. */
+export interface Results {
+  readonly progress: LessonProgress;
+  readonly report: GradeReport | undefined;
+  /** Why the last grading gave no report. */
+  readonly failure: string | undefined;
+  /** The program has changed since the report, or is being graded. */
+  readonly isStale: boolean;
+}
+
+type StepState = 'done' | 'failed' | 'next' | 'to do';
+
+/** `id`: of a step or a part. */
+export function stateOf(id: string, { progress, report }: Results): StepState {
+  if (progress.done.includes(id)) return 'done';
+  const step = report?.nextSteps?.find((it) => it.id === id);
+  if (step?.isAttempted && !report?.unstarted.includes(step.part)) return 'failed';
+  return id === progress.next ? 'next' : 'to do';
+}
+
+export const tickOf = (state: StepState) =>
+  html`<span class="step-tick" role="img" data-state=${state} aria-label="${state}:"></span>`;
+
+/** The item of the report that the reader of this step must see, if any. */
+export function cardFor(step: string, { report }: Results, cards: readonly Card[]): Card | undefined {
+  const [first] = cards;
+  if (report === undefined) return undefined;
+  if (report.asked.test !== null || first?.topic?.kind === 'problems') return first;
+  const failed = cards.filter(({ topic, standing }) => topic !== undefined && standing !== 'todo');
+  return (
+    failed.find(({ id }) => id === step) ??
+    failed.find(({ topic }) => topic?.part?.id === partOfStep(step)) ??
+    // The work on this step may have broken an earlier part.
+    failed.find(({ topic }) => (topic?.part?.id ?? '') < step)
+  );
+}
+
+interface Parts {
+  readonly card: Card | undefined;
+  /** Templates. */
+  readonly printed: unknown;
+  readonly hintButton: unknown;
+  readonly nextLink: unknown;
+  readonly linkTo: (step: string) => unknown;
+}
+
+export function stepResult(id: string, results: Results, { card, printed, hintButton, nextLink, linkTo }: Parts) {
+  const { failure, report } = results;
+  const state = stateOf(id, results);
+  const box = (mark: StepState, title: unknown, actions: unknown, body: unknown) =>
+    html`<section class="step-result" data-state=${mark} data-stale=${results.isStale} aria-label="Result">
+      <header><p>${tickOf(mark)}<b>${title}</b></p>${hintButton}${actions}</header>
+      ${body === nothing ? nothing : html`<div class="body" tabindex="0" role="group" aria-label="Details">${body}</div>`}
+    </section>`;
+
+  if (failure !== undefined) return box('failed', 'There is no result', nothing, html`<p>${failure}</p>`);
+  if (card !== undefined) {
+    const mark = ['todo', 'remark'].includes(card.standing) ? 'to do' : 'failed';
+    const run =
+      card.showRun && html`<button type="button" class="primary" @click=${card.showRun}>Show the run</button>`;
+    return box(mark, titleOf(card, id, results, linkTo), run, card.details());
+  }
+  if (state === 'done') return box(state, `${id} works`, nextLink, printed);
+  const first = report && nextStepOf(report, partOfStep(id));
+  if (first !== undefined && first.id < id) return box(state, html`Do ${linkTo(first.id)} first`, nothing, printed);
+  const todo = first?.failure.verdict === 'todo' ? first.failure.where : first?.todos[0];
+  const title = todo ? `Not tried yet: ${todo.file} has a todo in line ${todo.line}` : 'Not tried yet';
+  return box(state, title, nothing, printed);
+}
+
+function titleOf({ id, topic, title }: Card, step: string, results: Results, linkTo: Parts['linkTo']) {
+  const test = results.report?.asked.test;
+  if (topic?.kind === 'next-step') return html`${id === step ? id : linkTo(id)} does not work yet`;
+  if (topic?.kind === 'open') return `Part ${topic.part.id}: ${title}`;
+  if (topic?.kind !== 'failure') return title;
+  if (test) return `The test ${test} fails`;
+  const fails = `test of part ${topic.part.id} fails`;
+  return stateOf(step, results) === 'done' ? `${step} passes its check, but a ${fails}` : `A ${fails}`;
+}
