@@ -10,10 +10,11 @@ export class Server extends Node<Message, Request, Output, Options> {
 
   override onStart(): void {
     this.resetElectionTimer();
-    todo('A1: read `hardState` from `this.storage`, if it is there. When will you have to write it?');
+    todo('A1: read `hardState` from `this.storage`, if it is there.');
   }
 
   override onMessage(_from: NodeId, message: Message): void {
+    if (this.options.checkQuorum) todo('D3: while a leader is alive, turn candidates away.');
     if (message.term > this.currentTerm) todo('A2: what does every server do first when a message has a newer term?');
     switch (message.type) {
       case 'requestVote':
@@ -34,11 +35,11 @@ export class Server extends Node<Message, Request, Output, Options> {
   }
 
   override onTimer(name: string): void {
-    if (name === 'heartbeat') todo('B2: send heartbeats, and set this timer again. Do the same as soon as you win.');
+    if (name === 'heartbeat' && this.role === 'leader')
+      todo('B2: send heartbeats, and set this timer again. Do the same as soon as you win.');
+    if (name === 'quorum') todo('D4: set this timer when you win. Step down if no majority has answered since.');
     if (name !== 'election') return;
     if (this.options.preVote) todo('D1: before you start a new term, ask whether you could win it.');
-    if (this.options.checkQuorum)
-      todo('D3: stick with a live leader. As leader, step down if you lose contact with a majority.');
     // Until part C the log is empty, so lastLogIndex and lastLogTerm are 0.
     todo('A5: start an election, and reset the timer in case nobody wins.');
   }
