@@ -56,7 +56,9 @@ async function visit(lab = LAB, context?: BrowserContext) {
 
 const status = (page: Page) => page.locator('.status [role=status]');
 const shows = (page: Page, text: string) => page.locator('.cm-line', { hasText: text }).first().waitFor();
-const ticks = (page: Page) => page.locator('strong:has([data-state=done])').allTextContents();
+const ticks = (page: Page) => page.locator('#step-list a:has([data-state=done])').allTextContents();
+const result = (page: Page) => page.getByRole('region', { name: 'Result' });
+const isAt = (page: Page, step: string) => page.locator(`.lesson[data-screen=${step}]`).waitFor();
 
 /** Grades by keyboard, and returns the status line. */
 async function grade(page: Page): Promise<string> {
@@ -75,32 +77,53 @@ test('a student finishes lab 00, reloading midway, and `class` gives the zip the
   timeout: 300_000,
 }, async () => {
   const { page } = await visit();
+  expect(await page.locator('.lesson').textContent()).not.toMatch(/npx|terminal/);
+  await page.getByRole('link', { name: 'Start', exact: true }).press('Enter');
+  await result(page).getByText('Not tried yet').waitFor();
+  expect(await page.locator('.cm-activeLine').textContent()).toContain('todo("A1');
+  expect(await page.locator('.uses').textContent()).toContain('ticket: number');
   expect(await barriers(page)).toEqual([]);
   await typeOver(page, 'todo("A1', 'this.outp');
   await page.getByRole('option', { name: 'output' }).waitFor();
   await page.keyboard.type("ut({ type: 'answered', id: message.id, ticket: message.tiket });");
   expect(await page.locator('.cm-lintRange-error', { hasText: /^tiket$/ }).textContent()).toBe('tiket');
   expect(await grade(page)).toContain('output.ticket is missing');
-  await page.getByText('Fix this type error first').waitFor();
+  await result(page).getByText('Fix this type error first').waitFor();
   await typeOver(page, 'tiket', "this.output({ type: 'answered', id: message.id, ticket: message.ticket });");
   expect(await grade(page)).toContain('Next: B1');
+  await result(page).getByText('A1 works').waitFor();
+  await page.getByRole('tab', { name: 'Results' }).click();
   await page.getByRole('link', { name: 'Open the lesson' }).click();
-  expect(await page.locator('.lesson').isVisible()).toBe(true);
+  await isAt(page, 'B1');
+  await page.goBack();
+  await isAt(page, 'A1');
+  await page.getByRole('link', { name: 'Next step' }).press('Enter');
+  await isAt(page, 'B1');
 
   await page.reload();
   await shows(page, 'message.ticket');
   expect([await ticks(page), await status(page).getAttribute('data-standing')]).toEqual([
-    ['Report the answer (A1).'],
+    ['A1 · Report the answer'],
     'todo',
   ]);
-  await page.getByRole('button', { name: 'npx lockstep grade 00 --test lost-ask' }).click();
-  await page.getByText('cover only the test lost-ask').waitFor();
+  await page.getByRole('button', { name: 'Run the test lost-ask' }).click();
+  await result(page).getByText('The test lost-ask fails').waitFor();
 
-  await openFiles(page, {
-    'client.ts': solution['client.ts']?.replace('if (!this.waiting.delete(id)) return;', '') ?? '',
-  });
-  expect(await grade(page)).toContain('c1 reported the answer to q1 twice');
-  await page.getByRole('button', { name: 'Step through the run' }).click();
+  const mistake = 'Setting the timer only once';
+  const { 'client.ts': client = '' } = handInFiles(LAB, { kind: 'mistake', id: `B1: ${mistake}` });
+  await openFiles(page, { 'client.ts': client.replace('this.waiting.add(', "console.log('asking'); $&") });
+  expect(await grade(page)).toContain('B1 does not work yet');
+  await result(page).locator('.printed').getByText('asking').first().waitFor();
+  const reason = await result(page).locator('.verdict').boundingBox();
+  expect(Number(reason?.y) + Number(reason?.height)).toBeLessThan(Number((await status(page).boundingBox())?.y));
+  await result(page).getByRole('button', { name: 'Hint' }).press('Enter');
+  expect(await page.locator('.hints .hint > b').allTextContents()).toEqual([mistake, mistake]); // also in the results
+
+  await result(page).getByRole('button', { name: 'Show the run' }).press('Enter');
+  const codeWidth = async () => Number((await page.locator('#pane-code').boundingBox())?.width);
+  const before = await codeWidth();
+  await page.getByRole('separator', { name: 'Width of the middle pane' }).press('ArrowRight');
+  expect(await codeWidth()).toBeGreaterThan(before);
   await page.locator('#pane-run').getByText('override on').first().waitFor();
   expect(await barriers(page)).toEqual([]);
   await page.getByRole('button', { name: 'Continue in the playground' }).click();

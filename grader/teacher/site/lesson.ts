@@ -74,5 +74,5 @@ function declarationList(declarations: readonly Declaration[]): string {
     const words = escaped(description).replace(/`([^`]+)`/g, '<code>$1</code>');
     return `<li><pre><code>${highlighted(signature || name, 'ts')}</code></pre>${words}</li>`;
   });
-  return items.length === 0 ? '' : `<ul class="uses" aria-label="Uses">${items.join('')}</ul>`;
+  return items.length === 0 ? '' : `<ul class="uses">${items.join('')}</ul>`;
 }

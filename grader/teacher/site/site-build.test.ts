@@ -80,3 +80,14 @@ test("a mistake in a note ends the students' build before the last step, which b
   const { files, problems } = await build.whole(({ done, of }) => expect(done).toBeLessThan(of - 1));
   expect([files.size, problems]).toMatchObject([0, [{ file: notes }]]);
 });
+
+test('a site without an editor has the lesson for a terminal, but the passages for the page are checked too', async () => {
+  const lab = 'labs/04-single-decree-paxos';
+  const passages = '<!-- terminal -->\nSee [the rules][rules].\n<!-- /terminal -->\n<!-- page: [Click](gone.md). -->';
+  const { root } = smallCourse({ [`${lab}/README.md`]: `# Paxos\n\n${passages}\n\n## Part A\n\n[rules]: spec.md\n` });
+  const build = new Publisher(root).open(instructors);
+  const { introduction } = JSON.parse(String(await build.file(`${lab}-lesson.json`)));
+  expect(introduction).toContain('<p>See <a href="04-single-decree-paxos-spec.html">the rules</a>.</p>');
+  expect(await build.file(`${lab}.html`)).not.toContain('Click');
+  expect(build.problems).toMatchObject([{ line: 6, text: expect.stringContaining('gone.md') }]);
+});

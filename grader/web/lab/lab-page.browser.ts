@@ -121,6 +121,8 @@ export class LabPage {
         isStale: this.grading !== undefined || this.edits > this.editsGraded,
       }),
       hintsFor: (topic) => this.hintsFor(topic),
+      achievementOf: (part) =>
+        this.data.manifest.parts.find(({ id }) => id === part && this.progress.done.includes(id))?.achievement,
       nextLab: () => nothing,
       reveal: () => this.panes.show('lesson'),
       onScreen: (screen, shown) => {
@@ -133,11 +135,13 @@ export class LabPage {
     this.reportView.redraw(); // its hints and links come from the lesson
   }
 
-  /** Turns from the overview to the step that the student is working on, if they have started. */
+  /** Turns to the step that the student is working on, if they have got ahead of the screen that is shown. */
   resume(): void {
     const { done, next } = this.progress;
-    const hasStarted = done.length > 0 || this.report?.nextSteps?.[0]?.isAttempted;
-    if (this.lesson?.screen === OVERVIEW && hasStarted && next !== undefined) this.lesson.goTo(next);
+    const { screen = '', card } = this.lesson ?? {};
+    const isFailing = this.reportView.cards.some(({ id, standing }) => id === next && standing !== 'todo');
+    const isBehind = screen === OVERVIEW ? isFailing || done.length > 0 : isFailing && done.includes(screen);
+    if (isBehind && card === undefined && next !== undefined) this.lesson?.goTo(next);
   }
 
   /** Replaces any grading in progress. Resolves to the report, if this grading gave one. */

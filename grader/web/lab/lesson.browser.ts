@@ -28,6 +28,8 @@ interface LessonHost {
   readonly text: LessonText;
   results(): Results;
   hintsFor(topic: Topic): Hints;
+  /** What the student has achieved, if this part is done. */
+  achievementOf(part: string): string | undefined;
   /** A template that leads to the next lab, or `nothing` while this one is not finished. */
   nextLab(): unknown;
   /** Brings the pane to the front. */
@@ -161,10 +163,8 @@ export class Lesson {
       const steps = stepsIn(this.data, part.id);
       return steps.length === 0 ? link(part.id) : html`<p>${prose(part.title)}</p>${steps.map(({ id }) => link(id))}`;
     });
-    const place = this.steps.indexOf(this.screen);
     return html`${arrow(this.neighbour(-1), 'Previous step', '←')}
-      <button type="button" popovertarget="step-list" title="All steps"><span>${this.nameOf(this.screen)}</span>
-        <small>${place < 0 ? nothing : `${place + 1}/${this.steps.length}`}</small></button>
+      <button type="button" popovertarget="step-list" title="All steps"><span>${this.nameOf(this.screen)}</span></button>
       <div id="step-list" popover>${link(OVERVIEW)}${parts}<hr>${link(ENDING)}${link(WHOLE)}</div>
       ${arrow(this.neighbour(1), 'Next step', '→')}`;
   }
@@ -201,7 +201,8 @@ export class Lesson {
     const mistakes = step.mistakes.map(
       (it) => html`<div class="hint"><b>${prose(it.title)}</b>${text.of(it.html)}</div>`,
     );
-    return html`${text.of(step.html + step.uses)}
+    return html`${text.of(step.html)}
+      ${step.uses && html`<details open><summary>Uses</summary>${text.of(step.uses)}</details>`}
       ${mistakes.length === 0 ? nothing : html`<details><summary>Common mistakes</summary>${mistakes}</details>`}`;
   }
 
@@ -223,8 +224,10 @@ export class Lesson {
   private resultOf(step: StepData, card: Card | undefined, hints: Hints | undefined) {
     const { reportView } = this.host;
     const showHint = () => this.article.querySelector('.hints > :last-child')?.scrollIntoView();
+    const part = partOfStep(step.id);
     return stepResult(step.id, this.host.results(), {
       card,
+      achievement: stepsIn(this.data, part).at(-1) === step ? this.host.achievementOf(part) : undefined,
       printed: reportView.printed(),
       hintButton: hints && reportView.hints.button(hints, showHint),
       nextLink: this.nextLink('Next'),

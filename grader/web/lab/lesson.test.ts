@@ -1,9 +1,10 @@
-/** What a lab's page makes of the lesson: its ticks and its commands. */
+/** What a lab's page makes of the lesson: its ticks, its commands and its addresses. */
 import { expect, test } from 'vitest';
 import type { Asked } from '../../grading/judge/api.ts';
 import { gradeLocally } from '../../grading/judge/workers/grade-locally.ts';
 import { type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
-import { commandIn } from './commands.ts';
+import { commandIn, labelOf } from './commands.ts';
+import { type LessonData, screenAt } from './lesson-data.ts';
 import { failedBeforeIn, type LessonProgress, progressAfter } from './progress.ts';
 
 const lab = '00-warm-up';
@@ -52,4 +53,39 @@ test.each([
   ['this.output', undefined],
 ])('the page can do what %j does, or offers nothing', (line, command) => {
   expect(commandIn(line, lab)).toEqual(command);
+});
+
+test.each([
+  ['grade 00 --test a-b --seed 3', 'Run the test a-b with seed 3'],
+  ['grade 00 --part B --full', 'Do a full run of part B'],
+  ['grade 00', 'Grade your program'],
+  ['play 00 --part B', 'Open the playground'],
+])('the button for %j says %j', (words, label) => {
+  const command = commandIn(`npx lockstep ${words}`, lab);
+  expect(command && labelOf(command, { challenges: [] })).toBe(label);
+});
+
+const piece = (id: string) => ({ id, title: '', anchor: `${id.toLowerCase()}--title`, html: '' });
+const lesson: LessonData = {
+  reader: 'page',
+  introduction: '<h2 id="résumé">',
+  parts: ['A', 'B'].map((id) => ({ ...piece(id), notes: '' })),
+  steps: ['A1', 'A2'].map((id) => ({ ...piece(id), file: undefined, uses: '', mistakes: [], hints: [] })),
+  ending: '<h2 id="done">',
+};
+
+test.each([
+  ['step=A2', 'A2'],
+  ['part=B&step=a2', 'A2'],
+  ['step=all', 'all'],
+  ['a2--title', 'A2'],
+  ['part-A', 'A1'],
+  ['part-b--without-steps', 'B'],
+  ['r%C3%A9sum%C3%A9', 'overview'],
+  ['done', 'end'],
+  ['step=Z9', undefined],
+  ['%', undefined],
+])('#%s leads to the screen %s, unless the lesson has no steps', (fragment, screen) => {
+  expect(screenAt(lesson, fragment)).toBe(screen);
+  expect(screenAt({ ...lesson, steps: [] }, fragment)).toBe('all');
 });

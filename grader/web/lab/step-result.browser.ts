@@ -34,7 +34,9 @@ export function cardFor(step: string, { report }: Results, cards: readonly Card[
   const [first] = cards;
   if (report === undefined) return undefined;
   if (report.asked.test !== null || first?.topic?.kind === 'problems') return first;
-  const failed = cards.filter(({ topic, standing }) => topic !== undefined && standing !== 'todo');
+  const failed = cards
+    .filter(({ topic, standing }) => topic !== undefined && standing !== 'todo')
+    .filter(({ topic, id }) => topic?.kind !== 'next-step' || id <= step);
   return (
     failed.find(({ id }) => id === step) ??
     failed.find(({ topic }) => topic?.part?.id === partOfStep(step)) ??
@@ -45,6 +47,8 @@ export function cardFor(step: string, { report }: Results, cards: readonly Card[
 
 interface Parts {
   readonly card: Card | undefined;
+  /** Set if the step completes its part. */
+  readonly achievement: string | undefined;
   /** Templates. */
   readonly printed: unknown;
   readonly hintButton: unknown;
@@ -52,13 +56,14 @@ interface Parts {
   readonly linkTo: (step: string) => unknown;
 }
 
-export function stepResult(id: string, results: Results, { card, printed, hintButton, nextLink, linkTo }: Parts) {
+export function stepResult(id: string, results: Results, parts: Parts) {
+  const { card, achievement, printed, hintButton, nextLink, linkTo } = parts;
   const { failure, report } = results;
   const state = stateOf(id, results);
   const box = (mark: StepState, title: unknown, actions: unknown, body: unknown) =>
     html`<section class="step-result" data-state=${mark} data-stale=${results.isStale} aria-label="Result">
       <header><p>${tickOf(mark)}<b>${title}</b></p>${hintButton}${actions}</header>
-      ${body === nothing ? nothing : html`<div class="body" tabindex="0" role="group" aria-label="Details">${body}</div>`}
+      ${body === nothing ? nothing : html`<div class="body" tabindex="0" role="group" aria-label="More">${body}</div>`}
     </section>`;
 
   if (failure !== undefined) return box('failed', 'There is no result', nothing, html`<p>${failure}</p>`);
@@ -68,7 +73,10 @@ export function stepResult(id: string, results: Results, { card, printed, hintBu
       card.showRun && html`<button type="button" class="primary" @click=${card.showRun}>Show the run</button>`;
     return box(mark, titleOf(card, id, results, linkTo), run, card.details());
   }
-  if (state === 'done') return box(state, `${id} works`, nextLink, printed);
+  if (state === 'done') {
+    const won = html`<p><b>Part ${partOfStep(id)} is done.</b> ${achievement}</p>${printed}`;
+    return box(state, `${id} works`, nextLink, achievement === undefined ? printed : won);
+  }
   const first = report && nextStepOf(report, partOfStep(id));
   if (first !== undefined && first.id < id) return box(state, html`Do ${linkTo(first.id)} first`, nothing, printed);
   const todo = first?.failure.verdict === 'todo' ? first.failure.where : first?.todos[0];

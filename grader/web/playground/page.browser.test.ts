@@ -194,7 +194,7 @@ test('a student finds a bug by keyboard, saves the run, and fixes the bug', asyn
   await page.getByRole('button', { name: 'In flight (2)' }).waitFor();
   await press(page, 'd', /c1 receives answer.*outputs/);
   await page.keyboard.press('Space');
-  const card = page.locator('.card.failed');
+  const card = page.locator('.playground .card.failed');
   await card.getByText(/c1 reported the answer to \w+ twice/).waitFor();
   expect(await card.textContent()).toContain(`labs/${lab}/spec.md#`);
   expect(await barriers(page)).toEqual([]);
@@ -214,6 +214,7 @@ test('a student finds a bug by keyboard, saves the run, and fixes the bug', asyn
   const { code, printed } = await lockstep('replay', file, '--format', 'json');
   expect(code).toBe(1);
   expect(await card.textContent()).toContain(JSON.parse(printed).outcome.counterexample.because);
+  await page.locator('.lesson[data-screen=B2] + * .step-result[data-state=failed]').waitFor();
   const reopened = await visit(await served(file));
   expect(await reopened.locator('.card.failed').textContent()).toBe(await card.textContent());
 
