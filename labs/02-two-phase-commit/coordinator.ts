@@ -21,7 +21,7 @@ export class Coordinator extends Node<CommitMessage, CoordinatorRequest, Coordin
   }
 
   override onRequest(_request: CoordinatorRequest): void {
-    todo('B2: begin. Send each participant its own work. When do you stop waiting for votes?');
+    todo('B2: begin. Send each participant its own work, and the list of writers.');
   }
 
   override onMessage(_from: NodeId, message: CommitMessage): void {
@@ -30,7 +30,7 @@ export class Coordinator extends Node<CommitMessage, CoordinatorRequest, Coordin
         todo('B4: a participant has voted. When are there enough votes to decide, and what do you decide?');
         break;
       case 'acknowledge':
-        todo('B6: who still does not know? When may this transaction be forgotten?');
+        todo('B9: who still does not know? When may this transaction be forgotten?');
         break;
       case 'inquire':
         todo('B8: answer a participant in doubt. What do you say when you have no record?');
@@ -43,7 +43,7 @@ export class Coordinator extends Node<CommitMessage, CoordinatorRequest, Coordin
   }
 
   override onTimer(_name: string): void {
-    todo('B5: a vote or an acknowledgement has been missing for too long.');
+    todo('B5: a vote has been missing for too long. Set this timer when the transaction begins.');
   }
 
   get status(): CoordinatorStatus {

@@ -1,0 +1,92 @@
+/** What the checks in `steps.ts` look for that a script cannot see: writes to the disks and to the log. */
+import { type NodeId, type Ref, typed, Violation } from '#course';
+import type { CommitTypes, StableTypes } from './rules/index.ts';
+import { holding, onPut, type Pages } from './rules/pages.ts';
+
+const ofLesson = { kind: 'always', class: 'convention', source: 'the lesson', cause: [] } as const;
+
+/** The tests find this out with a get, which is a later step. */
+export const dataWritten = typed<StableTypes>().property<{ readonly pages: Pages; page: number; data: string | null }>({
+  ...ofLesson,
+  id: 'data-written',
+  class: 'safety',
+  rule: 'When a put is answered, the page holds its data.',
+  goal: 'a put is requested',
+  exercised: ({ data }) => data !== null,
+  initial: () => ({ pages: {}, page: 0, data: null }),
+  on: {
+    request: (state, { request }) =>
+      request.type === 'put' ? { ...state, page: request.page, data: request.data } : state,
+    put: onPut,
+    output(state, { value, ref }) {
+      const found = holding(state.pages, state.page);
+      // The page may hold more, such as a version number.
+      const stored = JSON.stringify(state.pages[state.page] ?? null);
+      if (value.type !== 'put' || stored.includes(JSON.stringify(state.data))) return state;
+      return new Violation(`d1 says that "${state.data}" is stored on page ${state.page}, but ${found}.`, ref, ref);
+    },
+  },
+});
+
+const { property } = typed<CommitTypes>();
+
+/** The node forces at most `most` writes in the whole run. `sentence` describes the violation. */
+export const forcesAtMost = (node: NodeId, most: number, sentence: string) =>
+  property<number>({
+    ...ofLesson,
+    id: 'needless-force',
+    rule: 'A write is forced only if something depends on it.',
+    goal: 'a write is forced',
+    exercised: (count) => count > 0,
+    initial: () => 0,
+    on: {
+      write(count, fact) {
+        if (fact.node !== node || fact.lazy) return count;
+        return count < most ? count + 1 : new Violation(sentence, fact.ref, fact.ref);
+      },
+    },
+  });
+
+/** By the end of the run, the node's writes, each as JSON, pass the test. The layout of records is up to the program. */
+export const hasWritten = (node: NodeId, test: (writes: readonly string[]) => boolean, sentence: string) =>
+  property<{ readonly writes: readonly string[]; readonly last: Ref }>({
+    ...ofLesson,
+    id: 'complete-records',
+    rule: 'A node records what it will need after a crash.',
+    goal: 'something is written',
+    exercised: ({ writes }) => writes.length > 0,
+    initial: () => ({ writes: [], last: 0 }),
+    on: {
+      write: (state, fact) =>
+        fact.node === node ? { writes: [...state.writes, JSON.stringify(fact.op)], last: fact.ref } : state,
+    },
+    atEnd: ({ writes, last }) => (test(writes) ? undefined : new Violation(sentence, last, last)),
+  });
+
+/**
+ * For one commit that p1 never acknowledges, and one crash of the coordinator. The specification allows a coordinator
+ * that never resends, so this compares how often it told p1 before and after the crash.
+ */
+export const resumesResending = property<{ before: number; after: number; crash: Ref | null }>({
+  ...ofLesson,
+  id: 'resumes-resending',
+  rule: 'A coordinator that resends commits goes on doing so after a restart.',
+  goal: 'the coordinator crashes',
+  exercised: ({ crash }) => crash !== null,
+  initial: () => ({ before: 0, after: 0, crash: null }),
+  on: {
+    crash: (state, { ref }) => ({ ...state, crash: ref }),
+    send(state, { to, message }) {
+      if (to === 'p1' && message.type === 'decision') state[state.crash === null ? 'before' : 'after']++;
+      return state;
+    },
+  },
+  atEnd({ before, after, crash }) {
+    if (crash === null || before < 3 || after > 1) return undefined;
+    return new Violation(
+      'No acknowledgement arrives, so c should keep resending the commit after its restart.',
+      crash,
+      crash,
+    );
+  },
+});
