@@ -22,8 +22,8 @@ export class Server extends Node<Message, Request, Output, Options> {
   commitIndex = 0;
 
   override onRequest(request: Request): void {
-    if (request.type === 'read') todo('C3: how does a leader make sure that its store is up to date?');
-    todo('A3: a leader appends the command and replicates it. What do the other servers tell the client?');
+    if (request.type === 'read') todo('C3: how does a new leader make sure that its store is up to date?');
+    todo('A3: a leader appends the command. What do the other servers tell the client?');
   }
 
   /** Call this where you answer a heartbeat from the current leader. Keep refusing heartbeats from older terms. */
@@ -44,7 +44,12 @@ export class Server extends Node<Message, Request, Output, Options> {
 
   /** Call this when you are the leader and receive an appendReply for your term. */
   trackProgress(_follower: NodeId, _reply: AppendReply): void {
-    todo('A5: on each appendReply, update nextIndex and matchIndex. Which entries are committed now?');
+    todo('A5: on each appendReply, update nextIndex and matchIndex. When do you send again?');
+  }
+
+  /** In step A6, call this when you are the leader and have appended an entry or received a success. */
+  commitByMajority(): void {
+    todo('A6: which index has a majority reached, and which term must its entry have?');
   }
 
   /** In part B, add these fields to your reply when your log does not match. */
@@ -67,6 +72,11 @@ export class Server extends Node<Message, Request, Output, Options> {
     return todo('C2: what must you remember about each client, and how do you answer a retry?');
   }
 
+  /** In step C4, call this before you answer a read, with the round that the read started. */
+  isRoundConfirmed(_round: number): boolean {
+    return todo('C4: which replies show that you were still the leader after the read arrived?');
+  }
+
   /** In part D, call this after you have applied entries. */
   snapshotIfDue(): void {
     todo('D1: after `compactAfter` entries, take a snapshot and discard what it covers. Restore it at boot.');
@@ -80,5 +90,10 @@ export class Server extends Node<Message, Request, Output, Options> {
   /** Call this when an installSnapshot arrives. */
   acceptSnapshot(_leader: NodeId, _request: InstallSnapshot): void {
     todo('D3: does the snapshot contain anything new? Which of your entries can you keep?');
+  }
+
+  /** In step D4, call this at boot, after you have loaded your snapshot. */
+  finishInstallation(): void {
+    todo('D4: did a crash interrupt an installation? Which writes are still missing?');
   }
 }
