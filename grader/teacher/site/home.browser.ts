@@ -1,10 +1,11 @@
-/** The script for the home page: that of every page, and the animation of a cluster. */
+/** The script for the home page: that of every page, the visitor's progress, and the animation of a cluster. */
 import './page.browser.ts';
 import { html, render } from 'lit-html';
 import { pageData } from '../../web/page/panes.browser.ts';
 import type { Animation } from '../../web/playground/animation.ts';
 import { clusterDrawing } from '../../web/playground/page/cluster.browser.ts';
 import { chip } from '../../web/playground/page/widgets.browser.ts';
+import { showProgress } from './home-progress.browser.ts';
 
 /** A visitor only watches, so the run is faster than in the playground. */
 const SPEED = 1.5;
@@ -82,3 +83,6 @@ function animate(): void {
 
 animate();
 addEventListener('replaced', animate);
+showProgress();
+// Back may bring up this page as it was left, without running its script again.
+for (const event of ['replaced', 'storage', 'pageshow']) addEventListener(event, showProgress);

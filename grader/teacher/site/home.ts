@@ -20,23 +20,38 @@ export function homePage(site: Site, home: Page, shown: ShownRun | undefined): s
   const [title = '', ...blocks] = bodyOf(home);
   const lead = blocks[0]?.startsWith('<p>') ? blocks.shift() : '';
   const chapters = site.notes.filter(({ language }) => language === 'en').map((note) => chapterCard(site, note));
-  const main = `<div class="hero"><div class="pitch">${title}${lead}${waysIn(site)}</div>${cluster(shown)}</div>
+  const main = `<div class="hero"><div class="pitch">${title}${waysIn(site)}${lead}</div>${cluster(shown)}</div>
+${yourLabs(site)}
 ${chapters.length === 0 ? '' : `<h2>Chapters</h2><ol class="chapters">${chapters.join('\n')}</ol>`}
 ${blocks.join('\n')}`;
   return frame(site, home, home.title, main);
 }
 
-/** The first of these buttons stands out. */
-function waysIn({ handouts, notes, editor }: Site): string {
-  const lab = handouts.find(({ kind, isReleased }) => kind === 'lesson' && isReleased);
-  const chapter = notes.find(({ isReleased }) => isReleased);
+const lessonsOf = ({ handouts }: Site) => handouts.filter(({ kind, isReleased }) => kind === 'lesson' && isReleased);
+const hasEditor = ({ editor }: Site): boolean => editor !== undefined && editor !== 'none';
+
+/** The first of these buttons stands out. They come before the teacher's text, which may be of any length. */
+function waysIn(site: Site): string {
+  const [lab] = lessonsOf(site);
+  const chapter = site.notes.find(({ isReleased }) => isReleased);
+  const firstStep = hasEditor(site) ? `#step=${lab?.parts?.[0] ?? 'A'}1` : '';
   const links = [
-    ...(lab ? [`<a href="${lab.page}">Start lab ${shortLab(lab.lab)}</a>`] : []),
+    ...(lab ? [`<a href="${lab.page}${firstStep}">Start lab ${shortLab(lab.lab)}</a>`] : []),
     ...(chapter ? [`<a href="${chapter.page}">Read the notes</a>`] : []),
   ];
-  const hasEditor = lab !== undefined && editor !== undefined && editor !== 'none';
-  const promise = hasEditor ? '<p class="promise">It runs in your browser, with nothing to install.</p>' : '';
+  const promise = lab && hasEditor(site) ? '<p class="promise">It runs in your browser, with nothing to install.</p>' : '';
   return `<p class="ways-in">${links.join(' ')}</p>${promise}`;
+}
+
+/** `home-progress.browser.ts` fills it in, and shows it to a visitor who has graded a lab. */
+function yourLabs(site: Site): string {
+  if (!hasEditor(site)) return '';
+  const items = lessonsOf(site).map(
+    ({ lab, page, title }) => `<li><a href="${page}">${title}</a><span data-lab="${lab}"></span></li>`,
+  );
+  return `<section class="your-labs" hidden><h2>Your labs</h2>
+<p>As you last graded them in this browser. To keep a copy, choose <b>Back up all labs</b> in a lab's Files menu.</p>
+<ol>${items.join('\n')}</ol></section>`;
 }
 
 /** `home.browser.ts` draws it. */

@@ -1,7 +1,7 @@
 /** What a lab's page on the site knows, and what passes between the page and its workers. */
 import { type Static, Type } from '@sinclair/typebox';
 import { givenFiles, type Manifest } from '../../grading/course/manifest.ts';
-import type { Asked } from '../../grading/judge/api.ts';
+import type { Asked, EngineNote } from '../../grading/judge/api.ts';
 import * as checked from '../../grading/judge/checked.ts';
 import type { Program } from '../../grading/loader/program.ts';
 import { handInOf, mayBeOwnPath, programFiles, withStandIns } from '../../grading/loader/program-files.ts';
@@ -40,6 +40,16 @@ export function labOf(data: Pick<SiteLabData, 'manifest' | 'readOnly' | 'skeleto
   return { ...manifest, skeleton, labs, isOwnPath: (path) => isOwnPath(data, path), verb: 'opened' };
 }
 
+/** The lab that this one continues, as far as is needed to find its files in a zip archive. */
+export function earlierLabOf({ lab, files }: NonNullable<Manifest['continues']>, labs: readonly string[]): SoughtLab {
+  const isOwnPath = (path: string) => mayBeOwnPath(path) && !files.includes(path);
+  return { id: lab, handIn: files, skeleton: {}, labs, isOwnPath, verb: 'opened' };
+}
+
+/** Two pages with the same id give a program the same results. It covers the tests, the grader and the parts. */
+export const testsIdOf = ({ suiteHash, version, parts }: SiteLabData): string =>
+  `${suiteHash.slice(0, 12)} ${version} ${parts.join('')}`;
+
 /** The program that a student copy would read if these files were in the lab's folder. */
 export function programOf(data: Pick<SiteLabData, 'manifest' | 'readOnly' | 'given'>, files: Files): Program {
   const { manifest } = data;
@@ -63,6 +73,12 @@ export interface JudgeCommand {
   readonly edited: readonly string[];
   readonly built: Built;
 }
+
+/** The judge's reply. */
+export const Judged = Type.Object({
+  report: checked.GradeReport,
+  engineNotes: Type.Unsafe<readonly EngineNote[]>(Type.Array(Type.Object({ failure: Type.String(), text: Type.String() }))),
+});
 
 const Names = Type.Array(Type.String());
 const Numbers = Type.Array(Type.Number());

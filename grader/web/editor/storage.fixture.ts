@@ -1,33 +1,28 @@
 /** A browser's storage and its tabs, for tests. */
-import { type Area, Store } from './store.ts';
+import { MemoryArea, Store } from './store.ts';
 import { type Lab, Work } from './work.ts';
 
-export class FakeArea implements Area {
+export class FakeArea extends MemoryArea {
   isFull = false;
-  readonly items = new Map<string, string>();
+  /** How many characters its values may have in all. */
+  quota = Number.POSITIVE_INFINITY;
 
-  getItem(key: string): string | null {
-    return this.items.get(key) ?? null;
-  }
-  setItem(key: string, value: string): void {
-    if (this.isFull) throw new Error('QuotaExceededError');
-    this.items.set(key, value);
-  }
-  removeItem(key: string): void {
-    this.items.delete(key);
+  override setItem(key: string, value: string): void {
+    const size = [...new Map(this.items).set(key, value).values()].reduce((sum, it) => sum + it.length, 0);
+    if (this.isFull || size > this.quota) throw new Error('QuotaExceededError');
+    super.setItem(key, value);
   }
 }
+
+export const storeOf = (shared: FakeArea, own = new FakeArea()): Store =>
+  new Store(
+    () => shared,
+    () => own,
+  );
 
 /** A tab of a browser. `load` opens or reloads the page. */
 export function tabOf(shared: FakeArea, lab: Lab) {
   const own = new FakeArea();
-  const load = (changes: Partial<Lab> = {}) =>
-    new Work(
-      { ...lab, ...changes },
-      new Store(
-        () => shared,
-        () => own,
-      ),
-    );
+  const load = (changes: Partial<Lab> = {}) => new Work({ ...lab, ...changes }, storeOf(shared, own));
   return { own, load };
 }

@@ -201,6 +201,15 @@ describe('a lab that continues another', () => {
     expect(next.files).toEqual({ ...renamed, 'log.ts': 'skeleton' });
   });
 
+  test('waits for the earlier lab, whose files may also come from a zip', () => {
+    const { load } = tabOf(new FakeArea(), lab);
+    const next = load(nextLab(false));
+    expect([load().lacksEarlierLab, next.lacksEarlierLab]).toEqual([false, true]);
+    const files = { 'a.ts': "import './util.ts';", 'util.ts': 'mine' };
+    next.carryOver({ files, handIn: ['a.ts'] });
+    expect(load(nextLab(false))).toMatchObject({ files, lacksEarlierLab: false });
+  });
+
   test('gets later work on a program that it uses unchanged, even after an edit', () => {
     const { load } = tabOf(new FakeArea(), lab);
     for (const text of ['first', 'second']) {
@@ -268,12 +277,11 @@ describe('a lab that continues another', () => {
       'lockstep / 01-a': { files: { ...skeleton, 'a.ts': 'fixed' }, skeleton },
       'lockstep / 02-b': { files, skeleton: nextLab(true).skeleton },
       'lockstep / 02-b backups': [backup],
-      'lockstep / 02-b progress': { done: ['A1'] },
     };
     for (const [key, value] of Object.entries(stored)) shared.setItem(key, JSON.stringify(value));
     const work = tabOf(shared, lab).load(nextLab(true));
     const notices = [expect.stringContaining('Carry over your code from lab 01')];
-    expect(work).toMatchObject({ files, backups: [backup], progress: { done: ['A1'] }, notices });
+    expect(work).toMatchObject({ files, backups: [backup], notices });
     work.carryOver();
     expect([work.files, work.backups[0]?.files]).toEqual([{ ...files, 'a.ts': 'fixed' }, files]);
     work.restore(backup);

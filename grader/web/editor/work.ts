@@ -6,14 +6,12 @@
  * merging the newest skeleton and carrying over the earlier lab. Hearing from another tab never causes a write, so two
  * tabs cannot keep correcting each other.
  */
-import { type Static, type TSchema, Type } from '@sinclair/typebox';
-import { matches } from '../../grading/judge/checked.ts';
+import { type Static, Type } from '@sinclair/typebox';
 import { handInOf, programFiles } from '../../grading/loader/program-files.ts';
 import { type Carried, type Obstacle, planCarryOver } from '../../grading/work/carry-plan.ts';
 import { type LabLayout, readerOf } from '../../grading/work/lab.ts';
 import { type BasedFiles, mergeSkeleton } from '../../grading/work/merge.ts';
 import type { Files } from '../lab/page-data.ts';
-import type { LessonProgress } from '../lab/progress.ts';
 import {
   carriedNotice,
   conflictNotice,
@@ -23,35 +21,23 @@ import {
   obstacleNotice,
   RESTORE_NOTICE,
 } from './notices.ts';
-import type { Lifetime, Store } from './store.ts';
+import { areEqual, parsed, Texts } from './schemas.ts';
+import { type Lifetime, labKey, type Store } from './store.ts';
 
-const Texts = Type.Record(Type.String(), Type.String());
 /**
  * `skeleton`: the one that the files are based on. `copies`: what was last carried over, if the lab uses that program
  * unchanged. Visitors have values from earlier versions of this page, so a new field must be optional.
  */
-const Saved = Type.Object({ files: Texts, skeleton: Texts, copies: Type.Optional(Texts) });
-type Saved = Static<typeof Saved>;
+export const Saved = Type.Object({ files: Texts, skeleton: Texts, copies: Type.Optional(Texts) });
+export type Saved = Static<typeof Saved>;
 /** `at`: ms since 1970. `reason` completes "The files from before …". */
 const Backups = Type.Array(
   Type.Object({ at: Type.Number(), reason: Type.String(), files: Texts, skeleton: Type.Optional(Texts) }),
 );
 export type Backup = Static<typeof Backups>[number];
-const Progress = Type.Object({ done: Type.Array(Type.String()), next: Type.Optional(Type.String()) });
 
 const BACKUPS_MAX = 20;
 const NEW_SKELETON = 'the skeleton changed';
-
-function parsed<Schema extends TSchema>(schema: Schema, json = 'null'): Static<Schema> | undefined {
-  try {
-    const value: unknown = JSON.parse(json);
-    return matches(schema, value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
-const areEqual = (a: Files, b: Files): boolean => Object.keys({ ...a, ...b }).every((name) => a[name] === b[name]);
 
 const textsOf = ({ files }: Carried): Files => Object.fromEntries(files.map(({ name, text }) => [name, text]));
 
@@ -62,6 +48,12 @@ const withoutCopies = ({ files, copies }: Saved): Files =>
 export interface Lab extends LabLayout {
   /** Tells this course from others on the same host: the path of its site. */
   readonly course: string;
+}
+
+/** A student's files for the lab that this one continues, and the names of those that the lab asked for. */
+interface EarlierWork {
+  readonly files: Files;
+  readonly handIn: readonly string[];
 }
 
 export class Work {
@@ -82,7 +74,7 @@ export class Work {
     const { id, skeleton } = lab;
     this.lab = lab;
     this.store = store;
-    this.key = this.keyOf(id);
+    this.key = labKey(lab.course, id);
     store.set(`${this.key} skeleton`, JSON.stringify(skeleton));
     this.announced = store.shared(`${this.key} skeleton`);
     this.seen = store.lifetimeOf(this.key) === 'browser' ? store.shared(this.key) : undefined;
@@ -112,21 +104,21 @@ export class Work {
     return lifetimes.find((it) => it === 'page') ?? lifetimes.find((it) => it === 'tab') ?? 'browser';
   }
 
-  /** Newest first. If storage was full, this tab has backups that the others lack, and the other way round. */
+  /** Newest first. */
   get backups(): readonly Backup[] {
-    const key = `${this.key} backups`;
-    const all = [this.store.get(key), this.store.shared(key)].flatMap((json) => parsed(Backups, json) ?? []);
-    return all
-      .sort((a, b) => b.at - a.at)
-      .filter(({ files }, place) => all.findIndex((it) => areEqual(it.files, files)) === place);
+    return backupsIn(this.store, this.key);
   }
 
-  get progress(): LessonProgress {
-    return parsed(Progress, this.store.get(`${this.key} progress`)) ?? { done: [] };
+  /** The skeleton that `files` are based on. */
+  get skeleton(): Files {
+    return this.shown.skeleton;
   }
 
-  set progress(progress: LessonProgress) {
-    this.store.set(`${this.key} progress`, JSON.stringify(progress));
+  /** Whether the lab still waits for the program of the lab that it continues, of which this browser has nothing. */
+  get lacksEarlierLab(): boolean {
+    const { continues } = this.lab;
+    const isWaiting = continues?.files.every((name) => this.files[name] === this.skeleton[name]) ?? false;
+    return isWaiting && this.earlierWork === undefined;
   }
 
   edit(name: string, text: string): void {
@@ -136,8 +128,13 @@ export class Work {
 
   /** `reason` completes "The files from before …". `skeleton`: the one that `files` are based on, if it is known. */
   replace(files: Files, reason: string, skeleton = this.shown.skeleton): void {
+    this.load({ ...this.shown, files, skeleton }, reason);
+  }
+
+  /** Like `replace`, for what another browser has saved. */
+  load(saved: Saved, reason: string): void {
     const before = this.shown;
-    this.show({ ...before, files, skeleton });
+    this.show(saved);
     if (this.files !== before.files) this.backUp(before, reason);
     this.save();
   }
@@ -147,11 +144,14 @@ export class Work {
     this.replace(files, 'you restored a backup', reason === NEW_SKELETON ? undefined : skeleton);
   }
 
-  /** Like `lockstep start` after a reset of the files in its way. Returns what to tell the student. */
-  carryOver(): string {
+  /**
+   * Like `lockstep start` after a reset of the files in its way. `from`: the files of the earlier lab, by default those
+   * in this browser. Returns what to tell the student.
+   */
+  carryOver(from = this.earlierWork): string {
     const earlier = this.lab.continues?.lab ?? '';
     const { skeleton } = this.shown;
-    const plan = this.carryPlan({ files: skeleton, skeleton });
+    const plan = this.carryPlan({ files: skeleton, skeleton }, from);
     if (plan === undefined) return nothingToCarryNotice(earlier);
     if (plan.kind !== 'carried') return obstacleNotice(plan, earlier);
     this.replace({ ...this.files, ...textsOf(plan) }, 'you carried over your code');
@@ -172,8 +172,10 @@ export class Work {
     return this.files !== before;
   }
 
-  private keyOf(lab: string): string {
-    return `lockstep ${this.lab.course} ${lab}`;
+  private get earlierWork(): EarlierWork | undefined {
+    const { course, continues } = this.lab;
+    const saved = continues && parsed(Saved, this.store.get(labKey(course, continues.lab)));
+    return saved && { files: saved.files, handIn: Object.keys(saved.skeleton) };
   }
 
   private get newestSkeleton(): Files {
@@ -215,11 +217,9 @@ export class Work {
   }
 
   /** Undefined if there is no earlier work in this browser. */
-  private carryPlan({ files, skeleton }: BasedFiles): Carried | Obstacle | undefined {
-    const { continues } = this.lab;
-    const earlier = continues && parsed(Saved, this.store.get(this.keyOf(continues.lab)));
+  private carryPlan({ files, skeleton }: BasedFiles, earlier = this.earlierWork): Carried | Obstacle | undefined {
     if (earlier === undefined) return undefined;
-    const handIn = Object.keys(earlier.skeleton);
+    const handIn = [...earlier.handIn];
     const isOwnPath = (path: string) => !handIn.includes(path);
     const program = handInOf(programFiles({ handIn }, readerOf(earlier.files), isOwnPath), () => undefined);
     return planCarryOver({ ...this.lab, skeleton }, { ...program, isOwnPath }, readerOf(files));
@@ -232,14 +232,47 @@ export class Work {
     if (!areEqual(this.saved.skeleton, this.shown.skeleton) && !areEqual(this.saved.files, this.files))
       this.backUp(this.saved, NEW_SKELETON);
     this.saved = this.shown;
-    this.store.set(this.key, JSON.stringify(this.saved));
+    if (this.shareBackups()) this.store.set(this.key, JSON.stringify(this.saved));
+    else this.store.setUnshared(this.key, JSON.stringify(this.saved));
     this.seen = this.store.shared(this.key);
   }
 
-  private backUp({ files, skeleton }: BasedFiles, reason: string): void {
-    if (areEqual(files, skeleton)) return;
-    const others = this.backups.filter((it) => !areEqual(it.files, files));
-    const backups = [{ at: Date.now(), reason, files, skeleton }, ...others];
-    this.store.set(`${this.key} backups`, JSON.stringify(backups.slice(0, BACKUPS_MAX)));
+  /** Returns whether all backups are kept for good. Until then, the shared files may be the only lasting copy of one. */
+  private shareBackups(): boolean {
+    const key = `${this.key} backups`;
+    return this.store.lifetimeOf(key) === 'browser' || this.store.setShared(key, JSON.stringify(this.backups));
   }
+
+  private backUp(work: BasedFiles, reason: string): void {
+    if (!isUntouched(work)) this.store.set(`${this.key} backups`, JSON.stringify(withBackup(this.backups, work, reason)));
+  }
+}
+
+/**
+ * Like `Work.load`, for the lab of another page. No warning about full storage would be seen there, so it returns
+ * false, and leaves the files as they are, unless both versions can be kept for good.
+ */
+export function loadOtherLab(store: Store, key: string, saved: Saved, reason: string): boolean {
+  const replaced = [store.shared(key), store.get(key)]
+    .flatMap((json) => parsed(Saved, json) ?? [])
+    .filter((it) => !isUntouched(it) && !areEqual(it.files, saved.files));
+  const backups = replaced.reduce((all, it) => withBackup(all, it, reason), backupsIn(store, key));
+  if (replaced.length > 0 && !store.setShared(`${key} backups`, JSON.stringify(backups))) return false;
+  return store.setShared(key, JSON.stringify(saved));
+}
+
+const isUntouched = ({ files, skeleton }: BasedFiles): boolean => areEqual(files, skeleton);
+
+/** Newest first. If storage was full, this tab has backups that the others lack, and the other way round. */
+function backupsIn(store: Store, labKey: string): readonly Backup[] {
+  const key = `${labKey} backups`;
+  const all = [store.get(key), store.shared(key)].flatMap((json) => parsed(Backups, json) ?? []);
+  return all
+    .sort((a, b) => b.at - a.at)
+    .filter(({ files }, place) => all.findIndex((it) => areEqual(it.files, files)) === place);
+}
+
+function withBackup(backups: readonly Backup[], { files, skeleton }: BasedFiles, reason: string): readonly Backup[] {
+  const others = backups.filter((it) => !areEqual(it.files, files));
+  return [{ at: Date.now(), reason, files, skeleton }, ...others].slice(0, BACKUPS_MAX);
 }

@@ -1,7 +1,6 @@
 /** Downloads and drives the page's workers: the compiler, the judge and the type checker. */
-import { type Static, type TSchema, Type } from '@sinclair/typebox';
+import type { Static, TSchema } from '@sinclair/typebox';
 import type { Asked } from '../../grading/judge/api.ts';
-import * as checked from '../../grading/judge/checked.ts';
 import { matches } from '../../grading/judge/checked.ts';
 import { isEdited } from '../../grading/loader/program-files.ts';
 import type { Files, TestsDone } from '../lab/page-data.ts';
@@ -10,6 +9,7 @@ import {
   type CompilerCommand,
   type Entry,
   type JudgeCommand,
+  Judged,
   programOf,
   type SiteLabData,
   type TypesCommand,
@@ -19,11 +19,6 @@ import { Hung, WorkerClient, type Working } from './worker-client.browser.ts';
 
 const matching = <Schema extends TSchema>(schema: Schema) => ({
   isReply: (reply: unknown): reply is Static<Schema> => matches(schema, reply),
-});
-
-const Judged = Type.Object({
-  report: checked.GradeReport,
-  engineNotes: Type.Array(Type.Object({ failure: Type.String(), text: Type.String() })),
 });
 
 const hungText = (test: string) =>

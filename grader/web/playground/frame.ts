@@ -21,6 +21,14 @@ export interface PlayedRun {
 /** A moment of a run that still means something after the program has changed. */
 export type Moment = Pick<Frame, 'at' | 'taken'>;
 
+/** Exactly where the user is in a run. Unlike a `Moment`, it means something only for the same program. */
+export interface RunPosition extends Pick<Frame, 'step' | 'steps'> {
+  /** The time on screen, in µs. */
+  readonly now: number;
+  /** The selected node. */
+  readonly node?: string | undefined;
+}
+
 /** More would be unreadable, and slow to draw. */
 export const NODES_MAX = 40;
 export const MESSAGES_MAX = 200;

@@ -2,7 +2,7 @@
 import type { NodeId } from '#contract';
 import type { Move } from '../../../engine/simulator/actions.ts';
 import type { EventFilter } from '../event-log.ts';
-import type { Frame, Mark, Moment, PlayedRun, Restriction, Saved } from '../frame.ts';
+import type { Frame, Mark, Moment, PlayedRun, Restriction, RunPosition, Saved } from '../frame.ts';
 import type { PageProgram } from '../inputs.ts';
 import type { Menu } from '../lab.ts';
 import { type Press, restrictionOn } from '../move-names.ts';
@@ -20,6 +20,8 @@ export interface PlaygroundOptions {
   readonly challenge?: string | undefined;
   /** Whether the user has the course on disk. If not, no advice mentions commands or files. */
   readonly hasFiles: boolean;
+  /** Shares the run together with the program. It takes the place of saving the run alone. */
+  readonly shareRun?: ((run: PlayedRun, position: RunPosition) => void) | undefined;
   /** Shows a line of the program. `file` is a path in the lab's folder. */
   readonly openSource?: ((place: { file: string; line: number }) => void) | undefined;
   /** The address of a page of the course, such as "labs/NN-name/spec.md#rule". */
@@ -42,8 +44,8 @@ export class Player {
   program: PageProgram | undefined;
   /** The menu's current item. Undefined until the playground is started. */
   chosen: string | undefined;
-  /** The latest counterexample or saved run, and the event to show first. */
-  opened: { readonly run: PlayedRun; readonly event: number | undefined } | undefined;
+  /** The latest counterexample or saved run, and the event or the position to show first. */
+  opened: { readonly run: PlayedRun; readonly at: number | RunPosition | undefined } | undefined;
   /** Undefined until the first run is open. */
   frame: Frame | undefined;
   run: PlayedRun = { test: '', seed: 1, actions: [] };
@@ -130,9 +132,10 @@ export class Player {
       }
       this.say(isChallenge ? 'Loading the challenge …' : this.frame ? '' : 'Starting …');
       this.graph = this.challenge && (await this.options.graphOf(this.challenge.id));
-      await this.reopen(this.wanted, opened?.event);
+      if (typeof opened?.at === 'object') await this.reopenAt(opened.at);
+      else await this.reopen(this.wanted, opened?.at);
       const { frame } = this;
-      if (opened?.event !== undefined && frame !== undefined) this.wanted = { at: frame.at, taken: frame.taken };
+      if (opened?.at !== undefined && frame !== undefined) this.wanted = { at: frame.at, taken: frame.taken };
       const isManual = frame?.hasManualTimers || matchMedia('(prefers-reduced-motion: reduce)').matches;
       this.isPlaying = opened === undefined && !isManual && this.error === '';
       this.notice = '';
@@ -144,8 +147,8 @@ export class Player {
     if (this.chosen !== undefined) this.start(this.chosen, seed);
   }
 
-  openRun(run: PlayedRun, event: number | undefined): void {
-    this.opened = { run, event };
+  openRun(run: PlayedRun, at: number | RunPosition | undefined): void {
+    this.opened = { run, at };
     this.start(OPENED_RUN);
   }
 
@@ -244,6 +247,15 @@ export class Player {
     return this.command({ kind: 'save', origin: { lab, suiteHash, sourceHash, program } });
   }
 
+  /** Pauses, and waits for the commands that are under way, so that the position is the one on screen. */
+  share(): Promise<void> {
+    this.setPlaying(false);
+    return this.enqueue(async () => {
+      const { frame, run, now, node } = this;
+      if (frame !== undefined) this.options.shareRun?.(run, { step: frame.step, steps: frame.steps, now, node });
+    });
+  }
+
   say(notice: string): void {
     this.notice = notice;
     this.redraw();
@@ -288,6 +300,20 @@ export class Player {
     this.show(result.frame);
     const { at, nextAt, ending } = result.frame;
     this.now = ending === undefined ? Math.max(at, Math.min(moment?.at ?? at, nextAt)) : at;
+  }
+
+  /** Goes as far as the run had got, so that the timeline has the same length, and then back to the position. */
+  private async reopenAt(position: RunPosition): Promise<void> {
+    await this.reopen(START);
+    if (this.error !== '') return;
+    for (const step of [position.steps, position.step]) {
+      const result = await this.simulator.execute({ command: { kind: 'seek', step }, filter: this.filter });
+      if (result.kind !== 'done') return this.recover(result, undefined);
+      const { at, nextAt, nodes } = result.frame;
+      this.show(result.frame);
+      this.now = Math.max(at, Math.min(position.now, nextAt));
+      this.node = nodes.find(({ id }) => id === position.node)?.id;
+    }
   }
 
   /** Goes back to a moment that is known to work. */

@@ -1,6 +1,6 @@
 /** The playground as a component: it fills an element of a lab's page, of a chapter, or of a page of its own. */
 import { render } from 'lit-html';
-import type { PlayedRun } from '../frame.ts';
+import type { PlayedRun, RunPosition } from '../frame.ts';
 import type { Size } from '../geometry.ts';
 import type { PageProgram } from '../inputs.ts';
 import { Player, type PlaygroundOptions } from './player.browser.ts';
@@ -50,9 +50,9 @@ export class PlaygroundView {
     this.player.start(first?.test ?? '');
   }
 
-  /** Opens a counterexample or a saved run, paused just after this event. Default: at its end. */
-  openRun(run: PlayedRun, event?: number): void {
-    this.player.openRun(run, event);
+  /** Opens a counterexample or a saved run, paused just after an event, or at a position. Default: at its end. */
+  openRun(run: PlayedRun, at?: number | RunPosition): void {
+    this.player.openRun(run, at);
   }
 
   /** While it is hidden, its clock stands still, it draws nothing, and it has no shortcuts. */

@@ -9,6 +9,7 @@ import { button, dropDown } from './widgets.browser.ts';
 type Form = 'replay' | 'scenario' | 'figure';
 
 export function saveControl(player: Player) {
+  if (player.options.shareRun) return button('Share', () => player.share());
   if (!player.options.hasFiles) return button('Save run', () => save(player, 'replay'));
   const item = (label: string, form: Form, purpose: string) =>
     html`<dt>${button(label, () => save(player, form))}</dt><dd>${purpose}</dd>`;

@@ -1,0 +1,47 @@
+/** Shows on the home page how far the visitor has got in each lab, and where to continue. */
+import { html, nothing, render } from 'lit-html';
+import { Store } from '../../web/editor/store.ts';
+import { labToContinue, type Summary, summaryOf } from '../../web/editor/summary.ts';
+
+const store = new Store(
+  () => localStorage,
+  () => sessionStorage,
+);
+
+interface ListedLab {
+  readonly id: string;
+  readonly summary: Summary | undefined;
+}
+
+const nameOf = ({ id }: ListedLab): string => `lab ${id.slice(0, 2)}`;
+const hrefOf = ({ id, summary }: ListedLab): string =>
+  `labs/${id}.html${summary?.next === undefined || summary.isFinished ? '' : `#step=${summary.next}`}`;
+
+/** Fills the section that `home.ts` has left hidden, and points the first button at the lab to continue. */
+export function showProgress(): void {
+  const section = document.querySelector<HTMLElement>('.your-labs');
+  if (section === null) return;
+  const course = new URL('.', location.href).pathname;
+  const labs = [...section.querySelectorAll<HTMLElement>('[data-lab]')].map((element) => {
+    const id = element.dataset.lab ?? '';
+    return { id, element, summary: summaryOf(store, course, id) };
+  });
+  section.hidden = labs.every(({ summary }) => summary === undefined);
+  for (const lab of labs) render(progressOf(lab), lab.element);
+
+  const current = labToContinue(labs);
+  const button = document.querySelector('.ways-in a');
+  if (current === undefined || button === null) return;
+  const step = current.summary?.next === undefined ? '' : ` at step ${current.summary.next}`;
+  button.textContent = `${current.summary ? 'Continue' : 'Start'} ${nameOf(current)}${step}`;
+  button.setAttribute('href', hrefOf(current));
+}
+
+function progressOf(lab: ListedLab) {
+  if (lab.summary === undefined) return 'Not graded yet';
+  const { done, of, isFinished, next } = lab.summary;
+  if (isFinished) return html`<b>Finished</b>`;
+  const link = html` · <a href=${hrefOf(lab)} aria-label="Next: ${next} of ${nameOf(lab)}">Next: ${next}</a>`;
+  const rest = done === of ? ', but not all tests pass' : next === undefined ? nothing : link;
+  return html`<progress aria-hidden="true" value=${done} max=${of}></progress> ${done} of ${of} steps${rest}`;
+}

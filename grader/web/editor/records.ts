@@ -1,0 +1,110 @@
+/** What the browser keeps about a lab besides its files: ticks, results, the position and the version that passed. */
+import { type Static, Type } from '@sinclair/typebox';
+import { partOfStep } from '../../grading/course/lesson-steps.ts';
+import type { LessonProgress } from '../lab/progress.ts';
+import { optional } from '../playground/frame.ts';
+import { Judged } from './lab-data.ts';
+import { pack, unpack } from './packed.ts';
+import { Count, Id, Name, parsed, ReportPosition, Request, Texts } from './schemas.ts';
+import { labKey, type Store } from './store.ts';
+import { type Summary, summaryKey, summaryOf } from './summary.ts';
+
+export const Progress = Type.Unsafe<LessonProgress>(Type.Object({ done: Type.Array(Id), next: Type.Optional(Id) }));
+
+/** A grading: its report, the files that were graded, and `testsIdOf` at the time. */
+const Results = Type.Object({ ...Judged.properties, files: Texts, request: Request, tests: Name });
+export type Results = Static<typeof Results>;
+
+/** `done`: the steps and parts that these very files passed. `tests`: as above. `at`: ms since 1970. */
+export const Passed = Type.Object({ files: Texts, skeleton: Texts, done: Type.Array(Id), tests: Name, at: Count });
+export type Passed = Static<typeof Passed>;
+
+/** What was on screen. `fragment`: the lesson's address, such as "#step=A2". `cursor.line` counts from 1. */
+const Position = Type.Object({
+  fragment: Name,
+  panes: Type.Array(Id),
+  cursor: Type.Object({ file: Name, line: Count }),
+  report: optional(ReportPosition),
+});
+export type Position = Static<typeof Position>;
+
+/** Larger results would take more than a second to pack, and most of a browser's 5 MB to keep. In bytes of JSON. */
+const RESULTS_MAX = 20_000_000;
+
+export class Records {
+  private readonly store: Store;
+  private readonly course: string;
+  private readonly lab: string;
+  private readonly key: string;
+
+  constructor(store: Store, course: string, lab: string) {
+    this.store = store;
+    this.course = course;
+    this.lab = lab;
+    this.key = labKey(course, lab);
+  }
+
+  get progress(): LessonProgress {
+    return parsed(Progress, this.store.get(`${this.key} progress`)) ?? { done: [] };
+  }
+
+  set progress(progress: LessonProgress) {
+    this.store.set(`${this.key} progress`, JSON.stringify(progress));
+  }
+
+  get summary(): Summary | undefined {
+    return summaryOf(this.store, this.course, this.lab);
+  }
+
+  set summary(summary: Summary | undefined) {
+    this.store.set(summaryKey(this.course, this.lab), JSON.stringify(summary ?? null));
+  }
+
+  /** They are only cached, because grading again brings them back. */
+  get results(): Results | undefined {
+    const unpacked = unpack(this.store.cached(`${this.key} results`) ?? '', RESULTS_MAX);
+    return unpacked.kind === 'text' ? parsed(Results, unpacked.text) : undefined;
+  }
+
+  set results(results: Results | undefined) {
+    const json = results && JSON.stringify(results);
+    this.store.cache(`${this.key} results`, json !== undefined && json.length <= RESULTS_MAX ? pack(json) : undefined);
+  }
+
+  get position(): Position | undefined {
+    return parsed(Position, this.store.cached(`${this.key} position`));
+  }
+
+  set position(position: Position) {
+    this.store.cache(`${this.key} position`, JSON.stringify(position));
+  }
+
+  /** The last version that passed. */
+  get passed(): Passed | undefined {
+    return parsed(Passed, this.store.get(`${this.key} passed`));
+  }
+
+  /**
+   * Keeps a graded version if it passes more than the one that is kept, or as much without a failure. So neither a
+   * failed attempt at the next step nor a reset takes its place. Counts under other tests cannot be compared.
+   */
+  offerPassed(version: Passed, hasFailure: boolean): void {
+    if (version.done.length === 0) return;
+    const kept = this.passed;
+    const gain = version.done.length - (kept?.done.length ?? 0);
+    if (gain > 0 || (!hasFailure && (gain === 0 || version.tests !== kept?.tests)))
+      this.store.set(`${this.key} passed`, JSON.stringify(version));
+  }
+}
+
+/** `steps`: the ids of the lesson's steps. `required`: those of the parts that the student has to do. */
+export function summarise(
+  { done, next }: LessonProgress,
+  steps: readonly string[],
+  required: readonly string[],
+  at: number,
+): Summary {
+  const counted = steps.filter((id) => required.includes(partOfStep(id)));
+  const isFinished = required.every((id) => done.includes(id));
+  return { done: counted.filter((id) => done.includes(id)).length, of: counted.length, isFinished, next, at };
+}
