@@ -39,7 +39,8 @@ function waysIn(site: Site): string {
     ...(lab ? [`<a href="${lab.page}${firstStep}">Start lab ${shortLab(lab.lab)}</a>`] : []),
     ...(chapter ? [`<a href="${chapter.page}">Read the notes</a>`] : []),
   ];
-  const promise = lab && hasEditor(site) ? '<p class="promise">It runs in your browser, with nothing to install.</p>' : '';
+  const promise =
+    lab && hasEditor(site) ? '<p class="promise">It runs in your browser, with nothing to install.</p>' : '';
   return `<p class="ways-in">${links.join(' ')}</p>${promise}`;
 }
 

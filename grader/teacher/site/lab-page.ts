@@ -36,7 +36,8 @@ export function labPage({ data: built, hasHiddenTests }: BuiltLab, place: LabPla
   const { title, course, hasNotes, labs, parts = built.manifest.parts.map(({ id }) => id) } = place;
   const introduction = place.lesson.introduction.replace('</h1>', `</h1>${welcome(hasHiddenTests)}`);
   const lesson = { ...place.lesson, introduction };
-  const data: SiteLabData = { ...built, lesson, site: '../', hasNotes, labs, parts };
+  const nextLab = labs[labs.indexOf(built.manifest.id) + 1];
+  const data: SiteLabData = { ...built, lesson, site: '../', hasNotes, labs, nextLab, parts };
   return `<!doctype html>
 <html lang="en">
 <head>

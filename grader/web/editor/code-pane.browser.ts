@@ -1,13 +1,15 @@
 /** The Code pane on the site: the files, the editor, and everything that saves, opens or replaces files. */
 import { html, nothing, render } from 'lit-html';
 import { decodeText } from '../../grading/loader/text-file.ts';
+import type { SoughtLab } from '../../grading/work/lab.ts';
 import type { Place } from '../lab/lab-page.browser.ts';
 import type { Files } from '../lab/page-data.ts';
 import { download } from '../page/download.browser.ts';
 import { textOf, versionsInZip, type ZippedVersion, zipOf } from './archive.ts';
 import { Editor, type Types } from './editor.browser.ts';
-import { isOwnPath, labOf, type SiteLabData } from './lab-data.ts';
-import { RESTORE_NOTICE } from './notices.ts';
+import { earlierLabOf, isOwnPath, labOf, type SiteLabData } from './lab-data.ts';
+import { labName, RESTORE_NOTICE } from './notices.ts';
+import type { Passed } from './records.ts';
 import type { Backup, Work } from './work.ts';
 
 const storageWarnings = {
@@ -22,10 +24,20 @@ interface Question {
   readonly answer: (version: ZippedVersion | undefined) => void;
 }
 
+/** What the pane needs from the page around it. */
+interface CodeHost {
+  /** The files are somebody else's, and are not saved. */
+  readonly isShared: boolean;
+  /** The files have changed, for whatever reason. */
+  onChange(): void;
+  /** Opens a share, a backup of all labs or a saved run. Rejects with an Error whose message is for the student. */
+  openOther(file: File): Promise<void>;
+}
+
 export class CodePane {
   private readonly data: SiteLabData;
   private readonly work: Work;
-  private readonly onChange: () => void;
+  private readonly host: CodeHost;
   private readonly top = document.createElement('div');
   private readonly picker = document.createElement('input');
   private readonly editor: Editor;
@@ -33,16 +45,15 @@ export class CodePane {
   private question: Question | undefined;
   private isAdding = false;
 
-  /** `onChange` is called when the files have changed, for whatever reason. */
-  constructor(pane: HTMLElement, data: SiteLabData, work: Work, types: Types, onChange: () => void) {
+  constructor(pane: HTMLElement, data: SiteLabData, work: Work, types: Types, host: CodeHost) {
     this.data = data;
     this.work = work;
-    this.onChange = onChange;
+    this.host = host;
     this.notices = work.notices;
     const root = Object.assign(document.createElement('div'), { className: 'code-pane' });
     root.append(this.top);
     pane.append(root, this.picker);
-    Object.assign(this.picker, { type: 'file', accept: '.zip,.ts', multiple: true, hidden: true });
+    Object.assign(this.picker, { type: 'file', accept: '.zip,.ts,.json,.lockstep', multiple: true, hidden: true });
     this.picker.addEventListener('change', () => {
       void this.openFiles([...(this.picker.files ?? [])]);
       this.picker.value = ''; // or choosing the same file again would not count as a change
@@ -50,13 +61,17 @@ export class CodePane {
     this.editor = new Editor(root, types, (file, text) => {
       work.edit(file, text);
       this.draw();
-      onChange();
+      host.onChange();
     });
     this.open('');
     const refresh = () => this.refresh();
     addEventListener('storage', refresh);
     addEventListener('focus', refresh); // a tab in the background may have been frozen
     addEventListener('beforeunload', (event) => work.lifetime !== 'browser' && event.preventDefault());
+  }
+
+  get cursor(): Place {
+    return { file: this.editor.file, line: this.editor.line };
   }
 
   reveal({ file, line }: Place): void {
@@ -80,7 +95,7 @@ export class CodePane {
     download(`${id}.zip`, zipOf(id, this.work.files));
   }
 
-  /** Lets the student choose a zip archive, or single files. */
+  /** Lets the student choose a zip archive, single files, or one for `openOther`. */
   chooseFiles(): void {
     this.picker.click();
   }
@@ -110,6 +125,18 @@ export class CodePane {
     this.say('The backup was restored. The files it replaced were saved as a new backup.', ...this.work.notices);
   }
 
+  goBackTo({ files, skeleton }: Passed): void {
+    this.work.replace(files, 'you went back to a version that passed', skeleton);
+    this.changed();
+    this.say('This is the last version that passed.', RESTORE_NOTICE, ...this.work.notices);
+  }
+
+  /** Shows the files anew, after something other than the editor has changed them. */
+  changed(): void {
+    this.open(this.editor.file);
+    this.host.onChange();
+  }
+
   carryOver(): void {
     const before = this.work.files;
     this.say(this.work.carryOver());
@@ -130,23 +157,48 @@ export class CodePane {
     const notes: string[] = [];
     for (const file of chosen) {
       try {
+        if (/\.(json|lockstep)$/i.test(file.name)) {
+          if (chosen.length > 1) throw new Error('Open it on its own.');
+          return await this.host.openOther(file);
+        }
         const read = await this.read(file);
         if (read === undefined) return;
         opened = { ...opened, ...read.files };
         notes.push(...read.notes);
       } catch (error) {
-        const { message } = error as Error; // nothing else is thrown
-        return this.say(`${file.name} cannot be opened, so nothing was changed. ${message}`);
+        return this.refuse(file, error);
       }
     }
     this.replace({ ...this.work.files, ...opened }, `you opened ${chosen[0]?.name}`);
     this.say(`Opened ${Object.keys(opened).join(', ')}.`, ...notes, RESTORE_NOTICE, ...this.work.notices);
   }
 
+  /** Starts this lab from a zip of the lab that it continues. That lab's own page is left as it is. */
+  private chooseEarlierZip(earlier: SoughtLab): void {
+    const picker = Object.assign(document.createElement('input'), { type: 'file', accept: '.zip' });
+    picker.addEventListener('change', async () => {
+      const file = picker.files?.[0];
+      if (file === undefined) return;
+      try {
+        const read = await this.read(file, earlier);
+        if (read === undefined) return;
+        this.say(this.work.carryOver({ files: read.files, handIn: earlier.handIn }), ...read.notes);
+        this.changed();
+      } catch (error) {
+        this.refuse(file, error);
+      }
+    });
+    picker.click();
+  }
+
+  private refuse({ name }: File, error: unknown): void {
+    const { message } = error as Error; // nothing else is thrown
+    this.say(`${name} cannot be opened, so nothing was changed. ${message}`);
+  }
+
   /** Undefined if the student cancels. Throws an Error whose message is for the student. */
-  private async read(file: File) {
+  private async read(file: File, lab = labOf(this.data)) {
     const { name } = file;
-    const lab = labOf(this.data);
     const bytes = new Uint8Array(await file.arrayBuffer());
     if (!name.endsWith('.ts')) {
       const versions = await versionsInZip(bytes, lab);
@@ -172,11 +224,6 @@ export class CodePane {
   private replace(files: Files, reason: string): void {
     this.work.replace(files, reason);
     this.changed();
-  }
-
-  private changed(): void {
-    this.open(this.editor.file);
-    this.onChange();
   }
 
   private get names(): string[] {
@@ -207,6 +254,22 @@ export class CodePane {
     if (typed !== '') this.reveal({ file: name, line: 1 });
   }
 
+  /** The ways to get the program that this lab continues, while it is missing. */
+  private earlierLabCard() {
+    const { manifest, labs } = this.data;
+    const { continues } = manifest;
+    if (continues === undefined || this.host.isShared || !this.work.lacksEarlierLab) return nothing;
+    // A lab that only uses the earlier program has other work to start with.
+    if (continues.unchanged && !continues.files.includes(this.editor.file)) return nothing;
+    const name = labName(continues.lab);
+    return html`<p class="card earlier-lab">
+      <span>This ${continues.unchanged ? 'file comes' : 'lab starts'} from your code for ${name}, which this browser
+        does not have.</span>
+      ${labs.includes(continues.lab) ? html`<a class="button primary" href="./${continues.lab}.html">Go to ${name}</a>` : nothing}
+      <button type="button" @click=${() => this.chooseEarlierZip(earlierLabOf(continues, labs))}
+        >Open a zip of ${name} …</button></p>`;
+  }
+
   private draw(): void {
     const { lifetime, files } = this.work;
     const fileButton = (name: string) =>
@@ -231,9 +294,11 @@ export class CodePane {
         ? nothing
         : html`<p class="card warning"><span>${this.notices.join(' ')}</span>
             <button type="button" @click=${() => this.say()}>OK</button></p>`;
-    const state = !(this.editor.file in files) ? 'Read only' : lifetime === 'browser' ? 'Saved in this browser' : '';
+    const saving = this.host.isShared ? 'Not saved' : lifetime === 'browser' ? 'Saved in this browser' : '';
+    const state = this.editor.file in files ? saving : 'Read only';
     render(
       html`<div class="files" role="group" aria-label="Files">${this.names.map(fileButton)}${adding}<small>${state}</small></div>
+        ${this.earlierLabCard()}
         <div role="alert">${warning}${notice}${this.question ? questionCard(this.question) : nothing}</div>`,
       this.top,
     );

@@ -56,6 +56,12 @@ export class Editor {
     this.view.dispatch({ effects: EditorView.scrollIntoView(this.view.state.selection.main, { y: 'center' }) });
   }
 
+  /** The line that the cursor is on, counted from 1. */
+  get line(): number {
+    const { doc, selection } = this.view.state;
+    return doc.lineAt(selection.main.head).number;
+  }
+
   /** Puts the cursor on this line, counted from 1. */
   reveal(number: number): void {
     const line = lineOf(this.view.state.doc, number);

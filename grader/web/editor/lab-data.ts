@@ -21,6 +21,8 @@ export interface SiteLabData extends LabPageData {
   readonly parts: readonly string[];
   /** The ids of the labs on the site. */
   readonly labs: readonly string[];
+  /** The id of the lab that follows this one on the site. */
+  readonly nextLab: string | undefined;
   readonly skeleton: Files;
   /** The test's own nodes, which are part of every program. */
   readonly given: Files;
@@ -77,7 +79,9 @@ export interface JudgeCommand {
 /** The judge's reply. */
 export const Judged = Type.Object({
   report: checked.GradeReport,
-  engineNotes: Type.Unsafe<readonly EngineNote[]>(Type.Array(Type.Object({ failure: Type.String(), text: Type.String() }))),
+  engineNotes: Type.Unsafe<readonly EngineNote[]>(
+    Type.Array(Type.Object({ failure: Type.String(), text: Type.String() })),
+  ),
 });
 
 const Names = Type.Array(Type.String());

@@ -1,50 +1,81 @@
 /**
  * The script of a lab's page on the site. It never runs the program unless asked to, so that a program which exhausts
- * the tab's memory cannot do so again after a reload.
+ * the tab's memory cannot do so again after a reload. Opening a share counts as asking.
  */
-import type { Static, TSchema } from '@sinclair/typebox';
-import { html, nothing, render } from 'lit-html';
+import { type Static, type TSchema, Type } from '@sinclair/typebox';
+import { html, render } from 'lit-html';
+import { decodeTranscript } from '../../engine/trace/transcript.ts';
 import type { Diagnostics } from '../../grading/diagnostics/type-checker.ts';
 import type { Asked } from '../../grading/judge/api.ts';
 import { withWarnings } from '../../views/reports/diagnostics.ts';
 import { renderJson } from '../../views/reports/json.ts';
+import { plural } from '../../views/reports/style.ts';
 import { LabPage } from '../lab/lab-page.browser.ts';
 import { askedOf, type Files, type TestsDone } from '../lab/page-data.ts';
+import type { LessonProgress } from '../lab/progress.ts';
 import { download } from '../page/download.browser.ts';
 import { pageData } from '../page/panes.browser.ts';
+import { runIn } from '../playground/inputs.ts';
 import { CodePane } from './code-pane.browser.ts';
-import { Completions, Found, labOf, programOf, type SiteLabData, Spans, type TypesQuestion } from './lab-data.ts';
-import { carryOverLabel } from './notices.ts';
-import { Store } from './store.ts';
-import { type Backup, Work } from './work.ts';
+import { BACKUP_FORMAT, backUpCourse, restoreCourse } from './course-backup.ts';
+import { filesMenu, type MenuGroup, type MenuItem, timeOf } from './files-menu.browser.ts';
+import {
+  Completions,
+  Found,
+  labOf,
+  programOf,
+  type SiteLabData,
+  Spans,
+  type TypesQuestion,
+  testsIdOf,
+} from './lab-data.ts';
+import { backedUpNotice, carryOverLabel, labName, restoredNotice } from './notices.ts';
+import { hasFailure, isStep, type Passed, passedIn, Records, type Results, summarise } from './records.ts';
+import { areEqual, parsed } from './schemas.ts';
+import { SHARE_FORMAT, type Share, shareInText } from './share.ts';
+import { offerShare } from './share-dialog.browser.ts';
+import { announceShare, followPastedLinks, goToShare, isShared, keepShareInAddress } from './shared-page.browser.ts';
+import { labKey, Store } from './store.ts';
+import { Work } from './work.ts';
 import { Workers } from './workers.browser.ts';
 
 const data = pageData<SiteLabData>();
 const { manifest, skeleton } = data;
 const workers = new Workers(data);
-const store = new Store(
-  () => localStorage,
-  () => sessionStorage,
-);
+/** A page that shows a share is given no way to reach the reader's own work. */
+const store = isShared
+  ? Store.inMemory()
+  : new Store(
+      () => localStorage,
+      () => sessionStorage,
+    );
 const course = new URL(data.site, location.href).pathname;
 const work = new Work({ ...labOf(data), course }, store);
+const records = new Records(store, course, manifest.id);
+const share = isShared ? announceShare(data) : undefined;
+if (share !== undefined) work.replace(share.files, 'you opened a share');
+const tests = testsIdOf(data);
+/** Several times what a browser's storage holds, so no backup is larger. In bytes. */
+const OPENED_MAX = 50_000_000;
 const GRADE_KEY = /Mac|iPhone|iPad/.test(navigator.userAgent) ? '⌘S' : 'Ctrl+S';
 
-/** The files of the last report, and those that the playground has. */
-let graded = work.files;
+/** The last grading, perhaps from an earlier visit. */
+let results = records.results;
+/** The lesson's screen. */
+let step: string | undefined;
+/** The files that the playground has. */
 let played: Files | undefined;
 const diagnosed = new WeakMap<Files, Promise<Found>>();
 
 const page = new LabPage(data, {
   hasFiles: false,
-  welcome: 'Not graded yet.',
+  welcome: records.progress.done.length === 0 ? 'Not graded yet.' : 'The ticks are from your last grading.',
   code: async () => (await workers.own('playground.js')).text(),
   graphOf: (challenge) => workers.own(`graphs/${challenge}.json.gz`),
   async grade(request, signal, onProgress) {
-    const files = request.show === undefined ? work.files : graded;
+    const files = request.show === undefined ? work.files : (results ?? work).files;
     if (page.panes.isVisible('playground')) updatePlayground();
     const judged = await judge(files, askedOf(request), signal, onProgress);
-    if (!signal.aborted) graded = files;
     return { kind: 'graded', ...judged, files };
   },
   diagnose: diagnoseProgram,
@@ -52,8 +83,20 @@ const page = new LabPage(data, {
   files: () => work.files,
   turnTo: (file, line) => code.turnTo(file, line),
   onPlayground: updatePlayground,
-  onProgress(progress) {
-    work.progress = progress;
+  onResults: ({ report, engineNotes, files }, request, progress) =>
+    keep({ report, engineNotes, files, request, tests }, progress),
+  onStep(shown) {
+    step = shown;
+    keepShareInAddress(step);
+  },
+  shareReport,
+  shareRun: (run, position) => shareView({ kind: 'playground', run, position }, played ?? work.files),
+  linkOnwards(progress) {
+    if (isShared || !summaryAfter(progress).isFinished) return undefined;
+    const { nextLab, site } = data;
+    return nextLab === undefined
+      ? html`<a class="button" href="${site}index.html">See all labs</a>`
+      : html`<a class="button primary" href="./${nextLab}.html">Go on to ${labName(nextLab)}</a>`;
   },
 });
 
@@ -66,7 +109,7 @@ const code = new CodePane(
     completions: (file, at) => askTypes(work.files, { kind: 'completions', file, at }, Completions, []),
     typeAt: (file, at) => askTypes(work.files, { kind: 'type', file, at }, Spans, []),
   },
-  () => page.markStale(),
+  { isShared, onChange: () => page.markStale(), openOther },
 );
 
 /** The page works without a type checker, so if that fails, the answer is `otherwise`. */
@@ -95,7 +138,7 @@ async function diagnoseProgram(files: Files): Promise<Diagnostics> {
 }
 
 /** Set while a program runs. If it is set when the page loads, and no other tab has the lab open, a tab has crashed. */
-const running = `lockstep ${course} ${manifest.id} running`;
+const running = `${labKey(course, manifest.id)} running`;
 const setRunning = (isRunning: boolean) => store.set(running, isRunning ? 'yes' : '');
 /** A new grading starts before the one that it replaces has ended. */
 let gradings = 0;
@@ -141,31 +184,162 @@ async function downloadReport(): Promise<void> {
   }
 }
 
+function summaryAfter(progress: LessonProgress) {
+  const steps = data.lesson.steps.map(({ id }) => id);
+  const required = manifest.parts.filter(({ id, bonus }) => !bonus && data.parts.includes(id)).map(({ id }) => id);
+  return summarise(progress, steps, required.length > 0 ? required : data.parts, Date.now());
+}
+
+function keep(latest: Results, progress: LessonProgress): void {
+  const { report, files, request } = latest;
+  results = latest;
+  records.progress = progress;
+  records.summary = summaryAfter(progress);
+  // Looking at another run grades older files again, which may be based on an older skeleton.
+  if (request.show === undefined) {
+    const done = [...passedIn(report, progress)];
+    records.offerPassed({ files, skeleton: work.skeleton, done, tests, at: Date.now() }, hasFailure(report));
+  }
+  records.results = latest;
+}
+
+function keepPosition(): void {
+  records.position = { step, panes: page.panes.selected, cursor: code.cursor, report: page.reportView.position };
+}
+
+/** Opens the page as the student left it, unless its address leads to another step. */
+function resume(): void {
+  const { position, progress } = records;
+  page.openLesson(data.lesson, progress, position?.step ?? progress.next);
+  if (results !== undefined) {
+    page.restore({ kind: 'graded', ...results }, results.request, results.tests !== tests);
+    if (!areEqual(results.files, work.files)) page.markStale();
+  }
+  if (position === undefined || position.step !== step) return;
+  // Not the playground, which would run the program.
+  for (const pane of position.panes) if (['lesson', 'results', 'code', 'run'].includes(pane)) page.panes.show(pane);
+  code.turnTo(position.cursor.file, position.cursor.line);
+  page.reportView.moveTo(position.report ?? {});
+}
+
+/** `files` and `testsId`: those that made the run. */
+function shareView(view: Share['view'], files: Files, testsId = tests): void {
+  offerShare(
+    { format: SHARE_FORMAT, lab: manifest.id, tests: testsId, step, view, files },
+    !areEqual(files, work.files),
+  );
+}
+
+function shareReport(): void {
+  const view = { kind: 'report', request: results?.request ?? {}, position: page.reportView.position } as const;
+  shareView(view, (results ?? work).files, results?.tests);
+}
+
+/** Shares the files as they are now, even if they have no report because they hang. */
+function shareCode(): void {
+  if (results !== undefined && areEqual(results.files, work.files)) shareReport();
+  else shareView({ kind: 'report', request: {}, position: {} }, work.files);
+}
+
+async function showShare(): Promise<void> {
+  page.openLesson(data.lesson, undefined, share?.step);
+  addEventListener('hashchange', () => keepShareInAddress(step));
+  if (share === undefined) return;
+  const { view } = share;
+  if (view.kind === 'playground') return page.play((playground) => playground.openRun(view.run, view.position));
+  page.panes.show('results');
+  if ((await page.grade(view.request)) === undefined) return;
+  if (view.position.event !== undefined) page.panes.show('run');
+  page.reportView.moveTo(view.position);
+}
+
+function backUpAll(): void {
+  const { text, labs } = backUpCourse(store, course);
+  const name = `labs-backup-${new Date().toISOString().slice(0, 10)}.json`;
+  if (labs.length > 0) download(name, text);
+  code.say(labs.length > 0 ? backedUpNotice(name, labs) : 'You have not edited any lab in this browser yet.');
+}
+
+function restoreAll(text: string): void {
+  const { restored, skipped } = restoreCourse(text, store, { id: manifest.id, course }, work);
+  code.changed();
+  code.say(restoredNotice(restored, skipped), ...work.notices);
+  if (restored.includes(manifest.id)) void page.gradeAndShow();
+}
+
+/** See `CodeHost`. */
+async function openOther(file: File): Promise<void> {
+  if (file.size > OPENED_MAX) throw new Error('It is far too large for a share, a backup or a saved run.');
+  const decoded = decodeTranscript(new Uint8Array(await file.arrayBuffer()));
+  if (decoded.kind === 'transcript') {
+    const { transcript } = decoded;
+    if (transcript.lab !== manifest.id) throw new Error(`Open it on the page of ${labName(transcript.lab)}.`);
+    code.say(`${file.name} contains no code, so the playground repeats its run with your program.`);
+    return page.play((playground) => playground.openRun(runIn(transcript)));
+  }
+  const text = await file.text();
+  const format = parsed(Type.Object({ format: Type.String() }), text)?.format;
+  if (format === BACKUP_FORMAT) return restoreAll(text);
+  if (format !== SHARE_FORMAT)
+    throw new Error('It is not a share, a backup of all labs or a saved run, or it is damaged.');
+  const opened = shareInText(text);
+  if (!data.labs.includes(opened.lab)) throw new Error(`It is for lab ${opened.lab}, which this site does not have.`);
+  goToShare(opened);
+}
+
+/** An item that reports in the Code pane. */
+const item = (label: string, act: () => unknown): MenuItem => ({
+  label,
+  act() {
+    page.panes.show('code');
+    act();
+  },
+});
+
+function passedItem(passed: Passed): MenuItem {
+  const steps = passed.done.filter(isStep).length;
+  const what = steps > 0 ? plural(steps, 'step') : plural(passed.done.length, 'part');
+  return item(`Go back to the last version that passed ${what} (${timeOf(passed.at)})`, () => {
+    code.goBackTo(passed);
+    void page.gradeAndShow();
+  });
+}
+
+function menuGroups(): MenuGroup[] {
+  const forAnyCode = [
+    { label: 'Share this code …', act: shareCode },
+    item('Download the report as JSON', downloadReport),
+  ];
+  if (isShared) return [{ items: [item('Download a zip of this code', () => code.downloadZip()), ...forAnyCode] }];
+  const { passed } = records;
+  const { continues } = manifest;
+  return [
+    {
+      items: [
+        item('Download a zip to hand in', () => code.downloadZip()),
+        item('Open a zip or a file …', () => code.chooseFiles()),
+        item(code.resetLabel, () => code.reset()),
+        ...(passed === undefined || areEqual(passed.files, work.files) ? [] : [passedItem(passed)]),
+        ...(continues === undefined ? [] : [item(carryOverLabel(continues.lab), () => code.carryOver())]),
+        ...forAnyCode,
+      ],
+    },
+    {
+      heading: 'All labs',
+      items: [item('Back up all labs', backUpAll), item('Restore all labs …', () => code.chooseFiles())],
+    },
+    {
+      heading: 'Restore a backup of this lab',
+      items: work.backups.map((it) => item(`From before ${it.reason} (${timeOf(it.at)})`, () => code.restore(it))),
+    },
+  ];
+}
+
 function drawTools(): void {
-  const item = (label: string, act: () => unknown) => {
-    const onClick = () => {
-      page.panes.show('code');
-      act();
-    };
-    return html`<button type="button" popovertarget="files-menu" @click=${onClick}>${label}</button>`;
-  };
-  const backupItem = (backup: Backup) => {
-    const time = new Date(backup.at).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'short' });
-    return item(`From before ${backup.reason} (${time})`, () => code.restore(backup));
-  };
-  const { backups } = work;
   render(
     html`<button type="button" class="primary" aria-keyshortcuts="Control+S Meta+S" @click=${() => page.gradeAndShow()}
         >Grade<kbd aria-hidden="true">${GRADE_KEY}</kbd></button>
-      <button type="button" popovertarget="files-menu">Files</button>
-      <div id="files-menu" popover @beforetoggle=${drawTools}>
-        ${item('Download a zip to hand in', () => code.downloadZip())}
-        ${item('Open a zip or a file …', () => code.chooseFiles())}
-        ${item(code.resetLabel, () => code.reset())}
-        ${manifest.continues ? item(carryOverLabel(manifest.continues.lab), () => code.carryOver()) : nothing}
-        ${item('Download the report as JSON', downloadReport)}
-        ${backups.length === 0 ? nothing : html`<p>Restore a backup</p>${backups.map(backupItem)}`}
-      </div>`,
+      ${filesMenu(menuGroups)}`,
     page.panes.tools,
   );
 }
@@ -176,6 +350,8 @@ addEventListener('keydown', (event) => {
   void page.gradeAndShow();
 });
 addEventListener('pagehide', () => setRunning(false));
+addEventListener('pagehide', keepPosition);
+document.addEventListener('visibilitychange', keepPosition); // a phone may discard a hidden tab without `pagehide`
 
 /** Every open tab holds a lock, which the browser releases when the tab crashes. Only secure origins have locks. */
 async function noticeCrash(): Promise<void> {
@@ -191,7 +367,11 @@ async function noticeCrash(): Promise<void> {
   );
 }
 
-void noticeCrash();
-page.openLesson(data.lesson, work.progress);
+followPastedLinks();
 drawTools();
+if (isShared) void showShare();
+else {
+  void noticeCrash();
+  resume();
+}
 workers.warmUp();

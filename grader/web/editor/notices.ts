@@ -2,7 +2,7 @@
 import type { Obstacle } from '../../grading/work/carry-plan.ts';
 
 /** `earlier`, here and below: the id of the lab that this one continues. */
-const labName = (earlier: string): string => `lab ${earlier.slice(0, 2)}`;
+export const labName = (earlier: string): string => `lab ${earlier.slice(0, 2)}`;
 
 export const carryOverLabel = (earlier: string): string => `Carry over your code from ${labName(earlier)}`;
 
@@ -43,6 +43,20 @@ export const mergedNotice = (name: string): string =>
 export const conflictNotice = (name: string): string =>
   `Your teacher has changed a part of ${name} that you also edited, so your file was left as it is. ` +
   'To see the new skeleton, reset the file: your version will be kept as a backup.';
+
+const labList = (labs: readonly string[]): string => new Intl.ListFormat('en-GB').format(labs.map(labName));
+
+export const backedUpNotice = (file: string, labs: readonly string[]): string =>
+  `${file} has your code and progress for ${labList(labs)}. To restore them, open it from the Files menu of any lab.`;
+
+/** Ids of labs. */
+export function restoredNotice(restored: readonly string[], skipped: readonly string[]): string {
+  const done = `Restored ${labList(restored)}. Any code that this replaced is a backup in that lab's Files menu.`;
+  const failed =
+    `This browser's storage is full or switched off, so ${labList(skipped)} could not be restored. ` +
+    "Keep the file. You can still open it on such a lab's own page.";
+  return [...(restored.length > 0 ? [done] : []), ...(skipped.length > 0 ? [failed] : [])].join(' ');
+}
 
 export const OUTDATED_NOTICE = 'Your teacher has changed this lab since you opened this tab. Reload the page.';
 

@@ -31,7 +31,7 @@ test('with storage switched off, progress lasts as long as the page', () => {
   };
   const records = new Records(new Store(blocked, blocked), '/', '01-a');
   records.progress = { done: ['A1'] };
-  records.position = { fragment: '', panes: [], cursor: { file: 'a.ts', line: 1 } };
+  records.position = { panes: [], cursor: { file: 'a.ts', line: 1 } };
   expect([records.progress, records.position, records.results]).toEqual([{ done: ['A1'] }, undefined, undefined]);
 });
 

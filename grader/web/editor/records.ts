@@ -1,7 +1,9 @@
 /** What the browser keeps about a lab besides its files: ticks, results, the position and the version that passed. */
 import { type Static, Type } from '@sinclair/typebox';
 import { partOfStep } from '../../grading/course/lesson-steps.ts';
-import type { LessonProgress } from '../lab/progress.ts';
+import type { GradeReport } from '../../grading/judge/report.ts';
+import { headlineOf } from '../../views/reports/headline.ts';
+import { type LessonProgress, progressAfter } from '../lab/progress.ts';
 import { optional } from '../playground/frame.ts';
 import { Judged } from './lab-data.ts';
 import { pack, unpack } from './packed.ts';
@@ -19,16 +21,16 @@ export type Results = Static<typeof Results>;
 export const Passed = Type.Object({ files: Texts, skeleton: Texts, done: Type.Array(Id), tests: Name, at: Count });
 export type Passed = Static<typeof Passed>;
 
-/** What was on screen. `fragment`: the lesson's address, such as "#step=A2". `cursor.line` counts from 1. */
+/** What was on screen. `step`: a screen of the lesson. `cursor.line` counts from 1. */
 const Position = Type.Object({
-  fragment: Name,
+  step: optional(Id),
   panes: Type.Array(Id),
   cursor: Type.Object({ file: Name, line: Count }),
   report: optional(ReportPosition),
 });
 export type Position = Static<typeof Position>;
 
-/** Larger results would take more than a second to pack, and most of a browser's 5 MB to keep. In bytes of JSON. */
+/** Packing larger results would hold up the page. In bytes of JSON. */
 const RESULTS_MAX = 20_000_000;
 
 export class Records {
@@ -96,6 +98,21 @@ export class Records {
       this.store.set(`${this.key} passed`, JSON.stringify(version));
   }
 }
+
+export const isStep = (id: string): boolean => id !== partOfStep(id);
+
+/** The steps and parts that the program of this report passes. `progress` may also have ticks from earlier programs. */
+export function passedIn(report: GradeReport, progress: LessonProgress): readonly string[] {
+  if (report.problems.length > 0 || report.asked.part !== null) return [];
+  // While a later part is half written, a report does not say whether an earlier one is complete.
+  const { done } = progressAfter({ done: progress.done.filter((id) => !isStep(id)) }, report, []);
+  const isJudged = report.asked.test === null && report.tests.every(({ verdict }) => verdict !== 'stopped');
+  return isJudged ? done : [];
+}
+
+/** Whether a test fails, or an attempt at the next step. */
+export const hasFailure = (report: GradeReport): boolean =>
+  headlineOf(report).standing === 'failed' || report.nextSteps?.[0]?.isAttempted === true;
 
 /** `steps`: the ids of the lesson's steps. `required`: those of the parts that the student has to do. */
 export function summarise(

@@ -19,7 +19,7 @@ export function offerShare(share: Share, isOutdated: boolean): void {
 function contentOf(share: Share, isOutdated: boolean) {
   let link: string;
   try {
-    link = new URL(shareFragment(share), location.href).href;
+    link = location.href.replace(/[?#].*/, '') + shareFragment(share);
   } catch (error) {
     const { message } = error as Error; // nothing else is thrown
     return html`<p>${message} Send a zip from the Files menu instead.</p><button>Close</button>`;
@@ -41,7 +41,8 @@ function contentOf(share: Share, isOutdated: boolean) {
     download(name, shareText(share));
     status.textContent = `Downloaded ${name}. The reader opens it from the Files menu of any lab.`;
   };
-  return html`<p>The link or the file shows a teaching assistant your code at this event. Nothing is uploaded.</p>
+  return html`<p>The link or the file shows a teaching assistant your code, and its run at the event that you have
+      chosen. Nothing is uploaded.</p>
     <p class="card warning"><b>Both contain your code:</b> ${Object.keys(share.files).join(', ')}. Anyone who has one
       can read it, so do not post it where other students can see it.</p>
     ${isOutdated ? html`<p>This is the code that made the run. To include your latest edits, grade first.</p>` : nothing}

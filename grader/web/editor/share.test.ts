@@ -3,7 +3,15 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { mayBeOwnPath } from '../../grading/loader/program-files.ts';
 import { pack, unpack } from './packed.ts';
-import { packedShareIn, SHARE_FORMAT, type Share, shareFragment, shareInText, shareText, unpackShare } from './share.ts';
+import {
+  packedShareIn,
+  SHARE_FORMAT,
+  type Share,
+  shareFragment,
+  shareInText,
+  shareText,
+  unpackShare,
+} from './share.ts';
 
 const lab = { id: '01-a', handIn: ['a.ts'], isOwnPath: mayBeOwnPath };
 const report = { kind: 'report', request: { show: 'one-holder' }, position: { item: 'one-holder', event: 7 } } as const;
@@ -36,7 +44,10 @@ test('a link that is cut short or changed anywhere is refused', () => {
 test('the limit applies to the unpacked bytes, across chunks', () => {
   const text = Array.from({ length: 9000 }, (_, n) => n * n).join('é');
   const size = Buffer.byteLength(text);
-  expect([unpack(pack(text), size), unpack(pack(text), size - 1)]).toEqual([{ kind: 'text', text }, { kind: 'too-large' }]);
+  expect([unpack(pack(text), size), unpack(pack(text), size - 1)]).toEqual([
+    { kind: 'text', text },
+    { kind: 'too-large' },
+  ]);
 });
 
 const large = { files: { 'a.ts': ' '.repeat(1_000_000) } };

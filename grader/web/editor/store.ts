@@ -76,6 +76,15 @@ export class Store {
     this.tab = tab;
   }
 
+  /** An empty store that has nothing to do with the browser's. */
+  static inMemory(): Store {
+    const [browser, tab] = [new MemoryArea(), new MemoryArea()];
+    return new Store(
+      () => browser,
+      () => tab,
+    );
+  }
+
   /** What all tabs see. */
   shared(key: string): string | undefined {
     return attempt(() => this.browser().getItem(key)) ?? undefined;

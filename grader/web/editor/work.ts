@@ -244,7 +244,8 @@ export class Work {
   }
 
   private backUp(work: BasedFiles, reason: string): void {
-    if (!isUntouched(work)) this.store.set(`${this.key} backups`, JSON.stringify(withBackup(this.backups, work, reason)));
+    if (!isUntouched(work))
+      this.store.set(`${this.key} backups`, JSON.stringify(withBackup(this.backups, work, reason)));
   }
 }
 

@@ -27,8 +27,10 @@ export interface Place {
   readonly line: number;
 }
 
+type Graded = Extract<Outcome, { kind: 'graded' }>;
+
 /** Where the program lives, and who grades it. */
-export interface Workspace extends Pick<PlaygroundOptions, 'code' | 'graphOf' | 'hasFiles'> {
+export interface Workspace extends Pick<PlaygroundOptions, 'code' | 'graphOf' | 'hasFiles' | 'shareRun'> {
   /** A request with `show` is about the program of the last report. Once `signal` is aborted, the result is ignored. */
   grade(request: Request, signal: AbortSignal, onProgress: (tests: TestsDone) => void): Promise<Outcome>;
   /** The type errors and warnings of files that were graded, unless they come with the report. */
@@ -43,7 +45,12 @@ export interface Workspace extends Pick<PlaygroundOptions, 'code' | 'graphOf' | 
   onStep?(step: string): void;
   /** The playground has come into view, so it needs the current program. */
   onPlayground?(): void;
-  onProgress?(progress: LessonProgress): void;
+  /** A grading has given a report. Its first two arguments are what `restore` needs. */
+  onResults?(outcome: Graded, request: Request, progress: LessonProgress): void;
+  /** Offers to show the report's run to somebody else. */
+  readonly shareReport?: () => void;
+  /** A template for a link to what comes after this lab. Undefined unless the lab is finished. */
+  linkOnwards?(progress: LessonProgress): unknown;
   /** What to say until there is a report. */
   readonly welcome: string;
 }
@@ -55,9 +62,9 @@ export class LabPage {
   readonly panes = new Panes(() => this.onPanes());
   /** Undefined if the lab runs no nodes. */
   readonly playground: PlaygroundView | undefined;
+  readonly reportView: ReportView;
   private readonly data: LabPageData;
   private readonly workspace: Workspace;
-  private readonly reportView: ReportView;
   private readonly lead = document.createElement('div');
   private readonly footer = document.createElement('footer');
   private lesson: Lesson | undefined;
@@ -75,6 +82,8 @@ export class LabPage {
   /** How often the program has changed: by now, and by the time that the last report was asked for. */
   private edits = 0;
   private editsGraded = 0;
+  /** The report was restored from a visit at which the tests were different. */
+  private hasOldTests = false;
   private hasPlayed = false;
 
   constructor(data: LabPageData, workspace: Workspace) {
@@ -92,9 +101,9 @@ export class LabPage {
       hrefOf: (path: string, topic?: Topic) => this.hrefOf(path, topic),
     };
     const hasPlayground = data.menu.worlds.length > 0;
-    const { code, graphOf, hasFiles } = workspace;
+    const { code, graphOf, hasFiles, shareRun } = workspace;
     const lab = { id: data.manifest.id, suiteHash: data.suiteHash };
-    const options = { ...links, lab, menu: data.menu, code, graphOf, hasFiles };
+    const options = { ...links, lab, menu: data.menu, code, graphOf, hasFiles, shareRun };
     this.playground = hasPlayground ? new PlaygroundView(panes.element('playground'), options) : undefined;
     this.playground?.setVisible(false);
     this.reportView = new ReportView(results, panes.element('run'), {
@@ -103,6 +112,7 @@ export class LabPage {
       showFailure: (failure) => this.showRun(failure),
       openTest: (test) => this.showRun(test),
       hintsFor: (topic) => this.hintsFor(topic),
+      share: workspace.shareReport,
       onChange: () => this.lesson?.draw(),
       ...(hasPlayground && { continueFrom: ({ base64 }, event) => this.continueFrom(base64, event) }),
     });
@@ -118,12 +128,12 @@ export class LabPage {
         progress: this.progress,
         report: this.report,
         failure: this.failure,
-        isStale: this.grading !== undefined || this.edits > this.editsGraded,
+        isStale: this.grading !== undefined || this.staleness !== undefined,
       }),
       hintsFor: (topic) => this.hintsFor(topic),
       achievementOf: (part) =>
         this.data.manifest.parts.find(({ id }) => id === part && this.progress.done.includes(id))?.achievement,
-      nextLab: () => nothing,
+      nextLab: () => this.finishedCard(),
       reveal: () => this.panes.show('lesson'),
       onScreen: (screen, shown) => {
         if (shown !== undefined) this.turnToCode(shown);
@@ -142,6 +152,14 @@ export class LabPage {
     const isFailing = this.reportView.cards.some(({ id, standing }) => id === next && standing !== 'todo');
     const isBehind = screen === OVERVIEW ? isFailing || done.length > 0 : isFailing && done.includes(screen);
     if (isBehind && card === undefined && next !== undefined) this.lesson?.goTo(next);
+  }
+
+  /** Shows the results of an earlier visit, without running anything. Call it after `openLesson`. */
+  restore(outcome: Graded, request: Request, hasOldTests: boolean): void {
+    this.hasOldTests = hasOldTests;
+    this.failedBefore = request.failedBefore;
+    this.accept(outcome, request);
+    this.draw();
   }
 
   /** Replaces any grading in progress. Resolves to the report, if this grading gave one. */
@@ -170,7 +188,9 @@ export class LabPage {
     this.queued = undefined;
     this.failure = undefined;
     this.editsGraded = edits;
+    this.hasOldTests = false;
     this.accept(outcome, asked);
+    this.workspace.onResults?.(outcome, asked, this.progress);
     this.draw();
     if (request.show === undefined && this.finished.length > 0) this.panes.element('results').scrollTo(0, 0);
     if (queued !== undefined) this.showRun(queued);
@@ -229,7 +249,7 @@ export class LabPage {
     this.draw();
   }
 
-  private accept(outcome: Extract<Outcome, { kind: 'graded' }>, request: Request): void {
+  private accept(outcome: Graded, request: Request): void {
     const { report } = outcome;
     const before = this.progress;
     this.report = report;
@@ -237,7 +257,6 @@ export class LabPage {
     if (request.isFull) this.failedBefore = failedBeforeIn(report);
     this.progress = progressAfter(before, report, this.lesson?.steps ?? []);
     if (request.show === undefined) this.finished = this.progress.done.filter((id) => !before.done.includes(id));
-    this.workspace.onProgress?.(this.progress);
     this.reportView.show(outcome);
     void this.workspace.diagnose?.(outcome.files).then(({ typeErrors, warnings }) => {
       if (this.report === report && typeErrors.length + warnings.length > 0)
@@ -337,6 +356,17 @@ export class LabPage {
     if (step !== undefined) this.lesson?.goTo(step);
   }
 
+  /** What precedes the score if the report is out of date. */
+  private get staleness(): string | undefined {
+    if (this.hasOldTests) return 'Before the tests or the grader changed: ';
+    return this.edits > this.editsGraded ? 'Before your last edit: ' : undefined;
+  }
+
+  private finishedCard() {
+    const link = this.workspace.linkOnwards?.(this.progress);
+    return link === undefined ? nothing : html`<p class="card won"><b>You have finished this lab.</b> ${link}</p>`;
+  }
+
   /** What the Results pane says above the report. */
   private leadOf() {
     const { report, failure, request } = this;
@@ -347,6 +377,7 @@ export class LabPage {
     return html`${failure === undefined ? nothing : html`<p class="card failed">${failure}</p>`}
       ${report === undefined && failure === undefined ? html`<p class="card">${this.workspace.welcome}</p>` : nothing}
       ${achieved.map(({ id, achievement }) => html`<p class="card won"><b>Part ${id} is done.</b> ${achievement}</p>`)}
+      ${this.finishedCard()}
       ${
         isLimited
           ? html`<p class="card">These results cover only ${only}.
@@ -372,11 +403,12 @@ export class LabPage {
       ? html`<progress aria-label="Tests" value=${done} max=${of}></progress>
           <button type="button" @click=${stop}>Stop</button>`
       : report &&
-        html`<b>${this.edits > this.editsGraded ? 'Before your last edit: ' : ''}${scoreWords(report)}
+        html`<b>${this.staleness}${scoreWords(report)}
             <small>Feedback, not your grade</small></b>
           <button type="button" @click=${() => this.showDetails()}>Details</button>
           <button type="button" title="Use every seed and schedule, as your teacher's grading does"
             @click=${() => this.gradeAndShow({ isFull: true })}>Full run</button>`;
-    return html`<p role="status" data-standing=${standing} tabindex="0">${prose(text)}</p>${actions}`;
+    return html`<p role="status" data-standing=${standing} tabindex="0">${prose(text)}</p>${actions}
+      ${this.workspace.linkOnwards?.(this.progress)}`;
   }
 }

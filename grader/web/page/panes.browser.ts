@@ -68,6 +68,12 @@ export class Panes {
     this.onChange();
   }
 
+  /** The selected pane of each side. The side that is in front comes last, so showing each in turn restores them. */
+  get selected(): string[] {
+    const ids = [...this.main.querySelectorAll(':scope > .tabs > [aria-selected=true]')].map(paneIdOf);
+    return this.main.dataset.front === 'left' ? ids.toReversed() : ids;
+  }
+
   isVisible(id: string): boolean {
     return this.element(id).offsetParent !== null;
   }

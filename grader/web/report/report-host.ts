@@ -44,6 +44,8 @@ export interface ReportHost {
   hintsFor?(topic: Topic): Hints;
   /** The view's `cards`, `hints` or `printed` may have changed. */
   onChange?(): void;
+  /** Offers to show the run that is on screen to somebody else. */
+  share?: (() => void) | undefined;
   /** Continues in the playground, after the event with this number. */
   continueFrom?(transcript: { name: string; base64: string }, event: number): void;
 }

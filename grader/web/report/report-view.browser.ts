@@ -38,6 +38,12 @@ export interface Card extends Omit<Item, 'run' | 'entries'> {
   readonly showRun: (() => void) | undefined;
 }
 
+/** Where the reader is: the id of the item that they chose, and the number of an event in its run. */
+export interface ReportPosition {
+  readonly item?: string | undefined;
+  readonly event?: number | undefined;
+}
+
 /** The id of the item for `report.run`. No topic's id has a space. */
 const OPENED = 'opened run';
 
@@ -97,6 +103,16 @@ export class ReportView {
       this.draw();
       this.revealChosen();
     });
+  }
+
+  get position(): ReportPosition {
+    return { item: this.chosen, event: this.runView.event };
+  }
+
+  /** Goes as close to the position as this report allows. */
+  moveTo({ item, event }: ReportPosition): void {
+    if (item !== undefined) this.choose(item);
+    if (event !== undefined) this.runView.goTo(event);
   }
 
   redraw(): void {

@@ -66,6 +66,11 @@ export class RunView {
     });
   }
 
+  /** The number of the chosen event. */
+  get event(): number | undefined {
+    return this.reading?.events[this.reading.row]?.n;
+  }
+
   /** Goes to an event, and widens the filter if that hides it. The arrow keys then step on from there. */
   goTo(event?: number): void {
     const { reading } = this;
@@ -232,6 +237,7 @@ export class RunView {
           @click=${() => go(row + 1)}>→</button>
         ${legendOf(diagram.run)}
         ${canPlay ? html`<button type="button" @click=${play}>Continue in the playground</button>` : nothing}
+        ${around.host.share && html`<button type="button" @click=${around.host.share}>Share</button>`}
       </div>
       <div class="details">
         <section class="account" tabindex="0" aria-label="The chosen event">
