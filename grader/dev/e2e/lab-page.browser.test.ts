@@ -153,6 +153,94 @@ test('a student finishes lab 00, reloading midway, and `class` gives the zip the
   expect(await grade(elsewhere)).toContain('100 of 100 points');
 });
 
+test('progress is kept, a share shows the same event and touches nothing, and a backup moves all labs', {
+  timeout: 300_000,
+}, async () => {
+  const { page } = await visit();
+  const press = (on: Page, name: string) => on.getByRole('button', { name, exact: true }).press('Enter');
+  const eventIn = (on: Page) => on.locator('#pane-run .event h2').innerText();
+  await page.goto(`${site.address}index.html`);
+  expect((await page.locator('body').innerText()).split(/\s+/, 30).join(' ')).toContain('Start lab 00');
+  await page.getByRole('link', { name: 'Start lab 00' }).click();
+  await page.locator('.lesson[data-screen=A1]').waitFor();
+  await openFiles(page, solution);
+  await grade(page);
+  await page.reload();
+  expect(await status(page).textContent()).toContain('100 of 100 points');
+  await page.locator('.status').getByRole('link', { name: 'Go on to lab 05' }).waitFor();
+
+  const broken = withLine("console.log('<i>asking</i>');").replace('if (!this.waiting.delete(id)) return;', '');
+  await openFiles(page, { 'client.ts': broken });
+  await page.reload();
+  await page.getByText('Before your last edit').waitFor();
+  const verdict = await grade(page);
+  await page.getByRole('tab', { name: 'Run' }).click();
+  await press(page, 'Previous event');
+  const event = await eventIn(page);
+  await page.reload();
+  expect([await status(page).textContent(), await eventIn(page)]).toEqual([verdict, event]);
+
+  await press(page, 'Share');
+  await page.getByText('Both contain your code').waitFor();
+  expect(await barriers(page)).toEqual([]);
+  const link = await page.getByRole('textbox', { name: 'Link' }).inputValue();
+  await page.keyboard.press('Escape');
+  await press(page, 'Continue in the playground');
+  await page.locator('.playground').getByText('This is the schedule of the test').waitFor();
+  const clock = await page.locator('.clock').innerText();
+  expect(Number.parseFloat(clock)).toBeGreaterThan(0);
+  await press(page, 'Share');
+  const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'Download the file')]);
+  const shared = { ...JSON.parse(readFileSync(await download.path(), 'utf8')), tests: 'older' };
+  await page.keyboard.press('Escape');
+
+  const { page: reader, context } = await visit();
+  await openFiles(reader, { 'client.ts': '// my own' });
+  await context.addInitScript(`keys = [];
+    for (const name of ['getItem', 'setItem', 'removeItem'])
+      Storage.prototype[name] = new Proxy(Storage.prototype[name], {
+        apply: (method, area, args) => (keys.push(args[0]), method.apply(area, args)),
+      });`);
+  const labKeysUsed = () => reader.evaluate("keys.filter((key) => key.includes('/course/'))");
+  await reader.evaluate((href) => location.assign(href), link);
+  await reader.locator('#pane-run .event').waitFor();
+  expect([await status(reader).textContent(), await eventIn(reader)]).toEqual([verdict, event]);
+  expect(await reader.locator('#pane-results').textContent()).toContain('<i>asking</i>');
+  expect(await reader.locator('.shared-banner').textContent()).not.toContain('other tests');
+  expect(await barriers(reader)).toEqual([]);
+  await reader.locator('.cm-content').press('x');
+  expect(await labKeysUsed()).toEqual([]);
+  await reader.goBack();
+  await shows(reader, 'my own');
+  expect(await labKeysUsed()).not.toEqual([]);
+  const file = { name: 'share.json', mimeType: '', buffer: Buffer.from(JSON.stringify(shared)) };
+  await reader.locator('input[type=file]').setInputFiles(file);
+  await reader.getByText('The sender had other tests').waitFor();
+  await reader.locator('.clock').getByText(clock, { exact: true }).waitFor();
+  await reader.getByRole('link', { name: 'Next step' }).click();
+  await reader.waitForURL(/#step=B1&share=/);
+
+  await chooseInMenu(page, /Go back to the last version that passed/);
+  await page.locator('.status [data-standing=passed]').waitFor();
+  const backup = await downloadFromMenu(page, 'Back up all labs');
+  await chooseInMenu(page, /From before you went back/);
+  await shows(page, '<i>asking');
+
+  await reader.route(/esbuild\.wasm/, (route) => route.abort());
+  await reader.goto(`${site.address}labs/06-raft-replication.html`);
+  await reader.getByRole('link', { name: 'Go to lab 05' }).waitFor();
+  expect(await reader.locator('.shell').innerText()).not.toContain('npx');
+  const [chooser] = await Promise.all([reader.waitForEvent('filechooser'), press(reader, 'Open a zip of lab 05 …')]);
+  const zip = Buffer.from(zipOf('05-raft-election', { 'server.ts': 'export const fromMyZip = 1;' }));
+  await chooser.setFiles({ name: '05.zip', mimeType: '', buffer: zip });
+  await shows(reader, 'fromMyZip');
+  await openFiles(reader, { 'backup.json': backup });
+  await reader.goto(`${site.address}index.html`);
+  await reader.getByRole('link', { name: 'Start lab 05' }).waitFor();
+  expect(await reader.locator(`[data-lab="${LAB}"]`).innerText()).toBe('Finished');
+  expect(await barriers(reader)).toEqual([]);
+});
+
 test('work survives a second tab, a reset and full storage, and goes on to the next lab', async () => {
   const { page, context } = await visit('05-raft-election');
   const { page: other } = await visit('05-raft-election', context);

@@ -7,7 +7,7 @@ import { labOf, type SiteLabData, testsIdOf } from './lab-data.ts';
 import { packedShareIn, type Share, shareFragment, unpackShare } from './share.ts';
 
 const QUERY = '?shared';
-const packed = packedShareIn(location.hash);
+const packed = packedShareIn(location.hash) ?? (location.search === QUERY ? '' : undefined);
 
 export const isShared = packed !== undefined;
 
@@ -27,7 +27,7 @@ export function followPastedLinks(): void {
     const pasted = packedShareIn(location.hash);
     if (pasted === undefined || pasted === packed) return;
     event.stopImmediatePropagation();
-    if (location.search === QUERY) location.reload();
+    if (isShared) location.reload();
     else location.replace(QUERY + location.hash);
   });
 }
