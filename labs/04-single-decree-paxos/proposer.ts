@@ -30,7 +30,7 @@ export class Proposer extends Node<PaxosMessage, ProposerRequest, never, PaxosOp
         todo('B3: when do you know that your value was chosen?');
         break;
       case 'refused':
-        todo('B4: another proposer is ahead. Which number is high enough?');
+        todo('B5: another proposer is ahead. Which number is high enough?');
         break;
       case 'query':
         todo('C3: a learner is asking. Answer if you know, and find out if you do not. Never invent a value.');
@@ -39,7 +39,12 @@ export class Proposer extends Node<PaxosMessage, ProposerRequest, never, PaxosOp
   }
 
   override onTimer(_name: string): void {
-    todo('B4: this attempt has failed, and the next one needs a new number.');
+    todo('B4: set a timer for each phase. If it fires, pause, and try again with a new number.');
+  }
+
+  /** From step C4 on, call this when a majority has promised, but there is no value to propose. */
+  protected waitForValue(): void {
+    todo('C4: nothing has been chosen yet. What do you wait for, and what happens to your timer?');
   }
 
   /** How many ms to wait before a retry. Until part D, use a fixed time instead. */

@@ -257,7 +257,6 @@ const rememberTheTickets = explainedStep(inServer, 'D1', 'Remember the tickets',
 const surviveACrash = explainedStep(inServer, 'D2', 'Survive a crash', 'server.ts', [
   about('From the write to the restart', server([...twoTickets, ...reboots, ...gets('q2', 2), ...gets('q1', 1)])),
   about('Restoring the map but not the counter', server([...twoTickets, ...reboots, ...gets('q3', 3)])),
-  about('Restoring the map but not the counter', server([...twoTickets, ...reboots, counts(2)])),
   about(
     'One entry for each ticket',
     server([
@@ -273,6 +272,7 @@ const surviveACrash = explainedStep(inServer, 'D2', 'Survive a crash', 'server.t
   ),
   about('Answering before storing', crashesAfter('send')),
   about('Using two writes', crashesAfter('write')),
+  about('Restoring the map but not the counter', server([...twoTickets, ...reboots, counts(2)])),
 ]);
 
 export const stepChecks = [

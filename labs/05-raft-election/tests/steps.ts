@@ -197,7 +197,12 @@ const vote = lessonStep('A3', 'Vote', 'server.ts', [
     [...grants('p2', 5, 'p2 was the first to ask'), ...firstVote],
     [raft.statusAgrees],
   ),
-  check('Replying before the vote is stored', {}, firstVote, [raft.survivesCrashes]),
+  check(
+    'Replying before the vote is stored',
+    { term: 6 },
+    [...firstVote, ...grants('p2', 7, 'p2 was the first to ask')],
+    [raft.survivesCrashes],
+  ),
   check('One vote per term', hasVoted, [
     ...refuses('p1', 5, 'The vote of s1 in term 5 had gone to p2'),
     keeps(hasVoted, 's1 had already voted when p1 asked'),
@@ -311,7 +316,8 @@ const stand = lessonStep('A5', 'Stand', 'server.ts', [
 const stillCandidate = (why: string): Step => keeps({ role: 'candidate' }, why);
 
 const win = lessonStep('A6', 'Win', 'server.ts', [
-  check('What is a majority?', {}, wins(), [raft.electedByMajority]),
+  ...[3, 2].map((size) => check('What is a majority?', { size }, wins(), [raft.electedByMajority])),
+  check('What is a majority?', { size: 7 }, wins(1, ['p1', 'p2', 'p3']), [raft.electedByMajority]),
   ...[4, 5].map((size) => check('What is a majority?', { size }, wins(1, ['p1', 'p2']), [raft.electedByMajority])),
   check(
     'Counting refusals',
@@ -642,6 +648,11 @@ const ignoresCandidate = (why: string): Step[] => [
   keeps({ term: 1 }, `${why} when s1 was asked for its vote`),
 ];
 
+const refusesPreVote = (why: string): Step[] => [
+  ...says('p2', preVote(2)),
+  never(sends('s1', 'p2', { type: 'preVoteReply', granted: true }), SOON, `${why}, but s1 granted p2 a pre-vote.`),
+];
+
 const stickWithLeader = lessonStep('D3', 'Stick with a live leader', 'server.ts', [
   check('Adopting the term before turning the candidate away', checking, [
     ...says('p1', heartbeat(1)),
@@ -649,14 +660,21 @@ const stickWithLeader = lessonStep('D3', 'Stick with a live leader', 'server.ts'
   ]),
   check('Still granting pre-votes', { ...checking, preVote: true }, [
     ...follows('p1', 1),
-    ...says('p2', preVote(2)),
-    never(
-      sends('s1', 'p2', { type: 'preVoteReply', granted: true }),
-      SOON,
-      'A heartbeat had just arrived, but s1 granted p2 a pre-vote.',
+    ...refusesPreVote('A heartbeat had just arrived'),
+  ]),
+  check('Forgetting the leader itself', checking, [
+    ...wins(),
+    ...ignoresCandidate('s1 was the leader'),
+    ...refusesPreVote('s1 was the leader'),
+  ]),
+  check('Telling an old leader', { ...checking, term: 5 }, [
+    ...says('p1', heartbeat(4)),
+    mustSend(
+      'p1',
+      { type: 'appendReply', term: 5, success: false },
+      's1 did not answer an old heartbeat with term: 5, success: false.',
     ),
   ]),
-  check('Forgetting the leader itself', checking, [...wins(), ...ignoresCandidate('s1 was the leader')]),
   check('When is a leader alive?', checking, [
     ...times(2, () => says('p1', heartbeat(1), TIMEOUT - 2 * SOON)),
     ...ignoresCandidate('The last heartbeat was less than electionTimeoutMin old'),
