@@ -21,9 +21,6 @@ let ts: typeof TS;
 /** Path → syntax tree, for the language's and TypeBox's declarations, which all labs share. */
 const packageFiles = new Map<string, TS.SourceFile | undefined>();
 
-/** Without it, TypeBox's two hundred files would be looked up again for each lab. */
-let resolutions: TS.ModuleResolutionCache | undefined;
-
 /** In characters. A longer type gets a line for each field. */
 const WIDTH_MAX = 48;
 
@@ -57,16 +54,10 @@ function programOf(files: ReadonlyMap<string, string>): TS.Program {
   const texts = new Map([...files].map(([path, text]) => [inKit(path), text]));
   const options = { strict: true, module: ts.ModuleKind.Preserve, lib: ['lib.es2015.d.ts'], types: [] };
   const disk = ts.createCompilerHost(options);
-  resolutions ??= ts.createModuleResolutionCache(kitRoot, disk.getCanonicalFileName, options);
   const host: TS.CompilerHost = {
     ...disk,
     directoryExists: () => true,
     fileExists: (path) => texts.has(path) || disk.fileExists(path),
-    getModuleResolutionCache: () => resolutions,
-    resolveModuleNameLiterals: (names, from) =>
-      names.map(({ text }) =>
-        ts.resolveModuleName(text, from, options, host, texts.has(from) ? undefined : resolutions),
-      ),
     getSourceFile(path, version) {
       const text = texts.get(path);
       if (text !== undefined) return ts.createSourceFile(path, text, version);
