@@ -27,7 +27,7 @@ async function open(root: string, browser: Browser) {
 const shows = (page: Page, text: string) =>
   page.waitForFunction(`document.querySelector('main')?.textContent.includes(${JSON.stringify(text)})`);
 
-const lastEvent = `Number(/#(\\d+)/.exec(document.querySelector('.events li').textContent)[1])`;
+const lastEvent = `Number(/#(\\d+)/.exec(document.querySelector('.events li:last-child').textContent)[1])`;
 
 const framesPerSecond = (page: Page) =>
   page.evaluate<number>(`new Promise((resolve) => {

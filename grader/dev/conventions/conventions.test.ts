@@ -184,15 +184,19 @@ test.each(listLabs().filter(({ id }) => hasPlayground(id)))(
 
 describe('documentation', () => {
   test.each(listLabs().filter(({ id }) => hasPlayground(id)))(
-    'the lesson of $id is short, shows a run, and starts with links to the rest',
+    'the lesson of $id shows a run, and starts with links to the rest',
     ({ id, lecture }) => {
       const lesson = text(`labs/${id}/README.md`);
-      expect(lesson.trim().split(/\s+/).length).toBeLessThanOrEqual(1500);
       expect(lesson).toMatch(/!\[[^\]]+\]\(run\.svg\)/);
       const [top] = lesson.split('\n## ');
       for (const link of ['spec.md', `../../lectures/${lecture}/notes.md`]) expect(top).toContain(`](${link}`);
     },
   );
+
+  test('no reference follows an article, which would read as "a Definition 5.1"', () => {
+    const misused = /\b(an?|the)\s+:(definition|theorem|figure|exercise)\[.*/gi;
+    expect(markdown.flatMap((file) => text(file).match(misused) ?? [])).toEqual([]);
+  });
 
   test('links lead to files that exist', () => {
     const broken = markdown

@@ -69,7 +69,7 @@ export const mayImport: { readonly [group: string]: { readonly [module: string]:
   },
   teacher: {
     course: [],
-    check: [],
+    check: ['site'],
     handout: ['course'],
     class: ['course', 'check', 'handout'],
     site: ['course', 'handout'],

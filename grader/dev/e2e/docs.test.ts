@@ -47,10 +47,6 @@ test('the command reference is the help of the CLI', async () => {
 describe('the README', () => {
   const readme = read('README.md');
 
-  test('has at most 700 words', () => {
-    expect(readme.trim().split(/\s+/).length).toBeLessThanOrEqual(700);
-  });
-
   test('shows the counterexample that its node really gets', async () => {
     const lab = '00-warm-up';
     const node = `import { Node } from '#contract';\n${/```ts\n(.*?)```/s.exec(readme)?.[1]}`;

@@ -85,6 +85,7 @@ test('a student finishes lab 00, reloading midway, and `class` gives the zip the
   expect(await barriers(page)).toEqual([]);
   await typeOver(page, 'todo("A1', 'this.outp');
   await page.getByRole('option', { name: 'output' }).waitFor();
+  await page.locator('.cm-completionInfo', { hasText: 'up to the application' }).waitFor();
   await page.keyboard.type("ut({ type: 'answered', id: message.id, ticket: message.tiket });");
   expect(await page.locator('.cm-lintRange-error', { hasText: /^tiket$/ }).textContent()).toBe('tiket');
   expect(await grade(page)).toContain('output.ticket is missing');

@@ -28,7 +28,7 @@ const brief: Limits = { value: 60, effects: 6 };
 const full: Limits = { value: 1000, effects: 200 };
 
 /** The maximum width of a value in a fact of a violation: enough for every field of a message, and a few list items. */
-const FACT_WIDTH = 360;
+export const FACT_WIDTH = 360;
 const inFact: Limits = { ...brief, value: FACT_WIDTH };
 
 /** `13.222 ms`. */

@@ -213,6 +213,19 @@ export interface Metric {
   readonly published?: { readonly value: string; readonly source: string };
   /** Shows the metric's percentiles, as one row of a table and a plot. */
   readonly row?: Row;
+  /** On a page, shows the metric's mean as a bar next to the published one. It must not be negative. */
+  readonly point?: Point;
+}
+
+/** Tests that name the same table are shown together, with one chart for each quantity. */
+export interface Point {
+  /** Its caption. All metrics of one test must name the same table. */
+  readonly table: string;
+  /** "Traffic: updates sent per site" */
+  readonly quantity: string;
+  /** "k = 2" */
+  readonly name: string;
+  readonly published: number;
 }
 
 /** Tests of one part that name the same table are shown together, each next to the published numbers. */

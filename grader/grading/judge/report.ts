@@ -129,6 +129,13 @@ export const MetricResult = Type.Object(
         closed,
       ),
     ),
+    /** `Point` from `course/suite.ts`. */
+    point: Type.Optional(
+      Type.Object(
+        { table: Type.String(), quantity: Type.String(), name: Type.String(), published: Type.Number() },
+        closed,
+      ),
+    ),
   },
   closed,
 );
@@ -199,6 +206,8 @@ export const TestResult = Type.Object(
      * A statistical test's metrics with their reference values; null for other tests, or if a run did not produce one.
      */
     measured: nullable(Type.Array(MetricResult)),
+    /** The published table or figure that its metrics are plotted against, even if it has measured nothing. */
+    reproduces: Type.Optional(Type.String()),
     /** `Table` from `course/suite.ts`, if a statistical test has one and all of its runs ended. */
     table: Type.Optional(
       Type.Object(

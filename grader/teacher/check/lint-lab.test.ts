@@ -1,5 +1,6 @@
 /** Problems that `check` must find without running anything, planted in lab 00. */
 import { expect, test, vi } from 'vitest';
+import { parseLesson } from '../../grading/course/lesson.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import { allTests, type Scenario } from '../../grading/course/suite.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
@@ -8,6 +9,7 @@ import { loadVariants } from '../../grading/loader/load-variants.ts';
 import type { Variant } from '../../grading/loader/variants.ts';
 import { lintLab } from './lint-lab.ts';
 
+vi.mock(import('../../grading/course/lesson.ts'), { spy: true });
 vi.mock(import('../../grading/loader/load-manifest.ts'), { spy: true });
 vi.mock(import('../../grading/loader/load-suite.ts'), { spy: true });
 vi.mock(import('../../grading/loader/load-variants.ts'), { spy: true });
@@ -36,6 +38,14 @@ async function problemsWith(planted: Planted): Promise<string> {
 
 test('the lab itself has none', async () => {
   expect(await problemsWith({})).toBe('');
+});
+
+test('a name under Uses must be declared', async () => {
+  const lesson = parseLesson('## Part A · Ask\n\n### A1 · Ask\n\n**Uses:** `ask`, `this.storage.put`\n', 'page');
+  await vi.mocked(parseLesson).withImplementation(
+    () => lesson,
+    async () => expect((await problemsWith({})).match(/A1 uses `.*?`/g)).toEqual(['A1 uses `this.storage.put`']),
+  );
 });
 
 const handIn = [...manifest.handIn, 'more.ts'];

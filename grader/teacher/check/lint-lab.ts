@@ -5,6 +5,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseLesson } from '../../grading/course/lesson.ts';
 import { solutionPath } from '../../grading/course/manifest.ts';
 import { rulesOf } from '../../grading/course/rules-of.ts';
 import { allTests, type Scenario } from '../../grading/course/suite.ts';
@@ -14,6 +15,7 @@ import { loadVariants, variantProblems } from '../../grading/loader/load-variant
 import { courseRoot } from '../../grading/loader/root.ts';
 import { staleSkeletons } from '../../grading/loader/skeletons.ts';
 import { skeletonProblems } from '../../grading/start/carry-over.ts';
+import { declarationsOf } from '../site/declarations.ts';
 import { weightProblems } from './check-points.ts';
 import { lessonProblems } from './lint-lesson.ts';
 
@@ -57,6 +59,7 @@ export async function lintLab(lab: string): Promise<string[]> {
       );
   }
   problems.push(...(await lessonProblems(lab, lesson)));
+  problems.push(...unknownUses(lab, lesson));
   const { variants } = loadVariants(lab);
   problems.push(...variantProblems(variants, await loadSuite(lab)));
   problems.push(...weightProblems(manifest, allTests(await loadSuite(lab)), variants));
@@ -66,6 +69,22 @@ export async function lintLab(lab: string): Promise<string[]> {
     if (!variants.some(({ breaks }) => breaks === rule))
       problems.push(`No variant violates "${rule}", so nothing shows that its tests can fail.`);
   return [...new Set(problems)];
+}
+
+/** One sentence for each name under **Uses** that the page would have to show without a declaration. */
+function unknownUses(lab: string, lesson: string): string[] {
+  const { steps } = parseLesson(lesson, 'page');
+  const names = steps.flatMap(({ uses }) => uses);
+  const unknown = declarationsOf(lab, names).flatMap(({ name, signature }) => (signature === '' ? name : []));
+  return steps.flatMap(({ id, uses }) =>
+    uses
+      .filter((name) => unknown.includes(name))
+      .map(
+        (name) =>
+          `labs/${lab}/README.md: step ${id} uses \`${name}\`, which the lab does not declare. List the \`type\` of a ` +
+          'message, request or output, a type that messages.ts exports, or a path such as `this.storage.get`.',
+      ),
+  );
 }
 
 /**

@@ -1,7 +1,7 @@
 /** What the names under a lesson's **Uses** stand for. The lab's page shows this beside the step. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readOutcome, writeOutcome } from '../../grading/judge/cache.ts';
+import { readCached, writeCached } from '../../grading/judge/cache.ts';
 import { hashFiles, modulesOf } from '../../grading/loader/hash.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { testModulesOf } from '../../grading/loader/own-files.ts';
@@ -65,9 +65,10 @@ function allDeclarations(lab: string, root: string): LabDeclarations {
 
   const key = hashFiles(new Map(files).set('kit', kitFiles.map((file) => readFileSync(file, 'utf8')).join('')));
   const cache = join(kitRoot, 'node_modules/.cache/lockstep');
-  const cached = readOutcome<LabDeclarations>(cache, `declarations-${lab}`, key);
+  const name = `declarations-${key.slice(0, 24)}`;
+  const cached = readCached<LabDeclarations>(cache, name);
   if (cached !== undefined) return cached;
   const found = findDeclarations(files, folder, manifest.handIn);
-  writeOutcome(cache, `declarations-${lab}`, key, found);
+  writeCached(cache, name, found);
   return found;
 }

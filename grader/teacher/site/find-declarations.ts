@@ -234,7 +234,7 @@ class Finder {
   /** Whether it is an object with fields or methods of the course's own, unlike a string, an array or a Map. */
   private hasFields(type: TS.Type): boolean {
     const isOwn = (field: TS.Symbol) => field.declarations?.some((it) => !it.getSourceFile().isDeclarationFile);
-    return !type.isUnion() && !type.isTypeParameter() && type.getProperties().some(isOwn);
+    return !(type.flags & (ts.TypeFlags.Union | ts.TypeFlags.TypeParameter)) && type.getProperties().some(isOwn);
   }
 
   private typeOfField(owner: TS.Type, name: string): TS.Type | undefined {

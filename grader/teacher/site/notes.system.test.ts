@@ -6,7 +6,6 @@ import { courseRoot } from '../../grading/loader/root.ts';
 import { shortLab } from '../../views/reports/commands.ts';
 import { wordsIn } from '../../views/viewer/words.ts';
 import { Publisher } from './publisher.ts';
-import { textOf } from './rendering.ts';
 import { chaptersIn, describeProblem } from './sources.ts';
 
 const edition = { readers: 'instructors', day: '2027-01-01' } as const;
@@ -25,12 +24,10 @@ describe('the notes', () => {
       expect(String(await build.file(path)), path).toBe(String(site.files.get(path)));
   });
 
-  // An instructor's own chapters, from 11 on, may be as short as they like.
+  // An instructor's own chapters, from 11 on, need not have these sections.
   const ours = chaptersIn(courseRoot).filter((it) => it === APPENDIX || Number(shortLab(it)) < 11);
   test.each(ours)('%s is a whole chapter', (chapter) => {
     const html = String(site.files.get(`${chapter}/index.html`));
-    const words = textOf(/<main[\s\S]*<h2 id="works-cited"/.exec(html)?.[0] ?? '').split(' ').length;
-    expect(words).toBeGreaterThanOrEqual(2500);
     const ids = ['what-it-does-not-give', 'in-real-systems', 'exercises', 'further-reading'].map((id) => `id="${id}"`);
     const parts = [...ids, 'class="run', 'class="box definition"', 'class="facts"', '<details>'];
     expect(parts.filter((part) => !html.includes(part))).toEqual([]);

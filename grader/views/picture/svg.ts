@@ -21,7 +21,7 @@ export interface Drawing {
 
 /** The picture with its legend, for a page that includes `viewer.css`. `room`: see `wrappedDrawingOf`. */
 export function pictureShape(picture: Picture, room = Number.POSITIVE_INFINITY): Shape {
-  const rows = wrappedDrawingOf(picture, layoutOf([picture]), room);
+  const rows = wrappedDrawingOf(picture, layoutOf([picture]), room, 1);
   const width = Math.max(rows.width, Math.min(room, 360));
   const legend = legendOf(picture.legend, width, rows.height);
   const content = [...rows.content, ...legend.content];
@@ -80,10 +80,10 @@ function halves(summary: string): string[] {
 /** A drawing stays legible when it is scaled down to this share of its size. */
 const SCALE_MIN = 0.8;
 
-/** The columns that do not fit into `room` pixels continue below, like the words of a paragraph. */
-export function wrappedDrawingOf(picture: Picture, layout: Layout, room: number): Drawing {
+/** If it would have to shrink below `scaleMin`, the columns that do not fit into `room` pixels continue below. */
+export function wrappedDrawingOf(picture: Picture, layout: Layout, room: number, scaleMin = SCALE_MIN): Drawing {
   const whole = drawingOf(picture, layout);
-  if (whole.width * SCALE_MIN <= room) return whole;
+  if (whole.width * scaleMin <= room) return whole;
   const boxes = picture.rows.flatMap((row) => row.boxes);
   const ends = picture.columns
     .map((_, column) => column + 1)

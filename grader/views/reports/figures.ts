@@ -38,7 +38,7 @@ export function counterexampleFigures(given: Counterexample, room?: number): str
   });
   const alt = `Space-time diagram. ${run.rows.map(({ lines }) => lines.join(', ')).join('. ')}.`;
   const captions = [
-    ...facts.map(({ event, text }) => `${'①②'.charAt(marks.indexOf(event))} ${escaped(text)}`),
+    ...facts.map(({ event, text }) => `${'①②'.charAt(marks.indexOf(event))} #${event}: ${escaped(text)}`),
     ...(waiting?.round.size ? [`${roundCaption(waiting.isWholeRound)}: #${[...waiting.round].join(', #')}.`] : []),
     ...(kept.size < events.length ? [`The diagram shows ${kept.size} of ${events.length} events.`] : []),
     ...(caveat === undefined ? [] : [escaped(caveat)]),

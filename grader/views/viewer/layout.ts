@@ -16,7 +16,8 @@ const GAP_MIN = 15;
 export interface Layout {
   readonly width: number;
   readonly height: number;
-  /** The x coordinates of the end of the time column, the first lifeline and the start of the text. */
+  /** The x coordinates of the ends of the first two columns, the first lifeline and the start of the text. */
+  readonly numbers: number;
   readonly times: number;
   readonly left: number;
   readonly words: number;
@@ -51,16 +52,26 @@ const closeTextWidth = ({ cause, result }: Row): number =>
   closeWidthOf(cause, FONT) + (result === '' ? 0 : CLOSE_BOLD * closeWidthOf(` ⇒ ${result}`, FONT));
 
 function roomyColumns({ lanes, rows }: SpaceTime): Columns {
-  const times = Math.round(Math.max(24, widest(rows, (row) => widthOf(row.ms, 11)) + 6));
+  const numbers = Math.round(widthOf(`#${rows.at(-1)?.n ?? 0}`, 11) + 3);
+  const timesWidth = Math.round(Math.max(22, widest(rows, (row) => widthOf(row.ms, 11)) + 6));
+  const times = numbers + (rows[0]?.ms === '' ? 0 : timesWidth);
   const gap = Math.round(Math.max(72, Math.min(170, 360 / Math.max(1, lanes.length - 1))));
   const left = times + Math.max(26, Math.round(widthOf(lanes[0] ?? '', 16) / 2) + 8);
   const words = left + gap * (lanes.length - 1) + 30;
-  return { width: Math.round(words + widest(rows, textWidth) + 28), times, left, words, gap, isSlanted: false };
+  return {
+    width: Math.round(words + widest(rows, textWidth) + 28),
+    numbers,
+    times,
+    left,
+    words,
+    gap,
+    isSlanted: false,
+  };
 }
 
 /** The text gets what it needs, but a good third of the room is left for the lifelines. */
 function tightColumns({ lanes, rows }: SpaceTime, roomy: Columns, room: number): Columns {
-  const { times } = roomy;
+  const { numbers, times } = roomy;
   const text = Math.min(widest(rows, closeTextWidth) + 4, (room < 600 ? 0.54 : 0.62) * room);
   const gaps = Math.max(1, lanes.length - 1);
   const gapFrom = (left: number) =>
@@ -71,7 +82,7 @@ function tightColumns({ lanes, rows }: SpaceTime, roomy: Columns, room: number):
   const left = isSlanted ? times + 16 : upright;
   const gap = gapFrom(left);
   const words = left + gap * (lanes.length - 1) + 18;
-  return { width: Math.max(Math.floor(room), words + 100), times, left, words, gap, isSlanted };
+  return { width: Math.max(Math.floor(room), words + 100), numbers, times, left, words, gap, isSlanted };
 }
 
 /** The lines of a row's text, or undefined if it fits on one. */

@@ -24,7 +24,7 @@ export interface Row {
   /** −1 for a network event. */
   readonly lane: number;
   readonly sign: 'message' | 'timer' | 'request' | 'other' | 'crash' | 'lost' | 'network';
-  /** What happened and what resulted, short enough for one line. */
+  /** What happened and what resulted, in brief. */
   readonly cause: string;
   readonly result: string;
   /** 1 for ①. */

@@ -26,6 +26,10 @@ export interface ShownRun {
   readonly isUntimed?: boolean | undefined;
   /** A row also names the messages whose arrival has no row. */
   readonly namesEverySend?: boolean | undefined;
+  /** For rows that wrap: how many characters a cause may have, and its result too. Default: both share one line. */
+  readonly textMax?: number | undefined;
+  /** The nodes that the test plays. Their rows leave out an output that only passes a message on to the test. */
+  readonly played?: readonly NodeId[] | undefined;
   /** Oldest first. */
   readonly pictures?: readonly PictureAfter[] | undefined;
 }
@@ -112,7 +116,8 @@ class Builder {
     const arrow = this.arrowOf(event);
     const [sign, cause] = this.causeOf(event);
     const results = event.kind === 'handler' ? this.resultsOf(event, changed) : [];
-    const result = shorten(results.join('; '), ROW_MAX - Math.min(widthOf(cause), ROW_MAX / 3));
+    const { textMax } = this.run;
+    const result = shorten(results.join('; '), textMax ?? ROW_MAX - Math.min(widthOf(cause), ROW_MAX / 3));
     const isShared = 'node' in event && !this.named.includes(event.node);
     const lines = this.words.lines(event, this.run.isUntimed);
     this.rows.push({
@@ -120,7 +125,7 @@ class Builder {
       ms: this.run.isUntimed ? '' : String(Math.round(event.at / 100) / 10),
       lane: 'node' in event ? this.laneOf(event.node) : -1,
       sign,
-      cause: this.fitted(event, isShared ? `${event.node}: ${cause}` : cause, ROW_MAX - widthOf(result)),
+      cause: this.fitted(event, isShared ? `${event.node}: ${cause}` : cause, textMax ?? ROW_MAX - widthOf(result)),
       result,
       ...(mark > 0 && { mark }),
       ...(arrow && { arrow }),
@@ -221,7 +226,7 @@ class Builder {
   }
 
   private text(value: Json): string {
-    return this.run.label?.(value) ?? this.withIds(short(value, 56), value);
+    return this.run.label?.(value) ?? this.withIds(short(value, this.run.textMax ?? 56), value);
   }
 
   /** An id that would be cut off the end of the event's `cause` moves to the front. */
@@ -266,7 +271,14 @@ class Builder {
 
   private resultsOf(event: HandlerEvent, changed: readonly string[]): string[] {
     const { brief } = this.words;
-    const outputs = event.effects.flatMap((it) => (it.kind === 'output' ? [this.text(it.value)] : []));
+    const { cause, node } = event;
+    const isEcho = (value: Json) =>
+      cause.kind === 'deliver' &&
+      this.run.played?.includes(node) &&
+      JSON.stringify(value).includes(JSON.stringify(cause.message));
+    const outputs = event.effects.flatMap((it) =>
+      it.kind === 'output' && !isEcho(it.value) ? [this.text(it.value)] : [],
+    );
     const puts = event.effects.flatMap((it) =>
       it.kind === 'put' ? `${it.copy}/${it.page}=${short(it.data, 20)}${it.fate === 'good' ? '' : ' ✗'}` : [],
     );
@@ -277,7 +289,9 @@ class Builder {
     }
     return [
       ...(event.nodeError === undefined ? [] : [describeNodeError(event.nodeError)]),
-      ...(event.notes ?? []).slice(0, 1).map(({ text }) => `“${shorten(harmless(text), ROW_MAX / 2)}”`),
+      ...(event.notes ?? [])
+        .slice(0, 1)
+        .map(({ text }) => `“${shorten(harmless(text), Math.floor(Math.max(ROW_MAX, this.run.textMax ?? 0) / 2))}”`),
       ...(puts.length === 0 ? [] : [`${brief.disk} ${puts.join(', ')}`]),
       ...(outputs.length === 0 ? [] : [`${brief.output} ${outputs.join(', ')}`]),
       ...(changed.length === 0 ? [] : [changed.join(', ')]),

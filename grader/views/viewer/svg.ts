@@ -133,6 +133,7 @@ function eventOf(row: Row, place: number, layout: Layout, isLater: boolean): Sha
   }
   shapes.push(...signOf(row, x, y, layout));
   if (row.mark !== undefined) shapes.push(circle('mark', x, y, 9.5), text('number', x, y + 4.5, String(row.mark)));
+  shapes.push(text('n', layout.numbers, y + 4, `#${row.n}`));
   if (isLater) shapes.push(text('ms', layout.times, y + 4, row.ms));
   const isFault = row.sign === 'crash' || row.sign === 'lost' || row.sign === 'network';
   const attributes = { class: isFault ? 'fault' : undefined, x: layout.words, y: y + 4.5 };

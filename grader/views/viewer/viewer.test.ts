@@ -134,3 +134,24 @@ test.each(languages)('a model check shows no times in %s', (language) => {
   expect(rowWith(false)?.lines.at(-1)).toMatch(/60 ms$/);
   expect(rowWith(true)?.lines.at(-1)).toMatch(/election$/);
 });
+
+test('every row is labelled with the number of its event, not with its position', () => {
+  const svg = svgOf(spaceTimeOf({ ...longRun(20), shown: new Set([4, 5, 12]) }), '');
+  expect(svg.match(/(?<=>)#\d+(?=<)/g)).toEqual(['#4', '#5', '#12']);
+});
+
+test('a message is not shortened if its row has room for it', () => {
+  const message = { type: 'appendEntries', term: 2, prevLogIndex: 1, prevLogTerm: 1, entries: [], leaderCommit: 3 };
+  const events: TraceEvent[] = [{ ...boot, cause: { kind: 'deliver', from: 'a', message, sent: -1 } }];
+  const causeIn = (textMax?: number) => spaceTimeOf({ nodes: ['a'], events, marks: [], textMax }).rows[0]?.cause;
+  expect(causeIn()).toContain('…');
+  expect(causeIn(130)).toMatch(/^[^…]*leaderCommit=3\)$/);
+});
+
+test("the row of a test's node does not repeat the message that it has received", () => {
+  const message = { type: 'ping' };
+  const cause = { kind: 'deliver', from: 'a', message, sent: -1 } as const;
+  const events: TraceEvent[] = [{ ...boot, cause, effects: [{ kind: 'output', value: message }] }];
+  const resultIf = (played: string[]) => spaceTimeOf({ nodes: ['a'], events, marks: [], played }).rows[0]?.result;
+  expect([resultIf([]), resultIf(['a'])]).toEqual([expect.stringContaining('ping'), '']);
+});

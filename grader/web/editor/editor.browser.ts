@@ -1,20 +1,23 @@
 /** The code editor: CodeMirror, with TypeScript's errors, completions and types. Each file has its own undo history. */
-import { acceptCompletion, autocompletion, type CompletionContext } from '@codemirror/autocomplete';
+import { acceptCompletion, autocompletion, type Completion, type CompletionContext } from '@codemirror/autocomplete';
 import { indentWithTab } from '@codemirror/commands';
 import { javascript } from '@codemirror/lang-javascript';
 import { HighlightStyle, syntaxHighlighting } from '@codemirror/language';
 import { type Diagnostic, linter } from '@codemirror/lint';
-import { EditorState, Prec, type Text } from '@codemirror/state';
-import { EditorView, hoverTooltip, keymap, type Tooltip } from '@codemirror/view';
+import { EditorState, Prec, type Text, type Transaction } from '@codemirror/state';
+import { activateHover, closeHoverTooltips, EditorView, hoverTooltip, keymap, type Tooltip } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import { basicSetup } from 'codemirror';
-import type { Completions, Found, Spans } from './lab-data.ts';
+import { html, nothing, render } from 'lit-html';
+import { prose } from '../report/words.browser.ts';
+import type { Completions, Description, Found } from './lab-data.ts';
 
 /** What the type checker knows about the files as they are now. `at`: an offset. */
 export interface Types {
   diagnose(): Promise<Found>;
   completions(file: string, at: number): Promise<Completions>;
-  typeAt(file: string, at: number): Promise<Spans>;
+  /** The name that is there, or the `completion` that could be. */
+  describe(file: string, at: number, completion?: string): Promise<Description>;
 }
 
 const colours = HighlightStyle.define([
@@ -79,6 +82,10 @@ export class Editor {
       extensions: [
         // Ctrl-Enter is the page's key for grading. CodeMirror would also insert a line.
         Prec.highest(keymap.of([{ key: 'Mod-Enter', run: () => true }])),
+        keymap.of([
+          { key: 'Ctrl-Shift-Space', run: hoverAtCursor },
+          { key: 'Escape', run: closeHover },
+        ]),
         basicSetup,
         keymap.of([{ key: 'Tab', run: acceptCompletion }, indentWithTab]),
         javascript({ typescript: true }),
@@ -86,7 +93,7 @@ export class Editor {
         EditorView.lineWrapping,
         EditorState.readOnly.of(isReadOnly),
         EditorView.contentAttributes.of({
-          'aria-label': `${file}. To leave the editor, press Escape and then Tab.`,
+          'aria-label': `${file}. Control+Shift+Space describes a name. To leave the editor, press Escape and then Tab.`,
           tabindex: '0',
         }),
         EditorView.updateListener.of(({ docChanged, state }) => docChanged && this.onEdit(file, state.doc.toString())),
@@ -118,14 +125,38 @@ export class Editor {
     const word = context.matchBefore(/[\w$]*/);
     const isAfterDot = context.matchBefore(/[\w$)\]]\??\./) !== null;
     if (word === null || (word.text === '' && !isAfterDot && !context.explicit)) return null;
-    return { from: word.from, options: await this.types.completions(file, context.pos), validFor: /^[\w$]*$/ };
+    const info = async ({ label }: Completion) => {
+      const description = await this.types.describe(file, word.from, label);
+      return description && elementOf(description);
+    };
+    const options = (await this.types.completions(file, context.pos)).map((it) => ({ ...it, info }));
+    return { from: word.from, options, validFor: /^[\w$]*$/ };
   }
 
   private async tooltipAt(file: string, at: number): Promise<Tooltip | null> {
-    const [type, documentation] = await this.types.typeAt(file, at);
-    if (type === undefined) return null;
-    const dom = Object.assign(document.createElement('div'), { className: 'type-info' });
-    dom.append(Object.assign(document.createElement('code'), { textContent: type.text }), documentation?.text ?? '');
-    return { pos: type.from, end: type.to, above: true, create: () => ({ dom }) };
+    const description = await this.types.describe(file, at);
+    if (description === null) return null;
+    const dom = elementOf(description);
+    dom.role = 'alert'; // the focus stays in the code, so a screen reader would not notice it otherwise
+    return { pos: description.from, end: description.to, above: true, create: () => ({ dom }) };
   }
+}
+
+function elementOf({ signature, text }: NonNullable<Description>): HTMLElement {
+  const element = Object.assign(document.createElement('div'), { className: 'type-info' });
+  render(html`<code>${signature}</code>${text === '' ? nothing : html`<p>${prose(text)}</p>`}`, element);
+  return element;
+}
+
+/** Shows what hovering over the cursor would, until the cursor moves. */
+function hoverAtCursor(view: EditorView): boolean {
+  const until = ({ docChanged, selection }: Transaction) => docChanged || selection !== undefined;
+  activateHover(view, view.state.selection.main.head, 1, { until });
+  return true;
+}
+
+/** Returns false, because Escape must also keep its other uses, such as letting Tab leave the editor. */
+function closeHover(view: EditorView): boolean {
+  view.dispatch({ effects: closeHoverTooltips });
+  return false;
 }

@@ -131,7 +131,9 @@ export type TypesCommand =
 /** `at`: an offset in `file`. */
 export type TypesQuestion =
   | { readonly kind: 'diagnose' }
-  | { readonly kind: 'completions' | 'type'; readonly file: string; readonly at: number };
+  | { readonly kind: 'completions'; readonly file: string; readonly at: number }
+  /** The name that is there, or the `completion` that could be. */
+  | { readonly kind: 'describe'; readonly file: string; readonly at: number; readonly completion?: string | undefined };
 
 const place = { file: Type.String(), line: Type.Integer(), column: Type.Integer() };
 
@@ -142,9 +144,12 @@ export const Found = Type.Object({
 });
 export type Found = Static<typeof Found>;
 
-/** Offsets in a file, and what TypeScript says about the text between them. */
-export const Spans = Type.Array(Type.Object({ from: Type.Integer(), to: Type.Integer(), text: Type.String() }));
-export type Spans = Static<typeof Spans>;
+/** What TypeScript says about the name between two offsets of a file, if anything. `text`: its doc comment. */
+export const Description = Type.Union([
+  Type.Object({ from: Type.Integer(), to: Type.Integer(), signature: Type.String(), text: Type.String() }),
+  Type.Null(),
+]);
+export type Description = Static<typeof Description>;
 
 /** `type`: as CodeMirror names them. `boost`: a higher one is listed first. */
 export const Completions = Type.Array(Type.Object({ label: Type.String(), type: Type.String(), boost: Type.Number() }));

@@ -21,11 +21,11 @@ import { BACKUP_FORMAT, backUpCourse, restoreCourse } from './course-backup.ts';
 import { filesMenu, type MenuGroup, type MenuItem, timeOf } from './files-menu.browser.ts';
 import {
   Completions,
+  Description,
   Found,
   labOf,
   programOf,
   type SiteLabData,
-  Spans,
   type TypesQuestion,
   testsIdOf,
 } from './lab-data.ts';
@@ -107,7 +107,8 @@ const code = new CodePane(
   {
     diagnose: () => diagnose(work.files),
     completions: (file, at) => askTypes(work.files, { kind: 'completions', file, at }, Completions, []),
-    typeAt: (file, at) => askTypes(work.files, { kind: 'type', file, at }, Spans, []),
+    describe: (file, at, completion) =>
+      askTypes(work.files, { kind: 'describe', file, at, completion }, Description, null),
   },
   { isShared, onChange: () => page.markStale(), openOther },
 );

@@ -8,7 +8,8 @@ import { positionOf } from '../../grading/diagnostics/syntax.ts';
 import { Types } from '../../grading/diagnostics/types.ts';
 import type { Files } from '../lab/page-data.ts';
 import { answerCommands } from './answer.browser.ts';
-import type { Completions, Found, Spans, TypesCommand } from './lab-data.ts';
+import { describeCompletion, describeName } from './descriptions.browser.ts';
+import type { Completions, Found, TypesCommand } from './lab-data.ts';
 
 /** By absolute path. A file's text also serves as its version. */
 let declarations = new Map<string, string>();
@@ -88,14 +89,6 @@ const completionsAt = (path: string, at: number): Completions =>
     boost: -(Number.parseInt(sortText, 10) || 0),
   }));
 
-function typeAt(path: string, at: number): Spans {
-  const info = service.getQuickInfoAtPosition(path, at);
-  if (info === undefined) return [];
-  const { start, length } = info.textSpan;
-  const parts = [info.displayParts, info.documentation].map((it) => ts.displayPartsToString(it));
-  return parts.filter((text) => text !== '').map((text) => ({ from: start, to: start + length, text }));
-}
-
 answerCommands((command: TypesCommand) => {
   if (command.kind === 'load') {
     declarations = under('', command.files);
@@ -105,5 +98,8 @@ answerCommands((command: TypesCommand) => {
   const { folder, files, readOnly, question } = command;
   program = under(folder, { ...readOnly, ...files });
   if (question.kind === 'diagnose') return diagnose(folder, Object.keys(files));
-  return (question.kind === 'type' ? typeAt : completionsAt)(`/${folder}${question.file}`, question.at);
+  const path = `/${folder}${question.file}`;
+  if (question.kind === 'completions') return completionsAt(path, question.at);
+  const { at, completion } = question;
+  return completion === undefined ? describeName(service, path, at) : describeCompletion(service, path, at, completion);
 });

@@ -70,3 +70,22 @@ test('it knows what a program can use besides the language', async () => {
   expect(await diagnoseInWorker('00-warm-up', { 'a.ts': text })).toEqual(nothing);
   expect(await diagnoseInWorker('00-warm-up', { 'a.ts': 'setTimeout(() => {});' })).not.toEqual(nothing);
 });
+
+test.each([
+  ['send', 'send(to: NodeId, message: Message): void', 'Sends a copy of `message`'],
+  ['peers', 'peers: readonly string[]', 'The other nodes.'],
+  ['preVote', '(property) preVote: boolean', 'Ask for pre-votes'],
+])('a hover and a completion describe %s without spelling out every message', async (name, signature, comment) => {
+  const lab = '05-raft-election';
+  const text = `import { Node } from '#contract';
+    import type { Message, Options } from './messages.ts';
+    export class Server extends Node<Message, never, never, Options> {
+      used = [this.send, this.peers, this.options.preVote];
+    }`;
+  const program = { folder: `labs/${lab}/`, files: { 'a.ts': text }, readOnly: readOnlyFiles(loadManifest(lab)) };
+  for (const completion of [undefined, name]) {
+    const question = { kind: 'describe', file: 'a.ts', at: text.indexOf(name), completion } as const;
+    const reply = { signature, text: expect.stringContaining(comment) };
+    expect(await send({ kind: 'ask', ...program, question })).toMatchObject({ reply });
+  }
+});

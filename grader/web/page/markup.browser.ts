@@ -11,7 +11,7 @@ export function svgElement({ tag, attributes, children }: Shape): SVGElement {
   return element;
 }
 
-/** The picture with its legend, for a page that includes `viewer.css`. It wraps if `room` pixels are far too few. */
+/** The picture with its legend, for a page that includes `viewer.css`. It wraps if `room` pixels are too few. */
 export const pictureElement = (picture: Picture, room?: number): SVGElement => svgElement(pictureShape(picture, room));
 
 /** The panels in as many columns as fit into `room` pixels. */

@@ -39,7 +39,7 @@ export function stepThrough(
   const go = (row: number) => {
     now = Math.max(0, Math.min(rows.length - 1, row));
     slider.value = String(now);
-    slider.setAttribute('aria-valuetext', `${now + 1} / ${rows.length}`);
+    slider.setAttribute('aria-valuetext', `#${rows[now]?.n}, ${now + 1} / ${rows.length}`);
     render(eventOf(run, now), part('.event'));
     const shown = run.pictures?.findLast(({ event }) => event <= (rows[now]?.n ?? 0));
     part('.state').replaceChildren(shown && drawState ? drawState(shown.picture, part('.account').clientWidth) : '');

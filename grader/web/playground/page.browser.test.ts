@@ -168,6 +168,10 @@ test('winning "Elect two leaders in one term" shows two leaders', async () => {
   expect(await page.locator('svg.cluster text', { hasText: 'leader' }).count()).toBe(2);
   const table = await page.locator('.picture-box text').allTextContents();
   expect(table.join(' ')).toMatch(/s1 leader .*s2 follower .*s3 leader /);
+  const numbers = (await page.locator('.events i').allTextContents()).map((it) => Number.parseInt(it.slice(1), 10));
+  expect(numbers, 'time flows down').toEqual(numbers.toSorted((a, b) => a - b));
+  const bottomOf = (selector: string) => page.locator(selector).evaluate((it) => it.getBoundingClientRect().bottom);
+  expect(await bottomOf('.events .current'), 'the latest is in view').toBeLessThan((await bottomOf('.log')) + 1);
 });
 
 test('a student finds a bug by keyboard, saves the run, and fixes the bug', async () => {

@@ -1,6 +1,12 @@
 /** What the Run pane says about the chosen event: what it did, the state after it, and the handler that ran. */
 import { html, nothing } from 'lit-html';
-import { describeCut, describeEffect, describeFact, describeNodeError } from '../../engine/trace/describe.ts';
+import {
+  describeCut,
+  describeEffect,
+  describeFact,
+  describeNodeError,
+  FACT_WIDTH,
+} from '../../engine/trace/describe.ts';
 import type { HandlerEvent, Note, TraceEvent } from '../../engine/trace/events.ts';
 import type { Picture } from '../../engine/trace/picture.ts';
 import { type Composite, noFields, withChanges } from '../../engine/trace/values.ts';
@@ -37,7 +43,7 @@ export function eventAccount(run: Run, event: TraceEvent, ms: string, around: Su
 
 function effectList(run: Run, event: HandlerEvent, around: Surroundings) {
   const { effects, notes = [], nodeError, cut } = event;
-  const items = effects.map((effect) => html`<li>${describeEffect(effect, undefined, run.isUntimed)}</li>`);
+  const items = effects.map((effect) => html`<li>${describeEffect(effect, FACT_WIDTH, run.isUntimed)}</li>`);
   for (const note of notes.toReversed())
     items.splice(Math.min(note.after, effects.length), 0, html`<li>${printedLine(note, around)}</li>`);
   const all = [...changeItems(run, event), ...items];

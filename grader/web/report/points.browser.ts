@@ -1,11 +1,9 @@
 /** The parts of the Results pane that are about points: the score, the parts, every rule and every test. */
 
 import { html, nothing } from 'lit-html';
-import { groupBy } from '../../engine/base/groups.ts';
 import type { GradeReport, PartResult, PropertyResult, TestResult } from '../../grading/judge/report.ts';
 import { isCutOff } from '../../grading/judge/verdict.ts';
 import { cappedPoints, capWords, chargeSentence, isListed, scoreSentences } from '../../views/reports/deductions.ts';
-import { cell, columns } from '../../views/reports/distributions.ts';
 import { metricWords } from '../../views/reports/metrics.ts';
 import { isWaiting } from '../../views/reports/next-step.ts';
 import {
@@ -104,36 +102,5 @@ export function testList(report: GradeReport, open: ((id: string) => void) | und
   });
   return html`<details class="section">
     <summary>Tests <small>${testWords(report)}</small></summary>${sections}
-  </details>`;
-}
-
-/** The tables of the experiments, and the percentiles next to the published ones. */
-export function experimentTables({ tests }: GradeReport) {
-  const measured = tests.flatMap((test) => (test.measured ?? []).flatMap(({ row }) => row ?? []));
-  const percentiles = [...groupBy(measured, ({ table }) => table)].map(([caption, rows]) => {
-    const lines = rows.flatMap(({ name, found, published, cutOff }) => [
-      [`${name}, here`, ...columns.map((column) => cell({ values: found, cutOff }, column))],
-      ['in the paper', ...columns.map((column) => cell({ values: published, cutOff: Infinity }, column))],
-    ]);
-    return { title: 'Measurements', caption, rows: [['', ...columns], ...lines] };
-  });
-  return [...tests.flatMap(({ table }) => table ?? []), ...percentiles].map(tableOf);
-}
-
-function tableOf({ title, caption, rows }: NonNullable<TestResult['table']>) {
-  const [corner, ...heads] = rows[0] ?? [];
-  const body = rows
-    .slice(1)
-    .map(([label, ...cells]) =>
-      cells.length === 0
-        ? html`<tr><td class="group" colspan=${heads.length + 1}>${label}</td></tr>`
-        : html`<tr><th scope="row">${label}</th>${cells.map((it) => html`<td>${it}</td>`)}</tr>`,
-    );
-  return html`<details class="section"><summary>${title}</summary>
-    <div class="table" tabindex="0" role="group" aria-label=${title}><table>
-      <caption>${caption}</caption>
-      <tr><td>${corner}</td>${heads.map((it) => html`<th scope="col">${it}</th>`)}</tr>
-      ${body}
-    </table></div>
   </details>`;
 }

@@ -14,7 +14,8 @@ import { demonstrationEntries, openedEntries, type TopicEntries } from '../../vi
 import { type Topic, topicsOf } from '../../views/reports/topics.ts';
 import { isUntouched } from '../../views/reports/unstarted.ts';
 import { HintLog } from './hints.browser.ts';
-import { experimentTables, ruleList, scoreBoard, scoreNotes, testList } from './points.browser.ts';
+import { measurements } from './measurements.browser.ts';
+import { ruleList, scoreBoard, scoreNotes, testList } from './points.browser.ts';
 import type { ReportHost, ShownReport } from './report-host.ts';
 import { printedList } from './run-summary.browser.ts';
 import { RunView } from './run-view.browser.ts';
@@ -197,7 +198,7 @@ export class ReportView {
       ${isUntouched(report) ? nothing : scoreNotes(report, around)}
       ${demonstrations.length === 0 ? nothing : html`<h2>${DEMONSTRATIONS}</h2>${listOf(demonstrations)}`}
       ${diagnosticList(shown, chosen === undefined, around)}
-      ${experimentTables(report)}${ruleList(report)}${testList(report, this.host.openTest && openTest)}
+      ${measurements(report, around)}${ruleList(report)}${testList(report, this.host.openTest && openTest)}
       <p class="opening" role="status">${this.opening === undefined ? nothing : `Running ${this.opening} …`}</p>`);
     if (run?.events.length) this.runView.show(run, around);
     else this.runView.clear(isLooking ? LOOKING : whyNoRun(report, chosen, this.host));

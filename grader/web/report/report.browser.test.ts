@@ -12,7 +12,8 @@ import { gradingOf } from '#dev/edited-solution';
 import { longRun } from '#dev/long-run';
 import { halfWay, skeleton } from '#dev/sample-endings';
 import { sampleReport, withDeductions } from '#dev/sample-reports';
-import type { Counterexample, GradeReport, OpenedRun } from '../../grading/judge/report.ts';
+import type { Counterexample, GradeReport, OpenedRun, TestResult } from '../../grading/judge/report.ts';
+import { leftOut } from '../../grading/judge/verdict.ts';
 import { renderHtml, renderOpenedRunPage } from './html.ts';
 import type { ShownReport } from './report-host.ts';
 
@@ -208,6 +209,49 @@ test("a report has the experiments' tables, and draws what a scenario demonstrat
   expect(await page.getByRole('table', { name: 'In ms.' }).innerText()).toMatch(/failover\s+12/);
   await page.locator('.item h3 button').click();
   expect(await chosenEvent(page)).toContain('#5 ');
+});
+
+test('a mean is plotted next to the published one, with its number of runs', async () => {
+  const { programOf, reportOf } = gradingOf('03-gossip');
+  const report = await reportOf({ program: programOf({ kind: 'solution' }), test: 'table-1-k3', quick: true });
+  const [measured] = report.tests as [TestResult];
+  const skipped = { ...measured, ...leftOut(), id: 'table-1-k5', measured: null };
+  const page = await visit(await renderHtml({ ...report, tests: [measured, skipped] }));
+  const residue = page.getByRole('table', { name: 'Residue' });
+  expect(await residue.innerText()).toMatch(/k = 3\s+\d runs\s+0\.\d+\s+published\s+0\.011\b/);
+  const widthOf = async (row: string) => (await residue.locator(`${row} .box`).boundingBox())?.width ?? 0;
+  const ratio = (await widthOf('.measured')) / (await widthOf('.published'));
+  expect(ratio).toBeCloseTo((measured.measured?.[0]?.mean ?? 0) / 0.011);
+  expect(await page.locator('.comparison').innerText()).toMatch(/Not measured: table-1-k5\..*--part C --full/s);
+  expect(await barriers(page)).toEqual([]);
+});
+
+test('runs that were cut off are plotted as beyond the axis, and not as a time', async () => {
+  const report = structuredClone(sampleReport(halfWay));
+  const result = report.tests.find(({ measured }) => measured !== null) as TestResult; // the sample has one
+  const published = { p5: 100, p50: 1000, p90: 2000, p99: 3000, max: 4000, mean: 1200 };
+  const found = { p5: 500, p50: 10_000, p90: 10_000, p99: 10_000, max: 10_000, mean: 9000 };
+  const row = { table: 'Figure 16', name: '150–155', found, published, cutOff: 10_000 };
+  Object.assign(result, { reproduces: row.table, measured: [{ ...result.measured?.[0], row }] });
+  const page = await visit(await renderHtml(report));
+  expect(await page.locator('.plot .measured').innerText()).toMatch(/>10,000\s+→/);
+  expect(await page.locator('.measured .median').count()).toBe(0);
+  const tick = await page.locator('.plot thead').getByText('1,000').getAttribute('style');
+  expect(await page.locator('.published .median').getAttribute('style')).toBe(tick);
+});
+
+test('in a low pane, the details are beside the diagram, and neither figure shrinks', async () => {
+  const page = await visitVariant('05-raft-election', 'refusals-count', 'both-refuse');
+  await page.locator('#pane-run').evaluate((it) => Object.assign(it.style, { width: '800px', height: '330px' }));
+  const scales = () =>
+    page
+      .locator('svg.rows, .state svg')
+      .evaluateAll((all) => all.map((it) => it.clientWidth / Number(it.getAttribute('width'))));
+  await expect.poll(scales, { timeout: 60_000 }).toEqual([expect.closeTo(1), expect.closeTo(1)]);
+  for (const part of ['.scroller', '.details'])
+    expect((await page.locator(part).boundingBox())?.height).toBeGreaterThan(240);
+  const cited = await page.locator('.fact b').innerText();
+  expect(await page.locator('svg.rows .now .n').textContent()).toBe(cited);
 });
 
 test('of 10,000 events, only those in view are drawn', async () => {

@@ -19,7 +19,7 @@ export function factList(run: Run, goTo: GoTo) {
   const facts = factsOf(run).map(
     ({ event, text }) =>
       html`<li><button type="button" class="fact" title="Go to this event" @click=${() => goTo(event)}>
-        ${markBadge(run, event)}<span>${prose(text)}</span>
+        ${markBadge(run, event)}<span><b>#${event}</b> ${prose(text)}</span>
       </button></li>`,
   );
   return facts.length === 0 ? nothing : html`<ul class="fact-list">${facts}</ul>`;

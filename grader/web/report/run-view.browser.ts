@@ -18,9 +18,9 @@ const scopeWords: Record<Scope, readonly [name: string, meaning: string]> = {
   all: ['All', 'Every event of the run'],
 };
 
-/** As in `report.css`, in pixels: the margins of the diagram, and its width in a narrow pane. */
+/** As in `report.css`, in pixels: the margins of the diagram. */
 const MARGINS = 12;
-const NARROW = 550;
+const CHARACTERS_PER_100_PIXELS = 26;
 
 /** A run, and where the reader is in it. */
 interface Reading {
@@ -31,6 +31,8 @@ interface Reading {
   events: readonly TraceEvent[];
   row: number;
   diagram?: DiagramView;
+  /** The limit with which the diagram's rows were built, in characters. */
+  textMax?: number;
 }
 
 export class RunView {
@@ -101,13 +103,25 @@ export class RunView {
     reading.filter = { ...reading.filter, ...change };
     reading.events = reading.filters.apply(reading.filter);
     const shown = reading.events.length < run.events.length ? new Set(reading.events.map(({ n }) => n)) : undefined;
-    const { nodes, events, isUntimed } = run;
+    const { nodes, events, isUntimed, played } = run;
     const named = 'because' in run ? namedIn(run) : {};
     const marks = marksOf(run);
-    const spaceTime = spaceTimeOf({ nodes, events, isUntimed, ...named, marks, shown, namesEverySend: true });
     // The diagram needs its element, and the details need the diagram's rows.
     delete reading.diagram;
     if (!this.surface.element.querySelector('.scroller')) this.draw(reading);
+    const textMax = this.textMax();
+    const spaceTime = spaceTimeOf({
+      nodes,
+      events,
+      isUntimed,
+      played,
+      ...named,
+      marks,
+      shown,
+      textMax,
+      namesEverySend: true,
+    });
+    reading.textMax = textMax;
     reading.diagram = new DiagramView(spaceTime, this.part<SVGSVGElement>('svg.rows'), this.room());
     reading.diagram.drawNames(this.part<SVGSVGElement>('svg.names'));
     this.go(reading, nearest(reading.events, event));
@@ -115,7 +129,9 @@ export class RunView {
 
   private go(reading: Reading, row: number): void {
     reading.row = Math.max(0, Math.min(reading.events.length - 1, row));
+    const width = this.accountWidth();
     this.draw(reading);
+    if (this.accountWidth() !== width) this.draw(reading);
     this.reveal(reading);
     reading.diagram?.choose(reading.row);
   }
@@ -126,15 +142,20 @@ export class RunView {
     return clientWidth === 0 ? Number.POSITIVE_INFINITY : clientWidth - MARGINS;
   }
 
-  /** The room for a picture. As in `report.css`, a handler takes half of a pane that is not narrow. */
-  private accountWidth(hasHandler: boolean): number {
-    const room = this.room();
-    return (hasHandler && room >= NARROW ? room / 2 : room) - 2 * MARGINS;
+  /** The room for a picture. It is not known until the details have been drawn. */
+  private accountWidth(): number {
+    return this.surface.element.querySelector('.states')?.clientWidth || Number.POSITIVE_INFINITY;
+  }
+
+  /** About three lines of text. It changes in steps, because every change builds the rows again. */
+  private textMax(): number {
+    return CHARACTERS_PER_100_PIXELS * Math.max(3, Math.round(this.part('.scroller').clientWidth / 100));
   }
 
   private fit(): void {
     const { reading } = this;
     if (reading?.diagram === undefined || this.surface.element.offsetWidth === 0) return;
+    if (reading.textMax !== this.textMax()) return this.refilter(reading, {});
     this.draw(reading);
     reading.diagram.fit(this.room());
     reading.diagram.drawNames(this.part<SVGSVGElement>('svg.names'));
@@ -150,9 +171,12 @@ export class RunView {
     const { bottom } = scroller.getBoundingClientRect();
     const above = diagram.topOf(Math.max(0, row - 1)) - top;
     const below = diagram.topOf(Math.min(events.length, row + 2)) + 8 - bottom;
-    scroller.scrollTop += above < 0 ? above : Math.max(0, below);
+    // In a low pane, its neighbours must not push the chosen row out of view.
+    const least = diagram.topOf(row + 1) - bottom;
+    const most = diagram.topOf(row) - top;
+    scroller.scrollTop += Math.min(most, Math.max(least, above < 0 ? above : Math.max(0, below)));
 
-    this.part('.account').scrollTop = 0;
+    for (const selector of ['.details', '.account']) this.part(selector).scrollTop = 0;
     const code = this.surface.element.querySelector('.handler');
     if (code === null) return;
     code.scrollTop = 0;
@@ -231,7 +255,7 @@ export class RunView {
         <button type="button" aria-label="Previous event" aria-disabled=${row === 0}
           @click=${() => go(row - 1)}>←</button>
         <input type="range" min="0" max=${events.length - 1} .value=${live(String(row))} aria-label="Event"
-          aria-valuetext="${row + 1} of ${events.length}"
+          aria-valuetext="#${event.n}, ${row + 1} of ${events.length}"
           @input=${({ target }: Event) => go(Number((target as HTMLInputElement).value))}>
         <button type="button" aria-label="Next event" aria-disabled=${row === events.length - 1}
           @click=${() => go(row + 1)}>→</button>
@@ -243,7 +267,7 @@ export class RunView {
         <section class="account" tabindex="0" aria-label="The chosen event">
           ${eventAccount(run, event, diagram.run.rows[row]?.ms ?? '', around)}
           <div class="states">
-            <div>${stateAfter(run, event, diagram.run, row, this.accountWidth(handler !== undefined))}</div>
+            <div>${stateAfter(run, event, diagram.run, row, this.accountWidth())}</div>
             <div>${fieldsAfter(run, event, this.expanded)}</div>
           </div>
         </section>

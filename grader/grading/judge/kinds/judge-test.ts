@@ -34,7 +34,7 @@ import type { Runner } from '../workers/guest-runner.ts';
 import { judgeModelCheck } from './judge-model-check.ts';
 import { judgePropertyTest } from './judge-property-test.ts';
 import type { Budget } from './message-budget.ts';
-import { Metrics } from './metrics.ts';
+import { Metrics, reproducedBy } from './metrics.ts';
 import type { Share } from './quick.ts';
 import { type FailureKind, failingSeedOf, ofError, ofRule, severityOf, type TestFailure } from './test-failure.ts';
 
@@ -293,6 +293,7 @@ const resultOf = (
   intensity: { events: 0, deliveries: 0, faults: 0 },
   explored: null,
   measured: null,
+  ...(test.kind === 'statistical-test' && reproducedBy(test)),
   ...known,
 });
 

@@ -1,6 +1,6 @@
 /** Compares the means of a statistical test's metrics with the reference values. */
 import type { Metric, Rule, StatisticalTest, Table } from '../../course/suite.ts';
-import type { MetricResult } from '../report.ts';
+import type { MetricResult, TestResult } from '../report.ts';
 import type { RunSummary } from '../runs/run-summary.ts';
 import type { Tally } from '../runs/tally.ts';
 import { noMetric, passed, type RuleVerdict, violated, worstOf } from '../verdict.ts';
@@ -139,7 +139,13 @@ function shownOf(metric: Metric, values: readonly number[]): MetricResult {
     atMost: reference?.atMost === true,
     published: metric.published === undefined ? null : `${metric.published.value} (${metric.published.source})`,
     ...(metric.row && { row: { ...metric.row, found: { ...percentilesOf(values), mean: rounded(mean) } } }),
+    ...(metric.point && { point: metric.point }),
   };
+}
+
+export function reproducedBy({ metrics }: StatisticalTest): Pick<TestResult, 'reproduces'> {
+  const [first] = metrics.flatMap(({ row, point }) => (row ?? point)?.table ?? []);
+  return first === undefined ? {} : { reproduces: first };
 }
 
 /** By nearest rank. */

@@ -95,7 +95,7 @@ function eventList(player: Player, { events, latest }: Frame) {
   const { isClockRunning, filter } = player;
   // Someone who steps through the run must see each step, even an idle one.
   const addsLatest = latest && !isClockRunning && filter.text === '' && filter.node === '' && events[0]?.n !== latest.n;
-  const shown = addsLatest ? [latest, ...events] : events;
+  const shown = (addsLatest ? [latest, ...events] : events).toReversed(); // time flows down, as in a diagram
   if (shown.length === 0) return html`<p class="key">${latest ? 'No event matches.' : 'Nothing has happened yet.'}</p>`;
   const item = ({ n, step, text }: FrameEvent) => {
     const [, label = '', rest = text] = /^(#\d+(?: [\d.]+ ms)?)(.*)$/s.exec(text) ?? [];
@@ -103,5 +103,7 @@ function eventList(player: Player, { events, latest }: Frame) {
     return html`<li class=${classMap({ current, idle: current && addsLatest === true })}><button type="button"
       title=${text} @click=${() => player.go({ kind: 'seek', step })}><i>${label}</i>${rest}</button></li>`;
   };
-  return html`<ul class="events">${repeat(shown, ({ n }) => n, item)}</ul>`;
+  return html`<div class=${classMap({ log: true, paused: !isClockRunning })}>
+    <ul class="events">${repeat(shown, ({ n }) => n, item)}</ul>
+  </div>`;
 }

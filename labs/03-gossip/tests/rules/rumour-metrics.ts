@@ -79,6 +79,15 @@ export interface EpidemicTest extends Pick<StatisticalTest, 'id' | 'title' | 'ru
 /** The number of runs from which the reference means were computed. */
 const referenceRuns = 20_000;
 
+const TABLE = 'Demers et al. 1987, Table 1';
+
+/** In the order of the metrics. t_avg has no chart, because the paper's cannot be compared with ours. */
+const plotted = [
+  'Residue s: the fraction of the sites never reached',
+  'Traffic m: updates sent per site',
+  'Delay t_last: cycles until the last site is reached',
+];
+
 export function epidemic(it: EpidemicTest): StatisticalTest {
   const { id, title, runs, options, quiet, published } = it;
   const nodes = Array.from({ length: it.sites }, (_, i) => `s${i + 1}`);
@@ -111,7 +120,18 @@ export function epidemic(it: EpidemicTest): StatisticalTest {
     metric('cycles to a site, on average (t_avg)', (cycles) => cycles.reduce((a, b) => a + b, 0) / cycles.length),
   ].map((one, i): Metric => {
     const value = published[i];
-    return value === undefined ? one : { ...one, published: { value, source: 'Demers et al. 1987, Table 1' } };
+    if (value === undefined) return one;
+    const quantity = plotted[i];
+    const point = {
+      table: `${TABLE}: rumours among 1,000 sites`,
+      name: `k = ${options.lose.k}`,
+      published: Number(value),
+    };
+    return {
+      ...one,
+      published: { value, source: TABLE },
+      ...(quantity !== undefined && { point: { ...point, quantity } }),
+    };
   });
   const world = () => ({ plan, workload });
   return statisticalTest({
