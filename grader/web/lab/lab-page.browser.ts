@@ -399,11 +399,12 @@ export class LabPage {
       this.endWithoutReport();
     };
     const { done = 0, of = 1 } = grading?.tests ?? {};
+    // The score of a program that does not compile would contradict the lesson, which keeps its ticks.
     const actions = grading
       ? html`<progress aria-label="Tests" value=${done} max=${of}></progress>
           <button type="button" @click=${stop}>Stop</button>`
       : report &&
-        html`<b>${this.staleness}${scoreWords(report)}
+        html`<b ?hidden=${report.problems.length > 0}>${this.staleness}${scoreWords(report)}
             <small>Feedback, not your grade</small></b>
           <button type="button" @click=${() => this.showDetails()}>Details</button>
           <button type="button" title="Use every seed and schedule, as your teacher's grading does"

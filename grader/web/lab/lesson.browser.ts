@@ -114,13 +114,21 @@ export class Lesson {
   draw(): void {
     const { screen, step, card } = this;
     const { reportView } = this.host;
-    // A test that the lesson asks the student to run is about this step. Any other failure has hints of its own.
-    const topic = this.host.results().report?.asked.test === null ? card?.topic : undefined;
-    const hints = topic?.part === undefined ? this.hintsOf(screen) : this.host.hintsFor(topic);
+    const hints = this.hintsBeside(card);
     this.article.dataset.screen = screen;
     render(this.navigation(), this.nav);
     render(keyed(screen, html`${this.content()}${hints && reportView.hints.cards(hints)}`), this.article);
     this.result.attempt(() => this.result.draw(step && keyed(screen, this.resultOf(step, card, hints))));
+  }
+
+  /** The hints about the failure that is shown, unless the student is more likely to want those of the step. */
+  private hintsBeside(card: Card | undefined): Hints | undefined {
+    const { report, progress } = this.host.results();
+    const topic = card?.topic;
+    // A single test is one that this step has asked the student to run.
+    if (topic?.part === undefined || report?.asked.test !== null) return this.hintsOf(this.screen);
+    const hasMovedOn = topic.part.id !== partOfStep(this.screen) && !progress.done.includes(this.screen);
+    return hasMovedOn ? this.hintsOf(this.screen) : this.host.hintsFor(topic);
   }
 
   private showAddress(otherwise: string): void {

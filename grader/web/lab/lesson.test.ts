@@ -33,7 +33,7 @@ test('the steps that work are ticked off, and so are the parts with all their po
 test('a part that was not graded, or does not compile, keeps its ticks', async () => {
   expect(await after(everything, { kind: 'skeleton' }, { part: 'C' })).toBe('A A1 B B1 B2 D D1 D2 → C1');
   expect(await after(everything, { kind: 'skeleton' }, { test: 'hello' })).toContain('A A1 B');
-  expect(await after({ done: ['A1', 'A'] }, { kind: 'skeleton' }, {}, '(')).toMatch(/^A A1 →/);
+  expect(await after({ done: ['A1', 'A'] }, { kind: 'skeleton' }, {}, '(')).toBe('A A1 → B1');
 });
 
 test('quick runs retry the seeds that have failed', async () => {

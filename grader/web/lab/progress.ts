@@ -20,7 +20,9 @@ export function progressAfter(before: LessonProgress, report: GradeReport, steps
     const now = doneIn(part, report, before.done.includes(part.id));
     if (now !== undefined) done = [...done.filter((id) => partOfStep(id) !== part.id), ...now];
   }
-  return { done, next: report.nextSteps?.[0]?.id ?? steps.find((id) => !done.includes(id)) };
+  // A report skips the steps of a file that does not compile.
+  const reported = report.problems.length === 0 ? report.nextSteps?.[0]?.id : undefined;
+  return { done, next: reported ?? steps.find((id) => !done.includes(id)) };
 }
 
 function doneIn(part: PartResult, report: GradeReport, wasDone: boolean): readonly string[] | undefined {

@@ -60,15 +60,15 @@ export function stepResult(id: string, results: Results, parts: Parts) {
   const { card, achievement, printed, hintButton, nextLink, linkTo } = parts;
   const { failure, report } = results;
   const state = stateOf(id, results);
-  const box = (mark: StepState, title: unknown, actions: unknown, body: unknown) =>
+  const box = (mark: StepState | undefined, title: unknown, actions: unknown, body: unknown) =>
     html`<section class="step-result" data-state=${mark} data-stale=${results.isStale} aria-label="Result">
-      <header><p>${tickOf(mark)}<b>${title}</b></p>${hintButton}${actions}</header>
+      <header><p>${mark && tickOf(mark)}<b>${title}</b></p>${hintButton}${actions}</header>
       ${body === nothing ? nothing : html`<div class="body" tabindex="0" role="group" aria-label="More">${body}</div>`}
     </section>`;
 
   if (failure !== undefined) return box('failed', 'There is no result', nothing, html`<p>${failure}</p>`);
   if (card !== undefined) {
-    const mark = ['todo', 'remark'].includes(card.standing) ? 'to do' : 'failed';
+    const mark = ['todo', 'remark'].includes(card.standing) ? undefined : 'failed';
     const run =
       card.showRun && html`<button type="button" class="primary" @click=${card.showRun}>Show the run</button>`;
     return box(mark, titleOf(card, id, results, linkTo), run, card.details());

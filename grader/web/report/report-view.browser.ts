@@ -224,7 +224,7 @@ export class ReportView {
   private itemOf({ id, standing, title, text, topic }: Item, body: unknown) {
     const isChosen = body !== undefined;
     // The body of a failure starts by saying the same.
-    const isRepeated = isChosen && topic !== undefined && topic.kind !== 'next-step';
+    const isRepeated = isChosen && topic !== undefined && (topic.kind !== 'next-step' || topic.step.isAttempted);
     return html`<section class="item ${toneOf(standing)} ${isChosen ? 'chosen' : ''}">
       <h3><button type="button" aria-expanded=${isChosen} @click=${() => this.choose(id)}>
         ${markOf(standing)}<b>${title}</b><small>${topic?.part && `Part ${topic.part.id}`}</small>
