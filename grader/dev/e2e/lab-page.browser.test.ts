@@ -226,6 +226,12 @@ test('progress is kept, a share shows the same event and touches nothing, and a 
   const backup = await downloadFromMenu(page, 'Back up all labs');
   await chooseInMenu(page, /From before you went back/);
   await shows(page, '<i>asking');
+  const path = `labs/${LAB}.html`;
+  const published = String(files.get(path));
+  onTestFinished(() => void files.set(path, published));
+  files.set(path, published.replace('"suiteHash":"', '$&new'));
+  await page.reload();
+  await page.getByText('Before the tests or the grader changed').waitFor();
 
   await reader.route(/esbuild\.wasm/, (route) => route.abort());
   await reader.goto(`${site.address}labs/06-raft-replication.html`);

@@ -58,7 +58,10 @@ function write(report: GradeReport, first: Todo, style: Style): string[] {
   const lead = ' '.repeat(13);
   const what = todoText(first.because);
   return [
-    step('2.', 'Write', todoPlace(report, first), style),
+    // A skeleton cannot name this command itself, because the lab's page shows the same todo.
+    what.includes('First carry over')
+      ? step('2.', 'Run', `npx lockstep start ${shortLab(report.lab.id)}`, style)
+      : step('2.', 'Write', todoPlace(report, first), style),
     ...hang(lead, what, style.width).map(
       (line) => line.slice(0, widthOf(lead)) + style.ink.dim(line.slice(lead.length)),
     ),

@@ -123,5 +123,6 @@ export function summarise(
 ): Summary {
   const counted = steps.filter((id) => required.includes(partOfStep(id)));
   const isFinished = required.every((id) => done.includes(id));
-  return { done: counted.filter((id) => done.includes(id)).length, of: counted.length, isFinished, next, at };
+  const ticked = counted.filter((id) => done.includes(id));
+  return { done: ticked.length, of: counted.length, isFinished, next: counted.find((id) => id === next), at };
 }

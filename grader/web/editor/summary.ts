@@ -7,7 +7,7 @@ export interface Summary {
   readonly of: number;
   /** Whether every required part had all its points then. */
   readonly isFinished: boolean;
-  /** The step to work on. */
+  /** The required step to work on. */
   readonly next?: string | undefined;
   /** When it was graded, in ms since 1970. */
   readonly at: number;

@@ -372,14 +372,17 @@ export class LabPage {
     const { report, failure, request } = this;
     // Opening a zip can finish several parts at once. The scores list them all.
     const achieved = this.data.manifest.parts.filter(({ id }) => this.finished.includes(id)).slice(-1);
-    const isLimited = request.part !== undefined || request.test !== undefined;
-    const only = request.test === undefined ? `part ${request.part}` : `the test ${request.test}`;
+    const only = [
+      ...(request.part === undefined ? [] : [`part ${request.part}`]),
+      ...(request.test === undefined ? [] : [`the test ${request.test}`]),
+      ...(request.seed === undefined ? [] : [`seed ${request.seed}`]),
+    ].join(', ');
     return html`${failure === undefined ? nothing : html`<p class="card failed">${failure}</p>`}
       ${report === undefined && failure === undefined ? html`<p class="card">${this.workspace.welcome}</p>` : nothing}
       ${achieved.map(({ id, achievement }) => html`<p class="card won"><b>Part ${id} is done.</b> ${achievement}</p>`)}
       ${this.finishedCard()}
       ${
-        isLimited
+        only !== ''
           ? html`<p class="card">These results cover only ${only}.
               <button type="button" @click=${() => this.grade()}>Grade everything</button></p>`
           : nothing
