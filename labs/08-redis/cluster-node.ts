@@ -23,7 +23,7 @@ export class ClusterNode extends Server<ClusterOptions> {
   }
 
   override onRequest(command: Command): void {
-    if (command.type === 'takeover') todo("C6: as a replica, claim your shard's slots with a new epoch");
+    if (command.type === 'takeover') todo("C8: as a replica, claim your shard's slots with a new epoch");
     else todo('C3: serve a key, redirect the client, or answer CLUSTERDOWN');
   }
 
@@ -37,8 +37,10 @@ export class ClusterNode extends Server<ClusterOptions> {
         todo('C4: flag the node');
         break;
       case 'askFailover':
+        todo('C5: as a master, vote once in each epoch to replace a failed master');
+        break;
       case 'vote':
-        todo('C5: vote as a master, and count votes as a replica');
+        todo('C7: count the vote. If you have won, claim the slots of your shard');
         break;
       default:
         super.onMessage(from, message);
@@ -50,14 +52,14 @@ export class ClusterNode extends Server<ClusterOptions> {
     todo('C4: if a majority of the masters suspect it, flag it and tell everybody');
   }
 
-  /** From step C5 on, call this when your master is flagged and you have waited your turn. */
+  /** From step C6 on, call this when your master is flagged and you have waited your turn. */
   protected stand(): void {
-    todo('C5: ask for votes in a new epoch');
+    todo('C6: ask for votes in a new epoch');
   }
 
-  /** From step C6 on, call this when you are a master and another master sends its claim. */
+  /** From step C8 on, call this when you are a master and another master sends its claim. */
   protected resolveCollision(_claim: Claim): void {
-    todo('C6: if it has your epoch and you come first in this.nodes, take a new one');
+    todo('C8: if it has your epoch and you come first in this.nodes, take a new one');
   }
 
   override get status(): ClusterStatus {

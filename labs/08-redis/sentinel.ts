@@ -18,7 +18,7 @@ export class Sentinel extends Node<Message, null, never, SentinelOptions> {
   override onMessage(_from: NodeId, message: Message): void {
     switch (message.type) {
       case 'pong':
-        todo('B1: remember what the server says');
+        todo('B1: a valid reply shows that the master is up');
         break;
       case 'isDown':
       case 'downReply':
@@ -28,10 +28,10 @@ export class Sentinel extends Node<Message, null, never, SentinelOptions> {
         todo('B3: vote once in each epoch');
         break;
       case 'vote':
-        todo('B4: count the vote. If you have won, promote the best replica');
+        todo('B5: count the vote. If you have won, promote the best replica');
         break;
       case 'hello':
-        todo('B5: adopt a higher epoch, and a newer configuration');
+        todo('B6: adopt a higher epoch, and a newer configuration');
         break;
     }
   }
@@ -41,19 +41,19 @@ export class Sentinel extends Node<Message, null, never, SentinelOptions> {
     todo('B2: ask the other sentinels whether the master is down');
   }
 
-  /** From step B3 on, call this a random time after you see ODOWN. */
+  /** From step B4 on, call this a random time after you see ODOWN. */
   protected stand(): void {
-    todo('B3: take the next epoch, vote for yourself, and ask the others');
+    todo('B4: take the next epoch, vote for yourself, and ask the others');
   }
 
-  /** From step B5 on, call this when the server that you have promoted says that it is a master. */
+  /** From step B6 on, call this when the server that you have promoted says that it is a master. */
   protected announce(_master: NodeId): void {
-    todo('B5: store the new configuration, and tell the sentinels and the other servers');
+    todo('B6: store the new configuration, and tell the sentinels and the other servers');
   }
 
-  /** From step B6 on, call this when a `pong` names the wrong master. */
+  /** From step B7 on, call this when a `pong` names the wrong master. */
   protected correct(_server: NodeId): void {
-    todo('B6: if that has gone on for 4 periods, and your master is up, send replicaOf');
+    todo('B7: if that has gone on for 4 periods, and your master is up, send replicaOf');
   }
 
   get status(): SentinelStatus {

@@ -33,7 +33,7 @@ const cluster = redis.clusterOf([2, 2, 1]);
 const asking = (id: number) => ({ ...get(id, y), asking: true });
 
 /** What CLUSTER KEYSLOT says about these keys. */
-const keySlots = new Map([
+export const keySlots = new Map([
   ['', 0],
   ['123456789', 12739],
   ['foo', 12182],

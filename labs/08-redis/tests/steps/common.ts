@@ -1,0 +1,100 @@
+/** What the checks of all parts share. Their deadlines are the specification's, which are wider than the lesson's. */
+import { about, type Json, type NodeId, type NodePlan, type Step, steps } from '#course';
+import type { Message } from '../../messages.ts';
+import * as redis from '../rules/index.ts';
+
+const { ask, crash, discard, expect, never, output, restart, wait } = steps;
+
+export type Fields = { readonly [name: string]: Json };
+export type Script = readonly (Step | Script)[];
+
+export const P = redis.PERIOD;
+/** How long each message takes in `redis.calm`, in ms. */
+const DELAY = 2;
+/** Too short for anything but simultaneous events. */
+export const INSTANT = 0.002;
+/** Long enough for a few round trips. */
+export const SOON = P / 4;
+/** Long enough for the next periodic message. */
+export const NEXT_PERIOD = 1.5 * P;
+
+const parts = { A: redis.partA, B: redis.partB, C: redis.partC, D: redis.partD };
+const flatten = (script: Script): Step[] => script.flatMap((it) => ('kind' in it ? it : flatten(it)));
+
+/**
+ * These safety rules span several steps, so a slip in a later step would fail the check of an earlier one. The scripts
+ * test their clauses one by one instead.
+ */
+const spanningRules = [
+  'quorum-detects',
+  'majority-authorises',
+  'best-replica',
+  'careful-demotion',
+  'majority-flags',
+  'steps-replicated',
+];
+
+/**
+ * `subject`: the title of the hint or mistake that a failure leads to. Only the safety rules apply, because the others
+ * demand later steps.
+ */
+export const check = (part: keyof typeof parts, subject: string, nodes: readonly NodePlan[], script: Script) =>
+  about(subject, {
+    protocol: parts[part].protocol,
+    world: redis.calm(nodes, 100),
+    properties: redis.judging(part).filter((rule) => rule.class === 'safety' && !spanningRules.includes(rule.id)),
+    script: flatten(script),
+  });
+
+/** The other nodes send only what the script tells them to. */
+export const scriptedExcept = (real: readonly NodeId[], nodes: readonly NodePlan[]) =>
+  nodes.map((it) => (real.includes(it.id) ? it : redis.scripted(it.id)));
+
+/** `expect` and `never` look back to the last action. This one does nothing else. */
+export const fromNow = discard({ type: [] });
+/** Long enough for a replica to copy its master, and to report that. */
+export const connects = wait(2.3 * P);
+export const reboots = (node: NodeId) => [crash(node), restart(node)];
+
+/** Sends the message, and waits until it has arrived. */
+export const tells = (from: NodeId, to: NodeId, message: Message) => [
+  ask(from, redis.send(to, message)),
+  wait(DELAY + 1),
+];
+
+/** The recipient crashes after the first `keep` effects of its handler, and restarts. */
+export const tellsAndInterrupts = (from: NodeId, to: NodeId, message: Message, keep: number): Script => [
+  ask(from, redis.send(to, message)),
+  wait(DELAY - INSTANT),
+  { kind: 'crash-inside', node: to, keep },
+  wait(1),
+  restart(to),
+];
+
+/** The node's status changes, and then has this value in this field. */
+export const shows = (node: NodeId, field: string, value: Json) =>
+  steps.status(node, (status) => JSON.stringify(Object(status)[field]) === JSON.stringify(value));
+
+/** `situation` is the first half of the sentence that reports a missing reply. */
+export function answers(node: NodeId, command: { type: string; id: number }, reply: Fields, situation: string): Script {
+  const { type, id } = command;
+  const wanted = { ...reply, id };
+  return [
+    ask(node, command),
+    expect(
+      output(node, wanted),
+      SOON,
+      `${situation}, but it did not answer \`${type}\` with ${JSON.stringify(wanted)}.`,
+    ),
+    never(output(node, { id }), INSTANT, `${node} answered the same \`${type}\` twice.`),
+  ];
+}
+
+export const ok = { type: 'ok' };
+export const value = (text: string | null) => ({ type: 'value', value: text });
+export const error = (code: string) => ({ type: 'error', code });
+export const writes = (node: NodeId, id: number, key: string, client?: string) =>
+  answers(node, redis.set(id, key, client), ok, `${node} is a master`);
+
+/** The messages that bring a replica up to date. */
+export const copiesTo = (to: NodeId) => ({ to, type: ['stream', 'partialResync', 'fullResync'] });
