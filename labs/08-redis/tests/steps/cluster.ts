@@ -125,7 +125,7 @@ const standsIn = (epoch: number, within: number) =>
     expect(
       sends('a2', to, { type: 'askFailover', epoch, claim: { owner: 'a1', epoch: 1, slots: [0] } }),
       within,
-      `a1 is flagged, but a2 did not send ${to} \`askFailover\` in time, with the next epoch, ${epoch}, and a1's claim.`,
+      `a1 is flagged, but a2 did not send ${to} \`askFailover\` in time, with epoch ${epoch} and a1's claim.`,
     ),
   );
 const neverStands = (within: number, situation: string) =>
