@@ -7,7 +7,7 @@ export class Chunkserver extends Node<GfsMessage, null, never, GfsOptions> {
   private replica: Replica = { version: this.options.replicas.includes(this.self) ? 1 : 0, records: [] };
 
   override onStart(): void {
-    todo('B1: load your replica, and send the master a heartbeat now and in every period');
+    todo('B1: send the master a heartbeat now and in every period');
   }
 
   override onTimer(_name: string): void {
@@ -17,7 +17,7 @@ export class Chunkserver extends Node<GfsMessage, null, never, GfsOptions> {
   override onMessage(_from: NodeId, message: GfsMessage): void {
     switch (message.type) {
       case 'lease':
-        todo('B1: work out when the lease ends on your own clock');
+        todo('B2: remember the secondaries');
         break;
       case 'append':
       case 'write':
@@ -25,14 +25,19 @@ export class Chunkserver extends Node<GfsMessage, null, never, GfsOptions> {
         todo('B2: choose an offset, have every replica store the record there, and then answer the client');
         break;
       case 'read':
-        todo('B3: send your records');
+        todo('B4: send your records');
         break;
       case 'newVersion':
       case 'clone':
       case 'copy':
-        todo('B4: move to a new version, with your own records or with a copy');
+        todo('B6: move to a new version, with your own records or with a copy');
         break;
     }
+  }
+
+  /** Call this before you start an append. */
+  protected hasLease(): boolean {
+    return todo('B5: work out whether the lease has ended, on your own clock');
   }
 
   get status(): Replica {

@@ -4,16 +4,16 @@ import type { ClientOutput, ClientRequest, GfsMessage, GfsOptions } from './mess
 /** Part B. The GFS library of one application. It gets one request at a time, and never crashes. */
 export class Client extends Node<GfsMessage, ClientRequest, ClientOutput, GfsOptions> {
   override onRequest(_request: ClientRequest): void {
-    todo('B2: ask the master where the chunk is');
+    todo('B3: ask the master where the chunk is');
   }
 
   override onMessage(_from: NodeId, message: GfsMessage): void {
-    if (message.type === 'data') todo('B3: send a read to a replica. Here, remove padding and duplicates');
-    else todo('B2: send an append to the primary, and report its answer');
+    if (message.type === 'data') todo('B4: send a read to a replica. Here, remove padding and duplicates');
+    else todo('B3: send an append to the primary, and report its answer');
   }
 
   override onTimer(_name: string): void {
-    todo('B2: try again');
+    todo('B3: try again');
   }
 
   get status(): null {

@@ -9,21 +9,26 @@ export class Master extends Node<GfsMessage, null, never, GfsOptions> {
 
   override onMessage(_from: NodeId, message: GfsMessage): void {
     if (message.type === 'heartbeat') todo('B1: grant or extend the lease');
-    if (message.type === 'locate') todo('B2: name the primary and the replicas');
+    if (message.type === 'locate') todo('B1: name the primary and the replicas');
   }
 
   override onTimer(_name: string): void {
-    todo('B4: notice a silent chunkserver, and the end of a lease');
+    todo('B7: notice a silent chunkserver');
   }
 
   /** Call this at a heartbeat, if a member has fallen silent. */
   protected replaceMembers(): void {
-    todo('B4: choose a new set of replicas, and bring them up to date');
+    todo('B7: choose a new set of replicas, and bring them up to date');
+  }
+
+  /** Call this before you send a lease. */
+  protected mayGrant(_primary: NodeId): boolean {
+    return todo('B8: wait until the members are ready, and the previous lease is over');
   }
 
   /** Call this from `onStart`, if you find that you have run before. */
   protected recover(): void {
-    todo('B5: load your two numbers, and wait out a lease');
+    todo('B9: load your two numbers, and wait out a lease');
   }
 
   get status(): null {

@@ -14,4 +14,9 @@ export class SplittingServer extends TabletServer {
   protected lookForSplit(): void {
     todo('D2: read the manifest of `left`, and take the new tablet if there is one');
   }
+
+  /** Call this to choose a lock, once you have seen the split. */
+  protected nextLock(): string {
+    return todo('D3: ask for the two locks in turn');
+  }
 }

@@ -14,12 +14,10 @@ export class TabletServer extends Node<TabletMessage, TabletRequest, TabletOutpu
   override onMessage(_from: NodeId, message: TabletMessage): void {
     switch (message.type) {
       case 'granted':
-        todo('C1: remember the generation, and when the lease ends');
-        todo('C2: put up a fence, and then read the manifest, its tables and the log');
+        todo('C1: remember the generation');
         break;
-      case 'extended':
       case 'denied':
-        todo('C1: keep track of your lease');
+        todo('C1: drop the tablet if this is about your generation');
         break;
       case 'reply':
         todo('C2: continue the recovery');
@@ -32,6 +30,11 @@ export class TabletServer extends Node<TabletMessage, TabletRequest, TabletOutpu
     else todo('C3: refuse, read a row, or log a write. Apply and acknowledge a write when its reply arrives');
   }
 
+  /** Call this whenever you are granted the lock. */
+  protected recover(): void {
+    todo('C2: put up a fence, and then read the log');
+  }
+
   /** Call this whenever the memtable is full. */
   protected flush(): void {
     todo('C4: write the memtable to a table, and append a manifest');
@@ -40,6 +43,16 @@ export class TabletServer extends Node<TabletMessage, TabletRequest, TabletOutpu
   /** Call this when there would be more than `tablesMax` tables. */
   protected mergeTables(): void {
     todo('C5: replace the newest tables with one');
+  }
+
+  /** Call this before you accept a request. */
+  protected hasLease(): boolean {
+    return todo('C7: work out from `granted` and `extended` whether the lease has ended');
+  }
+
+  /** Call this before you accept a write. */
+  protected hasRoom(): boolean {
+    return todo('C8: limit the writes in flight');
   }
 
   get status(): TabletStatus {

@@ -115,7 +115,7 @@ export class Scripted extends Node<GfsMessage, ScriptedRequest, ClientOutput, { 
   override onMessage(from: NodeId, message: GfsMessage): void {
     if (message.type === 'appended') this.output(message);
     const step = this.options.steps?.[this.step];
-    if (message.type !== 'heartbeat' || message.version !== step?.version) return;
+    if (step === undefined || message.type !== 'heartbeat' || message.version !== step.version) return;
     this.reported = step.reported.filter((node) => node === from || this.reported.includes(node));
     if (this.reported.length < step.reported.length) return;
     this.step++;
