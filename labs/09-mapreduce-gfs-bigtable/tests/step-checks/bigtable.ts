@@ -5,7 +5,7 @@ import { fill } from '../public.suite.ts';
 import * as lab from '../rules/index.ts';
 import { crashAfter, DELAY, expect, may, never, type Script, wait } from './script.ts';
 
-const { ask, crash, delivered, hold, output, pause, release, releaseAll, restart, resume, sends, sent, status } = steps;
+const { ask, crash, delivered, hold, output, pause, release, releaseAll, resume, sends, sent, status } = steps;
 const { PERIOD, compact, get, put, reboot, remove, split } = lab;
 
 /** Numbers the requests of one check. */

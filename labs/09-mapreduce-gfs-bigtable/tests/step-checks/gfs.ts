@@ -589,9 +589,13 @@ export const gfs = [
     ),
   ]),
   ...lessonStep('B9', 'Recover', 'master.ts', [
-    system('Starting without members', [firstAppend(), replaces('s1'), appends('b'), reboot('m'), reads('r')], {
-      properties: [lab.noStaleReplica],
-    }),
+    system(
+      'Starting without members',
+      [firstAppend(), replaces('s1'), appends('b'), hold({ from: 's1' }), restart('s1'), reboot('m'), reads('r')],
+      {
+        properties: [lab.noStaleReplica],
+      },
+    ),
     system('Starting without members', [appends('a'), reboot('m'), wait(8), appends('b')]),
     system(
       'Storing only some changes',
