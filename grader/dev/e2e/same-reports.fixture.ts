@@ -39,6 +39,7 @@ const scriptFor = (programs: readonly Files[]) => `addEventListener('load', asyn
     for (const [name, text] of Object.entries(program)) chosen.items.add(new File([text], name));
     Object.assign(document.querySelector('input[type=file]'), { files: chosen.files }).dispatchEvent(new Event('change'));
     await until(() => notice().includes('Opened'));
+    document.querySelector('#files-menu').showPopover();
     [...document.querySelectorAll('#files-menu button')].find((it) => it.textContent.includes('report')).click();
     await until(() => !notice().includes('Preparing'));
     if (notice() !== '') reports.push(notice());

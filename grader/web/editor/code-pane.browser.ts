@@ -262,10 +262,11 @@ export class CodePane {
     // A lab that only uses the earlier program has other work to start with.
     if (continues.unchanged && !continues.files.includes(this.editor.file)) return nothing;
     const name = labName(continues.lab);
+    const link = html`<a class="button primary" href="./${continues.lab}.html">Go to ${name}</a>`;
     return html`<p class="card earlier-lab">
       <span>This ${continues.unchanged ? 'file comes' : 'lab starts'} from your code for ${name}, which this browser
         does not have.</span>
-      ${labs.includes(continues.lab) ? html`<a class="button primary" href="./${continues.lab}.html">Go to ${name}</a>` : nothing}
+      ${labs.includes(continues.lab) ? link : nothing}
       <button type="button" @click=${() => this.chooseEarlierZip(earlierLabOf(continues, labs))}
         >Open a zip of ${name} …</button></p>`;
   }

@@ -45,7 +45,7 @@ function contentOf(share: Share, isOutdated: boolean) {
       chosen. Nothing is uploaded.</p>
     <p class="card warning"><b>Both contain your code:</b> ${Object.keys(share.files).join(', ')}. Anyone who has one
       can read it, so do not post it where other students can see it.</p>
-    ${isOutdated ? html`<p>This is the code that made the run. To include your latest edits, grade first.</p>` : nothing}
+    ${isOutdated ? html`<p>This is the code that made the run. To share your edits, grade first.</p>` : nothing}
     ${field}
     ${link.length > LONG_LINK ? html`<p>If the link is too long for your chat or mail, send the file.</p>` : nothing}
     <div><button type="button" class="primary" autofocus @click=${copy}>Copy the link</button>

@@ -237,7 +237,7 @@ export class Work {
     this.seen = this.store.shared(this.key);
   }
 
-  /** Returns whether all backups are kept for good. Until then, the shared files may be the only lasting copy of one. */
+  /** Returns whether all backups are kept for good. If not, the shared files may be the only lasting copy of one. */
   private shareBackups(): boolean {
     const key = `${this.key} backups`;
     return this.store.lifetimeOf(key) === 'browser' || this.store.setShared(key, JSON.stringify(this.backups));
