@@ -636,7 +636,7 @@ const anyQuery = (delta: number) =>
   );
 
 /** Without its verdict on the rest of the planned time, since a check ends with its script. */
-const asksOnTime: AnyProperty = { ...paxos.learnerAsks, atEnd: () => undefined };
+const asksOnTime = { ...paxos.learnerAsks, atEnd: () => undefined };
 
 const askProposers = lessonStep('C2', 'Ask', 'learner.ts', [
   ...[DELTA, 5 * DELTA].map((delta) =>
