@@ -47,7 +47,7 @@ export const forcesAtMost = (node: NodeId, most: number, sentence: string) =>
     },
   });
 
-/** By the end of the run, the node's writes, each as JSON, pass the test. The layout of records is up to the program. */
+/** By the end of the run, the node's writes, each as JSON, pass the test. Their layout is up to the program. */
 export const hasWritten = (node: NodeId, test: (writes: readonly string[]) => boolean, sentence: string) =>
   property<{ readonly writes: readonly string[]; readonly last: Ref }>({
     ...ofLesson,

@@ -693,7 +693,7 @@ const commit = [
     }),
     bank('Giving an outcome while collecting votes', [begins('t1', lab.transfer(0, 's1.a', 's2.a')), wait(2 * delay)], {
       nodes: amongPlayed('c', 8),
-      filters: [slow({ to: 's2', type: 'prepare' }, delay)],
+      filters: [slow({ to: 's2', type: 'prepare' }, delay), lose({ type: 'acknowledge' })],
       rules: [lab.ac1Agreement, lab.ac3AllVotedYes],
     }),
     bank(

@@ -18,7 +18,7 @@ export const sumStays = typed<ExchangeTypes>().property<{ first?: { sum: string;
     observe(state, { node, status: { sum }, ref }) {
       state.first ??= { sum, ref };
       if (sum === state.first.sum) return state;
-      const because = `The entries to share are the same, but the sum was ${state.first.sum}, and is ${sum} at ${node}.`;
+      const because = `The shared entries are equal, but the sum was ${state.first.sum}, and is ${sum} at ${node}.`;
       return new Violation(because, state.first.ref, ref);
     },
   },

@@ -691,7 +691,8 @@ const rumours = [
             ...cycle(n),
             must(
               carries('rumours', form === 'pull' ? [] : ['v2', 'v3'], { pull: form !== 'push' }),
-              `In ${form}, a should send ${form === 'pull' ? 'no entries' : 'x = v2 and y = v3'} with \`pull: ${form !== 'push'}\` in cycle ${n}.`,
+              `In ${form}, a should send ${form === 'pull' ? 'no entries' : 'x = v2 and y = v3'} ` +
+                `with \`pull: ${form !== 'push'}\` in cycle ${n}.`,
             ),
             mustNot(anything, 'a should send one message, to one partner, in a cycle.'),
           ]),
