@@ -815,7 +815,10 @@ const LARGE_DELTA = 100;
 const gapsLeaveRoom = gapsRule((ofP1, ofP2) => {
   const [least, most] = [Math.min(...ofP1, ...ofP2), Math.max(...ofP1, ...ofP2)];
   if (most - least > 4 * LARGE_DELTA) return undefined;
-  return `The gaps between attempts all lie between ${least} and ${most} ms, but an attempt may need ${deltas(4, LARGE_DELTA)} to itself.`;
+  return (
+    `The gaps between attempts all lie between ${least} and ${most} ms, ` +
+    `but an attempt may need ${deltas(4, LARGE_DELTA)} to itself.`
+  );
 });
 
 /** Every attempt fails, either by a refusal or by a timeout. */

@@ -2,8 +2,11 @@
  * Brute-force checkers for the four models of part C, for small histories of reads and writes in which every written
  * value is different. They classify each diagram, so no answer in the exercise is judged by eye.
  */
-import { type Model, models } from '#lab/00-warm-up';
+import type { Model } from '../histories.ts';
 import type { Operation } from './histories.fixture.ts';
+
+/** From the strongest to the weakest. */
+const models: readonly Model[] = ['linearizable', 'sequential', 'causal', 'eventual'];
 
 type Order = (before: number, after: number) => boolean;
 
