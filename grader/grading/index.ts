@@ -19,7 +19,7 @@ export { coverageOf, domainTable } from './course/domain.ts';
 export { CourseError, UsageError } from './course/errors.ts';
 export { featureProblems } from './course/features.ts';
 export { type Hints, hintsOf } from './course/hints.ts';
-export { partOfStep, stepInHeading, stepsOf, stepTodosIn } from './course/lesson-steps.ts';
+export { partOfStep, stepsOf, stepTodosIn } from './course/lesson-steps.ts';
 export {
   actionChoices,
   backendOf,

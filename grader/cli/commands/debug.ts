@@ -99,7 +99,7 @@ async function findRun(args: DebugArguments, lab: Manifest, program: Program, co
     if (target !== undefined) return target;
     if (report.problems.length > 0) return report.problems;
     // A todo has no counterexample, but the test that reaches it has a run.
-    const [topic] = topicsOf(report);
+    const [topic] = topicsOf(report, show);
     const test = topic && (failureOf(topic) ?? report.failures.find(({ part }) => part === topic.part?.id))?.test;
     const again = test === undefined ? report : await grade(test);
     if (again === undefined) return 'interrupted';

@@ -34,7 +34,6 @@ export function lessonStep(id: string, title: string, file: string, checks: read
       step: { id, title, file },
       ownRule,
       ...(check.about !== undefined && { about: check.about }),
-      ...('ownRule' in check && { testRule: check.ownRule.id }),
     };
     if ('call' in check) return { ...check, ...common, kind: 'property-test' };
     const { protocol, world, properties = [] } = check;
@@ -97,6 +96,3 @@ export const withTodosOfLab = (number: string, source: string): string =>
   source.replace(todoOrSkipped, (call, quote: string, text = '') =>
     stepOfTodo(text) === undefined ? call : call.replace(quote, `${quote}Lab ${number}, step `),
   );
-
-/** The step that a bold text in a lesson introduces: "Report the answer (A1)." or "A1." */
-export const stepInHeading = (text: string): string | undefined => /(?:^|\()([A-Z]\d)[.)]/.exec(text)?.[1];

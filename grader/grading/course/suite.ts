@@ -112,8 +112,6 @@ export interface LessonStep {
 
 export type StepCheck = (Scenario | PropertyTest) & {
   readonly step: LessonStep;
-  /** If a test of the lab serves as the check: the id of that test's own rule. */
-  readonly testRule?: string;
   /** The title of the step's hint or common mistake that fits a failure of this check. */
   readonly about?: string;
 };

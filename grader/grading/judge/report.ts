@@ -240,8 +240,6 @@ const NextStep = Type.Object(
     comesFirst: Type.Boolean(),
     /** The todos of this step that are left. */
     todos: Type.Array(Type.Object({ file: Type.String(), line: Type.Integer(), text: Type.String() }, closed)),
-    /** The rule of the lab whose hints fit the failure, if any. */
-    rule: Type.Optional(Type.String()),
     /** The title of the step's hint or common mistake that fits the failure, if the step has been attempted. */
     about: Type.Optional(Type.String()),
     check: TestResult,

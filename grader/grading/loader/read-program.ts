@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { nearest } from '../../engine/base/nearest.ts';
 import { CourseError, UsageError } from '../course/errors.ts';
 import { givenFiles, givenPath, type Manifest, referenceName, solutionPath } from '../course/manifest.ts';
-import { carriedFile } from '../work/carried-file.ts';
+import { carriedFile } from './carried-file.ts';
 import { loadManifest } from './load-manifest.ts';
 import { loadMistakes, loadStepEdits, loadVariants } from './load-variants.ts';
 import { ownPathsOf } from './own-files.ts';

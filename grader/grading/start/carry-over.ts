@@ -8,7 +8,7 @@ import { readProgram } from '../loader/read-program.ts';
 import { readText } from '../loader/read-text.ts';
 import { courseRoot } from '../loader/root.ts';
 import { readSkeleton } from '../loader/skeletons.ts';
-import { stepsIn } from '../work/carried-file.ts';
+import { stepsIn } from '../loader/carried-file.ts';
 import { type Carried, type Obstacle, planCarryOver } from '../work/carry-plan.ts';
 
 /**

@@ -86,8 +86,8 @@ export function achievementsOf(
     return rule === brokenRule(logbook, lab.id, part) ? [] : [{ kind: 'broken', lab: lab.id, part, rule } as const];
   });
   const steps = graded.flatMap(({ id: part }): LogbookEntry[] => {
-    const next = report.unstarted.includes(part) ? undefined : nextStepOf(report, part);
-    const step = next && { id: next.id, about: next.about };
+    const next = nextStepOf(report, part);
+    const step = next?.isNext || next?.isAttempted ? { id: next.id, about: next.about } : undefined;
     const logged = currentStep(logbook, lab.id, part);
     return step?.id === logged?.id && step?.about === logged?.about ? [] : [{ kind: 'step', lab: lab.id, part, step }];
   });

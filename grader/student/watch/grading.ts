@@ -179,11 +179,9 @@ function proceed(state: WatchState, report: GradeReport): Turn {
     return start({ ...state, test: undefined, notice }, 'quick');
   }
   const depth = nextDepth(state);
-  // A full run of unfinished code would only find what the remaining steps are about.
-  const isBusy = topics(state).some(({ kind, part }) =>
-    kind === 'next-step'
-      ? !(part.bonus && report.unstarted.includes(part.id))
-      : kind === 'problems' || kind === 'failure',
+  // A full run of unfinished code would only find what the remaining steps are about. But a bonus may stay unfinished.
+  const isBusy = topics(state).some((topic) =>
+    topic.kind === 'next-step' ? !topic.part.bonus || topic.step.isAttempted : topic.kind === 'problems' || topic.kind === 'failure',
   );
   if (depth === undefined || isBusy || (depth === 'more' && !state.more.isWanted))
     return { state: { ...state, more: { ...state.more, isWanted: false } }, effects: [] };

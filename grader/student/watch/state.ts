@@ -96,7 +96,7 @@ export function hintsFor(state: WatchState): Hints | undefined {
   const topic = topicOf(state);
   const part = state.lab.parts.find(({ id }) => id === topic?.part?.id);
   if (topic?.kind === 'next-step')
-    return part && (stepHints(lessonOf(state), part, topic.step) ?? hintsOf(state.lab, part, topic.step.rule));
+    return part && (stepHints(lessonOf(state), part, topic.step) ?? hintsOf(state.lab, part));
   return part && hintsOf(state.lab, part, topic?.kind === 'failure' ? topic.id : undefined);
 }
 

@@ -32,6 +32,13 @@ describe('in the Raft labs', () => {
     expect(textOf(report)).toMatch(/8 of 11 steps done.*Next: B3.*Part A.*tested after part B/s);
     expect(textOf(report)).not.toMatch(/✘ Part|unsafe/);
 
+    const [failure] = report.failures;
+    expect(renderText(report, { ...plainPage, show: failure?.id })).not.toContain('not among');
+
+    const slipped = election.programOf(before('B3'), { 'server.ts': [["todo('B3:", "String('"]] });
+    const tried = await election.reportOf({ program: slipped, ...short });
+    expect(textOf(tried)).toMatch(/8 of 11 steps done.*B3 does not work yet.*Part A.*tested after part B/s);
+
     const full = await election.reportOf({ program, longTests: [] });
     expect(textOf(full)).toMatch(/\d+ of 100 points.*✘ Part A.*unsafe/s);
   });

@@ -49,7 +49,7 @@ export function stepEntries(report: GradeReport, step: NextStep, engineNote: Ent
     ...workEntries(step),
     ...(part !== undefined && part.points === part.of ? entry.sentence('Note', OTHER_DESIGN) : []),
     ...entry.document('Lesson', lessonPath(report.lab.id)),
-    ...(report.unstarted.includes(step.part) ? [] : entry.command('Rerun', rerun)),
+    ...(report.unstarted.includes(step.part) && step.failure.verdict === 'todo' ? [] : entry.command('Rerun', rerun)),
   ];
 }
 

@@ -80,14 +80,18 @@ function waitingNote(report: GradeReport, part: PartResult): string {
   if (isUnstarted(report, part)) return 'not started';
   const own = nextStepOf(report, part.id);
   if (own !== undefined) return `at step ${own.id}`;
-  return `tested after part ${report.nextSteps?.find((step) => isWaiting(report, step.part))?.part}`;
+  const { nextSteps = [], unstarted } = report;
+  const cause =
+    nextSteps.find((step) => part.buildsOn.includes(step.part) && isWaiting(report, step.part)) ??
+    nextSteps.find((step) => step.part > part.id && !unstarted.includes(step.part));
+  return `tested after part ${cause?.part}`;
 }
 
 /** What goes with a part's score: "unsafe, so far". */
 export function partNote(report: GradeReport, part: PartResult): string {
   if (isWaiting(report, part.id)) return waitingNote(report, part);
   const notes: string[] = [];
-  if (isUnstarted(report, part)) notes.push(todosOf(report, part).length > 0 ? 'not started' : 'optional');
+  if (isUnstarted(report, part)) notes.push(!part.bonus || todosOf(report, part).length > 0 ? 'not started' : 'optional');
   else if (part.cap !== null && (part.cap.part === part.id || isLimited(part)))
     notes.push(part.cap.part === part.id ? capNotes[part.cap.cause] : `limited by part ${part.cap.part}`);
   const mayChange = pointsNotJudged(part) > 0 || testsOfPart(report, part).some(({ why }) => why === 'skipped');

@@ -90,7 +90,8 @@ function partBlock(
 function todoLines(report: GradeReport, part: PartResult, style: Style): string[] {
   const lead = `  ${style.mark('todo')} ${verdictWords.todo}  `;
   const [todo] = todosOf(report, part);
-  const what = todo === undefined ? 'This part is optional.' : `${todoText(todo.because)} (${todoPlace(report, todo)})`;
+  const unstarted = part.bonus ? 'This part is optional.' : 'This part has not been started.';
+  const what = todo === undefined ? unstarted : `${todoText(todo.because)} (${todoPlace(report, todo)})`;
   return paintLead(hang(lead, what, style.width), lead, 'todo', style);
 }
 

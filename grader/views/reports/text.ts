@@ -67,7 +67,7 @@ export function renderText(given: GradeReport, options: ReportTextOptions): stri
       ...openedLines(report, undefined, options, style),
       ...warningSection(given, style),
     ]);
-  const topics = topicsOf(given);
+  const topics = topicsOf(given, options.show);
   const named = topics.find((it) => failureOf(it) !== undefined && it.id === options.show);
   const isRunShown = report.run?.isNamed && report.run.test === options.show;
   const topic = isRunShown ? undefined : (named ?? topics[0]);

@@ -26,14 +26,17 @@ export function failureOf(topic: Topic): Failure | undefined {
   return topic.kind === 'next-step' ? topic.step.failure : undefined;
 }
 
-/** The compile problems come first, and then the failures in the report's order. */
-export function topicsOf(report: GradeReport): readonly Topic[] {
+/**
+ * The compile problems come first, and then the failures in the report's order.
+ * `named`: the id of a failure that the reader has asked for, which is a topic even if its part waits.
+ */
+export function topicsOf(report: GradeReport, named?: string): readonly Topic[] {
   const [problem] = report.problems;
   const topics = report.failures.flatMap((failure): Topic[] => {
     const { id, where, verdict } = failure;
     const part = report.parts.find((it) => it.id === failure.part);
     if (part === undefined) return [];
-    if (verdict !== 'todo') return isUnstarted(report, part) ? [] : [{ kind: 'failure', id, part, failure, where }];
+    if (verdict !== 'todo') return isUnstarted(report, part) && id !== named ? [] : [{ kind: 'failure', id, part, failure, where }];
     return todosOf(report, part)[0] === failure ? [{ kind: 'todo', id: part.id, part, where }] : [];
   });
   // A skeleton has made no mistakes.
@@ -48,7 +51,7 @@ export function topicsOf(report: GradeReport): readonly Topic[] {
     const later = topics.findIndex((it) => it.part && it.part.id > part.id && (it.kind === 'todo' || it.part.bonus));
     topics.splice(later < 0 ? topics.length : later, 0, { kind, id: part.id, part });
   }
-  const all = withNextSteps(report, topics);
+  const all = withNextSteps(report, topics, named);
   return problem === undefined ? all : [{ kind: 'problems', id: 'problems', where: problem }, ...all];
 }
 
@@ -56,14 +59,17 @@ export function topicsOf(report: GradeReport): readonly Topic[] {
  * A part that waits has no topic but its step. While the student follows the lesson, a step comes before its part's
  * failures; otherwise it follows them. A later part gets no step until it has been started.
  */
-function withNextSteps(report: GradeReport, others: readonly Topic[]): Topic[] {
+function withNextSteps(report: GradeReport, others: readonly Topic[], named?: string): Topic[] {
   const isReplaced = ({ kind, part }: Topic) =>
     part !== undefined &&
-    (isWaiting(report, part.id) || (kind !== 'failure' && nextStepOf(report, part.id)?.comesFirst));
-  const topics = others.filter((topic) => !isReplaced(topic));
+    (isWaiting(report, part.id) || (kind !== 'failure' && nextStepOf(report, part.id)?.todos.length));
+  const topics = others.filter((topic) => topic.id === named || !isReplaced(topic));
   for (const part of report.parts) {
     const step = nextStepOf(report, part.id);
-    if (step === undefined || (isUnstarted(report, part) && !(step.isNext && step.comesFirst))) continue;
+    if (step === undefined) continue;
+    // A check that a part fails despite having all its points does not keep the student from moving on.
+    const isBlocked = report.parts.some((it) => it.id < part.id && it.points < it.of && nextStepOf(report, it.id));
+    if (isUnstarted(report, part) && (isBlocked || !step.comesFirst)) continue;
     const isBefore = ({ part: other }: Topic) =>
       other !== undefined && (other.id < part.id || (other.id === part.id && !step.comesFirst));
     const topic = { kind: 'next-step', id: step.id, part, step, where: placeOfStep(step) } as const;
@@ -74,7 +80,7 @@ function withNextSteps(report: GradeReport, others: readonly Topic[]): Topic[] {
 
 /** The topic for a part that is missing points although none of its tests has a failure to show. */
 function silentKindOf(report: GradeReport, part: PartResult): 'open' | 'bonus' | undefined {
-  if (isUnstarted(report, part)) return todosOf(report, part).length === 0 ? 'bonus' : undefined;
+  if (isUnstarted(report, part)) return part.bonus && todosOf(report, part).length === 0 ? 'bonus' : undefined;
   const hasFailed = testsOfPart(report, part).some(
     ({ verdict, why }) =>
       why === 'endless' || why === 'flood' || !['passed', 'remark', 'not-established'].includes(verdict),

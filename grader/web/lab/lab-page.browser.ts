@@ -332,7 +332,7 @@ export class LabPage {
     if (ofStep !== undefined) return ofStep;
     const { manifest } = this.data;
     const part = manifest.parts.find(({ id }) => id === topic.part?.id);
-    const rule = topic.kind === 'next-step' ? topic.step.rule : topic.kind === 'failure' ? topic.id : undefined;
+    const rule = topic.kind === 'failure' ? topic.id : undefined;
     if (part === undefined) return { id: topic.id, all: [] };
     const { id, texts } = hintsOf(manifest, part, rule);
     const hintOf = (text: string, place: number) => ({

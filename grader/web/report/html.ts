@@ -77,7 +77,7 @@ export function renderHtml(report: GradeReport, options: HtmlOptions = {}): Prom
   const title = `Lab ${shortLab(report.lab.id)} · ${report.lab.title} · ${programName(report.program)}`;
   const saving = runsFolder === undefined ? { saved: false } : { runsFolder };
   const text = renderText(report, { ...plainPage, ...saving, show, engineNotes, typeErrors, verbose: true });
-  const topics = topicsOf(report);
+  const topics = topicsOf(report, show);
   const chosen = topics.find((it) => it.id === show && failureOf(it) !== undefined)?.id;
   const smaller = runsFolder === undefined ? report : withoutHugeRuns(report, chosen ?? topics[0]?.id);
   const data = { report: smaller, engineNotes, typeErrors, runsFolder, files: ownFiles(program) };

@@ -283,7 +283,7 @@ const openedTest = ({ run }: GradeReport): string | undefined => (run?.isNamed ?
  * its first step.
  */
 function itemsOf(report: GradeReport, wanted: string | undefined): Item[] {
-  const items: Item[] = topicsOf(report)
+  const items: Item[] = topicsOf(report, wanted)
     .filter((it, place) => place === 0 || it.id === wanted || !isUntouched(report))
     .map((topic) => ({ ...summaryOf(report, topic), id: topic.id, topic, run: runOfTopic(report, topic) }));
   const { run } = report;

@@ -27,6 +27,20 @@ export interface Occurrences {
   readonly all: readonly [Occurrence, ...Occurrence[]];
 }
 
+/** Like `byImportance`, but the failures that only the tests of the `unfinished` parts find come last. */
+export function finishedFirst(
+  judged: readonly JudgedTest[],
+  report: Pick<GradeReport, 'parts' | 'unstarted'>,
+  unfinished: readonly string[],
+): Occurrences[] {
+  const isFinished = ({ result }: JudgedTest) => !unfinished.includes(result.part);
+  const first = byImportance(judged.filter(isFinished), report);
+  const isNew = ({ all: [{ failure }] }: Occurrences) =>
+    failure.verdict === 'todo' || !first.some(({ all }) => all[0].failure.id === failure.id);
+  const others = judged.filter((test) => !isFinished(test));
+  return [...first, ...byImportance(others, report).filter(isNew)];
+}
+
 export function byImportance(
   judged: readonly JudgedTest[],
   { parts, unstarted }: Pick<GradeReport, 'parts' | 'unstarted'>,

@@ -11,7 +11,7 @@ import { withExtraRuns } from './extra-runs.ts';
 import { failsFast, isRedundant, severityIn } from './fail-fast.ts';
 import { failuresOf, withCheckedDiagnoses, withRecordedRuns } from './failures.ts';
 import { withFloodsFinished } from './floods.ts';
-import { byImportance, type Occurrence, unstartedParts } from './importance.ts';
+import { finishedFirst, type Occurrence, unstartedParts } from './importance.ts';
 import {
   checkCancelled,
   type GradingSession,
@@ -76,8 +76,8 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   const unstarted = parts
     .filter((part) => part.id !== check?.part && isUnstarted(part, steps, idle, job))
     .map(({ id }) => id);
-  const waits = ({ part }: { part: string }) => Number(lesson?.waiting.includes(part) ?? false);
-  const groups = byImportance(counted, { parts, unstarted }).sort((a, b) => waits(a) - waits(b));
+  const unfinished = [...(lesson?.waiting ?? []), ...steps.flatMap(({ part, todos }) => (todos.length > 0 ? part : []))];
+  const groups = finishedFirst(counted, { parts, unstarted }, unfinished);
   const runBy =
     <T>(describe: (...args: Parameters<typeof show>) => T) =>
     (it: Occurrence) => {

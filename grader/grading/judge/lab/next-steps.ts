@@ -40,7 +40,7 @@ export function judgeLesson(
     const isChecked = job.onlySteps || needsChecks(job, part, tests) || isLatestWork(job, part, stepChecks);
     const failed = isChecked ? firstFailed(checks, judge) : undefined;
     if (failed !== undefined && failed.result.verdict !== 'rejected')
-      nextSteps.push(nextStep(job, checks, failed, nextSteps.length === 0, judge));
+      nextSteps.push(nextStep(job, checks, failed, part, nextSteps, judge));
     const verdicts = tests.map(({ result }) => result.verdict);
     const works = isChecked || (verdicts.includes('passed') && !verdicts.includes('rejected'));
     for (const { id } of stepsOf(checks))
@@ -86,19 +86,22 @@ function nextStep(
   job: LabJob,
   checks: readonly StepCheck[],
   { check, result, failures }: FailedCheck,
-  isNext: boolean,
+  { buildsOn }: PartResult,
+  earlier: readonly NextStep[],
   judge: StepJudge,
 ): NextStep {
   const [failure] = failures.toSorted((a, b) => a.length - b.length);
-  const rule = failure?.verdict === 'violated' && failure.id !== check.ownRule.id ? failure.id : check.testRule;
+  const isNext = earlier.length === 0;
   const ids = stepsOf(checks).map(({ id }) => id);
   const done = ids.slice(0, ids.indexOf(check.step.id));
   const todos = job.todos.flatMap(({ step, ...todo }) => (step === check.step.id ? todo : []));
-  // A student may do a step elsewhere, and leave its todo in a method that nothing calls. A later part can throw
-  // merely because the next step is missing, and an error without a line is about what is missing, as in a status.
+  // A student may do a step elsewhere, and leave its todo in a method that nothing calls. So passing one of its checks
+  // counts as an attempt, and so does an exception, unless a step that it needs is missing. An error without a line is
+  // about something that has not been written, such as a field of the status.
+  const isReady = !earlier.some(({ part, file }) => buildsOn.includes(part) || file === check.step.file);
   const passesSome = check !== checks.find(({ step }) => step.id === check.step.id);
   const throws = failure?.verdict === 'threw' && failure.where != null;
-  const isAttempted = failure?.verdict !== 'todo' && (todos.length === 0 || (isNext && (passesSome || throws)));
+  const isAttempted = failure?.verdict !== 'todo' && (todos.length === 0 || (isReady && (passesSome || throws)));
   // Nobody looks at the run of a part that has not been started.
   const isShown = job.show !== 'none' && (isNext || isAttempted || done.length > 0);
   const shown = failure !== undefined && isShown ? judge.show(check, failure) : undefined;
@@ -110,7 +113,6 @@ function nextStep(
     isAttempted,
     comesFirst: job.todos.some(({ step }) => partOfStep(step) >= check.part),
     todos,
-    ...(rule && { rule }),
     ...(isAttempted && check.about !== undefined && { about: check.about }),
     check: result,
     failure: {
@@ -155,8 +157,8 @@ function waitingParts(
 ): string[] {
   const unfinished = nextSteps.filter(({ part }) => hasTodos(job, part));
   // A bonus part may never be finished, so it must not hide what it costs the others.
-  const halfWritten = unfinished.filter(
-    (step) => isUnderWay(step) && parts.some((it) => it.id === step.part && !it.bonus),
+  const halfWritten = nextSteps.filter(
+    (step) => step.comesFirst && isUnderWay(step) && parts.some((it) => it.id === step.part && !it.bonus && it.points < it.of),
   );
   const runsCodeOf = (part: string, step: NextStep) => {
     const entries = allTests(suite).flatMap((test) => (test.part === part ? filesOf(test) : []));
