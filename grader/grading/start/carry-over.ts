@@ -2,13 +2,13 @@
 import { join } from 'node:path';
 import { UsageError } from '../course/errors.ts';
 import type { Manifest } from '../course/manifest.ts';
+import { stepsIn } from '../loader/carried-file.ts';
 import { loadManifest } from '../loader/load-manifest.ts';
 import { ownPathsOf } from '../loader/own-files.ts';
 import { readProgram } from '../loader/read-program.ts';
 import { readText } from '../loader/read-text.ts';
 import { courseRoot } from '../loader/root.ts';
 import { readSkeleton } from '../loader/skeletons.ts';
-import { stepsIn } from '../loader/carried-file.ts';
 import { type Carried, type Obstacle, planCarryOver } from '../work/carry-plan.ts';
 
 /**

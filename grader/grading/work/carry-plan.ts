@@ -1,7 +1,8 @@
 /** Decides what a lab takes from the one that it continues: the whole program, or nothing and the reason. */
+
+import { type CarriedFile, carriedFile } from '../loader/carried-file.ts';
 import type { Problem, Program } from '../loader/program.ts';
 import type { TextFile } from '../loader/text-file.ts';
-import { type CarriedFile, carriedFile } from '../loader/carried-file.ts';
 import type { LabLayout } from './lab.ts';
 
 export interface EarlierProgram extends Pick<Program, 'files' | 'problems'> {

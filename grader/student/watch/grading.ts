@@ -181,7 +181,9 @@ function proceed(state: WatchState, report: GradeReport): Turn {
   const depth = nextDepth(state);
   // A full run of unfinished code would only find what the remaining steps are about. But a bonus may stay unfinished.
   const isBusy = topics(state).some((topic) =>
-    topic.kind === 'next-step' ? !topic.part.bonus || topic.step.isAttempted : topic.kind === 'problems' || topic.kind === 'failure',
+    topic.kind === 'next-step'
+      ? !topic.part.bonus || topic.step.isAttempted
+      : topic.kind === 'problems' || topic.kind === 'failure',
   );
   if (depth === undefined || isBusy || (depth === 'more' && !state.more.isWanted))
     return { state: { ...state, more: { ...state.more, isWanted: false } }, effects: [] };

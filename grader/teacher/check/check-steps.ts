@@ -85,7 +85,8 @@ export async function checkMistake({ grade, say, isFull }: StepsCheck, { id, ste
   const [next] = report.nextSteps ?? [];
   if (next?.id !== step) return say(false, `${label}: ${step} should be next, but ${nextWords(report)}`);
   const [first] = topicsOf(report);
-  if (isFull && first?.id !== step) return say(false, `${label}: the report starts with ${first?.id}, not with ${step}.`);
+  if (isFull && first?.id !== step)
+    return say(false, `${label}: the report starts with ${first?.id}, not with ${step}.`);
   const hint = next.about === title ? '' : `its first hint is "${next.about ?? 'the usual one'}". `;
   say(hint === '', `${label}: ${hint}${nextWords(report)}`);
 }

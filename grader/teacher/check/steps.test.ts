@@ -24,8 +24,9 @@ describe('in the Raft labs', () => {
   const election = gradingOf('05-raft-election');
 
   test('a step that is unsafe without the next one does not undo the part before it', async () => {
-    // Until B3, nothing stops the heartbeats of a former leader.
-    const program = election.programOf(before('B3'));
+    // Without the skeleton's guard, nothing stops the heartbeats of a former leader until B3.
+    const unguarded: [string, string] = ["'heartbeat' && this.role === 'leader'", "'heartbeat'"];
+    const program = election.programOf(before('B3'), { 'server.ts': [unguarded] });
     const report = await election.reportOf({ program, ...short });
     expect(report.parts[0]?.cap?.cause).toBe('safety');
     expect(topicsOf(report).map(({ id }) => id)).toEqual(['B3']);
@@ -35,7 +36,7 @@ describe('in the Raft labs', () => {
     const [failure] = report.failures;
     expect(renderText(report, { ...plainPage, show: failure?.id })).not.toContain('not among');
 
-    const slipped = election.programOf(before('B3'), { 'server.ts': [["todo('B3:", "String('"]] });
+    const slipped = election.programOf(before('B3'), { 'server.ts': [unguarded, ["todo('B3:", "String('"]] });
     const tried = await election.reportOf({ program: slipped, ...short });
     expect(textOf(tried)).toMatch(/8 of 11 steps done.*B3 does not work yet.*Part A.*tested after part B/s);
 

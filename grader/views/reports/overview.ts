@@ -91,7 +91,8 @@ function waitingNote(report: GradeReport, part: PartResult): string {
 export function partNote(report: GradeReport, part: PartResult): string {
   if (isWaiting(report, part.id)) return waitingNote(report, part);
   const notes: string[] = [];
-  if (isUnstarted(report, part)) notes.push(!part.bonus || todosOf(report, part).length > 0 ? 'not started' : 'optional');
+  if (isUnstarted(report, part))
+    notes.push(!part.bonus || todosOf(report, part).length > 0 ? 'not started' : 'optional');
   else if (part.cap !== null && (part.cap.part === part.id || isLimited(part)))
     notes.push(part.cap.part === part.id ? capNotes[part.cap.cause] : `limited by part ${part.cap.part}`);
   const mayChange = pointsNotJudged(part) > 0 || testsOfPart(report, part).some(({ why }) => why === 'skipped');

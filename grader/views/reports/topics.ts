@@ -36,7 +36,8 @@ export function topicsOf(report: GradeReport, named?: string): readonly Topic[] 
     const { id, where, verdict } = failure;
     const part = report.parts.find((it) => it.id === failure.part);
     if (part === undefined) return [];
-    if (verdict !== 'todo') return isUnstarted(report, part) && id !== named ? [] : [{ kind: 'failure', id, part, failure, where }];
+    if (verdict !== 'todo')
+      return isUnstarted(report, part) && id !== named ? [] : [{ kind: 'failure', id, part, failure, where }];
     return todosOf(report, part)[0] === failure ? [{ kind: 'todo', id: part.id, part, where }] : [];
   });
   // A skeleton has made no mistakes.

@@ -76,7 +76,10 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   const unstarted = parts
     .filter((part) => part.id !== check?.part && isUnstarted(part, steps, idle, job))
     .map(({ id }) => id);
-  const unfinished = [...(lesson?.waiting ?? []), ...steps.flatMap(({ part, todos }) => (todos.length > 0 ? part : []))];
+  const unfinished = [
+    ...(lesson?.waiting ?? []),
+    ...steps.flatMap(({ part, todos }) => (todos.length > 0 ? part : [])),
+  ];
   const groups = finishedFirst(counted, { parts, unstarted }, unfinished);
   const runBy =
     <T>(describe: (...args: Parameters<typeof show>) => T) =>

@@ -158,7 +158,8 @@ function waitingParts(
   const unfinished = nextSteps.filter(({ part }) => hasTodos(job, part));
   // A bonus part may never be finished, so it must not hide what it costs the others.
   const halfWritten = nextSteps.filter(
-    (step) => step.comesFirst && isUnderWay(step) && parts.some((it) => it.id === step.part && !it.bonus && it.points < it.of),
+    (step) =>
+      step.comesFirst && isUnderWay(step) && parts.some((it) => it.id === step.part && !it.bonus && it.points < it.of),
   );
   const runsCodeOf = (part: string, step: NextStep) => {
     const entries = allTests(suite).flatMap((test) => (test.part === part ? filesOf(test) : []));
