@@ -241,7 +241,9 @@ test('progress is kept, a share shows the same event and touches nothing, and a 
   const zip = Buffer.from(zipOf('05-raft-election', { 'server.ts': 'export const fromMyZip = 1;' }));
   await chooser.setFiles({ name: '05.zip', mimeType: '', buffer: zip });
   await shows(reader, 'fromMyZip');
-  await openFiles(reader, { 'backup.json': backup });
+  const [restorer] = await Promise.all([reader.waitForEvent('filechooser'), chooseInMenu(reader, 'Restore all labs')]);
+  await restorer.setFiles({ name: 'backup.json', mimeType: '', buffer: backup });
+  await reader.getByText('Restored lab').waitFor();
   await reader.goto(`${site.address}index.html`);
   await reader.getByRole('link', { name: 'Start lab 05' }).waitFor();
   expect(await reader.locator(`[data-lab="${LAB}"]`).innerText()).toBe('Finished');

@@ -1,5 +1,6 @@
 /** Shows on the home page how far the visitor has got in each lab, and where to continue. */
 import { html, nothing, render } from 'lit-html';
+import { labName } from '../../web/editor/notices.ts';
 import { Store } from '../../web/editor/store.ts';
 import { labToContinue, type Summary, summaryOf } from '../../web/editor/summary.ts';
 
@@ -13,7 +14,6 @@ interface ListedLab {
   readonly summary: Summary | undefined;
 }
 
-const nameOf = ({ id }: ListedLab): string => `lab ${id.slice(0, 2)}`;
 const hrefOf = ({ id, summary }: ListedLab): string =>
   `labs/${id}.html${summary?.next === undefined || summary.isFinished ? '' : `#step=${summary.next}`}`;
 
@@ -33,7 +33,7 @@ export function showProgress(): void {
   const button = document.querySelector('.ways-in a');
   if (current === undefined || button === null) return;
   const step = current.summary?.next === undefined ? '' : ` at step ${current.summary.next}`;
-  button.textContent = `${current.summary ? 'Continue' : 'Start'} ${nameOf(current)}${step}`;
+  button.textContent = `${current.summary ? 'Continue' : 'Start'} ${labName(current.id)}${step}`;
   button.setAttribute('href', hrefOf(current));
 }
 
@@ -41,7 +41,7 @@ function progressOf(lab: ListedLab) {
   if (lab.summary === undefined) return 'Not graded yet';
   const { done, of, isFinished, next } = lab.summary;
   if (isFinished) return html`<b>Finished</b>`;
-  const link = html` · <a href=${hrefOf(lab)} aria-label="Next: ${next} of ${nameOf(lab)}">Next: ${next}</a>`;
+  const link = html` · <a href=${hrefOf(lab)} aria-label="Next: ${next} of ${labName(lab.id)}">Next: ${next}</a>`;
   const rest = done === of ? ', but not all tests pass' : next === undefined ? nothing : link;
   return html`<progress aria-hidden="true" value=${done} max=${of}></progress> ${done} of ${of} steps${rest}`;
 }

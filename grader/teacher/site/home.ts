@@ -51,7 +51,8 @@ function yourLabs(site: Site): string {
     ({ lab, page, title }) => `<li><a href="${page}">${title}</a><span data-lab="${lab}"></span></li>`,
   );
   return `<section class="your-labs" hidden><h2>Your labs</h2>
-<p>As you last graded them in this browser. To keep a copy, choose <b>Back up all labs</b> in a lab's Files menu.</p>
+<p>This is where each lab stood when you last graded it in this browser.
+To keep a copy, choose <b>Back up all labs</b> in a lab's Files menu.</p>
 <ol>${items.join('\n')}</ol></section>`;
 }
 

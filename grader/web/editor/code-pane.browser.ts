@@ -30,7 +30,7 @@ interface CodeHost {
   readonly isShared: boolean;
   /** The files have changed, for whatever reason. */
   onChange(): void;
-  /** Opens a share, a backup of all labs or a saved run. Rejects with an Error whose message is for the student. */
+  /** Opens a share or a saved run. Rejects with an Error whose message is for the student. */
   openOther(file: File): Promise<void>;
 }
 
@@ -100,6 +100,16 @@ export class CodePane {
     this.picker.click();
   }
 
+  /** `accept`: an extension, such as ".zip". `open` may reject with an Error whose message is for the student. */
+  chooseFile(accept: string, open: (file: File) => Promise<void>): void {
+    const picker = Object.assign(document.createElement('input'), { type: 'file', accept });
+    picker.addEventListener('change', () => {
+      const file = picker.files?.[0];
+      if (file !== undefined) open(file).catch((error) => this.refuse(file, error));
+    });
+    picker.click();
+  }
+
   /** Takes the file that is shown back to how the lab starts, or deletes it if it is the student's own. */
   reset(): void {
     const { file } = this.editor;
@@ -131,7 +141,7 @@ export class CodePane {
     this.say('This is the last version that passed.', RESTORE_NOTICE, ...this.work.notices);
   }
 
-  /** Shows the files anew, after something other than the editor has changed them. */
+  /** Shows the files again after something other than the editor has changed them. */
   changed(): void {
     this.open(this.editor.file);
     this.host.onChange();
@@ -175,20 +185,12 @@ export class CodePane {
 
   /** Starts this lab from a zip of the lab that it continues. That lab's own page is left as it is. */
   private chooseEarlierZip(earlier: SoughtLab): void {
-    const picker = Object.assign(document.createElement('input'), { type: 'file', accept: '.zip' });
-    picker.addEventListener('change', async () => {
-      const file = picker.files?.[0];
-      if (file === undefined) return;
-      try {
-        const read = await this.read(file, earlier);
-        if (read === undefined) return;
-        this.say(this.work.carryOver({ files: read.files, handIn: earlier.handIn }), ...read.notes);
-        this.changed();
-      } catch (error) {
-        this.refuse(file, error);
-      }
+    this.chooseFile('.zip', async (file) => {
+      const read = await this.read(file, earlier);
+      if (read === undefined) return;
+      this.say(this.work.carryOver({ files: read.files, handIn: earlier.handIn }), ...read.notes);
+      this.changed();
     });
-    picker.click();
   }
 
   private refuse({ name }: File, error: unknown): void {

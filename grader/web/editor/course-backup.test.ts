@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { backUpCourse, restoreCourse } from './course-backup.ts';
 import { Records } from './records.ts';
+import { shareInFile } from './share.ts';
 import { FakeArea, storeOf, tabOf } from './storage.fixture.ts';
 import { type Lab, Work } from './work.ts';
 
@@ -59,9 +60,15 @@ test('however little room there is, what a restore replaces outlasts the tab, an
   );
 });
 
+test('a backup that is opened in place of a share is refused', () => {
+  const { text } = backUpCourse(browserWith('theirs').store, '/');
+  expect(() => shareInFile(text)).toThrow('choose "Restore all labs"');
+});
+
 test.each([
   ['is cut short', (text: string) => text.slice(0, -1)],
   ['names another key', (text: string) => text.replace('"03-c"', '"01-a backups"')],
+  ['has no labs', (text: string) => JSON.stringify({ ...JSON.parse(text), labs: [] })],
   ['lists a lab twice', (text: string) => text.replace('"03-c"', '"02-b"')],
   ['has a path outside the lab', (text: string) => text.replace('"a.ts":"there03', '"../a.ts":"there03')],
 ])('a file that %s changes nothing', (_, damage) => {

@@ -18,8 +18,11 @@ const LabBackup = Type.Object({
 });
 type LabBackup = Static<typeof LabBackup>;
 
+/** Labs have two-digit numbers. */
+const LABS_MAX = 100;
+
 /** Students keep these files for a term, so a new field must be optional. */
-const CourseBackup = Type.Object({ format: Type.Literal(BACKUP_FORMAT), labs: Type.Array(LabBackup) });
+const CourseBackup = Type.Object({ format: Type.Literal(BACKUP_FORMAT), labs: Type.Array(LabBackup, { minItems: 1, maxItems: LABS_MAX }) });
 
 /** The file's text, and the ids of its labs: all that have code in this browser, even if the site has dropped one. */
 export function backUpCourse(store: Store, course: string): { readonly text: string; readonly labs: string[] } {
@@ -50,7 +53,7 @@ export function restoreCourse(text: string, store: Store, lab: Pick<Lab, 'id' | 
   const labs = parsed(CourseBackup, text)?.labs;
   // A lab that is listed many times would push the student's own code out of its backups.
   if (labs === undefined || !labs.every(hasValidPaths) || new Set(labs.map(({ id }) => id)).size < labs.length)
-    throw new Error('It is damaged, or it comes from a newer version of this site.');
+    throw new Error('It is not a backup of all labs, or it is damaged.');
   const restored: string[] = [];
   const skipped: string[] = [];
   // All the code comes first, in case there is no room for the rest.

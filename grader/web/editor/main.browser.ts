@@ -2,7 +2,7 @@
  * The script of a lab's page on the site. It never runs the program unless asked to, so that a program which exhausts
  * the tab's memory cannot do so again after a reload. Opening a share counts as asking.
  */
-import { type Static, type TSchema, Type } from '@sinclair/typebox';
+import { type Static, type TSchema } from '@sinclair/typebox';
 import { html, render } from 'lit-html';
 import { decodeTranscript } from '../../engine/trace/transcript.ts';
 import type { Diagnostics } from '../../grading/diagnostics/type-checker.ts';
@@ -17,7 +17,7 @@ import { download } from '../page/download.browser.ts';
 import { pageData } from '../page/panes.browser.ts';
 import { runIn } from '../playground/inputs.ts';
 import { CodePane } from './code-pane.browser.ts';
-import { BACKUP_FORMAT, backUpCourse, restoreCourse } from './course-backup.ts';
+import { backUpCourse, restoreCourse } from './course-backup.ts';
 import { filesMenu, type MenuGroup, type MenuItem, timeOf } from './files-menu.browser.ts';
 import {
   Completions,
@@ -30,9 +30,9 @@ import {
   testsIdOf,
 } from './lab-data.ts';
 import { backedUpNotice, carryOverLabel, labName, restoredNotice } from './notices.ts';
-import { hasFailure, isStep, type Passed, passedIn, Records, type Results, summarise } from './records.ts';
-import { areEqual, parsed } from './schemas.ts';
-import { SHARE_FORMAT, type Share, shareInText } from './share.ts';
+import { isStep, type Passed, Records, type Results, summarise } from './records.ts';
+import { areEqual } from './schemas.ts';
+import { SHARE_FORMAT, type Share, shareInFile } from './share.ts';
 import { offerShare } from './share-dialog.browser.ts';
 import { announceShare, followPastedLinks, goToShare, isShared, keepShareInAddress } from './shared-page.browser.ts';
 import { labKey, Store } from './store.ts';
@@ -192,16 +192,8 @@ function summaryAfter(progress: LessonProgress) {
 }
 
 function keep(latest: Results, progress: LessonProgress): void {
-  const { report, files, request } = latest;
   results = latest;
-  records.progress = progress;
-  records.summary = summaryAfter(progress);
-  // Looking at another run grades older files again, which may be based on an older skeleton.
-  if (request.show === undefined) {
-    const done = [...passedIn(report, progress)];
-    records.offerPassed({ files, skeleton: work.skeleton, done, tests, at: Date.now() }, hasFailure(report));
-  }
-  records.results = latest;
+  records.keep(latest, progress, summaryAfter(progress), work.skeleton);
 }
 
 function keepPosition(): void {
@@ -213,6 +205,7 @@ function resume(): void {
   const { position, progress } = records;
   page.openLesson(data.lesson, progress, position?.step ?? progress.next);
   if (results !== undefined) {
+    page.reportView.waitForReader();
     page.restore({ kind: 'graded', ...results }, results.request, results.tests !== tests);
     if (!areEqual(results.files, work.files)) page.markStale();
   }
@@ -261,7 +254,9 @@ function backUpAll(): void {
   code.say(labs.length > 0 ? backedUpNotice(name, labs) : 'You have not edited any lab in this browser yet.');
 }
 
-function restoreAll(text: string): void {
+async function restoreAll(file: File): Promise<void> {
+  if (file.size > OPENED_MAX) throw new Error('It is far too large for a backup.');
+  const text = await file.text();
   const { restored, skipped } = restoreCourse(text, store, { id: manifest.id, course }, work);
   code.changed();
   code.say(restoredNotice(restored, skipped), ...work.notices);
@@ -270,7 +265,7 @@ function restoreAll(text: string): void {
 
 /** See `CodeHost`. */
 async function openOther(file: File): Promise<void> {
-  if (file.size > OPENED_MAX) throw new Error('It is far too large for a share, a backup or a saved run.');
+  if (file.size > OPENED_MAX) throw new Error('It is far too large for a share or a saved run.');
   const decoded = decodeTranscript(new Uint8Array(await file.arrayBuffer()));
   if (decoded.kind === 'transcript') {
     const { transcript } = decoded;
@@ -278,12 +273,7 @@ async function openOther(file: File): Promise<void> {
     code.say(`${file.name} contains no code, so the playground repeats its run with your program.`);
     return page.play((playground) => playground.openRun(runIn(transcript)));
   }
-  const text = await file.text();
-  const format = parsed(Type.Object({ format: Type.String() }), text)?.format;
-  if (format === BACKUP_FORMAT) return restoreAll(text);
-  if (format !== SHARE_FORMAT)
-    throw new Error('It is not a share, a backup of all labs or a saved run, or it is damaged.');
-  const opened = shareInText(text);
+  const opened = shareInFile(await file.text());
   if (!data.labs.includes(opened.lab)) throw new Error(`It is for lab ${opened.lab}, which this site does not have.`);
   goToShare(opened);
 }
@@ -327,7 +317,7 @@ function menuGroups(): MenuGroup[] {
     },
     {
       heading: 'All labs',
-      items: [item('Back up all labs', backUpAll), item('Restore all labs …', () => code.chooseFiles())],
+      items: [item('Back up all labs', backUpAll), item('Restore all labs …', () => code.chooseFile('.json', restoreAll))],
     },
     {
       heading: 'Restore a backup of this lab',

@@ -47,14 +47,15 @@ export const conflictNotice = (name: string): string =>
 const labList = (labs: readonly string[]): string => new Intl.ListFormat('en-GB').format(labs.map(labName));
 
 export const backedUpNotice = (file: string, labs: readonly string[]): string =>
-  `${file} has your code and progress for ${labList(labs)}. To restore them, open it from the Files menu of any lab.`;
+  `${file} has your code and progress for ${labList(labs)}. ` +
+  'To get them back, choose "Restore all labs" in the Files menu of any lab.';
 
 /** Ids of labs. */
 export function restoredNotice(restored: readonly string[], skipped: readonly string[]): string {
-  const done = `Restored ${labList(restored)}. Any code that this replaced is a backup in that lab's Files menu.`;
+  const done = `Restored ${labList(restored)}. Any code that this replaced is kept as a backup in its lab's Files menu.`;
   const failed =
     `This browser's storage is full or switched off, so ${labList(skipped)} could not be restored. ` +
-    "Keep the file. You can still open it on such a lab's own page.";
+    'Keep the file. To work on a lab that was skipped, go to its page and choose "Restore all labs" there.';
   return [...(restored.length > 0 ? [done] : []), ...(skipped.length > 0 ? [failed] : [])].join(' ');
 }
 

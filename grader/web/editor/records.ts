@@ -3,6 +3,7 @@ import { type Static, Type } from '@sinclair/typebox';
 import { partOfStep } from '../../grading/course/lesson-steps.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
 import { headlineOf } from '../../views/reports/headline.ts';
+import type { Files } from '../lab/page-data.ts';
 import { type LessonProgress, progressAfter } from '../lab/progress.ts';
 import { optional } from '../playground/frame.ts';
 import { Judged } from './lab-data.ts';
@@ -86,6 +87,18 @@ export class Records {
     return parsed(Passed, this.store.get(`${this.key} passed`));
   }
 
+  /** Records a grading, with the tab's `progress` after it. `skeleton`: the one that the tab's files are based on. */
+  keep(results: Results, progress: LessonProgress, summary: Summary, skeleton: Files): void {
+    const { report, files, request, tests } = results;
+    // Any other grading only repeats this tab's ticks, and another tab may have saved newer ones.
+    if (request.show === undefined && request.test === undefined) {
+      this.progress = progress;
+      this.summary = summary;
+      this.offerPassed({ files, skeleton, done: passedIn(results, progress), tests, at: summary.at }, hasFailure(report));
+    }
+    this.results = results;
+  }
+
   /**
    * Keeps a graded version if it passes more than the one that is kept, or as much without a failure. So neither a
    * failed attempt at the next step nor a reset takes its place. Counts under other tests cannot be compared.
@@ -101,17 +114,17 @@ export class Records {
 
 export const isStep = (id: string): boolean => id !== partOfStep(id);
 
-/** The steps and parts that the program of this report passes. `progress` may also have ticks from earlier programs. */
-export function passedIn(report: GradeReport, progress: LessonProgress): readonly string[] {
-  if (report.problems.length > 0 || report.asked.part !== null) return [];
+/** The steps and parts that the graded files pass. None if the grading left out a file, a part or a seed. */
+function passedIn({ report, request }: Results, progress: LessonProgress): string[] {
+  if (request.part !== undefined || request.seed !== undefined) return [];
+  if (report.problems.length > 0 || report.tests.some(({ verdict }) => verdict === 'stopped')) return [];
   // While a later part is half written, a report does not say whether an earlier one is complete.
-  const { done } = progressAfter({ done: progress.done.filter((id) => !isStep(id)) }, report, []);
-  const isJudged = report.asked.test === null && report.tests.every(({ verdict }) => verdict !== 'stopped');
-  return isJudged ? done : [];
+  const parts = progress.done.filter((id) => !isStep(id));
+  return [...progressAfter({ done: parts }, report, []).done];
 }
 
-/** Whether a test fails, or an attempt at the next step. */
-export const hasFailure = (report: GradeReport): boolean =>
+/** Whether a test or an attempt at the next step fails. */
+const hasFailure = (report: GradeReport): boolean =>
   headlineOf(report).standing === 'failed' || report.nextSteps?.[0]?.isAttempted === true;
 
 /** `steps`: the ids of the lesson's steps. `required`: those of the parts that the student has to do. */

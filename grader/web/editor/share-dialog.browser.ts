@@ -33,7 +33,7 @@ function contentOf(share: Share, isOutdated: boolean) {
       status.textContent = 'The link was copied.';
     } catch {
       field.focus();
-      status.textContent = 'This page may not use the clipboard. The link is selected, so you can copy it yourself.';
+      status.textContent = 'This page cannot use the clipboard. The link is selected, so you can copy it yourself.';
     }
   };
   const save = () => {
@@ -45,9 +45,9 @@ function contentOf(share: Share, isOutdated: boolean) {
       chosen. Nothing is uploaded.</p>
     <p class="card warning"><b>Both contain your code:</b> ${Object.keys(share.files).join(', ')}. Anyone who has one
       can read it, so do not post it where other students can see it.</p>
-    ${isOutdated ? html`<p>This is the code that made the run. To share your edits, grade first.</p>` : nothing}
+    ${isOutdated ? html`<p>This is the code that produced the run. To share your edits, grade first.</p>` : nothing}
     ${field}
-    ${link.length > LONG_LINK ? html`<p>If the link is too long for your chat or mail, send the file.</p>` : nothing}
+    ${link.length > LONG_LINK ? html`<p>If the link is too long for your chat or email, send the file.</p>` : nothing}
     <div><button type="button" class="primary" autofocus @click=${copy}>Copy the link</button>
       <button type="button" @click=${save}>Download the file</button>
       <button>Close</button></div>

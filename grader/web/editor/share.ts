@@ -9,6 +9,7 @@ import { nullable } from '../../grading/judge/report-schemas.ts';
 import { SIZE_MAX } from '../../grading/loader/text-file.ts';
 import type { LabLayout } from '../../grading/work/lab.ts';
 import { object, optional, type PlayedRun } from '../playground/frame.ts';
+import { BACKUP_FORMAT } from './course-backup.ts';
 import { pack, unpack } from './packed.ts';
 import { Count, Id, Name, parsed, ReportPosition, Request, Texts } from './schemas.ts';
 
@@ -63,12 +64,24 @@ export const packedShareIn = (fragment: string): string | undefined =>
   new URLSearchParams(fragment.slice(1)).get('share') ?? undefined;
 
 /** Throws an Error whose message is for the reader. */
-export function shareInText(text: string): Share {
+function shareInText(text: string): Share {
   if (strToU8(text).length > SIZE_MAX) throw new Error(TOO_LARGE);
   const share = parsed(Share, text);
   if (share === undefined) throw new Error('It is damaged, or it comes from another version of this site.');
   if (Object.keys(share.files).length > FILES_MAX) throw new Error(`It holds more than ${FILES_MAX} files.`);
   return share;
+}
+
+/**
+ * Throws an Error whose message is for the reader. A backup is refused, because one that a student sent in place of a
+ * share would replace the reader's work in every lab.
+ */
+export function shareInFile(text: string): Share {
+  const format = parsed(Type.Object({ format: Type.String() }), text)?.format;
+  if (format === BACKUP_FORMAT)
+    throw new Error('It is a backup. To replace your own work with it, choose "Restore all labs" in the Files menu.');
+  if (format !== SHARE_FORMAT) throw new Error('It is neither a share nor a saved run, or it is damaged.');
+  return shareInText(text);
 }
 
 /** `lab`: that of the page. Throws an Error whose message is for the reader. */

@@ -64,6 +64,8 @@ export class ReportView {
   private wanted: string | undefined;
   /** The failure whose run the host was asked for. `isAnswered`: the host has graded again, and found none. */
   private request: { id: string; isAnswered: boolean } | undefined;
+  /** See `waitForReader`. */
+  private isWaiting = false;
   /** The test whose run the host was asked for. */
   private opening: string | undefined;
   /** The run that goes with the chosen item. */
@@ -96,7 +98,17 @@ export class ReportView {
     });
   }
 
+  /** Asks the host for no run of the first report until the reader chooses an item, so that nothing runs unasked. */
+  waitForReader(): void {
+    this.isWaiting = true;
+  }
+
   choose(topicId: string): void {
+    this.isWaiting = false;
+    this.expand(topicId);
+  }
+
+  private expand(topicId: string): void {
     this.wanted = topicId;
     this.chosen = topicId;
     if (this.request?.id !== topicId) this.request = undefined;
@@ -112,7 +124,7 @@ export class ReportView {
 
   /** Goes as close to the position as this report allows. */
   moveTo({ item, event }: ReportPosition): void {
-    if (item !== undefined) this.choose(item);
+    if (item !== undefined) this.expand(item);
     if (event !== undefined) this.runView.goTo(event);
   }
 
@@ -134,6 +146,7 @@ export class ReportView {
 
   /** Carries the reader's choice over to a new grading. `isAwaited`: it has the run that they asked for. */
   private follow(report: GradeReport, before: GradeReport | undefined, isAwaited: boolean): void {
+    if (before !== undefined) this.isWaiting = false;
     const isUnanswered = report.failures.some((it) => it.id === this.request?.id && lacksRun(report, it));
     if (this.request && isUnanswered && report.sourceHash === before?.sourceHash) this.request.isAnswered = true;
     else this.request = undefined;
@@ -201,12 +214,13 @@ export class ReportView {
       ${measurements(report, around)}${ruleList(report)}${testList(report, this.host.openTest && openTest)}
       <p class="opening" role="status">${this.opening === undefined ? nothing : `Running ${this.opening} …`}</p>`);
     if (run?.events.length) this.runView.show(run, around);
-    else this.runView.clear(isLooking ? LOOKING : whyNoRun(report, chosen, this.host));
+    else this.runView.clear(isLooking ? LOOKING : whyNoRun(report, chosen, this.host, this.isWaiting));
   }
 
   /** Asks the host for a failure's run, once. Returns whether it is being looked for. */
   private lookFor(report: GradeReport, topic: Topic | undefined): boolean {
     if (topic?.kind !== 'failure' || !lacksRun(report, topic.failure) || !this.host.showFailure) return false;
+    if (this.isWaiting) return false;
     if (this.request?.id !== topic.id) {
       this.request = { id: topic.id, isAnswered: false };
       // Later, because the host may answer at once, in the middle of this drawing.
@@ -322,7 +336,7 @@ function diagnosticList({ report, typeErrors = [] }: ShownReport, isOpen: boolea
   </details>`;
 }
 
-function whyNoRun(report: GradeReport, chosen: Item | undefined, host: ReportHost): string {
+function whyNoRun(report: GradeReport, chosen: Item | undefined, host: ReportHost, isWaiting: boolean): string {
   const topic = chosen?.topic;
   const offer = host.openTest ? ' To see a run of any test, choose it under Tests in the results.' : '';
   if (topic?.kind === 'problems') return 'There is no run, because the program cannot run yet.';
@@ -330,6 +344,7 @@ function whyNoRun(report: GradeReport, chosen: Item | undefined, host: ReportHos
   if (isUntouched(report)) return 'There is no run yet. Write the first step, and its run will appear here.';
   if (chosen === undefined || isDone(report)) return `No test failed, so there is no counterexample.${offer}`;
   if (topic?.kind !== 'failure') return `There is no run for “${chosen.title}”.${offer}`;
+  if (isWaiting && lacksRun(report, topic.failure)) return `To see a run, choose “${chosen.title}” in the results.`;
   if (host.showFailure === undefined && lacksRun(report, topic.failure))
     return `This page has no run for ${topic.id}. The results give the command that shows it.`;
   return `No single run shows the failure ${topic.id}.${offer}`;
