@@ -148,6 +148,14 @@ test('no page builds markup from strings', () => {
     expect(line).toMatch(markupSinks);
 });
 
+test("only the files that read the site's own HTML use a parser", () => {
+  expect(product.filter((file) => /new DOMParser\b/.test(text(file))).toSorted()).toEqual([
+    'grader/teacher/site/live.browser.ts',
+    'grader/teacher/site/search.browser.ts',
+    'grader/web/lab/lesson-text.browser.ts',
+  ]);
+});
+
 describe('line width', () => {
   const wideLines = (paths: readonly string[], linesOf = (file: string) => text(file).split('\n')) =>
     paths.flatMap((file) =>

@@ -4,7 +4,8 @@ import { markdownLines } from './markdown-lines.ts';
 
 test('prose is rewrapped, code keeps its lines, and links can be followed from the course folder', () => {
   const markdown = [
-    "**Don't** assume that `a < b` & more,\nas in [Figure 2](https://example.org/a.pdf) and [the guide](../README.md#points).",
+    "**Don't** assume that `a < b` & more,\n" +
+      'as in [Figure 2](https://example.org/a.pdf) and [the guide](../README.md#points).',
     '1. one\n2. two',
     '```ts\nif (a)\n  b();\n```',
   ].join('\n\n');

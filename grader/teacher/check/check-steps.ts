@@ -70,8 +70,10 @@ function progressProblem(report: GradeReport, wanted: string | undefined): strin
 /** A student who has followed the lesson sees one thing to do, and no failure. */
 function shownProblem(report: GradeReport): string | undefined {
   const other = topicsOf(report).find((topic) => topic.kind !== 'next-step' || !topic.step.isNext);
-  if (other !== undefined)
-    return `the report also shows ${other.id}. ${other.kind === 'failure' ? `${other.failure.test}: ${other.failure.because}` : ''}`;
+  if (other !== undefined) {
+    const why = other.kind === 'failure' ? `${other.failure.test}: ${other.failure.because}` : '';
+    return `the report also shows ${other.id}. ${why}`;
+  }
   const failing = report.parts.find((part) => !['passed', 'todo', 'not-yet'].includes(standingOfPart(report, part)));
   return failing && `part ${failing.id} is shown as failing.`;
 }

@@ -81,7 +81,7 @@ test("a mistake in a note ends the students' build before the last step, which b
   expect([files.size, problems]).toMatchObject([0, [{ file: notes }]]);
 });
 
-test('a site without an editor has the lesson for a terminal, but the passages for the page are checked too', async () => {
+test('a site without an editor has the lesson for a terminal, but passages for the page are checked too', async () => {
   const lab = 'labs/04-single-decree-paxos';
   const passages = '<!-- terminal -->\nSee [the rules][rules].\n<!-- /terminal -->\n<!-- page: [Click](gone.md). -->';
   const { root } = smallCourse({ [`${lab}/README.md`]: `# Paxos\n\n${passages}\n\n## Part A\n\n[rules]: spec.md\n` });

@@ -22,7 +22,10 @@ type LabBackup = Static<typeof LabBackup>;
 const LABS_MAX = 100;
 
 /** Students keep these files for a term, so a new field must be optional. */
-const CourseBackup = Type.Object({ format: Type.Literal(BACKUP_FORMAT), labs: Type.Array(LabBackup, { minItems: 1, maxItems: LABS_MAX }) });
+const CourseBackup = Type.Object({
+  format: Type.Literal(BACKUP_FORMAT),
+  labs: Type.Array(LabBackup, { minItems: 1, maxItems: LABS_MAX }),
+});
 
 /** The file's text, and the ids of its labs: all that have code in this browser, even if the site has dropped one. */
 export function backUpCourse(store: Store, course: string): { readonly text: string; readonly labs: string[] } {

@@ -32,7 +32,7 @@ const wordsOf = ({ displayParts = [], documentation }: Info, symbol: ts.Symbol |
   text: ts.displayPartsToString(documentation),
 });
 
-/** A method of the course's interfaces as it is declared. TypeScript would spell out every message that `send` takes. */
+/** A method of the course's interfaces, as declared. TypeScript would spell out every message that `send` takes. */
 function declaredSignature(symbol: ts.Symbol | undefined): string | undefined {
   const methods = symbol?.declarations?.filter(
     (it) => ts.isMethodSignature(it) && !it.getSourceFile().isDeclarationFile,

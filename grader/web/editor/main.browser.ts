@@ -2,7 +2,7 @@
  * The script of a lab's page on the site. It never runs the program unless asked to, so that a program which exhausts
  * the tab's memory cannot do so again after a reload. Opening a share counts as asking.
  */
-import { type Static, type TSchema } from '@sinclair/typebox';
+import type { Static, TSchema } from '@sinclair/typebox';
 import { html, render } from 'lit-html';
 import { decodeTranscript } from '../../engine/trace/transcript.ts';
 import type { Diagnostics } from '../../grading/diagnostics/type-checker.ts';
@@ -317,7 +317,10 @@ function menuGroups(): MenuGroup[] {
     },
     {
       heading: 'All labs',
-      items: [item('Back up all labs', backUpAll), item('Restore all labs …', () => code.chooseFile('.json', restoreAll))],
+      items: [
+        item('Back up all labs', backUpAll),
+        item('Restore all labs …', () => code.chooseFile('.json', restoreAll)),
+      ],
     },
     {
       heading: 'Restore a backup of this lab',

@@ -52,7 +52,7 @@ export const backedUpNotice = (file: string, labs: readonly string[]): string =>
 
 /** Ids of labs. */
 export function restoredNotice(restored: readonly string[], skipped: readonly string[]): string {
-  const done = `Restored ${labList(restored)}. Any code that this replaced is kept as a backup in its lab's Files menu.`;
+  const done = `Restored ${labList(restored)}. Any code that this replaced is still available in its lab's Files menu.`;
   const failed =
     `This browser's storage is full or switched off, so ${labList(skipped)} could not be restored. ` +
     'Keep the file. To work on a lab that was skipped, go to its page and choose "Restore all labs" there.';

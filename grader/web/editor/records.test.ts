@@ -1,7 +1,9 @@
 /** What the browser keeps about a lab besides its files. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Records, summarise } from './records.ts';
+import { gradeLocally } from '../../grading/judge/workers/grade-locally.ts';
+import { readProgram } from '../../grading/loader/read-program.ts';
+import { Records, type Results, summarise } from './records.ts';
 import { FakeArea, storeOf } from './storage.fixture.ts';
 import { Store } from './store.ts';
 import { labToContinue, summaryKey } from './summary.ts';
@@ -57,6 +59,25 @@ test('the last version that passed gives way only to one that is at least as goo
   expect(keptAfter('reset', ['A1'], false)).toBe('further');
   expect(keptAfter('broken', ['A1'], true, 'new')).toBe('further');
   expect(keptAfter('fewer steps', ['A1'], false, 'new')).toBe('fewer steps');
+});
+
+test('every grading is kept, but a narrow one replaces neither the ticks nor the version that passed', async () => {
+  const lab = '00-warm-up';
+  const program = readProgram(lab, { kind: 'after-step', id: 'A1' });
+  const outcome = await gradeLocally({ lab, program, quick: true, failFast: true });
+  if (outcome.kind !== 'graded') throw new Error(outcome.kind);
+  const records = new Records(storeOf(new FakeArea()), '/', lab);
+  const keptAfter = (text: string, request: Results['request'], done: string[]) => {
+    const results = { report: outcome.report, engineNotes: [], files: { 'a.ts': text }, request, tests: 't' };
+    records.keep(results, { done }, summarise({ done }, ['A1'], ['A'], 0), {});
+    expect(records.results).toEqual(results);
+    return [records.progress.done, records.summary?.done, records.passed?.files['a.ts']];
+  };
+  const kept = [['A1'], 1, 'good'];
+  expect(keptAfter('good', {}, ['A1'])).toEqual(kept);
+  expect(keptAfter('in an older tab', { show: 'hello' }, [])).toEqual(kept);
+  expect(keptAfter('in an older tab', { test: 'hello' }, [])).toEqual(kept);
+  expect(keptAfter('lucky', { seed: 1 }, ['A1'])).toEqual(kept);
 });
 
 test('a lab is finished when its required parts are, and not merely their steps', () => {

@@ -94,7 +94,8 @@ export class Records {
     if (request.show === undefined && request.test === undefined) {
       this.progress = progress;
       this.summary = summary;
-      this.offerPassed({ files, skeleton, done: passedIn(results, progress), tests, at: summary.at }, hasFailure(report));
+      const done = passedIn(results, progress);
+      this.offerPassed({ files, skeleton, done, tests, at: summary.at }, hasFailure(report));
     }
     this.results = results;
   }

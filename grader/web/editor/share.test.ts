@@ -8,7 +8,7 @@ import {
   SHARE_FORMAT,
   type Share,
   shareFragment,
-  shareInText,
+  shareInFile,
   shareText,
   unpackShare,
 } from './share.ts';
@@ -28,7 +28,7 @@ test('a link and a file give back exactly what was shared', () => {
       const sent = { ...share, view, files: { 'a.ts': text, 'my/util.ts': '' } };
       const { hash } = new URL(shareFragment(sent), 'https://example.org/');
       expect(hash).toMatch(/^#share=[\w-]+$/);
-      expect([unpackShare(packedShareIn(hash) ?? '', lab), shareInText(shareText(sent))]).toEqual([sent, sent]);
+      expect([unpackShare(packedShareIn(hash) ?? '', lab), shareInFile(shareText(sent))]).toEqual([sent, sent]);
     }),
   );
 });

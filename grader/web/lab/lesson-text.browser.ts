@@ -24,8 +24,8 @@ export class LessonText {
   }
 
   private elementOf(html: string): HTMLElement {
-    // Nothing in a template is fetched, so its URLs can be corrected first.
-    const { content } = Object.assign(document.createElement('template'), { innerHTML: html });
+    // Nothing in a parsed document is fetched, so its URLs can be corrected first.
+    const content = new DOMParser().parseFromString(`<!doctype html><body>${html}`, 'text/html').body;
     const base = new URL(`${this.data.site}labs/`, location.href);
     for (const link of content.querySelectorAll<HTMLAnchorElement>('a[href]:not([href^="#"])')) {
       link.href = new URL(link.getAttribute('href') ?? '', base).href;
@@ -37,7 +37,7 @@ export class LessonText {
     }
     for (const code of content.querySelectorAll('code')) this.addButtons(code);
     const element = Object.assign(document.createElement('div'), { className: 'prose' });
-    element.append(content);
+    element.append(...content.childNodes);
     return element;
   }
 

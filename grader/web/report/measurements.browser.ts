@@ -38,7 +38,11 @@ function comparisonSection(comparison: Comparison, report: GradeReport, around: 
     ${reasons}
     ${isShortened ? html`<p>A quick run leaves out some tests and runs. To get them all, ${fullRun}.</p>` : nothing}
     ${plots.map(plotOf)}
-    ${percentiles && html`<details><summary>All percentiles</summary>${tableOf('Percentiles', title, percentiles)}</details>`}
+    ${
+      percentiles &&
+      html`<details><summary>All percentiles</summary>
+      ${tableOf('Percentiles', title, percentiles)}</details>`
+    }
   </details>`;
 }
 
@@ -57,7 +61,8 @@ function plotOf({ caption, statistic, ticks, pairs }: Plot) {
   return html`<table class="plot ${ticks.length === 0 ? 'bars' : ''}">
     <caption>${caption}</caption>
     <thead><tr>
-      <td colspan="2"></td><th scope="col">${statistic}</th><td class="track" aria-hidden="true"><div>${labels}</div></td>
+      <td colspan="2"></td><th scope="col">${statistic}</th>
+      <td class="track" aria-hidden="true"><div>${labels}</div></td>
     </tr></thead>
     ${groups}
   </table>`;

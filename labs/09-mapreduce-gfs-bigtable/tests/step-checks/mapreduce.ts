@@ -1,6 +1,5 @@
 /** The checks of part A. Most run one node among scripted peers, so that they reach no code of a later step. */
-import { type AnyProperty, about, type Json, lessonStep, steps, testNamed, times } from '#course';
-import { Type, tagged } from '#schemas';
+import { type AnyProperty, about, type Json, lessonStep, steps, Type, tagged, testNamed, times } from '#course';
 import { JobMessage, type JobOptions, type Of, type Pair, type Task } from '../../messages.ts';
 import { publicTests, words } from '../public.suite.ts';
 import * as lab from '../rules/index.ts';
