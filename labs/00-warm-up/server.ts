@@ -1,7 +1,7 @@
 import { Node, type NodeId, todo } from '#contract';
 import type { Message, ServerStatus } from './messages.ts';
 
-/** Issues numbered tickets. This version works as long as it does not crash. Part D ★ adds crashes. */
+/** Issues numbered tickets. This version issues one for every ask, and forgets them in a crash. See part D ★. */
 export class Server extends Node<Message, never, never> {
   private tickets = 0;
 

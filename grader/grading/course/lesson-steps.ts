@@ -2,7 +2,8 @@
  * The steps of a lesson (A1, A2, …). Each has a `todo` in the skeleton, and checks that pass without the later steps.
  * Checks earn no points. They only tell a student how far they have got (`judge/lab/next-steps.ts`).
  */
-import type { Step } from '../../engine/simulator/script.ts';
+import type { Json } from '#contract';
+import type { Step, Watch } from '../../engine/simulator/script.ts';
 import type { LessonStep, PropertyTest, Rule, Scenario, StepCheck, Test } from './suite.ts';
 
 /** A scenario that exists only to check a step. Its run ends when its script does. */
@@ -43,6 +44,24 @@ export function lessonStep(id: string, title: string, file: string, checks: read
     return { ...common, kind: 'scenario', protocol, world, properties, script };
   });
 }
+
+/** The fields that are the same in every property that exists only to check a step. */
+export const ofLesson = { kind: 'always', class: 'convention', source: 'the lesson', cause: [] } as const;
+
+/** A script in which a helper's list of steps can stand for one step. `flat()` turns it into a plain one. */
+export type NestedScript = readonly (Step | readonly Step[])[];
+
+/** `expect` and `never` for checks that always wait equally long. `within` is in ms. */
+export const expectations = (within: number) => ({
+  must: (what: Watch, sentence: string): Step => ({ kind: 'expect', what, within, sentence }),
+  mustNot: (what: Watch, sentence: string): Step => ({ kind: 'never', what, within, sentence }),
+});
+
+/** Two cases for a function that compares its first two arguments: one in each order. */
+export const bothWays = (a: Json, b: Json, ...rest: Json[]): Json[][] => [
+  [a, b, ...rest],
+  [b, a, ...rest],
+];
 
 /** Finds a test to use as a check. Throws unless it is a scenario or a property test. */
 export function testNamed(tests: readonly Test[], id: string): Scenario | PropertyTest {

@@ -1,8 +1,6 @@
 /** What the checks in `steps.ts` look for that a script cannot say, because it relates several moments of a run. */
-import { entry, type NodeId, type Ref, typed, Violation } from '#course';
+import { entry, type NodeId, ofLesson, type Ref, typed, Violation } from '#course';
 import type { LogicalTypes, MutexTypes } from './rules/index.ts';
-
-const ofLesson = { kind: 'always', class: 'convention', source: 'the lesson', cause: [] } as const;
 
 /** By the id of a send: the stamp, as JSON, of its message or of its output, whichever came first. */
 type Stamps = { [id: string]: { readonly stamp: string; readonly ref: Ref } };
@@ -79,7 +77,7 @@ export const queuesAsSent = property<{ [process: NodeId]: number }>({
     status(sent, { node, after, ref }) {
       const wrong = after.queue.find(({ process, time }) => sent[process] !== time);
       if (wrong === undefined) return sent;
-      const because = `${node} queued a request of ${wrong.process} with time ${wrong.time}, but none such was sent.`;
+      const because = `${node} queued a request with time ${wrong.time}, which ${wrong.process} never sent.`;
       return new Violation(because, ref, ref);
     },
   },

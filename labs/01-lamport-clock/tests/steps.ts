@@ -2,15 +2,16 @@
 import {
   type AnyProperty,
   about,
+  bothWays,
+  expectations,
   lessonStep,
   type MessageFilter,
+  type NestedScript,
   type Protocol,
-  type Step,
   steps,
   testNamed,
   times,
   typed,
-  type Watch,
 } from '#course';
 import { publicTests } from './public.suite.ts';
 import * as clocks from './rules/index.ts';
@@ -19,19 +20,16 @@ import { acknowledgesLater, advancesClock, oneRequestTime, oneStamp, queuesAsSen
 const { expect, hold, never, output, release, releaseAll, sends, wait } = steps;
 const { sent } = typed<clocks.AnyPartTypes>().steps;
 
-type Script = readonly (Step | readonly Step[])[];
-
 /** In ms. A message takes 1 ms, and the specification gives a delivery 40. */
 const SOON = 45;
-const must = (what: Watch, sentence: string) => expect(what, SOON, sentence);
-const mustNot = (what: Watch, sentence: string) => never(what, SOON, sentence);
+const { must, mustNot } = expectations(SOON);
 
-/** It waits until the messages that the request causes have arrived. */
+/** Makes a request, and waits until the messages that it causes have arrived. */
 const asks = (node: string, type: string, id: string, to?: string) => [clocks.asks(node, type, id, to), wait(SOON)];
 
 const checksOf =
   (protocol: Protocol, fifo = false) =>
-  (subject: string, script: Script, properties: AnyProperty[] = [], nodes = clocks.named(3)) =>
+  (subject: string, script: NestedScript, properties: AnyProperty[] = [], nodes = clocks.named(3)) =>
     about(subject, {
       protocol,
       world: clocks.calm(nodes, 5000, { network: { delay: 1, fifo } }),
@@ -55,7 +53,6 @@ const sendsOnce = [
   mustNot(sent({}), 'p1 should send just one message, to p3.'),
 ];
 
-/** Each pair of events is compared both ways round. */
 const orders = (
   subject: string,
   { call, check }: typeof clocks.totalOrder,
@@ -66,14 +63,9 @@ const orders = (
     call,
     check,
     cases: {
-      table: pairs.flatMap(([time, process, otherTime, otherProcess]) => {
-        const a = { time, process };
-        const b = { time: otherTime, process: otherProcess };
-        return [
-          [a, b, nodes],
-          [b, a, nodes],
-        ];
-      }),
+      table: pairs.flatMap(([time, process, otherTime, otherProcess]) =>
+        bothWays({ time, process }, { time: otherTime, process: otherProcess }, nodes),
+      ),
     },
   });
 
@@ -166,9 +158,11 @@ const queues = (node: string, ...owners: string[]) =>
           .toSorted()
           .join() === owners.join(),
     ),
-    `${node}'s queue should now have exactly the requests of [${owners.join(', ')}].`,
+    owners.length === 0
+      ? `${node}'s queue should now be empty.`
+      : `${node}'s queue should now hold one request from ${owners.join(' and one from ')}, and nothing else.`,
   );
-/** Their requests have equal times. */
+/** Simultaneous requests, which get equal times. */
 const together = (...nodes: string[]) => [
   ...nodes.map((node) => clocks.asks(node, 'request', `r-${node}`)),
   wait(SOON),
@@ -179,7 +173,7 @@ const tellsOthers = (type: string) => [
 ];
 
 /** Nothing reaches a fourth process, so nobody may enter, and a mistake in step B4 is not blamed on step B3. */
-const beforeEntry = (subject: string, script: Script, properties: AnyProperty[] = []) =>
+const beforeEntry = (subject: string, script: NestedScript, properties: AnyProperty[] = []) =>
   mutex(subject, [hold({ to: 'p4' }), ...script], properties, clocks.named(4));
 
 // p2 usually goes first, because a design may let the first process enter at time 1 without waiting.
@@ -334,7 +328,7 @@ const delivers = (node: string, id: string, origin: string) =>
 const countsOwn = (nth: number) =>
   must(
     sent({ type: 'broadcast', where: ({ after }) => [`0,${nth - 1},0`, `0,${nth},0`].includes(String(after)) }),
-    `p2 has delivered only its own ${nth - 1} earlier broadcasts, so \`after\` should be [0, ${nth - 1}, 0].`,
+    `This is p2's broadcast number ${nth}, and nobody else has broadcast, so \`after\` should be [0, ${nth - 1}, 0].`,
   );
 const precedes = (subject: string, table: number[][][]) =>
   about(subject, { call: clocks.happenedBefore.call, check: clocks.happenedBefore.check, cases: { table } });
@@ -499,7 +493,7 @@ interface Setting {
 /** Three processes in a line, with p2 in the middle. A message takes 10 ms. */
 function physical(
   subject: string,
-  script: Script,
+  script: NestedScript,
   { rules = [], offsets = [1000.25, 100.5, 500], rate = 1, heldUntil = {} }: Setting = {},
 ) {
   const until = 20 * TAU;
@@ -529,7 +523,7 @@ function physical(
 const syncs = (to: string) =>
   expect(sends('p2', to, { type: 'sync' }), 2 * TAU, `p2 should send its neighbour ${to} a \`sync\` in every round.`);
 const read = (id: string) => clocks.asks('p2', 'read', id);
-/** They take over three rounds. */
+/** Readings that span more than three rounds. */
 const readings = times(12, (i) => [read(`r${i + 1}`), wait(23.3)]).flat();
 const readsAbout = (time: number, why: string) => [
   read(`at ${time}`),

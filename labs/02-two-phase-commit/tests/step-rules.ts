@@ -1,9 +1,7 @@
 /** What the checks in `steps.ts` look for that a script cannot see: writes to the disks and to the log. */
-import { type NodeId, type Ref, typed, Violation } from '#course';
+import { type NodeId, ofLesson, type Ref, typed, Violation } from '#course';
 import type { CommitTypes, StableTypes } from './rules/index.ts';
 import { holding, onPut, type Pages } from './rules/pages.ts';
-
-const ofLesson = { kind: 'always', class: 'convention', source: 'the lesson', cause: [] } as const;
 
 /** The tests find this out with a get, which is a later step. */
 export const dataWritten = typed<StableTypes>().property<{ readonly pages: Pages; page: number; data: string | null }>({
@@ -20,9 +18,10 @@ export const dataWritten = typed<StableTypes>().property<{ readonly pages: Pages
     put: onPut,
     output(state, { value, ref }) {
       const found = holding(state.pages, state.page);
-      // The page may hold more, such as a version number.
-      const stored = JSON.stringify(state.pages[state.page] ?? null);
-      if (value.type !== 'put' || stored.includes(JSON.stringify(state.data))) return state;
+      // The page may hold more, such as a version number, even in the same string.
+      const stored = state.pages[state.page]?.[0].data ?? null;
+      const hasData = stored !== null && JSON.stringify(stored).includes(state.data ?? '');
+      if (value.type !== 'put' || hasData) return state;
       return new Violation(`d1 says that "${state.data}" is stored on page ${state.page}, but ${found}.`, ref, ref);
     },
   },
@@ -30,19 +29,23 @@ export const dataWritten = typed<StableTypes>().property<{ readonly pages: Pages
 
 const { property } = typed<CommitTypes>();
 
-/** The node forces at most `most` writes in the whole run. `sentence` describes the violation. */
+/**
+ * The node forces at most `most` writes from the first request on. Before that, it may store its opening balances.
+ * `sentence` describes the violation.
+ */
 export const forcesAtMost = (node: NodeId, most: number, sentence: string) =>
-  property<number>({
+  property<{ readonly hasBegun: boolean; readonly count: number }>({
     ...ofLesson,
     id: 'needless-force',
     rule: 'A write is forced only if something depends on it.',
     goal: 'a write is forced',
-    exercised: (count) => count > 0,
-    initial: () => 0,
+    exercised: ({ count }) => count > 0,
+    initial: () => ({ hasBegun: false, count: 0 }),
     on: {
-      write(count, fact) {
-        if (fact.node !== node || fact.lazy) return count;
-        return count < most ? count + 1 : new Violation(sentence, fact.ref, fact.ref);
+      request: (state) => ({ ...state, hasBegun: true }),
+      write(state, fact) {
+        if (!state.hasBegun || fact.node !== node || fact.lazy) return state;
+        return state.count < most ? { ...state, count: state.count + 1 } : new Violation(sentence, fact.ref, fact.ref);
       },
     },
   });

@@ -2,14 +2,15 @@
 import {
   type AnyProperty,
   about,
+  expectations,
   lessonStep,
   type MessageFilter,
+  type NestedScript,
   type NodePlan,
   type Step,
   steps,
   times,
   typed,
-  type Watch,
 } from '#course';
 import * as lab from './rules/index.ts';
 import { dataWritten, forcesAtMost, hasWritten, resumesResending } from './step-rules.ts';
@@ -18,14 +19,17 @@ const { add, begins, decides, delay, read } = lab;
 const { ask, crash, expect, hold, never, output, release, restart, sends, wait } = steps;
 const { sent, status } = typed<lab.CommitTypes>().steps;
 
-type Script = readonly (Step | readonly Step[])[];
-
 const reboot = (node: string) => [crash(node), restart(node), wait(1)];
 
 // ── A. Stable storage ───────────────────────────────────────────────────────────────────────────────────────────────
 
 /** Three pages, whose only faults are those in the script. */
-const disks = (subject: string, script: Script, rules: AnyProperty[] = [], bounds = { softReads: 4, badWrites: 2 }) =>
+const disks = (
+  subject: string,
+  script: NestedScript,
+  rules: AnyProperty[] = [],
+  bounds = { softReads: 4, badWrites: 2 },
+) =>
   about(subject, {
     protocol: lab.stableProtocol,
     world: { plan: { nodes: [lab.storage({ pairs: 3, ...bounds })], network: { delay: 1 }, until: 500 } },
@@ -75,8 +79,8 @@ const repairedInTime = 'd1 had `cleanupEvery` ms to repair one copy before the o
 
 const storage = [
   ...lessonStep('A1', 'Stable put', 'stable-storage.ts', [
-    disks('The order of a put', [put('r1', 'a', 2), put('r2', 'b'), decay(1), put('r3', 'b')]),
-    disks('Giving up too early', [faults(['bad', 'bad', 'bad', 'good', 'bad', 'bad', 'bad']), put('r1', 'a')], [], {
+    disks('The order of a put', [put('r1', 'apple', 2), put('r2', 'pear'), decay(1), put('r3', 'pear')]),
+    disks('Giving up too early', [faults(['bad', 'bad', 'bad', 'good', 'bad', 'bad', 'bad']), put('r1', 'apple')], [], {
       softReads: 2,
       badWrites: 4,
     }),
@@ -84,21 +88,21 @@ const storage = [
       faults(['null']),
       put('r1', ''),
       faults(['null', 'good', 'null']),
-      put('r2', 'b'),
+      put('r2', 'pear'),
     ]),
     // In these checks, a program that writes a good copy again spends its last attempt on a bad write.
     disks('The two loops', [faults(['good', 'bad']), put('r1', '')]),
-    disks('Believing a read that looks bad', [faults(['good', 'bad'], threeSoft), put('r1', 'a')]),
+    disks('Believing a read that looks bad', [faults(['good', 'bad'], threeSoft), put('r1', 'apple')]),
   ]),
   ...lessonStep('A2', 'Stable get', 'stable-storage.ts', [
     ...copies.map((copy) =>
       disks('Reading either copy', [
-        put('r1', 'a'),
-        finds('r2', 'a', 'Page 1 was put'),
+        put('r1', 'apple'),
+        finds('r2', 'apple', 'Page 1 was put'),
         decay(copy),
-        finds('r3', 'a', `Only copy ${copy} has decayed`),
+        finds('r3', 'apple', `Only copy ${copy} has decayed`),
         faults([], threeSoft),
-        finds('r4', 'a', 'A good copy looks bad only three times, and `softReads` is 4'),
+        finds('r4', 'apple', 'A good copy looks bad only three times, and `softReads` is 4'),
       ]),
     ),
     disks('Taking an empty page for a bad one', [
@@ -107,10 +111,10 @@ const storage = [
       decay(1),
       finds('r3', '', 'Copy 0 holds the empty string'),
     ]),
-    disks('When both are bad', [put('r1', 'a'), disaster(), isLost('r2')]),
+    disks('When both are bad', [put('r1', 'apple'), disaster(), isLost('r2')]),
     disks('Not keeping the list of lost pages up to date', [
-      put('r1', 'a'),
-      put('r2', 'b', 2),
+      put('r1', 'apple'),
+      put('r2', 'pear', 2),
       disaster(),
       isLost('r3'),
       listsLost(1),
@@ -118,7 +122,7 @@ const storage = [
       disaster(2),
       isLost('r5', 2),
       listsLost(1, 2),
-      put('r6', 'c'),
+      put('r6', 'plum'),
       listsLost(2),
     ]),
   ]),
@@ -127,12 +131,12 @@ const storage = [
       disks(
         'Repairing a bad copy',
         [
-          put('r1', 'a', 0),
+          put('r1', 'apple', 0),
           put('r2', ''),
           times(3, (page) => decay(copy, page)),
           faults(['null'], threeSoft),
           cleans('r3'),
-          finds('r4', 'a', 'Page 0 had a good copy', 0),
+          finds('r4', 'apple', 'Page 0 had a good copy', 0),
           finds('r5', '', 'Page 1 had a good copy'),
           decay(copy, 2),
           cleans('r6'),
@@ -142,13 +146,13 @@ const storage = [
     ),
     disks(
       'Not cleaning up at the start',
-      [put('r1', 'a'), decay(0), reboot('d1'), finds('r2', 'a', 'Copy 1 is good')],
+      [put('r1', 'apple'), decay(0), reboot('d1'), finds('r2', 'apple', 'Copy 1 is good')],
       [lab.cleanBeforeAnswer],
     ),
     disks(
       'Skipping two good copies',
       [
-        put('r1', 'a', 0),
+        put('r1', 'apple', 0),
         { kind: 'crash-inside', node: 'd1', keep: 1, torn: 'old' },
         ask('d1', lab.put('r2', 1, '')),
         wait(1),
@@ -161,7 +165,7 @@ const storage = [
     disks(
       'Lost pages',
       [
-        put('r1', 'a'),
+        put('r1', 'apple'),
         disaster(),
         decay(0, 2),
         cleans('r2'),
@@ -175,28 +179,28 @@ const storage = [
   ]),
   ...lessonStep('A4', 'Regular cleanup', 'stable-storage.ts', [
     disks('Starting the timer', [
-      put('r1', 'a'),
+      put('r1', 'apple'),
       decay(0),
       never(output('d1'), lab.cleanupEvery + 2, 'Nobody asked for this cleanup, so d1 should output nothing.'),
       decay(1),
-      finds('r2', 'a', repairedInTime),
+      finds('r2', 'apple', repairedInTime),
     ]),
     disks('Not setting the timer again', [
-      put('r1', 'a'),
+      put('r1', 'apple'),
       period,
       decay(0),
       period,
       decay(1),
       period,
       decay(0),
-      finds('r2', 'a', repairedInTime),
+      finds('r2', 'apple', repairedInTime),
     ]),
     disks('Postponing the cleanup with every request', [
-      put('r1', 'a'),
+      put('r1', 'apple'),
       decay(0),
-      times(5, (i) => [...put(`p${i}`, 'b', 0), ...lab.ask(lab.get(`g${i}`, 0)), wait(9)]).flat(),
+      times(5, (i) => [...put(`p${i}`, 'pear', 0), ...lab.ask(lab.get(`g${i}`, 0)), wait(9)]).flat(),
       decay(1),
-      finds('r2', 'a', repairedInTime),
+      finds('r2', 'apple', repairedInTime),
     ]),
   ]),
 ];
@@ -216,7 +220,7 @@ interface Setting {
 }
 
 const protocol = { ...lab.commitProtocol, roles: lab.playedProtocol.roles };
-const bank = (subject: string, script: Script, { nodes = lab.bank(4), filters = [], rules = [] }: Setting = {}) =>
+const bank = (subject: string, script: NestedScript, { nodes = lab.bank(4), filters = [], rules = [] }: Setting = {}) =>
   about(subject, {
     protocol,
     world: { plan: { nodes, network: { delay: 1, filters }, until: 300 * delay } },
@@ -241,8 +245,7 @@ const amongPlayed = (own: 'c' | 'p1', timeout: number) =>
 /** A bank with another Δ, in ms. */
 const withDelay = (ms: number) => lab.bankOf([{ 'p1.a': 100 }, { 'p2.a': 100 }], ms);
 
-const must = (what: Watch, sentence: string) => expect(what, SOON, sentence);
-const mustNot = (what: Watch, sentence: string) => never(what, SOON, sentence);
+const { must, mustNot } = expectations(SOON);
 
 const both = ['p1', 'p2'];
 const transfer = begins('t1', lab.transfer(30, 'p1.a', 'p2.a'));

@@ -1,10 +1,8 @@
 /** What the checks in `steps.ts` look for that a script cannot say, because it relates several moments of a run. */
-import { type NodeId, type Ref, typed, Violation } from '#course';
+import { type NodeId, ofLesson, type Ref, typed, Violation } from '#course';
 import type { ExchangeTypes, GossipTypes } from './rules/index.ts';
 
 const { property } = typed<GossipTypes>();
-
-const ofLesson = { kind: 'always', class: 'convention', source: 'the lesson', cause: [] } as const;
 
 /** For runs in which every observed site has the same entries to share. */
 export const sumStays = typed<ExchangeTypes>().property<{ first?: { sum: string; ref: Ref } }>({

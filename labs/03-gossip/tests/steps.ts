@@ -2,14 +2,15 @@
 import {
   type AnyProperty,
   about,
+  bothWays,
+  expectations,
   type Json,
   lessonStep,
+  type NestedScript,
   type Protocol,
-  type Step,
   steps,
   times,
   typed,
-  type Watch,
   type WorldPlan,
 } from '#course';
 import type { Entry } from '../messages.ts';
@@ -25,7 +26,6 @@ const PERIOD = 100;
 const SOON = 15;
 
 type Options = { readonly [name: string]: Json };
-type Script = readonly (Step | readonly Step[])[];
 
 interface Setting extends Pick<WorldPlan, 'observe' | 'requests'> {
   /** Default: your site a, and the scripted site p1, so that a has no choice of partner. */
@@ -37,7 +37,7 @@ interface Setting extends Pick<WorldPlan, 'observe' | 'requests'> {
 /** Makes the checks of one part. Unless their options say otherwise, the script starts the cycles. */
 const checksOf =
   (protocol: Protocol, usual: Options) =>
-  (subject: string, script: Script, { sites = ['a', 'p1'], options, rules = [], ...plan }: Setting = {}) => {
+  (subject: string, script: NestedScript, { sites = ['a', 'p1'], options, rules = [], ...plan }: Setting = {}) => {
     const all = { cycles: 'world', period: PERIOD, ...usual, ...options };
     // A blind scripted site gives only the feedback that is in the script.
     const blind = { ...all, lose: { feedback: false, by: 'counter', k: 1 } };
@@ -50,10 +50,9 @@ const checksOf =
     });
   };
 
-const must = (what: Watch, sentence: string) => expect(what, SOON, sentence);
-const mustNot = (what: Watch, sentence: string) => never(what, SOON, sentence);
+const { must, mustNot } = expectations(SOON);
 
-/** It waits, because requests at the same instant could arrive in any order. */
+/** Makes a request and waits, because requests at the same instant could arrive in any order. */
 const request = (node: string, it: Json) => [ask(node, it), wait(1)];
 const update = (key: string, value: string, node = 'a') =>
   request(node, { type: 'update', id: `u-${value}`, key, value });
@@ -123,19 +122,13 @@ const mail = checksOf(gossip.scriptedA.protocol, {});
 const mailed = (it: Entry) => receive({ type: 'mail', entry: it }, it.stamp.site);
 const database = { ...alone, rules: [...gossip.databaseRules, gossip.stampsInOrder] };
 
-/** Each pair of stamps is compared both ways round. */
 const compares = (subject: string, nodes: string[], pairs: [number, string, number, string][]) =>
   about(subject, {
     call: { file: 'replica.ts', export: 'newer' },
     cases: {
-      table: pairs.flatMap(([time, site, otherTime, otherSite]) => {
-        const a = { time, site };
-        const b = { time: otherTime, site: otherSite };
-        return [
-          [a, b, nodes],
-          [b, a, nodes],
-        ];
-      }),
+      table: pairs.flatMap(([time, site, otherTime, otherSite]) =>
+        bothWays({ time, site }, { time: otherTime, site: otherSite }, nodes),
+      ),
     },
     check: gossip.checkNewer,
   });
@@ -1176,7 +1169,7 @@ const certificates = [
       reboot,
       shares(
         (all) => all.some(({ activated = 0, sites }) => Math.abs(activated - 51) <= 1 && sites !== undefined),
-        'After the restart, a should have a certificate with `sites`, `activated` at about 51 ms.',
+        'After the restart, a should have a certificate with `sites`, and with `activated` at about 51 ms.',
       ),
     ]),
     deletion(
@@ -1294,7 +1287,7 @@ const certificates = [
       contents([x]),
       must(
         stores('a', 'red'),
-        'a is no retention site, so after τ₁ it should have no certificate, and store the older x.',
+        'a is not a retention site, so after τ₁ it should have no certificate, and store the older x.',
       ),
     ]),
     ...['world', 'timer'].map((cycles) =>

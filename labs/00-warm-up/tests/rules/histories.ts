@@ -8,8 +8,8 @@ export type Model = (typeof models)[number];
 export const digestOf = (history: string, model: Model): number => drawFrom(0).integer(0, 999_999, history, model);
 
 /**
- * The digests of the correct answers for h1 to h9, sorted. A table of answers or a checker could be pasted into a
- * hand-in. The course's own tests verify the digests with such a checker.
+ * The digests of the correct answers for h1 to h9, sorted. They are no secret, since anybody can try all four models,
+ * but unlike a table of answers they spoil nothing for a reader. The course's own tests verify them with a checker.
  */
 export const digests = [128803, 240409, 317544, 421056, 720245, 738739, 904108, 910369, 952866];
 
