@@ -144,7 +144,7 @@ const acceptProposals = lessonStep('A2', 'Accept', 'acceptor.ts', [
   ),
   acceptor('Which proposals to accept', [
     ...accepts5,
-    ...expectAcceptance('s1', 5, 'y', ['s1']),
+    ...receives(accept(5, 'y')),
     ...expectAcceptance('s2', 8, 'y', ['s2']),
   ]),
   acceptor(
@@ -201,6 +201,11 @@ const remember = lessonStep('A3', 'Remember', 'acceptor.ts', [
     ),
   ),
   acceptor('Starting up', [...accepts5, ...paxos.crashesWhileRestarting('a1'), ...testsMemory], keepsItsWord),
+  acceptor('Starting up', [
+    ...promises5,
+    ...interrupted('a1', 1, says('s1', 'a1', accept(5, 'y'))),
+    ...expectAcceptance('s1', 5, 'y', ['s1']),
+  ]),
 ]);
 
 // ── B. Proposer ─────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -321,7 +326,6 @@ const prepareANumber = lessonStep('B1', 'Prepare', 'proposer.ts', [
     times(3, () => [...starts(), ...reboot('p1')]).flat(),
     [numbersGrow],
   ),
-  proposer('Reusing a number after a crash', silent, [...interrupted('p1', 1, proposes), ...starts()], [numbersGrow]),
   proposer(
     'Sharing numbers with another proposer',
     { ...silent, proposers: 4, acceptors: 1 },

@@ -9,15 +9,12 @@ import {
   type NodeId,
   type Step,
   steps,
-  typed,
-  Violation,
   type Watch,
   type WorldPlan,
 } from '#course';
-import type { HardState, Role, Status } from '../messages.ts';
+import type { Role, Status } from '../messages.ts';
 import * as raft from './rules/index.ts';
 
-const { property } = typed<raft.RaftTypes>();
 const { crash, expect, may, never, restart, sends, wait } = steps;
 const { appendReply, becomes, heartbeat, preVote, preVoteReply, says, times, voteReply } = raft;
 
@@ -132,29 +129,25 @@ const boot = lessonStep('A1', 'Boot', 'server.ts', [
 ]);
 
 /**
- * Unlike a crash, this accepts a lazy write, which will do until a message reveals the term. Its state is what s1 last
- * wrote.
+ * A server may put off the write until it reveals the term. So if s1 has lost the term in its first crash, a heartbeat
+ * follows, which it has to answer. Otherwise the run is over by then, and has run no code of a later step.
  */
-const storesNewTerm = property<HardState>({
-  id: 'stores-new-term',
-  kind: 'always',
-  class: 'convention',
-  rule: 'A server that enters a new term writes that term, and its vote in that term, to hardState.',
-  source: 'the lesson',
-  cause: [],
-  goal: 'a server has stored a term',
-  exercised: ({ currentTerm }) => currentTerm > 0,
-  initial: (context) => raft.preparedState(context, 's1'),
-  on: {
-    write: (stored, { op }) => (op.kind === 'set' && op.key === 'hardState' ? raft.hardStateOf(op.value) : stored),
-    status(stored, { before, after, ref }) {
-      if (before === null || after === null || after.term === before.term) return stored;
-      if (stored.currentTerm === after.term && stored.votedFor === after.votedFor) return stored;
-      const shown = raft.describeState({ currentTerm: after.term, votedFor: after.votedFor });
-      return new Violation(`s1 now has ${shown}, but its hardState contains ${raft.describeState(stored)}.`, ref, ref);
-    },
-  },
-});
+const storesNewTerm = check(
+  'Changing only the fields',
+  { ...hasVoted, requests: [{ at: TIMEOUT / 2, node: 'p1', request: { to: 's1', message: heartbeat(20) } }] },
+  [
+    ...says('p1', appendReply(20, false)),
+    ...reboots,
+    shows({ term: 20 }, 's1 received a message from term 20', TIMEOUT),
+    wait(SOON),
+    ...reboots,
+    expect(
+      steps.status('s1', (it) => has(it, { term: 20 }) && !has(it, { votedFor: 'p2' })),
+      AT_ONCE,
+      's1 had entered term 20, but after a restart it did not come back in that term, free of its old vote.',
+    ),
+  ],
+);
 
 /**
  * An `appendReply` runs no code of a later step. But a server may drop a reply that it does not await, so if the run is
@@ -177,7 +170,7 @@ const adoptsTerm = (hint: string, properties: AnyProperty[] = []) =>
 const compareTerms = lessonStep('A2', 'Compare terms', 'server.ts', [
   adoptsTerm('Which term, and for which messages?'),
   adoptsTerm('Keeping the old vote', [raft.followsFigure2]),
-  adoptsTerm('Changing only the fields', [storesNewTerm]),
+  storesNewTerm,
   check(
     'Reacting to a term that is not newer',
     hasVoted,

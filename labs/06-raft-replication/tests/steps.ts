@@ -458,13 +458,16 @@ const commit = lessonStep('A6', 'Commit', 'server.ts', [
 
 // ── B. Persistence and catching up ──────────────────────────────────────────────────────────────────────────────────
 
-/** If the refusal that s1 has just sent has a hint, it must be this one. A design may do without hints. */
-function hintIs(index: number, term: number | undefined, why: string): Step {
+/**
+ * If the refusal that s1 has just sent has a hint, it must be accurate and point backwards. A design may do without
+ * hints, or give other ones than the lesson's, as long as `repairsQuickly` passes.
+ */
+function hintFits(prevLogIndex: number, term: number | undefined, why: string): Step {
   const where = whereMessage(
-    ({ conflictIndex = index, conflictTerm }) => conflictIndex !== index || (!!conflictTerm && conflictTerm !== term),
+    ({ conflictIndex = 0, conflictTerm }) => conflictIndex > prevLogIndex || (!!conflictTerm && conflictTerm !== term),
   );
-  const ofTerm = term === undefined ? 'no conflictTerm' : `conflictTerm ${term}`;
-  const sentence = `${why}, so its hint should have been conflictIndex ${index}, with ${ofTerm}.`;
+  const ofTerm = term === undefined ? 'no conflictTerm' : `no conflictTerm other than ${term}`;
+  const sentence = `${why}, so its hint should have had a conflictIndex of at most ${prevLogIndex}, and ${ofTerm}.`;
   return never(sent({ from: 's1', type: 'appendReply', where }), 1, sentence);
 }
 
@@ -485,13 +488,16 @@ const giveHints = lessonStep('B1', 'Give hints', 'server.ts', [
     'A log that is too short',
     withLog([1, 2, 2]),
     noRules,
-    [6, 4].flatMap((index) => [...leader.sends(index, index), hintIs(4, undefined, 'The log of s1 ends at index 3')]),
+    [6, 4].flatMap((index) => [
+      ...leader.sends(index, index),
+      hintFits(index, undefined, `s1 has no entry at index ${index}`),
+    ]),
   ),
   check('Always naming the end of your log', withLog([1, 1, 1, 2, 2, 2]), noRules, [
     ...leader.sends(6, 6),
-    hintIs(4, 2, 's1 has a conflict at index 6, in a term that starts at index 4'),
+    hintFits(6, 2, 's1 has a conflicting entry from term 2 at index 6'),
     ...leader.sends(3, 3),
-    hintIs(1, 1, 's1 has a conflict at index 3, in a term that starts at index 1'),
+    hintFits(3, 1, 's1 has a conflicting entry from term 1 at index 3'),
   ]),
   repairsQuickly(entries(14)),
   check('Expecting a hint in every refusal', withLog([1, 1]), sendRules, [
