@@ -442,6 +442,27 @@ const commits = [
         },
       ),
     ),
+    inC(
+      'Locking for a late prepare',
+      "one commit's last messages arrive again, and then the first ones of the next",
+      {
+        filters: [
+          { to: 'g2', window: [0, PERIOD], then: { kind: 'duplicate', copies: 1, spread: 20 * PERIOD } },
+          {
+            to: 'g2',
+            window: [5 * PERIOD, 5.6 * PERIOD],
+            then: { kind: 'duplicate', copies: 1, spread: LATER * PERIOD },
+          },
+        ],
+      },
+      (s) => {
+        s.commit('c1', ...both);
+        s.wait(5);
+        s.commit('c1', ...both);
+        awaitCopies(s);
+        readEach(s, 'b/x');
+      },
+    ),
   ]),
 ];
 

@@ -284,6 +284,7 @@ export const bigtable = [
       reboots,
       c.runs('t1', get('a'), put('a', 'x'), get('a')),
     ]),
+    tablet('Reading a row', (c) => [loads, c.runs('t1', put('a', '__proto__'), put('a', ''), get('a'))]),
   ]),
   ...lessonStep('C4', 'Flush', 'tablet-server.ts', [
     // The specification lets a server wait until it has three memtables' worth.
@@ -343,6 +344,14 @@ export const bigtable = [
       c.runs('t1', put('a', 'y'), put('a', 'z')),
       reboots,
     ]),
+    tablet(
+      'Writing a table',
+      (c) => [
+        loads,
+        ...['', ':', '/'].map((it) => c.runs('t1', put(`a${it}b`, 'c'), put('a', `b${it}c`), get(`a${it}b`), get('a'))),
+      ],
+      flushing,
+    ),
   ]),
   ...lessonStep('C5', 'Merge', 'tablet-server.ts', [
     ...[6, 8].map((count) =>
@@ -536,6 +545,36 @@ export const bigtable = [
       ],
       splitting,
     ),
+    // t1 loses its lock during a split, or crashes between the table and the manifest.
+    tablet(
+      'The path of a split',
+      (c) => [
+        loads,
+        holdReplies,
+        c.asks('t1', split),
+        pause('t1'),
+        wait(8),
+        resume('t1'),
+        wait(5),
+        releaseAll,
+        wait(2),
+        c.runs('t1', split),
+      ],
+      { ...splitting, options: { lease: 6 * PERIOD } },
+    ),
+    tablet(
+      'The path of a split',
+      (c) => [
+        loads,
+        c.runs('t1', put('z', 'x')),
+        c.asks('t1', split),
+        crashAfter('t1', 1),
+        wait(2),
+        reboots,
+        c.runs('t1', split, get('a')),
+      ],
+      splitting,
+    ),
   ]),
   ...lessonStep('D2', 'Adopt', 'splitting-server.ts', [
     tablet(
@@ -588,6 +627,32 @@ export const bigtable = [
         wait(1),
         c.runs('t2', remove('z'), compact, put('z', 'y')),
         reboot('t2'),
+        adopts,
+        wait(1),
+        c.runs('t2', get('z')),
+      ],
+      twoTablets,
+    ),
+    tablet(
+      'The first manifest',
+      (c) => [
+        loads,
+        c.runs('t1', put('z', 'x')),
+        c.asks('t1', remove('z'), split),
+        wait(1.5),
+        c.runs('t1', split),
+        wait(10),
+        c.runs('t2', get('z')),
+      ],
+      twoTablets,
+    ),
+    tablet(
+      'The first manifest',
+      (c) => [
+        loads,
+        pause('t2'),
+        c.runs('t1', put('z', 'x'), compact, split, compact),
+        resume('t2'),
         adopts,
         wait(1),
         c.runs('t2', get('z')),

@@ -56,6 +56,7 @@ function holds(ids: string, version = 1) {
 interface Setting {
   /** Default: three, of which s1 and s2 have replicas. */
   readonly servers?: number;
+  readonly replicas?: number;
   readonly properties?: readonly AnyProperty[];
   readonly filters?: readonly MessageFilter[];
   /** Whether the lease is long, and the master's clock as fast as it may be. */
@@ -64,10 +65,10 @@ interface Setting {
 
 /** Besides c1, there is a scripted client, p. */
 function system(hint: string, script: Script, setting: Setting = {}) {
-  const { servers = 3, properties = [], filters = [], isMasterFast = false } = setting;
+  const { servers = 3, replicas = 2, properties = [], filters = [], isMasterFast = false } = setting;
   const masterClock = { rate: isMasterFast ? 1 + longLease.drift : 1 };
   const nodes = lab
-    .gfsNodes(lab.gfsOptions(servers, 2, isMasterFast ? longLease : {}))
+    .gfsNodes(lab.gfsOptions(servers, replicas, isMasterFast ? longLease : {}))
     .map((it) => ({ ...it, clock: it.id === 'm' ? masterClock : { offset: START } }));
   const plan = {
     nodes: [...nodes, { id: 'p', role: 'scripted' }],
@@ -555,6 +556,15 @@ export const gfs = [
       { servers: 4 },
     ),
     system('Reusing a version', secondRepair([]), { servers: 4 }),
+    system(
+      'Choosing the members',
+      [
+        appends('a'),
+        crash('s2'),
+        never(sent({ type: 'newVersion' }), 'm announced a new version, although too few chunkservers are alive.', 8),
+      ],
+      { replicas: 3 },
+    ),
   ]),
   ...lessonStep('B8', 'Resume', 'master.ts', [
     ...['s2', 's1'].map((member) => system('Granting the lease', [firstAppend(), replaces(member), appends('b')])),
