@@ -32,11 +32,11 @@ export class Server extends Node<Message, Request, Output, Options> {
   /** Call this from onRequest for any request that is neither a command nor a read. */
   answerOperator(request: OperatorRequest): void {
     if (request.type === 'transfer') todo('B1: what must stop, what must the successor have, and when do you give up?');
-    if (request.type === 'reconfigure') todo('D2: append the joint configuration. Who appends the next one, and when?');
+    if (request.type === 'reconfigure') todo('D2: is it valid, who must catch up, and what does the joint entry hold?');
     todo('A4: call this from onRequest. Are you the leader, is the change valid, and may you make it now?');
   }
 
-  /** Call this for a change that you have accepted. */
+  /** In step A5, call this for a change that you have accepted. */
   makeChange(change: Change): void {
     if (change.type === 'promote') todo('A6: how do you know that the learner is running and has caught up?');
     todo('A5: append the new configuration. Who needs heartbeats now, and when may you answer?');
@@ -59,9 +59,19 @@ export class Server extends Node<Message, Request, Output, Options> {
     return todo('C2: did your latest configuration remove you from the voters, and might it be uncommitted?');
   }
 
-  /** In part C, call this before you look at a candidate's term. If you did step D3 of lab 05, extend that instead. */
+  /** In part C, call this before you look at a candidate's term. Delete it if your lab 05 already does this. */
   ignoresVoteRequest(_request: RequestVote): boolean {
-    return todo('C3: stick with a live leader, except in a transfer. As leader, step down if no quorum replies.');
+    return todo('C3: stick with a live leader, except in a transfer. How long does a heartbeat count?');
+  }
+
+  /** In step C4, call this regularly while you lead. Delete it if your lab 05 already does this. */
+  stepDownIfCutOff(): void {
+    todo('C4: who has replied since the last check, and are they a quorum?');
+  }
+
+  /** In step D3, call this when you are the leader and your joint configuration is committed. */
+  leaveJointConfiguration(): void {
+    todo('D3: which configuration follows a joint one, and when do you answer the operator?');
   }
 
   /** In part E, call this when you take a snapshot. */
