@@ -247,20 +247,20 @@ const takeCommands = lessonStep('A3', 'Take commands', 'server.ts', [
     [raft.leaderAppendOnly],
     [...raft.wins(2), ...tries('s1', put('ann', 7, 'a'))],
   ),
-  // Until A4, only a vote request shows how long a leader's log is. A third entry could be the no-op of C3.
-  check('Appending', withLog([]), noRules, [
-    ...raft.wins(1),
+  // Until A4, only a vote request shows how long a leader's log is. A fifth entry could be the no-op of C3.
+  check('Appending', withLog([1, 1]), noRules, [
+    ...raft.wins(2),
     ...burst(2),
     never(output('s1'), MOMENT, 'The leader s1 has the only copy of two commands, so it should output nothing yet.'),
-    ...says('p1', raft.heartbeat(2)),
+    ...says('p1', raft.heartbeat(3)),
     expect(
       sent({
         from: 's1',
         type: 'requestVote',
-        where: whereMessage((it) => it.lastLogIndex === 2 || it.lastLogIndex === 3),
+        where: whereMessage((it) => it.lastLogIndex === 4 || it.lastLogIndex === 5),
       }),
       PATIENCE,
-      's1 received two commands as leader, but its next `requestVote` did not show a log with one entry for each.',
+      's1 received two commands as leader, but its next `requestVote` did not show one new entry for each.',
     ),
   ]),
 ]);
@@ -344,6 +344,15 @@ const trackFollowers = lessonStep('A5', 'Track each follower', 'server.ts', [
     isElected('s1'),
     ask('s1', annPuts),
     expect(acknowledges('s3', 3), REPAIR, 's3 started with an empty log, but s1 did not go back and fill it.'),
+  ]),
+  check('Continuing at once', cluster(2, { maxEntries: 1 }), noRules, [
+    ...leads,
+    ...burst(2),
+    expect(
+      sendsCommandOf('c2'),
+      MOMENT,
+      's2 acknowledged the first of two entries, but s1 did not send the last one at once.',
+    ),
   ]),
   check('Continuing at once', servers([{ term: 1, log: entries(8), maxEntries: 1 }, {}]), noRules, [
     isElected('s1'),
@@ -709,6 +718,17 @@ const reads = lessonStep('C3', 'Read', 'server.ts', [
       ...readsInherited('1'),
     ]),
   ),
+  check('From a read to its reply', cluster(2), noRules, [
+    isElected('s1'),
+    ask('s1', cyReads),
+    wait(PATIENCE),
+    ask('s1', deeReads),
+    never(
+      raft.replies('s1', cyReads),
+      MOMENT,
+      's1 held cy’s read until another read arrived, long after its first commit.',
+    ),
+  ]),
   // s2 catches up one entry at a time, so from C4 on it confirms the read before the no-op is committed.
   check('Reading before your own first commit', servers([{ maxEntries: 1 }, {}], 1), noRules, [
     ...leader.sends(0, 2, 1),

@@ -713,12 +713,11 @@ const startReconfiguring = lessonStep('D2', 'Reconfigure', 'server.ts', [
     ...learnersAreReady,
     ...requests('s1', reconfigure(1, 's1 s3'), 2 * INTERVAL),
   ]),
-  check(
-    'Treating the joint entry as the end',
-    inJoint,
-    [raft.changeAsAsked, raft.learnersAsAsked, ...answerRules],
-    [...takesOffice, ...requests('s1', remove(1, 's3'))],
-  ),
+  check('Treating the joint entry as the end', machines('s1 s2 p1 p2', configuration('s1 s2 p1')), jointRules, [
+    ...leaderOf('p1', 1, [change(1, 's1 s2 p1 + s1 s2')])(0, 1, 1),
+    ...takesOffice,
+    ...requests('s1', addLearner(1, 'p2')),
+  ]),
 ]);
 
 const leaveJoint = lessonStep('D3', 'Leave the joint configuration', 'server.ts', [
