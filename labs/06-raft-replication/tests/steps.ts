@@ -97,8 +97,8 @@ const leader = raft.scriptedLeader('p1', 3, leaderLog);
 const ofLeader = raft.messagesOf(3, leaderLog);
 const annPuts = put('ann', 1, 'a');
 const bobPuts = put('bob', 1, 'b');
-/** The clients c1, c2, … each send s1 a command, all at the same instant. */
-const burst = (count: number): Step[] => times(count, (nth) => [ask('s1', put(`c${nth}`, 1, 'c'))]);
+/** The clients c1, c2, … each send s1 a command, in this order and well within one round trip. */
+const burst = (count: number): Step[] => times(count, (nth) => [wait(0.1), ask('s1', put(`c${nth}`, 1, 'c'))]);
 
 const sendsCommandOf = (client: string, to = 's2'): Watch => ({
   kind: 'sent',

@@ -338,7 +338,7 @@ const promoteLearner = lessonStep('A6', 'Promote', 'server.ts', [
   ]),
   check('While you wait, and when you give up', withLearner, orderRules, [
     ...learnerDies,
-    ask('s1', promote(1, 's3')),
+    ...requests('s1', promote(1, 's3'), 1),
     ...serves('s1', 'bob'),
     hold({ from: 's2' }),
     ask('s1', addLearner(2, 's4')),
@@ -511,7 +511,7 @@ const removeYourself = lessonStep('C1', 'Remove yourself', 'server.ts', [
     [raft.statusAgrees, raft.oneVotePerTerm],
     [
       ...takesOffice,
-      ask('s1', leaves),
+      ...requests('s1', leaves, 1),
       ask('s1', bobPuts),
       stepsDown('s1 was asked to remove itself just before a command'),
       hold({ from: 's1' }),
