@@ -88,6 +88,11 @@ test('a student finishes lab 00, reloading midway, and `class` gives the zip the
   await page.locator('.cm-completionInfo', { hasText: 'up to the application' }).waitFor();
   await page.keyboard.type("ut({ type: 'answered', id: message.id, ticket: message.tiket });");
   expect(await page.locator('.cm-lintRange-error', { hasText: /^tiket$/ }).textContent()).toBe('tiket');
+  await page.locator('.cm-line', { hasText: 'tiket' }).getByText('output', { exact: true }).click();
+  await page.mouse.move(0, 0); // so that only the key can show the description
+  await page.keyboard.press('Control+Shift+Space');
+  await page.locator('.cm-tooltip-hover', { hasText: 'output(value: Output): void' }).waitFor();
+  await page.keyboard.press('Escape');
   expect(await grade(page)).toContain('output.ticket is missing');
   await result(page).getByText('Fix this type error first').waitFor();
   await typeOver(page, 'tiket', "this.output({ type: 'answered', id: message.id, ticket: message.ticket });");

@@ -100,8 +100,13 @@ function eventList(player: Player, { events, latest }: Frame) {
   const item = ({ n, step, text }: FrameEvent) => {
     const [, label = '', rest = text] = /^(#\d+(?: [\d.]+ ms)?)(.*)$/s.exec(text) ?? [];
     const current = n === latest?.n && !isClockRunning;
+    const rewind = ({ currentTarget }: Event) => {
+      // The event is about to be the last one, and the end of the list is at 0.
+      (currentTarget as Element).closest('.log')?.scrollTo(0, 0);
+      player.go({ kind: 'seek', step });
+    };
     return html`<li class=${classMap({ current, idle: current && addsLatest === true })}><button type="button"
-      title=${text} @click=${() => player.go({ kind: 'seek', step })}><i>${label}</i>${rest}</button></li>`;
+      title=${text} @click=${rewind}><i>${label}</i>${rest}</button></li>`;
   };
   return html`<div class=${classMap({ log: true, paused: !isClockRunning })}>
     <ul class="events">${repeat(shown, ({ n }) => n, item)}</ul>
