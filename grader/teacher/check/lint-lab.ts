@@ -81,8 +81,9 @@ function unknownUses(lab: string, lesson: string): string[] {
       .filter((name) => unknown.includes(name))
       .map(
         (name) =>
-          `labs/${lab}/README.md: step ${id} uses \`${name}\`, which the lab does not declare. List the \`type\` of a ` +
-          'message, request or output, a type that messages.ts exports, or a path such as `this.storage.get`.',
+          `labs/${lab}/README.md: step ${id} uses \`${name}\`, which the lab does not declare. ` +
+          'List the `type` of a message, request or output, a type that messages.ts exports, ' +
+          'or a path such as `this.storage.get`.',
       ),
   );
 }

@@ -20,6 +20,8 @@ export interface Types {
   describe(file: string, at: number, completion?: string): Promise<Description>;
 }
 
+const KEYS = 'Control+Shift+Space describes a name. To leave the editor, press Escape and then Tab.';
+
 const colours = HighlightStyle.define([
   { tag: [tags.keyword, tags.self, tags.bool, tags.null], color: 'var(--code-keyword)' },
   { tag: [tags.string, tags.regexp], color: 'var(--code-string)' },
@@ -93,12 +95,16 @@ export class Editor {
         EditorView.lineWrapping,
         EditorState.readOnly.of(isReadOnly),
         EditorView.contentAttributes.of({
-          'aria-label': `${file}. Control+Shift+Space describes a name. To leave the editor, press Escape and then Tab.`,
+          'aria-label': `${file}. ${KEYS}`,
           tabindex: '0',
         }),
         EditorView.updateListener.of(({ docChanged, state }) => docChanged && this.onEdit(file, state.doc.toString())),
         linter(({ state }) => this.diagnosticsIn(file, state), { delay: 500 }),
-        autocompletion({ override: [(context) => this.completionsIn(file, context)] }),
+        autocompletion({
+          override: [(context) => this.completionsIn(file, context)],
+          // Below the list. Without room at its side, CodeMirror would put the description over the other completions.
+          positionInfo: () => ({ style: 'position: static' }),
+        }),
         hoverTooltip((_, at) => this.tooltipAt(file, at)),
       ],
     });

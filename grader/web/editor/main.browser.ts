@@ -120,8 +120,9 @@ async function askTypes<Schema extends TSchema>(
   schema: Schema,
   otherwise: Static<Schema>,
 ): Promise<Static<Schema>> {
-  // It is a large download that no verdict needs, so it waits for the first edit.
-  return files === skeleton ? otherwise : workers.askTypes(files, question, schema).catch(() => otherwise);
+  // It is a large download that no verdict needs, so it waits for the first edit, hover or completion.
+  if (files === skeleton && question.kind === 'diagnose') return otherwise;
+  return workers.askTypes(files, question, schema).catch(() => otherwise);
 }
 
 function diagnose(files: Files): Promise<Found> {
