@@ -24,7 +24,11 @@ export const isWaiting = ({ lesson }: Pick<GradeReport, 'lesson'>, part: string)
  * "3 of 6 steps done", for the required parts or the bonus parts; undefined unless they are being written. It takes the
  * place of the points, because a step that is done right can still cost points until the next one is done.
  */
-export function stepsDone(report: Pick<GradeReport, 'lesson'>, isBonus: boolean): string | undefined {
+export function stepsDone(
+  report: Partial<Pick<GradeReport, 'lesson' | 'problems'>>,
+  isBonus: boolean,
+): string | undefined {
+  if (report.problems?.length) return undefined; // the steps in a file that cannot run have not been checked
   const steps = report.lesson?.steps.filter(({ bonus }) => bonus === isBonus) ?? [];
   const done = steps.filter(({ isDone }) => isDone);
   // Nobody has to start a bonus part.
