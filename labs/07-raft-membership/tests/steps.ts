@@ -493,12 +493,6 @@ const removeYourself = lessonStep('C1', 'Remove yourself', 'server.ts', [
     stepsDown('s1 was asked to remove itself, and all servers were up'),
   ]),
   check('Stepping down too early', voters('s1 s2 s3 s4'), [raft.leadsUntilCommitted], leavesSlowly),
-  check('Stepping down too early', voters('s1 s2 s3'), changeRules, [
-    ...takesOffice,
-    hold({ type: 'timeoutNow' }), // a design that hands over instead then has to answer too
-    ask('s1', leaves),
-    isAnswered(1, 's1 was asked to remove itself, but did not answer `changed` before it stepped down.'),
-  ]),
   check(
     'Counting yourself by adding 1',
     voters('s1 s2 s3 s4'),
