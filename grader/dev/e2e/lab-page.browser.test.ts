@@ -114,6 +114,10 @@ test('a student finishes lab 00, reloading midway, and `class` gives the zip the
   ]);
   await page.getByRole('button', { name: 'Run the test lost-ask' }).click();
   await result(page).getByText('The test lost-ask fails').waitFor();
+  await page.getByRole('link', { name: 'Previous step' }).click();
+  await result(page).getByText('A1 works').waitFor();
+  await result(page).getByRole('link', { name: 'Next' }).click();
+  await result(page).getByRole('button', { name: 'Grade everything' }).waitFor();
 
   const mistake = 'Setting the timer only once';
   const { 'client.ts': client = '' } = handInFiles(LAB, { kind: 'mistake', id: `B1: ${mistake}` });

@@ -104,3 +104,12 @@ test.each([
   const step = { mistakes: [{ title: 'slip' }], hints: [{ title: 'a' }, { title: 'b' }] };
   expect(hintsOfStep(step, about).map(({ title }) => title)).toEqual(titles.split(' '));
 });
+
+test('whatever is commented out is left out, but code may show a comment', () => {
+  const code = 'Write `<!--` and `-->`.\n\n```html\n<!-- shown -->\n```';
+  const lesson = `## Part A · Ask\n\n### A1 · Ask\n\n${code}\n\n`;
+  const hint = '<details>\n<summary>Hint: Old</summary>\n\n```\nold\n```\n\n</details>';
+  const parsed = parseLesson(`${lesson}<!--\n${hint}\n\n## Part B · Old\n<!-- page: Old. -->\n-->\n`, 'page');
+  expect(parsed).toEqual(parseLesson(lesson, 'page'));
+  expect(parsed.steps[0]?.text).toBe(code);
+});

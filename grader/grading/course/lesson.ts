@@ -55,13 +55,18 @@ export function lessonFor(markdown: string, reader: Reader): string {
     .replace(passages.page, reader === 'page' ? '$1$2$3' : '');
 }
 
-/** Accepts any string. A lesson without parts is all introduction. */
+/** The group matches a code block or a code span, in which `<!--` is only text. */
+const codeOrComment = /(^ *```[^`\n]*\n.*?^ *```|`[^`\n]+`)|^<!--(?:(?!-->).)*-->\n|<!--.*?-->/gms;
+
+/** Accepts any string. A lesson without parts is all introduction. Whatever is commented out is left out. */
 export function parseLesson(markdown: string, reader: Reader): Lesson {
   const parts: PartText[] = [];
   const steps: StepText[] = [];
   let introduction = '';
   let ending = '';
-  for (const section of splitAt('## ', lessonFor(markdown, reader))) {
+  // A comment must go before the text is split, because a piece of it would look like ordinary text.
+  const visible = lessonFor(markdown, reader).replace(codeOrComment, '$1');
+  for (const section of splitAt('## ', visible)) {
     const [, id, title = '', body = ''] = /^## Part ([A-Z])\b[ ★·:]*([^\n]*)(.*)/s.exec(section) ?? [];
     if (id !== undefined) {
       const pieces = splitAt('### ', body);

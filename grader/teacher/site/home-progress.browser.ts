@@ -41,6 +41,7 @@ function progressOf(lab: ListedLab) {
   if (lab.summary === undefined) return 'Not graded yet';
   const { done, of, isFinished, next } = lab.summary;
   if (isFinished) return html`<b>Finished</b>`;
+  if (of === 0) return 'Not finished yet'; // its lesson has no steps
   const link = html` · <a href=${hrefOf(lab)} aria-label="Next: ${next} of ${labName(lab.id)}">Next: ${next}</a>`;
   const rest = done === of ? ', but not all tests pass' : next === undefined ? nothing : link;
   return html`<progress aria-hidden="true" value=${done} max=${of}></progress> ${done} of ${of} steps${rest}`;

@@ -8,7 +8,7 @@ import type { LessonData, StepData } from '../../web/lab/lesson-data.ts';
 import { highlighted } from './blocks.ts';
 import { type Declaration, declarationsOf } from './declarations.ts';
 import { render } from './markdown.ts';
-import { bodyOf, type Handout, type LabMention, notesOnPart } from './pages.ts';
+import { bodyOf, type Handout, handoutText, type LabMention, notesOnPart } from './pages.ts';
 import type { Surroundings } from './rendering.ts';
 
 /** The lesson with the passages of both readers, for checking its links and images. Lines keep their numbers. */
@@ -26,16 +26,21 @@ export function lessonData(
   const { root } = around;
   const { introduction, parts, steps, ending } = parseLesson(handout.text, reader);
   const whole = lessonFor(handout.text, reader);
+  const rendered = render({ ...handout, text: whole }, around);
+  if (steps.length === 0) {
+    // It is only ever shown whole, so its sections stay in the author's order.
+    const html = handoutText({ ...handout, ...rendered }, mentions);
+    return { reader, introduction: html, parts: [], steps: [], ending: '' };
+  }
   // A link may be defined in another piece than the one that uses it.
   const definitions = (whole.match(/^\[[^\]\n]+\]: +\S+$/gm) ?? []).join('\n');
   const htmlOf = (text: string) => bodyOf(render({ ...handout, text: `${text}\n\n${definitions}` }, around)).join('');
   const hintOf = ({ title, text }: StepHint) => ({ title, html: htmlOf(text) });
-  const { headings } = render({ ...handout, text: whole }, around);
   const headingOf = (level: number, start: string) =>
-    headings.find((it) => it.level === level && it.text.startsWith(start)) ?? { id: start, text: start };
+    rendered.headings.find((it) => it.level === level && it.text.startsWith(start)) ?? { id: start, text: start };
   const isBonus = (part: string) => headingOf(2, `Part ${part}`).text.includes('★');
 
-  const todos = steps.length === 0 ? [] : skeletonTodos(lab, root);
+  const todos = skeletonTodos(lab, root);
   const stepOf = ({ id, title, text, uses, mistakes, hints }: StepText): StepData => {
     const file = todos.find(({ step }) => step === id)?.file;
     return {
@@ -57,6 +62,8 @@ export function lessonData(
       title: `Part ${part.id}${isBonus(part.id) ? ' ★' : ''} · ${part.title}`,
       anchor: headingOf(2, `Part ${part.id}`).id,
       html: htmlOf(part.introduction),
+      isBonus: isBonus(part.id),
+      isAssigned: handout.parts?.includes(part.id) ?? true,
       notes: notesOnPart(handout, part.id, mentions),
     })),
     steps: steps.map(stepOf),

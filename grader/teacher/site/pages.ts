@@ -202,7 +202,7 @@ export function notesOnPart(handout: Handout, part: string, mentions: readonly L
 }
 
 /** Each part of the lab links back to the sections that mention it. */
-export function handoutText(handout: Page<Handout>, mentions: readonly LabMention[]): string {
+export function handoutText(handout: Handout & Rendered, mentions: readonly LabMention[]): string {
   const main = bodyOf(handout).map((html) => {
     const part = /^<h\d[^>]*>Part ([A-Z])\b/.exec(html)?.[1];
     return part === undefined ? html : `<span id="part-${part}"></span>${html}${notesOnPart(handout, part, mentions)}`;

@@ -96,6 +96,27 @@ test.each([
   expect(await build(courseWith(text).root)).toMatchObject(accepted);
 });
 
+describe('a lesson gives nothing away when it is split into steps', () => {
+  const lab = 'labs/04-single-decree-paxos';
+  const secrets = '<details>\n<summary>Hint: SECRET</summary>\n\nSECRET\n\n</details>\n\n## Part B · SECRET\n\nSECRET';
+  const buildWith = (text: string) => {
+    const { root } = courseWith('', {
+      [`${lab}/README.md`]: `# Paxos\n\n## Part A · Acceptor\n\n### A1 · Promise\n\n${text}\n`,
+      ...Object.fromEntries(['acceptor', 'proposer', 'learner'].map((name) => [`${lab}/${name}.ts`, ''])),
+    });
+    return build(root);
+  };
+
+  test('a comment is left out', async () => {
+    expect(await buildWith(`<!--\n${secrets}\n-->`)).toMatchObject(accepted);
+    expect((await buildWith(secrets)).showing).toContain(`${lab}-lesson.json`);
+  });
+
+  test.each(['instructor', 'answer'])(':::%s is refused', async (name) => {
+    expect(await buildWith(`:::${name}\n${secrets}\n:::`)).toEqual(refused('Only chapters have directives'));
+  });
+});
+
 describe('a secret file is refused, however its path is written', () => {
   const snippet = (path: string) => `::snippet ${path} "SECRET"`;
   test.each([

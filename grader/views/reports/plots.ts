@@ -104,8 +104,9 @@ function boxPlot(rows: readonly Row[]): Plot {
   const isCutOff = rows.some(({ found, cutOff }) => found.max >= cutOff);
   return {
     caption:
-      'A box reaches from the 5th to the 90th percentile, with a mark at the median and a line to the 99th. The axis ' +
-      `is logarithmic.${isCutOff ? ' “>” means that runs were stopped, so the true value is greater.' : ''}`,
+      'A box extends from the 5th to the 90th percentile, with a mark at the median and a line to the 99th. The axis ' +
+      'is logarithmic, and an arrow means that the values continue past its end.' +
+      (isCutOff ? ' “>” means that runs were stopped, so the true value is greater.' : ''),
     statistic: 'median',
     ticks: powersOfTen.filter((it) => start <= it && it <= end).map((it) => ({ at: placeOf(it), text: count(it) })),
     pairs: rows.map(({ name, runs, found, published, cutOff }) => ({

@@ -17,10 +17,11 @@ import { ReportView } from '../report/report-view.browser.ts';
 import { prose } from '../report/words.browser.ts';
 import type { LessonCommand } from './commands.ts';
 import { addressOf, Lesson } from './lesson.browser.ts';
-import { type LessonData, OVERVIEW, type StepData, WHOLE } from './lesson-data.ts';
+import { type LessonData, OVERVIEW, WHOLE } from './lesson-data.ts';
 import { LessonText } from './lesson-text.browser.ts';
 import type { Files, LabPageData, Outcome, Request, TestsDone } from './page-data.ts';
 import { failedBeforeIn, type LessonProgress, progressAfter } from './progress.ts';
+import type { Results } from './step-result.browser.ts';
 
 export interface Place {
   readonly file: string;
@@ -75,6 +76,7 @@ export class LabPage {
   /** The failure or test to show once the grading in progress has ended. */
   private queued: string | undefined;
   private request: Request = {};
+  private askedByLesson: Results['asked'];
   private failedBefore: Request['failedBefore'];
   private report: GradeReport | undefined;
   /** Why the last grading gave no report. */
@@ -128,15 +130,18 @@ export class LabPage {
         progress: this.progress,
         report: this.report,
         failure: this.failure,
-        isStale: this.grading !== undefined || this.staleness !== undefined,
+        isStale: this.staleness !== undefined,
+        isGrading: this.grading !== undefined,
+        asked: this.askedByLesson,
       }),
       hintsFor: (topic) => this.hintsFor(topic),
       achievementOf: (part) =>
         this.data.manifest.parts.find(({ id }) => id === part && this.progress.done.includes(id))?.achievement,
       nextLab: () => this.finishedCard(),
+      gradeEverything: () => void this.gradeAndShow(),
       reveal: () => this.panes.show('lesson'),
-      onScreen: (screen, shown) => {
-        if (shown !== undefined) this.turnToCode(shown);
+      onScreen: (screen) => {
+        this.turnToCode();
         this.workspace.onStep?.(screen);
       },
     });
@@ -220,6 +225,7 @@ export class LabPage {
   choose(topic: string): void {
     this.panes.show('results');
     this.reportView.choose(topic);
+    this.reportView.cards.find(({ id }) => id === topic)?.showRun?.();
   }
 
   /** The program has changed since it was last graded. */
@@ -271,6 +277,7 @@ export class LabPage {
       await this.grade(request);
       return this.panes.show('results');
     }
+    this.askedByLesson = { test: request.test, screen: this.lesson?.screen };
     const report = await this.grade(request);
     const card = report && this.reportView.cards[0];
     if (card?.showRun !== undefined) {
@@ -278,12 +285,14 @@ export class LabPage {
       this.panes.prepare('run');
     }
     // Only the results have the tables and plots of a measurement.
-    const isMeasured = report?.tests.some(({ measured }) => measured?.length);
+    const isMeasured = report?.tests.some(({ measured, table }) => measured?.length || table);
     if (this.lesson?.card === undefined || isMeasured) this.panes.show('results');
   }
 
-  /** Opens the step's file, at its todo if that is still there. */
-  private turnToCode({ id, file: usual }: StepData): void {
+  /** Opens the file of the step that the lesson shows, if any, at its todo if that is still there. */
+  turnToCode(): void {
+    if (this.lesson?.step === undefined) return;
+    const { id, file: usual } = this.lesson.step;
     const file = this.report?.nextSteps?.find((it) => it.id === id)?.file ?? usual;
     const todos = stepTodosIn(new Map(Object.entries(this.workspace.files()))).filter(({ step }) => step === id);
     const todo = todos.find((it) => it.file === file) ?? todos[0];

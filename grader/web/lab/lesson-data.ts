@@ -24,6 +24,9 @@ export interface StepData extends Passage {
 export interface PartData extends Passage {
   readonly id: string;
   readonly anchor: string;
+  readonly isBonus: boolean;
+  /** False if the course leaves the part out. */
+  readonly isAssigned: boolean;
   /** HTML: links to the sections of the notes that mention the part; '' for none. */
   readonly notes: string;
 }
@@ -37,7 +40,7 @@ export interface LessonData {
   readonly ending: string;
 }
 
-/** Where a site without an editor has the `LessonData` for the page of `play`. */
+/** Where the student copy's site has the `LessonData` for the page of `play`. */
 export const lessonDataPath = (lab: string): string => `labs/${lab}-lesson.json`;
 
 /** A screen is named by one of these, by the id of a step, or by the id of a part that has no steps. */
@@ -47,6 +50,21 @@ export const WHOLE = 'all';
 
 export const stepsIn = ({ steps }: LessonData, part: string): StepData[] =>
   steps.filter(({ id }) => partOfStep(id) === part);
+
+/** False for a screen of a part that the course leaves out. */
+export const isAssigned = (lesson: LessonData, screen: string): boolean =>
+  lesson.parts.find(({ id }) => id === partOfStep(screen))?.isAssigned ?? true;
+
+/** The ids of the assigned steps that are not `done`. Bonus steps are optional, unless nothing else is assigned. */
+export function stepsLeft(lesson: LessonData, done: readonly string[]): Record<'required' | 'optional', string[]> {
+  const assigned = lesson.parts.filter((part) => part.isAssigned);
+  const isOptional = (part: PartData) => part.isBonus && assigned.some(({ isBonus }) => !isBonus);
+  const leftIn = (part: PartData) => stepsIn(lesson, part.id).flatMap(({ id }) => (done.includes(id) ? [] : id));
+  return {
+    required: assigned.filter((part) => !isOptional(part)).flatMap(leftIn),
+    optional: assigned.filter(isOptional).flatMap(leftIn),
+  };
+}
 
 /** In reading order, without `WHOLE`. Empty for a lesson without steps, which is only ever shown whole. */
 export function screensOf(lesson: LessonData): string[] {

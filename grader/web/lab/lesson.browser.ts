@@ -10,6 +10,7 @@ import { prose, Surface } from '../report/words.browser.ts';
 import {
   anchorIn,
   ENDING,
+  isAssigned,
   type LessonData,
   OVERVIEW,
   type PartData,
@@ -17,6 +18,7 @@ import {
   screenAt,
   screensOf,
   stepsIn,
+  stepsLeft,
   WHOLE,
 } from './lesson-data.ts';
 import type { LessonText } from './lesson-text.browser.ts';
@@ -32,9 +34,10 @@ interface LessonHost {
   achievementOf(part: string): string | undefined;
   /** A template that leads to the next lab, or `nothing` while this one is not finished. */
   nextLab(): unknown;
+  gradeEverything(): void;
   /** Brings the pane to the front. */
   reveal(): void;
-  onScreen(screen: string, step: StepData | undefined): void;
+  onScreen(screen: string): void;
 }
 
 export const addressOf = (screen: string): string => `#step=${screen}`;
@@ -61,8 +64,9 @@ export class Lesson {
     pane.removeAttribute('tabindex'); // the article scrolls, not the pane
   }
 
+  /** The ids of the steps that the course assigns. */
   get steps(): string[] {
-    return this.data.steps.map(({ id }) => id);
+    return this.data.steps.map(({ id }) => id).filter((id) => isAssigned(this.data, id));
   }
 
   /** Undefined if the screen is not a step. */
@@ -108,7 +112,8 @@ export class Lesson {
 
   /** The item of the report that is shown below the step. */
   get card(): Card | undefined {
-    return this.step && cardFor(this.screen, this.host.results(), this.host.reportView.cards);
+    if (!this.steps.includes(this.screen)) return undefined;
+    return cardFor(this.screen, this.host.results(), this.host.reportView.cards);
   }
 
   draw(): void {
@@ -140,7 +145,7 @@ export class Lesson {
       this.screen = screen;
       this.draw();
       this.article.scrollTo(0, 0);
-      this.host.onScreen(screen, this.step);
+      this.host.onScreen(screen);
     }
     target()?.scrollIntoView();
   }
@@ -169,7 +174,9 @@ export class Lesson {
         ?autofocus=${screen === this.screen}>${this.nameOf(screen)}</a>`;
     const parts = this.data.parts.map((part) => {
       const steps = stepsIn(this.data, part.id);
-      return steps.length === 0 ? link(part.id) : html`<p>${prose(part.title)}</p>${steps.map(({ id }) => link(id))}`;
+      if (steps.length === 0) return link(part.id);
+      const note = part.isAssigned ? nothing : ' (not assigned)';
+      return html`<p>${prose(part.title)}${note}</p>${steps.map(({ id }) => link(id))}`;
     });
     return html`${arrow(this.neighbour(-1), 'Previous step', '←')}
       <button type="button" popovertarget="step-list" title="All steps"><span>${this.nameOf(this.screen)}</span></button>
@@ -182,7 +189,7 @@ export class Lesson {
     const { text } = this.host;
     const ending = html`${text.of(data.ending)}${this.host.nextLab()}`;
     if (screen === WHOLE) return html`${text.of(data.introduction)}${data.parts.map((it) => this.whole(it))}${ending}`;
-    if (screen === ENDING) return html`${this.stepsLeft()}${ending}`;
+    if (screen === ENDING) return html`${this.workLeft()}${ending}`;
     if (screen === OVERVIEW) return html`${text.of(data.introduction)}<p>${this.nextLink('Start')}</p>`;
     const part = data.parts.find(({ id }) => id === partOfStep(screen)) as PartData; // each step is in a part
     if (step === undefined) return html`${this.whole(part)}<p>${this.nextLink('Next')}</p>`;
@@ -192,11 +199,13 @@ export class Lesson {
       ${this.bodyOf(step)}${part.notes && html`<details><summary>Notes</summary>${text.of(part.notes)}</details>`}`;
   }
 
-  private stepsLeft() {
+  private workLeft() {
     const { done } = this.host.results().progress;
-    const left = this.steps.filter((id) => !done.includes(id));
-    if (left.length === 0) return html`<p class="card won">Every step works.</p>`;
-    return html`<p class="card">Steps left:${left.map((id) => html` ${linkTo(id)}`)}</p>`;
+    const { required, optional } = stepsLeft(this.data, done);
+    const links = (steps: string[]) => steps.map((id) => html` ${linkTo(id)}`);
+    const bonus = optional.length === 0 ? nothing : html`<br>Optional, for bonus points:${links(optional)}`;
+    if (required.length === 0) return html`<p class="card won">Every required step works.${bonus}</p>`;
+    return html`<p class="card">Steps left:${links(required)}${bonus}</p>`;
   }
 
   private introductionOf(part: PartData) {
@@ -226,7 +235,9 @@ export class Lesson {
   }
 
   private nextLink(label: string) {
-    return html`<a class="button primary" href=${addressOf(this.neighbour(1) ?? ENDING)}>${label}</a>`;
+    const later = this.screens.slice(this.screens.indexOf(this.screen) + 1);
+    const next = later.find((screen) => isAssigned(this.data, screen));
+    return html`<a class="button primary" href=${addressOf(next ?? ENDING)}>${label}</a>`;
   }
 
   private resultOf(step: StepData, card: Card | undefined, hints: Hints | undefined) {
@@ -235,6 +246,8 @@ export class Lesson {
     const part = partOfStep(step.id);
     return stepResult(step.id, this.host.results(), {
       card,
+      isAssigned: isAssigned(this.data, step.id),
+      gradeEverything: () => this.host.gradeEverything(),
       achievement: stepsIn(this.data, part).at(-1) === step ? this.host.achievementOf(part) : undefined,
       printed: reportView.printed(),
       hintButton: hints && reportView.hints.button(hints, showHint),

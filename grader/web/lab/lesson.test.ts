@@ -4,7 +4,7 @@ import type { Asked } from '../../grading/judge/api.ts';
 import { gradeLocally } from '../../grading/judge/workers/grade-locally.ts';
 import { type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
 import { commandIn, labelOf } from './commands.ts';
-import { type LessonData, screenAt } from './lesson-data.ts';
+import { isAssigned, type LessonData, screenAt, stepsLeft } from './lesson-data.ts';
 import { failedBeforeIn, type LessonProgress, progressAfter } from './progress.ts';
 
 const lab = '00-warm-up';
@@ -34,6 +34,12 @@ test('a part that was not graded, or does not compile, keeps its ticks', async (
   expect(await after(everything, { kind: 'skeleton' }, { part: 'C' })).toBe('A A1 B B1 B2 D D1 D2 → C1');
   expect(await after(everything, { kind: 'skeleton' }, { test: 'hello' })).toContain('A A1 B');
   expect(await after({ done: ['A1', 'A'] }, { kind: 'skeleton' }, {}, '(')).toBe('A A1 → B1');
+});
+
+test('a step that is not assigned is never next', async () => {
+  const report = await reportOn({ kind: 'before-step', id: 'B1' });
+  expect(progressAfter({ done: [] }, report, ['A1', 'C1']).next).toBe('C1');
+  expect(progressAfter({ done: [] }, report, ['A1']).next).toBeUndefined();
 });
 
 test('quick runs retry the seeds that have failed', async () => {
@@ -69,7 +75,7 @@ const piece = (id: string) => ({ id, title: '', anchor: `${id.toLowerCase()}--ti
 const lesson: LessonData = {
   reader: 'page',
   introduction: '<h2 id="résumé">',
-  parts: ['A', 'B'].map((id) => ({ ...piece(id), notes: '' })),
+  parts: ['A', 'B'].map((id) => ({ ...piece(id), notes: '', isBonus: false, isAssigned: true })),
   steps: ['A1', 'A2'].map((id) => ({ ...piece(id), file: undefined, uses: '', mistakes: [], hints: [] })),
   ending: '<h2 id="done">',
 };
@@ -88,4 +94,15 @@ test.each([
 ])('#%s leads to the screen %s, unless the lesson has no steps', (fragment, screen) => {
   expect(screenAt(lesson, fragment)).toBe(screen);
   expect(screenAt({ ...lesson, steps: [] }, fragment)).toBe('all');
+});
+
+test('only assigned steps are left to do, and bonus steps are optional unless there are no others', () => {
+  const assigning = (parts: string): LessonData => ({
+    ...lesson,
+    parts: [...'ABCD'].map((id) => ({ ...piece(id), notes: '', isBonus: id === 'D', isAssigned: parts.includes(id) })),
+    steps: steps.map((id) => ({ ...piece(id), file: undefined, uses: '', mistakes: [], hints: [] })),
+  });
+  expect(stepsLeft(assigning('ABD'), ['A1', 'B1', 'D1'])).toEqual({ required: ['B2'], optional: ['D2'] });
+  expect(stepsLeft(assigning('D'), [])).toEqual({ required: ['D1', 'D2'], optional: [] });
+  expect(['B2', 'C', 'C1', 'end'].filter((it) => isAssigned(assigning('AB'), it))).toEqual(['B2', 'end']);
 });

@@ -79,13 +79,15 @@ async function onEvent(event: ServerEvent): Promise<void> {
   if (isEdit) page.markStale();
   files = event.files;
   showCode(shown.file === undefined ? {} : { file: shown.file });
+  if (!isEdit) page.turnToCode(); // the lesson may have arrived first
   page.playground?.setProgram(event.program);
   const show = topic;
   topic = undefined;
   const report = await page.grade(show === undefined ? {} : { part: wanted.part, test: wanted.test, show });
-  if (report !== undefined && show !== undefined) page.choose(show);
   await lessonLoaded;
   if (isEdit || wanted.step === undefined) page.resume();
+  // This comes last, because turning to a step may hide the run.
+  if (report !== undefined && show !== undefined) page.choose(show);
 }
 
 let server: EventSource | undefined;
@@ -114,7 +116,24 @@ function followWhileVisible(): void {
 document.addEventListener('visibilitychange', followWhileVisible);
 followWhileVisible();
 
+/** The lesson overwrites the fragment with its step, so the tab remembers what a reload should play. */
+const PLAYING = `${location.pathname} playing`;
+
+function playedBeforeReload(): Fragment | undefined {
+  try {
+    return JSON.parse(sessionStorage.getItem(PLAYING) ?? 'null') ?? undefined;
+  } catch {
+    return undefined; // storage is unavailable
+  }
+}
+
+const toPlay = wanted.step === undefined ? wanted : playedBeforeReload();
+addEventListener('pagehide', () => {
+  const isPlaying = page.panes.selected.includes('playground');
+  sessionStorage.setItem(PLAYING, JSON.stringify(isPlaying ? (toPlay ?? {}) : null));
+});
+
 const { run } = data;
 if (run !== undefined) page.play((playground) => playground.openRun(run));
 else if (topic !== undefined) page.panes.show('results');
-else if (wanted.step === undefined) page.play((playground) => playground.start(wanted));
+else if (toPlay !== undefined) page.play((playground) => playground.start(toPlay));

@@ -12,7 +12,7 @@ export interface LessonProgress {
   readonly next?: string | undefined;
 }
 
-/** `steps`: the ids of the lesson's steps. A part that the report says nothing about keeps its ticks. */
+/** `steps`: the ids of the assigned steps. A part that the report says nothing about keeps its ticks. */
 export function progressAfter(before: LessonProgress, report: GradeReport, steps: readonly string[]): LessonProgress {
   if (report.asked.test !== null) return before;
   let { done } = before;
@@ -21,7 +21,8 @@ export function progressAfter(before: LessonProgress, report: GradeReport, steps
     if (now !== undefined) done = [...done.filter((id) => partOfStep(id) !== part.id), ...now];
   }
   // A report skips the steps of a file that does not compile.
-  const reported = report.problems.length === 0 ? report.nextSteps?.[0]?.id : undefined;
+  const reported =
+    report.problems.length === 0 ? report.nextSteps?.find(({ id }) => steps.includes(id))?.id : undefined;
   return { done, next: reported ?? steps.find((id) => !done.includes(id)) };
 }
 

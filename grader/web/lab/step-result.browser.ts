@@ -4,6 +4,7 @@ import { partOfStep } from '../../grading/course/lesson-steps.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
 import { nextStepOf } from '../../views/reports/next-step.ts';
 import type { Card } from '../report/report-view.browser.ts';
+import { prose } from '../report/words.browser.ts';
 import type { LessonProgress } from './progress.ts';
 
 /** What the page knows about the program. */
@@ -12,8 +13,11 @@ export interface Results {
   readonly report: GradeReport | undefined;
   /** Why the last grading gave no report. */
   readonly failure: string | undefined;
-  /** The program has changed since the report, or is being graded. */
+  /** The program or the tests have changed since the report. */
   readonly isStale: boolean;
+  readonly isGrading: boolean;
+  /** The single test that a button in the lesson last asked for, and the screen that has the button. */
+  readonly asked: { readonly test: string; readonly screen: string | undefined } | undefined;
 }
 
 type StepState = 'done' | 'failed' | 'next' | 'to do';
@@ -30,10 +34,11 @@ export const tickOf = (state: StepState) =>
   html`<span class="step-tick" role="img" data-state=${state} aria-label="${state}:"></span>`;
 
 /** The item of the report that the reader of this step must see, if any. */
-export function cardFor(step: string, { report }: Results, cards: readonly Card[]): Card | undefined {
+export function cardFor(step: string, { report, asked }: Results, cards: readonly Card[]): Card | undefined {
   const [first] = cards;
   if (report === undefined) return undefined;
-  if (report.asked.test !== null || first?.topic?.kind === 'problems') return first;
+  if (first?.topic?.kind === 'problems') return first;
+  if (report.asked.test !== null) return asked?.test === report.asked.test && asked.screen === step ? first : undefined;
   const failed = cards
     .filter(({ topic, standing }) => topic !== undefined && standing !== 'todo')
     .filter(({ topic, id }) => topic?.kind !== 'next-step' || id <= step);
@@ -47,6 +52,8 @@ export function cardFor(step: string, { report }: Results, cards: readonly Card[
 
 interface Parts {
   readonly card: Card | undefined;
+  readonly isAssigned: boolean;
+  readonly gradeEverything: () => void;
   /** Set if the step completes its part. */
   readonly achievement: string | undefined;
   /** Templates. */
@@ -57,31 +64,50 @@ interface Parts {
 }
 
 export function stepResult(id: string, results: Results, parts: Parts) {
-  const { card, achievement, printed, hintButton, nextLink, linkTo } = parts;
+  const { card, achievement, hintButton, nextLink, linkTo } = parts;
   const { failure, report } = results;
   const state = stateOf(id, results);
+  const onlyTest = report?.asked.test;
+  // What a single test printed belongs to its card.
+  const printed = onlyTest ? nothing : parts.printed;
+  const gradeButton = html`<button type="button" @click=${parts.gradeEverything}>Grade everything</button>`;
+  const caveat = parts.isAssigned ? caveatOf(results) : undefined;
   const box = (mark: StepState | undefined, title: unknown, actions: unknown, body: unknown) =>
-    html`<section class="step-result" data-state=${mark} data-stale=${results.isStale} aria-label="Result">
-      <header><p>${mark && tickOf(mark)}<b>${title}</b></p>${hintButton}${actions}</header>
+    html`<section class="step-result" data-state=${mark} data-stale=${caveat !== undefined} aria-label="Result">
+      <header>
+        <p>${mark && tickOf(mark)}<b>${title}</b>${caveat && html` <small>${caveat}</small>`}</p>${hintButton}${actions}
+      </header>
       ${body === nothing ? nothing : html`<div class="body" tabindex="0" role="group" aria-label="More">${body}</div>`}
     </section>`;
 
+  if (!parts.isAssigned) return box(undefined, `Your course does not assign part ${partOfStep(id)}`, nextLink, nothing);
   if (failure !== undefined) return box('failed', 'There is no result', nothing, html`<p>${failure}</p>`);
   if (card !== undefined) {
     const mark = ['todo', 'remark'].includes(card.standing) ? undefined : 'failed';
     const run =
       card.showRun && html`<button type="button" class="primary" @click=${card.showRun}>Show the run</button>`;
-    return box(mark, titleOf(card, id, results, linkTo), run, card.details());
+    const actions = onlyTest ? [run, gradeButton, state === 'done' ? nextLink : nothing] : run;
+    return box(mark, titleOf(card, id, results, linkTo), actions, card.details());
   }
   if (state === 'done') {
     const won = html`<p><b>Part ${partOfStep(id)} is done.</b> ${achievement}</p>${printed}`;
     return box(state, `${id} works`, nextLink, achievement === undefined ? printed : won);
   }
+  if (onlyTest) return box(state, `The last grading ran only the test ${onlyTest}`, gradeButton, nothing);
   const first = report && nextStepOf(report, partOfStep(id));
   if (first !== undefined && first.id < id) return box(state, html`Do ${linkTo(first.id)} first`, nothing, printed);
   const todo = first?.failure.verdict === 'todo' ? first.failure.where : first?.todos[0];
-  const title = todo ? `Not tried yet: ${todo.file} has a todo in line ${todo.line}` : 'Not tried yet';
-  return box(state, title, nothing, printed);
+  const title = todo ? `Not tried yet: ${todo.file} has a todo on line ${todo.line}` : 'Not tried yet';
+  // The student may have written the step elsewhere, and left its todo in a method that nothing calls.
+  const because = first?.id === id && first.failure.verdict !== 'todo' ? first.failure.because : '';
+  const body = because ? html`<p class="quiet">What its check found: ${prose(because)}</p>${printed}` : printed;
+  return box(state, title, nothing, body);
+}
+
+/** Why the result that is shown may no longer hold. */
+function caveatOf({ report, failure, isStale, isGrading }: Results): string | undefined {
+  if (isGrading) return '(being graded)';
+  return isStale && report !== undefined && failure === undefined ? '(out of date: grade again)' : undefined;
 }
 
 function titleOf({ id, topic, title }: Card, step: string, results: Results, linkTo: Parts['linkTo']) {

@@ -16,7 +16,9 @@ export function measurements(report: GradeReport, around: Surroundings) {
     .flatMap(({ table }) => table ?? [])
     .map(
       ({ title, caption, rows }) =>
-        html`<details class="section"><summary>${title}</summary>${tableOf(title, caption, rows)}</details>`,
+        html`<details class="section" ?open=${report.asked.test !== null}>
+          <summary>${title}</summary>${tableOf(title, caption, rows)}
+        </details>`,
     );
   return [...comparisonsOf(report).map((it) => comparisonSection(it, report, around)), ...tables];
 }
@@ -31,7 +33,8 @@ function comparisonSection(comparison: Comparison, report: GradeReport, around: 
     : html`press <b>Full run</b>`;
   const isShortened = report.seeds.kind === 'quick' && missing.length > 0;
   const origin = html`<p class="quiet">The solid bars are measured in simulated runs of this program. The hatched ones
-    are the authors' published results.</p>`;
+    are the authors' published results. A result from only a few runs is noisy, so it can differ from theirs by
+    chance.</p>`;
   return html`<details class="section comparison" ?open=${plots.length > 0}>
     <summary>${title} <small>${plots.length === 0 ? 'not measured' : nothing}</small></summary>
     ${plots.length === 0 ? nothing : origin}

@@ -100,7 +100,9 @@ export function testList(report: GradeReport, open: ((id: string) => void) | und
     if (tests.length === 0) return nothing;
     return html`<h3>${partName(part)} · ${part.title}</h3><ul class="result-list">${tests.map(rowOf)}</ul>`;
   });
-  return html`<details class="section">
+  // A measurement that has no plot appears only here.
+  const hasNumbers = report.tests.some(({ measured, reproduces }) => measured?.length && reproduces === undefined);
+  return html`<details class="section" ?open=${hasNumbers && report.asked.test !== null}>
     <summary>Tests <small>${testWords(report)}</small></summary>${sections}
   </details>`;
 }

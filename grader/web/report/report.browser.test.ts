@@ -240,7 +240,7 @@ test('runs that were cut off are plotted as beyond the axis, and not as a time',
   expect(await page.locator('.published .median').getAttribute('style')).toBe(tick);
 });
 
-test('in a low pane, the details are beside the diagram, and neither figure shrinks', async () => {
+test('in a short pane, the details are beside the diagram, and neither figure shrinks', async () => {
   const page = await visitVariant('05-raft-election', 'refusals-count', 'both-refuse');
   await page.locator('#pane-run').evaluate((it) => Object.assign(it.style, { width: '800px', height: '330px' }));
   const scales = () =>

@@ -171,7 +171,7 @@ export class RunView {
     const { bottom } = scroller.getBoundingClientRect();
     const above = diagram.topOf(Math.max(0, row - 1)) - top;
     const below = diagram.topOf(Math.min(events.length, row + 2)) + 8 - bottom;
-    // In a low pane, its neighbours must not push the chosen row out of view.
+    // In a short pane, its neighbours must not push the chosen row out of view.
     const least = diagram.topOf(row + 1) - bottom;
     const most = diagram.topOf(row) - top;
     scroller.scrollTop += Math.min(most, Math.max(least, above < 0 ? above : Math.max(0, below)));
