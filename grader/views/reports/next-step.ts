@@ -40,18 +40,21 @@ export function stepsDone(
 export const placeOfStep = ({ failure, todos, file }: NextStep): { file: string; line: number } =>
   failure.where ?? todos[0] ?? { file, line: 1 };
 
+/** The attempt fails a check although its part has all its points. That does not keep the student from moving on. */
+export const mayBeOtherDesign = ({ parts }: GradeReport, step: NextStep): boolean =>
+  step.isAttempted && parts.some(({ id, points, of }) => id === step.part && points === of);
+
 const OTHER_DESIGN =
   'The tests of this part found nothing wrong in this run. If your design differs on purpose, go on to the next part.';
 
 /** `diagnostics`: the entries about warnings and type errors. */
 export function stepEntries(report: GradeReport, step: NextStep, engineNote: Entry[], diagnostics: Entry[]): Entry[] {
-  const part = report.parts.find(({ id }) => id === step.part);
   const rerun = gradeCommand(report, `--test ${step.check.id}`);
   return [
     ...checkEntries(step, engineNote),
     ...diagnostics,
     ...workEntries(step),
-    ...(part !== undefined && part.points === part.of ? entry.sentence('Note', OTHER_DESIGN) : []),
+    ...(mayBeOtherDesign(report, step) ? entry.sentence('Note', OTHER_DESIGN) : []),
     ...entry.document('Lesson', lessonPath(report.lab.id)),
     ...(report.unstarted.includes(step.part) && step.failure.verdict === 'todo' ? [] : entry.command('Rerun', rerun)),
   ];

@@ -4,7 +4,7 @@
  */
 
 import type { Failure, GradeReport, NextStep, PartResult } from '../../grading/judge/report.ts';
-import { isWaiting, nextStepOf, placeOfStep } from './next-step.ts';
+import { isWaiting, mayBeOtherDesign, nextStepOf, placeOfStep } from './next-step.ts';
 import { standingOf } from './style.ts';
 import { isUnstarted, isUntouched, testsOfPart, todosOf } from './unstarted.ts';
 
@@ -68,8 +68,7 @@ function withNextSteps(report: GradeReport, others: readonly Topic[], named?: st
   for (const part of report.parts) {
     const step = nextStepOf(report, part.id);
     if (step === undefined) continue;
-    // A check that a part fails despite having all its points does not keep the student from moving on.
-    const isBlocked = report.parts.some((it) => it.id < part.id && it.points < it.of && nextStepOf(report, it.id));
+    const isBlocked = report.nextSteps?.some((it) => it.part < part.id && !mayBeOtherDesign(report, it));
     if (isUnstarted(report, part) && (isBlocked || !step.comesFirst)) continue;
     const isBefore = ({ part: other }: Topic) =>
       other !== undefined && (other.id < part.id || (other.id === part.id && !step.comesFirst));
