@@ -107,23 +107,27 @@ const askAgain = explainedStep(inClient, 'B1', 'Ask again', 'client.ts', [
   about('Giving up after a few tries', losingAsks([...firstAsk('q1'), ...retries(OUTAGE / RESEND_MS)])),
   about(
     'Sharing one timer name between questions',
-    losingAsks(
-      [
-        ...firstAsk('q1'),
-        ...firstAsk('q2'),
-        ...['q1', 'q2', 'q1', 'q2'].map((id) =>
-          mustAsk(id, `While two questions were unanswered, c1 did not ask ${id} again.`),
-        ),
-        wait(3 * RESEND_MS),
-      ],
-      [warmUp.messagesPerAnswer],
-    ),
+    losingAsks([
+      ...firstAsk('q1'),
+      ...firstAsk('q2'),
+      ...['q1', 'q2', 'q1', 'q2'].map((id) =>
+        mustAsk(id, `While two questions were unanswered, c1 did not ask ${id} again.`),
+      ),
+    ]),
   ),
   about('Sharing one timer name between questions', {
     protocol: partB.protocol,
     world: world(1, { requests: steadyQuestions, filters: lostAsks, until: OUTAGE }, RESEND_MS),
     script: [...firstAsk('q1'), mustAsk('q1', 'While new questions kept arriving, c1 did not ask q1 again.')],
   }),
+  about(
+    'Repeating every question at each timer',
+    losingAsks([...firstAsk('q1'), ...firstAsk('q2'), wait(6 * RESEND_MS)], [warmUp.messagesPerAnswer]),
+  ),
+  about(
+    'From the request to the second ask',
+    losingAsks([...firstAsk('q1'), ...retries(1)], [warmUp.statusCountsQuestions]),
+  ),
 ]);
 
 const reportOnce = explainedStep(inClient, 'B2', 'Report once', 'client.ts', [
@@ -160,6 +164,7 @@ const reportOnce = explainedStep(inClient, 'B2', 'Report once', 'client.ts', [
       [warmUp.answeredOnce, warmUp.messagesPerAnswer],
     ),
   ),
+  about('Is the question still waiting?', client(overtakenAnswer, [warmUp.answerMatches])),
 ]);
 
 // ── C. Histories ────────────────────────────────────────────────────────────────────────────────────────────────────

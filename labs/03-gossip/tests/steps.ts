@@ -739,6 +739,10 @@ const rumours = [
       [update('x', 'v1'), cycle(1), mustNot(anything, 'a is alone, so it should send nothing.')],
       alone,
     ),
+    rumour('Favouring some partners', [cycle(1), mustNot(anything, 'a is alone, so it has nobody to ask.')], {
+      ...alone,
+      options: pull,
+    }),
   ]),
   ...lessonStep('C3', 'Listen', 'rumour-mongering.ts', [
     ...[lose(2), blind(2)].map((options) =>
@@ -1018,6 +1022,46 @@ const rumours = [
       ],
       { options: blind(1, 'coin') },
     ),
+    rumour(
+      'Counting a cycle in which nobody asked',
+      [
+        spreading,
+        asked(),
+        cycle(2),
+        cycle(3),
+        asked(),
+        must(tells('red'), 'a is blind, k is 2 and it told x only in cycle 1, so x should still be hot in cycle 3.'),
+      ],
+      { options: { ...pull, ...blind(2) } },
+    ),
+    rumour(
+      'Blind sites',
+      [spreading, asked(), asked('p2'), stillTells(2, 'k is 2 and a has told x in only one cycle')],
+      { ...withTwo, options: { ...pushPull, ...blind(2) } },
+    ),
+    rumour(
+      'Counting to k',
+      [
+        spreading,
+        asked(),
+        feedback(false),
+        cycle(2),
+        asked(),
+        mustNot(tells('red'), 'k is 1 and cycle 1 was unnecessary, so a should have lost interest, in pull too.'),
+      ],
+      { options: { ...pull, ...lose(1) } },
+    ),
+    rumour(
+      'Confusing a rumour with the one that it replaced',
+      [
+        spreading,
+        cycle(2),
+        update('x', 'v1'),
+        cycle(3),
+        stillTells(4, 'k is 2 and a has told its own update once', 'v1'),
+      ],
+      { options: blind(2) },
+    ),
   ]),
   ...lessonStep('C5', 'Back it up', 'rumour-mongering.ts', [
     rumour(
@@ -1103,6 +1147,17 @@ const rumours = [
         hasStopped(3, 'An exchange has replaced x'),
       ],
       backedUp,
+    ),
+    ...[pull, pushPull].map((form) =>
+      rumour(
+        'When to start an exchange',
+        [
+          cycle(1),
+          must(opens, `\`antiEntropy\` is 1, so a should send a checksum in ${form.exchange} too.`),
+          must(carries('rumours', [], { pull: true }), 'a should ask for rumours in the same cycle.'),
+        ],
+        { options: { ...form, ...blind(2), antiEntropy: 1 } },
+      ),
     ),
   ]),
 ];
@@ -1216,6 +1271,7 @@ const certificates = [
         { ...withThree, options: { retention } },
       );
     }),
+    deletion('Treating a certificate as an item', [gets('x', null, 'x has neither a value nor a certificate')]),
   ]),
   ...lessonStep('D2', 'Expire', 'death-certificates.ts', [
     deletion('The state of a certificate', [
@@ -1313,6 +1369,28 @@ const certificates = [
         { ...alone, options: { tau1: 10, retention: 0 }, rules: [gossip.stampsRise] },
       ),
     ),
+    deletion(
+      'Discarding the latest time with the certificate',
+      [remove('x'), wait(20), burst(times(8, () => 'y')), reboot, update('y', 'v1')],
+      { ...alone, options: { tau1: 10, retention: 0 }, rules: [gossip.stampsRise] },
+    ),
+    ...forms.map((form) =>
+      deletion(
+        'Sharing dormant certificates',
+        [
+          remove('x'),
+          wait(TAU1 + LATE),
+          update('y', 'v1'),
+          ask('b', { type: 'cycle', n: 1 }),
+          cycle(1),
+          mustNot(
+            sendsEntries('contents', (all) => all.some(({ value }) => value === null)),
+            `The certificate is dormant, so a should leave it out of a ${form} exchange.`,
+          ),
+        ],
+        { ...pair, options: { exchange: form, retention: 2 } },
+      ),
+    ),
   ]),
   ...lessonStep('D3', 'Awaken', 'death-certificates.ts', [
     ...['red', ''].map((value) =>
@@ -1368,6 +1446,26 @@ const certificates = [
     deletion(
       'Leaving the activation out of the checksum',
       [contents([certificate]), cycle(1), wait(PERIOD), contents([{ ...certificate, activated: PERIOD }]), cycle(2)],
+      { rules: [checksumsDiffer] },
+    ),
+    deletion('Where a certificate awakens', [
+      contents([x]),
+      contents([oldX]),
+      contents([x]),
+      gets('x', 'red', 'red has the latest stamp'),
+      contents([newX]),
+      contents([certificate]),
+      gets('x', 'new', 'The certificate is older than the item'),
+    ]),
+    deletion('Two certificates with one stamp', [
+      wait(PERIOD),
+      contents([{ ...certificate, activated: PERIOD }]),
+      contents([{ ...certificate, stamp: newX.stamp }]),
+      sharesActivated(1, 'A newer stamp wins even with an earlier activation'),
+    ]),
+    deletion(
+      'Leaving the activation out of the checksum',
+      [contents([x]), cycle(1), contents([{ ...x, stamp: newX.stamp }]), cycle(2)],
       { rules: [checksumsDiffer] },
     ),
   ]),

@@ -11,6 +11,7 @@ import {
   type MessageFilter,
   type MessageMatch,
   type NodeId,
+  ofLesson,
   type Ref,
   type Step,
   times,
@@ -53,11 +54,8 @@ const interrupted = (node: NodeId, keep: number, cause: Step): Step[] => [
 ];
 
 /** What the lesson's own properties have in common. */
-const ofLesson = {
-  kind: 'always',
-  class: 'convention',
-  source: 'the lesson',
-  cause: [],
+const ofProposers = {
+  ...ofLesson,
   goal: 'a proposer prepares a number',
   exercised: (byProposer: object) => Object.keys(byProposer).length > 0,
   initial: () => ({}),
@@ -276,7 +274,7 @@ const REPEATS_MAX = 5;
 
 /** Its state is each proposer's latest prepare to a1. */
 const numbersGrow = property<{ [proposer: NodeId]: { n: number; ref: Ref; count: number; hasCrashed: boolean } }>({
-  ...ofLesson,
+  ...ofProposers,
   id: 'numbers-grow',
   rule: 'Each attempt of a proposer has a higher number than the last, even after a crash.',
   on: {
@@ -792,7 +790,7 @@ const RETRIES = 10;
  */
 const gapsRule = (problemWith: (ofP1: number[], ofP2: number[]) => string | undefined) =>
   property<{ [proposer: NodeId]: number[] }>({
-    ...ofLesson,
+    ...ofProposers,
     id: 'backs-off',
     rule: 'Proposers that keep failing wait for different times, which differ by more than an attempt takes.',
     on: {

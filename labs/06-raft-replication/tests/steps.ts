@@ -1,6 +1,8 @@
 /**
  * The checks of the lesson's steps. They earn no points, and tell you which step is next. Each has one subject, and
  * names the hint or mistake in README.md that is about it. Your servers are s1, s2, …, and the test plays p1, p2, ….
+ *
+ * The checks of a finished part do not run, so a step that rewrites its code repeats those that it could break.
  */
 import {
   type AnyProperty,
@@ -116,6 +118,15 @@ const acknowledges = (from: NodeId, index: number, type = 'appendReply'): Watch 
 const storeRules = [raft.consistencyCheck, raft.entriesStored, raft.durableBeforeReply];
 const logRules = [...storeRules, raft.matchingEntriesKept];
 
+const refusesMismatches = check('Checking only the length', withLog([1, 2, 2]), storeRules, [
+  ...leader.sends(4, 5),
+  answers('entry 5 before entry 4', { term: 3, success: false, matchIndex: 0 }),
+  ...leader.sends(3, 4),
+  answers('a request whose prevLogTerm differs from its log', { term: 3, success: false, matchIndex: 0 }),
+  ...leader.sends(2, 2),
+  answers('a heartbeat whose prevLogTerm differs from its log', { success: false }),
+]);
+
 const acceptEntries = lessonStep('A1', 'Accept entries', 'server.ts', [
   check('From the request to the reply', withLog([]), storeRules, [
     ...leader.sends(0, 1),
@@ -128,14 +139,7 @@ const acceptEntries = lessonStep('A1', 'Accept entries', 'server.ts', [
     ...says('p1', { ...ofLeader.append(1, 3), round: 7 }),
     answers('entries 2 and 3', { success: true, matchIndex: 3, round: 7 }),
   ]),
-  check('Checking only the length', withLog([1, 2, 2]), storeRules, [
-    ...leader.sends(4, 5),
-    answers('entry 5 before entry 4', { term: 3, success: false, matchIndex: 0 }),
-    ...leader.sends(3, 4),
-    answers('a request whose prevLogTerm differs from its log', { term: 3, success: false, matchIndex: 0 }),
-    ...leader.sends(2, 2),
-    answers('a heartbeat whose prevLogTerm differs from its log', { success: false }),
-  ]),
+  refusesMismatches,
   check('Checking only the length', withLog([1, 2]), storeRules, [
     ...raft.scriptedLeader('p1', 3, [1, 1, 3]).sends(2, 3),
     answers('a request whose prevLogTerm is lower than the term in its log', { success: false }),
@@ -189,13 +193,15 @@ const applies = (index: number): Step =>
     `p1 told s1 that index ${index} is committed, but s1 did not output \`applied\` for it.`,
   );
 
+const appliesAsFollower = check('From leaderCommit to applied', withLog([]), applyRules, [
+  ...leader.sends(0, 2, 1),
+  applies(1),
+  ...leader.sends(2, 3, 2),
+  applies(2),
+]);
+
 const apply = lessonStep('A2', 'Apply', 'server.ts', [
-  check('From leaderCommit to applied', withLog([]), applyRules, [
-    ...leader.sends(0, 2, 1),
-    applies(1),
-    ...leader.sends(2, 3, 2),
-    applies(2),
-  ]),
+  appliesAsFollower,
   check('Applying only the last entry', withLog([]), applyRules, [...leader.sends(0, 3, 3), ...[1, 2, 3].map(applies)]),
   check('Ignoring empty heartbeats', withLog([]), applyRules, [
     ...leader.sends(0, 1),
@@ -267,6 +273,22 @@ const takeCommands = lessonStep('A3', 'Take commands', 'server.ts', [
 
 const sendRules = [raft.entriesSent, raft.interfaceFollowed];
 
+const limitsRequests = check(
+  'What a request contains',
+  cluster(2, { term: 2, log: [1, 2], maxEntries: 2 }),
+  sendRules,
+  [...leads, ...burst(4), wait(INTERVAL)],
+);
+
+const resendsWithHeartbeats = check('Sending an entry only once', cluster(2), noRules, [
+  ...leads,
+  hold({ to: 's2' }),
+  expect(sent({ to: 's2', type: 'appendEntries' }), 2 * INTERVAL, 'The idle leader s1 sent s2 no heartbeat.'),
+  ...tries('s1', annPuts),
+  ...raft.reconnect,
+  expect(sendsCommandOf('ann'), PATIENCE, 'The request with ann’s command was lost, but s1 did not send it again.'),
+]);
+
 const sendEntries = lessonStep('A4', 'Send entries', 'server.ts', [
   check('Getting the first entry out', cluster(3), noRules, [
     ...leads,
@@ -275,24 +297,13 @@ const sendEntries = lessonStep('A4', 'Send entries', 'server.ts', [
       expect(sendsCommandOf('ann', to), PATIENCE, `The leader s1 received a command, but did not send it to ${to}.`),
     ),
   ]),
-  check('What a request contains', cluster(2, { term: 2, log: [1, 2], maxEntries: 2 }), sendRules, [
-    ...leads,
-    ...burst(4),
-    wait(INTERVAL),
-  ]),
+  limitsRequests,
   check('Waiting for the next heartbeat', cluster(2), noRules, [
     ...leads,
     ask('s1', annPuts),
     expect(sendsCommandOf('ann'), MOMENT, 'The idle leader s1 received a command, but did not send it at once.'),
   ]),
-  check('Sending an entry only once', cluster(2), noRules, [
-    ...leads,
-    hold({ to: 's2' }),
-    expect(sent({ to: 's2', type: 'appendEntries' }), 2 * INTERVAL, 'The idle leader s1 sent s2 no heartbeat.'),
-    ...tries('s1', annPuts),
-    ...raft.reconnect,
-    expect(sendsCommandOf('ann'), PATIENCE, 'The request with ann’s command was lost, but s1 did not send it again.'),
-  ]),
+  resendsWithHeartbeats,
   check('What a request contains', servers([{}, { term: 1, log: [1] }], 1), sendRules, [
     ...leader.sends(0, 1, 1),
     isElected('s1'),
@@ -326,6 +337,43 @@ const leadsAgain = [
   ...tries('s1', annPuts),
 ];
 
+const continuesAtOnce = check('Continuing at once', cluster(2, { maxEntries: 1 }), noRules, [
+  ...leads,
+  ...burst(2),
+  expect(
+    sendsCommandOf('c2'),
+    MOMENT,
+    's2 acknowledged the first of two entries, but s1 did not send the last one at once.',
+  ),
+]);
+
+const survivesLateReply = (lateReply: raft.AppendReply) =>
+  check('Backing up, but not too far', withLog(entries(3)), sendRules, [
+    ...raft.wins(2),
+    ...says('p1', success(2, 3)),
+    ...says('p1', lateReply),
+    never(
+      sendsRequest('p1', (it) => it.prevLogIndex < 3),
+      INTERVAL,
+      'p1 had acknowledged index 3, but a late reply made s1 go back to an earlier index.',
+    ),
+  ]);
+
+const catchesUpAtOnce = check(
+  'Continuing at once',
+  servers([{ term: 1, log: entries(8), maxEntries: 1 }, {}]),
+  noRules,
+  [
+    isElected('s1'),
+    ask('s1', annPuts),
+    expect(
+      acknowledges('s2', 9),
+      PATIENCE,
+      's2 lacked nine entries, and did not get them in four heartbeat intervals.',
+    ),
+  ],
+);
+
 const trackFollowers = lessonStep('A5', 'Track each follower', 'server.ts', [
   check('Moving forwards', cluster(3, { maxEntries: 1 }), sendRules, [
     ...leads,
@@ -345,24 +393,8 @@ const trackFollowers = lessonStep('A5', 'Track each follower', 'server.ts', [
     ask('s1', annPuts),
     expect(acknowledges('s3', 3), REPAIR, 's3 started with an empty log, but s1 did not go back and fill it.'),
   ]),
-  check('Continuing at once', cluster(2, { maxEntries: 1 }), noRules, [
-    ...leads,
-    ...burst(2),
-    expect(
-      sendsCommandOf('c2'),
-      MOMENT,
-      's2 acknowledged the first of two entries, but s1 did not send the last one at once.',
-    ),
-  ]),
-  check('Continuing at once', servers([{ term: 1, log: entries(8), maxEntries: 1 }, {}]), noRules, [
-    isElected('s1'),
-    ask('s1', annPuts),
-    expect(
-      acknowledges('s2', 9),
-      PATIENCE,
-      's2 lacked nine entries, and did not get them in four heartbeat intervals.',
-    ),
-  ]),
+  continuesAtOnce,
+  catchesUpAtOnce,
   check('Sending after every reply', cluster(2), [raft.messagesPerCommand], [...leads, ...tries('s1', annPuts)]),
   check(
     'Sending after every reply',
@@ -370,18 +402,7 @@ const trackFollowers = lessonStep('A5', 'Track each follower', 'server.ts', [
     [raft.messagesPerCommand],
     [...raft.wins(2), ask('s1', annPuts), ...times(8, () => says('p1', success(2, 1)))],
   ),
-  ...[success(2, 1), { ...refusal(2), conflictIndex: 1 }].map((lateReply) =>
-    check('Backing up, but not too far', withLog(entries(3)), sendRules, [
-      ...raft.wins(2),
-      ...says('p1', success(2, 3)),
-      ...says('p1', lateReply),
-      never(
-        sendsRequest('p1', (it) => it.prevLogIndex < 3),
-        INTERVAL,
-        'p1 had acknowledged index 3, but a late reply made s1 go back to an earlier index.',
-      ),
-    ]),
-  ),
+  ...[success(2, 1), { ...refusal(2), conflictIndex: 1 }].map(survivesLateReply),
   check('Using replies from another term', withLog([1, 2]), sendRules, [
     ...raft.wins(3),
     ...says('p1', success(1, 5)),
@@ -415,6 +436,11 @@ const commits = (request: raft.ClientRequest, why: string): Step[] => [
   expect(raft.applies('s1', request), PATIENCE, `${why}, but s1 did not apply ${request.client}’s command.`),
 ];
 
+const commitsAlone = check('Counting only when a reply arrives', cluster(1), commitRules, [
+  ...leads,
+  ...commits(annPuts, 's1 is a majority by itself'),
+]);
+
 const commit = lessonStep('A6', 'Commit', 'server.ts', [
   check(
     'From a reply to a commit',
@@ -446,10 +472,7 @@ const commit = lessonStep('A6', 'Commit', 'server.ts', [
       ),
     ]),
   ),
-  check('Counting only when a reply arrives', cluster(1), commitRules, [
-    ...leads,
-    ...commits(annPuts, 's1 is a majority by itself'),
-  ]),
+  commitsAlone,
   check(
     'Counting copies of an old entry',
     servers([{ term: 2, log: [1, 2], maxEntries: 1 }, {}], 1),
@@ -514,6 +537,8 @@ const giveHints = lessonStep('B1', 'Give hints', 'server.ts', [
     ...says('p1', refusal(2)),
     wait(INTERVAL),
   ]),
+  about('Following a late hint too far', survivesLateReply({ ...refusal(2), conflictIndex: 1 })),
+  ...[refusesMismatches, catchesUpAtOnce].map((it) => about('What stays from part A', it)),
 ]);
 
 const sendBatches = lessonStep('B2', 'Send batches', 'server.ts', [
@@ -557,6 +582,19 @@ const sendBatches = lessonStep('B2', 'Send batches', 'server.ts', [
       1,
       'The replies to several heartbeats arrived together, and s1 sent ann’s command three times instead of once.',
     ),
+  ]),
+  ...[limitsRequests, resendsWithHeartbeats, continuesAtOnce, catchesUpAtOnce, commitsAlone].map((it) =>
+    about('What stays from part A', it),
+  ),
+  check('Knowing what is in flight', servers([{}, {}], 1), sendRules, [
+    ...leads,
+    hold({ to: 's2' }),
+    ...burst(4),
+    wait(MOMENT),
+    ...raft.scriptedLeader('p1', 2, [2]).sends(0, 1),
+    ...raft.reconnect,
+    ...leads,
+    ...commits(annPuts, 's1 lost its term with a batch in flight, and has won another'),
   ]),
 ]);
 
@@ -624,6 +662,7 @@ const execute = lessonStep('C1', 'Execute', 'server.ts', [
     ...leads,
     ...valueIs('a', 'ann appended "a" before s1 restarted'),
   ]),
+  about('Where the reply comes from', appliesAsFollower),
 ]);
 
 const retries = (request: raft.ClientRequest, result: string): Step[] => [
@@ -678,6 +717,17 @@ const keepSessions = lessonStep('C2', 'Keep sessions', 'server.ts', [
       ...valueIs('ab', 'ann retried her append at the next leader, and bob appended "b"', 's2'),
     ],
   ),
+  check('Answering an older command with the saved result', cluster(1), noRules, [
+    ...leads,
+    ...gets('s1', annPuts, 'ok'),
+    ...gets('s1', cas('ann', 2, 'b', 'c'), 'failed'),
+    ask('s1', annPuts),
+    never(
+      raft.replies('s1', annPuts, 'failed'),
+      MOMENT,
+      's1 answered a late copy of ann’s put with "failed", which is the result of her next command.',
+    ),
+  ]),
 ]);
 
 const cyReads = read('cy', 1);
@@ -697,15 +747,16 @@ const readsInherited = (value: string): Step[] => [
   ),
 ];
 
+const answersReadsOnce = [
+  ...serves,
+  ...gets('s1', cyReads, 'a'),
+  ...gets('s1', read('dee', 1, 'y'), ''),
+  never(raft.replies('s1', cyReads), INTERVAL, 'cy asked once, but s1 answered the read again.'),
+];
+
 const reads = lessonStep('C3', 'Read', 'server.ts', [
-  ...[servers([{}, {}], 1), cluster(1)].map((nodes) =>
-    check('From a read to its reply', nodes, noRules, [
-      ...serves,
-      ...gets('s1', cyReads, 'a'),
-      ...gets('s1', read('dee', 1, 'y'), ''),
-      never(raft.replies('s1', cyReads), INTERVAL, 'cy asked once, but s1 answered the read again.'),
-    ]),
-  ),
+  check('From a read to its reply', servers([{}, {}], 1), noRules, answersReadsOnce),
+  check('Answering reads only when a reply arrives', cluster(1), noRules, answersReadsOnce),
   check(
     'Who answers a read',
     cluster(2),
@@ -758,6 +809,7 @@ const reads = lessonStep('C3', 'Read', 'server.ts', [
     ...raft.scriptedLeader('p1', 2, [2]).sends(0, 1, 1),
     never(raft.replies('s1', cyReads), MOMENT, 's1 had stopped leading, but answered a read from its store.'),
   ]),
+  about('Heartbeats after the no-op', resendsWithHeartbeats),
 ]);
 
 const holdsRead = (request: raft.ClientRequest, why: string): Step =>
@@ -819,6 +871,16 @@ const confirm = lessonStep('C4', 'Confirm that you still lead', 'server.ts', [
     answersRead(deeReads, 'The heartbeats for a read were lost, and s2 confirmed later ones'),
   ]),
   refusalConfirmsNothing('Counting a refusal', refusal(2, 50)),
+  check('Counting confirmations', servers([{}, {}], 1), noRules, [
+    ...serves,
+    ...gets('s1', deeReads),
+    ...says('p1', raft.heartbeat(2)),
+    ...leads,
+    ...gets('s1', bobPuts),
+    ...raft.cutOff('s2'),
+    ask('s1', cyReads),
+    holdsRead(cyReads, 's2 had confirmed only a read in an earlier term'),
+  ]),
 ]);
 
 // ── D ★. Snapshots ──────────────────────────────────────────────────────────────────────────────────────────────────
@@ -892,6 +954,11 @@ const takeSnapshots = lessonStep('D1', 'Take snapshots', 'server.ts', [
       REPAIR,
       'compactAfter is null, so s1 should still have had the entry that s3 missed.',
     ),
+  ]),
+  check('Entries that are gone', withLog([1, 1, 1, 2], compacting), logRules, [
+    ...raft.scriptedLeader('p1', 3, [1, 1, 1, 3]).sends(3, 3, 3),
+    ...raft.scriptedLeader('p1', 3, [1, 1, 1, 3]).sends(4, 4, 3),
+    answers('a heartbeat that conflicts with the entry after its snapshot', { success: false }),
   ]),
 ]);
 
@@ -998,6 +1065,12 @@ const installSnapshots = lessonStep('D3', 'Install a snapshot', 'server.ts', [
     ...raft.keepsFollower(Array(3).fill(ofLeader.snapshot(3))),
     ...redirects({ leader: 'p1' }, 's1 received snapshots from p1, but did not name p1 as its leader.'),
   ]),
+  check(
+    'A snapshot is a heartbeat',
+    withLog([], rarelyCompacting),
+    noRules,
+    raft.keepsFollower(Array(3).fill(ofLeader.append(0, 1))),
+  ),
 ]);
 
 /** More effects than a handler needs before it stores a snapshot, including those on timers. */

@@ -270,6 +270,13 @@ export const clusterSteps = [
       joins,
       answers('b1', get(3, keyOfB), value(null), 'b1 has had its majority back for 6 periods'),
     ]),
+    pair('Routing a command', [
+      hears('a1', 'b1'),
+      hears('a1', 'c1'),
+      joins,
+      answers('a1', set(1, keyOfA), ok, 'a1 owns the slot and hears from every master'),
+      expect(shows('a2', 'offset', 1), SOON, 'a1 accepted a write, but its replica a2 did not get it.'),
+    ]),
   ]),
   ...lessonStep('C4', 'Flag', 'cluster-node.ts', [
     b1('Listing the suspects', [
@@ -372,6 +379,11 @@ export const clusterSteps = [
       ]),
     ),
     b1('Never voting again', [learnsOfFailure('b1'), votesFor('a2', 4), wait(5.1 * P), votesFor('a3', 5)]),
+    b1('Voting twice in an epoch', [
+      learnsOfFailure('b1'),
+      [4, 5].map((epoch) => [votesFor('a2', epoch), wait(5.5 * P)]),
+      refuses('b1', 4, 'b1 has voted for a2 in epochs 4 and 5'),
+    ]),
   ]),
   ...lessonStep('C6', 'Stand', 'cluster-node.ts', [
     pair('From the flag to a request', [stands, gossips('a2', { currentEpoch: 4 }, 'a2 stood in epoch 4')]),
@@ -417,6 +429,17 @@ export const clusterSteps = [
       expect(shows('a2', 'failed', []), 8 * P, 'a1 has been back for 8 periods, but a2 did not clear its flag.'),
       fromNow,
       neverStands(10 * P, 'a1 is no longer flagged'),
+    ]),
+    pair('Standing when the reason has gone', [
+      stands,
+      tells('a3', 'a2', heartbeat(successor('a3', 5))),
+      timesOut,
+      tells('c1', 'a2', { type: 'fail', node: 'a3' }),
+      expect(
+        sends('a2', 'b1', { type: 'askFailover', claim: { owner: 'a3' } }),
+        12 * P,
+        'a3 replaced a1 and is now flagged too, but a2 did not stand to replace it.',
+      ),
     ]),
   ]),
   ...lessonStep('C7', 'Win', 'cluster-node.ts', [
@@ -498,6 +521,15 @@ export const clusterSteps = [
       takesOver,
       tells('b1', 'a2', heartbeat({ ...claims.b1, epoch: 4 }, { currentEpoch: 7 })),
       gossips('a2', { claim: successor('a2', 8) }, 'a2 shares an epoch with b1, and has heard of epoch 7', 2.5 * P),
+    ]),
+    a2('Taking a new epoch when you should not', [
+      takesOver,
+      hears('a2', 'b1'),
+      never(
+        shows('a2', 'currentEpoch', 5),
+        NEXT_PERIOD,
+        "b1's claim has a lower epoch than a2's, but a2 took a new one.",
+      ),
     ]),
   ]),
 ];

@@ -10,6 +10,7 @@ import {
   NEXT_PERIOD,
   ok,
   P,
+  reboots,
   type Script,
   SOON,
   scriptedExcept,
@@ -167,6 +168,11 @@ export const migrationSteps = [
       withholds('b2'),
       releaseAll,
       confirms('b2', 4),
+    ]),
+    withSourceReplica('What stays from parts A and C', [
+      hasKey,
+      reboots('a2'),
+      expect(shows('a2', 'data', [[oldKey, 'v1']]), 2 * P, "a2 restarted, but did not get a1's key back."),
     ]),
   ]),
   ...lessonStep('D2', 'Redirect', 'migrating-node.ts', [

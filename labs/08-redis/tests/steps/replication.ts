@@ -256,6 +256,11 @@ export const replicationSteps = [
       waits(2, 1, P),
       counts(2, 0, 2 * P, 'The only reports before the timeout were about another history'),
     ]),
+    one('Counting only when an ack arrives', [
+      writes('a', 1, 'x'),
+      waits(2, 0),
+      counts(2, 0, P, 'The client asked for no replicas'),
+    ]),
   ]),
   ...lessonStep('A4', 'Change roles', 'server.ts', [
     two('What a pong says', [
@@ -420,6 +425,15 @@ export const replicationSteps = [
       writes('a', 1, 'x'),
       wait(8 * P),
       answers('a', set(2, 'x'), ok, 'a still hears from b, which is merely behind'),
+    ]),
+    needsOne('Which commands are refused', [
+      crash('b'),
+      waits(1, 1, P),
+      expect(
+        output('a', { type: 'waited', id: 1 }),
+        2 * P,
+        '`minReplicas` applies only to writes, but a did not answer a `wait` with `waited`.',
+      ),
     ]),
   ]),
 ];

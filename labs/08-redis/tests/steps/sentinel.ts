@@ -237,6 +237,13 @@ export const sentinelSteps = [
       says('s3', true),
       sees('odown', NEXT_PERIOD, 'Both other sentinels have agreed within 2 periods'),
     ]),
+    three('Reaching the quorum', [
+      suspects,
+      says('s2', true),
+      wait(P),
+      says('s2', false),
+      sees('sdown', NEXT_PERIOD, 'The only sentinel that agreed has changed its mind'),
+    ]),
   ]),
   ...lessonStep('B3', 'Vote', 'sentinel.ts', [
     three('Granting a vote', [
@@ -291,6 +298,10 @@ export const sentinelSteps = [
       ['s1', 's2'].map((to) => ask('s3', redis.send(to, askVote(1)))),
       standApart(2),
     ]),
+    alone('From ODOWN to a request', [
+      suspects,
+      expect(shows('s1', 'currentEpoch', 1), 4 * P, 'a is silent, and s1 is a quorum by itself, but it did not stand.'),
+    ]),
   ]),
   ...lessonStep('B5', 'Promote', 'sentinel.ts', [
     three('From the votes to the order', [
@@ -339,6 +350,15 @@ export const sentinelSteps = [
       answersPings('b', { offset: 10 }),
       never(orders('b', null), 3 * P, 's1 promoted both c and b in one attempt.'),
     ]),
+    three('Choosing again', [
+      wins,
+      promotes('c'),
+      answersPings('c', { priority: 0 }),
+      standsIn(2),
+      vote('s2', 2),
+      promotes('b'),
+    ]),
+    three('From the votes to the order', [watched.map(fallsSilent), wins, answersPings('b'), promotes('b', 4.5 * P)]),
   ]),
   ...lessonStep('B6', 'Announce', 'sentinel.ts', [
     three('Announcing a promotion', [
@@ -407,6 +427,16 @@ export const sentinelSteps = [
       wait(3.5 * P),
       says('s3', true, 'b'),
       neverStands(2, 3 * P, 'The quorum is 3, and s2 has spoken only about the old master'),
+    ]),
+    three('Keeping what was about the old master', [
+      suspects,
+      fallsSilent('b'),
+      hello('b', 1),
+      expect(
+        sends('s1', 's2', { type: 'isDown', master: 'b' }),
+        7 * P,
+        'The new master, b, is silent too, but s1 sent no `isDown` about it.',
+      ),
     ]),
   ]),
   ...lessonStep('B7', 'Demote', 'sentinel.ts', [

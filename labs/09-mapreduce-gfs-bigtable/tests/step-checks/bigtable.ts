@@ -1,9 +1,19 @@
 /** The checks of parts C and D. They run your servers with the real file system and Chubby. */
-import { type AnyProperty, about, type Json, lessonStep, type MessageFilter, type Step, steps, times } from '#course';
+import {
+  type AnyProperty,
+  about,
+  type Json,
+  lessonStep,
+  type MessageFilter,
+  type NestedScript,
+  type Step,
+  steps,
+  times,
+} from '#course';
 import type { TabletOptions } from '../../messages.ts';
 import { fill } from '../public.suite.ts';
 import * as lab from '../rules/index.ts';
-import { crashAfter, DELAY, expect, may, never, type Script, wait } from './script.ts';
+import { crashAfter, DELAY, expect, may, never, wait } from './script.ts';
 
 const { ask, crash, delivered, hold, output, pause, release, releaseAll, resume, sends, sent, status } = steps;
 const { PERIOD, compact, get, put, reboot, remove, split } = lab;
@@ -41,7 +51,7 @@ interface Setting {
 }
 
 /** t1 gets the lock first. With a `drift`, its clock is as slow as it may be. */
-function tablet(hint: string, script: (client: Client) => Script, setting: Setting = {}) {
+function tablet(hint: string, script: (client: Client) => NestedScript, setting: Setting = {}) {
   const { properties = [], filters = [], isSplit = false } = setting;
   const options = lab.tabletOptions(1, {
     memtableSize: 50,
@@ -92,7 +102,7 @@ const adopts = expect(
 const columns = (count: number) => times(count, (i) => put('a', `c${i}`));
 
 /** After `before` puts, t1 crashes at each point in turn of handling the reply to one more. A get follows `then`. */
-const crashesInFlush = (hint: string, before: number, setting: Setting, then: (c: Client) => Script = () => []) =>
+const crashesInFlush = (hint: string, before: number, setting: Setting, then: (c: Client) => NestedScript = () => []) =>
   times(4, (i) =>
     tablet(
       hint,
@@ -114,7 +124,7 @@ const crashesInFlush = (hint: string, before: number, setting: Setting, then: (c
   );
 
 /** What t1 reads is in the directory that it has fenced. */
-function readsBehindFence(): Script {
+function readsBehindFence(): NestedScript {
   const directoryOf = (message: Json): string => Object(message).file.split('/')[0];
   let fenced = '';
   const isFirstFence = (message: Json) => {

@@ -1,8 +1,8 @@
 /** The checks of part B. A chunkserver runs among scripted peers, and the master and the client among your nodes. */
-import { type AnyProperty, about, lessonStep, type MessageFilter, steps, times } from '#course';
+import { type AnyProperty, about, lessonStep, type MessageFilter, type NestedScript, steps, times } from '#course';
 import type { GfsMessage, Of, Replica } from '../../messages.ts';
 import * as lab from '../rules/index.ts';
-import { crashAfter, DELAY, expect, may, never, type Script, tells, wait } from './script.ts';
+import { crashAfter, DELAY, expect, may, never, tells, wait } from './script.ts';
 
 const { ask, crash, discard, hold, output, pause, releaseAll, restart, resume, sends, sent, status } = steps;
 const { PERIOD, reboot } = lab;
@@ -19,7 +19,7 @@ const sentWith = <Tag extends GfsMessage['type']>(type: Tag, fits: (it: Of<GfsMe
 // ── One chunkserver ──
 
 /** s1 to s3 have replicas, and s4 is a spare. Only `node` runs your code, and its clock has this `rate`. */
-function chunkserver(hint: string, script: Script, { node = 's1', rate = 1 } = {}) {
+function chunkserver(hint: string, script: NestedScript, { node = 's1', rate = 1 } = {}) {
   const nodes = lab
     .gfsNodes(lab.gfsOptions(4, 3, longLease), ['c1', 'c2'])
     .map((it) => (it.id === node ? { ...it, clock: { offset: START, rate } } : { ...it, role: 'scripted' }));
@@ -64,7 +64,7 @@ interface Setting {
 }
 
 /** Besides c1, there is a scripted client, p. */
-function system(hint: string, script: Script, setting: Setting = {}) {
+function system(hint: string, script: NestedScript, setting: Setting = {}) {
   const { servers = 3, replicas = 2, properties = [], filters = [], isMasterFast = false } = setting;
   const masterClock = { rate: isMasterFast ? 1 + longLease.drift : 1 };
   const nodes = lab
@@ -99,7 +99,7 @@ const getsCopy = (node: string, situation: string) =>
   );
 
 /** The primary in `locations` is not one of the secondaries of the lease. */
-function namesTheHolder(): Script {
+function namesTheHolder(): NestedScript {
   let secondaries: readonly string[] = [];
   const isLease = (it: Of<GfsMessage, 'lease'>) => {
     secondaries = it.secondaries;
@@ -121,7 +121,7 @@ function namesTheHolder(): Script {
 }
 
 /** s3 is about to replace s2, but dies before its copy arrives. s4 steps in, after `meanwhile`. */
-function secondRepair(meanwhile: Script): Script {
+function secondRepair(meanwhile: NestedScript): NestedScript {
   let firstVersion = 0;
   const isCopy = ({ version }: Of<GfsMessage, 'copy'>) => {
     firstVersion = version;

@@ -1,9 +1,20 @@
 /** The checks of part A. Most run one node among scripted peers, so that they reach no code of a later step. */
-import { type AnyProperty, about, type Json, lessonStep, steps, Type, tagged, testNamed, times } from '#course';
+import {
+  type AnyProperty,
+  about,
+  type Json,
+  lessonStep,
+  type NestedScript,
+  steps,
+  Type,
+  tagged,
+  testNamed,
+  times,
+} from '#course';
 import { JobMessage, type JobOptions, type Of, type Pair, type Task } from '../../messages.ts';
 import { publicTests, words } from '../public.suite.ts';
 import * as lab from '../rules/index.ts';
-import { DELAY, expect, may, never, type Script, tells, wait } from './script.ts';
+import { DELAY, expect, may, never, tells, wait } from './script.ts';
 
 const { ask, crash, discard, hold, output, pause, releaseAll, resume, sends, sent } = steps;
 const { PERIOD, reboot } = lab;
@@ -25,7 +36,7 @@ function withRequestsTo(node: string, rule: AnyProperty): AnyProperty {
 }
 
 /** The script plays all other nodes but the file system, and the user's functions too. */
-function alone(node: string, script: Script, options: Partial<JobOptions>, properties: AnyProperty[] = []) {
+function alone(node: string, script: NestedScript, options: Partial<JobOptions>, properties: AnyProperty[] = []) {
   const nodes = lab
     .jobNodes(words, lab.jobOptions(words, 3, { timeout: 5 * PERIOD, ...options }))
     .map((it) => (it.id === node || it.id === 'gfs' ? it : { ...it, role: 'scripted' }));
@@ -38,13 +49,13 @@ function alone(node: string, script: Script, options: Partial<JobOptions>, prope
   };
 }
 
-const worker = (hint: string, script: Script, properties: AnyProperty[] = []) =>
+const worker = (hint: string, script: NestedScript, properties: AnyProperty[] = []) =>
   about(hint, alone('w1', script, { maps: 2 }, properties));
-const coordinator = (hint: string, options: Partial<JobOptions>, script: Script) =>
+const coordinator = (hint: string, options: Partial<JobOptions>, script: NestedScript) =>
   about(hint, alone('co', script, options));
 
 /** A whole job on two workers. `periods`: how long a task of each phase takes. */
-const job = (hint: string, script: Script, properties: AnyProperty[] = [], periods = { map: 2, reduce: 2 }) =>
+const job = (hint: string, script: NestedScript, properties: AnyProperty[] = [], periods = { map: 2, reduce: 2 }) =>
   about(hint, {
     protocol: lab.partA.protocol,
     world: lab.calmJob(words, lab.jobOptions(words, 2), (_, { phase }) => periods[phase] * PERIOD),

@@ -23,6 +23,3 @@ export const tells = (from: string, to: string, message: Json): Step[] => [
 
 /** The node crashes in its next handler, after this many effects. */
 export const crashAfter = (node: string, keep: number): Step => ({ kind: 'crash-inside', node, keep });
-
-/** Groups of steps need not be spread. */
-export type Script = readonly (Step | readonly Step[])[];
