@@ -152,6 +152,8 @@ export class ReportView {
     else this.request = undefined;
 
     this.opening = undefined;
+    // The failure of a single test may be one that a whole report leaves out, because its step is not written yet.
+    if (before?.asked.test && report.asked.test === null) this.wanted = undefined;
     const opened = openedTest(report);
     if (isAwaited || (opened !== undefined && opened !== (before && openedTest(before)))) this.wanted = OPENED;
     const isListed = itemsOf(report, this.wanted).some(({ id }) => id === this.wanted);
