@@ -2,13 +2,14 @@
 import { givenFiles } from '../../grading/course/manifest.ts';
 import { hintsUsed, partsDone, withEntries } from '../../grading/loader/logbook.ts';
 import { isLabDone } from '../../views/reports/milestone.ts';
-import { failureOf } from '../../views/reports/topics.ts';
+import { runOfTopic } from '../../views/reports/opened-run.ts';
 import type { SideEffect } from './events.ts';
 import { nextDepth, open, start } from './grading.ts';
 import {
   hintsFor,
   isStale,
   partToPlay,
+  reportOf,
   resetChoices,
   showsStepText,
   stepTextOf,
@@ -112,7 +113,8 @@ function topicKeys(state: WatchState): Key[] {
     const line = Math.max(1, where.line);
     keys.push(key(['e'], 'e edit', () => send(state, { kind: 'edit', lab, file: where.file, line })));
   }
-  if (failureOf(topic)?.counterexample?.events.length) {
+  const report = reportOf(state);
+  if (report !== undefined && runOfTopic(report, topic)?.events.length) {
     const { part, test } = state;
     keys.push(key(['v'], 'v view run', () => send(state, { kind: 'page', lab, topic: topic.id, part, test })));
   }
