@@ -11,10 +11,12 @@ const spec = `labs/${lab}/spec.md`;
 const appended = new Map<string, string>();
 beforeEach(() => appended.clear());
 
-vi.mock(import('../../grading/judge/cache.ts'), () => ({
+vi.mock(import('../../grading/judge/cache.ts'), async (original) => ({
+  ...(await original()),
   readCache: () => new Map(),
   readOutcome: () => undefined,
   writeCache() {},
+  writeOutcome() {},
 }));
 vi.mock(import('./generated.ts'), async (original) => {
   const real = await original();

@@ -65,7 +65,10 @@ test('a padded copy is a near-copy; independent designs and the members of a gro
 
 test('a few lines that many students have in common are a lead, but not a near-copy', async () => {
   const client = only('client.ts', solutionOf(warmUp));
-  const found = await compare(warmUp, Object.fromEntries([...'abcdefgh'].map((name) => [name, client])));
+  const students = Object.fromEntries([...'abcdefgh'].map((name) => [name, client]));
+  // The warm-up's hints spell out this code, so it would not count at all.
+  const withoutHints = handedOut(warmUp, []).filter(([name]) => name !== 'lesson.ts');
+  const found = await compare(warmUp, students, { handedOut: withoutHints });
   expect([found.pairs.length, near(found.pairs)]).toEqual([28, []]);
 });
 
