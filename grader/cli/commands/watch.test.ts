@@ -68,17 +68,17 @@ test('edit, fail, hint, fix, pass, next lab; and after kill -9 it resumes', asyn
     client,
     read(client).replace(/todo\(".*/, "this.output({ type: 'answered', id: message.id, ticket: message.ticket });"),
   );
-  await first.shows(/D★ ○ 0 of 20.*Part A is done.*Part B · Next: B1\..*did not repeat/s);
+  await first.shows(/1 of 4 steps done.*Part A is done.*Part B · Next: B1\..*the network loses/s);
   write(client, read(client).replace(/todo\('B.*/g, 'false;'));
-  await first.shows(/Part B · [\w-]+ · counterexample.*Likely/s);
+  await first.shows(/Part B · B1 does not work yet.*did not repeat/s);
   first.pty.write('h');
   await first.shows('Hint 1 of');
-  await expect.poll(() => read('labs/logbook.txt'), patiently).toMatch(/^hints 00-warm-up B\/[\w-]+ 1$/m);
+  await expect.poll(() => read('labs/logbook.txt'), patiently).toMatch(/^hints 00-warm-up B\/B1\/\S+ 1$/m);
   first.pty.kill('SIGKILL');
   await first.exited;
 
   const { pty, terminal, shows, text, exited } = session(['watch']);
-  await shows(/A ✔ 20 of 20.*counterexample/s);
+  await shows(/A ✔ 20 of 20.*B1 does not work yet/s);
   expect(text()).not.toContain('is done');
   pty.write('h');
   await shows('Hint 1 of');
@@ -95,7 +95,7 @@ test('edit, fail, hint, fix, pass, next lab; and after kill -9 it resumes', asyn
   await shows('labs/01-lamport-clock/lamport-clock.ts:10');
   pty.write('q');
   expect(await exited).toBe(0);
-  await shows(/^0 of 100 points.*npx lockstep grade 01\s*$/s);
+  await shows(/^0 of 13 steps done.*npx lockstep grade 01\s*$/s);
   expect(read('labs/logbook.txt')).toContain('current 01-lamport-clock');
 });
 

@@ -107,7 +107,7 @@ export async function tryCopy(files: Files, all: readonly string[], { signal, on
       if (problem !== undefined) return `${problem.file}:${problem.line}: ${problem.text}.`;
       return (
         !isExpected(report) &&
-        `It scores ${scoreWords(report)}. For details, run \`npx lockstep check ${lab.slice(0, 2)}\`.`
+        `It scores ${scoreWords({ ...report, lesson: undefined })}. For details, run \`npx lockstep check ${lab.slice(0, 2)}\`.`
       );
     });
   try {

@@ -49,7 +49,7 @@ test('if no failure is shown, the report is the same, without counterexamples an
     others.map(() => null),
   ]);
   const failures = [{ ...first, because: expect.any(String), counterexample: null }, ...others];
-  expect(brief).toEqual({ ...whole, report: { ...whole.report, failures, nextSteps: undefined } });
+  expect(brief).toEqual({ ...whole, report: { ...whole.report, failures, nextSteps: undefined, lesson: undefined } });
 });
 
 test('progress counts the tests that ended, each once, and never goes back', async () => {
