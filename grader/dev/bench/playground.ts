@@ -84,7 +84,7 @@ export const playground: Benchmark = {
     };
     say(`save, with ${await page.evaluate(lastEvent)} events: ${await medianOf(save)}`);
 
-    await page.getByLabel('Idle').check(); // the list then starts with the latest event
+    await page.getByLabel('Idle').check(); // the list then ends with the latest event
     await page.getByLabel('Speed').selectOption('256');
     await page.getByRole('button', { name: 'Play', exact: true }).click();
     await page.waitForFunction(`${lastEvent} > 10_010`);
