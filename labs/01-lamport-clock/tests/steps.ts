@@ -82,7 +82,7 @@ const partA = [
     logical('The message', [sendsOnce, locals('p1', 1), mustNot(sent({}), 'A local event should send nothing.')]),
     logical('The output of a send', [sendsOnce, outputs('p1', 'send', 'm1'), nothingMore('p1')]),
     logical(
-      'Giving the message another stamp than the output',
+      'Stamping the message and the output differently',
       [locals('p1', 1), sendsOnce, asks('p1', 'send', 'm2', 'p2')],
       clockRules,
     ),

@@ -356,7 +356,7 @@ export const replicationSteps = [
       writes('c', 4, 'z'),
       reaches('b', 4, SOON, 'c brought b up to date, and then accepted a write under its new ID'),
     ]),
-    longBacklog('Mishandling a replica that misses nothing', [
+    longBacklog('Mishandling a replica that is up to date', [
       inSync,
       takesRole('c', null),
       takesRole('b', 'c'),
