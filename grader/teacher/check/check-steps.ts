@@ -15,7 +15,7 @@ type StepsCheck = Omit<LabCheck, 'tests'>;
 /** What a student's own grading asks for. */
 const asStudent = { quick: true, failFast: true, show: undefined };
 
-/** `check --full` grades each program as a student does. Otherwise only the checks of the steps run. */
+/** `check --full` grades as a student does. Otherwise only the checks of the steps run. */
 export async function checkSteps(check: StepsCheck): Promise<void> {
   const lab = check.manifest.id;
   const ids = stepsOf((await loadSuite(lab)).stepChecks ?? []).map(({ id }) => id);
@@ -23,7 +23,11 @@ export async function checkSteps(check: StepsCheck): Promise<void> {
   await checkAccepted(check);
   for (const alternative of loadVariants(lab).alternatives) await checkAccepted(check, alternative);
   for (let count = 0; count <= ids.length; count++) await checkProgress(check, ids, count);
-  for (const mistake of loadMistakes(lab)) await checkMistake(check, mistake);
+  for (const mistake of loadMistakes(lab)) {
+    // Until its last step, a part has todos, so its checks run whatever its tests find.
+    const isLast = mistake.step === ids.findLast((id) => partOfStep(id) === partOfStep(mistake.step));
+    await checkMistake({ ...check, isFull: check.isFull && isLast }, mistake);
+  }
 }
 
 function nextWords({ nextSteps: [next] = [] }: GradeReport): string {
@@ -87,7 +91,7 @@ export async function checkMistake({ grade, say, isFull }: StepsCheck, { id, ste
   const [next] = report.nextSteps ?? [];
   if (next?.id !== step) return say(false, `${label}: ${step} should be next, but ${nextWords(report)}`);
   const [first] = topicsOf(report);
-  if (isFull && first?.id !== step)
+  if (isFull && next.comesFirst && first?.id !== step)
     return say(false, `${label}: the report starts with ${first?.id}, not with ${step}.`);
   const hint = next.about === title ? '' : `its first hint is "${next.about ?? 'the usual one'}". `;
   say(hint === '', `${label}: ${hint}${nextWords(report)}`);
