@@ -6,6 +6,7 @@ import { loadSuite } from '../../grading/loader/load-suite.ts';
 import { loadMistakes, loadVariants, type Mistake } from '../../grading/loader/load-variants.ts';
 import type { ProgramSource } from '../../grading/loader/read-program.ts';
 import type { Alternative } from '../../grading/loader/variants.ts';
+import { isDone } from '../../views/reports/headline.ts';
 import { standingOfPart } from '../../views/reports/overview.ts';
 import { topicsOf } from '../../views/reports/topics.ts';
 import type { LabCheck } from './lab-check.ts';
@@ -61,7 +62,7 @@ export async function checkProgress(check: StepsCheck, ids: readonly string[], c
 function progressProblem(report: GradeReport, wanted: string | undefined): string | undefined {
   const { nextSteps = [], lesson } = report;
   if (nextSteps[0]?.id !== wanted) return `${wanted ?? 'no step'} should be next, but ${nextWords(report)}`;
-  const early = lesson?.steps.find(({ id, isDone }) => isDone && wanted !== undefined && id > wanted);
+  const early = lesson?.steps.find((step) => step.isDone && wanted !== undefined && step.id > wanted);
   if (early !== undefined) return `step ${early.id} is ticked too early.`;
   const tried = nextSteps.find(({ isAttempted }) => isAttempted);
   if (tried === undefined) return undefined;
@@ -86,7 +87,10 @@ function shownProblem(report: GradeReport): string | undefined {
 export async function checkMistake({ grade, say, isFull }: StepsCheck, { id, step, title }: Mistake): Promise<void> {
   const label = `mistake "${id}"`;
   const asked = isFull ? asStudent : { onlySteps: true, part: partOfStep(step) };
-  const report = await grade({ kind: 'mistake', id }, asked);
+  let report = await grade({ kind: 'mistake', id }, asked);
+  // At the end of a lab, a part is checked only if it loses points, and that can take the full run that follows.
+  if (isFull && typeof report !== 'string' && isDone(report))
+    report = await grade({ kind: 'mistake', id }, { part: partOfStep(step), show: undefined });
   if (typeof report === 'string') return say(false, `${label}: ${report}`);
   const [next] = report.nextSteps ?? [];
   if (next?.id !== step) return say(false, `${label}: ${step} should be next, but ${nextWords(report)}`);
