@@ -107,7 +107,7 @@ export async function tryCopy(files: Files, all: readonly string[], { signal, on
       if (problem !== undefined) return `${problem.file}:${problem.line}: ${problem.text}.`;
       return (
         !isExpected(report) &&
-        `It scores ${scoreWords({ ...report, lesson: undefined })}. For details, run \`npx lockstep check ${lab.slice(0, 2)}\`.`
+        `It scores ${pointWords(report)}. For details, run \`npx lockstep check ${lab.slice(0, 2)}\`.`
       );
     });
   try {
@@ -139,3 +139,6 @@ export async function tryCopy(files: Files, all: readonly string[], { signal, on
     removeTempFolder(copy);
   }
 }
+
+/** The trial is about points, even if the program has steps left. */
+const pointWords = ({ points, of, bonus, bonusOf }: GradeReport): string => scoreWords({ points, of, bonus, bonusOf });

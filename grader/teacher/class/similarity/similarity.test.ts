@@ -67,7 +67,7 @@ test('a few lines that many students have in common are a lead, but not a near-c
   const client = only('client.ts', solutionOf(warmUp));
   const students = Object.fromEntries([...'abcdefgh'].map((name) => [name, client]));
   // The warm-up's hints spell out this code, so it would not count at all.
-  const withoutHints = handedOut(warmUp, []).filter(([name]) => name !== 'lesson.ts');
+  const withoutHints = [...handedOut(warmUp, [])].filter(([name]) => name !== 'lesson.ts');
   const found = await compare(warmUp, students, { handedOut: withoutHints });
   expect([found.pairs.length, near(found.pairs)]).toEqual([28, []]);
 });
