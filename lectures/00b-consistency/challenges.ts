@@ -5,14 +5,22 @@ export const challenges: ChapterChallenge[] = [
   {
     id: 'write-all',
     title: 'Break a store that waits for every replica',
+    difficulty: 1,
+    objective: 'Make one read return the new value, and a later read the old one.',
     task:
-      'Client c writes through server s, which replies only when both replicas, a and b, have applied the write. ' +
-      'Each replica answers reads from its own copy. Produce a history that is not linearizable.',
-    hint: 'Once the write has returned, it is too late. Real-time order also applies between two reads.',
+      'The replicas a and b each have a copy of x, and answer reads from it. The client c writes 7 to x through the ' +
+      'server s, which passes the write on to both, and replies only when both have applied it.',
+    hints: [
+      'Once both replicas have the write, it is too late.',
+      'Let the write reach a but not b. Then read at a, and then at b.',
+    ],
     limits: 'one write, and one read at each replica',
     moral:
-      'It is not enough that reads see every completed write. Once a read has returned a new value, ' +
-      'no later read may return the old one, even while the write is in progress.',
+      'The replicas applied the write at different moments, so readers saw x go back in time. That could not happen ' +
+      'with a single copy: this store is not linearizable.',
+    fix:
+      'Send all reads to one copy, or let a replica delay its reads until it knows that every replica has its latest ' +
+      'value.',
     roles: { client: Caller, server: WriteAllServer, replica: AcknowledgingReplica },
     nodes: [
       { id: 'c', role: 'client' },

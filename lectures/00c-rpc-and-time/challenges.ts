@@ -5,14 +5,23 @@ export const challenges: ChapterChallenge[] = [
   {
     id: 'pay-twice',
     title: 'Make one call pay twice',
+    difficulty: 2,
+    objective: 'Make the server execute one payment twice.',
     task:
-      'This server follows the at-most-once algorithm, but the client hides errors: when a call is refused, ' +
-      'it sends the call again with the new incarnation number. Make the server execute one call twice.',
-    hint: 'A refusal says that this copy of the call was not executed. What about an earlier copy?',
+      'The server s remembers which calls it has executed, until it crashes. To be safe, it takes a new incarnation ' +
+      'number at each restart, and refuses calls that carry an old one. But the client c hides errors: it sends a ' +
+      'refused call again, with the new number.',
+    hints: [
+      'A refusal says that this copy of the call was not executed. What about an earlier copy?',
+      'Let s execute the call, but keep the result from c. Crash and restart s, and deliver the same call again.',
+    ],
     limits: 'one call and one crash of the server',
     moral:
-      'A refusal says nothing about earlier attempts. A layer that retries a call whose outcome is unknown ' +
-      'turns at-most-once into at-least-once.',
+      'The server executed the call, crashed, and refused a second copy. The client took that to mean that nothing ' +
+      'had been paid, but a refusal says nothing about earlier attempts.',
+    fix:
+      'The client must report that the outcome is unknown. A retry is safe only if the server stores the id of each ' +
+      'call atomically with its effect.',
     roles: { client: ResendingClient, server: Server },
     nodes: [
       { id: 'c', role: 'client' },
@@ -20,7 +29,7 @@ export const challenges: ChapterChallenge[] = [
     ],
     network: 'set',
     requests: [{ at: 0, node: 'c', request: { type: 'pay' } }],
-    crashes: { most: 1, nodes: ['s'], betweenHandlers: true },
+    crashes: { most: 1, nodes: ['s'] },
     goal: atMostOnce,
   },
 ];

@@ -7,14 +7,23 @@ export const challenges: ChapterChallenge[] = [
   {
     id: 'two-sequencers',
     title: 'Break total order without a crash',
+    difficulty: 2,
+    objective: 'Make one process deliver x first, and another deliver y first.',
     task:
-      'p1 is the sequencer, and p2 can take over with the incorrect handover. p3 broadcasts x, and p2 broadcasts y ' +
-      'once it has taken over. No process crashes. Make two processes deliver different messages first.',
-    hint: 'When does p1 find out that it is no longer the sequencer?',
-    limits: 'one handover, two broadcasts, and no lost or reordered messages',
+      'All processes should deliver broadcasts to their applications in the same order, so one of them, the ' +
+      'sequencer p1, numbers them. p3 can broadcast x. p2 can take over as the sequencer, which it announces without ' +
+      'waiting for a reply, and then broadcast y.',
+    hints: [
+      'When does p1 find out that it is no longer the sequencer?',
+      'Let p2 take over and broadcast y. Get p3’s x to p1 before either of them hears from p2.',
+    ],
+    limits: 'one handover, two broadcasts, and no reordering on a link',
     moral:
-      'A sequencer that is suspected may only be slow, and then two processes hand out positions. ' +
-      'A handover must stop the old sequencer from getting anything more delivered.',
+      'The old sequencer was still running, so two processes handed out position 1. A sequencer that seems to have ' +
+      'crashed may only be slow.',
+    fix:
+      'A handover must stop the old sequencer from getting anything more delivered, and settle what it has already ' +
+      'ordered. That takes consensus, such as Paxos or Raft.',
     roles: { process: Sequenced },
     nodes: ['p1', 'p2', 'p3'].map((id) => ({ id, role: 'process' })),
     network: 'fifo',
@@ -28,14 +37,22 @@ export const challenges: ChapterChallenge[] = [
   {
     id: 'count-twice',
     title: 'Make the bank look richer',
+    difficulty: 3,
+    objective: 'Make the snapshot of a bank that owns 200 show more than 200.',
     task:
-      'Two branches with 100 each follow the Chandy–Lamport rules exactly, but you can deliver their messages in any ' +
-      'order. p1 pays 10 and then starts a snapshot. p2 pays 20 at any time. Make the snapshot show more than 200.',
-    hint: 'The 20 must be part of the balance that p2 saves, and p1 must record it too. When does p1 stop recording?',
+      'Two branches have 100 each. p1 pays 10 to p2 and then starts a snapshot, and p2 pays 20 to p1. A branch saves ' +
+      'its balance and sends a marker when it starts the snapshot or first gets a marker. It then also records ' +
+      'incoming payments until it has the other’s marker. This is the Chandy–Lamport algorithm, but you can deliver ' +
+      'messages in any order.',
+    hints: [
+      'The 20 must be part of the balance that p2 saves, and p1 must record it too. When does p1 stop recording?',
+      'Let p2 pay after it has received p1’s marker. Deliver that payment before p2’s own marker.',
+    ],
     limits: 'one payment from each branch, one snapshot, and no duplicated messages',
     moral:
-      'A marker separates the messages sent before the cut from those sent after it. ' +
-      'That works only if no message can change places with the marker.',
+      'p2’s payment overtook its marker, so the 20 was counted twice: in p2’s balance, and as money on its way. A ' +
+      'marker separates earlier messages from later ones only if none can change places with it.',
+    fix: 'Use links that keep messages in order, as TCP does. The algorithm assumes them.',
     roles: { branch: Branch },
     nodes: ['p1', 'p2'].map((id) => ({ id, role: 'branch' })),
     network: 'multiset',

@@ -6,15 +6,24 @@ export const challenges: ChapterChallenge[] = [
   {
     id: 'late-confirmation',
     title: 'Confirm a stale read',
+    difficulty: 4,
+    objective: 'Make s1 answer “old” to a read that begins after s2 has acknowledged the write of “new”.',
     task:
-      'This leader sends heartbeats for each read, but takes any successful reply as its confirmation. s1 leads, ' +
-      'the value is "old", and the link between s1 and s2 is cut. Make s1 answer "old" to a read that begins after ' +
-      's2 has acknowledged "new".',
-    hint: 'Once s3 has voted for s2, it rejects s1’s heartbeats. What can you make it send before that?',
+      's1 leads three Raft servers, and the value is “old”. Before it answers a read, it sends the others a ' +
+      'heartbeat (an append) to confirm that it still leads, but it takes any successful reply as the confirmation. ' +
+      'The link between s1 and s2 is cut. s2 can time out, which starts an election, and then write “new”.',
+    hints: [
+      'Once s3 has voted for s2, it rejects s1’s heartbeats. What can you make it send before that?',
+      'Use the first read to get a reply from s3, and hold that reply back.',
+      'Elect s2, and finish its write. Then start the second read, and deliver the old reply.',
+    ],
     limits: 'two reads at s1, and one election and one write at s2',
     moral:
-      'A reply shows that its sender followed the leader when it was sent, not when it arrives. Only the reply to a ' +
-      'request that was sent after the read arrived can confirm that read.',
+      's1 confirmed the second read with a reply to the first. A reply shows that its sender followed the leader ' +
+      'when it was sent, not when it arrives.',
+    fix:
+      'The leader numbers its rounds of heartbeats, and replies carry that number. Only a round that began after a ' +
+      'read arrived can confirm that read.',
     roles: { server: Server },
     nodes: ['s1', 's2', 's3'].map((id) => ({ id, role: 'server' })),
     network: 'multiset',

@@ -41,16 +41,22 @@ export const challenges: ChapterChallenge[] = [
   {
     id: 'fifth-replica',
     title: 'One replica too many',
+    difficulty: 2,
+    objective: 'Make one backup prepared for x, and another for y.',
     task:
-      'An operator has added a fifth replica, but a certificate still takes 2f + 1 = 3 votes. The faulty primary r0 ' +
-      'has proposed both x and y to every backup. Make two backups prepared for different requests.',
-    hint:
-      'A backup accepts the first pre-prepare that reaches it, and from then on counts matching prepares. With the ' +
-      'primary’s vote and its own, how many more does it need?',
+      'The primary r0 is lying: it has proposed both x and y to the four backups. A backup votes for the first ' +
+      'proposal (pre-prepare) that it gets, and tells the others (prepare). It is prepared once it has three ' +
+      'matching votes, including the primary’s and its own. Three were enough in this PBFT cluster until somebody ' +
+      'added a fifth replica.',
+    hints: [
+      'With the primary’s vote and its own, how many more does a backup need?',
+      'Deliver x to r1 and r2, and y to r3 and r4. Then deliver one prepare within each pair.',
+    ],
     limits: 'the first two phases, in one view',
-    moral:
-      'Two sets of three out of five may share only the faulty replica. Quorums of 2f + 1 are too small once ' +
-      'n > 3f + 1: five replicas need quorums of four.',
+    moral: 'Two sets of three out of five may share just one replica, and here that was the liar.',
+    fix:
+      'Any two quorums must share a correct replica. With one faulty replica, quorums of three are enough for four ' +
+      'replicas, but five replicas need quorums of four.',
     roles: { faulty: FaultyPrimary, backup: Backup },
     nodes: [{ id: PRIMARY, role: 'faulty' }, ...backups.map((id) => ({ id, role: 'backup' }))],
     network: 'set',

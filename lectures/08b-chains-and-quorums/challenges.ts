@@ -48,15 +48,23 @@ export const challenges: ChapterChallenge[] = [
   {
     id: 'earlier-write-wins',
     title: 'Make the earlier write win',
+    difficulty: 3,
+    objective: 'Finish one write, then begin and finish the other, and leave all three servers with the earlier value.',
     task:
-      'These servers are incorrect: a write skips the query, and adds 1 to the counter of its own server’s tag. ' +
-      'Server a can write 7, and c can write 8. Let one write finish before the other begins, finish that one too, ' +
-      'and leave all three servers with the earlier value.',
-    hint: 'A write can finish without the other writer hearing of it. Whose tag is higher if the counters are equal?',
+      'Server a can write 7, and c can write 8. A write finishes once two of the three servers have acknowledged it. ' +
+      'Each server keeps the value with the highest tag: a counter, with the writer’s name to break ties. These ' +
+      'writers just add 1 to the counter of their own tag, without first asking the others for theirs.',
+    hints: [
+      'A write can finish without the other writer hearing of it. Whose tag is higher if the counters are equal?',
+      'Finish c’s write with the help of b alone. Then begin and finish a’s write, and let c’s value reach a.',
+    ],
     limits: 'each write once, and no crashes or duplicates',
     moral:
-      'A majority acknowledged the later write, but no read will return it. Its query would have found the earlier ' +
-      'tag, and it would have chosen a higher one.',
+      'The later writer had not heard of the earlier write, and chose a lower tag. A majority acknowledged its ' +
+      'write, but no read will return it.',
+    fix:
+      'A writer first asks a majority for their tags, and chooses a higher one, as in the ABD algorithm. Every ' +
+      'majority includes a server that acknowledged the earlier write.',
     roles: { server: WritesInOnePhase },
     nodes: servers.map((id) => ({ id, role: 'server' })),
     network: 'multiset',

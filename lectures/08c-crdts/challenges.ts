@@ -6,14 +6,23 @@ export const challenges: ChapterChallenge[] = [
   {
     id: 'fifo-is-not-enough',
     title: 'Make a set diverge',
+    difficulty: 2,
+    objective: 'Make two replicas disagree about x after both have applied the addition and the removal.',
     task:
-      'Three replicas of an observed-remove set apply each effect as soon as it arrives, over reliable FIFO links. ' +
-      'Replica a can add x, and b can remove it. Make two replicas disagree after both have applied both effects.',
-    hint: 'A removal names only the tags that its replica has seen. What does it do where that tag is still unknown?',
+      'Three replicas each keep a copy of a set. Replica a can add x, which gives it a unique tag. Replica b can ' +
+      'remove x, which removes the tags that b has seen. Each sends its change to the others, which apply it as soon ' +
+      'as it arrives.',
+    hints: [
+      'What does a removal do at a replica that has not seen the tag yet?',
+      'Let the addition reach b, and remove x there. Then deliver the removal to c before the addition.',
+    ],
     limits: 'one addition at a, and one removal at b',
     moral:
-      'A removal does not commute with the addition that it has observed. FIFO links do not order messages from ' +
-      'different senders, so this set needs causal delivery.',
+      'The removal reached c first and found nothing to remove, so x stays there. Each link kept its messages in ' +
+      'order, but these two came from different senders.',
+    fix:
+      'Use causal delivery: a replica holds a change back until it has applied ' +
+      'everything that the sender had applied.',
     roles: { replica: ObservedRemoveSet },
     nodes: ['a', 'b', 'c'].map((id) => ({ id, role: 'replica' })),
     network: 'fifo',

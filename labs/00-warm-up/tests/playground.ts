@@ -87,14 +87,40 @@ export const playground: Playground = {
     {
       id: 'report-twice',
       title: 'Make a client report twice',
+      difficulty: 1,
+      objective: 'Make the client report two answers to one question.',
       task:
-        'This client retries, and it ignores an answer if it has seen exactly the same one before. ' +
-        'Ask it one question, and make it report two answers.',
-      hint: 'A copy of an answer will not fool it. What does the server do if the client runs out of patience?',
-      limits: 'one question and three asks',
+        'The client c1 asks the server s for a numbered ticket, and asks again if its timer fires first. The server ' +
+        'issues a new ticket for every ask. The client ignores an answer only if it has seen exactly the same one ' +
+        'before.',
+      hints: [
+        'A copy of an answer will not fool the client. It needs two different tickets.',
+        'Let the ask reach the server twice, and then deliver both answers.',
+      ],
+      limits: 'one question, whose ask is sent and delivered at most three times',
       moral:
-        'A client cannot tell a slow answer from a lost one, so even a retry can cause a duplicate. ' +
-        'Recognise duplicates by the id of the question, not by the contents of the answer.',
+        'The question reached the server twice, and got two tickets. The answers differed, so the client took the ' +
+        'second for news. Any retry can cause this, because a client cannot tell a slow answer from a lost one.',
+      fix: 'The client must recognise duplicates by the id of the question, not by the contents of the answer.',
+      tutorial: [
+        { move: 'request c1', text: 'You decide what happens next, one move at a time. First, give c1 its question.' },
+        {
+          move: 'deliver c1 s ask',
+          text: 'c1 has sent an ask. A message arrives only if you deliver it, so deliver this one to s.',
+        },
+        {
+          move: 'fire c1 q1',
+          text:
+            's has answered with ticket 1. Leave that answer on its way, and fire c1’s timer, as if it had waited ' +
+            'too long.',
+        },
+        { move: 'deliver c1 s ask', text: 'c1 has sent the same ask again. Deliver it once more.' },
+        { move: 'deliver s c1 answer', text: 'Now two answers are on their way. Deliver the one with ticket 1.' },
+        {
+          move: 'deliver s c1 answer 2',
+          text: 'c1 has reported ticket 1. Deliver ticket 2 to win. Afterwards, can you do it in one move fewer?',
+        },
+      ],
       variant: 'a-new-ticket-is-news',
       protocol: clientProtocol,
       goal: warmUp.answeredOnce,
@@ -103,16 +129,24 @@ export const playground: Playground = {
     {
       id: 'two-tickets',
       title: 'Get two tickets for one question',
+      difficulty: 1,
+      objective: 'Make the server issue two different tickets for one question.',
       task:
-        'This server recognises a repeated question, and it keeps its ticket counter on disk. ' +
-        'Make it issue two different tickets for one question.',
-      hint: 'The counter survives a crash. What else does the server need in order to recognise a question?',
-      limits: 'one question, three asks and one crash of the server',
-      moral: 'Duplicate detection must survive a crash too: the server has to store which question got which ticket.',
+        'The client c1 asks the server s for a numbered ticket. This server remembers each question, so a repeated ' +
+        'ask gets the same ticket. But only its ticket counter survives a crash.',
+      hints: [
+        'What does the server need in order to recognise a question, and how can you take that away?',
+        'Deliver the ask. Then crash the server, restart it, and deliver the same ask again.',
+      ],
+      limits: 'one crash of the server, and one question, whose ask is sent and delivered at most three times',
+      moral: 'The crash erased the server’s memory of the question, so it took the repeated ask for a new one.',
+      fix:
+        'Before it answers, the server must store which question got which ticket. After ' +
+        'a crash, it reads that back.',
       variant: 'counter-only',
       protocol: serverProtocol,
       goal: warmUp.executedAtMostOnce,
-      crashes: { most: 1, nodes: ['s'], betweenHandlers: true },
+      crashes: { most: 1, nodes: ['s'] },
       ...oneQuestion,
     },
   ],

@@ -124,14 +124,24 @@ export const playground: Playground = {
     {
       id: 'two-holders',
       title: 'Grant the resource twice',
+      difficulty: 3,
+      objective: 'Make p1 and p2 hold the resource at the same time.',
       task:
-        'These processes follow Lamport’s five rules exactly, but you can deliver their messages in any order. ' +
-        'Let p1 and p2 request the resource, and make both hold it at once.',
-      hint: 'p2 enters if it hears a later time from p1 without having seen p1’s request. Which message could overtake?',
+        'Three processes share a resource by Lamport’s algorithm. Each sends its request, with a timestamp, to the ' +
+        'others, which acknowledge it. It takes the resource once its request is the oldest that it knows of (p1 ' +
+        'wins a tie), and it has heard a later timestamp from both others. The program is correct, but you can ' +
+        'deliver its messages in any order.',
+      hints: [
+        'A process waits for an older request only if it knows of it.',
+        'p2 must hear a later timestamp from p1 without having seen p1’s request. Which message could overtake ' +
+          'that request?',
+        'Let both request the resource. Then deliver everything except p1’s request to p2.',
+      ],
       limits: 'one request each from p1 and p2, and no duplicated messages',
       moral:
-        'Rule 5 takes a later time as proof that no earlier request is still on its way. ' +
-        'That is true only if each link delivers its messages in order.',
+        'A process took a later timestamp as proof that no older request was still on its way. That is true only if ' +
+        'each link delivers its messages in order.',
+      fix: 'Number the messages on each link, and let the receiver handle them in that order, as TCP does.',
       protocol: clocks.mutexProtocol,
       goal: clocks.gc1OneHolder,
       nodes,
@@ -141,14 +151,23 @@ export const playground: Playground = {
     {
       id: 'answer-first',
       title: 'Deliver the answer before the question',
+      difficulty: 2,
+      objective: 'Make a process pass on the answer A before the question Q that caused it.',
       task:
-        'These processes deliver each sender’s broadcasts in the order in which it sent them. p1 broadcasts a ' +
-        'question Q, and p2 broadcasts an answer A. Make a process deliver A first, although Q caused it.',
-      hint: 'A depends on Q only if p2 delivers Q before it broadcasts A. Who has not seen either yet?',
+        'In this group chat, p1 broadcasts a question Q, and p2 broadcasts an answer A. A process passes each ' +
+        'sender’s broadcasts on to its application (it “delivers” them) in the order in which they were sent. It ' +
+        'never waits for another sender’s.',
+      hints: [
+        'Q causes A only if p2 has Q before it broadcasts A.',
+        'Let Q reach p2 but not p3. Then have p2 broadcast A, and let that reach p3.',
+      ],
       limits: 'one broadcast each from p1 and p2, and no duplicated messages',
       moral:
-        'Keeping each sender’s order is not enough, because a cause can come from another sender. ' +
-        'A broadcast has to say what its sender had delivered.',
+        'p3 got the answer from one sender while the question was still on its way from another. Keeping each ' +
+        'sender’s order cannot prevent that.',
+      fix:
+        'Each broadcast carries a vector that says what its sender had delivered. The receiver holds it back until ' +
+        'it has delivered all of that too.',
       variant: 'waits-for-the-origin-only',
       protocol: clocks.vectorProtocol,
       goal: clocks.causalDelivery,

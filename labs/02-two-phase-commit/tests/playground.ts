@@ -80,17 +80,25 @@ const block: Challenge = {
   ...oneTransfer,
   id: 'block',
   title: 'Block this commit',
+  difficulty: 2,
+  objective: 'With c down and both participants in doubt, make one of them hear “uncertain” from the other.',
   task:
-    'Begin the transfer at c, and crash c at the worst moment. Then fire a participant’s timer, so that it asks for ' +
-    'help. You win when c is down, both participants are in doubt, and one hears “uncertain” from the other.',
-  hint:
-    'A participant that has not voted can still abort, and one that knows the decision passes it on. Let both vote ' +
-    'yes, and let neither hear the decision.',
+    'This two-phase commit is correct. The coordinator c asks the participants p1 and p2 to vote on a bank transfer, ' +
+    'and then tells them its decision. A participant that has voted yes is in doubt until it hears the decision. ' +
+    'When its timer fires, it asks the others.',
+  hints: [
+    'A participant that has not voted can still abort, and one that knows the decision passes it on.',
+    'Begin the transfer, let both participants vote yes, and crash c. Then fire p1’s timer, and deliver its ' +
+      'question to p2 and the answer to p1.',
+  ],
   limits: 'one transfer and one crash of c',
   moral:
     'The participants cannot tell whether c recorded a commit before it crashed, so neither outcome is safe. Their ' +
     'accounts stay locked until c returns: two-phase commit is a blocking protocol.',
-  crashes: { most: 1, nodes: ['c'], betweenHandlers: true },
+  fix:
+    'Systems such as Spanner replicate the coordinator with a consensus algorithm, so that another machine can take ' +
+    'over with its records.',
+  crashes: { most: 1, nodes: ['c'] },
   goal: property<Blocked>({
     id: 'never-blocks',
     class: 'safety',
@@ -123,14 +131,23 @@ const giveUp: Challenge = {
   ...oneTransfer,
   id: 'give-up',
   title: 'Give up too soon',
+  difficulty: 2,
+  objective: 'Make one node commit the transfer while another aborts it.',
   task:
-    'These participants are impatient: one that is still in doubt at its second timeout aborts. Begin the transfer ' +
-    'at c, and get one process to commit it while another aborts it.',
-  hint: 'Let both participants vote yes. Then keep the decision from p2, and fire its timer twice.',
+    'In two-phase commit, the coordinator c asks the participants p1 and p2 to vote on a bank transfer, and commits ' +
+    'if both vote yes. These participants are impatient: one that has voted yes aborts if its timer fires twice ' +
+    'before it hears the decision.',
+  hints: [
+    'Does c find out if a participant changes its mind after voting?',
+    'Deliver both yes votes to c. Then keep the decision from p2, and fire p2’s timer twice.',
+  ],
   limits: 'one transfer and no crashes',
   moral:
-    'Voting yes gives up the right to abort. However long a participant has waited, the coordinator may have ' +
-    'committed, and then only half of the transfer happens.',
+    'A participant aborted after it had voted yes, and the coordinator committed on the strength of that vote. So ' +
+    'only half of the transfer can happen.',
+  fix:
+    'Voting yes gives up the right to abort. The participant must keep asking until it learns the decision, however ' +
+    'long that takes.',
   variant: 'aborts-when-in-doubt-for-long',
   goal: lab.ac1Agreement,
 };

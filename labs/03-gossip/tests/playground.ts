@@ -87,17 +87,24 @@ type Epidemic = { [site: NodeId]: 'hot' | 'cold' };
 const killARumour: Challenge = {
   id: 'kill-a-rumour',
   title: 'Kill a rumour',
+  difficulty: 4,
+  objective: 'Make s1 and s2 both stop spreading the update before s3 has heard of it.',
   task:
-    'Make the update at s1, then fire the timers of s1 and s2. In each cycle, a site swaps hot rumours with a random ' +
-    'partner. It loses interest after a cycle in which the partner already knew. ' +
-    'Make the rumour die before s3 hears it.',
-  hint:
-    'Drop whatever goes to s3, and let s1 and s2 tell each other. News stays news until the receiver’s next cycle, ' +
-    'and a site loses interest only when its own next cycle starts.',
+    'These sites are correct. An update at s1 becomes a hot rumour. Whenever a site’s timer fires, it starts a ' +
+    'cycle, in which it swaps hot rumours with a random partner. It loses interest in a rumour after a cycle in ' +
+    'which it told only sites that already knew.',
+  hints: [
+    'Deliver nothing to s3, and let s1 and s2 tell each other.',
+    'A site learns from its partner’s feedback whether the rumour was news. News stays news until the receiver’s ' +
+      'next cycle.',
+    'Get the rumour to s2, and fire its timer. Then let s1 and s2 each hear that the other already knew, and fire ' +
+      'both timers again.',
+  ],
   limits: `the update, and then ${CYCLES_MAX} cycles each at s1 and s2`,
-  moral:
-    'A site guesses from its own contacts that everybody knows, and the guess can be wrong. That is why rumours are ' +
-    'backed up by anti-entropy.',
+  moral: 'Each site guessed from its own contacts that everybody knew, and the guess was wrong.',
+  fix:
+    'Back rumours up with anti-entropy: now and then, each site compares its whole ' +
+    'database with a random partner’s.',
   protocol: lab.partC.protocol,
   nodes: lab.sites(threeSites, { ...rumours(null), exchange: 'push-pull' }),
   network: 'set',

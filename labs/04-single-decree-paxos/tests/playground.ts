@@ -173,16 +173,24 @@ const challenges: Challenge[] = [
     ...rivals,
     id: 'duel',
     title: 'Make two proposers duel',
+    difficulty: 4,
+    objective: 'Get an accept from each proposer refused, before any acceptor has accepted a value.',
     task:
-      'These agents are correct, and a majority needs both acceptors. p1 wants x, and p2 wants y. ' +
-      'Get an accept from each of them refused, before any acceptor has accepted anything.',
-    hint:
-      'Let p1 collect both promises, and hold its accepts back until p2 has both as well. ' +
-      'Then fire p1’s timer, and do the same to p2.',
+      'This Paxos is correct. p1 proposes x, and p2 proposes y. A proposer sends a numbered prepare, and once both ' +
+      'acceptors have promised to refuse lower numbers, it asks them to accept its value. When its timer fires, it ' +
+      'tries again with a higher number.',
+    hints: [
+      'An accept is refused if a prepare with a higher number gets there first.',
+      'Let p1 collect both promises, and hold its accepts back until p2 has both as well.',
+      'After p1’s accept is refused, fire p1’s timer. Deliver its new prepare to an acceptor, and then p2’s accept.',
+    ],
     limits: 'two attempts by p1, one by p2, and no acceptance',
     moral:
-      'Nothing was lost and nobody crashed, yet you could go on like this for ever. ' +
-      'Paxos is safe under any timing, but progress is guaranteed only if one proposer is left alone long enough.',
+      'Each proposer’s prepare arrived before the other’s accept. That can go on forever, even if nothing is lost ' +
+      'and nobody crashes: Paxos is safe under any timing, but does not always make progress.',
+    fix:
+      'Proposers wait for a random time before they try again, or elect a leader, so that one of them is left alone ' +
+      'long enough.',
     nodes: agents({ proposers: 2, acceptors: 2 }),
     prunes: [attemptsUpTo({ p1: 2, p2: 1 }), noAcceptance],
     goal: noDuel,
@@ -191,17 +199,24 @@ const challenges: Challenge[] = [
     ...rivals,
     id: 'two-values',
     title: 'Get two values chosen',
+    difficulty: 3,
+    objective: 'Get x and y each accepted by two of the three acceptors.',
     task:
-      'p1 wants x, and asks a1 and a2. p2 wants y, and asks a2 and a3. The acceptors keep everything in memory. ' +
-      'With one crash, get each value accepted by a majority.',
-    hint: 'Get x chosen first. Who would tell p2 about it?',
+      'In Paxos, a proposer collects promises from a majority of the acceptors, and then asks them to accept its ' +
+      'value. If a promise reports an accepted value, it must propose that one instead. p1 wants x, and asks a1 and ' +
+      'a2. p2 wants y, and asks a2 and a3. These acceptors forget everything when they crash.',
+    hints: [
+      'Get x accepted by a1 and a2 first. Who would tell p2 about it?',
+      'Once both have accepted x, crash a2 and restart it. Only then let p2 begin.',
+    ],
     limits: 'one attempt by each proposer, and one crash of an acceptor',
     moral:
-      'Two majorities always share an acceptor, but that helps only if it remembers. ' +
-      'An acceptor must store what it says before it says it.',
+      'Two majorities always share an acceptor, but that helps only if it remembers. After its crash, a2 helped one ' +
+      'proposer as if it had never heard from the other.',
+    fix: 'An acceptor must store each promise and each acceptance on disk before it replies.',
     nodes: withBareMajorities,
     variant: 'nothing-on-disk',
-    crashes: { most: 1, nodes: ['a1', 'a2', 'a3'], betweenHandlers: true },
+    crashes: { most: 1, nodes: ['a1', 'a2', 'a3'] },
     prunes: [attemptsUpTo({ p1: 1, p2: 1 })],
     goal: paxos.oneValueChosen,
   },

@@ -94,16 +94,24 @@ const challenges: Challenge[] = [
     ...threeServers,
     id: 'two-leaders',
     title: 'Elect two leaders in one term',
+    difficulty: 2,
+    objective: 'Make two servers win the election of term 1.',
     task:
-      'After a crash, these servers remember their term but forget their vote. ' +
-      'Fire election timers, deliver messages and crash a server, until two servers have won term 1.',
-    hint: 'Make s1 and s3 candidates before any message arrives. Each needs just one more vote, and s2 has one to give.',
+      'In Raft, a server whose election timer fires starts a numbered term, votes for itself, and asks the others ' +
+      'for their votes. Two votes out of three make it the leader. Each server has one vote per term, but these ' +
+      'servers forget their vote when they crash.',
+    hints: [
+      'Two leaders need four votes, and there are only three servers. One of them has to vote twice.',
+      'Fire the timers of s1 and s3 before any message arrives. Each now needs just the vote of s2.',
+      'Let s2 vote for s1. Crash s2, restart it, and let it vote for s3. Deliver both replies.',
+    ],
     limits: 'one term and one crash',
     moral:
-      'Two majorities always share a server, and that server’s single vote is all that limits a term to one leader. ' +
-      'So the vote must survive a crash.',
+      'A server voted, crashed, and voted again in the same term. Two majorities always share a server, and that ' +
+      'server’s single vote is all that limits a term to one leader.',
+    fix: 'A server must store its vote on disk before it tells anyone, and read it back when it restarts.',
     variant: 'vote-not-restored',
-    crashes: { most: 1, betweenHandlers: true },
+    crashes: { most: 1 },
     prunes: [termsUpTo(1)],
     goal: raft.electionSafety,
   },
@@ -111,12 +119,23 @@ const challenges: Challenge[] = [
     ...threeServers,
     id: 'deposed-leader',
     title: 'Depose a leader without telling it',
-    task: 'These servers are correct, and none of them crashes. Make two of them leaders at the same moment.',
-    hint: 'Elect s1. Then let s2 and s3 hold the next election, and deliver none of their messages to s1.',
+    difficulty: 2,
+    objective: 'Make two servers believe at the same moment that they are the leader.',
+    task:
+      'These Raft servers are correct. One whose election timer fires starts the next term, votes for itself, and ' +
+      'becomes the leader if it gets one more vote. Each server has one vote per term. A leader steps down as soon ' +
+      'as it hears of a later term.',
+    hints: [
+      'The two leaders need not have the same term.',
+      'Elect s1 with the vote of s2. Then fire s2’s timer and let s3 vote for it, but deliver nothing more to s1.',
+    ],
     limits: 'two elections',
     moral:
-      'Raft promises one leader per term, not one at a time. ' +
-      'A majority has moved to a newer term and will refuse the old leader, but it can still mislead a client.',
+      'Raft promises one leader per term, not one at a time. A majority has moved to a later term and will refuse ' +
+      'the old leader, but it does not know that yet, and could mislead a client.',
+    fix:
+      'A leader never acts on its belief alone. It needs replies from a majority to commit a write, and checks with ' +
+      'a majority before it answers a read.',
     prunes: [electionsUpTo(2)],
     goal: oneLeaderAtATime,
   },

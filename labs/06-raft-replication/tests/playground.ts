@@ -136,17 +136,25 @@ const worlds: PlaygroundWorld[] = [
 const loseAnEntry: Challenge = {
   id: 'lose-an-entry',
   title: 'Lose a committed entry',
+  difficulty: 5,
+  objective: 'Get an entry committed, and then elect a leader that does not have it.',
   task:
-    'This Raft has a bug: a leader commits any entry that a majority has, whatever its term. ' +
-    's1 and s3 each led for a moment and left a different entry at index 2, and the link between them is cut. ' +
-    'Get one of these entries committed, and then elect a leader that does not have it.',
-  hint:
-    'Elect s1, and deliver its messages one at a time until it commits index 2. Keep index 3 away from s2. ' +
-    'Whose log does s2 now find more up-to-date, its own or s3’s?',
+    'A Raft leader copies its log to the others. This one commits an entry (declares it permanent) as soon as a ' +
+    'majority has it, even if the entry is from an earlier term. s1 and s3 have different entries at index 2, and ' +
+    'the link between them is cut. A server refuses to vote for a candidate whose log ends in an earlier term than ' +
+    'its own.',
+  hints: [
+    's3’s log ends in term 3. Which entries can s2 take from s1, and still vote for s3?',
+    'Elect s1, and deliver its messages one at a time until it commits index 2. Keep index 3 away from s2.',
+    'Then elect s3. s2 has already voted in term 4, so s3 needs term 5.',
+  ],
   limits: 'terms up to 5, with s1 and s3 as candidates',
   moral:
-    'Voters compare the terms of their last entries, so an old entry can be overwritten even when a majority has ' +
-    'it. So a leader commits it only once a majority also has an entry from the leader’s own term.',
+    'Voters compare the terms of their last entries. So a server without an old entry can still win, and overwrite ' +
+    'that entry, even when a majority has it.',
+  fix:
+    'A leader counts copies only of entries from its own term. Committing one of ' +
+    'those commits all entries before it.',
   variant: 'old-term-commit',
   protocol: raft.protocol,
   goal: raft.leaderCompleteness,

@@ -114,17 +114,24 @@ const worlds: PlaygroundWorld[] = [
 const splitTheCluster: Challenge = {
   id: 'split-the-cluster',
   title: 'Split the cluster',
+  difficulty: 5,
+  objective: 'Make two servers commit an entry, and the other two elect a leader that does not have it.',
   task:
-    'This Raft follows the thesis as it was printed: a new leader may change the configuration at once. ' +
-    's1 led term 1 and appended the removal of s2, but sent it to nobody, and now it can reach only s4. ' +
-    'Make two servers commit an entry, and the other two elect a leader that does not have it.',
-  hint:
-    'Elect s2, and ask it to remove s1 at once. How many servers does s2 need for a commit now? ' +
-    'Keep its entries away from s4, and count the votes that s1 needs in its own configuration.',
+    'In Raft, elections and commits need a majority of the configuration: the latest list of members in a server’s ' +
+    'own log. Here, as in the printed Raft thesis, a new leader may change that list at once. s1 led term 1 and ' +
+    'appended the removal of s2, but sent it to nobody, and now it can reach only s4. You can ask s2 to remove s1.',
+  hints: [
+    'A majority of four servers is three, but a majority of three is only two.',
+    'Elect s2, and ask it to remove s1 at once. How many servers does s2 need for a commit now?',
+    'Let s2 commit with s3 alone, and keep its entries away from s4. Then elect s1 with the vote of s4.',
+  ],
   limits: 'one election by s1 and one by s2',
   moral:
     'Each change removed just one server, but the two configurations are two steps apart, so their majorities need ' +
-    'not overlap. Had s2 first committed an entry from its own term, s4 would have had it, and would have refused s1.',
+    'not overlap.',
+  fix:
+    'A leader must commit an entry from its own term before it changes the configuration. Then s4 would have had ' +
+    'that entry, and would have refused to vote for s1.',
   variant: 'no-own-commit',
   protocol: raft.protocol,
   goal: raft.quorumsOverlap,

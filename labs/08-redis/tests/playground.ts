@@ -162,15 +162,22 @@ const earlyOrder = prune<'waiting' | 'confirmed' | 'early'>({
 const confirmedAndLost: Challenge = {
   id: 'confirmed-and-lost',
   title: 'Lose a write that WAIT has confirmed',
+  difficulty: 4,
+  objective: 'Get the write of x confirmed by WAIT, and then erase it from every server.',
   task:
-    'These servers are correct: a is the master, and b and c are its replicas. On a, press set and then wait, ' +
-    'which returns once one replica has the write. Then erase x from every server, using the three orders of the ' +
-    'operator, op: the first promotes c, and the others tell b and a to follow c.',
-  hint: 'WAIT does not say which replica has the write. Drop the message that carries x to c before you promote c.',
+    'These Redis servers are correct: a is the master, and the replicas b and c connect with psync to copy its data. ' +
+    'A client sends a two requests: set x, and WAIT, which confirms the write once one replica has it. Then the ' +
+    'operator, op, has three orders: the first makes c the master, and the others tell b and a to follow c.',
+  hints: [
+    'WAIT does not say which replica has the write. What happens to a server’s data when it follows a new master?',
+    'Let only b receive x and acknowledge it. Then deliver all three orders, and let a and b copy c’s data.',
+  ],
   limits: 'each request once and in order, a’s before op’s, and no crashes, duplicates or repeated psyncs',
   moral:
-    'Two of three servers had the write, and it is gone. WAIT counts copies, but has no say in who becomes the ' +
-    'master. In Raft, a and b would have refused to vote for c.',
+    'Two of three servers had the write, and it is gone. WAIT counts copies, but has no say in who becomes the master.',
+  fix:
+    'Redis Sentinel prefers the replica that has received the most, which makes such a loss less likely. Ruling it ' +
+    'out takes an election like Raft’s, in which a and b would have refused to vote for c.',
   protocol: redis.partA.protocol,
   goal: confirmedKept,
   nodes: operated,

@@ -107,16 +107,25 @@ const challenges: Challenge[] = [
   {
     id: 'lost-in-takeover',
     title: 'Lose an acknowledged write',
+    difficulty: 5,
+    objective: 'Get a put acknowledged by t1, and then have t2 answer a get without it.',
     task:
-      'These servers put up their fence only after they have read the log. Get a put acknowledged by t1, and then ' +
-      'have t2 answer a get without it.',
-    hint:
-      'Hold back t2’s request for the lock. Let t1 load the tablet, send it the put, and hold back its append too. ' +
-      'Fire Chubby’s timer to end the lease. Between which two of t2’s calls must the append arrive?',
+      'The servers t1 and t2 compete for a lock at chubby. The holder serves a table, and appends each put to a log ' +
+      'in the file system, gfs. Chubby’s timer takes the lock away. A new holder reads the log, and puts up a fence, ' +
+      'after which gfs refuses the old holder’s appends. These servers put up the fence only after reading.',
+    hints: [
+      't1’s append can still be on its way when t1 loses the lock.',
+      'Hold back t2’s request for the lock. Let t1 load the table, send it the put, and hold back its append too. ' +
+        'Then fire Chubby’s timer.',
+      'Let t2 take the lock. Deliver t1’s append after t2 has read the log, but before its fence. Send the get last.',
+    ],
     limits: 'one request for the lock by each server, t1’s first, and no refused requests',
     moral:
-      't1 had lost its lock, but its last append was still in flight. A successor must shut the old writer out ' +
-      'first, and only then look at what it has written.',
+      't1 had lost its lock, but its append reached the log after t2 had read it, and before the fence. So t1 ' +
+      'acknowledged a write that t2 never saw.',
+    fix:
+      'A successor must put up the fence first, and only then read the log. A late append is then either read or ' +
+      'refused.',
     protocol: lab.partC.protocol,
     variant: 'fence-after-reading',
     ...lab.smallTablet({ t1: [put('a', 'x')], t2: [get('a')] }, { t1: 1, t2: 1 }),

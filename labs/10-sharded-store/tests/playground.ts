@@ -83,14 +83,24 @@ const onRaft: PlaygroundWorld = {
 const writeSkew: Challenge = {
   id: 'write-skew',
   title: 'Cause write skew',
+  difficulty: 3,
+  objective: 'Get both transactions committed, without either of them seeing the other’s write.',
   task:
-    'This store locks only the keys that a transaction writes. t1 reads a/x and appends to b/x, and t2 reads b/x and ' +
-    "appends to a/x. Get both committed, without either of them seeing the other's value.",
-  hint: 'Each transaction reads at the group that coordinates it. Let both do that before you deliver any prepare.',
+    'The group g1 stores the key a/x, and g2 stores b/x. The transaction of client c1 reads a/x and appends to b/x, ' +
+    'and that of c2 reads b/x and appends to a/x. This store locks the keys that a transaction writes, but not those ' +
+    'that it reads.',
+  hints: [
+    'Both reads must happen before either write.',
+    'Each transaction reads at the first group that it reaches. Let both do that before you deliver any prepare. ' +
+      'Then deliver the rest, until both clients have their results.',
+  ],
   limits: 'one request for each client, and no crashes',
   moral:
     'The two wrote different keys, so their locks never met. Yet each missed the write of the other, so neither can ' +
-    'have come first. What a transaction has read must stay true until it has all of its locks.',
+    'have come first. This is called write skew.',
+  fix:
+    'A transaction must also lock the keys that it reads, until it is decided. Then one of the two has to wait or ' +
+    'abort.',
   protocol: lab.parts.C.protocol,
   variant: 'no-read-locks',
   nodes: lab.storeNodes(lab.storeOptions(owners, 2), clients, false),
