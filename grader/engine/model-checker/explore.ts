@@ -6,6 +6,7 @@ import { defaults, type Goal, judgesCycles, modelErrors, type Stage, type WorldM
 import type { NodeRunner } from './nodes/node-runner.ts';
 import { boot } from './paths/boots.ts';
 import { follow, idleAt, type PathStep, type ReachedState } from './paths/path.ts';
+import { Stepper } from './paths/stepper.ts';
 import type { Path } from './search/ancestry.ts';
 import { collisionBound } from './search/fingerprints.ts';
 import { notEstablished, type SearchEnd, type SearchOptions, type Unfinished } from './search/options.ts';
@@ -68,6 +69,10 @@ export interface ExploreHooks {
   readonly onProgress?: (states: number) => void;
   /** Once a property is violated, stop at this many states. Default: continue for the other properties. */
   readonly statesAfterViolation?: number | undefined;
+  /** Do not stop when every property is decided. A path still ends once it has violated them all. */
+  readonly isExhaustive?: boolean;
+  /** The search starts after these moves: see `Stepper`. */
+  readonly opening?: readonly string[];
   /** Receives some schedules of each stage, spread evenly over its search. */
   readonly onSample?: (schedules: readonly (readonly PathStep[])[]) => void;
 }
@@ -122,6 +127,8 @@ class ModelChecker {
     this.violated.push(...first.violated);
     if ('failure' in first) return this.result(this.stuck(first.failure, first.steps));
     let roots = first.booted;
+    const { opening } = this.hooks;
+    if (opening !== undefined) roots = roots.map((root) => new Stepper(this.machine, this.model).begin(root, opening));
     const stages: readonly (Stage | undefined)[] = [...(this.model.stages ?? []), undefined];
     for (const [i, stage] of stages.entries()) {
       const found = this.stage(roots, stage);
@@ -165,6 +172,7 @@ class ModelChecker {
       goal: stage === undefined ? 0 : 1 << model.properties.indexOf(this.property(stage.goal)),
       keep: stage?.keep ?? defaults.keep,
       decided: this.decided,
+      isExhaustive: hooks.isExhaustive === true,
       onProgress: hooks.onProgress,
     };
   }

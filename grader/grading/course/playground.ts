@@ -70,29 +70,78 @@ export interface RequestButton {
 }
 
 /**
- * A puzzle: steer a given program into a given situation. The page gets the state graph of the program in this small
- * world, never its code. The search must be exhaustive, so bound it with `prunes`. Timers fire only by hand, and each
- * of the model's `requests` becomes a button.
+ * A small world, and an invariant to violate in it. The page gets the state graph of a program in this world, never
+ * its code. The search must be exhaustive, so bound it with `prunes`. Each of the player's moves is one step of that
+ * search: see `engine/model-checker/paths/stepper.ts`.
  */
-export interface Challenge
-  extends Pick<WorldModel, 'nodes' | 'network' | 'requests' | 'crashes' | 'prunes' | 'timers' | 'partition'> {
+export interface ChallengeWorld
+  extends Pick<WorldModel, 'nodes' | 'network' | 'requests' | 'prunes' | 'timers' | 'partition'> {
+  /** Kebab-case. A public challenge's id is also its address on the site, so it must be unique in the course. */
   readonly id: string;
-  /** For the menu: "Lose a committed entry". */
-  readonly title: string;
-  /** The starting position and what to achieve, in two or three sentences. */
-  readonly task: string;
-  readonly hint: string;
+  readonly protocol: Protocol;
+  /** How many crashes there may be in all, and of which nodes. They happen between handlers. Default: none. */
+  readonly crashes?: { readonly most: number; readonly nodes?: readonly NodeId[] };
   /** What the prunes and `crashes` allow, to finish the sentence "This challenge allows …": "terms up to 5". */
   readonly limits: string;
-  /** What the student has just shown, in a sentence or two. */
-  readonly moral: string;
-  /** The id of a known-wrong program. Default: the solution. */
-  readonly variant?: string;
-  readonly protocol: Protocol;
-  /** The student wins by violating this invariant. It may be one of the lab's rules, or one written for the puzzle. */
+  /** The player wins by violating this `always` property. Its `atEnd` is ignored, because a game has no end. */
   readonly goal: AnyProperty;
+  /** Moves that have already been made when the player starts: ['fire s1 election', 'deliver s1 s2 requestVote']. */
+  readonly opening?: readonly string[];
   readonly layout?: Layout;
 }
+
+export interface ChallengeText {
+  /** "Lose a committed entry" */
+  readonly title: string;
+  /** What to achieve, in one sentence. */
+  readonly objective: string;
+  /** The program, its flaw if it has one, and the starting position. */
+  readonly task: string;
+  /** From a nudge to nearly the answer. */
+  readonly hints: readonly string[];
+  /** Shown after a win: what went wrong … */
+  readonly moral: string;
+  /** … and what prevents it. */
+  readonly fix: string;
+  /** From easy to hard. */
+  readonly difficulty: 1 | 2 | 3 | 4 | 5;
+  /** A real system in which this bug has been seen. */
+  readonly shipped?: { readonly system: string; readonly version: string };
+  /** A guided win that teaches the controls. Each text is shown before its move. */
+  readonly tutorial?: readonly { readonly move: string; readonly text: string }[];
+}
+
+/** A public puzzle: steer a given program into a given situation. */
+export interface Challenge extends ChallengeWorld, ChallengeText {
+  /** The id of a known-wrong program. Default: the solution. */
+  readonly variant?: string;
+}
+
+/** A challenge that an exam can set. A lab exports a list of these as `flaws` from its solution's `tests/exam.ts`. */
+export interface Flaw {
+  /** The id of a known-wrong program. */
+  readonly variant: string;
+  /** The id of one of the `worlds` in `tests/exam-worlds.ts`. */
+  readonly world: string;
+  /** What the program does differently from a correct one, but not how to exploit it. */
+  readonly flaw: string;
+  /** The starting position. */
+  readonly situation: string;
+  /** What the world's `goal` checks, in one sentence. */
+  readonly guarantee: string;
+  /** For the examiner: two sentences that would earn full marks. */
+  readonly cause: string;
+}
+
+/** The model check whose steps are a challenge's moves. It is not part of any suite. */
+export const modelCheckOf = ({ goal, crashes, ...world }: ChallengeWorld): ModelCheck => ({
+  ...world,
+  kind: 'model-check',
+  title: world.id,
+  part: '',
+  properties: [goal.kind === 'always' ? { ...goal, atEnd: () => undefined } : goal],
+  ...(crashes && { crashes: { ...crashes, betweenHandlers: true } }),
+});
 
 export interface Example {
   /** The id of a world. */

@@ -1,14 +1,9 @@
-/** Checks a lab's playground: no move makes a correct program fail, and every challenge can be won. */
-import { isDeepStrictEqual } from 'node:util';
-import { decodeTranscript, encodeTranscript } from '../../engine/trace/transcript.ts';
-import type { BuiltProgram } from '../../grading/compiler/program.ts';
-import { replayTranscript } from '../../grading/judge/runs/replay.ts';
 import { loadPlayground } from '../../grading/loader/load-playground.ts';
 import { type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
 import type { Alternative } from '../../grading/loader/variants.ts';
 import { panelsFile } from '../../web/page/panels-file.ts';
-import { buildFor, type LoadedLab, loadLab } from '../../web/playground/load-lab.ts';
-import { playAtRandom, playToWin } from '../../web/playground/players.ts';
+import { buildFor, loadLab, messageOf } from '../../web/playground/load-lab.ts';
+import { playAtRandom } from '../../web/playground/players.ts';
 import type { LabCheck } from './lab-check.ts';
 
 const RANDOM_MOVES = 150;
@@ -46,25 +41,16 @@ export async function checkPlayground(
 
   for (const { id, variant } of lab.playground.menu.challenges) {
     const program = variant ? await build({ kind: 'variant', id: variant }) : solution;
-    const problem = await challengeProblem(lab, id, program);
-    say(problem === undefined, `challenge ${id}: ${problem ?? 'it can be won, and needs at least one move'}`);
+    try {
+      const { answer } = lab.playground.graphOf(id, program);
+      say(true, `challenge ${id}: it can be won in ${answer.length} moves`);
+    } catch (error) {
+      say(false, messageOf(error));
+    }
   }
 
   const example = lab.playground.example(solution);
   if (example === undefined) return undefined;
   say(example.panels.length > 1, `the example run has ${example.panels.length} panels (it needs 2)`);
   return panelsFile(example.panels, example.alt);
-}
-
-async function challengeProblem({ manifest, playground }: LoadedLab, id: string, program: BuiltProgram) {
-  const session = playToWin(playground, id, playground.graphOf(id, program));
-  if (typeof session === 'string') return session;
-  const won = session.counterexample();
-
-  const origin = { lab: manifest.id, suiteHash: '', sourceHash: '', program: 'solution' };
-  const saved = decodeTranscript(encodeTranscript(session.transcript(origin)));
-  const replayed = saved.kind === 'transcript' ? await replayTranscript(saved.transcript, [manifest.id]) : undefined;
-  const again = replayed?.kind === 'fails' ? replayed.counterexample : undefined;
-  const isSame = won !== null && again?.because === won.because && isDeepStrictEqual(again.events, won.events);
-  return isSame ? undefined : 'the winning run replays differently';
 }

@@ -14,7 +14,9 @@ import { domainEntry, loadSuite } from '../../grading/loader/load-suite.ts';
 import { loadMistakes, loadStepEdits, loadVariants } from '../../grading/loader/load-variants.ts';
 import { knownPrograms, type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
+import { flawsEntry, worldsEntry } from '../class/exam/flaws.ts';
 import { checkAlternative, checkSkeleton, checkSolution } from './check-correct.ts';
+import { checkExam } from './check-exam.ts';
 import { checkPlayground } from './check-playground.ts';
 import { checkPoints } from './check-points.ts';
 import { checkEscapes, checkGoals, checkWorlds } from './check-reach.ts';
@@ -113,6 +115,7 @@ async function runSteps(check: LabCheck): Promise<Omit<Outcome, 'lines'>> {
   await checkPoints({ ...check, caught });
   checkGoals(check, correct);
   if (check.isFull) await checkEscapes(variants, check);
+  await checkExam(check);
   return { verdicts: renderVerdicts(lab, verdicts), example: await checkPlayground(check, alternatives) };
 }
 
@@ -136,7 +139,7 @@ function inputsOf(manifest: Manifest): Map<string, string> {
     ['key', cacheKeyOf(manifest)],
     ['claims', JSON.stringify([manifest, claims, alternatives.map(({ id, files, skips }) => [id, files, skips])])],
     ...graderSources(['teacher/check/check-programs.ts']),
-    ...modulesOf([playgroundEntry(lab), domainEntry(lab)], manifest, courseRoot),
+    ...modulesOf([playgroundEntry(lab), domainEntry(lab), flawsEntry(lab), worldsEntry(lab)], manifest, courseRoot),
   ]);
   const sources: ProgramSource[] = [{ kind: 'handed-in' }, ...knownPrograms(lab)];
   if (steps[0] !== undefined) sources.push({ kind: 'before-step', id: steps[0].id });

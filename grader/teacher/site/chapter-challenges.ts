@@ -3,10 +3,10 @@ import { CourseError } from '../../grading/course/errors.ts';
 import { bundleCourse } from '../../grading/loader/course-modules.ts';
 import { dependenciesOf } from '../../grading/loader/imports.ts';
 import { specifierOf } from '../../grading/sandbox/process/bundle.ts';
-import { PlaygroundLab, type SearchedChallenge } from '../../web/playground/lab.ts';
-import { bundleWorker, cachedGraph } from '../../web/playground/load-lab.ts';
+import type { SearchedChallenge } from '../../web/playground/challenge/search.ts';
+import { PlaygroundLab } from '../../web/playground/lab.ts';
+import { bundleWorker, cachedSearch } from '../../web/playground/load-lab.ts';
 import type { PlayableChallenges } from '../../web/playground/page-data.ts';
-import { playToWin } from '../../web/playground/players.ts';
 import { type ChapterChallenge, definitionsOf } from './figures/challenge.ts';
 import { ownProgram } from './figures/own-program.ts';
 import { readSource } from './sources.ts';
@@ -36,10 +36,7 @@ export async function loadChallenges(root: string, chapter: string): Promise<rea
 export function searchChallenge(chapter: string, challenge: ChapterChallenge): SearchedChallenge {
   const { id, roles } = challenge;
   const playground = new PlaygroundLab(definitionsOf(chapter, [challenge]));
-  const searched = playground.graphOf(id, ownProgram(roles).live, SEARCH_BOUNDS);
-  const played = playToWin(playground, id, searched);
-  if (typeof played === 'string') throw new CourseError(`The challenge "${id}" cannot be played: ${played}.`);
-  return searched;
+  return playground.graphOf(id, ownProgram(roles).live, SEARCH_BOUNDS);
 }
 
 /** Throws a CourseError. */
@@ -53,7 +50,7 @@ const definitions = definitionsOf(${JSON.stringify(chapter)}, challenges);`;
   const inputs = new Map([['worker', workerCode]]);
   const graphs: { [challenge: string]: string } = {};
   for (const challenge of challenges) {
-    const graph = await cachedGraph(challenge.id, inputs, async () => searchChallenge(chapter, challenge).graph);
+    const graph = await cachedSearch(challenge.id, inputs, async () => searchChallenge(chapter, challenge).graph);
     graphs[challenge.id] = graph.toString('base64');
   }
   const { menu } = new PlaygroundLab(definitionsOf(chapter, challenges));

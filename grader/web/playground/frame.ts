@@ -36,13 +36,13 @@ export const EVENTS_MAX = 40;
 
 export const object = <T extends TProperties>(properties: T) =>
   Type.Unsafe<Readonly<Static<TObject<T>>>>(Type.Object(properties, { additionalProperties: false }));
-const list = <T extends TSchema>(item: T, maxItems = Number.MAX_SAFE_INTEGER) =>
+export const list = <T extends TSchema>(item: T, maxItems = Number.MAX_SAFE_INTEGER) =>
   Type.Unsafe<readonly Static<T>[]>(Type.Array(item, { maxItems }));
 export const optional = <T extends TSchema>(value: T) => Type.Optional(Type.Union([value, Type.Undefined()]));
 
 const NodeId = Type.String();
 const Time = Type.Number();
-const Count = Type.Integer({ minimum: 0 });
+export const Count = Type.Integer({ minimum: 0 });
 
 const FrameNode = object({
   id: NodeId,
@@ -66,7 +66,7 @@ const FrameNode = object({
 export type FrameNode = Static<typeof FrameNode>;
 
 /** How the messages of one type look. `colour`: as in a picture. */
-const Mark = object({ label: Type.String(), colour: Count });
+export const Mark = object({ label: Type.String(), colour: Count });
 export type Mark = Static<typeof Mark>;
 
 const FrameMessage = object({
@@ -110,6 +110,11 @@ const Ending = Type.Union([
 export type Ending = Static<typeof Ending>;
 
 const Groups = list(list(NodeId, NODES_MAX), NODES_MAX);
+export const Layout = Type.Union([Type.Literal('ring'), object({ rows: Groups }), object({ columns: Groups })]);
+export const Cuts = list(
+  Type.Unsafe<readonly [from: string, to: string]>(Type.Tuple([NodeId, NodeId])),
+  NODES_MAX ** 2,
+);
 
 export const Frame = object({
   at: Time,
@@ -132,12 +137,12 @@ export const Frame = object({
   isUntimed: Type.Boolean(),
   msPerSecond: Type.Number(),
   rules: list(Type.String()),
-  layout: Type.Union([Type.Literal('ring'), object({ rows: Groups }), object({ columns: Groups })]),
+  layout: Layout,
   nodes: list(FrameNode, NODES_MAX),
   messages: list(FrameMessage, MESSAGES_MAX),
   /** Including those that `messages` leaves out. */
   messageCount: Count,
-  cuts: list(Type.Unsafe<readonly [from: string, to: string]>(Type.Tuple([NodeId, NodeId])), NODES_MAX ** 2),
+  cuts: Cuts,
   picture: checked.Picture,
   /** The latest events that pass the filter, newest first. */
   events: list(FrameEvent, EVENTS_MAX),

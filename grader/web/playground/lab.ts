@@ -4,12 +4,8 @@
  */
 
 import { substitutesOf } from '../../engine/base/substitutes.ts';
-import type { AnyProperty } from '../../engine/checkers/property.ts';
-import { explore } from '../../engine/model-checker/explore.ts';
 import type { Bounds as SearchBounds } from '../../engine/model-checker/model.ts';
-import { LocalStates } from '../../engine/model-checker/nodes/local-states.ts';
-import { GraphPlayer, GraphRecorder, type StateGraph } from '../../engine/model-checker/nodes/state-graph.ts';
-import type { PathStep } from '../../engine/model-checker/paths/path.ts';
+import { GraphPlayer, type StateGraph } from '../../engine/model-checker/nodes/state-graph.ts';
 import { StateBackend } from '../../engine/model-checker/paths/state-backend.ts';
 import type { Bounds } from '../../engine/simulator/effects.ts';
 import type { LiveProgram } from '../../engine/simulator/live-backend.ts';
@@ -18,12 +14,13 @@ import type { DrawPicture, Picture } from '../../engine/trace/picture.ts';
 import { message } from '../../engine/trace/short.ts';
 import { Tracer } from '../../engine/tracer/tracer.ts';
 import type { BuiltProgram } from '../../grading/compiler/program.ts';
-import { compileProtocol } from '../../grading/course/compile-protocol.ts';
 import { CourseError } from '../../grading/course/errors.ts';
 import { backendOf, type WorldTest, worldOf } from '../../grading/course/make-world.ts';
 import {
   CHALLENGE_DELAY,
   type Challenge,
+  type ChallengeText,
+  type ChallengeWorld,
   defaultPlayground,
   type Playground,
   type PlaygroundWorld,
@@ -35,12 +32,16 @@ import { withOnly } from '../../grading/course/rules-of.ts';
 import type { Protocol, Test } from '../../grading/course/suite.ts';
 import { loadUnsandboxed } from '../../grading/sandbox/guest/load-unsandboxed.ts';
 import { whereIn } from '../../grading/sandbox/guest/where.ts';
+import { type ChallengeGraph, Game } from './challenge/game.ts';
+import { findWin, type SearchedChallenge } from './challenge/search.ts';
 import type { PlayedRun } from './frame.ts';
 import { borrowedLayout, defaultLayout } from './layout.ts';
 import { type LabManifest, Session, type SessionSetup } from './session.ts';
 
 export interface LabDefinitions {
   readonly playground?: Playground;
+  /** They are not in the menu, and have no texts. */
+  readonly examWorlds?: readonly ChallengeWorld[];
   readonly picture?: DrawPicture;
   /** Only needed for a counterexample, or if there is no `playground`. */
   readonly tests: readonly Test[];
@@ -51,16 +52,10 @@ export interface LabDefinitions {
 /** What the page needs for its menu. `test` is the id for a `PlayedRun`. */
 export interface Menu {
   readonly worlds: readonly { readonly test: string; readonly title: string; readonly parts: string }[];
-  readonly challenges: readonly (Pick<Challenge, 'id' | 'title' | 'task' | 'hint' | 'moral' | 'variant'> & {
-    readonly test: string;
-  })[];
-}
-
-export interface SearchedChallenge {
-  readonly graph: StateGraph;
-  readonly states: number;
-  /** A shortest way to win. */
-  readonly answer: readonly PathStep[];
+  readonly challenges: readonly (ChallengeText &
+    Pick<Challenge, 'id' | 'variant'> & {
+      readonly test: string;
+    })[];
 }
 
 interface OpenOptions extends Pick<SessionSetup, 'onProgress'> {
@@ -69,9 +64,6 @@ interface OpenOptions extends Pick<SessionSetup, 'onProgress'> {
 }
 
 type Loader = typeof loadUnsandboxed;
-
-/** A challenge that needs more states would keep the student waiting. */
-const STATES_MAX = 1_000_000;
 
 export class PlaygroundLab {
   private readonly lab: LabDefinitions;
@@ -91,22 +83,14 @@ export class PlaygroundLab {
     const { worlds, challenges = [] } = this.playground;
     return {
       worlds: worlds.map(({ id, title, parts }) => ({ test: playTestId(id), title, parts })),
-      challenges: challenges.map(({ id, title, task, hint, moral, variant }) => ({
-        id,
-        test: playTestId(id),
-        title,
-        task,
-        hint,
-        moral,
-        ...(variant !== undefined && { variant }),
-      })),
+      challenges: challenges.map(menuItemOf),
     };
   }
 
   /** The classes that a program must export, for the worlds of the menu and for these tests. */
   entriesFor(...tests: readonly string[]): readonly { readonly file: string; readonly export: string }[] {
     const needed = this.worldTests.filter((it) => tests.includes(it.id) || this.own.includes(it));
-    const all = needed.flatMap(({ protocol }) => Object.values(protocol.roles));
+    const all = [...needed, ...this.challengeWorlds].flatMap(({ protocol }) => Object.values(protocol.roles));
     return [...new Map(all.map((it) => [`${it.file} ${it.export}`, { file: it.file, export: it.export }])).values()];
   }
 
@@ -131,39 +115,36 @@ export class PlaygroundLab {
     return new Session({ ...common, ...this.controlsOf(test, run), ...backends, ...(isTraced && { tracer }) });
   }
 
-  /** Model-checks a challenge. Throws a CourseError. */
-  graphOf(
-    id: string,
-    program: BuiltProgram | LiveProgram,
-    bounds: SearchBounds = { states: STATES_MAX },
-  ): SearchedChallenge {
-    const challenge = this.playground.challenges?.find((it) => it.id === id);
-    if (challenge === undefined) throw new CourseError(`This lab has no challenge called "${id}".`);
-    const { goal, nodes } = challenge;
-    const protocol = compileProtocol(challenge.protocol);
-    const setting = { nodes, protocol, bounds: this.lab.bounds, tellsApart: true };
-    const live = 'start' in program ? program : liveOf(program, challenge.protocol, this.load);
-    const recorder = new GraphRecorder(new LocalStates(setting, live));
-    // The search would stop at the goal, but the student may wander anywhere first.
-    const neverViolated: AnyProperty = {
-      ...goal,
-      id: `${goal.id}-never`,
-      kind: 'always',
-      initial: () => null,
-      on: {},
-      atEnd: () => undefined,
-      goal: '',
-      exercised: () => true,
-    };
-    const properties = [goal, neverViolated];
-    const model = { ...challenge, properties, bounds };
-    const { end, violated, states } = explore(model, protocol, recorder);
-    const problem = (text: string) => new CourseError(`The challenge "${id}" ${text}`);
-    if (end.kind === 'threw') throw problem(`has a program that fails: ${end.nodeError.text}`);
-    if (end.kind === 'not-established' && end.why !== 'bound') throw problem(`cannot be searched. ${end.because}`);
-    if (end.kind !== 'exhausted') throw problem(`cannot be searched in full (${states} states). Add prunes.`);
-    if (violated[0] === undefined) throw problem(`cannot be won: none of its ${states} states violates ${goal.id}.`);
-    return { graph: recorder.graph, states, answer: violated[0].steps };
+  /** The world of a public challenge, or one of the exam's. Throws a CourseError. */
+  challengeWorld(id: string): ChallengeWorld {
+    const found = this.challengeWorlds.find((it) => it.id === id);
+    if (found === undefined) throw new CourseError(`This lab has no challenge called "${id}".`);
+    return found;
+  }
+
+  /** `graph`: from a search of this challenge. Throws a CourseError. */
+  game(id: string, graph: ChallengeGraph): Game {
+    return new Game(this.challengeWorld(id), graph, this.lab);
+  }
+
+  /** Model-checks a public challenge, and tries its tutorial. Throws a CourseError unless both win. */
+  graphOf(id: string, program: BuiltProgram | LiveProgram, bounds?: SearchBounds): SearchedChallenge {
+    const found = this.findWin(id, program, bounds);
+    if (found === undefined)
+      throw new CourseError(`The challenge "${id}" cannot be won: no run violates ${this.challengeWorld(id).goal.id}.`);
+    const tutorial = this.playground.challenges?.find((it) => it.id === id)?.tutorial;
+    if (tutorial === undefined) return found;
+    const { made, isWon } = this.game(id, found.graph).judge(tutorial.map(({ move }) => move));
+    if (isWon && made === tutorial.length) return found;
+    const example = `A shortest win is: ${found.answer.join(', ')}.`;
+    throw new CourseError(`The tutorial of the challenge "${id}" must win with its last move. ${example}`);
+  }
+
+  /** Searches every state of a challenge's world. Undefined if no moves win. Throws a CourseError. */
+  findWin(id: string, program: BuiltProgram | LiveProgram, bounds?: SearchBounds): SearchedChallenge | undefined {
+    const world = this.challengeWorld(id);
+    const live = 'start' in program ? program : liveOf(program, world.protocol, this.load);
+    return findWin(world, live, this.lab, bounds);
   }
 
   /** The panels of the handout's picture. Throws a CourseError if the program fails in that run. */
@@ -179,6 +160,10 @@ export class PlaygroundLab {
       return { caption, picture };
     });
     return { alt: example.alt, panels };
+  }
+
+  private get challengeWorlds(): readonly ChallengeWorld[] {
+    return [...(this.playground.challenges ?? []), ...(this.lab.examWorlds ?? [])];
   }
 
   private get worldTests(): readonly WorldTest[] {
@@ -208,6 +193,13 @@ export class PlaygroundLab {
     const { outsideModel = [], isSequential = false } = like;
     return { buttons: borrowedButtons(like, nodes), layout: borrowedLayout(like, nodes), outsideModel, isSequential };
   }
+}
+
+/** Leaves out the challenge's world, which is not JSON data. */
+function menuItemOf(challenge: Challenge): Menu['challenges'][number] {
+  const { id, title, objective, task, hints, moral, fix, difficulty, shipped, tutorial, variant } = challenge;
+  const optional = { ...(shipped && { shipped }), ...(tutorial && { tutorial }), ...(variant && { variant }) };
+  return { id, test: playTestId(id), title, objective, task, hints, moral, fix, difficulty, ...optional };
 }
 
 /** Added to `nth`, so that a button's ids differ from those in the test's own requests. */

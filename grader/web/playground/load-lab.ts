@@ -3,7 +3,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import type { StateGraph } from '../../engine/model-checker/nodes/state-graph.ts';
 import { type BuildCache, buildProgram } from '../../grading/compiler/build-program.ts';
 import type { BuiltProgram } from '../../grading/compiler/program.ts';
 import { CourseError } from '../../grading/course/errors.ts';
@@ -38,7 +37,16 @@ export interface LoadedLab {
 
 /** Throws a CourseError. */
 export async function loadLab(manifest: Manifest, tests: IncludedTests = 'none'): Promise<LoadedLab> {
-  const entry = `${definitionsSource(manifest, tests)}
+  return loadDefinitions(manifest, definitionsSource(manifest, tests), tests);
+}
+
+/** `source` declares `definitions`, a `LabDefinitions` that has these `tests`. Throws a CourseError. */
+export async function loadDefinitions(
+  manifest: Manifest,
+  source: string,
+  tests: IncludedTests = 'none',
+): Promise<LoadedLab> {
+  const entry = `${source}
 import { PlaygroundLab } from ${specifierOf(new URL('./lab.ts', import.meta.url))};
 export default new PlaygroundLab(definitions);`;
   try {
@@ -68,25 +76,33 @@ serveLab(definitions);`;
 
 /** Source code that declares `definitions`, the lab's `LabDefinitions`. */
 function definitionsSource(manifest: Manifest, tests: IncludedTests): string {
-  const { id, lecture } = manifest;
-  // Only what a report needs: a page may be published, and hints are for those who ask.
-  const parts = manifest.parts.map(({ points }) => ({ points }));
-  const settings = JSON.stringify({ bounds: boundsOf(manifest), manifest: { id, lecture, parts } });
+  const { id } = manifest;
   const own = existsSync(join(courseRoot, playgroundEntry(id))) ? playgroundEntry(id) : undefined;
   const imports = {
     playground: own,
-    picture: pictureEntry(id, courseRoot),
     publicTests: tests !== 'none' || own === undefined ? publicEntry(id) : undefined,
     stepChecks: tests !== 'none' ? stepsEntry(id, courseRoot) : undefined,
     hiddenTests: tests === 'all' ? hiddenEntry(id, courseRoot) : undefined,
   };
-  const lines = Object.entries(imports).map(([name, path]) =>
-    path === undefined ? `const ${name} = undefined;` : `import { ${name} } from './${path}';`,
-  );
+  const lines = Object.entries(imports).map(([name, path]) => importOf(name, path));
   return `${lines.join('\n')}
 const tests = [...(publicTests ?? []), ...(hiddenTests ?? []), ...(stepChecks ?? [])];
-const definitions = { playground, picture, tests, ...${settings} };`;
+${labSettings(manifest)}
+const definitions = { playground, tests, ...settings };`;
 }
+
+/** Source code that declares `settings`: the `picture`, `bounds` and `manifest` of the lab's `LabDefinitions`. */
+export function labSettings(manifest: Manifest): string {
+  const { id, lecture } = manifest;
+  // Only what a report needs: a page may be published, and hints are for those who ask.
+  const parts = manifest.parts.map(({ points }) => ({ points }));
+  const data = JSON.stringify({ bounds: boundsOf(manifest), manifest: { id, lecture, parts } });
+  return `${importOf('picture', pictureEntry(id, courseRoot))}
+const settings = { picture, ...${data} };`;
+}
+
+const importOf = (name: string, path: string | undefined): string =>
+  path === undefined ? `const ${name} = undefined;` : `import { ${name} } from './${path}';`;
 
 /** With problems, `built` is the part of the program that still runs. */
 export async function buildFor(
@@ -109,7 +125,7 @@ export async function graphFile(lab: LoadedLab, id: string): Promise<Buffer> {
   if (existsSync(shipped)) return readFileSync(shipped);
   const variant = lab.playground.menu.challenges.find((it) => it.id === id)?.variant;
   const program = readProgram(lab.manifest.id, variant ? { kind: 'variant', id: variant } : { kind: 'solution' });
-  return cachedGraph(id, new Map([...program.files, ['lab', lab.code]]), async () => {
+  return cachedSearch(id, new Map([...program.files, ['lab', lab.code]]), async () => {
     const { built } = await buildFor(lab, program);
     try {
       return lab.playground.graphOf(id, built).graph;
@@ -119,11 +135,11 @@ export async function graphFile(lab: LoadedLab, id: string): Promise<Buffer> {
   });
 }
 
-/** Gzipped JSON. `inputs`: name → text, for all the code that the graph of this challenge depends on. */
-export async function cachedGraph(
+/** The result of searching a challenge, as gzipped JSON. `inputs`: name → text, for all the code that it depends on. */
+export async function cachedSearch(
   id: string,
   inputs: ReadonlyMap<string, string>,
-  search: () => Promise<StateGraph>,
+  search: () => Promise<unknown>,
 ): Promise<Buffer> {
   const key = hashFiles(new Map([...inputs, ['challenge', id]]));
   const cached = join(courseRoot, `node_modules/.cache/lockstep/${key.slice(0, 24)}-graph.json.gz`);

@@ -27,6 +27,8 @@ export class GraphRecorder implements NodeRunner {
   private readonly numbers = new Map<string, number>();
   private readonly edges: Edge[] = [];
   private readsClock = false;
+  /** What went wrong in the first handler that left no state. The graph has no edge for it. */
+  failure: string | undefined;
 
   constructor(program: NodeRunner) {
     this.program = program;
@@ -36,7 +38,10 @@ export class GraphRecorder implements NodeRunner {
     const answers = this.program.answer(questions);
     for (const [i, { node, kind, state, from, subject, clock = 0 }] of questions.entries()) {
       const answer = answers[i] as Answer; // one for each question
-      if (answer.state < 0) continue; // the model check reports it
+      if (answer.state < 0) {
+        this.failure ??= answer.nodeError?.text ?? answer.unreadable;
+        continue;
+      }
       this.readsClock ||= answer.readsClock;
       const results = [this.number(answer.effects), this.number(answer.status), this.number(answer.left)] as const;
       this.edges.push([node, kind, state, from, this.number(subject), clock, answer.state, ...results]);

@@ -153,7 +153,7 @@ function stepsFrom(machine: Machine, state: Int32Array): PathStep[] {
 }
 
 /** Fills `machine.steps`, asking the nodes about any step that is not known yet. Returns the number of steps. */
-function fillSteps(machine: Machine, state: Int32Array, mayCrash: boolean): number {
+export function fillSteps(machine: Machine, state: Int32Array, mayCrash: boolean): number {
   for (;;) {
     const count = machine.fill(state, mayCrash);
     if (count >= 0) return count;
@@ -161,7 +161,8 @@ function fillSteps(machine: Machine, state: Int32Array, mayCrash: boolean): numb
   }
 }
 
-function stepOf(machine: Machine, event: number, keep: number): PathStep {
+/** `keep`: see `Handled`; −1 if the handler runs to its end. */
+export function stepOf(machine: Machine, event: number, keep: number): PathStep {
   const { kind, node, subject, from, outcomes } = machine.events.at(event);
   const id = (place: number): NodeId => machine.transitions.ids[place] as NodeId; // indices into `nodes`
   const cut = { ...(keep >= 0 && { keep }), ...(outcomes.length > 0 && { outcomes }) };

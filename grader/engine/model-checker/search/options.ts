@@ -14,6 +14,8 @@ export interface SearchOptions {
   readonly keep: number;
   /** Bits of the properties that earlier stages have decided. */
   readonly decided: number;
+  /** Continue even when every property is decided. */
+  readonly isExhaustive?: boolean;
   /**
    * `judged`: `eventually` properties are judged on cycles too. That takes more memory, so a first search may only
    * notice them.

@@ -111,7 +111,7 @@ export class Search {
     const state = new Int32Array(machine.vector + 2);
     for (;;) {
       if (options.goal !== 0 && this.found.length >= options.keep) return { kind: 'found' };
-      if (this.violations.isDecided(this.reached)) return { kind: 'decided' };
+      if (!options.isExhaustive && this.violations.isDecided(this.reached)) return { kind: 'decided' };
       const frontier = this.waiting.next(machine.vector);
       if (frontier.size === 0) return undefined;
       const most = this.violations.bits === 0 ? this.statesMax : Math.min(this.statesMax, options.statesAfterViolation);

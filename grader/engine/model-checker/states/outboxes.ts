@@ -38,6 +38,11 @@ export class Outboxes {
     return (this.firsts[outbox] as Lists)[to] as readonly number[]; // known numbers
   }
 
+  /** The events of all its messages, whether or not they can come next. */
+  all(outbox: number): readonly number[] {
+    return (this.lists[outbox] as Lists).flat(); // a known number
+  }
+
   /** The empty outbox of one of `size` nodes. */
   empty = (node: number, size: number): number =>
     this.of(

@@ -1,0 +1,243 @@
+/**
+ * A challenge that is ready to play. The model checker decides which moves are allowed and which ones win; the
+ * simulator only replays them for display. A game keeps no position: every question comes with all the moves so far.
+ */
+import type { Json, NodeId } from '#contract';
+import { drawFrom } from '../../../engine/base/draw.ts';
+import { GraphPlayer, type StateGraph } from '../../../engine/model-checker/nodes/state-graph.ts';
+import { boot } from '../../../engine/model-checker/paths/boots.ts';
+import type { PathStep } from '../../../engine/model-checker/paths/path.ts';
+import { StateBackend } from '../../../engine/model-checker/paths/state-backend.ts';
+import { identityOf, type NamedMove, Stepper, type Walk } from '../../../engine/model-checker/paths/stepper.ts';
+import { Machine } from '../../../engine/model-checker/states/machine.ts';
+import type { Bounds } from '../../../engine/simulator/effects.ts';
+import { typeOf } from '../../../engine/simulator/messages.ts';
+import { RunState } from '../../../engine/simulator/run-state.ts';
+import { describeUntimedInFull } from '../../../engine/trace/describe.ts';
+import type { TraceEvent } from '../../../engine/trace/events.ts';
+import type { DrawPicture } from '../../../engine/trace/picture.ts';
+import { short, status } from '../../../engine/trace/short.ts';
+import { compileProtocol } from '../../../grading/course/compile-protocol.ts';
+import { choicesOf } from '../../../grading/course/make-world.ts';
+import { type ChallengeWorld, modelCheckOf } from '../../../grading/course/playground.ts';
+import type { ModelCheck } from '../../../grading/course/suite.ts';
+import type { Counterexample } from '../../../grading/judge/report.ts';
+import { counterexampleOf } from '../../../grading/judge/runs/counterexample.ts';
+import { judgeRun } from '../../../grading/judge/runs/judge-run.ts';
+import { defaultLayout } from '../layout.ts';
+import type { LabManifest } from '../session.ts';
+import { Marks } from '../view.ts';
+import type { MoveOption, Position } from './position.ts';
+
+export interface ChallengeGraph extends StateGraph {
+  readonly fewestMoves: number;
+}
+
+export interface GameLab {
+  readonly bounds: Bounds;
+  readonly picture?: DrawPicture | undefined;
+  readonly manifest: LabManifest;
+}
+
+export interface Judgement {
+  /** How many of the moves were made. Those after a win are ignored. */
+  readonly made: number;
+  readonly isWon: boolean;
+  /** Why the next move was not made. It never quotes that move. */
+  readonly refusal?: string | undefined;
+}
+
+/** In characters. A challenge's values are small, and the player needs all of them. */
+const TEXT_MAX = 2000;
+/** In µs: see `PathDirector`. */
+const STEP_DURATION = 1000;
+
+export class Game {
+  private readonly world: ChallengeWorld;
+  private readonly fewestMoves: number;
+  private readonly lab: GameLab;
+  private readonly test: ModelCheck;
+  private readonly program: GraphPlayer;
+  private readonly stepper: Stepper;
+  private readonly start: Walk;
+  private readonly marks: Marks;
+
+  /** `graph`: from `searchChallenge`, for this world. With any other graph, every method may throw. */
+  constructor(world: ChallengeWorld, graph: ChallengeGraph, lab: GameLab) {
+    this.world = world;
+    this.fewestMoves = graph.fewestMoves;
+    this.lab = lab;
+    this.test = modelCheckOf(world);
+    this.program = new GraphPlayer(graph);
+    this.marks = new Marks(world.protocol);
+    const machine = new Machine(this.test, compileProtocol(world.protocol), this.program, graph.readsClock);
+    const boots = boot(machine);
+    const [booted] = 'booted' in boots ? boots.booted : [];
+    if (booted === undefined) throw new Error(`The nodes of the challenge "${world.id}" do not start.`);
+    this.stepper = new Stepper(machine, this.test);
+    this.start = this.stepper.begin(booted, world.opening ?? []);
+  }
+
+  /** `moves` may be any strings. */
+  judge(moves: readonly string[]): Judgement {
+    const { walk, made, refusal } = this.play(moves);
+    return { made, isWon: walk.violation !== undefined, refusal };
+  }
+
+  /** `moves` may be any strings. */
+  position(moves: readonly string[]): Position {
+    const { limits, network, nodes, layout = defaultLayout(nodes) } = this.world;
+    const { walk, made, refusal } = this.play(moves);
+    const { events } = this.simulate(walk);
+    const state = new RunState(nodes);
+    for (const event of events) state.add(event);
+    const delivered = network === 'set' ? deliveredIn(events) : new Set<string>();
+    return {
+      moves: moves.slice(0, made),
+      refusal,
+      fewestMoves: this.fewestMoves,
+      limits,
+      network,
+      layout,
+      cuts: cutsOf(this.world),
+      picture: state.picture(this.lab.picture, walk.violation),
+      violation: walk.violation,
+      nodes: state.nodes.map((it) => ({
+        id: it.node,
+        isUp: it.isUp,
+        status: it.isUp && it.status !== null ? status(it.status, TEXT_MAX) : '',
+        outputs: it.outputs.map(({ value }) => short(value, TEXT_MAX)),
+      })),
+      log: events.map((event) => ({
+        move: Math.max(0, Math.floor(event.at / STEP_DURATION) - this.start.steps.length),
+        text: describeUntimedInFull(event),
+      })),
+      options: this.stepper.moves(walk).map((move) => this.optionOf(move, delivered)),
+    };
+  }
+
+  /** Null unless the moves win. */
+  counterexample(moves: readonly string[]): Counterexample | null {
+    const { manifest, picture } = this.lab;
+    return counterexampleOf(this.test, 0, this.simulate(this.play(moves).walk), manifest, picture);
+  }
+
+  /** The moves that follow a path of the model checker, after the opening. Throws an Error if there are none. */
+  movesAlong(path: readonly PathStep[]): string[] {
+    let walk = this.start;
+    return path.slice(walk.steps.length).map((step) => {
+      const move = this.allowedMoves(walk).find((it) => identityOf(it.step) === identityOf(step));
+      if (move === undefined) throw new Error(`No move makes the step ${JSON.stringify(step)}.`);
+      walk = this.stepper.after(walk, move);
+      return move.name;
+    });
+  }
+
+  /**
+   * Picks each move uniformly from the allowed ones, until it wins, is stuck, or has made `movesMax`. Without
+   * `duplicates`, it never delivers the same message of a `set` twice.
+   */
+  playAtRandom(seed: number, movesMax: number, { duplicates }: { readonly duplicates: boolean }) {
+    const draw = drawFrom(seed);
+    const moves: string[] = [];
+    const isDuplicate = ({ step, name }: NamedMove) =>
+      this.world.network === 'set' && step.kind === 'deliver' && step.from !== step.to && moves.includes(name);
+    let walk = this.start;
+    while (moves.length < movesMax) {
+      const choices = this.allowedMoves(walk).filter((move) => duplicates || !isDuplicate(move));
+      if (choices.length === 0) break;
+      const move = draw.pick(choices, moves.length);
+      moves.push(move.name);
+      walk = this.stepper.after(walk, move);
+    }
+    return { moves, isWon: walk.violation !== undefined };
+  }
+
+  private allowedMoves(walk: Walk): NamedMove[] {
+    return this.stepper.moves(walk).filter(({ obstacle }) => obstacle === undefined);
+  }
+
+  private play(moves: readonly string[]): { walk: Walk; made: number; refusal?: string } {
+    let walk = this.start;
+    for (const [made, name] of moves.entries()) {
+      if (walk.violation !== undefined) return { walk, made };
+      const move = this.stepper.moves(walk).find((it) => it.name === name);
+      if (move === undefined) return { walk, made, refusal: 'There is no such move in this position.' };
+      const refusal = this.refusalOf(move);
+      if (refusal !== undefined) return { walk, made, refusal };
+      walk = this.stepper.after(walk, move);
+    }
+    return { walk, made: moves.length };
+  }
+
+  private simulate({ steps }: Walk) {
+    const events: TraceEvent[] = [];
+    const run = { seed: 0, choices: choicesOf(steps) };
+    const record = { event: (event: TraceEvent) => void events.push(event) };
+    const judged = judgeRun(this.test, run, new StateBackend(this.program), this.lab.bounds, record);
+    return { judged, events };
+  }
+
+  private refusalOf({ obstacle, step }: NamedMove): string | undefined {
+    const node = step.kind === 'deliver' ? step.to : step.node;
+    switch (obstacle) {
+      case undefined:
+        return undefined;
+      case 'pruned':
+        return `That goes beyond this challenge, which allows ${this.world.limits}.`;
+      case 'own-message-first':
+        return 'A node’s message to itself does not cross the network, so it must be delivered first.';
+      case 'earlier-message':
+        return 'Messages on this link arrive in order, and an earlier one is still in flight.';
+      case 'earlier-timer':
+        return `Another of ${node}’s timers is due first.`;
+      case 'receiver-down':
+        return `${node} is down. Restart it first.`;
+      default:
+        return obstacle satisfies never;
+    }
+  }
+
+  private optionOf(move: NamedMove, delivered: ReadonlySet<string>): MoveOption {
+    const { step, subject, copies } = move;
+    const common = { move: move.name, refusal: this.refusalOf(move) };
+    switch (step.kind) {
+      case 'deliver': {
+        const type = typeOf(subject);
+        const text = short(subject, TEXT_MAX);
+        const wasDelivered = step.from !== step.to && delivered.has(identityOf(step));
+        const message = { from: step.from, text, mark: this.marks.of(type), copies, wasDelivered };
+        return { ...common, kind: 'deliver', node: step.to, label: type, message };
+      }
+      case 'timer':
+        return { ...common, kind: 'fire', node: step.node, label: step.name };
+      case 'request':
+        return { ...common, kind: 'request', node: step.node, label: short(subject, TEXT_MAX) };
+      case 'crash':
+      case 'restart':
+        return { ...common, kind: step.kind, node: step.node, label: step.kind };
+      default:
+        return step satisfies never;
+    }
+  }
+}
+
+/** The messages that have arrived since they were last sent, by `identityOf`. */
+function deliveredIn(events: readonly TraceEvent[]): Set<string> {
+  const identity = (from: NodeId, to: NodeId, message: Json) => identityOf({ kind: 'deliver', from, to, message });
+  const delivered = new Set<string>();
+  for (const event of events) {
+    if (event.kind !== 'handler') continue;
+    const { node, cause, effects } = event;
+    if (cause.kind === 'deliver') delivered.add(identity(cause.from, node, cause.message));
+    for (const effect of effects)
+      if (effect.kind === 'send') delivered.delete(identity(node, effect.to, effect.message));
+  }
+  return delivered;
+}
+
+function cutsOf({ partition = [[], []] }: ChallengeWorld): Position['cuts'] {
+  const cuts: [NodeId, NodeId][] = [];
+  for (const one of partition[0]) for (const other of partition[1]) cuts.push([one, other], [other, one]);
+  return cuts;
+}
