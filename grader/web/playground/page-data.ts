@@ -3,6 +3,7 @@ import { type Static, Type } from '@sinclair/typebox';
 import type { Move } from '../../engine/simulator/actions.ts';
 import type { Transcript } from '../../engine/trace/transcript.ts';
 import type { BuiltProgram } from '../../grading/compiler/program.ts';
+import type { Position } from './challenge/position.ts';
 import type { EventFilter } from './event-log.ts';
 import { Frame, type Moment, object, optional, type PlayedRun, Saved } from './frame.ts';
 import type { PageProgram } from './inputs.ts';
@@ -52,6 +53,18 @@ export interface Order {
   readonly command: Command;
   readonly filter: EventFilter;
 }
+
+/** What the view of a challenge posts, together with a port for the reply. */
+export interface PositionOrder {
+  readonly challenge: string;
+  /** Its state graph, gzipped. */
+  readonly graph: Blob;
+  readonly moves: readonly string[];
+}
+
+export type PositionReply =
+  | { readonly kind: 'done'; readonly position: Position }
+  | { readonly kind: 'error'; readonly text: string };
 
 /** During a long command, the worker says at most this often that it is still working. */
 export const WORKING_EVERY_MS = 500;

@@ -5,7 +5,7 @@ import { repeat } from 'lit-html/directives/repeat.js';
 import type { NodeId } from '#contract';
 import { colourClass } from '../../../views/picture/svg.ts';
 import { type Arrangement, arrange, RADIUS, type Route, routeOf, type Size } from '../geometry.ts';
-import type { Scene, SceneMessage, SceneNode } from '../scene.ts';
+import { HELD_SHARE, type Scene, type SceneMessage, type SceneNode } from '../scene.ts';
 
 export interface Selection {
   readonly selected: SceneNode | SceneMessage | undefined;
@@ -53,7 +53,7 @@ function messageDots({ messages }: Scene, now: number, arrangement: Arrangement,
     const degrees = (Math.atan2(next.y - y, next.x - x) * 180) / Math.PI;
     const states = { selected: it === selection?.selected, held: it.arrives === undefined };
     return svg`<g class=${classMap({ message: true, [colourClass(it.mark.colour)]: true, ...states })}
-      transform="translate(${x} ${y})" @pointerdown=${() => selection?.select(undefined, it.key)}>
+      transform="translate(${x} ${y})" data-message=${it.key} @pointerdown=${() => selection?.select(undefined, it.key)}>
       <title>${it.text}</title><path d="M${DOT - 2} -5L${DOT + 5} 0L${DOT - 2} 5Z" transform="rotate(${degrees})"/>
       <circle r=${DOT}/><text y="3.3">${it.mark.label}</text></g>`;
   };
@@ -63,7 +63,7 @@ function messageDots({ messages }: Scene, now: number, arrangement: Arrangement,
 /** How far each message has come, from 0 to 1. Messages on one link are nudged apart, so that all stay visible. */
 function progressOf(messages: readonly SceneMessage[], now: number, lengthOf: (it: SceneMessage) => number) {
   const shareOf = ({ left, arrives }: SceneMessage) =>
-    arrives === undefined ? 0.4 : Math.min(1, (now - left) / Math.max(1, arrives - left));
+    arrives === undefined ? HELD_SHARE : Math.min(1, (now - left) / Math.max(1, arrives - left));
   const progress = new Map<SceneMessage, number>();
   const behind = new Map<string, number>();
   for (const message of messages.toReversed().sort((a, b) => shareOf(a) - shareOf(b))) {
@@ -107,7 +107,7 @@ function nodeShape(scene: Scene, node: SceneNode, now: number, arrangement: Arra
   const nameSize = Math.min(row?.badge ? 12 : 14, (3.1 * RADIUS) / node.id.length);
   return svg`<g class=${classMap({ node: true, [colourClass(row?.colour)]: true, ...states })}
     transform="translate(${x} ${y})" role=${selection ? 'button' : nothing} tabindex=${selection ? 0 : nothing}
-    aria-pressed=${selection ? selected : nothing}
+    aria-pressed=${selection ? selected : nothing} data-node=${node.id}
     @click=${select} @keydown=${({ key }: KeyboardEvent) => key === 'Enter' && select()}>
     <circle class="halo" r=${RADIUS + 12}/>${arcs}<circle class="body" r=${RADIUS}/>
     <text class="name" y=${row?.badge ? -4 : 5} font-size=${nameSize}>${node.id}</text>

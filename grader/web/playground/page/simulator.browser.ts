@@ -4,6 +4,7 @@
  */
 import { matches } from '../../../grading/judge/checked.ts';
 import { type Order, Reply, WORKING_EVERY_MS } from '../page-data.ts';
+import { startWorker } from './start-worker.browser.ts';
 
 /** The step counter stops a program's own loops, but not a built-in function that takes forever. */
 const SILENCE_MAX_MS = 4000;
@@ -16,7 +17,6 @@ const failure = (text: string): Result => ({ kind: 'error', text });
 
 export class Simulator {
   private readonly code: () => Promise<string>;
-  private script: string | undefined;
   private worker: Worker | undefined;
 
   constructor(code: () => Promise<string>) {
@@ -26,22 +26,8 @@ export class Simulator {
   /** Wait for each result before the next call. Unless it is `done`, the next command must be `open`. */
   async execute(order: Order): Promise<Result> {
     if (this.worker === undefined && order.command.kind !== 'open') return failure('Its worker was stopped.');
-    this.worker ??= await this.start();
+    this.worker ??= await startWorker(await this.code());
     return this.send(this.worker, order);
-  }
-
-  /** No program has run yet, so a slow machine may take as long as it needs. */
-  private async start(): Promise<Worker> {
-    this.script ??= URL.createObjectURL(new Blob([await this.code()], { type: 'text/javascript' }));
-    const worker = new Worker(this.script);
-    await new Promise((resolve, reject) => {
-      worker.onmessage = resolve;
-      worker.onerror = ({ message }) => {
-        worker.terminate();
-        reject(new Error(message ?? 'Its worker did not start.'));
-      };
-    });
-    return worker;
   }
 
   private send(worker: Worker, order: Order): Promise<Result> {

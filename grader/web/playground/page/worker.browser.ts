@@ -1,14 +1,15 @@
 /** Runs the simulation, so that a program which never returns cannot freeze the page. */
 
-import type { StateGraph } from '../../../engine/model-checker/nodes/state-graph.ts';
 import { encodeTranscript } from '../../../engine/trace/transcript.ts';
 import { loadSealed, sealRealm } from '../../../grading/sandbox/guest/load-sealed.ts';
+import type { ChallengeGraph, Game } from '../challenge/game.ts';
 import type { Saved } from '../frame.ts';
 import { type LabDefinitions, PlaygroundLab } from '../lab.ts';
-import { type Command, type Order, type Reply, WORKING_EVERY_MS } from '../page-data.ts';
+import { type Command, type Order, type PositionOrder, type PositionReply, type Reply, WORKING_EVERY_MS } from '../page-data.ts';
 import type { Session } from '../session.ts';
 
 let session: Session; // the page sends `open` first
+let game: Game | undefined; // each challenge has a worker of its own
 let repliedAt = 0;
 
 function reply(it: Reply): void {
@@ -23,15 +24,24 @@ function onProgress(): void {
 export function serveLab(definitions: LabDefinitions): void {
   sealRealm(); // now, because the page's watchdog does not run yet
   const lab = new PlaygroundLab(definitions, loadSealed);
-  addEventListener('message', async ({ data: { command, filter } }: MessageEvent<Order>) => {
-    try {
-      const saved = await execute(lab, command);
-      reply({ kind: 'done', frame: session.frame(filter), saved });
-    } catch (error) {
-      reply({ kind: 'error', text: error instanceof Error ? error.message : String(error) });
-    }
+  addEventListener('message', async ({ data, ports }: MessageEvent<Order | PositionOrder>) => {
+    if ('challenge' in data) ports[0]?.postMessage(await positionFor(lab, data).catch(failure));
+    else await sendFrame(lab, data).catch((error) => reply(failure(error)));
   });
   reply({ kind: 'working' }); // the script has loaded
+}
+
+const failure = (error: unknown) =>
+  ({ kind: 'error', text: error instanceof Error ? error.message : String(error) }) as const;
+
+async function positionFor(lab: PlaygroundLab, { challenge, graph, moves }: PositionOrder): Promise<PositionReply> {
+  game ??= lab.game(challenge, await graphIn(graph));
+  return { kind: 'done', position: game.position(moves) };
+}
+
+async function sendFrame(lab: PlaygroundLab, { command, filter }: Order): Promise<void> {
+  const saved = await execute(lab, command);
+  reply({ kind: 'done', frame: session.frame(filter), saved });
 }
 
 async function execute(lab: PlaygroundLab, command: Command): Promise<Saved | undefined> {
@@ -72,5 +82,5 @@ async function execute(lab: PlaygroundLab, command: Command): Promise<Saved | un
   return undefined;
 }
 
-const graphIn = (file: Blob): Promise<StateGraph> =>
+const graphIn = (file: Blob): Promise<ChallengeGraph> =>
   new Response(file.stream().pipeThrough(new DecompressionStream('gzip'))).json();

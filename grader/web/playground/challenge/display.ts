@@ -1,0 +1,94 @@
+/** Works out what the view of a challenge shows, without touching the DOM. */
+import type { ChallengeText } from '../../../grading/course/playground.ts';
+import { HELD_SHARE, type Scene, type SceneMessage } from '../scene.ts';
+import type { Position } from './position.ts';
+
+export type Option = Position['options'][number];
+export type Delivery = Option & { readonly message: NonNullable<Option['message']> };
+
+/** An exam has no hints, and explains nothing. */
+export type ShownText = Pick<ChallengeText, 'objective' | 'task'> & Partial<ChallengeText>;
+
+/** A position, and how it differs from the one that was on screen before it. */
+export interface Display {
+  readonly position: Position;
+  /** The nodes that have had a move of their own, such as a timer. Each keeps its row of buttons from then on. */
+  readonly actors: ReadonlySet<string>;
+  /** The messages that have not been delivered, in the order of their buttons. */
+  readonly waiting: readonly Delivery[];
+  /** The move that has just been made. Undefined if the player came here in another way, such as Undo. */
+  readonly made: Option | undefined;
+  /** The waiting messages that this move added. */
+  readonly added: readonly Delivery[];
+}
+
+export const isDelivery = (option: Option): option is Delivery => option.message !== undefined;
+
+export function displayOf(position: Position, before?: Display, made?: Option): Display {
+  const waiting = position.options.filter(isDelivery).filter(({ message }) => !message.wasDelivered);
+  const earlier = before?.waiting.map(({ move }) => move) ?? [];
+  const added = made === undefined ? [] : waiting.filter(({ move }) => !earlier.includes(move));
+  const acting = position.options.filter((it) => !isDelivery(it)).map(({ node }) => node);
+  const actors = new Set([...(before?.actors ?? []), ...acting]);
+  return { position, actors, waiting: inStableOrder(waiting, earlier), made, added };
+}
+
+/**
+ * New options take the places of those that have gone, and any others come last. So a reply appears where its request
+ * was, and the other buttons stay where they are. `earlier`: the moves of the previous list.
+ */
+export function inStableOrder<T extends Pick<Option, 'move'>>(options: readonly T[], earlier: readonly string[]): T[] {
+  const unplaced = options.filter(({ move }) => !earlier.includes(move));
+  const placed = earlier.flatMap((move) => options.find((it) => it.move === move) ?? unplaced.shift() ?? []);
+  return [...placed, ...unplaced];
+}
+
+/** The index of the tutorial's next step. Undefined if there is none, or if the player has made other moves. */
+export function tutorialStep({ tutorial = [] }: ShownText, moves: readonly string[]): number | undefined {
+  return movesFollowed(tutorial, moves) === moves.length && moves.length < tutorial.length ? moves.length : undefined;
+}
+
+/** How many moves the player made before leaving the tutorial. */
+export function movesFollowed(tutorial: readonly Pick<Option, 'move'>[], moves: readonly string[]): number {
+  const firstOther = moves.findIndex((move, i) => move !== tutorial[i]?.move);
+  return firstOther < 0 ? moves.length : firstOther;
+}
+
+/** Says so if the player has run out of moves, or nearly so. */
+export function deadEndOf({ options, violation }: Pick<Position, 'options' | 'violation'>): string | undefined {
+  if (violation !== undefined) return undefined;
+  const allowed = options.filter(({ refusal }) => refusal === undefined);
+  if (allowed.length === 0) return 'This is a dead end: no move is left. Undo, or start again.';
+  if (allowed.every(({ message }) => message?.wasDelivered))
+    return 'All that is left is to deliver a message again. If that does not help, undo or start again.';
+  return undefined;
+}
+
+/** How long a dot takes to cross a whole link, in ms. No move is animated for longer. */
+export const CROSSING_MS = 500;
+
+/**
+ * The cluster `elapsed` ms after the move. A waiting message rests part of the way along its link. First the delivered
+ * one goes the rest of the way, and then the new ones set out.
+ */
+export function sceneOf({ position, waiting, made, added }: Display, elapsed: number): Scene {
+  const delivered = made !== undefined && isDelivery(made) ? made : undefined;
+  const arrival = delivered === undefined ? 0 : (1 - HELD_SHARE) * CROSSING_MS;
+  const messages = waiting.filter((it) => !added.includes(it)).map(restingDot);
+  if (delivered !== undefined && elapsed < arrival)
+    messages.push({ ...movingDot(delivered, arrival - CROSSING_MS), key: 'delivered' });
+  else if (elapsed < arrival + HELD_SHARE * CROSSING_MS) messages.push(...added.map((it) => movingDot(it, arrival)));
+  else messages.push(...added.map(restingDot));
+  const { layout, cuts, picture } = position;
+  const untimed = { hasStarted: true, isPaused: false, waiting: 0, timers: [] };
+  const nodes = position.nodes.map(({ id, isUp }) => ({ ...untimed, id, isUp }));
+  return { layout, cuts, picture, nodes, messages };
+}
+
+function restingDot({ move, node, message: { from, text, mark } }: Delivery): SceneMessage {
+  return { key: move, from, to: node, text, mark, left: 0 };
+}
+
+function movingDot(delivery: Delivery, left: number): SceneMessage {
+  return { ...restingDot(delivery), left, arrives: left + CROSSING_MS };
+}

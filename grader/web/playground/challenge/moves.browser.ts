@@ -1,0 +1,67 @@
+/** A button for each move: first those of each node, and then the messages. */
+import { html, nothing } from 'lit-html';
+import { classMap } from 'lit-html/directives/class-map.js';
+import { repeat } from 'lit-html/directives/repeat.js';
+import { colourClass } from '../../../views/picture/svg.ts';
+import { chip } from '../page/widgets.browser.ts';
+import type { Controller } from './controller.browser.ts';
+import { type Delivery, type Display, isDelivery, type Option, tutorialStep } from './display.ts';
+import type { Position } from './position.ts';
+
+export function moveButtons(controller: Controller, display: Display) {
+  const { position, waiting } = display;
+  const none = html`<p class="quiet">No message is waiting.</p>`;
+  return html`<div class="choices" role="group" aria-label="Moves" tabindex="-1">
+    ${position.nodes.map((node) => nodeRow(controller, display, node))}
+    <p class="list-title">Deliver a message</p>
+    <div class="move-list deliveries" role="group" aria-label="Waiting messages">
+      ${waiting.length === 0 ? none : buttons(controller, display, waiting)}
+    </div>
+    ${deliverAgain(controller, display)}
+  </div>`;
+}
+
+function nodeRow(controller: Controller, display: Display, { id, isUp }: Position['nodes'][number]) {
+  if (!display.actors.has(id)) return nothing;
+  const { options, picture } = display.position;
+  const own = options.filter((it) => it.node === id && !isDelivery(it));
+  const colour = colourClass(picture.rows.find(({ node }) => node === id)?.colour);
+  const none = html`<p class="quiet">${isUp ? 'It is waiting for messages.' : 'It is down.'}</p>`;
+  return html`<div class="node-moves" role="group" aria-label=${id} data-node=${id} tabindex="-1">
+    <b class="node-name ${isUp ? colour : 'is-down'}" aria-hidden="true">${id}</b>
+    <div class="move-list">${own.length === 0 ? none : buttons(controller, display, own)}</div>
+  </div>`;
+}
+
+function deliverAgain(controller: Controller, display: Display) {
+  const delivered = display.position.options.filter(({ message }) => message?.wasDelivered);
+  if (delivered.length === 0) return nothing;
+  const hasSuggestion = delivered.some((it) => isSuggested(controller, display, it));
+  return html`<details ?open=${hasSuggestion}><summary>Deliver again (${delivered.length})</summary>
+    <div class="move-list deliveries">${buttons(controller, display, delivered)}</div>
+  </details>`;
+}
+
+function isSuggested({ text }: Controller, { position }: Display, { move }: Option): boolean {
+  const step = tutorialStep(text, position.moves);
+  return step !== undefined && text.tutorial?.[step]?.move === move;
+}
+
+/** A refused move only looks disabled, so that it can be reached and pressed to find out why. */
+function buttons(controller: Controller, display: Display, options: readonly Option[]) {
+  const button = (option: Option) => {
+    const { move, label, refusal } = option;
+    const suggested = isSuggested(controller, display, option);
+    return html`<button type="button" class=${classMap({ suggested })} data-move=${move} title=${refusal ?? nothing}
+      aria-disabled=${refusal !== undefined} aria-current=${suggested ? 'step' : nothing}
+      @click=${(event: MouseEvent) => controller.choose(option, event)}
+      >${isDelivery(option) ? messageLabel(option, display.added.includes(option)) : label}</button>`;
+  };
+  return repeat(options, ({ move }) => move, button);
+}
+
+function messageLabel({ node, message: { from, text, mark } }: Delivery, isNew: boolean) {
+  const [type, ...fields] = text.split(/(?=\()/);
+  return html`${chip(mark)}<span class=${classMap({ 'is-new': isNew })}><b>${from} → ${node}</b> ${type}<wbr
+    ><span class="quiet">${fields.join('')}</span></span>`;
+}
