@@ -1,5 +1,6 @@
 /** What the parts of a challenge's view can read and do. `ChallengeView` implements it. */
-import type { Option, ShownText } from './display.ts';
+import type { ShownText } from './display.ts';
+import type { MoveOption } from './position.ts';
 
 export interface Controller {
   readonly text: ShownText;
@@ -9,7 +10,7 @@ export interface Controller {
   /** A narrow view has room for either the cluster or the lab's picture. */
   readonly showsPicture: boolean;
   /** Makes the move, or says why it is refused. */
-  choose(option: Option, event: MouseEvent): void;
+  choose(option: MoveOption, event: MouseEvent): void;
   undo(): void;
   /** Keeps only the first `count` moves. */
   rewindTo(count: number): void;

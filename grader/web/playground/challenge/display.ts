@@ -1,10 +1,9 @@
 /** Works out what the view of a challenge shows, without touching the DOM. */
 import type { ChallengeText } from '../../../grading/course/playground.ts';
 import { HELD_SHARE, type Scene, type SceneMessage } from '../scene.ts';
-import type { Position } from './position.ts';
+import type { MoveOption, Position } from './position.ts';
 
-export type Option = Position['options'][number];
-export type Delivery = Option & { readonly message: NonNullable<Option['message']> };
+export type Delivery = MoveOption & { readonly message: NonNullable<MoveOption['message']> };
 
 /** An exam has no hints, and explains nothing. */
 export type ShownText = Pick<ChallengeText, 'objective' | 'task'> & Partial<ChallengeText>;
@@ -17,14 +16,14 @@ export interface Display {
   /** The messages that have not been delivered, in the order of their buttons. */
   readonly waiting: readonly Delivery[];
   /** The move that has just been made. Undefined if the player came here in another way, such as Undo. */
-  readonly made: Option | undefined;
+  readonly made: MoveOption | undefined;
   /** The waiting messages that this move added. */
   readonly added: readonly Delivery[];
 }
 
-export const isDelivery = (option: Option): option is Delivery => option.message !== undefined;
+export const isDelivery = (option: MoveOption): option is Delivery => option.message !== undefined;
 
-export function displayOf(position: Position, before?: Display, made?: Option): Display {
+export function displayOf(position: Position, before?: Display, made?: MoveOption): Display {
   const waiting = position.options.filter(isDelivery).filter(({ message }) => !message.wasDelivered);
   const earlier = before?.waiting.map(({ move }) => move) ?? [];
   const added = made === undefined ? [] : waiting.filter(({ move }) => !earlier.includes(move));
@@ -37,7 +36,10 @@ export function displayOf(position: Position, before?: Display, made?: Option): 
  * New options take the places of those that have gone, and any others come last. So a reply appears where its request
  * was, and the other buttons stay where they are. `earlier`: the moves of the previous list.
  */
-export function inStableOrder<T extends Pick<Option, 'move'>>(options: readonly T[], earlier: readonly string[]): T[] {
+export function inStableOrder<T extends Pick<MoveOption, 'move'>>(
+  options: readonly T[],
+  earlier: readonly string[],
+): T[] {
   const unplaced = options.filter(({ move }) => !earlier.includes(move));
   const placed = earlier.flatMap((move) => options.find((it) => it.move === move) ?? unplaced.shift() ?? []);
   return [...placed, ...unplaced];
@@ -49,7 +51,7 @@ export function tutorialStep({ tutorial = [] }: ShownText, moves: readonly strin
 }
 
 /** How many moves the player made before leaving the tutorial. */
-export function movesFollowed(tutorial: readonly Pick<Option, 'move'>[], moves: readonly string[]): number {
+export function movesFollowed(tutorial: readonly Pick<MoveOption, 'move'>[], moves: readonly string[]): number {
   const firstOther = moves.findIndex((move, i) => move !== tutorial[i]?.move);
   return firstOther < 0 ? moves.length : firstOther;
 }

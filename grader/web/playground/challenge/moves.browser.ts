@@ -5,8 +5,8 @@ import { repeat } from 'lit-html/directives/repeat.js';
 import { colourClass } from '../../../views/picture/svg.ts';
 import { chip } from '../page/widgets.browser.ts';
 import type { Controller } from './controller.browser.ts';
-import { type Delivery, type Display, isDelivery, type Option, tutorialStep } from './display.ts';
-import type { Position } from './position.ts';
+import { type Delivery, type Display, isDelivery, tutorialStep } from './display.ts';
+import type { MoveOption, Position } from './position.ts';
 
 export function moveButtons(controller: Controller, display: Display) {
   const { position, waiting } = display;
@@ -42,26 +42,37 @@ function deliverAgain(controller: Controller, display: Display) {
   </details>`;
 }
 
-function isSuggested({ text }: Controller, { position }: Display, { move }: Option): boolean {
+function isSuggested({ text }: Controller, { position }: Display, { move }: MoveOption): boolean {
   const step = tutorialStep(text, position.moves);
   return step !== undefined && text.tutorial?.[step]?.move === move;
 }
 
 /** A refused move only looks disabled, so that it can be reached and pressed to find out why. */
-function buttons(controller: Controller, display: Display, options: readonly Option[]) {
-  const button = (option: Option) => {
-    const { move, label, refusal } = option;
+function buttons(controller: Controller, display: Display, options: readonly MoveOption[]) {
+  const button = (option: MoveOption) => {
+    const { move, refusal } = option;
     const suggested = isSuggested(controller, display, option);
     return html`<button type="button" class=${classMap({ suggested })} data-move=${move} title=${refusal ?? nothing}
       aria-disabled=${refusal !== undefined} aria-current=${suggested ? 'step' : nothing}
       @click=${(event: MouseEvent) => controller.choose(option, event)}
-      >${isDelivery(option) ? messageLabel(option, display.added.includes(option)) : label}</button>`;
+      >${isDelivery(option) ? messageLabel(option, display.added.includes(option)) : labelOf(option)}</button>`;
   };
   return repeat(options, ({ move }) => move, button);
 }
 
-function messageLabel({ node, message: { from, text, mark } }: Delivery, isNew: boolean) {
+function labelOf({ kind, label }: MoveOption): string {
+  const labels = {
+    deliver: `Deliver ${label}`,
+    fire: `Fire ${label} timer`,
+    request: `Request ${label}`,
+    crash: 'Crash',
+    restart: 'Restart',
+  };
+  return labels[kind];
+}
+
+function messageLabel({ node, message: { from, text, mark, copies } }: Delivery, isNew: boolean) {
   const [type, ...fields] = text.split(/(?=\()/);
   return html`${chip(mark)}<span class=${classMap({ 'is-new': isNew })}><b>${from} → ${node}</b> ${type}<wbr
-    ><span class="quiet">${fields.join('')}</span></span>`;
+    ><span class="quiet">${fields.join('')}</span>${copies > 1 ? html` <b>(${copies} copies)</b>` : nothing}</span>`;
 }

@@ -4,9 +4,9 @@ import { classMap } from 'lit-html/directives/class-map.js';
 import type { Size } from '../geometry.ts';
 import { board } from './board.browser.ts';
 import type { Controller } from './controller.browser.ts';
-import { CROSSING_MS, type Display, displayOf, type Option, type ShownText } from './display.ts';
+import { CROSSING_MS, type Display, displayOf, type ShownText } from './display.ts';
 import { moveButtons } from './moves.browser.ts';
-import type { Position } from './position.ts';
+import type { MoveOption, Position } from './position.ts';
 import { hintList, introduction, reference, victory } from './texts.browser.ts';
 
 export interface ChallengeOptions {
@@ -55,7 +55,7 @@ export class ChallengeView implements Controller {
     void this.goTo(options.moves ?? []);
   }
 
-  choose(option: Option, event: MouseEvent): void {
+  choose(option: MoveOption, event: MouseEvent): void {
     if (this.awaited !== undefined) return; // the option belongs to the previous position
     if (option.refusal !== undefined) {
       this.say(option.refusal);
@@ -101,7 +101,7 @@ export class ChallengeView implements Controller {
     return this.awaited ?? this.display?.position.moves ?? [];
   }
 
-  private async goTo(moves: readonly string[], made?: Option): Promise<void> {
+  private async goTo(moves: readonly string[], made?: MoveOption): Promise<void> {
     this.awaited = moves;
     this.update();
     const result = await this.options.positionAfter([...moves]).catch((error: Error) => error.message);
@@ -115,14 +115,15 @@ export class ChallengeView implements Controller {
     this.show(result, made);
   }
 
-  private show(position: Position, made: Option | undefined): void {
+  private show(position: Position, made: MoveOption | undefined): void {
     const focused = this.find(':focus');
     const list = focused?.closest('.move-list');
     const place = focused && list ? [...list.children].indexOf(focused) : 0;
     this.keepHeights(position.moves.length > 0);
     this.display = displayOf(position, this.display, made);
     this.animationStart = made && !prefersReducedMotion() ? performance.now() : Number.NEGATIVE_INFINITY;
-    this.say(position.refusal ?? '');
+    const { moves, refusal } = position;
+    this.say(refusal === undefined ? '' : `Move ${moves.length + 1} could not be made. ${refusal}`);
     this.requestFrame();
 
     const won = this.find('.victory');

@@ -5,7 +5,14 @@ import { loadSealed, sealRealm } from '../../../grading/sandbox/guest/load-seale
 import type { ChallengeGraph, Game } from '../challenge/game.ts';
 import type { Saved } from '../frame.ts';
 import { type LabDefinitions, PlaygroundLab } from '../lab.ts';
-import { type Command, type Order, type PositionOrder, type PositionReply, type Reply, WORKING_EVERY_MS } from '../page-data.ts';
+import {
+  type Command,
+  type Order,
+  type PositionOrder,
+  type PositionReply,
+  type Reply,
+  WORKING_EVERY_MS,
+} from '../page-data.ts';
 import type { Session } from '../session.ts';
 
 let session: Session; // the page sends `open` first
