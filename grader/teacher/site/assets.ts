@@ -5,10 +5,10 @@ import { dirname, join } from 'node:path';
 import { bundle } from '../../web/page/bundle.ts';
 
 const entries = {
+  'challenge.css': './challenge-player.css',
+  'challenge.js': './challenge-player.browser.ts',
   'home.css': './home.css',
   'home.js': './home.browser.ts',
-  'playground.css': '../../web/playground/page/playground.css',
-  'playground.js': './playground.browser.ts',
   'page.css': './page.css',
   'page.js': './page.browser.ts',
   'slides.css': './slides.css',

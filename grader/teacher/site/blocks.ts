@@ -10,8 +10,8 @@ import { panelsSvg } from '../../views/picture/panels.ts';
 import { shortLab } from '../../views/reports/commands.ts';
 import { escaped, svgOf } from '../../views/viewer/svg.ts';
 import { readYaml } from '../course/yaml.ts';
+import { chapterOrigin, embeddedChallenge, labOrigin, type SiteChallenge } from './challenge-box.ts';
 import type { SimulatedFigure } from './figures/simulate.ts';
-import { challengesScript, labAssets } from './playgrounds.ts';
 import { pseudocode } from './pseudocode.ts';
 import { quotable } from './quotable.ts';
 import { labNumbered } from './references.ts';
@@ -207,7 +207,7 @@ function challenge(token: Directive, it: Rendering): string {
   const ofChapter = own.find((each) => each.id === id);
   if (ofChapter !== undefined && it.isPrivate)
     return it.refuse(token, "Students get all of a chapter's challenges.ts, so :::instructor cannot hide a challenge.");
-  if (ofChapter !== undefined) return challengeBox(ofChapter, { number, folder: chapter }, it);
+  if (ofChapter !== undefined) return challengeBox({ ...ofChapter, origin: chapterOrigin(chapter) }, it);
 
   const refuse = (owner: string, available: readonly Pick<Challenge, 'id'>[]) => {
     const ids = available.map((each) => each.id);
@@ -222,37 +222,12 @@ function challenge(token: Directive, it: Rendering): string {
   const ofLab = all.find((each) => each.id === id);
   if (ofLab === undefined) return refuse('Lab', [...all, ...own]);
   if (!it.pages.get(`labs/${lab}/README.md`)?.isReleased) return '';
-  const command = `npx lockstep play ${number} --challenge ${id}`;
-  return challengeBox(ofLab, { number, folder: it.runsChallenges ? labAssets(lab) : undefined, command }, it);
+  return challengeBox({ ...ofLab, origin: labOrigin(lab, it.runsChallenges) }, it);
 }
 
-interface ChallengeOrigin {
-  readonly number: string;
-  /** The folder in the site that has its script. Undefined if it does not run in this edition. */
-  readonly folder: string | undefined;
-  /** Another way to play it. */
-  readonly command?: string;
-}
-
-/** `challenges.browser.ts` shows the button, and hides the command. */
-function challengeBox(
-  { id, title, task }: Pick<Challenge, 'id' | 'title' | 'task'>,
-  { number, folder, command }: ChallengeOrigin,
-  it: Rendering,
-): string {
-  const { challenge: words, close } = it.words;
-  const text = `<p><b>${words.name} · <span lang="en">${escaped(title)}</span></b></p>
-<p class="task" lang="en">${escaped(task)}</p>`;
-  const code = command === undefined ? '' : `<code class="command">${escaped(command)}</code>`;
-  const start = `<div class="box challenge" id="challenge-${number}-${escaped(id)}"`;
-  if (folder === undefined) return `${start}>${text}<p class="try">${code}</p></div>`;
-  const script = hrefOf(it.source.page, challengesScript(folder));
-  const failed = command === undefined ? words.failed : words.failedWithCommand;
-  const data = Object.entries({ id, script, close, failed });
-  const button = `<button type="button" class="primary" aria-expanded="false" hidden>${words.start}</button>`;
-  return `${start}${data.map(([name, value]) => ` data-${name}="${escaped(value)}"`).join('')}>${text}
-<p class="try">${button} <span role="status"></span> ${code}</p>
-<div class="box-for-playground" lang="en" hidden></div></div>`;
+function challengeBox(challenge: SiteChallenge, it: Rendering): string {
+  it.out.challenges.set(challenge.id, challenge.title);
+  return embeddedChallenge(challenge, it.source);
 }
 
 hljs.registerLanguage('pseudocode', pseudocode);

@@ -1,64 +1,94 @@
-/** The buttons that open a chapter's challenges. The playground is large, so it is loaded only then. */
-import type { PlayableChallenges } from '../../web/playground/page-data.ts';
+/** Opens a page's challenges, and marks the wins in their list. The player is large, so it is loaded on demand. */
+import type { ChallengeData, OpenChallenge } from './challenge-player.browser.ts';
+import { ChallengeProgress, countOfMoves } from './challenge-progress.ts';
 import { load } from './load.browser.ts';
-import type { OpenChallenge } from './playground.browser.ts';
+import { Once } from './once.ts';
 
-const assets = new URL('.', (document.currentScript as HTMLScriptElement).src); // a classic script
+const site = new URL('..', (document.currentScript as HTMLScriptElement).src); // a classic script in assets/
+const progressOf = (id: string) => new ChallengeProgress(() => localStorage, site.pathname, id);
 
-async function loadPlayground(): Promise<OpenChallenge> {
-  const sheet = Object.assign(document.createElement('link'), { rel: 'stylesheet', href: `${assets}playground.css` });
-  const styled = new Promise((resolve, reject) => Object.assign(sheet, { onload: resolve, onerror: reject }));
+const styleSheets = new Once<string, unknown>();
+
+function loadStyleSheet(href: string): Promise<unknown> {
+  const sheet = Object.assign(document.createElement('link'), { rel: 'stylesheet', href });
   document.head.append(sheet);
-  const [open] = await Promise.all([load<OpenChallenge>(`${assets}playground.js`), styled]);
-  return open;
+  return new Promise((resolve, reject) => Object.assign(sheet, { onload: resolve, onerror: reject }));
 }
 
-let playground: Promise<OpenChallenge> | undefined;
+async function loadPlayer(challenge: HTMLElement, player: HTMLElement): Promise<void> {
+  const { id = '', worker = '', graph = '', ownPage } = challenge.dataset;
+  const styleSheet = `${site}assets/challenge.css`;
+  const [open, workerCode, data] = await Promise.all([
+    load<OpenChallenge>(`${site}assets/challenge.js`),
+    load<string>(worker),
+    load<ChallengeData>(graph),
+    styleSheets.get(styleSheet, () => loadStyleSheet(styleSheet)),
+  ]);
+  await open(player, { ...data, id, workerCode, site, progress: progressOf(id), isOwnPage: ownPage !== undefined });
+}
 
 /** May be called again for new challenges. */
 export function offerChallenges(): void {
-  for (const challenge of document.querySelectorAll<HTMLElement>('.challenge[data-script]')) {
+  for (const challenge of document.querySelectorAll<HTMLElement>('.challenge[data-graph]')) {
     const button = challenge.querySelector('button');
     if (button !== null && button.onclick === null) offer(challenge, button);
   }
 }
 
-function offer(challenge: HTMLElement, button: HTMLButtonElement): void {
-  const { id = '', script = '', close = '', failed = '' } = challenge.dataset;
-  const part = (selector: string) => challenge.querySelector(selector) as HTMLElement; // `blocks.ts` writes it
-  const box = part('.box-for-playground');
-  const label = button.textContent;
-  let opened: Promise<ReturnType<OpenChallenge>> | undefined;
+type State = 'closed' | 'loading' | 'open' | 'failed';
 
-  const show = (isOpen: boolean) => {
-    box.hidden = !isOpen;
+function offer(challenge: HTMLElement, button: HTMLButtonElement): void {
+  const { close = '', loading = '', failed = '' } = challenge.dataset;
+  const startsOpen = challenge.dataset.startsOpen !== undefined;
+  const part = (selector: string) => challenge.querySelector(selector) as HTMLElement; // `challenge-box.ts` writes it
+  const player = part('.player');
+  const label = button.textContent;
+  const messages = { closed: '', loading, open: '', failed };
+  let state: State = 'closed';
+  let isLoaded = false;
+
+  const show = (next: State) => {
+    state = next;
+    const isOpen = state === 'open';
+    player.hidden = !isOpen;
+    button.hidden = startsOpen && state !== 'failed';
     button.textContent = isOpen ? close : label;
     button.classList.toggle('primary', !isOpen);
     button.ariaExpanded = String(isOpen);
+    part('.try [role=status]').textContent = messages[state];
+    challenge.querySelector('.command')?.toggleAttribute('hidden', state !== 'failed'); // only a lab's has one
   };
-  const showFailure = (hasFailed: boolean) => {
-    part('[role=status]').textContent = hasFailed ? failed : '';
-    challenge.querySelector('.command')?.toggleAttribute('hidden', !hasFailed); // only a lab's challenge has one
-  };
-
-  button.hidden = false;
-  showFailure(false);
-  button.onclick = async () => {
-    const isOpen = box.hidden !== false;
-    show(isOpen);
-    if (isOpen) challenge.scrollIntoView({ block: 'nearest' });
+  const open = async () => {
+    show('loading');
     try {
-      playground ??= loadPlayground();
-      opened ??= Promise.all([playground, load<PlayableChallenges>(script)]).then(([open, all]) => open(box, all, id));
-      (await opened).setVisible(!box.hidden);
-      showFailure(false);
-      if (!box.hidden) part('.playground').focus({ preventScroll: true });
+      if (!isLoaded) await loadPlayer(challenge, player);
+      isLoaded = true;
+      show('open');
     } catch {
-      // The next click tries again.
-      playground = undefined;
-      opened = undefined;
-      show(false);
-      showFailure(true);
+      show('failed'); // the next click tries again
     }
   };
+
+  button.onclick = async () => {
+    if (state === 'loading') return;
+    if (state === 'open') return show('closed');
+    await open();
+    challenge.scrollIntoView({ block: 'nearest' });
+  };
+  if (startsOpen) void open();
+  else show('closed');
+}
+
+/** Does nothing except in the list of challenges. */
+export function showWins(): void {
+  const total = document.getElementById('challenges-won');
+  if (total === null) return;
+  const results = document.querySelectorAll<HTMLElement>('[data-result-of]');
+  let wins = 0;
+  for (const result of results) {
+    const { best } = progressOf(result.dataset.resultOf ?? '').read();
+    result.textContent = best === undefined ? '' : `Won in ${countOfMoves(best)}`;
+    if (best !== undefined) wins++;
+  }
+  total.textContent = wins === 0 ? '' : `You have won ${wins} of ${results.length} in this browser.`;
 }

@@ -7,7 +7,7 @@ import { Publisher } from './publisher.ts';
 
 const instructors: Edition = { readers: 'instructors', day: '2027-01-01' };
 const page = '11-heartbeats/index.html';
-const script = '11-heartbeats/challenges.js';
+const script = '11-heartbeats/graphs/double-payment.js';
 const plain = '---\nsummary: More.\n---\n\n# Another chapter\n';
 
 test("the guide's challenge needs no lab, and reaches the student copy with its chapter", async () => {
@@ -16,12 +16,12 @@ test("the guide's challenge needs no lab, and reaches the student copy with its 
   const publisher = new Publisher(root);
   const released = await publisher.build({ readers: 'students', day: '2027-03-01' });
   expect(released.problems).toEqual([]);
-  expect(released.files.get(page)).toContain('data-script="challenges.js"');
+  expect(released.files.get(page)).toContain('data-graph="graphs/double-payment.js"');
   expect(released.files.get(page)).not.toContain('lockstep play');
   expect(released.files.has(script)).toBe(true);
   const early = await publisher.build({ readers: 'students', day: '2027-02-28' });
   expect(early.problems).toEqual([]);
-  expect([...early.files].join()).not.toContain('pay-twice');
+  expect([...early.files].join()).not.toContain('double-payment');
 });
 
 test('a saved file takes effect, and is searched only for its script', async () => {
@@ -53,17 +53,17 @@ test.each([
 
 test("a chapter with a lab's number has the challenges of both", async () => {
   const { root } = courseWithOwnChallenge({
-    'lectures/04-both/notes.md': `${plain}\n::challenge 04 pay-twice\n\n::challenge 04 duel\n`,
+    'lectures/04-both/notes.md': `${plain}\n::challenge 04 double-payment\n\n::challenge 04 duel\n`,
     'lectures/04-both/challenges.ts': givenChallenges,
   });
   const html = await new Publisher(root).open(instructors).file('04-both/index.html');
-  expect(html).toMatch(/id="challenge-04-pay-twice".*id="challenge-04-duel"/s);
+  expect(html).toMatch(/id="challenge-04-double-payment".*id="challenge-04-duel"/s);
 });
 
 test("a wrong id lists the chapter's challenges", async () => {
   const build = new Publisher(courseWithOwnChallenge(withChallenge('::challenge 11 pay')).root).open(instructors);
   await build.file(page);
-  const text = 'Chapter 11 has no challenge "pay". Available: pay-twice.';
+  const text = 'Chapter 11 has no challenge "pay". Available: double-payment.';
   expect(build.problems).toMatchObject([{ file: notes, text }]);
 });
 
@@ -75,7 +75,7 @@ const importingASolution = {
 
 test.each([
   ['must not import solutions/11-bank/bank.ts', importingASolution],
-  ['cannot hide a challenge', withChallenge(':::instructor\n::challenge 11 pay-twice\n:::')],
+  ['cannot hide a challenge', withChallenge(':::instructor\n::challenge 11 double-payment\n:::')],
 ])('a challenge that would publish a secret is refused: %s', async (words, files) => {
   const { root } = courseWithOwnChallenge(files);
   const site = await new Publisher(root).build({ readers: 'students', day: '2027-03-01' });

@@ -52,7 +52,7 @@ export const givenChallenges = /## Challenges\n.*?```ts\n(.*?)```/s.exec(real('l
 /** The chapter also has the guide's challenge. Its worker's bundle finds the kit as it does in a course folder. */
 export function courseWithOwnChallenge(files: { readonly [file: string]: string } = {}) {
   const course = smallCourse({
-    ...withChallenge('::challenge 11 pay-twice'),
+    ...withChallenge('::challenge 11 double-payment'),
     [challenges]: givenChallenges,
     'package.json': JSON.stringify({ imports: { '#course': 'lockstep/course', '#figure': 'lockstep/figure' } }),
     ...files,

@@ -21,8 +21,16 @@ import {
   type Yield,
 } from './rendering.ts';
 import { checkDeck } from './slide-blocks.ts';
-import type { Source } from './sources.ts';
-import { type Directive, directiveSyntax, linesOf, type Mention, mentionSyntax, tokensIn } from './syntax.ts';
+import { homeFile, type Source } from './sources.ts';
+import {
+  challengeSyntax,
+  type Directive,
+  directiveSyntax,
+  linesOf,
+  type Mention,
+  mentionSyntax,
+  tokensIn,
+} from './syntax.ts';
 import { wordsIn } from './words.ts';
 
 export interface Rendered extends Yield, Pick<Rendering, 'numbered'> {
@@ -124,11 +132,13 @@ function extensionsOf(it: Rendering): MarkedExtension[] {
       },
     } satisfies MarkedExtension,
   ];
+  // Marked distinguishes tokens by their type.
+  const renderer = (token: Token) => directive(token as Directive, it);
+  if (it.source.file === homeFile) return [...common, { extensions: [{ ...challengeSyntax, renderer }] }];
   if (it.number === undefined) return common;
   const own: MarkedExtension = {
     extensions: [
-      // Marked distinguishes tokens by their type.
-      { ...directiveSyntax, renderer: (token) => directive(token as Directive, it) },
+      { ...directiveSyntax, renderer },
       { ...mentionSyntax, renderer: (token) => mention(token as Mention, it) },
     ],
   };

@@ -70,7 +70,7 @@ export function refuseSlips(tokens: readonly Token[], it: Rendering): void {
   for (const [place, line] of lines.entries()) if (hasMarker(line)) strays.add(place + 1);
   const why =
     it.number === undefined
-      ? 'Only chapters have directives.'
+      ? 'Only chapters have directives, apart from ::challenge on the home page.'
       : 'Start it at the left margin, after a blank line, with three ASCII colons and no invisible characters. ' +
         'Close any code block, formula or HTML above it.';
   for (const line of strays) it.refuse(line, `This directive would be published as text. ${why}`);

@@ -3,6 +3,7 @@ import { chapterNumber, isAppendix } from '../../grading/loader/chapters.ts';
 import { escaped } from '../../views/viewer/svg.ts';
 import type { Language } from '../../views/viewer/words.ts';
 import { headOf, type Policy } from '../../web/page/document.ts';
+import { CHALLENGE_LIST, challengePath } from './challenge-paths.ts';
 import type { Rendered } from './markdown.ts';
 import { type Heading, hrefOf, textOf } from './rendering.ts';
 import { hasSlides, type Note, type References, type Source, slidesPath } from './sources.ts';
@@ -40,6 +41,8 @@ export interface Site {
   /** The students' guide, and then those that it links to. */
   readonly guides: readonly Listed[];
   readonly references: () => References;
+  /** Whether pages link to the list of challenges. */
+  readonly hasChallenges: boolean;
   readonly isForInstructors: boolean;
   /** See `Edition`. */
   readonly editor: Editor | undefined;
@@ -110,6 +113,7 @@ export function frame(
   const body = `<a class="skip" href="#text">${words.skip}</a>
 <header><a class="home" href="${hrefOf(page, HOME_PAGE)}"${langOf('en', language)}>${site.home.title}</a>
 ${site.isForInstructors ? `${INSTRUCTORS_LABEL}${words.edition}</span>` : ''}
+${site.hasChallenges ? `<a href="${hrefOf(page, CHALLENGE_LIST)}">${words.challenge.all}</a>` : ''}
 <button type="button" id="search" hidden>${words.search}</button><button type="button" id="theme" hidden>${words.theme}</button></header>
 <div class="columns">
 <main id="text">${main}</main>
@@ -117,7 +121,7 @@ ${site.isForInstructors ? `${INSTRUCTORS_LABEL}${words.edition}</span>` : ''}
 </div>
 <dialog aria-label="${words.search}" data-root="${hrefOf(page, '.') || '.'}/" data-nothing="${words.nothingFound}"><form method="dialog"><input type="search" aria-label="${words.search}" autofocus><button>${words.close}</button></form><p role="status"></p><ul></ul></dialog>`;
   const fullTitle = isHome ? title : `${title} · ${site.home.title}`;
-  const policy = { loadsFiles: true, runsPrograms: main.includes('class="box-for-playground"') };
+  const policy = { loadsFiles: true, runsPrograms: main.includes('class="player"') };
   return documentOf(place, { title: fullTitle, name: isHome ? 'home' : 'page', policy }, body);
 }
 
@@ -177,8 +181,17 @@ export function chapterPage(site: Site, note: Page<Note>): string {
   const cited = note.cited.length === 0 ? [] : [{ level: 2, id: 'works-cited', text: words.references }];
   const works = cited.map(({ id, text }) => `<h2 id="${id}">${text}</h2>${worksOf(note.cited, site.references())}`);
   const main = `<p class="forms">${forms.join(' · ')}</p>${title}<p class="summary">${escaped(front.summary ?? '')}</p>
-${[...notices, ...rest, ...works].join('\n')}<p class="turns">${turns.join('')}</p>`;
+${[...challengeLinks(note), ...notices, ...rest, ...works].join('\n')}<p class="turns">${turns.join('')}</p>`;
   return frame(site, note, note.title, main, [...note.headings, ...cited]);
+}
+
+/** One paragraph, or none. The challenges themselves may be many screens further down. */
+function challengeLinks({ page, language, challenges }: Page<Note>): string[] {
+  const links = [...challenges].map(
+    ([id, title]) => `<a href="${hrefOf(page, challengePath(id))}"${langOf('en', language)}>${escaped(title)}</a>`,
+  );
+  const label = wordsIn[language].challenge.inChapter;
+  return links.length === 0 ? [] : [`<p class="forms">${label}${links.join(' · ')}</p>`];
 }
 
 /** A section of a chapter that mentions a part of a lab. */

@@ -8,6 +8,7 @@ import { loadPlayground, playgroundEntry } from '../../grading/loader/load-playg
 import { type Animation, animationOf } from '../../web/playground/animation.ts';
 import { loadLab, messageOf, playableChallenges } from '../../web/playground/load-lab.ts';
 import type { PlayableChallenges } from '../../web/playground/page-data.ts';
+import { graphScript, workerScript } from './challenge-paths.ts';
 import { buildChallenges, challengesEntry, loadChallenges } from './chapter-challenges.ts';
 import type { ChapterChallenge } from './figures/challenge.ts';
 import { Once } from './once.ts';
@@ -18,16 +19,13 @@ type Files = ReadonlyMap<string, string | Uint8Array>;
 /** The folder in the site for the files that a lab's challenges and its own page load. */
 export const labAssets = (lab: string): string => `assets/labs/${lab}`;
 
-/** The script with the `PlayableChallenges` of a lab or a chapter. `folder`: `labAssets`, or the chapter's. */
-export const challengesScript = (folder: string): string => `${folder}/challenges.js`;
-
 /** Everything is computed once, because state graphs are slow, and no note can change them. */
 export class Playgrounds {
   private readonly root: string;
   private readonly files = new Once<string, Files>();
   private readonly animations = new Once<string, Animation | undefined>();
   private chapters = new Once<string, readonly ChapterChallenge[]>();
-  private chapterScripts = new Once<string, string>();
+  private chapterScripts = new Once<string, Files>();
 
   constructor(root: string) {
     this.root = root;
@@ -55,9 +53,9 @@ export class Playgrounds {
   /** Path in the site → content: what it takes to play the chapter's own challenges. */
   async chapterFiles(chapter: string, problems: Problem[]): Promise<Files> {
     if (!existsSync(join(this.root, challengesEntry(chapter)))) return new Map();
-    const build = async () => scriptOf(await buildChallenges(this.root, chapter));
-    const script = await reporting(challengesEntry(chapter), problems, () => this.chapterScripts.get(chapter, build));
-    return new Map(script === undefined ? [] : [[challengesScript(chapter), script]]);
+    const build = async () => scriptsOf(chapter, await buildChallenges(this.root, chapter));
+    const files = await reporting(challengesEntry(chapter), problems, () => this.chapterScripts.get(chapter, build));
+    return files ?? new Map();
   }
 
   /** Call this when a chapter's code may have changed. */
@@ -76,16 +74,23 @@ export class Playgrounds {
 async function challengeFilesOf(manifest: Manifest): Promise<Files> {
   const challenges = await playableChallenges(await loadLab(manifest));
   const folder = labAssets(manifest.id);
-  const files = new Map<string, string | Uint8Array>([[challengesScript(folder), scriptOf(challenges)]]);
+  const files = new Map<string, string | Uint8Array>(scriptsOf(folder, challenges));
   // The lab's own page has another worker, and needs only the graphs.
   for (const [id, graph] of Object.entries(challenges.graphs))
     files.set(`${folder}/graphs/${id}.json.gz`, Buffer.from(graph, 'base64'));
   return files;
 }
 
+/** Each graph has its own script, so that a reader downloads only the one that they play. */
+function scriptsOf(folder: string, { menu, workerCode, graphs }: PlayableChallenges): Files {
+  const files = new Map([[workerScript(folder), scriptOf(workerCode)]]);
+  for (const text of menu.challenges)
+    files.set(graphScript(folder, text.id), scriptOf({ text, graph: graphs[text.id] }));
+  return files;
+}
+
 /** For `load.browser.ts`. */
-const scriptOf = (challenges: PlayableChallenges): string =>
-  `document.currentScript.data=${JSON.stringify(challenges)}\n`;
+const scriptOf = (data: unknown): string => `document.currentScript.data=${JSON.stringify(data)}\n`;
 
 /** A playground is an author's code, so whatever it throws is a problem of the course. */
 async function reporting<T>(file: string, problems: Problem[], compute: () => Promise<T>): Promise<T | undefined> {

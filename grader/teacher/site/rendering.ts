@@ -84,6 +84,8 @@ export interface Yield {
   /** For the slides. The keys look like "splitVote" and "theorem One value". */
   readonly published: Map<string, PublishedFigure>;
   readonly boxes: Map<string, Box>;
+  /** Id → title, as plain text. */
+  readonly challenges: Map<string, string>;
   readonly cited: string[];
   readonly terms: { readonly term: string; readonly id: string; readonly html: string }[];
   readonly labParts: { readonly lab: string; readonly part: string; readonly section: Heading }[];
@@ -97,6 +99,7 @@ export const emptyYield = (): Yield => ({
   figures: [],
   published: new Map(),
   boxes: new Map(),
+  challenges: new Map(),
   cited: [],
   terms: [],
   labParts: [],

@@ -13,6 +13,9 @@ import { lessonDataPath } from '../../web/lab/lesson-data.ts';
 import { messageOf } from '../../web/playground/load-lab.ts';
 import { COURSE_FILE } from '../course/entries.ts';
 import { type Assets, siteAssets } from './assets.ts';
+import { definesChallenges, type ListedChallenge, listChallenges } from './challenge-list.ts';
+import { challengePages, challengeSections } from './challenge-pages.ts';
+import { workerScript } from './challenge-paths.ts';
 import { type Edition, readEdition, type Sources, showsAnswers } from './edition.ts';
 import { type Figures, noFigures } from './figures.ts';
 import { homePage, type ShownRun } from './home.ts';
@@ -24,7 +27,7 @@ import { type Rendered, render, titleOf } from './markdown.ts';
 import { Once } from './once.ts';
 import { brokenAnchors, lagOf, mistranslations } from './page-checks.ts';
 import * as pages from './pages.ts';
-import { challengesScript, labAssets, type Playgrounds } from './playgrounds.ts';
+import { labAssets, type Playgrounds } from './playgrounds.ts';
 import { type Surroundings, textOf } from './rendering.ts';
 import { derivedSlides, slidesPage, writtenSlides } from './slides.ts';
 import {
@@ -120,6 +123,7 @@ export class SiteBuild {
       handouts: handouts.map(listed),
       guides: guides.map(listed),
       references: () => shared.references(this.found),
+      hasChallenges: definesChallenges(shared.root, this.sources),
       isForInstructors: edition.readers === 'instructors',
       editor: edition.editor,
       day: edition.day,
@@ -204,13 +208,22 @@ export class SiteBuild {
       ...site.notes.filter(hasSlides).flatMap((it) => this.slidesStep(it) ?? []),
       ...site.handouts.map((it) => this.pageStep(it, (page) => pages.handoutPage(site, page, this.mentionsOf(it.lab)))),
       ...site.guides.map((it) => this.pageStep(it, (page) => pages.guidePage(site, page))),
+      {
+        mayMake: (path) => path.startsWith('challenges/'),
+        make: async () => challengePages(site, await this.challenges()),
+      },
       fileStep('glossary.html', async () => pages.glossaryPage(site, await this.pages(site.notes))),
       fileStep('references.html', async () => pages.referencesPage(site, await this.pages(site.notes))),
       fileStep('assets/search.js', async () => {
         const released = (await this.allPages()).filter(({ isReleased }) => isReleased);
-        return `document.currentScript.data=[${released.flatMap(sectionsOf)}]\n`;
+        const sections = [...released.flatMap(sectionsOf), ...challengeSections(await this.challenges())];
+        return `document.currentScript.data=[${sections}]\n`;
       }),
     ];
+  }
+
+  private challenges(): Promise<ListedChallenge[]> {
+    return listChallenges(this.site, this.shared.labs, this.shared.playgrounds, this.found);
   }
 
   private slidesStep(note: pages.Listed<Note>): Step | undefined {
@@ -244,7 +257,7 @@ export class SiteBuild {
     return this.site.notes
       .filter(({ chapter, language, isReleased }) => language === 'en' && isReleased && this.simulates(chapter))
       .map(({ chapter }) => ({
-        mayMake: (path) => path === challengesScript(chapter),
+        mayMake: (path) => path === workerScript(chapter) || path.startsWith(`${chapter}/graphs/`),
         make: () => this.shared.playgrounds.chapterFiles(chapter, this.found),
       }));
   }

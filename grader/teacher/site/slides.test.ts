@@ -96,11 +96,11 @@ test('saving the notes or the slides changes the deck, and puts a translation ou
   expect(after.remarks).not.toEqual(before.remarks);
 });
 
-test("a challenge's slide links to the notes, and is left out until its lab is released", async () => {
+test("a challenge's slide links to its page, and is left out until its lab is released", async () => {
   const deck = '## Your turn\n\n::challenge 04 two-values\n\n:::notes\nHINT\n:::';
   const publisher = new Publisher(smallCourse({ ...withChallenge(), [slides]: deck }).root);
   const deckWith = async (labs: string[]) => deckOf(await publisher.build({ ...students, day: '2027-03-01', labs }));
-  expect(await deckWith(['04-single-decree-paxos'])).toContain('<a href="index.html#challenge-04-two-values">');
+  expect(await deckWith(['04-single-decree-paxos'])).toContain('<a href="../challenges/two-values.html"');
   expect((await deckWith([])).match(/<section>/g)).toHaveLength(1); // the cover
 });
 

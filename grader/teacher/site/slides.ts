@@ -15,14 +15,9 @@ interface Slide {
   notes: string;
 }
 
-/** A challenge is played in the notes. Its slide has only the task, and a title that links there. */
-function contentOf({ kind, html }: Block): string {
-  if (kind !== 'challenge') return html;
-  const id = / id="([^"]*)"/.exec(html)?.[1];
-  return html
-    .replace(/<b>.*?<\/b>/, (title) => `<a href="#${id}">${title}</a>`)
-    .replace(/<p class="try">[\s\S]*/, '</div>');
-}
+/** A challenge's slide only states it. The title links to the page where it is played. */
+const contentOf = ({ kind, html }: Block): string =>
+  kind === 'challenge' ? html.replace(/<p class="try">[\s\S]*/, '</div>') : html;
 
 /** `blocks`: those of a slides.md. */
 export function writtenSlides(blocks: readonly Block[]): Slide[] {

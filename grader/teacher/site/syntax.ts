@@ -41,6 +41,14 @@ export const directiveSyntax: TokenizerExtension = {
   },
 };
 
+/** For the home page, which has no other directive. */
+export const challengeSyntax: TokenizerExtension = {
+  ...directiveSyntax,
+  tokenizer(text, tokens) {
+    return /^:: ?challenge\s/.test(text) ? directiveSyntax.tokenizer.call(this, text, tokens) : undefined;
+  },
+};
+
 /** Directives nest like brackets, however many colons they use. Lines of fenced code do not count. */
 function endOf(text: string, from: number): { body: number; whole: number } | undefined {
   const signs = /^(```+|~~~+)[\s\S]*?^\1|^:::+ ?([\w-]*).*\n?/gm;

@@ -21,7 +21,11 @@ const en = {
   back: 'Back to reference {0}',
   challenge: {
     name: 'Challenge',
+    all: 'Challenges',
+    inChapter: 'Break the protocol: ',
     start: 'Try it',
+    loading: 'Loading the challenge…',
+    playWith: 'To play it, run',
     failed: 'The challenge did not load. Try again.',
     failedWithCommand: 'The challenge did not load. Try again, or play it with',
   },
@@ -95,7 +99,11 @@ const zh: Words = {
   back: '返回引用处 {0}',
   challenge: {
     name: '挑战（英文）',
+    all: '挑战',
+    inChapter: '本章的挑战（英文）：',
     start: '试一试',
+    loading: '正在加载挑战……',
+    playWith: '要开始挑战，请运行',
     failed: '挑战加载失败。请重试。',
     failedWithCommand: '挑战加载失败。请重试，或改用命令',
   },

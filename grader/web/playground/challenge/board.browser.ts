@@ -48,10 +48,11 @@ function chooseInDrawing(controller: Controller, { waiting }: Display, event: Mo
   else if (node !== undefined) controller.focusNode(node);
 }
 
-function lastMove({ notice }: Controller, position: Position) {
+function lastMove({ notice, solution }: Controller, position: Position) {
   const count = position.moves.length;
   const warning = notice || deadEndOf(position);
-  const invitation = html`<p class="quiet">You decide what happens next. Choose a move, and see here what it did.</p>`;
+  const prompt = solution === undefined ? 'You decide what happens next. Choose a move' : 'Press Next move';
+  const invitation = html`<p class="quiet">${prompt}, and see here what it did.</p>`;
   return html`<div class="last-move" role="status" aria-label="The last move" tabindex="0">
     ${warning === undefined ? nothing : html`<p class="refusal">${warning}</p>`}
     ${count === 0 ? invitation : eventsOf(position, count)}

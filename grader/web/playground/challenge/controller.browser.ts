@@ -4,6 +4,8 @@ import type { MoveOption } from './position.ts';
 
 export interface Controller {
   readonly text: ShownText;
+  /** See `ChallengeOptions`. */
+  readonly solution: readonly string[] | undefined;
   /** Why the last thing that the player tried did not happen, or ''. */
   readonly notice: string;
   readonly hintsShown: number;

@@ -76,3 +76,14 @@ function messageLabel({ node, message: { from, text, mark, copies } }: Delivery,
   return html`${chip(mark)}<span class=${classMap({ 'is-new': isNew })}><b>${from} → ${node}</b> ${type}<wbr
     ><span class="quiet">${fields.join('')}</span>${copies > 1 ? html` <b>(${copies} copies)</b>` : nothing}</span>`;
 }
+
+/** Takes the place of all other buttons while the view steps through a solution. */
+export function nextMoveButton(controller: Controller, { position: { moves, options } }: Display) {
+  const { solution = [] } = controller;
+  const next = options.find(({ move }) => move === solution[moves.length]);
+  const onClick = (event: MouseEvent) => next && controller.choose(next, event);
+  return html`<div class="choices" tabindex="-1">
+    <button type="button" class="primary" @click=${onClick}
+      >Next move (${moves.length + 1} of ${solution.length})</button>
+  </div>`;
+}

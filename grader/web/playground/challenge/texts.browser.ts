@@ -15,14 +15,16 @@ export function introduction({ objective, task }: ShownText, position: Position 
     </p>`;
 }
 
-export function victory({ moral, fix, shipped }: ShownText, position: Position, afterWin: TemplateResult | undefined) {
+export function victory({ text, solution }: Controller, position: Position, afterWin: TemplateResult | undefined) {
+  const { moral, fix, shipped } = text;
+  const heading = solution === undefined ? 'You did it' : 'Solved';
   const { moves, fewestMoves, violation } = position;
   const count = moves.length === 1 ? '1 move' : `${moves.length} moves`;
   const comparison = moves.length > fewestMoves ? `It can be done in ${fewestMoves}.` : 'It cannot be done in fewer.';
   const section = (title: string, text: string | undefined) =>
     text === undefined ? nothing : html`<h3>${title}</h3><p>${withCode(text)}</p>`;
-  return html`<div class="victory" role="group" aria-label="You did it" tabindex="-1">
-    <h2>You did it in ${count}</h2>
+  return html`<div class="victory" role="group" aria-label=${heading} tabindex="-1">
+    <h2>${heading} in ${count}</h2>
     <p class="quiet">${comparison}</p>
     <p class="violation">${violation}</p>
     ${section('What went wrong', moral)} ${section('What fixes it', fix)}

@@ -5,7 +5,7 @@ import type { Size } from '../geometry.ts';
 import { board } from './board.browser.ts';
 import type { Controller } from './controller.browser.ts';
 import { CROSSING_MS, type Display, displayOf, type ShownText } from './display.ts';
-import { moveButtons } from './moves.browser.ts';
+import { moveButtons, nextMoveButton } from './moves.browser.ts';
 import type { MoveOption, Position } from './position.ts';
 import { hintList, introduction, reference, victory } from './texts.browser.ts';
 
@@ -14,6 +14,8 @@ export interface ChallengeOptions {
   readonly positionAfter: (moves: string[]) => Promise<Position>;
   /** The moves of a saved or shared game. They are made as far as they are possible. */
   readonly moves?: readonly string[] | undefined;
+  /** Somebody else's winning moves. The view then steps through them, and allows no others. */
+  readonly solution?: readonly string[] | undefined;
   /** Called with every position that is shown, including the first. */
   readonly onChange?: ((position: Position) => void) | undefined;
   /** Goes at the end of the text that a winner sees. */
@@ -27,6 +29,7 @@ const prefersReducedMotion = () => matchMedia('(prefers-reduced-motion: reduce)'
 
 export class ChallengeView implements Controller {
   readonly text: ShownText;
+  readonly solution: readonly string[] | undefined;
   notice = '';
   hintsShown = 0;
   showsPicture = false;
@@ -46,6 +49,7 @@ export class ChallengeView implements Controller {
   constructor(element: HTMLElement, options: ChallengeOptions) {
     this.options = options;
     this.text = options.text;
+    this.solution = options.solution;
     this.root.className = 'challenge-view';
     this.root.addEventListener('keydown', (event) => {
       if (event.repeat && event.key === 'Enter') event.preventDefault(); // a held key would make move after move
@@ -57,6 +61,7 @@ export class ChallengeView implements Controller {
 
   choose(option: MoveOption, event: MouseEvent): void {
     if (this.awaited !== undefined) return; // the option belongs to the previous position
+    if (this.solution !== undefined && option.move !== this.solution[this.moves.length]) return;
     if (option.refusal !== undefined) {
       this.say(option.refusal);
       return;
@@ -186,10 +191,11 @@ export class ChallengeView implements Controller {
   private game(display: Display): TemplateResult {
     const { position } = display;
     const isWon = position.violation !== undefined;
+    const buttons = this.solution === undefined ? moveButtons : nextMoveButton;
     const elapsed = Math.min(CROSSING_MS, performance.now() - this.animationStart);
     return html`<div class=${classMap({ game: true, 'is-won': isWon, 'ignores-taps': this.ignoresTaps })}>
         ${board(this, display, elapsed, this.size)}
-        ${isWon ? victory(this.text, position, this.options.afterWin?.(position)) : moveButtons(this, display)}
+        ${isWon ? victory(this, position, this.options.afterWin?.(position)) : buttons(this, display)}
       </div>
       ${isWon ? nothing : hintList(this)} ${reference(position)}`;
   }

@@ -1,0 +1,59 @@
+/** What a browser remembers about each challenge. */
+
+export interface ChallengeRecord {
+  /** The game in progress. */
+  readonly moves: readonly string[];
+  /** The shortest win so far. Its moves are kept so that it can be checked after the challenge has changed. */
+  readonly best: readonly string[] | undefined;
+}
+
+interface Storage {
+  getItem(key: string): string | null;
+  setItem(key: string, value: string): void;
+}
+
+const movesIn = (value: unknown): string[] | undefined =>
+  Array.isArray(value) && value.every((it) => typeof it === 'string') ? value : undefined;
+
+export const countOfMoves = ({ length }: readonly string[]): string => (length === 1 ? '1 move' : `${length} moves`);
+
+export class ChallengeProgress {
+  private readonly storage: () => Storage;
+  private readonly key: string;
+
+  /** `storage` throws if the browser blocks it. `site`: the site's path, because courses may share a host. */
+  constructor(storage: () => Storage, site: string, id: string) {
+    this.storage = storage;
+    this.key = `lockstep-challenge ${site} ${id}`;
+  }
+
+  /** A record that is missing or unreadable counts as empty. */
+  read(): ChallengeRecord {
+    try {
+      const { moves, best } = JSON.parse(this.storage().getItem(this.key) ?? '{}');
+      return { moves: movesIn(moves) ?? [], best: movesIn(best) };
+    } catch {
+      return { moves: [], best: undefined };
+    }
+  }
+
+  /** Returns false if the browser refuses. It reads the record again, because another tab may have won meanwhile. */
+  save(moves: readonly string[], isWon: boolean): boolean {
+    const { best } = this.read();
+    const isBest = isWon && (best === undefined || moves.length < best.length);
+    return this.write({ moves, best: isBest ? moves : best });
+  }
+
+  forgetWin(): void {
+    this.write({ ...this.read(), best: undefined });
+  }
+
+  private write(record: ChallengeRecord): boolean {
+    try {
+      this.storage().setItem(this.key, JSON.stringify(record));
+      return true;
+    } catch {
+      return false;
+    }
+  }
+}
