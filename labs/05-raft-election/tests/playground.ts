@@ -50,14 +50,14 @@ const worlds: PlaygroundWorld[] = [
   },
 ];
 
-const termsUpTo = (last: number) =>
+export const termsUpTo = (last: number) =>
   prune({
     initial: () => false,
     on: { send: (isOver: boolean, { message }) => isOver || message.term > last },
     when: (isOver: boolean) => isOver,
   });
 
-const electionsUpTo = (most: number) =>
+export const electionsUpTo = (most: number) =>
   prune({
     initial: () => 0,
     on: {

@@ -1,0 +1,116 @@
+/** The worlds of lab 05's exam. Students receive this code, so its ids and strings must give away no answer. */
+import { type ChallengeWorld, type NodeId, type NodePlan, typed, Violation } from '#course';
+import * as raft from '#lab/05-raft-election';
+import { electionsUpTo, termsUpTo } from '../../../labs/05-raft-election/tests/playground.ts';
+
+const { property, prune } = typed<raft.RaftTypes>();
+
+const sameLeader = property<{ readonly [term: number]: NodeId }>({
+  id: 'same-leader',
+  class: 'safety',
+  rule: 'Only one server is ever recognised as the leader of a term.',
+  source: 'Raft §5.2',
+  cause: 'Two servers have acted as leader in one term.',
+  lecture: 'why-one-leader',
+  kind: 'always',
+  goal: 'a server recognises a leader',
+  exercised: (leaders) => Object.keys(leaders).length > 0,
+  initial: () => ({}),
+  on: {
+    status(leaders, { node, after, ref }) {
+      if (!after?.leader) return leaders;
+      const { term, leader } = after;
+      const first = leaders[term] ?? leader;
+      if (first === leader) return { ...leaders, [term]: leader };
+      const because =
+        `${node} recognises ${leader === node ? 'itself' : leader} as the leader of term ${term}, ` +
+        `but ${first} has already been recognised as its leader.`;
+      return new Violation(because, ref, ref);
+    },
+  },
+});
+
+const candidates = (...allowed: NodeId[]) =>
+  prune({
+    initial: () => false,
+    on: {
+      status: (isOver: boolean, { node, after }) => isOver || (after?.role === 'candidate' && !allowed.includes(node)),
+    },
+    when: (isOver: boolean) => isOver,
+  });
+
+/** Heartbeats and their replies multiply the states of a search. */
+const heartbeatsAreLost = prune({
+  initial: () => false,
+  on: { deliver: (isOver: boolean, { message }) => isOver || message.type === 'appendEntries' },
+  when: (isOver: boolean) => isOver,
+});
+
+const timeout = raft.timeout(150);
+const threeServers = raft.cluster(timeout, timeout, timeout);
+const fourServers = raft.cluster(timeout, timeout, timeout, timeout);
+
+/** A server that has already voted in its term. `log` lists the terms of its entries. */
+function voter(id: NodeId, term: number, votedFor: NodeId, log: readonly number[]): NodePlan {
+  const plan = raft.server(id, { ...timeout, term, log });
+  const keys = [['hardState', { currentTerm: term, votedFor }]] as const;
+  return { ...plan, storage: { keys, logs: plan.storage?.logs ?? [] } };
+}
+
+const common = { protocol: raft.protocol, network: 'set', goal: raft.electionSafety } as const;
+
+export const worlds: ChallengeWorld[] = [
+  {
+    ...common,
+    id: 'three-servers-one-term',
+    nodes: threeServers,
+    crashes: { most: 1 },
+    prunes: [termsUpTo(1)],
+    limits: 'one term and one crash',
+  },
+  {
+    ...common,
+    id: 'three-servers-two-terms',
+    nodes: threeServers,
+    prunes: [termsUpTo(2), electionsUpTo(4), heartbeatsAreLost],
+    limits: 'four election timeouts, terms up to 2, and the delivery of any message except a heartbeat',
+  },
+  {
+    ...common,
+    id: 'three-servers-two-elections',
+    nodes: threeServers,
+    goal: sameLeader,
+    prunes: [electionsUpTo(2)],
+    limits: 'two election timeouts',
+  },
+  {
+    ...common,
+    id: 'four-servers-one-term',
+    nodes: fourServers,
+    prunes: [termsUpTo(1), electionsUpTo(2), heartbeatsAreLost],
+    limits: 'two election timeouts, one term, and the delivery of any message except a heartbeat',
+  },
+  {
+    ...common,
+    id: 'four-servers-two-terms',
+    nodes: fourServers,
+    partition: [['s1'], ['s4']],
+    opening: ['fire s1 election', 'fire s4 election'],
+    prunes: [termsUpTo(2), candidates('s1', 's4'), heartbeatsAreLost],
+    limits: 's1 and s4 as candidates, terms up to 2, and the delivery of any message except a heartbeat',
+  },
+  {
+    ...common,
+    id: 'five-servers',
+    nodes: [
+      voter('s1', 3, 's3', [1, 3]),
+      voter('s2', 2, 's2', [1, 2, 2]),
+      voter('s3', 3, 's3', [1, 3, 3, 3]),
+      voter('s4', 2, 's2', [1]),
+      voter('s5', 3, 's3', [1, 3, 3, 3]),
+    ],
+    goal: raft.leaderUpToDate,
+    prunes: [termsUpTo(4), electionsUpTo(2), heartbeatsAreLost],
+    limits: 'two election timeouts, terms up to 4, and the delivery of any message except a heartbeat',
+  },
+];
