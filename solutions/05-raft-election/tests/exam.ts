@@ -4,6 +4,7 @@ import type { Flaw } from '#course';
 const oneLeader = 'At most one server is ever elected leader of a term.';
 const heartbeats = 'A heartbeat is an appendEntries message, and a new leader sends its first ones immediately.';
 const threeFollowers = `Three servers start as followers in term 0, with empty logs. ${heartbeats}`;
+const cutLink = `${threeFollowers} The link between s1 and s3 is cut.`;
 
 export const flaws: Flaw[] = [
   {
@@ -30,9 +31,9 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'old-votes-count',
-    world: 'three-servers-two-terms',
+    world: 'three-servers-three-elections',
     flaw: 'A candidate counts a granted vote without checking that the term of the reply equals its own.',
-    situation: threeFollowers,
+    situation: cutLink,
     guarantee: oneLeader,
     cause:
       'A candidate won term 2 by counting a vote that had been granted for term 1. That vote did not bind the ' +
@@ -40,16 +41,15 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'any-term-adopted',
-    world: 'three-servers-two-terms',
+    world: 'three-servers-three-elections',
     flaw:
       'A follower adopts the term of a requestVote whenever it differs from its own, not only when it is higher. ' +
       'As usual, adopting a term clears the vote.',
-    situation: threeFollowers,
+    situation: cutLink,
     guarantee: oneLeader,
     cause:
-      'A server voted, moved to another term, and returned to the first with its vote cleared, which was possible ' +
-      'only because an old request could lower its term. It then voted for another server in that term, so it was ' +
-      'counted in both majorities.',
+      'An old request lowered a server’s term, so it could enter a term in which it had already voted, with no ' +
+      'record of that vote. It then voted for a different server, perhaps itself, and was counted in both majorities.',
   },
   {
     variant: 'deposed-and-beating',
@@ -57,7 +57,7 @@ export const flaws: Flaw[] = [
     flaw:
       'A leader that steps down does not cancel its heartbeat timer. When that timer fires, the server sends ' +
       'heartbeats with its current term, whatever its role.',
-    situation: `${threeFollowers} A server’s status shows which leader it recognises. A leader recognises itself.`,
+    situation: `${cutLink} A server’s status shows which leader it recognises. A leader recognises itself.`,
     guarantee: 'Only one server is ever recognised as the leader of a term.',
     cause:
       'The leader of term 1 adopted term 2 and stepped down, but then sent heartbeats with term 2, which another ' +
@@ -94,7 +94,7 @@ export const flaws: Flaw[] = [
     flaw: 'A voter considers a candidate’s log up-to-date if, and only if, it is at least as long as its own.',
     situation:
       'Five servers have restarted as followers, with the terms, votes and logs shown. s2 led term 2, and s3 led ' +
-      `term 3 and committed index 2. Logs do not change in this lab. ${heartbeats}`,
+      `term 4 and committed index 2. Logs do not change in this lab. ${heartbeats}`,
     guarantee:
       'By the paper’s definition, a leader’s log is at least as up-to-date as the logs of a majority, ' +
       'counting its own.',
