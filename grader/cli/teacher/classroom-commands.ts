@@ -1,5 +1,5 @@
 /** Defines the commands for running a class. */
-import { InvalidArgumentError, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { Platform } from '../../student/hand-in/hosted.ts';
 import { labAndPart } from '../../teacher/course/assignment-name.ts';
 import { parseTime, type Time } from '../../teacher/course/time.ts';
@@ -8,6 +8,8 @@ import type { ClassArguments } from './class.ts';
 import type { GradebookArguments } from './gradebook.ts';
 import type { HandoutArguments } from './handout.ts';
 import type { QuizArguments } from './quiz.ts';
+
+type QuizFlags = Omit<QuizArguments, 'lab' | 'submissions'> & { readonly exam?: boolean };
 
 const jobs = () =>
   new Option('--jobs <n>', 'how many submissions to work on in parallel (default: one per core)').argParser(positive);
@@ -69,22 +71,31 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .action(async (lab: string, submissions: string, flags: Omit<ClassArguments, 'lab' | 'submissions'>) =>
       end(await (await import('./class.ts')).gradeClass({ ...flags, ...labAndPart(lab), submissions }, context)),
     );
-  add('quiz', "write a sheet of questions about each student's own program, and a key")
-    .showHelpAfterError('For example: npx lockstep quiz 06 ../submissions.zip')
+  add('quiz', "write questions about each student's own program, or set and mark an exam")
+    .showHelpAfterError('For example: npx lockstep quiz 06 ../submissions.zip, or npx lockstep quiz 05 --exam')
     .argument('<lab>', aLab)
-    .argument('<submissions>', 'the folder or export that you passed to `class`')
+    .argument('[submissions]', 'the folder or export that you passed to `class`; with --exam, the hand-ins to mark')
+    .addOption(
+      new Option('--exam', 'set an exam in which each student breaks two flawed programs, or mark it').conflicts([
+        'adjustments',
+        'jobs',
+      ]),
+    )
     .addOption(part())
     .addOption(roster())
     .addOption(adjustments())
     .addOption(layout())
     .option('--add', 'add these uploads to those that already have sheets, as for a batch of late work')
-    .option('--replace', 'go ahead even if students lose their sheets, or the course key has changed')
+    .option('--replace', 'go ahead even if students lose their sheets, or the course key has changed; ' + 'with --exam, forget the earlier batches of hand-ins')
     .option('--round <n>', 'choose other questions, as for a resit (default: 1)', positive)
-    .option('--out <folder>', "where to write the sheets (default: quiz-NN, next to the lab's results)")
+    .option('--out <folder>', "where to write the files (default: quiz-NN or exam-NN, next to the lab's results)")
     .addOption(jobs())
-    .action(async (lab: string, submissions: string, flags: Omit<QuizArguments, 'lab' | 'submissions'>) =>
-      end(await (await import('./quiz.ts')).quiz({ ...flags, ...labAndPart(lab), submissions }, context)),
-    );
+    .action(async (lab: string, submissions: string | undefined, { exam, ...flags }: QuizFlags, command: Command) => {
+      const args = { ...flags, ...labAndPart(lab) };
+      if (exam) return end(await (await import('./exam.ts')).exam({ ...args, handIns: submissions }, context));
+      if (submissions === undefined) command.error("error: missing required argument 'submissions'");
+      return end(await (await import('./quiz.ts')).quiz({ ...args, submissions }, context));
+    });
   add('gradebook', 'combine the lab results and other marks into one table for the term')
     .argument('[folders...]', 'folders with results from `class` (default: the one in course.yaml)')
     .option('--out <file>', 'where to write the table (default: gradebook.csv, with the results)')

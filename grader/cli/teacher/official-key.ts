@@ -15,8 +15,8 @@ export function courseKey(root: string, { env, terminal, cwd }: Context, folders
   if (known !== undefined) return known;
   const results = loadCourseFile(root)?.results;
   const used = [...folders, ...resultFolders(results === undefined ? [] : [results])].find((folder) => {
-    const { grading, quiz } = readRecords(folder) ?? {};
-    return grading !== undefined || quiz !== undefined;
+    const { grading, quiz, exam } = readRecords(folder) ?? {};
+    return grading !== undefined || quiz !== undefined || exam !== undefined;
   });
   if (used !== undefined)
     throw new UsageError(

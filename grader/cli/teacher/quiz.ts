@@ -1,5 +1,4 @@
 /** `lockstep quiz <lab> <submissions>`: writes the sheets and the key, and says how the marks reach the gradebook. */
-import { join } from 'node:path';
 import { defaultJobs } from '../../grading/judge/workers/open-judge.ts';
 import { shownFrom } from '../../student/hand-in/files.ts';
 import { QUESTIONS } from '../../teacher/class/quiz/questions.ts';
@@ -10,6 +9,7 @@ import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { progressBar } from '../progress.ts';
 import { listing, paragraph } from '../say.ts';
+import { sayHowMarksCount } from './counting-marks.ts';
 import { mentionEdited } from './edited-files.ts';
 import { courseKey } from './official-key.ts';
 
@@ -25,7 +25,7 @@ export async function quiz(args: QuizArguments, context: Context): Promise<ExitC
   const lab = await course.lab(args.lab);
   terminal.status('Reading the submissions …');
   const opened = await openQuiz(lab, args, { root: course.root, cwd });
-  const { submissions, assignment, folder, name } = opened;
+  const { submissions, assignment, folder } = opened;
   const all = submissions.length;
   const onProgress = (done: number) =>
     terminal.status(`${progressBar(done / all, terminal.unicode)} ${done} of ${all}`);
@@ -65,13 +65,7 @@ export async function quiz(args: QuizArguments, context: Context): Promise<ExitC
     ['marks.csv', 'enter each mark here, or "missing" or "excused"'],
   ] as const;
   terminal.out(`\nIn ${shownFrom(cwd, folder)}:\n${listing(terminal, contents)}\n`);
-  const file = join(folder, 'marks.csv');
-  if (opened.course?.marks.some((it) => it.file === file)) say('When the marks are in, run `npx lockstep gradebook`.');
-  else {
-    const path = JSON.stringify(`${opened.fromCourse}/marks.csv`);
-    say('To count the marks, add this under "marks:" in course.yaml, with a weight of your choice:');
-    terminal.out(`  - { name: ${name}, weight: 5, file: ${path} }\n`);
-  }
+  sayHowMarksCount(opened, course.root, terminal);
   mentionEdited(folder, context);
   return exit.ok;
 }

@@ -33,13 +33,14 @@ const benchmarks: { readonly [name: string]: (every?: number) => Promise<Benchma
   page: async () => (await import('./lab-page.ts')).labPage,
   class: async () => (await import('./classes.ts')).wholeClass,
   quiz: async () => (await import('./classes.ts')).quiz,
+  exam: async () => (await import('./classes.ts')).exam,
 };
 
 export const benchNames: readonly string[] = Object.keys(benchmarks);
 
 /** These take minutes. */
 const onlyByName =
-  /^(floods|sufficiency|lottery|suspects|rumours|class|quiz|cluster|outage|nemesis|play|page|printing|check)\b/;
+  /^(floods|sufficiency|lottery|suspects|rumours|class|quiz|exam|cluster|outage|nemesis|play|page|printing|check)\b/;
 
 /**
  * Runs the benchmarks with these names. Without names it runs all, except those of `onlyByName`. `every`: a benchmark

@@ -58,6 +58,7 @@ export const mayImport: { readonly [group: string]: { readonly [module: string]:
     page: [],
     report: ['page'],
     playground: ['page', 'report'],
+    exam: ['page', 'playground'],
     lab: ['page', 'report', 'playground'],
     editor: ['page', 'report', 'playground', 'lab'],
   },

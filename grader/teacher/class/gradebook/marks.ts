@@ -3,7 +3,7 @@ import { didYouMean } from '../../../engine/base/nearest.ts';
 import { UsageError } from '../../../grading/course/errors.ts';
 import type { MarkColumn } from '../../course/course-file.ts';
 import { COURSE_FILE } from '../../course/entries.ts';
-import { columnOf, numberIn, readRows, readTable } from '../csv.ts';
+import { columnOf, numberIn, readRows, readTable, type Table } from '../csv.ts';
 import { finderOf, type Member } from '../roster/roster.ts';
 import { type Grade, rounded } from './grade.ts';
 
@@ -19,6 +19,11 @@ const markOf = (status: Grade['status'], points?: number, typed: string = status
   notes: [],
   doubts: [],
 });
+
+/** A file with this column is an exam's, and has a column for each question. A row with text here is pending. */
+export const TO_CHECK = 'to check';
+
+export const questionTitle = (name: string, maximum: number): string => `${name} (of ${maximum})`;
 
 /** One grade for each student, out of 100. Without a mark, it is pending. Throws a UsageError. */
 export function readMarks({ name, file, outOf }: MarkColumn, shown: string, students: readonly Member[]): Grade[] {
@@ -36,10 +41,32 @@ export function readMarks({ name, file, outOf }: MarkColumn, shown: string, stud
     const student = studentNamed(cells[who] ?? '', students, find);
     if (places.has(student)) throw new UsageError(`${student.name} is also listed at ${places.get(student)}.`);
     places.set(student, place);
-    return [student, gradeIn(cells[mark] ?? '', cells[ownMaximum] ? numberIn(cells[ownMaximum]) : outOf)] as const;
+    const cell = columnOf(table, TO_CHECK) < 0 ? cells[mark] : examMarkIn(table, cells, mark);
+    return [student, gradeIn(cell ?? '', cells[ownMaximum] ? numberIn(cells[ownMaximum]) : outOf)] as const;
   });
   const grades = new Map(entries);
   return students.map((it) => grades.get(it) ?? markOf('pending'));
+}
+
+/** The cell in the column `mark`, or else the sum for the questions. It is '' while the row is incomplete. */
+function examMarkIn(table: Table, cells: readonly string[], mark: number): string {
+  const marks: (number | undefined)[] = [];
+  let possible = 0;
+  for (const [column, title] of table.head.entries()) {
+    const maximum = numberIn(/ \(of (\d+)\)$/.exec(title)?.[1]);
+    if (maximum === undefined) continue;
+    const given = numberIn(cells[column]);
+    if (cells[column] && (given === undefined || given > maximum))
+      throw new UsageError(`"${cells[column]}" is not a mark for "${title}". Write a number from 0 to ${maximum}.`);
+    marks.push(given);
+    possible += maximum;
+  }
+  if (cells[columnOf(table, TO_CHECK)]) return '';
+  if (cells[mark]) return cells[mark];
+  if (marks.length === 0 || !marks.every((it) => it !== undefined)) return '';
+  if (possible !== numberIn(cells[columnOf(table, 'out of')]))
+    throw new UsageError(`The questions are worth ${possible} marks, but "out of" differs. Was a column renamed?`);
+  return String(rounded(marks.reduce((sum, it) => sum + it)));
 }
 
 function studentNamed(word: string, students: readonly Member[], find: (word: string) => Member[]): Member {

@@ -9,11 +9,12 @@ import { rememberedIn } from '../results/folder.ts';
 import { isUnused } from '../results/own-files.ts';
 import type { Sheet } from './pages.ts';
 
-/** Whether the folder is new, or has this quiz, or has lost its records and been recovered. */
+/** Whether the folder is new, or has this quiz or exam, or has lost its records and been recovered. */
 export function isFolderFor(name: string, folder: string): boolean {
   const records = readRecords(folder);
   if (records === undefined) return isUnused(folder);
-  if (records.quiz !== undefined) return records.quiz.name === name;
+  const present = records.quiz ?? records.exam;
+  if (present !== undefined) return present.name === name;
   return !records.grading && !records.extensions && !records.written;
 }
 

@@ -1,11 +1,14 @@
 /** What the records of a folder contain. Before you change a shape, see `VERSION` in `format.ts`. */
+import type { NodeId } from '#contract';
+import type { Flaw } from '../../../grading/course/playground.ts';
+import type { NodeNumbers } from '../../../web/exam/renaming.ts';
 import type { Time } from '../../course/time.ts';
 import type { Cell } from '../csv.ts';
 import type { When } from '../gradebook/adjustments.ts';
 import type { ByHand, Grade, Work } from '../gradebook/grade.ts';
 import type { Seeds } from '../grading/seeds.ts';
 import type { Points } from '../results/tables.ts';
-import type { Mark } from '../roster/roster.ts';
+import type { Mark, Member } from '../roster/roster.ts';
 import type { Source } from '../submissions/batch.ts';
 
 /** JSON data. A folder has only the parts that its commands have written. */
@@ -21,6 +24,7 @@ export interface Records {
   /** Also there: the relative path of a lab's folder → the length of its history after the last run of `class`. */
   readonly revisions?: Readonly<Record<string, number>> | undefined;
   readonly quiz?: QuizRecord | undefined;
+  readonly exam?: ExamRecord | undefined;
   readonly written?: Written | undefined;
 }
 
@@ -110,6 +114,47 @@ export interface QuizRecord {
   readonly key?: string;
   /** Paths are relative to the quiz's folder. */
   readonly options?: Remembered;
+}
+
+/** An exam as it was set, and what has been marked. Paths are relative to its folder. */
+export interface ExamRecord {
+  readonly name: string;
+  /** The hash of the `Material` that it was first set with. */
+  readonly material: string;
+  readonly versions: readonly (readonly RecordedFlaw[])[];
+  /** Only ever added to. */
+  readonly exams: readonly StudentExam[];
+  /** Undefined for the course's own. */
+  readonly roster?: string | undefined;
+  /** Oldest first. */
+  readonly batches: readonly ExamBatch[];
+  readonly marked: readonly MarkedRow[];
+}
+
+export interface RecordedFlaw extends Pick<Flaw, 'variant' | 'flaw' | 'guarantee' | 'cause'> {
+  readonly nodes: readonly NodeId[];
+  readonly fewestMoves: number;
+}
+
+export interface StudentExam extends Pick<Member, 'name' | 'id' | 'aliases'> {
+  /** From 1. It decides the version. */
+  readonly seat: number;
+  readonly numbers: NodeNumbers;
+  /** See `HandIn`. */
+  readonly code: string;
+  /** The name of the student's file, without its extension. */
+  readonly file: string;
+}
+
+export interface ExamBatch extends Omit<Source, 'shown'> {
+  readonly roster?: string | undefined;
+}
+
+/** A hash of a student's answers when they were last marked, and the marks that Lockstep gave. */
+export interface MarkedRow {
+  readonly id: string;
+  readonly hash: string;
+  readonly cells: readonly string[];
 }
 
 /**

@@ -29,6 +29,6 @@ export const isHistoryName = (name: string): boolean => /(^|-)history\.csv$/.tes
 
 export function hadRecords(folder: string): boolean {
   const names = namesIn(folder);
-  const hasQuiz = names.includes('sheets.html') && names.includes('key.html');
-  return names.includes(KEPT) || hasQuiz || historiesIn(folder).length > 0;
+  const hasQuizOrExam = (names.includes('sheets.html') || names.includes('seating.csv')) && names.includes('key.html');
+  return names.includes(KEPT) || hasQuizOrExam || historiesIn(folder).length > 0;
 }

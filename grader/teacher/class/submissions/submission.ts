@@ -288,7 +288,8 @@ function openGuessesOf({ member, own, claimed, guessed = [] }: Owner, all: reado
   return attempt && [{ attempt, why: 'It counts for another member of their group.' }];
 }
 
-function folderOf({ name, id }: Student, taken: Set<string>): string {
+/** A file name for the student that is safe on every system, and is then added to `taken`. */
+export function folderOf({ name, id }: Student, taken: Set<string>): string {
   const safe = (text: string) =>
     [...text.normalize('NFC').replace(/[^\p{L}\p{M}\p{N}@._-]+/gu, '-')]
       .slice(0, 30)

@@ -1,0 +1,99 @@
+/** `lockstep quiz <lab> --exam [hand-ins]`: sets an exam, or marks it. */
+import { UsageError } from '../../grading/course/errors.ts';
+import { shownFrom } from '../../student/hand-in/files.ts';
+import { nameAndId } from '../../teacher/class/exam/hand-ins.ts';
+import { markExam } from '../../teacher/class/exam/mark-exam.ts';
+import { type ExamOptions, type OpenExam, openExam } from '../../teacher/class/exam/open-exam.ts';
+import { pathOf, setExam } from '../../teacher/class/exam/set-exam.ts';
+import { quoted, shortLab } from '../../views/reports/commands.ts';
+import { plural } from '../../views/reports/style.ts';
+import type { Context } from '../context.ts';
+import { type ExitCode, exit } from '../exit.ts';
+import { listing, paragraph } from '../say.ts';
+import { sayHowMarksCount } from './counting-marks.ts';
+import { mentionEdited } from './edited-files.ts';
+import { courseKey } from './official-key.ts';
+
+export interface ExamArguments extends ExamOptions {
+  readonly lab: string;
+  readonly part?: string | undefined;
+  readonly handIns: string | undefined;
+}
+
+const HOW_TO_START_AGAIN = "If you have handed out nothing yet, delete the exam's folder to set it afresh.";
+
+export async function exam({ lab, part, handIns, ...options }: ExamArguments, context: Context): Promise<ExitCode> {
+  if (part !== undefined) throw new UsageError('An exam is about a whole lab, so leave out the part.');
+  if (options.replace && handIns === undefined)
+    throw new UsageError(`A student's exam is never replaced. ${HOW_TO_START_AGAIN} Otherwise, use another --round.`);
+  const course = await context.course();
+  const opened = openExam(await course.lab(lab), options, { root: course.root, cwd: context.cwd });
+  if (handIns === undefined) await set(opened, context);
+  else await mark(opened, handIns, context);
+  mentionEdited(opened.folder, context);
+  return exit.ok;
+}
+
+async function set(opened: OpenExam, context: Context): Promise<void> {
+  const { terminal, cwd } = context;
+  const { lab, title, folder, round, out } = opened;
+  const say = (text: string, lead?: string) => terminal.out(paragraph(terminal, text, lead));
+  const key = courseKey(opened.root, context, [folder]);
+  terminal.status('Checking that each flaw can be won …');
+  const { record, written, unlisted, hasChanged } = await setExam(opened, key);
+  terminal.status(null);
+
+  const totals = record.versions.map((flaws) => flaws.reduce((sum, it) => sum + it.fewestMoves, 0));
+  say(title);
+  say(
+    `${plural(record.exams.length, 'student')}, and ${totals.length} versions of two flaws each. ` +
+      `The fewest moves to win a version are ${totals.slice(0, -1).join(', ')} and ${totals.at(-1)}.`,
+  );
+  if (opened.record !== undefined) {
+    say(`The students' existing files are unchanged. ${written.length === 0 ? 'There are no new ones.' : 'New:'}`);
+    for (const it of written) say(`${pathOf(it)}, for seat ${it.seat}`, '  ');
+  }
+  if (unlisted.length > 0) say(`Not on this roster, but their exams stay: ${unlisted.map(nameAndId).join('; ')}.`);
+  if (hasChanged) say(`The lab or Lockstep has changed since this exam was set. ${HOW_TO_START_AGAIN}`);
+  const contents = [
+    ['students/', 'one file for each student; give them only their own, when the exam starts'],
+    ['seating.csv', 'a seating order in which neighbours have different versions'],
+    ['key.html', 'each flaw, with a model answer and a shortest win, for the examiner'],
+  ] as const;
+  terminal.out(`\nIn ${shownFrom(cwd, folder)}:\n${listing(terminal, contents)}\n`);
+  say('Keep this folder, because marking needs it. After the exam, pass the folder or export with the hand-ins:');
+  const options = `${round ? ` --round ${round}` : ''}${out ? ` --out ${quoted(out)}` : ''}`;
+  terminal.out(`  npx lockstep quiz ${shortLab(lab.id)} --exam HAND-INS${options}\n`);
+}
+
+async function mark(opened: OpenExam, handIns: string, { terminal, cwd }: Context): Promise<void> {
+  const say = (text: string, lead?: string) => terminal.out(paragraph(terminal, text, lead));
+  terminal.status('Replaying the runs …');
+  const { exams, pending, rejected, sources } = await markExam(opened, handIns);
+  terminal.status(null);
+
+  const present = exams.filter(({ files }) => files.length > 0);
+  const flaws = present.flatMap((it) => it.flaws);
+  const won = flaws.filter(({ runs }) => runs.some(({ isWon }) => isWon));
+  say(opened.title);
+  say(`Hand-ins from ${present.length} of ${plural(exams.length, 'student')}, in ${sources.join(' and ')}.`);
+  say(`They have a winning run for ${won.length} of their ${flaws.length} flaws.`);
+  const lists = {
+    'Files that do not count:': rejected.map(({ label, why }) => `${label}: ${why}`),
+    'To review:': exams.flatMap((it) => (it.remarks.length > 0 ? `${nameAndId(it.exam)}: ${it.remarks.join(' ')}` : [])),
+    'No hand-in. If none is coming, enter "missing" or "excused" under "mark":': pending.flatMap((it) =>
+      it.files.length === 0 ? nameAndId(it.exam) : [],
+    ),
+  };
+  for (const [heading, lines] of Object.entries(lists)) {
+    if (lines.length > 0) terminal.out(`\n${paragraph(terminal, heading)}`);
+    for (const line of lines) say(line, '  - ');
+  }
+  const contents = [
+    ['marking.html', "each student's sentences, with the model answer and the replayed run"],
+    ['marks.csv', 'fill in the empty cells for runs and causes; the gradebook adds them up'],
+  ] as const;
+  terminal.out(`\nIn ${shownFrom(cwd, opened.folder)}:\n${listing(terminal, contents)}\n`);
+  say(pending.length === 0 ? 'Every row is complete.' : `Still to complete: ${plural(pending.length, 'row')}.`);
+  sayHowMarksCount(opened, opened.root, terminal);
+}

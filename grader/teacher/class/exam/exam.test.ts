@@ -1,0 +1,210 @@
+/** Sets and marks exams on disk. Each flaw is won by one list of moves; `exam.browser.test.ts` has real ones. */
+import { readFileSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { zipSync } from 'fflate';
+import { beforeEach, expect, test, vi } from 'vitest';
+import { winningHandIn } from '#dev/hand-in';
+import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import type { HandIn } from '../../../web/exam/page-data.ts';
+import { csvOf, readTable } from '../csv.ts';
+import { courseWith, worksheet, write } from '../gradebook/fake-class.fixture.ts';
+import { cellOf } from '../gradebook/grade.ts';
+import { readMarks } from '../gradebook/marks.ts';
+import type { StudentExam } from '../records/records.ts';
+import type { ProvenFlaw } from './flaws.ts';
+import { markExam } from './mark-exam.ts';
+import { type ExamOptions, openExam } from './open-exam.ts';
+import { setExam } from './set-exam.ts';
+
+let flaws: ProvenFlaw[] = [];
+vi.mock(import('./flaws.ts'), () => ({
+  hasExam: (lab: string) => /^0[45]/.test(lab),
+  loadFlaws: async () => flaws,
+  examWorkerCode: async () => '',
+}));
+vi.mock(import('../../../web/page/bundle.ts'), () => ({ bundle: async () => '' }));
+
+function flawsWith(timer: string): ProvenFlaw[] {
+  return ['a', 'b', 'c', 'd'].map((variant) => {
+    const answer = [`fire s1 ${timer}`, `deliver s1 s2 ${variant}`];
+    const position = (moves: string[]) => {
+      const wrong = answer.findIndex((move, nth) => move !== moves[nth]);
+      return wrong < 0 ? { moves: answer, violation: 'Broken.', log: [] } : { moves: moves.slice(0, wrong), log: [] };
+    };
+    const texts = { variant, flaw: 'A flaw.', situation: '', guarantee: 'A guarantee.', cause: 'The cause.' };
+    const flaw = { ...texts, answer, nodes: ['s1', 's2'], graph: { fewestMoves: 2, timer }, game: { position } };
+    return flaw as unknown as ProvenFlaw; // nothing else is used
+  });
+}
+
+beforeEach(() => {
+  flaws = flawsWith('election');
+});
+
+const lab = loadManifest('05-raft-election');
+const ROSTER = 'id,name,email\nada,Ada Lovelace,s1@example.invalid\nbob,Bob Kahn,s2@example.invalid\ncy,Cy Young,\n';
+
+async function newExam() {
+  const root = courseWith({ 'roster.csv': ROSTER });
+  const open = (options?: ExamOptions) => openExam(lab, { out: 'exam', ...options }, { root, cwd: root });
+  const { record } = await setExam(open({ roster: 'roster.csv' }), 'the key');
+  const examOf = (id: string) => record.exams.find((it) => it.id === id) as StudentExam; // it is on the roster
+  const file = join(root, 'exam/marks.csv');
+  return {
+    root,
+    open,
+    ada: winningHandIn(examOf('ada'), record, flaws),
+    bob: winningHandIn(examOf('bob'), record, flaws),
+    cy: winningHandIn(examOf('cy'), record, flaws),
+    read: (path: string) => readFileSync(join(root, 'exam', path), 'utf8'),
+    async mark(folder: string, files: Record<string, unknown> = {}, options?: ExamOptions) {
+      for (const [name, it] of Object.entries(files))
+        write(root, { [`${folder}/${name}`]: typeof it === 'string' ? it : JSON.stringify(it) });
+      const { exams, rejected } = await markExam(open(options), folder);
+      return {
+        rejected: rejected.map(({ label, why }) => `${label}: ${why}`),
+        remarks: exams.flatMap(({ remarks }) => remarks).join(' '),
+      };
+    },
+    /** The cells for run 1, cause 1, run 2 and cause 2. */
+    rowOf(id: string) {
+      const row = readTable(file, '').rows.find(({ cells }) => cells[0] === id);
+      return row?.cells.slice(2, 6).join();
+    },
+    enter(id: string, values: Record<string, string>) {
+      const { head, rows } = readTable(file, '');
+      const edit = (cells: readonly string[]) => head.map((it, nth) => values[it.replace(/ \(.*/, '')] ?? cells[nth]);
+      write(root, { 'exam/marks.csv': csvOf([head, ...rows.map(({ cells }) => (cells[0] === id ? edit(cells) : cells))]) });
+    },
+    grades() {
+      const column = { name: 'exam 05', file, weight: 1, outOf: undefined };
+      return readMarks(column, 'marks.csv', ['ada', 'bob', 'cy'].map(examOf)).map(cellOf);
+    },
+  };
+}
+
+const blank = { moves: [], cause: '' };
+const emptied = (handIn: HandIn): HandIn => ({ ...handIn, answers: [blank, blank] });
+
+test('errors name the labs that have flaws, and the option that is missing or wrong', async () => {
+  const { root, open, mark, ada } = await newExam();
+  const where = { root, cwd: root };
+  expect(() => openExam(loadManifest('00-warm-up'), {}, where)).toThrow('These labs have some: 04, 05.');
+  expect(() => openExam(lab, {}, where)).toThrow('--out ../exam-05');
+  expect(() => open({ round: 2 })).toThrow('has exam 05, not exam 05 round 2');
+  await expect(setExam(open({ out: 'new' }), 'the key')).rejects.toThrow('needs a roster');
+  await expect(mark('in', { ada }, { out: 'new' })).rejects.toThrow('No exam has been set');
+  await expect(mark('other', { 'notes.txt': '' })).rejects.toThrow('no file in other counts');
+});
+
+test('setting it again, with another key and a changed lab, only adds files', async () => {
+  const { root, open, read } = await newExam();
+  const before = read('students/Ada-Lovelace-ada.html');
+  write(root, { 'roster.csv': ROSTER.replace('cy,Cy Young', 'di,Di Cook').replace('ada,', 'new-id,') });
+  flaws = flawsWith('renamed');
+  const again = await setExam(open(), 'another key');
+  expect(again).toMatchObject({ written: [{ id: 'di', seat: 4 }], unlisted: [{ id: 'cy' }], hasChanged: true });
+  expect(read('students/Ada-Lovelace-ada.html')).toBe(before);
+});
+
+test("no other file costs a student a mark, and only a student's own moves earn one", async () => {
+  const { root, mark, rowOf, ada, bob, cy } = await newExam();
+  const keyAnswers = flaws.map(({ answer }) => ({ moves: answer, cause: 'From the key.' }));
+  const answer = fc.oneof(
+    fc.constantFrom(blank, ...ada.answers, ...keyAnswers),
+    fc.record({ moves: fc.array(fc.string()), cause: fc.string() }),
+  );
+  const forged = fc
+    .tuple(fc.constantFrom(ada, bob, cy), fc.constantFrom({}, { student: 'ada' }), answer, answer)
+    .map(([handIn, edit, ...answers]) => ({ ...handIn, ...edit, answers }));
+  const names = fc.constantFrom('a.json', 'z.json', 'ada/x', 'x.zip', 'x_1_2_3_y', 'X_1_assignsubmission_file_y');
+  const others = fc.dictionary(names, fc.oneof(forged, forged, fc.jsonValue()));
+  const property = fc.asyncProperty(others, async (files) => {
+    rmSync(join(root, 'in'), { recursive: true, force: true });
+    await mark('in', { ...files, 'own.json': ada });
+    expect(rowOf('ada')).toBe('3,,3,');
+    expect(`${rowOf('bob')} ${rowOf('cy')}`).not.toContain('3');
+  });
+  await fc.assert(property, { numRuns: 40 });
+});
+
+test('every irregular file is named, and what students write is never markup', async () => {
+  const { mark, read, rowOf, ada, bob, cy } = await newExam();
+  const { rejected, remarks } = await mark('in', {
+    ada,
+    again: ada,
+    bob: { ...bob, answers: [ada.answers[0], { moves: ['<i>'], cause: '<i>' }] },
+    cut: JSON.stringify(cy).slice(0, -9),
+    edited: { ...ada, student: 'cy' },
+    huge: JSON.stringify(cy).padEnd(300_000),
+    round: { ...cy, exam: 'exam 05 round 2' },
+    unknown: { ...ada, student: '<i>', code: '0' },
+  });
+  const traced = 'Its moves have the node numbers from the exam of Ada Lovelace (ada).';
+  expect(rejected).toEqual([
+    'in/cut: It is damaged, or is not a hand-in.',
+    'in/edited: It has the id "cy", but it comes from the exam of Ada Lovelace (ada).',
+    'in/huge: It is too large to be a hand-in.',
+    'in/round: It is for "exam 05 round 2", not for exam 05.',
+    `in/unknown: It has the id "<i>", but its code is not that of any exam set here. ${traced}`,
+  ]);
+  expect(remarks).toContain('2 files have the same answers: in/ada, in/again.');
+  expect(remarks).toContain(`A run for flaw 1 does not win. Move 1 is not possible. ${traced}`);
+  expect(['ada', 'bob', 'cy'].map(rowOf)).toEqual(['3,,3,', ',,,', ',,,']);
+  expect(read('marking.html')).not.toContain('<i>');
+});
+
+const metadata = [1, 2].map((nth) => `submission_${nth}:\n  :submitters:\n  - :email: s${nth}@example.invalid\n`);
+
+test.each([
+  ['Moodle', 'Ada Lovelace_1_assignsubmission_file/a.json', 'Bob Kahn_2_assignsubmission_file/a.json'],
+  ["Moodle's worksheet", 'Augusta King_1_assignsubmission_file_a.json', 'Bob Kahn_2_assignsubmission_file_a.json'],
+  ['Canvas', 'lovelaceada_11_901_a.json', 'kahnbob_LATE_12_902_a.json'],
+  ['Gradescope', 'submission_1/a.json', 'submission_2/a.json'],
+  ['folders', 'ada/a.json', 'bob/a.json'],
+])('with %s, a file counts only if its own student uploaded it', async (platform, fromAda, fromBob) => {
+  const { root, mark, rowOf, ada, cy } = await newExam();
+  const files = { [fromAda]: Buffer.from(JSON.stringify(ada)), [fromBob]: Buffer.from(JSON.stringify(cy)) };
+  if (platform === 'Gradescope') files['submission_metadata.yml'] = Buffer.from(metadata.join(''));
+  const participants = ['Augusta King', 'Bob Kahn'].map((name, nth) => ({ name, id: nth + 1 }));
+  write(root, { 'export.zip': zipSync({ wrapper: files }), 'sheet.csv': worksheet(participants) });
+  if (platform.endsWith('worksheet')) await mark('export.zip', {}, { roster: 'sheet.csv' });
+  const { rejected } = await mark('export.zip');
+  expect(rejected).toEqual([expect.stringMatching(/Its uploader is .*, but it comes from the exam of Cy Young \(cy\).$/)]);
+  expect(['ada', 'bob', 'cy'].map(rowOf)).toEqual(['3,,3,', ',,,', ',,,']);
+});
+
+test("a row is pending until it is complete, and a late batch keeps the examiner's entries", async () => {
+  const { root, mark, enter, grades, rowOf, ada, bob, cy } = await newExam();
+  await mark('in', { ada, bob: emptied(bob) });
+  enter('ada', { 'cause 1': '3' });
+  expect(grades).toThrow('"3" is not a mark for "cause 1 (of 2)"');
+  enter('ada', { 'cause 1': '1,5' });
+  expect(grades()).toEqual(['pending', 0, 'pending']);
+  enter('ada', { 'run 2': '1', 'cause 2': '0' });
+  enter('cy', { mark: 'missing' });
+  expect((await mark('in')).remarks).toBe('marks.csv has 1 for "run 2 (of 3)", where Lockstep would give 3.');
+  expect(grades()).toEqual([55, 0, 'missing']);
+
+  await mark('late', { bob, cy });
+  expect((await mark('in')).remarks).toContain('The hand-in has changed since you filled in this row.');
+  expect(rowOf('bob')).toBe('3,,3,');
+  expect(grades()).toEqual([55, 'pending', 'pending']);
+  enter('cy', { mark: '', 'to check': '', 'cause 1': '2', 'cause 2': '2' });
+  renameSync(join(root, 'late'), join(root, 'in/late'));
+  await expect(mark('in')).rejects.toThrow('late, which is gone');
+  await mark('in', {}, { replace: true });
+  expect(grades()).toEqual([55, 'pending', 100]);
+});
+
+test.each([
+  ['changes', flawsWith('renamed')],
+  ['is removed', []],
+])('if a flaw %s, marks stay, and a run that no longer wins is left to the examiner', async (_, changed) => {
+  const { mark, rowOf, ada, bob } = await newExam();
+  await mark('in', { ada });
+  flaws = changed;
+  expect((await mark('late', { bob })).remarks).toContain('has changed since the exam was set');
+  expect(['ada', 'bob'].map(rowOf)).toEqual(['3,,3,', ',,,']);
+});

@@ -1,0 +1,97 @@
+/** Replays one student's runs on our graphs. It is pure. */
+import { type Answer, MARKS } from '../../../web/exam/page-data.ts';
+import { type Rename, renaming } from '../../../web/exam/renaming.ts';
+import { hashOf } from '../grading/version.ts';
+import type { ExamRecord, RecordedFlaw, StudentExam } from '../records/records.ts';
+import { flawsAt, versionAt } from './deal.ts';
+import type { ProvenFlaw } from './flaws.ts';
+import { type AcceptedFile, traceMoves } from './hand-ins.ts';
+import type { Material } from './open-exam.ts';
+
+export interface MarkedExam {
+  readonly exam: StudentExam;
+  /** From 0. */
+  readonly version: number;
+  /** The labels of the files that count. */
+  readonly files: readonly string[];
+  /** Of the answers, whichever files they came in. */
+  readonly hash: string;
+  /** Empty without a hand-in. */
+  readonly flaws: readonly MarkedFlaw[];
+  /** Sentences for the examiner. */
+  readonly remarks: readonly string[];
+}
+
+/** Everything has the student's node names. A mark is undefined if the examiner has to give it. */
+export interface MarkedFlaw {
+  readonly flaw: RecordedFlaw;
+  /** There are several only if the student's files differ. */
+  readonly runs: readonly ReplayedRun[];
+  readonly causes: readonly { readonly label: string; readonly cause: string }[];
+  readonly runMark: number | undefined;
+  readonly causeMark: number | undefined;
+}
+
+export interface ReplayedRun {
+  readonly moves: readonly string[];
+  readonly isWon: boolean;
+  /** Sentences: what it violates, or why it does not win. */
+  readonly outcome: string;
+  /** Move 0 is what happened before the first. */
+  readonly log: readonly { readonly move: number; readonly text: string }[];
+}
+
+/** `files`: all that count for this exam. A further file can never lower a mark, because any winning run counts. */
+export function markAnswers(
+  exam: StudentExam,
+  files: readonly AcceptedFile[],
+  record: ExamRecord,
+  material: Material,
+): MarkedExam {
+  const labels = files.map(({ label }) => label);
+  const contents = [...new Set(files.map(({ answers }) => hashOf(answers)))].sort();
+  const flaws = (files.length === 0 ? [] : flawsAt(exam.seat, record)).map((flaw, nth) => {
+    const answers = files.flatMap(({ label, answers }) => (answers[nth] ? { ...answers[nth], label } : []));
+    return markFlaw(flaw, material.flaws.get(flaw.variant), answers, renaming(flaw.nodes, exam.numbers));
+  });
+
+  const remarks: string[] = [];
+  if (files.length > 1)
+    remarks.push(`${files.length} files have ${contents.length > 1 ? 'different' : 'the same'} answers: ${labels.join(', ')}.`);
+  for (const [nth, { runs }] of flaws.entries())
+    for (const { moves, outcome } of runs.filter(({ isWon }) => !isWon)) {
+      remarks.push(`A run for flaw ${nth + 1} does not win. ${outcome}`, ...traceMoves(moves, record, exam));
+      if (material.hash !== record.material)
+        remarks.push('The lab or Lockstep has changed since the exam was set, which may be the reason.');
+    }
+  return { exam, version: versionAt(exam.seat, record), files: labels, hash: hashOf(contents), flaws, remarks };
+}
+
+function markFlaw(
+  flaw: RecordedFlaw,
+  current: ProvenFlaw | undefined,
+  answers: readonly (Answer & { readonly label: string })[],
+  rename: Rename,
+): MarkedFlaw {
+  const runs = distinct(answers, 'moves').map(({ moves }) => replay(moves, current, rename));
+  const causes = distinct(answers, 'cause');
+  // The page hands in only runs that won there. If one does not win here, a person must find out why.
+  const withoutWin = runs.length === 0 ? 0 : undefined;
+  const runMark = runs.some(({ isWon }) => isWon) ? MARKS.run : withoutWin;
+  return { flaw: rename(flaw), runs, causes, runMark, causeMark: causes.length === 0 ? 0 : undefined };
+}
+
+/** One answer for each value that this field has, other than an empty one. */
+function distinct<T extends Answer>(answers: readonly T[], field: keyof Answer): T[] {
+  const filled = answers.filter((it) => it[field].length > 0);
+  return [...new Map(filled.map((it) => [JSON.stringify(it[field]), it])).values()];
+}
+
+export function replay(moves: readonly string[], flaw: ProvenFlaw | undefined, rename: Rename): ReplayedRun {
+  if (flaw === undefined) return { moves, isWon: false, outcome: 'The lab no longer has this flaw.', log: [] };
+  const { moves: made, violation, log } = rename(flaw.game.position(rename(moves)));
+  if (violation !== undefined) return { moves: made, isWon: true, outcome: violation, log };
+  const outcome =
+    made.length < moves.length ? `Move ${made.length + 1} is not possible.` : 'The guarantee still holds at its end.';
+  return { moves, isWon: false, outcome, log };
+}

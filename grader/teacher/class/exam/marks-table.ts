@@ -1,0 +1,109 @@
+/** The exam's marks.csv, which Lockstep and the examiner both fill in. `gradebook/marks.ts` adds up its columns. */
+import { UsageError } from '../../../grading/course/errors.ts';
+import { MARKS } from '../../../web/exam/page-data.ts';
+import { columnOf, numberIn, spaced, type Table } from '../csv.ts';
+import { questionTitle, TO_CHECK } from '../gradebook/marks.ts';
+import type { MarkedRow } from '../records/records.ts';
+import { FLAWS_PER_VERSION } from './deal.ts';
+import type { MarkedExam } from './mark-answers.ts';
+
+const QUESTIONS = Array.from({ length: FLAWS_PER_VERSION }, (_, nth) => [
+  questionTitle(`run ${nth + 1}`, MARKS.run),
+  questionTitle(`cause ${nth + 1}`, MARKS.cause),
+]).flat();
+const HEAD = ['id', 'name', ...QUESTIONS, 'mark', 'out of', TO_CHECK];
+const OUT_OF = FLAWS_PER_VERSION * (MARKS.run + MARKS.cause);
+
+export interface MarksTable {
+  /** With the header. */
+  readonly rows: readonly (readonly string[])[];
+  /** For the record. */
+  readonly marked: readonly MarkedRow[];
+  /** In the order of the rows, with further remarks. */
+  readonly exams: readonly MarkedExam[];
+  /** Those whom the gradebook shows as pending. */
+  readonly pending: readonly MarkedExam[];
+}
+
+/**
+ * Keeps every cell, row and column that the examiner has entered. `earlier`: what the last run filled in, by which it
+ * tells its own marks from theirs. Throws a UsageError.
+ */
+export function fillMarks(
+  existing: Table | undefined,
+  all: readonly MarkedExam[],
+  earlier: readonly MarkedRow[],
+): MarksTable {
+  const table = existing ?? { shown: '', head: HEAD, rows: [] };
+  const lacking = HEAD.find((title) => columnOf(table, title) < 0);
+  if (lacking !== undefined)
+    throw new UsageError(
+      `${table.shown}:1: Nothing was changed, because the column "${lacking}" is missing. Put it back, or move the ` +
+        'file away to get a new one.',
+    );
+  const rows = table.rows.map(({ cells }) => [...cells]);
+  const placeOf = ({ exam }: MarkedExam) =>
+    rows.findIndex((cells) => spaced(cells[columnOf(table, 'id')] ?? '') === spaced(exam.id));
+  const exams: MarkedExam[] = [];
+  const pending: MarkedExam[] = [];
+  for (const marked of all) {
+    const { id, name } = marked.exam;
+    const before = earlier.find((it) => it.id === id);
+    const found = rows[placeOf(marked)];
+    // The gradebook asks the examiner to delete the rows of students who have left.
+    if (existing && before && !found && marked.files.length === 0) continue;
+    const cells = found ?? table.head.map(() => '');
+    const row: Row = {
+      get: (title) => cells[columnOf(table, title)] ?? '',
+      set: (title, value) => void cells.splice(columnOf(table, title), 1, value),
+    };
+    if (!found) {
+      rows.push(cells);
+      row.set('id', id);
+      row.set('name', name);
+      row.set('out of', String(OUT_OF));
+    }
+    fillRow(row, marked, before);
+    exams.push({ ...marked, remarks: [...marked.remarks, ...remarksOn(row, marked)] });
+    const isFilled = row.get('mark') !== '' || QUESTIONS.every((title) => row.get(title) !== '');
+    if (!isFilled || row.get(TO_CHECK) !== '') pending.push(marked);
+  }
+  return {
+    rows: [table.head, ...rows],
+    marked: all.map((it) => ({ id: it.exam.id, hash: it.hash, cells: cellsOf(it) })),
+    exams: exams.sort((a, b) => placeOf(a) - placeOf(b)),
+    pending,
+  };
+}
+
+/** A row's cells, by the titles of their columns. */
+interface Row {
+  get(title: string): string;
+  set(title: string, value: string): void;
+}
+
+/** In the order of `QUESTIONS`. */
+const cellsOf = ({ flaws }: MarkedExam): string[] =>
+  flaws.flatMap(({ runMark, causeMark }) => [runMark, causeMark]).map((it) => String(it ?? ''));
+
+/** While the answers stay the same, only empty cells are filled, so a change to the lab cannot take a mark away. */
+function fillRow(row: Row, marked: MarkedExam, before: MarkedRow | undefined): void {
+  if (before !== undefined && before.hash !== marked.hash) {
+    for (const [nth, title] of QUESTIONS.entries()) if (row.get(title) === before.cells[nth]) row.set(title, '');
+    if ([...QUESTIONS, 'mark'].some((title) => row.get(title) !== ''))
+      row.set(TO_CHECK, 'The hand-in has changed since you filled in this row.');
+  }
+  const cells = cellsOf(marked);
+  for (const [nth, title] of QUESTIONS.entries()) if (row.get(title) === '') row.set(title, cells[nth] ?? '');
+}
+
+function remarksOn(row: Row, marked: MarkedExam): string[] {
+  const cells = cellsOf(marked);
+  const remarks = QUESTIONS.flatMap((title, nth) =>
+    cells[nth] && numberIn(row.get(title)) !== Number(cells[nth])
+      ? `marks.csv has ${row.get(title)} for "${title}", where Lockstep would give ${cells[nth]}.`
+      : [],
+  );
+  if (row.get(TO_CHECK) !== '') remarks.push(`${row.get(TO_CHECK)} Check it in marks.csv, and clear "${TO_CHECK}".`);
+  return remarks;
+}

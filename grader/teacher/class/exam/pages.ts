@@ -1,0 +1,104 @@
+/** The examiner's pages: the key, and the page for marking. They show what students wrote, so they have no script. */
+import { harmless, shorten } from '../../../engine/trace/text.ts';
+import { plural } from '../../../views/reports/style.ts';
+import { escaped } from '../../../views/viewer/svg.ts';
+import { MARKS } from '../../../web/exam/page-data.ts';
+import { bundle } from '../../../web/page/bundle.ts';
+import { headOf } from '../../../web/page/document.ts';
+import type { ProvenFlaw } from './flaws.ts';
+import { nameAndId, type RejectedFile } from './hand-ins.ts';
+import { type MarkedExam, type MarkedFlaw, type ReplayedRun, replay } from './mark-answers.ts';
+
+const safe = (text: string): string => escaped(harmless(text));
+
+/** `version` counts from 0. */
+export const versionName = (version: number): string => String.fromCharCode('A'.charCodeAt(0) + version);
+
+const RUBRIC =
+  'For a cause, give 1 mark for what the flaw lets happen that the correct program prevents, and 1 for why that ' +
+  'breaks the guarantee. Accept any wording, but give nothing for only repeating the flaw or the guarantee.';
+
+const pageOf = async (title: string, parts: readonly string[]): Promise<string> => `<!doctype html>
+<html lang="en">
+<head>
+${headOf(safe(title), {})}
+<style>${await bundle(new URL('./examiner.css', import.meta.url))}</style>
+</head>
+<body>
+<main>
+<h1>${safe(title)}</h1>
+${parts.join('\n')}
+</main>
+</body>
+</html>
+`;
+
+export function keyPage(title: string, versions: readonly (readonly ProvenFlaw[])[]): Promise<string> {
+  const articles = versions.map(
+    (flaws, version) => `<article><h2>Version ${versionName(version)}</h2>${flaws.map(keyOf).join('')}</article>`,
+  );
+  return pageOf(`Key · ${title}`, [
+    `<p><b>For the examiner only.</b> Any winning run earns ${MARKS.run} marks. ${RUBRIC}</p>`,
+    '<p>Students see longer node numbers with the same first digit, such as s147 for s1.</p>',
+    ...articles,
+  ]);
+}
+
+function keyOf(flaw: ProvenFlaw, nth: number): string {
+  const run = replay(flaw.answer, flaw, (it) => it);
+  return `<h3>Flaw ${nth + 1}: <code>${safe(flaw.variant)}</code></h3>
+<p>${safe(flaw.flaw)} ${safe(flaw.situation)}</p>
+<p><b>Guarantee:</b> ${safe(flaw.guarantee)}</p>
+${cardOf('Model answer', flaw.cause, 'won')}
+<details open><summary>A shortest win has ${plural(run.moves.length, 'move')}</summary>${runOf(run)}</details>`;
+}
+
+export function markingPage(
+  title: string,
+  exams: readonly MarkedExam[],
+  rejected: readonly RejectedFile[],
+): Promise<string> {
+  const items = rejected.map(({ label, why }) => `<li><code>${safe(label)}</code>: ${safe(why)}</li>`);
+  return pageOf(`Marking · ${title}`, [
+    `<p>Fill in the empty cells for runs and causes in marks.csv, which has the students in this order. ${RUBRIC}</p>`,
+    items.length === 0 ? '' : `<h2>Files that do not count</h2><ul>${items.join('')}</ul>`,
+    ...exams.map(studentOf),
+  ]);
+}
+
+function studentOf({ exam, version, files, flaws, remarks }: MarkedExam): string {
+  return `<article>
+<h2>${safe(nameAndId(exam))}</h2>
+<p class="aside">Seat ${exam.seat} · version ${versionName(version)} · ${safe(files.join(', ')) || 'no hand-in'}</p>
+${remarks.length === 0 ? '' : `<p class="card warning">${safe(remarks.join(' '))}</p>`}
+${flaws.map(answerOf).join('\n')}
+</article>`;
+}
+
+function answerOf({ flaw, runs, causes }: MarkedFlaw, nth: number): string {
+  const heading = `Cause ${nth + 1}`;
+  const cards = causes.map(({ label, cause }) => cardOf(causes.length > 1 ? `${heading} in ${label}` : heading, cause));
+  const replays = runs.map((run) => {
+    const verdict = run.isWon ? `wins in ${plural(run.moves.length, 'move')}` : 'does not win';
+    return `<details><summary>Run ${nth + 1} ${verdict}</summary>${runOf(run)}</details>`;
+  });
+  return `<h3>Flaw ${nth + 1}</h3>
+<p class="aside">${safe(flaw.flaw)} <b>Guarantee:</b> ${safe(flaw.guarantee)}</p>
+<div class="beside">
+<div>${cards.join('') || '<p>No cause was handed in.</p>'}</div>
+${cardOf('Model answer', flaw.cause, 'won')}
+</div>
+${replays.join('') || '<p>No run was handed in.</p>'}`;
+}
+
+function cardOf(heading: string, text: string, kind = ''): string {
+  const lines = text.split(/[\r\n]+/).map(safe);
+  return `<p class="card ${kind}"><b>${safe(heading)}</b><br>${lines.join('<br>')}</p>`;
+}
+
+function runOf({ moves, log, outcome }: ReplayedRun): string {
+  const eventsOf = (move: number) =>
+    log.flatMap((it) => (it.move === move ? `<div class="aside">${safe(it.text)}</div>` : [])).join('');
+  const items = moves.map((move, nth) => `<li><code>${safe(shorten(move, 100))}</code>${eventsOf(nth + 1)}</li>`);
+  return `${eventsOf(0)}<ol>${items.join('')}</ol><p><b>${safe(outcome)}</b></p>`;
+}
