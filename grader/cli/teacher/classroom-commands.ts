@@ -86,7 +86,11 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .addOption(adjustments())
     .addOption(layout())
     .option('--add', 'add these uploads to those that already have sheets, as for a batch of late work')
-    .option('--replace', 'go ahead even if students lose their sheets, or the course key has changed; ' + 'with --exam, forget the earlier batches of hand-ins')
+    .option(
+      '--replace',
+      'go ahead even if students lose their sheets, or the course key has changed; ' +
+        'with --exam, forget the earlier batches of hand-ins',
+    )
     .option('--round <n>', 'choose other questions, as for a resit (default: 1)', positive)
     .option('--out <folder>', "where to write the files (default: quiz-NN or exam-NN, next to the lab's results)")
     .addOption(jobs())

@@ -80,7 +80,9 @@ async function mark(opened: OpenExam, handIns: string, { terminal, cwd }: Contex
   say(`They have a winning run for ${won.length} of their ${flaws.length} flaws.`);
   const lists = {
     'Files that do not count:': rejected.map(({ label, why }) => `${label}: ${why}`),
-    'To review:': exams.flatMap((it) => (it.remarks.length > 0 ? `${nameAndId(it.exam)}: ${it.remarks.join(' ')}` : [])),
+    'To review:': exams.flatMap((it) =>
+      it.remarks.length > 0 ? `${nameAndId(it.exam)}: ${it.remarks.join(' ')}` : [],
+    ),
     'No hand-in. If none is coming, enter "missing" or "excused" under "mark":': pending.flatMap((it) =>
       it.files.length === 0 ? nameAndId(it.exam) : [],
     ),

@@ -3,9 +3,14 @@ import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { labFolders } from '../../grading/loader/labs.ts';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { writeFile } from '../../student/hand-in/files.ts';
+import { hasExam, loadFlaws } from '../../teacher/class/exam/flaws.ts';
+import { readRecords } from '../../teacher/class/records/store.ts';
 import { timed } from '../support/commands.ts';
 import { correctClass, writeUploads } from '../support/correct-class.ts';
 import { copyCourse } from '../support/course-copy.ts';
+import { winningHandIn } from '../support/hand-in.ts';
 import { writeClass } from './sample-class.ts';
 import { type Benchmark, cpuRatio, fixed, type Say } from './timing.ts';
 

@@ -75,7 +75,9 @@ async function newExam() {
     enter(id: string, values: Record<string, string>) {
       const { head, rows } = readTable(file, '');
       const edit = (cells: readonly string[]) => head.map((it, nth) => values[it.replace(/ \(.*/, '')] ?? cells[nth]);
-      write(root, { 'exam/marks.csv': csvOf([head, ...rows.map(({ cells }) => (cells[0] === id ? edit(cells) : cells))]) });
+      write(root, {
+        'exam/marks.csv': csvOf([head, ...rows.map(({ cells }) => (cells[0] === id ? edit(cells) : cells))]),
+      });
     },
     grades() {
       const column = { name: 'exam 05', file, weight: 1, outOf: undefined };
@@ -171,7 +173,9 @@ test.each([
   write(root, { 'export.zip': zipSync({ wrapper: files }), 'sheet.csv': worksheet(participants) });
   if (platform.endsWith('worksheet')) await mark('export.zip', {}, { roster: 'sheet.csv' });
   const { rejected } = await mark('export.zip');
-  expect(rejected).toEqual([expect.stringMatching(/Its uploader is .*, but it comes from the exam of Cy Young \(cy\).$/)]);
+  expect(rejected).toEqual([
+    expect.stringMatching(/Its uploader is .*, but it comes from the exam of Cy Young \(cy\).$/),
+  ]);
   expect(['ada', 'bob', 'cy'].map(rowOf)).toEqual(['3,,3,', ',,,', ',,,']);
 });
 

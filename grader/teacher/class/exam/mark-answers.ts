@@ -57,7 +57,9 @@ export function markAnswers(
 
   const remarks: string[] = [];
   if (files.length > 1)
-    remarks.push(`${files.length} files have ${contents.length > 1 ? 'different' : 'the same'} answers: ${labels.join(', ')}.`);
+    remarks.push(
+      `${files.length} files have ${contents.length > 1 ? 'different' : 'the same'} answers: ${labels.join(', ')}.`,
+    );
   for (const [nth, { runs }] of flaws.entries())
     for (const { moves, outcome } of runs.filter(({ isWon }) => !isWon)) {
       remarks.push(`A run for flaw ${nth + 1} does not win. ${outcome}`, ...traceMoves(moves, record, exam));

@@ -46,7 +46,11 @@ function layoutFor(entries: readonly Entry[], { layout }: Source, { members }: R
   const isUser = (id: string) => members.some((it) => it.id === id);
   const platform = platformOf(entries, isUser);
   // `platformOf` recognises Canvas by archives and programs. Trying its layout does no harm to other names.
-  return layoutOf(layout ?? (platform === 'moodle' || platform === 'gradescope' ? platform : 'canvas'), entries, isUser);
+  return layoutOf(
+    layout ?? (platform === 'moodle' || platform === 'gradescope' ? platform : 'canvas'),
+    entries,
+    isUser,
+  );
 }
 
 /** Whether everything is in one folder that is not a platform's folder for a student. */

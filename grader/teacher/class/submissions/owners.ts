@@ -114,7 +114,11 @@ const doubts = {
 };
 
 /** The one place that calls an owner certain, guessed or unknown. `uploaders`: all of those on this platform. */
-export function ownershipOn(roster: Roster, platform: Platform, uploaders: readonly Uploader[]): (it: Uploader) => Ownership {
+export function ownershipOn(
+  roster: Roster,
+  platform: Platform,
+  uploaders: readonly Uploader[],
+): (it: Uploader) => Ownership {
   const search = searchFor(roster, platform, uploaders);
   const teamOf = (it: Member) => it.group ?? it;
   return (uploader) => {
