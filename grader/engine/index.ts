@@ -65,7 +65,7 @@ export { canonical, valueIn } from './model-checker/nodes/canonical.ts';
 export type { Setting } from './model-checker/nodes/handler-runner.ts';
 export { LocalStates } from './model-checker/nodes/local-states.ts';
 export type { Answer, LocalHistory, NodeRunner, Question } from './model-checker/nodes/node-runner.ts';
-export { GraphPlayer, GraphRecorder, OutsideGraph, type StateGraph } from './model-checker/nodes/state-graph.ts';
+export { GraphPlayer, GraphRecorder, type StateGraph } from './model-checker/nodes/state-graph.ts';
 export { isPathStep, type PathStep } from './model-checker/paths/path.ts';
 export { durationOf, PathDirector } from './model-checker/paths/path-director.ts';
 export { StateBackend, Unreadable } from './model-checker/paths/state-backend.ts';

@@ -54,8 +54,7 @@ export async function play(args: PlayArguments, context: Context): Promise<ExitC
   };
   const saved = transcript && runIn(transcript);
   const lab = await load(manifest, saved, args.out === undefined);
-  const isChallenge = lab.playground.menu.challenges.some(({ test }) => test === saved?.test);
-  let source = args.source ?? (transcript && !isChallenge ? sourceOf(transcript.program) : handedIn);
+  let source = args.source ?? (transcript ? sourceOf(transcript.program) : handedIn);
   // A teacher's run names a program that students do not have.
   if (args.source === undefined && source.kind !== 'handed-in' && !(await canRead(source))) {
     say(`The run was saved with a program that is not here (${transcript?.program}), so yours runs instead.`);

@@ -153,10 +153,7 @@ export interface Example {
   readonly alt: string;
 }
 
-/** In a challenge every message takes this many ms. */
-export const CHALLENGE_DELAY = 10;
-
-/** The id under which a run of this world or challenge is saved. */
+/** The id under which a run of this world is saved. */
 export const playTestId = (id: string): string => `play-${id}`;
 
 export const isPlayTest = (test: string): boolean => test.startsWith(playTestId(''));
@@ -165,34 +162,13 @@ export const isPlayTest = (test: string): boolean => test.startsWith(playTestId(
 export const isPlayed = ({ test, choices }: Pick<Transcript, 'test' | 'choices'>): boolean =>
   isPlayTest(test) || splitChoices(choices).actions.length > 0;
 
-/** Its worlds and challenges as tests, so that the judge can replay their runs. They are not part of any suite. */
-export const testsIn = ({ worlds, challenges = [] }: Playground): Storm[] => [
-  ...worlds.map((world) => {
-    const plan = { ...world.plan, hasManualTimers: world.hasManualTimers === true };
-    return testOf(world, world.properties, plan, world.workload);
-  }),
-  ...challenges.map((challenge) => {
-    const network = { delay: CHALLENGE_DELAY, fifo: challenge.network === 'fifo' };
-    const { nodes, goal, partition: sides } = challenge;
-    const faults = sides ? [{ kind: 'partition', at: 0, for: FOREVER_MS, sides } as const] : [];
-    return testOf(challenge, [goal], { nodes, network, faults, hasManualTimers: true });
-  }),
-];
+/** Its worlds as tests, so that the judge can replay their runs. They are not part of any suite. */
+export const testsIn = ({ worlds }: Playground): Storm[] => worlds.map(testOf);
 
-const testOf = (
-  { id, title, protocol }: PlaygroundWorld | Challenge,
-  properties: readonly AnyProperty[],
-  plan: Omit<WorldPlan, 'until'>,
-  workload?: AnyWorkload,
-): Storm => ({
-  kind: 'storm',
-  id: playTestId(id),
-  title,
-  part: '',
-  protocol,
-  properties,
-  world: () => ({ plan: { ...plan, until: FOREVER_MS }, ...(workload && { workload }) }),
-});
+function testOf({ id, title, protocol, properties, plan, workload, hasManualTimers = false }: PlaygroundWorld): Storm {
+  const world = () => ({ plan: { ...plan, hasManualTimers, until: FOREVER_MS }, ...(workload && { workload }) });
+  return { kind: 'storm', id: playTestId(id), title, part: '', protocol, properties, world };
+}
 
 /** More nodes than this are hard to follow. */
 const NODES_MAX = 9;

@@ -1,4 +1,4 @@
-/** Loads the worlds and challenges of a lab's playground as tests, so that a run from the page can be replayed. */
+/** Loads the worlds of a lab's playground as tests, so that a run from the page can be replayed. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { WorldTest } from '../course/make-world.ts';

@@ -9,7 +9,7 @@ import * as checked from '../../grading/judge/checked.ts';
 
 /** Everything that determines a run, apart from the program. */
 export interface PlayedRun {
-  /** A test of the lab, or `play-` and the id of a world or challenge. */
+  /** A test of the lab, or `play-` and the id of a world. */
   readonly test: string;
   readonly seed: number;
   /** For a counterexample: how it was shrunk, and the rule that it violates. */
@@ -36,13 +36,13 @@ export const EVENTS_MAX = 40;
 
 export const object = <T extends TProperties>(properties: T) =>
   Type.Unsafe<Readonly<Static<TObject<T>>>>(Type.Object(properties, { additionalProperties: false }));
-export const list = <T extends TSchema>(item: T, maxItems = Number.MAX_SAFE_INTEGER) =>
+const list = <T extends TSchema>(item: T, maxItems = Number.MAX_SAFE_INTEGER) =>
   Type.Unsafe<readonly Static<T>[]>(Type.Array(item, { maxItems }));
 export const optional = <T extends TSchema>(value: T) => Type.Optional(Type.Union([value, Type.Undefined()]));
 
 const NodeId = Type.String();
 const Time = Type.Number();
-export const Count = Type.Integer({ minimum: 0 });
+const Count = Type.Integer({ minimum: 0 });
 
 const FrameNode = object({
   id: NodeId,
@@ -66,7 +66,7 @@ const FrameNode = object({
 export type FrameNode = Static<typeof FrameNode>;
 
 /** How the messages of one type look. `colour`: as in a picture. */
-export const Mark = object({ label: Type.String(), colour: Count });
+const Mark = object({ label: Type.String(), colour: Count });
 export type Mark = Static<typeof Mark>;
 
 const FrameMessage = object({
@@ -87,9 +87,9 @@ export type FrameMessage = Static<typeof FrameMessage>;
 const FrameEvent = object({ n: Count, step: Count, text: Type.String() });
 export type FrameEvent = Static<typeof FrameEvent>;
 
-/** Moves that a world or a challenge rules out. */
+/** Moves that a world rules out. */
 const Restriction = object({
-  /** A move's name, or the start of the names of several: see `nameOf` in `move-names.ts`. */
+  /** A kind of move, and perhaps a node: see `restrictionOn` in `move-names.ts`. */
   moves: list(Type.String()),
   reason: Type.String(),
   /** The simulator can make these moves, although even a correct program may then fail. */
@@ -110,11 +110,6 @@ const Ending = Type.Union([
 export type Ending = Static<typeof Ending>;
 
 const Groups = list(list(NodeId, NODES_MAX), NODES_MAX);
-export const Layout = Type.Union([Type.Literal('ring'), object({ rows: Groups }), object({ columns: Groups })]);
-export const Cuts = list(
-  Type.Unsafe<readonly [from: string, to: string]>(Type.Tuple([NodeId, NodeId])),
-  NODES_MAX ** 2,
-);
 
 export const Frame = object({
   at: Time,
@@ -137,12 +132,12 @@ export const Frame = object({
   isUntimed: Type.Boolean(),
   msPerSecond: Type.Number(),
   rules: list(Type.String()),
-  layout: Layout,
+  layout: Type.Union([Type.Literal('ring'), object({ rows: Groups }), object({ columns: Groups })]),
   nodes: list(FrameNode, NODES_MAX),
   messages: list(FrameMessage, MESSAGES_MAX),
   /** Including those that `messages` leaves out. */
   messageCount: Count,
-  cuts: Cuts,
+  cuts: list(Type.Unsafe<readonly [from: string, to: string]>(Type.Tuple([NodeId, NodeId])), NODES_MAX ** 2),
   picture: checked.Picture,
   /** The latest events that pass the filter, newest first. */
   events: list(FrameEvent, EVENTS_MAX),

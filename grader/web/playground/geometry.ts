@@ -50,6 +50,13 @@ export function arrange(ids: readonly NodeId[], layout: Layout, box: Size): Arra
   return { ...view, ...(layout === 'ring' ? ring(ids, used) : grid(groups, inRows, used)) };
 }
 
+/** The height at which the drawing does not have to shrink, in pixels. */
+export function heightFor(ids: readonly NodeId[], layout: Layout): number {
+  if (layout === 'ring') return ringSize(ids.length).height;
+  const inRows = 'rows' in layout;
+  return gridSize(groupsOf(ids, inRows ? layout.rows : layout.columns), inRows).height;
+}
+
 /** Nodes that the layout forgets get a group of their own. */
 function groupsOf(ids: readonly NodeId[], named: readonly (readonly NodeId[])[]): NodeId[][] {
   const groups = named.map((group) => group.filter((id) => ids.includes(id)));
@@ -57,7 +64,8 @@ function groupsOf(ids: readonly NodeId[], named: readonly (readonly NodeId[])[])
   return [...groups, others].filter((group) => group.length > 0);
 }
 
-const ringSize = (count: number): Size => ({ width: 190 + 22 * count, height: 130 + 20 * count });
+/** Two nodes stand side by side. */
+const ringSize = (count: number): Size => ({ width: 190 + 22 * count, height: count < 3 ? 104 : 130 + 20 * count });
 
 function gridSize(groups: readonly (readonly NodeId[])[], inRows: boolean): Size {
   const longest = Math.max(1, ...groups.map(({ length }) => length));

@@ -5,19 +5,15 @@
 
 import { substitutesOf } from '../../engine/base/substitutes.ts';
 import type { Bounds as SearchBounds } from '../../engine/model-checker/model.ts';
-import { GraphPlayer, type StateGraph } from '../../engine/model-checker/nodes/state-graph.ts';
-import { StateBackend } from '../../engine/model-checker/paths/state-backend.ts';
 import type { Bounds } from '../../engine/simulator/effects.ts';
 import type { LiveProgram } from '../../engine/simulator/live-backend.ts';
 import type { NodePlan } from '../../engine/simulator/plan.ts';
 import type { DrawPicture, Picture } from '../../engine/trace/picture.ts';
-import { message } from '../../engine/trace/short.ts';
 import { Tracer } from '../../engine/tracer/tracer.ts';
 import type { BuiltProgram } from '../../grading/compiler/program.ts';
 import { CourseError } from '../../grading/course/errors.ts';
 import { backendOf, type WorldTest, worldOf } from '../../grading/course/make-world.ts';
 import {
-  CHALLENGE_DELAY,
   type Challenge,
   type ChallengeText,
   type ChallengeWorld,
@@ -52,10 +48,7 @@ export interface LabDefinitions {
 /** What the page needs for its menu. `test` is the id for a `PlayedRun`. */
 export interface Menu {
   readonly worlds: readonly { readonly test: string; readonly title: string; readonly parts: string }[];
-  readonly challenges: readonly (ChallengeText &
-    Pick<Challenge, 'id' | 'variant'> & {
-      readonly test: string;
-    })[];
+  readonly challenges: readonly (ChallengeText & Pick<Challenge, 'id' | 'variant'>)[];
 }
 
 interface OpenOptions extends Pick<SessionSetup, 'onProgress'> {
@@ -94,17 +87,13 @@ export class PlaygroundLab {
     return [...new Map(all.map((it) => [`${it.file} ${it.export}`, { file: it.file, export: it.export }])).values()];
   }
 
-  /** The ids of the tests, worlds and challenges whose runs it can open. */
+  /** The ids of the tests and worlds whose runs it can open. */
   get testIds(): readonly string[] {
     return this.worldTests.map(({ id }) => id);
   }
 
-  /** Starts the run. A challenge takes its state graph instead of a program. Throws a CourseError. */
-  open(
-    run: PlayedRun,
-    program: BuiltProgram | StateGraph,
-    { onProgress, isTraced = false }: OpenOptions = {},
-  ): Session {
+  /** Starts the run. Throws a CourseError. */
+  open(run: PlayedRun, program: BuiltProgram, { onProgress, isTraced = false }: OpenOptions = {}): Session {
     const found = this.worldTests.find(({ id }) => id === run.test);
     if (found === undefined) throw new CourseError(`This lab has no test or world called "${run.test}".`);
     const { bounds, picture, manifest } = this.lab;
@@ -173,16 +162,8 @@ export class PlaygroundLab {
   private controlsOf(
     test: WorldTest,
     { seed, choices = [] }: PlayedRun,
-  ): Pick<SessionSetup, 'buttons' | 'isSequential' | 'outsideModel' | 'msPerSecond' | 'layout' | 'challenge'> {
-    const { worlds, challenges = [] } = this.playground;
-    const challenge = challenges.find(({ id }) => playTestId(id) === test.id);
-    if (challenge !== undefined) {
-      const buttons = (challenge.requests ?? []).map(
-        ({ node, request }): RequestButton => ({ label: message(request), nodes: [node], request: () => request }),
-      );
-      const layout = challenge.layout ?? defaultLayout(challenge.nodes);
-      return { buttons, layout, outsideModel: [], msPerSecond: CHALLENGE_DELAY, challenge };
-    }
+  ): Pick<SessionSetup, 'buttons' | 'isSequential' | 'outsideModel' | 'msPerSecond' | 'layout'> {
+    const { worlds } = this.playground;
     const own = worlds.find(({ id }) => playTestId(id) === test.id);
     if (own !== undefined) return { outsideModel: [], layout: defaultLayout(own.plan.nodes), ...own };
     // A counterexample borrows from a similar world. Its nodes have other names, but the same roles.
@@ -199,7 +180,7 @@ export class PlaygroundLab {
 function menuItemOf(challenge: Challenge): Menu['challenges'][number] {
   const { id, title, objective, task, hints, moral, fix, difficulty, shipped, tutorial, variant } = challenge;
   const optional = { ...(shipped && { shipped }), ...(tutorial && { tutorial }), ...(variant && { variant }) };
-  return { id, test: playTestId(id), title, objective, task, hints, moral, fix, difficulty, ...optional };
+  return { id, title, objective, task, hints, moral, fix, difficulty, ...optional };
 }
 
 /** Added to `nth`, so that a button's ids differ from those in the test's own requests. */
@@ -227,14 +208,10 @@ export const liveOf = (program: BuiltProgram, protocol: Protocol, load: Loader =
 
 function backendsFor(
   test: WorldTest,
-  program: BuiltProgram | StateGraph,
+  program: BuiltProgram,
   bounds: Bounds,
   load: Loader,
 ): Pick<SessionSetup, 'backend' | 'tracer' | 'engineNote'> {
-  if ('edges' in program) {
-    const player = new GraphPlayer(program);
-    return { backend: () => new StateBackend(player) };
-  }
   let said: string | undefined;
   const live = { ...liveOf(program, test.protocol, load), engineNote: (text: string) => (said = text) };
   const backend = (it: LiveProgram = live) => {

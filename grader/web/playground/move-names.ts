@@ -9,16 +9,8 @@ export interface Press {
   readonly label: string;
 }
 
-/** From the general to the particular: ['fire', 's1', 'election']. */
-export function nameOf(move: Move | Press): string[] {
-  if ('type' in move) return [move.kind, move.from, move.to, move.type, String(move.nth ?? 1)];
-  if ('from' in move) return [move.kind, ...[move.from, move.to].sort()];
-  if ('timer' in move) return [move.kind, move.node, move.timer];
-  if ('label' in move) return [move.kind, move.node, move.label];
-  return 'node' in move ? [move.kind, move.node] : [move.kind];
-}
-
+/** A restriction names a kind of move, and perhaps a node: ['crash', 's1']. */
 export function restrictionOn(move: Move | Press, restrictions: readonly Restriction[]): Restriction | undefined {
-  const name = nameOf(move);
+  const name = 'node' in move ? [move.kind, move.node] : [move.kind];
   return restrictions.find(({ moves }) => moves.every((word, i) => word === name[i]));
 }

@@ -35,8 +35,7 @@ export type Command =
   | {
       readonly kind: 'open';
       readonly run: PlayedRun;
-      /** A state graph is gzipped. */
-      readonly program: BuiltProgram | Blob;
+      readonly program: BuiltProgram;
       readonly moment?: Moment | undefined;
       readonly event?: number | undefined;
     }

@@ -107,6 +107,10 @@ test("the playground and the viewer show a node's fields as a tree, and what it 
   await press(page, 't', /client.ts:\d+ prints: no answer yet/);
   expect(await changed.count()).toBe(0);
   expect(await page.locator('.fields ul').isVisible()).toBe(true);
+  const numbers = (await page.locator('.events i').allTextContents()).map((it) => Number.parseInt(it.slice(1), 10));
+  expect(numbers, 'time flows down').toEqual(numbers.toSorted((a, b) => a - b));
+  const bottomOf = (selector: string) => page.locator(selector).evaluate((it) => it.getBoundingClientRect().bottom);
+  expect(await bottomOf('.events .current'), 'the latest is in view').toBeLessThan((await bottomOf('.log')) + 1);
 
   await lockstep('grade', '00', '--solution', '--test', 'lost-ask', '--format', 'html', '--out', 'passes.html');
   await page.goto(pathToFileURL(join(folder, 'passes.html')).href);
@@ -129,49 +133,11 @@ test.for(labFolders())('%s: every world and challenge opens offline, and is acce
   const menu = page.getByLabel('World or challenge');
   for (let index = 1; index < (await menu.locator('option').count()); index++) {
     await menu.selectOption({ index });
-    await page.locator('.stage[aria-busy=false]').waitFor();
+    await page.locator('.stage[aria-busy=false], .challenge-view .choices').waitFor();
     expect(await page.locator('.card.failed').allTextContents()).toEqual([]);
   }
-  await page.getByRole('heading', { name: 'Challenge:' }).waitFor();
+  await page.getByText('fewest possible').waitFor();
   expect(await barriers(page)).toEqual([]);
-});
-
-test('winning "Elect two leaders in one term" shows two leaders', async () => {
-  const page = await visitSolution('05-raft-election');
-  await page.getByLabel('World or challenge').selectOption('play-two-leaders');
-  await page.getByRole('heading', { name: 'Challenge:' }).waitFor();
-  await page.locator('.stage[aria-busy=false]').waitFor();
-  const select = async (server: string) => {
-    await page.keyboard.press(server.slice(1));
-    await page.getByRole('heading', { name: `Node ${server}` }).waitFor();
-  };
-  const deliver = async (from: string, to: string) => {
-    await page
-      .locator('.list button', { hasText: `${from} → ${to}` })
-      .first()
-      .click();
-    await page.getByRole('heading', { name: `Message from ${from} to ${to}` }).waitFor();
-    await press(page, 'd', new RegExp(`${to} receives .* from ${from}`));
-  };
-  const elect = async (server: string) => {
-    await select(server);
-    await press(page, 't', new RegExp(`${server}: timer election fires`));
-    await deliver(server, 's2');
-    await deliver('s2', server);
-  };
-  await elect('s1');
-  await select('s2');
-  await press(page, 'c', /s2 crashes/);
-  await press(page, 'c', /s2 restarts/);
-  await elect('s3');
-  expect(await page.locator('.card.won').textContent()).toMatch(/s1 and s3 .*leader/);
-  expect(await page.locator('svg.cluster text', { hasText: 'leader' }).count()).toBe(2);
-  const table = await page.locator('.picture-box text').allTextContents();
-  expect(table.join(' ')).toMatch(/s1 leader .*s2 follower .*s3 leader /);
-  const numbers = (await page.locator('.events i').allTextContents()).map((it) => Number.parseInt(it.slice(1), 10));
-  expect(numbers, 'time flows down').toEqual(numbers.toSorted((a, b) => a - b));
-  const bottomOf = (selector: string) => page.locator(selector).evaluate((it) => it.getBoundingClientRect().bottom);
-  expect(await bottomOf('.events .current'), 'the latest is in view').toBeLessThan((await bottomOf('.log')) + 1);
 });
 
 test('a student finds a bug by keyboard, saves the run, and fixes the bug', async () => {
@@ -267,7 +233,7 @@ test('a program that never returns is stopped, and the page stays usable', async
   await page
     .getByLabel('World or challenge')
     .selectOption({ index: (await page.locator('.toolbar option').count()) - 1 });
-  await page.locator('.events li', { hasText: 'starts' }).first().waitFor();
+  await page.getByText('fewest possible').waitFor();
   expect(await page.locator('.card.failed').count()).toBe(0);
 });
 

@@ -319,28 +319,6 @@ test('Figure 8 can be played by hand, and catches a Raft that counts the replica
   expect(wrong.counterexample()?.property).toBe('own-term-commit');
 });
 
-test('a challenge refuses a move that leaves its state graph, and stays playable', async () => {
-  const { built } = await labWith(RAFT, { kind: 'variant', id: 'old-term-commit' });
-  const { graph } = raft.playground.graphOf('lose-an-entry', built);
-  const session = raft.playground.open({ test: 'play-lose-an-entry', seed: 1, actions: [] }, graph);
-  session.play(0);
-  expect(reasonsIn(session, { kind: 'crash', node: 's2' }, { kind: 'heal', from: 's3', to: 's1' })).toEqual([
-    'In this challenge, no node crashes.',
-    'In this challenge, s1 and s3 cannot be reconnected.',
-  ]);
-  const stand = { kind: 'fire', node: 's1', timer: 'election' } as const;
-  const foreseen: unknown[] = [];
-  const refusals = [1, 2, 3, 4, 5].map(() => {
-    foreseen.push(...reasonsIn(session, stand));
-    act(session, stand);
-    return session.frame().refusal;
-  });
-  expect(foreseen).toEqual(refusals);
-  expect([refusals[0], refusals[4]]).toEqual([undefined, expect.stringContaining('allows terms up to 5')]);
-  act(session, { kind: 'crash', node: 's2' });
-  expect(session.frame()).toMatchObject({ refusal: undefined, taken: refusals.filter((it) => !it).length + 1 });
-});
-
 test('a lab that defines no playground and no picture gets both from its public tests', async () => {
   const tests = (await loadSuite(RAFT)).public;
   const lab = new PlaygroundLab({ tests, manifest: raft.manifest, bounds: { stepsMax: 1e6, effectsMax: 1e4 } });

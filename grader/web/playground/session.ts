@@ -5,7 +5,6 @@
 import type { Json, NodeId } from '#contract';
 import { Writer } from '../../engine/base/bytes.ts';
 import { REFUSED } from '../../engine/base/codec.ts';
-import { OutsideGraph } from '../../engine/model-checker/nodes/state-graph.ts';
 import type { Action, Move } from '../../engine/simulator/actions.ts';
 import { Recorder } from '../../engine/simulator/answers.ts';
 import type { NodeBackend } from '../../engine/simulator/backend.ts';
@@ -25,13 +24,7 @@ import { propertiesOf, watchRun } from '../../grading/judge/runs/judge-run.ts';
 import { ALL_EVENTS, type EventFilter, EventLog, type TracerOf } from './event-log.ts';
 import type { Ending, Frame, Moment, PlayedRun, Saved } from './frame.ts';
 import type { Press } from './move-names.ts';
-import {
-  beyond,
-  busyRestriction,
-  type ChallengeRules,
-  challengeRestrictions,
-  worldRestrictions,
-} from './restrictions.ts';
+import { busyRestriction, worldRestrictions } from './restrictions.ts';
 import { Marks, viewOf } from './view.ts';
 
 export type LabManifest = Parameters<typeof counterexampleOf>[3];
@@ -56,7 +49,6 @@ export interface SessionSetup {
   readonly msPerSecond?: number | undefined;
   /** A test's schedule runs until the first action. */
   readonly isScripted: boolean;
-  readonly challenge?: ChallengeRules;
   /** Called now and then during a long simulation, as a sign of life. */
   readonly onProgress?: (() => void) | undefined;
 }
@@ -135,19 +127,17 @@ export class Session {
     this.refusal = this.ending === undefined ? this.invalid(moves) : 'The run has ended. Go back a step first.';
     if (this.refusal !== undefined) return;
     this.addRules();
-    const { world, step } = this;
-    const before = [...world.actions];
+    const { world } = this;
     const time = Math.max(world.now, Math.min(Math.round(at), world.nextAt));
     world.actions.length = world.taken;
     this.log.forgetLaterEvents();
     for (const move of this.isScripted ? [{ kind: 'take-over' } as const, ...moves] : moves) {
-      if (world.outcome !== undefined || this.refusal !== undefined) break;
+      if (world.outcome !== undefined) break;
       world.actions.push(world.actionFor(move, Math.max(time, world.now)));
       const isSoon = () => world.nextAt <= world.now + 1;
       this.advanceWhile(() => world.taken < world.actions.length || (world.isSelfMessageDue && isSoon()));
     }
-    if (this.refusal === undefined) this.furthest = this.step;
-    else this.redo(before, step);
+    this.furthest = this.step;
   }
 
   /** The request that this button would send to the node now. */
@@ -243,20 +233,9 @@ export class Session {
     return requests.length > outputs.length || coming.some((it) => it.kind === 'request' && it.node === node.index);
   }
 
-  private restrictionsIn(view: Pick<Frame, 'nodes' | 'messages'>): Frame['restrictions'] {
-    const { challenge, outsideModel, run } = this.setup;
-    if (challenge === undefined) {
-      const busy = view.nodes.filter(({ id }) => this.isBusy(id));
-      return [...worldRestrictions(outsideModel), ...busy.map(({ id }) => busyRestriction(id))];
-    }
-    // A challenge's runs are short, so each move can simply be tried in a run of its own.
-    return challengeRestrictions(challenge, view, this.past, (move) => {
-      if (this.ending !== undefined) return false;
-      const trial = new Session({ ...this.setup, run: { ...run, actions: this.past } });
-      trial.seek(this.step);
-      trial.act([move], this.world.now);
-      return trial.refusal !== undefined;
-    });
+  private restrictionsIn({ nodes }: Pick<Frame, 'nodes'>): Frame['restrictions'] {
+    const busy = nodes.filter(({ id }) => this.isBusy(id));
+    return [...worldRestrictions(this.setup.outsideModel), ...busy.map(({ id }) => busyRestriction(id))];
   }
 
   private runOf({ seed, choices = [], actions }: PlayedRun) {
@@ -284,30 +263,20 @@ export class Session {
   }
 
   private addRules(): void {
-    if (!this.hasRules) this.redo(this.world.actions, this.step);
+    if (this.hasRules) return;
+    const { step } = this;
+    this.restart(this.world.actions);
+    this.seek(step);
   }
 
   private advanceWhile(wanted: (world: ManualWorld) => boolean): void {
-    try {
-      while (this.world.outcome === undefined && wanted(this.world)) {
-        if (this.step + 1 >= this.furthest) this.addRules(); // only the furthest step can have violated one
-        if (++this.step % PROGRESS_EVERY === 0) this.setup.onProgress?.();
-        this.world.advance();
-      }
-    } catch (error) {
-      const { challenge } = this.setup;
-      if (!(error instanceof OutsideGraph) || challenge === undefined) throw error;
-      this.redo(this.world.actions, this.step - 1);
-      this.refusal = beyond(challenge);
-      return;
+    while (this.world.outcome === undefined && wanted(this.world)) {
+      if (this.step + 1 >= this.furthest) this.addRules(); // only the furthest step can have violated one
+      if (++this.step % PROGRESS_EVERY === 0) this.setup.onProgress?.();
+      this.world.advance();
     }
     this.furthest = Math.max(this.furthest, this.step);
     if (this.world.outcome !== undefined) this.ending ??= this.endingOf();
-  }
-
-  private redo(actions: readonly Action[], step: number): void {
-    this.restart(actions);
-    this.seek(step);
   }
 
   private endingOf(): Ending {

@@ -66,9 +66,6 @@ export class GraphRecorder implements NodeRunner {
   }
 }
 
-/** Thrown when a run takes a step that the model check never explored. */
-export class OutsideGraph extends Error {}
-
 export class GraphPlayer implements NodeRunner {
   private readonly graph: StateGraph;
   private readonly edges = new Map<string, Edge>();
@@ -84,11 +81,11 @@ export class GraphPlayer implements NodeRunner {
     }
   }
 
-  /** Throws `OutsideGraph`. */
+  /** Throws an Error for a step that the model check never explored. */
   answer(questions: readonly Question[]): readonly Answer[] {
     return questions.map((question) => {
       const edge = this.edges.get(this.keyOf(question, canonical(question.subject)));
-      if (edge === undefined) throw new OutsideGraph();
+      if (edge === undefined) throw new Error('The state graph has no such step. Was it made for another world?');
       const [, effects, status = null, left] = edge.slice(QUESTION_LENGTH).map((it) => this.graph.values[it]);
       return {
         state: edge[QUESTION_LENGTH],

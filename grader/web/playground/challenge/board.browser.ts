@@ -3,12 +3,12 @@ import { html, nothing } from 'lit-html';
 import { classMap } from 'lit-html/directives/class-map.js';
 import { guard } from 'lit-html/directives/guard.js';
 import { pictureElement } from '../../page/markup.browser.ts';
-import type { Size } from '../geometry.ts';
+import { heightFor, type Size } from '../geometry.ts';
 import { clusterDrawing } from '../page/cluster.browser.ts';
 import type { Controller } from './controller.browser.ts';
 import { type Display, deadEndOf, movesFollowed, sceneOf, tutorialStep } from './display.ts';
-import type { Position } from './position.ts';
-import { eventsOf, withCode } from './texts.browser.ts';
+import type { Position, Summary } from './position.ts';
+import { withCode } from './texts.browser.ts';
 
 /** A picture shrinks to fit, but only this far. Then it wraps. */
 const PICTURE_SCALE_MIN = 0.75;
@@ -17,10 +17,11 @@ const PICTURE_SCALE_MIN = 0.75;
 export function board(controller: Controller, display: Display, elapsed: number, size: Size | undefined) {
   const { position } = display;
   const { showsPicture } = controller;
+  const ids = position.nodes.map(({ id }) => id);
   const onClick = (event: MouseEvent) => chooseInDrawing(controller, display, event);
   return html`<div class=${classMap({ board: true, 'shows-picture': showsPicture })}>
     ${scoreBar(controller, position)}
-    <div class="cluster-box" @click=${onClick}>
+    <div class="cluster-box" style="--needed: ${heightFor(ids, position.layout)}px" @click=${onClick}>
       ${clusterDrawing(sceneOf(display, elapsed), elapsed, undefined, size)}
     </div>
     ${lastMove(controller, position)} ${tutorial(controller, position)} ${picture(position, size?.width)}
@@ -49,14 +50,19 @@ function chooseInDrawing(controller: Controller, { waiting }: Display, event: Mo
 }
 
 function lastMove({ notice, solution }: Controller, position: Position) {
-  const count = position.moves.length;
   const warning = notice || deadEndOf(position);
-  const prompt = solution === undefined ? 'You decide what happens next. Choose a move' : 'Press Next move';
+  const choose = html`You decide what happens next. Choose a move<span class="if-narrow"> below</span>`;
+  const prompt = solution === undefined ? choose : 'Press Next move';
   const invitation = html`<p class="quiet">${prompt}, and see here what it did.</p>`;
   return html`<div class="last-move" role="status" aria-label="The last move" tabindex="0">
     ${warning === undefined ? nothing : html`<p class="refusal">${warning}</p>`}
-    ${count === 0 ? invitation : eventsOf(position, count)}
+    ${position.lastMove === undefined ? invitation : summary(position.lastMove)}
   </div>`;
+}
+
+function summary({ node, cause, changes, effects }: Summary) {
+  return html`<p><b>${cause}.</b> ${changes.map((it) => html`<span class="change">${it}</span> `)}</p>
+    ${effects.length === 0 ? nothing : html`<p>${node} ${new Intl.ListFormat('en-GB').format(effects)}.</p>`}`;
 }
 
 /** All steps lie on top of each other and only one is visible, so the box never changes its height. */

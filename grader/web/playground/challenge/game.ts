@@ -28,6 +28,7 @@ import { defaultLayout } from '../layout.ts';
 import type { LabManifest } from '../session.ts';
 import { Marks } from '../view.ts';
 import type { MoveOption, Position } from './position.ts';
+import { summaryOf, TEXT_MAX } from './summary.ts';
 
 export interface ChallengeGraph extends StateGraph {
   readonly fewestMoves: number;
@@ -47,8 +48,6 @@ export interface Judgement {
   readonly refusal?: string | undefined;
 }
 
-/** In characters. A challenge's values are small, and the player needs all of them. */
-const TEXT_MAX = 2000;
 /** In µs: see `PathDirector`. */
 const STEP_DURATION = 1000;
 
@@ -92,6 +91,8 @@ export class Game {
     const state = new RunState(nodes);
     for (const event of events) state.add(event);
     const delivered = network === 'set' ? deliveredIn(events) : new Set<string>();
+    const moveOf = ({ at }: TraceEvent) => Math.max(0, Math.floor(at / STEP_DURATION) - this.start.steps.length);
+    const last = made === 0 ? undefined : events.find((it) => moveOf(it) === made);
     return {
       moves: moves.slice(0, made),
       refusal,
@@ -108,10 +109,8 @@ export class Game {
         status: it.isUp && it.status !== null ? status(it.status, TEXT_MAX) : '',
         outputs: it.outputs.map(({ value }) => short(value, TEXT_MAX)),
       })),
-      log: events.map((event) => ({
-        move: Math.max(0, Math.floor(event.at / STEP_DURATION) - this.start.steps.length),
-        text: describeUntimedInFull(event),
-      })),
+      log: events.map((event) => ({ move: moveOf(event), text: describeUntimedInFull(event) })),
+      lastMove: last && summaryOf(last, events.slice(0, last.n)),
       options: this.stepper.moves(walk).map((move) => this.optionOf(move, delivered)),
     };
   }

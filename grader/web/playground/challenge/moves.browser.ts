@@ -7,6 +7,7 @@ import { chip } from '../page/widgets.browser.ts';
 import type { Controller } from './controller.browser.ts';
 import { type Delivery, type Display, isDelivery, tutorialStep } from './display.ts';
 import type { MoveOption, Position } from './position.ts';
+import { hintList } from './texts.browser.ts';
 
 export function moveButtons(controller: Controller, display: Display) {
   const { position, waiting } = display;
@@ -17,7 +18,7 @@ export function moveButtons(controller: Controller, display: Display) {
     <div class="move-list deliveries" role="group" aria-label="Waiting messages">
       ${waiting.length === 0 ? none : buttons(controller, display, waiting)}
     </div>
-    ${deliverAgain(controller, display)}
+    ${deliverAgain(controller, display)} ${hintList(controller)}
   </div>`;
 }
 
@@ -60,11 +61,11 @@ function buttons(controller: Controller, display: Display, options: readonly Mov
   return repeat(options, ({ move }) => move, button);
 }
 
-function labelOf({ kind, label }: MoveOption): string {
+function labelOf({ kind, label }: MoveOption) {
   const labels = {
-    deliver: `Deliver ${label}`,
-    fire: `Fire ${label} timer`,
-    request: `Request ${label}`,
+    deliver: html`Deliver <b>${label}</b>`,
+    fire: html`Fire <b>${label}</b> timer`,
+    request: html`Request <b>${label}</b>`,
     crash: 'Crash',
     restart: 'Restart',
   };

@@ -1,55 +1,60 @@
-/** All that a page shows of a challenge after some moves. It comes from the worker, so the page checks its shape. */
-import { type Static, Type } from '@sinclair/typebox';
-import * as checked from '../../../grading/judge/checked.ts';
-import { Count, Cuts, Layout, list, Mark, object, optional } from '../frame.ts';
+/** All that a page shows of a challenge after some moves. It is JSON data. */
+import type { NodeId } from '#contract';
+import type { ChallengeWorld } from '../../../grading/course/playground.ts';
+import type { Frame, Mark } from '../frame.ts';
 
-const MoveOption = object({
-  /** The move's name: see `engine/model-checker/paths/stepper.ts`. */
-  move: Type.String(),
-  kind: Type.Union([
-    Type.Literal('deliver'),
-    Type.Literal('fire'),
-    Type.Literal('request'),
-    Type.Literal('crash'),
-    Type.Literal('restart'),
-  ]),
-  /** The node that it happens to. */
-  node: Type.String(),
-  /** The message's type, the timer's name, or the whole request; otherwise the same as `kind`. */
-  label: Type.String(),
-  /** Why the move is not allowed now. */
-  refusal: optional(Type.String()),
-  message: optional(
-    object({
-      from: Type.String(),
-      text: Type.String(),
-      mark: Mark,
-      /** How many equal messages are in flight. One move delivers one of them. */
-      copies: Count,
-      /** It has arrived since it was last sent, so the move delivers a duplicate. Only on a `set`. */
-      wasDelivered: Type.Boolean(),
-    }),
-  ),
-});
-export type MoveOption = Static<typeof MoveOption>;
-
-export const Position = object({
+export interface Position extends Pick<Frame, 'layout' | 'cuts' | 'picture'> {
   /** The moves that were made. They end at a win, or before the first move that is not allowed. */
-  moves: list(Type.String()),
+  readonly moves: readonly string[];
   /** Why the next move was not made. */
-  refusal: optional(Type.String()),
-  fewestMoves: Count,
-  limits: Type.String(),
-  network: Type.Union([Type.Literal('set'), Type.Literal('multiset'), Type.Literal('fifo')]),
-  layout: Layout,
-  cuts: Cuts,
-  picture: checked.Picture,
+  readonly refusal?: string | undefined;
+  readonly fewestMoves: number;
+  readonly limits: string;
+  readonly network: ChallengeWorld['network'];
   /** Present if the challenge is won: how the run violates its invariant. */
-  violation: optional(Type.String()),
-  nodes: list(object({ id: Type.String(), isUp: Type.Boolean(), status: Type.String(), outputs: list(Type.String()) })),
+  readonly violation?: string | undefined;
+  readonly nodes: readonly {
+    readonly id: NodeId;
+    readonly isUp: boolean;
+    readonly status: string;
+    readonly outputs: readonly string[];
+  }[];
   /** Oldest first. `move` counts from 1; the boots and the opening have 0. */
-  log: list(object({ move: Count, text: Type.String() })),
+  readonly log: readonly { readonly move: number; readonly text: string }[];
+  /** Absent until the player has moved. */
+  readonly lastMove?: Summary | undefined;
   /** Empty once the challenge is won. */
-  options: list(MoveOption),
-});
-export type Position = Static<typeof Position>;
+  readonly options: readonly MoveOption[];
+}
+
+export interface MoveOption {
+  /** The move's name: see `engine/model-checker/paths/stepper.ts`. */
+  readonly move: string;
+  readonly kind: 'deliver' | 'fire' | 'request' | 'crash' | 'restart';
+  /** The node that it happens to. */
+  readonly node: NodeId;
+  /** The message's type, the timer's name, or the whole request; otherwise the same as `kind`. */
+  readonly label: string;
+  /** Why the move is not allowed now. */
+  readonly refusal?: string | undefined;
+  readonly message?: {
+    readonly from: NodeId;
+    readonly text: string;
+    readonly mark: Mark;
+    /** How many equal messages are in flight. One move delivers one of them. */
+    readonly copies: number;
+    /** It has arrived since it was last sent, so the move delivers a duplicate. Only on a `set`. */
+    readonly wasDelivered: boolean;
+  };
+}
+
+/** What one move did. */
+export interface Summary {
+  readonly node: NodeId;
+  /** "s2 receives requestVote from s1" */
+  readonly cause: string;
+  /** In the node's status: "term: 0 → 1". */
+  readonly changes: readonly string[];
+  /** "sends vote to s1" */
+  readonly effects: readonly string[];
+}

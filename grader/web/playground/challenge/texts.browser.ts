@@ -47,7 +47,7 @@ export function hintList(controller: Controller) {
 }
 
 /** What a move did. Move 0 is all that happened before the player's first. */
-export function eventsOf({ log }: Position, move: number) {
+function eventsOf({ log }: Position, move: number) {
   const paragraph = ({ text }: Position['log'][number]) => {
     const [cause, ...effects] = text.split(/(?=; )/);
     return html`<p><b>${cause}</b>${effects.join('')}</p>`;
@@ -59,7 +59,7 @@ export function eventsOf({ log }: Position, move: number) {
 export function reference(position: Position) {
   const status = ({ id, isUp, status, outputs }: Position['nodes'][number]) =>
     html`<dt>${id}</dt><dd><p>${isUp ? status || 'up' : 'down'}</p>${outputs.map((it) => html`<p>Output: ${it}</p>`)}</dd>`;
-  const entry = (_: string, i: number) => html`<dt>${i + 1}</dt><dd>${eventsOf(position, i + 1)}</dd>`;
+  const entry = (_: string, i: number) => html`<dt>Move ${i + 1}</dt><dd>${eventsOf(position, i + 1)}</dd>`;
   return html`<div class="look-up">
     <details><summary>How to play</summary>${rules(position)}</details>
     <details><summary>Each node’s status</summary><dl>${position.nodes.map(status)}</dl></details>

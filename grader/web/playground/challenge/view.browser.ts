@@ -1,5 +1,5 @@
 /** A challenge to play. It flows in the page and stores nothing; its host adds the title. It needs `challenge.css`. */
-import { html, nothing, render, type TemplateResult } from 'lit-html';
+import { html, render, type TemplateResult } from 'lit-html';
 import { classMap } from 'lit-html/directives/class-map.js';
 import type { Size } from '../geometry.ts';
 import { board } from './board.browser.ts';
@@ -7,7 +7,7 @@ import type { Controller } from './controller.browser.ts';
 import { CROSSING_MS, type Display, displayOf, type ShownText } from './display.ts';
 import { moveButtons, nextMoveButton } from './moves.browser.ts';
 import type { MoveOption, Position } from './position.ts';
-import { hintList, introduction, reference, victory } from './texts.browser.ts';
+import { introduction, reference, victory } from './texts.browser.ts';
 
 export interface ChallengeOptions {
   readonly text: ShownText;
@@ -88,7 +88,9 @@ export class ChallengeView implements Controller {
   showHint(): void {
     this.hintsShown++;
     this.update();
-    this.find('.hint:last-of-type')?.focus();
+    const hint = this.find('.hint:last-of-type');
+    hint?.focus({ preventScroll: true });
+    reveal(hint);
   }
 
   togglePicture(): void {
@@ -131,10 +133,17 @@ export class ChallengeView implements Controller {
     this.say(refusal === undefined ? '' : `Move ${moves.length + 1} could not be made. ${refusal}`);
     this.requestFrame();
 
-    const won = this.find('.victory');
-    if (made !== undefined && won !== null) won.focus({ preventScroll: true });
-    else if (focused?.isConnected === false) this.focusNear(list, place);
-    if (made !== undefined) reveal(won ?? this.find('.suggested'));
+    if (focused?.isConnected === false) this.focusNear(list, place);
+    if (made === undefined) return;
+    if (position.violation === undefined) reveal(this.find('.suggested'));
+    else this.revealVictory();
+  }
+
+  /** The board no longer sticks, so that the explanation can fill the screen. But the winner should see it first. */
+  private revealVictory(): void {
+    this.find('.score-bar')?.scrollIntoView({ block: 'nearest', behavior: 'instant' });
+    this.find('.victory')?.focus({ preventScroll: true });
+    reveal(this.find('.violation'));
   }
 
   /** The focused button has gone, so the focus moves to the one that has taken its place. */
@@ -178,6 +187,7 @@ export class ChallengeView implements Controller {
   private measure(): void {
     const box = this.find('.cluster-box')?.getBoundingClientRect();
     if (box === undefined || box.width === 0) return;
+    if (box.width !== this.size?.width) this.keepHeights(false); // the buttons now wrap differently
     this.size = box;
     this.root.style.setProperty('--board-height', `${this.find('.board')?.offsetHeight}px`);
   }
@@ -197,7 +207,7 @@ export class ChallengeView implements Controller {
         ${board(this, display, elapsed, this.size)}
         ${isWon ? victory(this, position, this.options.afterWin?.(position)) : buttons(this, display)}
       </div>
-      ${isWon ? nothing : hintList(this)} ${reference(position)}`;
+      ${reference(position)}`;
   }
 
   private find(selector: string): HTMLElement | null {

@@ -7,33 +7,32 @@ import { saveControl } from './saving.browser.ts';
 import { button, dropDown, inputOf, msOf } from './widgets.browser.ts';
 
 export function toolbar(player: Player) {
-  const isInChapter = player.options.challenge !== undefined;
+  return html`<div class="toolbar">${menu(player)} ${player.challenge ? nothing : runControls(player)}</div>`;
+}
+
+function runControls(player: Player) {
   const isWorld = player.options.menu.worlds.some(({ test }) => test === player.chosen);
-  const helpBox = dropDown('Help', help(player));
-  // A chapter puts a button of its own at the right end.
-  return html`<div class="toolbar">
-    ${isInChapter ? nothing : menu(player)}
-    ${button('Start again', () => player.startAgain())}
+  return html`${button('Start again', () => player.startAgain())}
     ${isWorld ? button('New seed', () => player.startAgain(player.run.seed + 1)) : nothing}
-    ${isInChapter ? helpBox : html`<div class="end">${saveControl(player)} ${helpBox}</div>`}
-  </div>`;
+    <div class="end">${saveControl(player)} ${dropDown('Help', help(player))}</div>`;
 }
 
 function menu(player: Player) {
   const { opened, chosen, program } = player;
   const { worlds, challenges } = player.options.menu;
-  const options = (items: readonly { readonly test: string; readonly title: string }[]) =>
-    items.map(({ test, title }) => html`<option value=${test} .selected=${live(test === chosen)}>${title}</option>`);
+  const option = (item: string, title: string) =>
+    html`<option value=${item} .selected=${live(item === chosen)}>${title}</option>`;
+  const challengeOptions = challenges.map(({ id, title }) => option(id, title));
   const whose = program === undefined || program.label === 'handed in' ? 'Your program' : `Program: ${program.label}`;
   return html`<select aria-label="World or challenge" @change=${(event: Event) => player.start(inputOf(event).value)}>
-    ${options(opened ? [{ test: OPENED_RUN, title: `The run of ${opened.run.test}` }] : [])}
-    <optgroup label=${whose}>${options(worlds)}</optgroup>
-    ${challenges.length === 0 ? nothing : html`<optgroup label="Challenges">${options(challenges)}</optgroup>`}
+    ${opened ? option(OPENED_RUN, `The run of ${opened.run.test}`) : nothing}
+    <optgroup label=${whose}>${worlds.map(({ test, title }) => option(test, title))}</optgroup>
+    ${challenges.length === 0 ? nothing : html`<optgroup label="Challenges">${challengeOptions}</optgroup>`}
   </select>`;
 }
 
-function help({ challenge, frame }: Player) {
-  const rules = challenge ? [] : (frame?.rules ?? []);
+function help({ frame }: Player) {
+  const rules = frame?.rules ?? [];
   return html`<p>The dots are messages, and the arc around a node is a timer running down. Select a node or a message
       to do something to it. Choose an event to rewind to it.</p>
     <dl>

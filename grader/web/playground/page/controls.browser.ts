@@ -54,7 +54,7 @@ export function nodeControls(player: Player, frame: Frame, it: FrameNode) {
     ${row('Request', requests)} ${row('Fire', timers)} ${row('Output', outputs)}
     <div class="more">
       ${peers.length === 0 ? nothing : linkControls(player, frame, node, peers)}
-      ${player.challenge ? nothing : customRequest(player, it)}
+      ${customRequest(player, it)}
     </div>`;
 }
 

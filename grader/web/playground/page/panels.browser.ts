@@ -16,9 +16,8 @@ const PICTURE_SCALE_MIN = 0.7;
 const tab = (label: string, isChosen: boolean, choose: () => void) =>
   html`<button type="button" class="switch" aria-pressed=${isChosen} @click=${choose}>${label}</button>`;
 
-/** A challenge has no program, and so no fields. */
 export function statePanel(player: Player, frame: Frame, node: FrameNode | undefined) {
-  if (player.challenge || node === undefined) return html`<div class="state">${picture(frame)}</div>`;
+  if (node === undefined) return html`<div class="state">${picture(frame)}</div>`;
   const showsFields = player.stateTab === 'fields';
   return html`<div class="state">
     <div class="heading">
@@ -51,12 +50,8 @@ function fields({ expanded }: Player, { isUp, fields }: FrameNode) {
   return html`<div class="inspector" tabindex="0" role="group" aria-label="Fields">${tree}</div>`;
 }
 
-/** In a challenge the user delivers every message, so it shows both lists at once. */
-export function listPanels(player: Player, frame: Frame) {
+export function listPanel(player: Player, frame: Frame) {
   const inFlight = `In flight (${frame.messageCount})`;
-  if (player.challenge)
-    return html`<div class="list"><h2 class="heading">${inFlight}</h2>${messageList(player, frame)}</div>
-      <div class="list"><h2 class="heading">Events</h2>${eventList(player, frame)}</div>`;
   const showsEvents = player.listTab === 'events';
   return html`<div class="list">
     <div class="heading">

@@ -16,8 +16,6 @@ export interface PlaygroundOptions {
   readonly code: () => Promise<string>;
   /** The result of `graphFile`. */
   readonly graphOf: (challenge: string) => Promise<Blob>;
-  /** For a chapter: only this challenge, with no menu and no saving. It needs no program. */
-  readonly challenge?: string | undefined;
   /** Whether the user has the course on disk. If not, no advice mentions commands or files. */
   readonly hasFiles: boolean;
   /** Shares the run together with the program. It takes the place of saving the run alone. */
@@ -42,7 +40,7 @@ const GAP_MAX = 100;
 export class Player {
   readonly options: PlaygroundOptions;
   program: PageProgram | undefined;
-  /** The menu's current item. Undefined until the playground is started. */
+  /** The menu's current item: a world's test, or a challenge's id. Undefined until the playground is started. */
   chosen: string | undefined;
   /** The latest counterexample or saved run, and the event or the position to show first. */
   opened: { readonly run: PlayedRun; readonly at: number | RunPosition | undefined } | undefined;
@@ -71,7 +69,6 @@ export class Player {
   private readonly simulator: Simulator;
   private readonly redraw: () => void;
   private noticeText = '';
-  private graph: Blob | undefined;
   /** Where the user has taken the run. A broken program may not get that far, but the next one should. */
   private wanted: Moment | undefined;
   private queue: Promise<unknown> = Promise.resolve();
@@ -101,20 +98,25 @@ export class Player {
 
   get isClockRunning(): boolean {
     const { frame } = this;
+    if (this.challenge !== undefined) return false;
     return this.isPlaying && frame !== undefined && frame.ending === undefined && !frame.isIdle;
   }
 
+  /** While a challenge is chosen, its own view takes the place of the run. */
   get challenge() {
-    return this.options.menu.challenges.find(({ test }) => test === this.run.test);
+    return this.options.menu.challenges.find(({ id }) => id === this.chosen);
   }
 
   /** Starts an item of the menu afresh. */
   start(item: string, seed = 1): void {
+    this.chosen = item;
+    if (this.challenge !== undefined) {
+      this.redraw();
+      return;
+    }
     const opened = item === OPENED_RUN ? this.opened : undefined;
     const run = opened?.run ?? { test: item, seed, actions: [] };
-    const isChallenge = this.options.menu.challenges.some(({ test }) => test === run.test);
-    this.chosen = item;
-    this.isWaitingForProgram = !isChallenge && this.program === undefined;
+    this.isWaitingForProgram = this.program === undefined;
     this.opening++;
     void this.enqueue(async () => {
       this.run = run;
@@ -122,16 +124,14 @@ export class Player {
       this.message = undefined;
       this.error = '';
       this.legend.clear();
-      // Few events are idle when the user makes every move.
-      this.filter = { text: '', node: '', showsIdle: isChallenge };
+      this.filter = { text: '', node: '', showsIdle: false };
       this.wanted = opened ? undefined : START;
-      if (!isChallenge && this.program === undefined) {
+      if (this.program === undefined) {
         this.frame = undefined;
         this.notice = 'Waiting for the program …';
         return;
       }
-      this.say(isChallenge ? 'Loading the challenge …' : this.frame ? '' : 'Starting …');
-      this.graph = this.challenge && (await this.options.graphOf(this.challenge.id));
+      this.say(this.frame ? '' : 'Starting …');
       if (typeof opened?.at === 'object') await this.reopenAt(opened.at);
       else await this.reopen(this.wanted, opened?.at);
       const { frame } = this;
@@ -241,9 +241,7 @@ export class Player {
 
   save(): Promise<Saved | undefined> {
     const { id: lab, suiteHash } = this.options.lab;
-    const { challenge } = this;
-    const { label = '', sourceHash = '' } = this.program ?? {};
-    const program = challenge ? (challenge.variant ? `variant ${challenge.variant}` : 'solution') : label;
+    const { label: program = '', sourceHash = '' } = this.program ?? {};
     return this.command({ kind: 'save', origin: { lab, suiteHash, sourceHash, program } });
   }
 
@@ -274,11 +272,11 @@ export class Player {
       this.show(result.frame);
       if (command.kind === 'save' || command.kind === 'look') return result.saved;
       const { at, taken, actions, refusal, ending } = result.frame;
-      const isFlowing = command.kind === 'play' && refusal === undefined && ending === undefined;
+      const isFlowing = command.kind === 'play' && ending === undefined;
       this.now = isFlowing ? Math.max(at, this.now) : at;
       if (command.kind === 'act') this.run = { ...this.run, actions };
       this.wanted = { at, taken };
-      if (refusal !== undefined || command.kind !== 'play') this.notice = refusal ?? '';
+      if (command.kind !== 'play') this.notice = refusal ?? '';
       if (refusal !== undefined) this.isPlaying = false;
       return undefined;
     });
@@ -290,7 +288,7 @@ export class Player {
   }
 
   private async reopen(moment: Moment | undefined, event?: number): Promise<void> {
-    const program = this.graph ?? this.program?.built;
+    const program = this.program?.built;
     if (program === undefined) return;
     // A file's `stop` only says where to open the run. Once the user has moved on, it must not end the run.
     const run = moment ? { ...this.run, actions: this.run.actions.filter(({ kind }) => kind !== 'stop') } : this.run;

@@ -1,8 +1,10 @@
-/** The playground as a component: it fills an element of a lab's page, of a chapter, or of a page of its own. */
-import { render } from 'lit-html';
+/** The playground as a component: it fills an element of a lab's page, or of a page of its own. */
+import { html, render } from 'lit-html';
 import type { PlayedRun, RunPosition } from '../frame.ts';
 import type { Size } from '../geometry.ts';
 import type { PageProgram } from '../inputs.ts';
+import { toolbar } from './bars.browser.ts';
+import { ChallengeBoxes } from './challenges.browser.ts';
 import { Player, type PlaygroundOptions } from './player.browser.ts';
 import { listenForShortcuts } from './shortcuts.browser.ts';
 import { contentOf } from './stage.browser.ts';
@@ -12,6 +14,7 @@ export type { PlaygroundOptions };
 export class PlaygroundView {
   private readonly root = document.createElement('div');
   private readonly player: Player;
+  private readonly challenges: ChallengeBoxes;
   private isVisible = true;
   private isFrameRequested = false;
   /** When the last animation frame was drawn. Undefined if the clock was not running then. */
@@ -28,6 +31,7 @@ export class PlaygroundView {
   /** Runs nothing yet. The playground is as high as `element`, which therefore needs a height. */
   constructor(element: HTMLElement, options: PlaygroundOptions) {
     this.player = new Player(options, () => this.requestFrame());
+    this.challenges = new ChallengeBoxes(options);
     this.root.className = 'playground';
     this.root.tabIndex = -1; // a click anywhere in it gives it the shortcuts
     element.append(this.root);
@@ -41,13 +45,9 @@ export class PlaygroundView {
 
   /** Opens a challenge, or the first world for a part. A world waits for `setProgram`. */
   start({ part, challenge }: { readonly part?: string | undefined; readonly challenge?: string | undefined } = {}) {
-    const { options } = this.player;
-    const { worlds, challenges } = options.menu;
-    const first =
-      challenges.find(({ id }) => id === (options.challenge ?? challenge)) ??
-      worlds.find(({ parts }) => parts.includes(part ?? '')) ??
-      worlds[0];
-    this.player.start(first?.test ?? '');
+    const { worlds, challenges } = this.player.options.menu;
+    const world = worlds.find(({ parts }) => parts.includes(part ?? '')) ?? worlds[0];
+    this.player.start(challenges.find(({ id }) => id === challenge)?.id ?? world?.test ?? '');
   }
 
   /** Opens a counterexample or a saved run, paused just after an event, or at a position. Default: at its end. */
@@ -82,7 +82,10 @@ export class PlaygroundView {
   }
 
   private update(): void {
-    render(contentOf(this.player, this.size), this.root);
+    const { player } = this;
+    if (player.chosen === undefined) return;
+    const content = player.challenge ? this.challenges.of(player.challenge) : contentOf(player, this.size);
+    render(html`${toolbar(player)}${content}`, this.root);
     this.observe(this.root.querySelector('.drawing'));
   }
 

@@ -1,5 +1,5 @@
 /** Saves the run so far as a download: a replay file, a scenario or a figure. */
-import { html, nothing } from 'lit-html';
+import { html } from 'lit-html';
 import { download } from '../../page/download.browser.ts';
 import { figureSource } from '../figure-source.ts';
 import { scenarioSource } from '../scenario-source.ts';
@@ -17,7 +17,7 @@ export function saveControl(player: Player) {
     'Save',
     html`<dl>
       ${item('Replay', 'replay', 'a file that opens this run again')}
-      ${player.challenge ? nothing : item('Scenario', 'scenario', 'a test that repeats your actions')}
+      ${item('Scenario', 'scenario', 'a test that repeats your actions')}
       ${item('Figure', 'figure', 'a diagram for lecture notes')}
     </dl>`,
   );
@@ -31,7 +31,7 @@ async function save(player: Player, form: Form): Promise<void> {
   const lab = player.options.lab.id;
   const run = { ...player.run, actions: saved.actions };
   const name = `${lab.slice(0, 2)}-${run.test}`;
-  const variant = player.challenge ? player.challenge.variant : /^variant (.+)/.exec(player.program?.label ?? '')?.[1];
+  const variant = /^variant (.+)/.exec(player.program?.label ?? '')?.[1];
   const breaks = frame.ending?.kind === 'failed' ? frame.ending.counterexample.property : null;
   const forms: { readonly [F in Form]: readonly [file: string, content: BlobPart, next: string] } = {
     replay: [`${name}.lockstep`, saved.transcript, 'Pass its path to npx lockstep replay, or to npx lockstep play.'],

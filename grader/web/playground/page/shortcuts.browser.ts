@@ -1,4 +1,4 @@
-/** The keyboard shortcuts. A page may have several playgrounds, and other uses for the same keys. */
+/** The keyboard shortcuts. A page may have other uses for the same keys. */
 import { type Player, speeds } from './player.browser.ts';
 
 interface View {
@@ -8,11 +8,11 @@ interface View {
 }
 
 export function listenForShortcuts(root: HTMLElement, player: Player, { isVisible, update }: View): void {
-  const isInChapter = player.options.challenge !== undefined;
   addEventListener('keydown', (event) => {
     const { target } = event;
-    if (!isVisible() || !(target instanceof HTMLElement || target instanceof SVGElement)) return;
-    const isMine = root.contains(target) || (!isInChapter && surrounds(target, root));
+    if (!isVisible() || player.challenge !== undefined) return;
+    if (!(target instanceof HTMLElement || target instanceof SVGElement)) return;
+    const isMine = root.contains(target) || surrounds(target, root);
     if (!isMine || isForControl(event, target)) return;
     update(); // the previous key may have selected another node, which has other buttons
     if (runShortcut(event, root, player)) event.preventDefault();

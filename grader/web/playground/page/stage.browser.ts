@@ -3,21 +3,20 @@ import { html, nothing } from 'lit-html';
 import { guard } from 'lit-html/directives/guard.js';
 import type { Frame } from '../frame.ts';
 import type { Size } from '../geometry.ts';
-import { timeline, toolbar } from './bars.browser.ts';
+import { timeline } from './bars.browser.ts';
 import { clusterDrawing } from './cluster.browser.ts';
 import { messageControls, nodeControls } from './controls.browser.ts';
-import { listPanels, statePanel } from './panels.browser.ts';
+import { listPanel, statePanel } from './panels.browser.ts';
 import type { Player } from './player.browser.ts';
-import { task, verdict } from './verdict.browser.ts';
+import { verdict } from './verdict.browser.ts';
 import { button, chip } from './widgets.browser.ts';
 
-/** `size`: that of the element `.drawing`, once it is known. */
+/** All that is below the toolbar. `size`: that of the element `.drawing`, once it is known. */
 export function contentOf(player: Player, size: Size | undefined) {
-  const { frame, notice, chosen } = player;
-  if (chosen === undefined) return nothing;
+  const { frame, notice } = player;
   if (frame === undefined)
-    return html`${toolbar(player)}<div class="waiting">${verdict(player, frame)}<p role="status">${notice}</p></div>`;
-  return html`${toolbar(player)}${stage(player, frame, size)}${timeline(player, frame)}`;
+    return html`<div class="waiting">${verdict(player, frame)}<p role="status">${notice}</p></div>`;
+  return html`${stage(player, frame, size)}${timeline(player, frame)}`;
 }
 
 function stage(player: Player, frame: Frame, size: Size | undefined) {
@@ -29,9 +28,8 @@ function stage(player: Player, frame: Frame, size: Size | undefined) {
   const inputs = [frame, selected, player.isClockRunning, player.stateTab, player.listTab];
   const controls = () =>
     message ? messageControls(player, frame, message) : node && nodeControls(player, frame, node);
-  const panels = () => html`${statePanel(player, frame, node)}${listPanels(player, frame)}`;
+  const panels = () => html`${statePanel(player, frame, node)}${listPanel(player, frame)}`;
   return html`<div class="stage" aria-busy=${player.isOpening}>
-    ${task(player, frame)}
     <div class="scene">
       <div class="drawing">${clusterDrawing(frame, player.now, { selected, select }, size)}</div>
       <p class="legend">${[...player.legend].map(([type, mark]) => html`<span>${chip(mark)} ${type}</span>`)}</p>

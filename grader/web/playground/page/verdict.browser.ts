@@ -1,4 +1,4 @@
-/** What the page has to say: a challenge's task, why the run has ended, and what is wrong with the program. */
+/** What the page has to say: why the run has ended, and what is wrong with the program. */
 import { html, nothing } from 'lit-html';
 import { explanationOf } from '../../../views/reports/explanation.ts';
 import type { Ending, Frame } from '../frame.ts';
@@ -8,10 +8,9 @@ import { problemList, withLinks } from './sources.browser.ts';
 import { button } from './widgets.browser.ts';
 
 export function verdict(player: Player, frame: Frame | undefined) {
-  const { challenge, error, program } = player;
+  const { error, program } = player;
   const ending = frame?.ending;
-  const hasProblems = challenge === undefined && program !== undefined && program.problems.length > 0;
-  const isWon = challenge !== undefined && ending?.kind === 'failed';
+  const hasProblems = program !== undefined && program.problems.length > 0;
   // A file with problems is left out of the program, so its class is missing. Saying so would only confuse.
   const isFollowOn = hasProblems && ending?.kind === 'failed' && frame?.at === 0;
   return html`<div class="verdict" role="alert">
@@ -19,13 +18,7 @@ export function verdict(player: Player, frame: Frame | undefined) {
       ${frame?.outsideModel.length ? outsideModel(frame) : nothing}
       ${error === '' ? nothing : html`<p class="card failed">${error}</p>`}
       ${hasProblems ? problemList(player, program.problems) : nothing}
-      ${
-        isWon
-          ? html`<div class="card won"><h2>You did it</h2><p>${ending.counterexample.because}</p><p>${challenge.moral}</p></div>`
-          : ending && !isFollowOn
-            ? ended(player, ending)
-            : nothing
-      }
+      ${ending && !isFollowOn ? ended(player, ending) : nothing}
     </div>`;
 }
 
@@ -33,13 +26,6 @@ function outsideModel(frame: Frame) {
   const assumptions = new Intl.ListFormat('en-GB').format(frame.outsideModel.map(assumptionOf));
   return html`<p class="card warning"><b>This world assumes that ${assumptions}.</b>
     From here on, even a correct program may get stuck or fail. Rewind to take that back.</p>`;
-}
-
-/** A challenge's task, until it is won. */
-export function task({ challenge }: Player, { ending }: Frame) {
-  if (challenge === undefined || ending?.kind === 'failed') return nothing;
-  return html`<div class="card task"><h2>Challenge: ${challenge.title}.</h2> <p>${challenge.task}</p>
-    <details><summary>Hint</summary><p>${challenge.hint}</p></details></div>`;
 }
 
 function scripted(player: Player, { ending }: Frame) {

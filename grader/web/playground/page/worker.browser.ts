@@ -33,7 +33,7 @@ export function serveLab(definitions: LabDefinitions): void {
   const lab = new PlaygroundLab(definitions, loadSealed);
   addEventListener('message', async ({ data, ports }: MessageEvent<Order | PositionOrder>) => {
     if ('challenge' in data) ports[0]?.postMessage(await positionFor(lab, data).catch(failure));
-    else await sendFrame(lab, data).catch((error) => reply(failure(error)));
+    else sendFrame(lab, data);
   });
   reply({ kind: 'working' }); // the script has loaded
 }
@@ -46,17 +46,20 @@ async function positionFor(lab: PlaygroundLab, { challenge, graph, moves }: Posi
   return { kind: 'done', position: game.position(moves) };
 }
 
-async function sendFrame(lab: PlaygroundLab, { command, filter }: Order): Promise<void> {
-  const saved = await execute(lab, command);
-  reply({ kind: 'done', frame: session.frame(filter), saved });
+function sendFrame(lab: PlaygroundLab, { command, filter }: Order): void {
+  try {
+    const saved = execute(lab, command);
+    reply({ kind: 'done', frame: session.frame(filter), saved });
+  } catch (error) {
+    reply(failure(error));
+  }
 }
 
-async function execute(lab: PlaygroundLab, command: Command): Promise<Saved | undefined> {
+function execute(lab: PlaygroundLab, command: Command): Saved | undefined {
   switch (command.kind) {
     case 'open': {
       const { run, program, moment, event } = command;
-      const runnable = program instanceof Blob ? await graphIn(program) : program;
-      session = lab.open(run, runnable, { isTraced: true, onProgress });
+      session = lab.open(run, program, { isTraced: true, onProgress });
       if (moment === undefined) session.finish();
       else session.reach(moment);
       if (event !== undefined) session.rewindTo(event);
