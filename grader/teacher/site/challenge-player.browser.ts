@@ -114,7 +114,9 @@ class Player {
   private toggleSolution(): void {
     this.showsSolution = !this.showsSolution;
     this.update();
-    this.root.querySelector<HTMLElement>('.received button')?.focus();
+    // On a phone, this also scrolls to Next move.
+    const button = this.showsSolution ? 'button.primary' : '.received button';
+    this.root.querySelector<HTMLElement>(button)?.focus();
   }
 
   private async share(link: string): Promise<void> {

@@ -268,12 +268,13 @@ test('every page but the slides has a content security policy', async () => {
 describe('a challenge', () => {
   const title = 'Get two values chosen';
 
-  test('shows its command in a site where nothing runs, and only its title and task on a slide', async () => {
+  test('shows its command in a site where nothing runs, and only its statement on a slide', async () => {
     const built = await build(withChallenge());
     const command = 'npx lockstep play 04 --challenge two-values';
-    const has = (html: string) => [title, 'With one crash', command, 'Try it'].map((it) => html.includes(it));
-    expect(has(page(built))).toEqual([true, true, true, false]);
-    expect(has(page(built, '11-heartbeats/slides.html'))).toEqual([true, true, false, false]);
+    const has = (html: string) =>
+      [title, 'Get x and y', 'p1 wants x', command, 'Try it'].map((it) => html.includes(it));
+    expect(has(page(built))).toEqual([true, true, true, true, false]);
+    expect(has(page(built, '11-heartbeats/slides.html'))).toEqual([true, true, true, false, false]);
     expect([...built.files.keys()].filter((path) => path.startsWith('assets/labs/'))).toEqual([]);
     expect(page(built, 'index.html')).not.toContain('class="animation"');
   });
