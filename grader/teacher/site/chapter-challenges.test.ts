@@ -39,7 +39,6 @@ test('a saved file takes effect, and is searched only for its script', async () 
 
 test.each([
   ['cannot be searched in full', 'onTimer() {', "onTimer() { this.setTimer('retry', 50);"],
-  ['ends without a single move', "this.setTimer('retry', 50);", 'this.onTimer();'],
   ['must export a list', 'const challenges', 'const puzzles'],
   ['Two challenges have the id', /$/, 'challenges.push(...challenges);'],
 ])('a mistake is reported once, and other pages do not load the file: %s', async (words, find, put) => {

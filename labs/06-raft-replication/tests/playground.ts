@@ -7,6 +7,7 @@ import {
   type Playground,
   type PlaygroundWorld,
   type RequestButton,
+  timersUpTo,
   typed,
 } from '#course';
 import * as raft from './rules/index.ts';
@@ -131,7 +132,7 @@ const worlds: PlaygroundWorld[] = [
   },
 ];
 
-// ── The challenge: Figure 8 with three servers ──────────────────────────────────────────────────────────────────────
+// ── A challenge: Figure 8 with three servers ────────────────────────────────────────────────────────────────────────
 
 const loseAnEntry: Challenge = {
   id: 'lose-an-entry',
@@ -164,9 +165,48 @@ const loseAnEntry: Challenge = {
   prunes: [elections({ s1: 5, s3: 5 })],
 };
 
+// ── A bug of a real system, planted in this lab's solution ──────────────────────────────────────────────────────────
+
+const commitByReading: Challenge = {
+  id: 'commit-by-reading',
+  title: 'Lose a write by reading',
+  objective: 'Get Ann’s write committed, and have a leader elected that does not have it.',
+  task:
+    'A Raft leader may commit an entry only when a majority has it. But as in jgroups-raft 1.1.4, a read makes this ' +
+    'leader commit its whole log. s1 leads term 1, and its link to s3 is cut. Ann wants to write, and then Bob to read.',
+  hints: [
+    'Watch s1’s commitIndex as the two requests arrive.',
+    'Send s1 both requests, but deliver none of its new messages. Then let s3 elect s2.',
+  ],
+  limits: 'one more timeout, at s2',
+  moral:
+    'Only s1 had the write when it told Ann that it was done. s2 and s3 are a majority, and neither has heard of ' +
+    'it, so their leader will overwrite it.',
+  fix:
+    'A read must commit nothing. It notes the commit index, confirms with a majority that the server still leads, ' +
+    'and is answered once that index has been applied.',
+  difficulty: 3,
+  shipped: { system: 'jgroups-raft', version: '1.1.4' },
+  variant: 'read-commits-the-log',
+  protocol: raft.protocol,
+  goal: raft.leaderCompleteness,
+  nodes: servers([[], [], []]),
+  network: 'multiset',
+  partition: [['s1'], ['s3']],
+  opening: [
+    'fire s1 election',
+    'deliver s1 s2 requestVote',
+    'deliver s2 s1 voteReply',
+    'deliver s1 s2 appendEntries',
+    'deliver s2 s1 appendReply',
+  ],
+  requests: toLeader(raft.put('ann', 1, 'a'), raft.read('bob', 1)),
+  prunes: [timersUpTo({ s1: 1, s2: 1 })],
+};
+
 export const playground: Playground = {
   worlds,
-  challenges: [loseAnEntry],
+  challenges: [loseAnEntry, commitByReading],
   example: {
     world: 'five-servers',
     actions: [

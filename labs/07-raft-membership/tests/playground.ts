@@ -1,5 +1,5 @@
 /** What `lockstep play 07` offers. */
-import type { AnyProperty, Challenge, Playground, PlaygroundWorld, RequestButton } from '#course';
+import { type AnyProperty, type Challenge, type Playground, type PlaygroundWorld, type RequestButton, timersUpTo } from '#course';
 import { elections, pace, putX, timesOf } from '../../06-raft-replication/tests/playground.ts';
 import * as raft from './rules/index.ts';
 
@@ -109,7 +109,7 @@ const worlds: PlaygroundWorld[] = [
   },
 ];
 
-// ── The challenge: the flaw that Ongaro announced in 2015 ───────────────────────────────────────────────────────────
+// ── A challenge: the flaw that Ongaro announced in 2015 ─────────────────────────────────────────────────────────────
 
 const splitTheCluster: Challenge = {
   id: 'split-the-cluster',
@@ -145,9 +145,81 @@ const splitTheCluster: Challenge = {
   prunes: [elections({ s1: 3, s2: 2 })],
 };
 
+// ── Bugs of real systems, planted in this lab's solution ────────────────────────────────────────────────────────────
+
+const smallQuorum: Challenge = {
+  id: 'small-quorum',
+  title: 'Outvote a small quorum',
+  objective: 'Get an entry committed, and have a later term’s leader elected without it.',
+  task:
+    'Like MicroRaft 0.9, this Raft commits an entry once two of four voters have it. An election still needs a ' +
+    'majority, so this is safe while the voters never change. But s1, an earlier leader, appended the removal of s2 ' +
+    'and sent it to nobody. Each server counts by the latest configuration in its own log. s1 can now reach only s4.',
+  hints: [
+    'How many votes does s1 need in its own configuration, and who can give them?',
+    'A new leader appends a no-op. s2 needs the votes of both s3 and s4, but only one of them to commit that entry.',
+    'Elect s2, and commit its no-op with s3 alone. Then fire s1’s election timer, and let s4 vote for it.',
+  ],
+  limits: 'one election by s1 and one by s2',
+  moral:
+    's2 and s3 are two of four voters, and s1 and s4 are two of three. The two groups share no server, so nobody ' +
+    'who voted for s1 had the committed entry.',
+  fix:
+    'Commit only with a majority, three of four. Majorities of two configurations that differ by one server always ' +
+    'overlap. Using majorities only during a change is not enough, because s2 did not know that there was one.',
+  difficulty: 4,
+  shipped: { system: 'MicroRaft', version: '0.9' },
+  variant: 'half-commits',
+  protocol: raft.protocol,
+  goal: raft.quorumsOverlap,
+  nodes: splitTheCluster.nodes,
+  network: 'set',
+  partition: [['s1'], ['s2', 's3']],
+  prunes: [elections({ s1: 3, s2: 2 })],
+};
+
+const growing = { log: [raft.change(1, 's1 s2 s3 + s1 s2 s3 s4 s5')] };
+
+const splitWhileGrowing: Challenge = {
+  id: 'split-while-growing',
+  title: 'Split a cluster while it grows',
+  objective: 'Get an entry committed, and have a later term’s leader elected without it.',
+  task:
+    's4 and s5 are joining s1, s2 and s3. Only s1, s4 and s5 have the joint configuration, in which each decision ' +
+    'needs two of the old three voters and three of the new five. As in Apache Ratis 3.3.0, a leader that is elected ' +
+    'under a joint configuration moves straight to the new one. s3 can reach only s2.',
+  hints: [
+    'Each server counts by the latest configuration in its own log. Which one do s2 and s3 have?',
+    's1 needs s2’s vote to win. Once it has won, does it need s2 to commit anything?',
+    'Elect s1 with s2 and s4, and commit its new entry with s4 and s5 alone. Then let s2 elect s3.',
+  ],
+  limits: 'one timeout at s1 and one at s3',
+  moral:
+    's2 voted for s1, but a vote copies no entries, so s2 and s3 never heard of the change. They are a majority of ' +
+    'the old three, while s1, s4 and s5 are a majority of the new five. Each group can now decide without the other.',
+  fix:
+    'Commit an inherited joint configuration before appending the new one. Then a majority of the old voters has ' +
+    'it, and they refuse any candidate that still counts by the old configuration.',
+  difficulty: 5,
+  shipped: { system: 'Apache Ratis', version: '3.3.0' },
+  variant: 'inherited-joint-ends-at-once',
+  protocol: raft.protocol,
+  goal: raft.quorumsOverlap,
+  nodes: machines('s1 s2 s3 s4 s5', raft.configuration('s1 s2 s3', 's4 s5'), {
+    all: { term: 1 },
+    s1: growing,
+    s3: { term: 2 },
+    s4: growing,
+    s5: growing,
+  }),
+  network: 'multiset',
+  partition: [['s1', 's4', 's5'], ['s3']],
+  prunes: [timersUpTo({ s1: 1, s3: 1 })],
+};
+
 export const playground: Playground = {
   worlds,
-  challenges: [splitTheCluster],
+  challenges: [splitTheCluster, smallQuorum, splitWhileGrowing],
   example: {
     world: 'growing',
     actions: [],

@@ -1,0 +1,166 @@
+import { describe, expect, test } from 'vitest';
+import type { NodeId } from '#contract';
+import { Node } from '#figure';
+import { type Challenge, property, timersUpTo, Violation } from '#course';
+import { definitionsOf } from '../../../teacher/site/figures/challenge.ts';
+import { ownProgram } from '../../../teacher/site/figures/own-program.ts';
+import { PlaygroundLab } from '../lab.ts';
+import type { Game } from './game.ts';
+
+type Message = { type: 'add'; amount: number } | { type: 'think' };
+
+/** It sends several messages of one type at once, equal ones, and one to itself. */
+class Client extends Node<Message> {
+  override onRequest(): void {
+    this.send(this.self, { type: 'think' });
+  }
+  override onMessage(): void {
+    for (const amount of [2, 1, 1]) this.send('s1', { type: 'add', amount });
+    this.setTimer('soon', 10);
+    this.setTimer('later', 20);
+  }
+  override onTimer(name: string): void {
+    this.send('s1', { type: 'add', amount: name === 'soon' ? 1 : 3 });
+  }
+}
+
+class Server extends Node<Message> {
+  private total = 0;
+  override onStart(): void {
+    this.total = 2 * Number(this.storage.get('total') ?? 0);
+  }
+  override onMessage(_from: NodeId, message: Message): void {
+    if (message.type !== 'add' || this.total > 7) return;
+    this.total += message.amount;
+    this.storage.set('total', this.total);
+    this.output(this.total);
+  }
+}
+
+const totalIsNever = (total: number) =>
+  property<null>({
+    id: 'never',
+    class: 'safety',
+    rule: `The total is never ${total}.`,
+    source: '',
+    cause: '',
+    lecture: '',
+    kind: 'always',
+    goal: '',
+    exercised: () => true,
+    initial: () => null,
+    on: { output: (_, { value, ref }) => (value === total ? new Violation('It is now.', ref, ref) : null) },
+  });
+
+function search(changes: Partial<Challenge> = {}, client = Client) {
+  const roles = { client, server: Server };
+  const texts = { title: '', objective: '', task: '', hints: [], moral: '', fix: '', difficulty: 1 } as const;
+  const challenge = {
+    ...texts,
+    id: 'sum',
+    roles,
+    nodes: [
+      { id: 'c1', role: 'client' },
+      { id: 's1', role: 'server' },
+    ],
+    network: 'multiset' as const,
+    requests: [{ at: 0, node: 'c1', request: { type: 'go' } }],
+    prunes: [timersUpTo({ c1: 1 })],
+    limits: 'one timeout',
+    goal: totalIsNever(5),
+    ...changes,
+  };
+  const lab = new PlaygroundLab(definitionsOf('sums', [challenge]));
+  const { graph, answer } = lab.graphOf('sum', ownProgram(roles).live);
+  const newGame = () => lab.game('sum', JSON.parse(JSON.stringify(graph)));
+  return { answer, game: newGame(), newGame };
+}
+
+/** Tries every sequence of the moves that the page offers. */
+function canWinWithin(game: Game, movesMax: number, moves: readonly string[] = []): boolean {
+  const { violation, options } = game.position(moves);
+  if (violation !== undefined) return true;
+  if (moves.length === movesMax) return false;
+  return options.some(({ move, refusal }) => refusal === undefined && canWinWithin(game, movesMax, [...moves, move]));
+}
+
+const sent = ['request c1', 'deliver c1 c1 think'];
+
+describe.each(['set', 'multiset', 'fifo'] as const)('on a %s network', (network) => {
+  describe.each<[string, Partial<Challenge>]>([
+    ['crashes', { crashes: { most: 1 } }],
+    ['ordered timers and an opening', { timers: 'ordered', opening: sent }],
+  ])('with %s', (_, changes) => {
+    const { game, answer, newGame } = search({ network, ...changes });
+
+    test('the fewest moves are enough, and one less is not', () => {
+      const { fewestMoves } = game.position([]);
+      expect(game.judge(answer)).toEqual({ made: fewestMoves, isWon: true });
+      expect(canWinWithin(game, fewestMoves - 1)).toBe(false);
+    });
+
+    test('the page, the judgement and the simulator agree, whatever was played before', () => {
+      for (let seed = 1; seed <= 40; seed++) {
+        const { moves, isWon } = game.playAtRandom(seed, seed % 12, { duplicates: true });
+        const position = game.position(moves);
+        expect(newGame().position(moves)).toEqual(position);
+        expect(game.counterexample(moves) !== null).toBe(isWon);
+        expect(new Set(position.log.map(({ move }) => move)).size).toBe(moves.length + 1);
+        expect(new Set(position.options.map(({ move }) => move)).size).toBe(position.options.length);
+        for (const { move, refusal } of position.options) expect(game.judge([...moves, move]).refusal).toBe(refusal);
+      }
+    });
+  });
+});
+
+test.each<[string, Partial<Challenge>, string[]]>([
+  ['which allows one timeout', {}, [...sent, 'fire c1 soon', 'fire c1 later']],
+  ['is due first', { timers: 'ordered' }, [...sent, 'fire c1 later']],
+  ['arrive in order', { network: 'fifo' }, [...sent, 'deliver c1 s1 add 2']],
+  ['message to itself', { crashes: { most: 1 } }, ['request c1', 'crash s1']],
+  ['s1 is down', { crashes: { most: 1 } }, [...sent, 'crash s1', 'deliver c1 s1 add']],
+  ['no such move', { crashes: { most: 1 } }, ['crash s1', 'crash c1']],
+  ['no such move', { crashes: { most: 1, nodes: ['s1'] } }, ['crash c1']],
+  ['no such move', {}, [...sent, 'request c1']],
+  ['no such move', {}, [...sent, 'deliver c1 s1 add 2', 'deliver c1 s1 add 2']],
+])('the last move is refused: %s (%#)', (words, changes, moves) => {
+  const refusal = expect.stringContaining(words);
+  expect(search(changes).game.judge(moves)).toEqual({ made: moves.length - 1, isWon: false, refusal });
+});
+
+test('moves after a win are ignored', () => {
+  const { game, answer } = search();
+  expect(game.position([...answer, 'anything'])).toMatchObject({ moves: answer, refusal: undefined, options: [] });
+});
+
+test('a message counts as delivered until it is sent again', () => {
+  const { game } = search({ network: 'set', opening: sent });
+  const add = 'deliver c1 s1 add';
+  const after = (...moves: string[]) => game.position(moves).options.find(({ move }) => move === add)?.message;
+  expect([after(), after(add), after(add, 'fire c1 soon')].map((it) => it?.wasDelivered)).toEqual([false, true, false]);
+});
+
+test.each<[string, Partial<Challenge>]>([
+  ['cannot be won', { goal: totalIsNever(100) }],
+  ['cannot be won', { partition: [['c1'], ['s1']] }],
+  ['is not possible. These are: request c1.', { opening: ['crash s1'] }],
+  ['already wins', { goal: totalIsNever(1), opening: [...sent, 'deliver c1 s1 add'] }],
+  ['must win with its last move', { tutorial: [{ move: 'request c1', text: '' }] }],
+])("an author's mistake is reported: %s (%#)", (words, changes) => {
+  expect(() => search(changes)).toThrow(words);
+});
+
+test('a program must neither throw nor lose at once', () => {
+  class Throwing extends Client {
+    override onTimer(): void {
+      throw new Error('no');
+    }
+  }
+  class Losing extends Client {
+    override onStart(): void {
+      this.output(5);
+    }
+  }
+  expect(() => search({}, Throwing)).toThrow('has a program that fails');
+  expect(() => search({}, Losing)).toThrow('is won without a single move');
+});
