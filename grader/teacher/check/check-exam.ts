@@ -1,5 +1,6 @@
 /** Checks the flaws of a lab's exam: each one can be won, but not by luck, and not with another one's answer. */
 import { CourseError } from '../../grading/course/errors.ts';
+import type { Challenge } from '../../grading/course/playground.ts';
 import { loadPlayground } from '../../grading/loader/load-playground.ts';
 import { hasExam, loadFlaws, type ProvenFlaw } from '../class/exam/flaws.ts';
 import type { LabCheck } from './lab-check.ts';
@@ -20,6 +21,15 @@ export async function checkExam({ manifest, isFull, say }: LabCheck): Promise<vo
     return say(false, error.message);
   }
   const challenges = (await loadPlayground(manifest.id))?.challenges ?? [];
+  checkFlaws(flaws, challenges, { isFull, say });
+}
+
+/** `challenges`: the lab's public ones. */
+export function checkFlaws(
+  flaws: readonly Pick<ProvenFlaw, 'variant' | 'game' | 'answer'>[],
+  challenges: readonly Pick<Challenge, 'id' | 'variant'>[],
+  { isFull, say }: Pick<LabCheck, 'isFull' | 'say'>,
+): void {
   for (const flaw of flaws) {
     const name = `exam flaw ${flaw.variant}`;
     const rate = randomWinRate(flaw, isFull ? GAMES.full : GAMES.usual);

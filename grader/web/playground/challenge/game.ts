@@ -59,7 +59,6 @@ export class Game {
   private readonly program: GraphPlayer;
   private readonly stepper: Stepper;
   private readonly start: Walk;
-  private readonly marks: Marks;
 
   /** `graph`: from `searchChallenge`, for this world. With any other graph, every method may throw. */
   constructor(world: ChallengeWorld, graph: ChallengeGraph, lab: GameLab) {
@@ -68,7 +67,6 @@ export class Game {
     this.lab = lab;
     this.test = modelCheckOf(world);
     this.program = new GraphPlayer(graph);
-    this.marks = new Marks(world.protocol);
     const machine = new Machine(this.test, compileProtocol(world.protocol), this.program, graph.readsClock);
     const boots = boot(machine);
     const [booted] = 'booted' in boots ? boots.booted : [];
@@ -93,6 +91,7 @@ export class Game {
     const delivered = network === 'set' ? deliveredIn(events) : new Set<string>();
     const moveOf = ({ at }: TraceEvent) => Math.max(0, Math.floor(at / STEP_DURATION) - this.start.steps.length);
     const last = made === 0 ? undefined : events.find((it) => moveOf(it) === made);
+    const marks = marksIn(this.world, events);
     return {
       moves: moves.slice(0, made),
       refusal,
@@ -111,7 +110,7 @@ export class Game {
       })),
       log: events.map((event) => ({ move: moveOf(event), text: describeUntimedInFull(event) })),
       lastMove: last && summaryOf(last, events.slice(0, last.n)),
-      options: this.stepper.moves(walk).map((move) => this.optionOf(move, delivered)),
+      options: this.stepper.moves(walk).map((move) => this.optionOf(move, delivered, marks)),
     };
   }
 
@@ -197,7 +196,7 @@ export class Game {
     }
   }
 
-  private optionOf(move: NamedMove, delivered: ReadonlySet<string>): MoveOption {
+  private optionOf(move: NamedMove, delivered: ReadonlySet<string>, marks: Marks): MoveOption {
     const { step, subject, copies } = move;
     const common = { move: move.name, refusal: this.refusalOf(move) };
     switch (step.kind) {
@@ -205,7 +204,7 @@ export class Game {
         const type = typeOf(subject);
         const text = short(subject, TEXT_MAX);
         const wasDelivered = step.from !== step.to && delivered.has(identityOf(step));
-        const message = { from: step.from, text, mark: this.marks.of(type), copies, wasDelivered };
+        const message = { from: step.from, text, mark: marks.of(type), copies, wasDelivered };
         return { ...common, kind: 'deliver', node: step.to, label: type, message };
       }
       case 'timer':
@@ -233,6 +232,14 @@ function deliveredIn(events: readonly TraceEvent[]): Set<string> {
       if (effect.kind === 'send') delivered.delete(identity(node, effect.to, effect.message));
   }
   return delivered;
+}
+
+/** Types that the protocol does not declare are marked in the order of their first use, so no move changes a mark. */
+function marksIn({ protocol }: ChallengeWorld, events: readonly TraceEvent[]): Marks {
+  const marks = new Marks(protocol);
+  const effects = events.flatMap((event) => (event.kind === 'handler' ? event.effects : []));
+  for (const effect of effects) if (effect.kind === 'send') marks.of(typeOf(effect.message));
+  return marks;
 }
 
 function cutsOf({ partition = [[], []] }: ChallengeWorld): Position['cuts'] {
