@@ -121,7 +121,7 @@ export const flaws: Flaw[] = [
     variant: 'new-voters-commit',
     world: 'two-replaced',
     flaw:
-      'Under a joint configuration, a commit should need a majority of the old voters and a majority of the new ones. ' +
+      'Under a joint configuration, a commit should need a majority of the old voters and of the new ones. ' +
       'This leader counts only the new voters.',
     situation:
       `s1, s2 and s3 are the voters, and s4 and s5 are learners. ${settled} The operator will ask s1 to make s1, s4 ` +
