@@ -58,18 +58,19 @@ const oneTransfer = {
 
 const oneCrash = { ...oneTransfer, crashes: { most: 1 }, limits: 'one crash, and timeouts only at c1 and p1' };
 
-const bothVote = ['request c1', 'deliver c1 p1 prepare', 'deliver c1 p2 prepare'];
+const oneVotes = ['request c1', 'deliver c1 p2 prepare'];
+const bothVote = [...oneVotes, 'deliver c1 p1 prepare'];
 
 export const worlds: ChallengeWorld[] = [
   { ...oneTransfer, id: 'one-transfer' },
-  { ...oneTransfer, id: 'both-prepared', opening: bothVote, goal: lab.ac2NoReversal },
+  { ...oneTransfer, id: 'one-prepared', opening: oneVotes, goal: lab.ac2NoReversal },
   { ...oneCrash, id: 'one-crash' },
   { ...oneCrash, id: 'committed', opening: [...bothVote, 'deliver p1 c1 vote', 'deliver p2 c1 vote'] },
   {
     ...oneCrash,
     id: 'two-transactions',
     requests: [...oneTransfer.requests, { at: 1, node: 'c1', request: cash }],
-    opening: ['request c1', 'deliver c1 p2 prepare'],
+    opening: oneVotes,
     prunes: [timeoutsOnlyAt(['c1'])],
     limits: 'one crash, and timeouts only at c1',
     goal: noOverdraft,

@@ -7,6 +7,7 @@ const rent = 'c1 coordinates the transaction “rent”, which moves 60 from ann
 const inquiries = 'When its timer fires, a participant in doubt asks c1 and the other participant for the outcome.';
 const notBegun = `${rent} It begins when you send c1 its request. ${inquiries}`;
 const presumedAbort = 'The protocol is presumed abort, and c1 forgets a commit once both participants acknowledge it.';
+const memory = 'The picture still shows an outcome that a process has forgotten; its status does not.';
 const lazyWrites = 'In this challenge, a lazy record reaches the disk only with that process’s next forced write.';
 
 export const flaws: Flaw[] = [
@@ -26,7 +27,7 @@ export const flaws: Flaw[] = [
     variant: 'forgets-at-first-acknowledgement',
     world: 'one-transfer',
     flaw: 'The coordinator forgets a commit as soon as any participant has acknowledged it.',
-    situation: `${notBegun} The protocol is presumed abort.`,
+    situation: `${notBegun} The protocol is presumed abort. ${memory}`,
     guarantee: agreement,
     cause:
       'c1 forgot the commit after one acknowledgement, while the other participant was still in doubt. When that ' +
@@ -46,9 +47,9 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'last-word-counts',
-    world: 'both-prepared',
+    world: 'one-prepared',
     flaw: 'A participant adopts whichever outcome it heard last, even if it has already decided.',
-    situation: `${rent} Both have voted yes, but neither vote has arrived. ${inquiries} ${presumedAbort}`,
+    situation: `${rent} So far, only p2 has voted. ${inquiries} ${presumedAbort} ${memory}`,
     guarantee: 'A process never reverses its decision.',
     cause:
       'An old inquiry reached c1 after both participants had acknowledged the commit and c1 had forgotten it, so c1 ' +
@@ -58,7 +59,7 @@ export const flaws: Flaw[] = [
     variant: 'commit-record-lazy',
     world: 'one-crash',
     flaw: 'The coordinator writes its commit record lazily: it does not force the record to disk.',
-    situation: `${notBegun} ${presumedAbort} ${lazyWrites}`,
+    situation: `${notBegun} ${presumedAbort} ${lazyWrites} ${memory}`,
     guarantee: agreement,
     cause:
       'c1 announced the commit, and then lost its unforced record in a crash. After the restart it presumed abort ' +
@@ -70,7 +71,7 @@ export const flaws: Flaw[] = [
     flaw:
       'A participant that is asked about a transaction before it has voted aborts it, as it should. But it writes ' +
       'that record lazily: it does not force the record to disk.',
-    situation: `${notBegun} ${lazyWrites}`,
+    situation: `${notBegun} ${lazyWrites} ${memory}`,
     guarantee: agreement,
     cause:
       'A participant aborted because it was asked before it had voted, and then lost its unforced record in a ' +
@@ -82,7 +83,7 @@ export const flaws: Flaw[] = [
     flaw: 'A participant writes its commit record lazily: it acknowledges without forcing the record to disk.',
     situation:
       `${rent} c1 has committed, but neither participant has heard yet. ` +
-      `${inquiries} ${presumedAbort} ${lazyWrites}`,
+      `${inquiries} ${presumedAbort} ${lazyWrites} ${memory}`,
     guarantee: agreement,
     cause:
       'A participant acknowledged the commit, lost its unforced record in a crash, and was in doubt again. With ' +

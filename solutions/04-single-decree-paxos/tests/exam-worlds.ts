@@ -84,7 +84,7 @@ export const worlds: ChallengeWorld[] = [
   {
     ...rivalsWithRetry,
     id: 'both-in-phase-one',
-    opening: [...prepares('p1', ['a1']), ...prepares('p2', ['a2'])],
+    opening: ['request p1', ...prepares('p2', ['a2', 'a3'])],
   },
   { ...rivalsWithRetry, id: 'both-in-phase-two', opening: [...rivals.opening, ...getsPromises('p2', ['a2', 'a3'])] },
   { ...rivalsWithLearner, id: 'learner' },

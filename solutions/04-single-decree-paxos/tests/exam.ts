@@ -78,7 +78,7 @@ export const flaws: Flaw[] = [
     world: 'both-in-phase-one',
     flaw: 'While a proposer collects promises, it does not check which proposal number a promise is for.',
     situation:
-      'p1 wants x, and a1 has promised its number, 2. p2 wants y, and a2 has promised its number, 3. ' +
+      'p1 wants x, and has sent prepares for number 2. p2 wants y, and a2 and a3 have promised its number, 3. ' +
       `No promise has arrived yet. ${retry} ${unprepared}`,
     guarantee: oneValue,
     cause:
