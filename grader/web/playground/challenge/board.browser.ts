@@ -51,7 +51,7 @@ function chooseInDrawing(controller: Controller, { waiting }: Display, event: Mo
 
 function lastMove({ notice, solution }: Controller, position: Position) {
   const warning = notice || deadEndOf(position);
-  const choose = html`You decide what happens next. Choose a move<span class="if-narrow"> below</span>`;
+  const choose = html`Choose a move<span class="if-narrow"> below</span>`;
   const prompt = solution === undefined ? choose : 'Press Next move';
   const invitation = html`<p class="quiet">${prompt}, and see here what it did.</p>`;
   return html`<div class="last-move" role="status" aria-label="The last move" tabindex="0">
@@ -62,7 +62,7 @@ function lastMove({ notice, solution }: Controller, position: Position) {
 
 function summary({ node, cause, changes, effects }: Summary) {
   return html`<p><b>${cause}.</b> ${changes.map((it) => html`<span class="change">${it}</span> `)}</p>
-    ${effects.length === 0 ? nothing : html`<p>${node} ${new Intl.ListFormat('en-GB').format(effects)}.</p>`}`;
+    ${effects.length === 0 ? nothing : html`<p>${node} ${effects.join(', and ')}.</p>`}`;
 }
 
 /** All steps lie on top of each other and only one is visible, so the box never changes its height. */

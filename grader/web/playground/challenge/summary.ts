@@ -50,7 +50,8 @@ function sendsOf({ node, effects }: HandlerEvent): string[] {
     const receiver = effect.to === node ? 'itself' : effect.to;
     receivers.set(name, [...(receivers.get(name) ?? []), receiver + fateOf(effect)]);
   }
-  return [...receivers].map(([name, nodes]) => `sends ${name} to ${nodes.join(', ')}`);
+  const list = new Intl.ListFormat('en-GB');
+  return [...receivers].map(([name, nodes]) => `sends ${name} to ${list.format(nodes)}`);
 }
 
 /** A value that the same handler overwrites is left out. */

@@ -58,7 +58,8 @@ function eventsOf({ log }: Position, move: number) {
 /** What a player looks up now and then. */
 export function reference(position: Position) {
   const status = ({ id, isUp, status, outputs }: Position['nodes'][number]) =>
-    html`<dt>${id}</dt><dd><p>${isUp ? status || 'up' : 'down'}</p>${outputs.map((it) => html`<p>Output: ${it}</p>`)}</dd>`;
+    html`<dt>${id}</dt>
+      <dd><p>${isUp ? status || 'up' : 'down'}</p>${outputs.map((it) => html`<p>Output: ${it}</p>`)}</dd>`;
   const entry = (_: string, i: number) => html`<dt>Move ${i + 1}</dt><dd>${eventsOf(position, i + 1)}</dd>`;
   return html`<div class="look-up">
     <details><summary>How to play</summary>${rules(position)}</details>

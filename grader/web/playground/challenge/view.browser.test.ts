@@ -40,6 +40,7 @@ async function visit(id: string, edit = (text: string) => text) {
     await page.close();
     expect(errors).toEqual([]);
   });
+  await page.clock.install();
   await page.goto(pathToFileURL(file).href);
   await settled(page);
   return { page, challenge };
@@ -62,7 +63,13 @@ test('a visitor elects two leaders, with a double tap, a refused move and a deto
   const request = buttonFor(page, 'deliver s1 s2 requestVote');
   await request.hover();
   const place = await request.boundingBox();
-  await request.dblclick({ delay: 40 });
+  await page.clock.pauseAt(Date.now() + 60_000); // so that two taps are a double tap on any machine
+  for (let taps = 0; taps < 2; taps++) {
+    await page.mouse.down();
+    await page.mouse.up();
+    await page.locator('.challenge-view[aria-busy=false]').waitFor();
+  }
+  await page.clock.resume();
   await settled(page);
   expect(await score(page)).toBe('Moves: 2 · fewest possible: 8');
   expect((await buttonFor(page, 'deliver s2 s1 voteReply').boundingBox())?.y).toBe(place?.y);

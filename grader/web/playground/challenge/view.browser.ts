@@ -54,6 +54,9 @@ export class ChallengeView implements Controller {
     this.root.addEventListener('keydown', (event) => {
       if (event.repeat && event.key === 'Enter') event.preventDefault(); // a held key would make move after move
     });
+    this.root.addEventListener('mousedown', (event) => {
+      if (this.ignoresTaps) event.preventDefault(); // a second tap must neither take the focus nor select text
+    });
     element.append(this.root);
     this.resizes.observe(this.root);
     void this.goTo(options.moves ?? []);

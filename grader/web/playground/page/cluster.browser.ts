@@ -53,7 +53,8 @@ function messageDots({ messages }: Scene, now: number, arrangement: Arrangement,
     const degrees = (Math.atan2(next.y - y, next.x - x) * 180) / Math.PI;
     const states = { selected: it === selection?.selected, held: it.arrives === undefined };
     return svg`<g class=${classMap({ message: true, [colourClass(it.mark.colour)]: true, ...states })}
-      transform="translate(${x} ${y})" data-message=${it.key} @pointerdown=${() => selection?.select(undefined, it.key)}>
+      transform="translate(${x} ${y})" data-message=${it.key}
+      @pointerdown=${() => selection?.select(undefined, it.key)}>
       <title>${it.text}</title><path d="M${DOT - 2} -5L${DOT + 5} 0L${DOT - 2} 5Z" transform="rotate(${degrees})"/>
       <circle r=${DOT}/><text y="3.3">${it.mark.label}</text></g>`;
   };

@@ -25,6 +25,7 @@ export function listenForShortcuts(root: HTMLElement, player: Player, { isVisibl
       isByMouse = type === 'pointerdown';
     });
   const takeFocusFrom = (control: string) => (event: Event) => {
+    if (player.challenge !== undefined) return;
     if (isByMouse && document.activeElement?.matches(control) && document.activeElement.contains(event.target as Node))
       root.focus({ preventScroll: true });
   };
