@@ -29,9 +29,12 @@ jobs:
         with:
           node-version: 24
       - run: npm ci
-      - run: npx lockstep lectures build --edition students --editor "$EDITOR_TESTS" --out .lockstep/site
+      - id: pages
+        uses: actions/configure-pages@v5
+      - run: npx lockstep lectures build --edition students --editor "$EDITOR_TESTS" --url "$SITE_URL" --out .lockstep/site
         env:
           EDITOR_TESTS: ${{ vars.SITE_EDITOR || 'all-tests' }}
+          SITE_URL: ${{ steps.pages.outputs.base_url }}
       - uses: actions/upload-pages-artifact@v4
         with:
           path: .lockstep/site

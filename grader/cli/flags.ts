@@ -98,6 +98,12 @@ export function portNumber(text: string): number {
   return Number(text);
 }
 
+export function siteUrl(text: string): string {
+  if (!/^https?:\/\/[^?#]+$/.test(text) || !URL.canParse(text))
+    throw new InvalidArgumentError("Give the full address of the site's folder, such as https://example.org/course/.");
+  return new URL(text).href;
+}
+
 export function day(text: string): string {
   if (!isDay(text)) throw new InvalidArgumentError('Use the format 2027-03-01.');
   return text;

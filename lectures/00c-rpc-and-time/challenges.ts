@@ -14,6 +14,7 @@ export const challenges: ChapterChallenge[] = [
     hints: [
       'A refusal says that this copy of the call was not executed. What about an earlier copy?',
       'Let s execute the call, but keep the result from c. Crash and restart s, and deliver the same call again.',
+      'Deliver the refusal to c, and then its new call to s.',
     ],
     limits: 'one call and one crash of the server',
     moral:

@@ -1,7 +1,7 @@
 /** Defines the `lectures` and `show` commands. */
 import { type Command, Option } from 'commander';
 import { didYouMean } from '../../engine/base/nearest.ts';
-import { type Commands, day, outputFile, portNumber } from '../flags.ts';
+import { type Commands, day, outputFile, portNumber, siteUrl } from '../flags.ts';
 import type { EditionFlags } from './lectures.ts';
 import type { ShowArguments } from './show.ts';
 
@@ -40,6 +40,7 @@ export function lectureCommands({ add, context, end }: Commands): void {
   withEdition(lectures.command('build'), 'students')
     .description('write a static site')
     .option('--out <folder>', 'where to write it (default: .lockstep/site, or .lockstep/site-for-instructors)')
+    .option('--url <address>', 'where you will publish it, so that previews of its links have an image', siteUrl)
     .action(async (flags: EditionFlags & { out: string }) =>
       end(await (await commands()).buildLectures(flags, context)),
     );

@@ -146,3 +146,11 @@ test('grade --format html writes one file with every counterexample, and with th
   expect(eventsIn(shown.report)).toEqual(eventsIn(report));
   expect(shown.files).toBeDefined();
 });
+
+test('--url takes a full address, and puts it in the link previews', async () => {
+  const { root } = smallCourse();
+  const command = 'lectures build --editor none --out site --url';
+  expect(await run(root, `${command} example.org`)).toEqual([2, says('full address')]);
+  await run(root, `${command} https://example.org/a`);
+  expect(readFileSync(join(root, 'site/index.html'), 'utf8')).toContain('https://example.org/a/assets/preview.png');
+});

@@ -24,6 +24,7 @@ export interface EditionFlags {
   readonly date?: string | undefined;
   readonly labs?: Edition['labs'];
   readonly editor?: Edition['editor'];
+  readonly url?: Edition['url'];
 }
 
 const describeProgress = ({ done, of }: Progress): string => `Building the site: step ${done + 1} of ${of} …`;
@@ -36,11 +37,12 @@ async function open(context: Context) {
     return problems.length === 0;
   };
   const publisher = new Publisher((await context.course()).root);
-  const editionOf = ({ edition, date, labs, editor }: EditionFlags): Edition => ({
+  const editionOf = ({ edition, date, labs, editor, url }: EditionFlags): Edition => ({
     readers: edition,
     day: publisher.dayOf(date),
     labs,
     editor,
+    url,
   });
   const build = (edition: Edition, only?: string) =>
     publisher.open(edition, only).whole((progress) => context.terminal.status(describeProgress(progress)));

@@ -37,7 +37,7 @@ export function initCourse({ folder, cwd, from }: InitRequest, kit = kitRoot): s
   const files = {
     'tsconfig.json': json(tsconfig),
     'README.md': readme,
-    'lectures/index.md': '# Lecture notes\n\nPress `/` to search.\n',
+    'lectures/index.md': '# Lecture notes\n\nThe notes, slides and labs of our course on distributed systems.\n',
     // Last, so that an interrupted attempt can be repeated.
     [COURSE_FILE]: courseFile(labFolders(kit), chapterFolders(kit).sort()),
   };

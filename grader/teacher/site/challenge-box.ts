@@ -71,7 +71,7 @@ export const withCode = (text: string): string => escaped(text).replace(/`([^`]+
 
 /** The script shows the button, and hides the command. */
 function contentOf({ id, objective, task, origin }: SiteChallenge, { challenge: words }: Words): string {
-  const statement = `<div class="statement" lang="en"><p><b>${withCode(objective)}</b></p>
+  const statement = `<div class="statement" lang="en"><p data-summary><b>${withCode(objective)}</b></p>
 <p>${withCode(task)}</p></div>`;
   const command = `npx lockstep play ${origin.number} --challenge ${id}`;
   const code = origin.kind === 'lab' ? `<code class="command">${escaped(command)}</code>` : '';

@@ -1,7 +1,5 @@
 /** Loads a chapter's `challenges.ts`, and builds what it takes to play them. */
 import { CourseError } from '../../grading/course/errors.ts';
-import { bundleCourse } from '../../grading/loader/course-modules.ts';
-import { dependenciesOf } from '../../grading/loader/imports.ts';
 import { specifierOf } from '../../grading/sandbox/process/bundle.ts';
 import type { SearchedChallenge } from '../../web/playground/challenge/search.ts';
 import { PlaygroundLab } from '../../web/playground/lab.ts';
@@ -9,7 +7,7 @@ import { bundleWorker, cachedSearch } from '../../web/playground/load-lab.ts';
 import type { PlayableChallenges } from '../../web/playground/page-data.ts';
 import { type ChapterChallenge, definitionsOf } from './figures/challenge.ts';
 import { ownProgram } from './figures/own-program.ts';
-import { readSource } from './sources.ts';
+import { loadPublished } from './published-code.ts';
 
 export const challengesEntry = (chapter: string): string => `lectures/${chapter}/challenges.ts`;
 
@@ -18,13 +16,7 @@ const SEARCH_BOUNDS = { states: 100_000, depth: 200 };
 
 /** Reads the file as it is now, and searches nothing. Throws a CourseError, or whatever the file throws. */
 export async function loadChallenges(root: string, chapter: string): Promise<readonly ChapterChallenge[]> {
-  const file = challengesEntry(chapter);
-  // The published code is minified, so the scan for leaks would not recognise a solution in it.
-  const { files } = dependenciesOf([file], (path) => (path.startsWith('grader/') ? undefined : readSource(root, path)));
-  const secret = [...files.keys()].find((path) => path.startsWith('solutions/'));
-  if (secret !== undefined) throw new CourseError(`Students get this file's code, so it must not import ${secret}.`);
-  const { load } = await bundleCourse([file], root, { figure: () => import('#figure') });
-  const { challenges } = load(file);
+  const { challenges } = await loadPublished(root, challengesEntry(chapter));
   if (!Array.isArray(challenges)) throw new CourseError('This file must export a list called `challenges`.');
   const ids = challenges.map(({ id }) => id);
   const repeated = ids.find((id, place) => ids.indexOf(id) < place);

@@ -49,6 +49,20 @@ export const withChallenge = (line = '::challenge 04 two-values') => ({
 export const challenges = 'lectures/11-heartbeats/challenges.ts';
 export const givenChallenges = /## Challenges\n.*?```ts\n(.*?)```/s.exec(real('lectures/README.md'))?.[1] ?? '';
 
+export const clusterFile = 'lectures/11-heartbeats/cluster.ts';
+
+/** The chapter has chapter 05's cluster. */
+export function courseWithCluster(files: { readonly [file: string]: string } = {}) {
+  const course = smallCourse({
+    [clusterFile]: real('lectures/05-raft-election/cluster.ts'),
+    'lectures/11-heartbeats/server.ts': real('lectures/05-raft-election/server.ts'),
+    'package.json': JSON.stringify({ imports: { '#figure': 'lockstep/figure' } }),
+    ...files,
+  });
+  linkKit(course.root);
+  return course;
+}
+
 /** The chapter also has the guide's challenge. Its worker's bundle finds the kit as it does in a course folder. */
 export function courseWithOwnChallenge(files: { readonly [file: string]: string } = {}) {
   const course = smallCourse({

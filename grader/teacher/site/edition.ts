@@ -25,10 +25,12 @@ export interface Edition {
   /** Only the handouts of these labs. Default: those that the course file, or else their chapter, releases. */
   readonly labs?: readonly string[] | undefined;
   /**
-   * Which tests a lab's page grades with, or that it has no editor. With any value, the labs' challenges and the home
-   * page's cluster run. Default: only the chapters' own challenges run, as in the student copy.
+   * Which tests a lab's page grades with, or that it has no editor. With any value, the labs' challenges run.
+   * Default: only the chapters' own challenges run, as in the student copy.
    */
   readonly editor?: Editor | undefined;
+  /** Where the site will be published: "https://example.org/course/". Only link previews need it. */
+  readonly url?: string | undefined;
 }
 
 /** The sources of all pages, including unreleased ones. */

@@ -1,36 +1,52 @@
-/** The home page: a title, a way into the first lab and a running cluster, and then the chapters. */
+/** The home page: a title, a way into the first lab and a running cluster, then a challenge, and then the chapters. */
 
-import type { Manifest } from '../../grading/course/manifest.ts';
 import { chapterNumber, isAppendix } from '../../grading/loader/chapters.ts';
 import { shortLab } from '../../views/reports/commands.ts';
 import { escaped } from '../../views/viewer/svg.ts';
-import { dataScript } from '../../web/page/document.ts';
-import type { Animation } from '../../web/playground/animation.ts';
+import { CHALLENGE_LIST } from './challenge-paths.ts';
+import { CLUSTER_SCRIPT } from './home-cluster.ts';
+import type { Rendered } from './markdown.ts';
 import { bodyOf, frame, type Listed, langOf, type Page, type Site } from './pages.ts';
 import { hasSlides, type Note, slidesPath } from './sources.ts';
 import { wordsIn } from './words.ts';
 
-/** The run that the home page shows. */
-export interface ShownRun {
-  readonly lab: Manifest;
-  readonly animation: Animation;
+/** The cluster that runs on the home page, and its chapter. */
+export interface ShownCluster {
+  readonly note: Note;
+  readonly title: string;
 }
 
-export function homePage(site: Site, home: Page, shown: ShownRun | undefined): string {
+/** HTML: the paragraph that follows the title, if there is one. */
+export function leadOf(home: Rendered): string | undefined {
+  const [, first] = bodyOf(home);
+  return first?.startsWith('<p>') ? first : undefined;
+}
+
+export function homePage(site: Site, home: Page, shown: ShownCluster | undefined): string {
   const [title = '', ...blocks] = bodyOf(home);
-  const lead = blocks[0]?.startsWith('<p>') ? blocks.shift() : '';
+  const lead = leadOf(home) ?? '';
+  const challenges = home.blocks.filter(({ kind }) => kind === 'challenge').map(({ html }) => html);
+  const rest = blocks.slice(lead === '' ? 0 : 1).filter((html) => !challenges.includes(html));
   const chapters = site.notes.filter(({ language }) => language === 'en').map((note) => chapterCard(site, note));
-  const main = `<div class="hero"><div class="pitch">${title}${waysIn(site)}${lead}</div>${cluster(shown)}</div>
+  const main = `<div class="hero"><div class="pitch">${title}${lead}${waysIn(site)}</div>${cluster(shown)}</div>
 ${yourLabs(site)}
+${invitation(site)}${challenges.join('\n')}
 ${chapters.length === 0 ? '' : `<h2>Chapters</h2><ol class="chapters">${chapters.join('\n')}</ol>`}
-${blocks.join('\n')}`;
+${rest.join('\n')}`;
   return frame(site, home, home.title, main);
+}
+
+function invitation({ hasChallenges }: Site): string {
+  if (!hasChallenges) return '';
+  return `<h2>Break the protocol</h2>
+<p class="invitation">In a challenge, you decide which messages arrive and which nodes crash. You need no code.
+<a href="${CHALLENGE_LIST}">See all challenges</a>, from easy to hard.</p>`;
 }
 
 const lessonsOf = ({ handouts }: Site) => handouts.filter(({ kind, isReleased }) => kind === 'lesson' && isReleased);
 const hasEditor = ({ editor }: Site): boolean => editor !== undefined && editor !== 'none';
 
-/** The first of these buttons stands out. They come before the teacher's text, which may be of any length. */
+/** The first of these buttons stands out. */
 function waysIn(site: Site): string {
   const [lab] = lessonsOf(site);
   const chapter = site.notes.find(({ isReleased }) => isReleased);
@@ -56,12 +72,11 @@ To keep a copy, choose <b>Back up all labs</b> in a lab's Files menu.</p>
 <ol>${items.join('\n')}</ol></section>`;
 }
 
-/** `home.browser.ts` draws it. */
-function cluster(shown: ShownRun | undefined): string {
+/** `home.browser.ts` starts it. */
+function cluster(shown: ShownCluster | undefined): string {
   if (shown === undefined) return '';
-  const { lab, animation } = shown;
-  const link = `<a href="labs/${lab.id}.html">Lab ${shortLab(lab.id)} · ${escaped(lab.title)}</a>`;
-  return `<figure class="animation"><figcaption>${link}</figcaption><div></div>${dataScript(animation)}</figure>`;
+  return `<figure class="live-cluster"><figcaption><a href="${shown.note.page}">${escaped(shown.title)}</a>
+Tap or click a server to crash or restart it.</figcaption><div data-script="${CLUSTER_SCRIPT}"></div></figure>`;
 }
 
 function chapterCard({ handouts, notes }: Site, note: Listed<Note>): string {

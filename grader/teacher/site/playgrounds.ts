@@ -1,16 +1,17 @@
-/** What the site takes from the playground: the labs' and chapters' challenges, and an example run to show. */
+/** What runs in the site's pages: the labs' and chapters' challenges, and the home page's cluster. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import type { Playground } from '../../grading/course/playground.ts';
 import { CompileError } from '../../grading/loader/course-modules.ts';
 import { loadPlayground, playgroundEntry } from '../../grading/loader/load-playground.ts';
-import { type Animation, animationOf } from '../../web/playground/animation.ts';
 import { loadLab, messageOf, playableChallenges } from '../../web/playground/load-lab.ts';
 import type { PlayableChallenges } from '../../web/playground/page-data.ts';
 import { graphScript, workerScript } from './challenge-paths.ts';
 import { buildChallenges, challengesEntry, loadChallenges } from './chapter-challenges.ts';
 import type { ChapterChallenge } from './figures/challenge.ts';
+import type { LiveCluster } from './figures/live-cluster.ts';
+import { CLUSTER_SCRIPT, clusterEntry, clusterScript, loadCluster } from './home-cluster.ts';
 import { Once } from './once.ts';
 import type { Problem } from './sources.ts';
 
@@ -23,7 +24,7 @@ export const labAssets = (lab: string): string => `assets/labs/${lab}`;
 export class Playgrounds {
   private readonly root: string;
   private readonly files = new Once<string, Files>();
-  private readonly animations = new Once<string, Animation | undefined>();
+  private clusters = new Once<string, LiveCluster>();
   private chapters = new Once<string, readonly ChapterChallenge[]>();
   private chapterScripts = new Once<string, Files>();
 
@@ -60,14 +61,22 @@ export class Playgrounds {
 
   /** Call this when a chapter's code may have changed. */
   forgetChapters(): void {
+    this.clusters = new Once();
     this.chapters = new Once();
     this.chapterScripts = new Once();
   }
 
-  /** Undefined if the lab has no example. */
-  async animation(lab: Manifest, problems: Problem[]): Promise<Animation | undefined> {
-    if ((await this.definition(lab, problems)) === undefined) return undefined;
-    return reporting(playgroundEntry(lab.id), problems, () => this.animations.get(lab.id, () => animationOf(lab)));
+  /** Undefined if the chapter has none, or if it cannot be loaded. */
+  async cluster(chapter: string, problems: Problem[]): Promise<LiveCluster | undefined> {
+    const file = clusterEntry(chapter);
+    if (!existsSync(join(this.root, file))) return undefined;
+    return reporting(file, problems, () => this.clusters.get(chapter, () => loadCluster(this.root, chapter)));
+  }
+
+  /** Path in the site → content: what it takes to run the chapter's cluster, which must have been loaded. */
+  async clusterFiles(chapter: string, problems: Problem[]): Promise<Files> {
+    const script = await reporting(clusterEntry(chapter), problems, () => clusterScript(this.root, chapter));
+    return new Map(script === undefined ? [] : [[CLUSTER_SCRIPT, script]]);
   }
 }
 

@@ -276,13 +276,12 @@ describe('a challenge', () => {
     expect(has(page(built))).toEqual([true, true, true, true, false]);
     expect(has(page(built, '11-heartbeats/slides.html'))).toEqual([true, true, true, false, false]);
     expect([...built.files.keys()].filter((path) => path.startsWith('assets/labs/'))).toEqual([]);
-    expect(page(built, 'index.html')).not.toContain('class="animation"');
   });
 
-  test('of an unreleased lab is left out, and so are its files and its cluster', async () => {
+  test('of an unreleased lab is left out, and so are its files', async () => {
     const built = await build(withChallenge(), { ...students('2027-03-01'), labs: [], editor: 'none' });
     expect(page(built)).toContain('A false alarm');
-    expect(everything(built)).not.toMatch(new RegExp(`${title}|assets/labs/|class="animation"|Start lab`));
+    expect(everything(built)).not.toMatch(new RegExp(`${title}|assets/labs/|Start lab`));
   });
 
   test.each([

@@ -5,7 +5,7 @@
 import { lessonFor } from '../../grading/course/lesson.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import type { Playground } from '../../grading/course/playground.ts';
-import { numberPrefix } from '../../grading/loader/chapters.ts';
+import { chapterNumber, numberPrefix } from '../../grading/loader/chapters.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { kitOf } from '../../grading/loader/root.ts';
 import { shortLab } from '../../views/reports/commands.ts';
@@ -18,11 +18,13 @@ import { challengePages, challengeSections } from './challenge-pages.ts';
 import { workerScript } from './challenge-paths.ts';
 import { type Edition, readEdition, type Sources, showsAnswers } from './edition.ts';
 import { type Figures, noFigures } from './figures.ts';
-import { homePage, type ShownRun } from './home.ts';
+import { homePage, leadOf, type ShownCluster } from './home.ts';
+import { CLUSTER_SCRIPT } from './home-cluster.ts';
 import { type BuiltLab, buildLab, editorAssets, workerPaths } from './lab-assets.ts';
 import { labPage } from './lab-page.ts';
 import { leaksIn } from './leaks.ts';
 import { lessonData, withAllPassages } from './lesson.ts';
+import { PREVIEW_IMAGE, previewImage, withPreview } from './link-preview.ts';
 import { type Rendered, render, titleOf } from './markdown.ts';
 import { Once } from './once.ts';
 import { brokenAnchors, lagOf, mistranslations } from './page-checks.ts';
@@ -81,9 +83,6 @@ interface Step {
   readonly make: () => Promise<Files>;
 }
 
-/** In characters of JSON. The home page should load quickly. */
-const ANIMATION_MAX = 200_000;
-
 export class SiteBuild {
   readonly edition: Edition;
   private readonly shared: Shared;
@@ -132,6 +131,8 @@ export class SiteBuild {
     this.steps = [
       ...this.textSteps,
       ...assetSteps(siteAssets),
+      ...(edition.url === undefined ? [] : [fileStep(PREVIEW_IMAGE, previewImage)]),
+      this.clusterStep(),
       ...this.planChapterChallenges(),
       ...this.planChallenges(),
       ...this.planEditor(),
@@ -158,7 +159,7 @@ export class SiteBuild {
     for (const [file, { files }] of this.rendered)
       if (files.has(path) && this.places.get(file)?.isReleased) return files.get(path);
     for (const step of this.steps.filter((it) => it.mayMake(path)).reverse()) {
-      const files = await this.made.get(step, step.make);
+      const files = await this.take(step);
       if (files.has(path)) return files.get(path);
     }
     return undefined;
@@ -170,7 +171,7 @@ export class SiteBuild {
     // One at a time: bundling all labs at once takes gigabytes.
     for (const [done, step] of this.steps.entries()) {
       await beforeStep?.({ done, of: this.steps.length });
-      for (const [path, content] of await this.made.get(step, step.make)) files.set(path, content);
+      for (const [path, content] of await this.take(step)) files.set(path, content);
       if (step === this.textSteps.at(-1)) {
         await this.checkText(files);
         // Nothing will be published, so the author need not wait for the labs to be bundled.
@@ -196,6 +197,24 @@ export class SiteBuild {
     };
   }
 
+  /** Takes each step only once, and gives every page that it makes a link preview. */
+  private take(step: Step): Promise<Files> {
+    return this.made.get(step, async () => {
+      const files = new Map(await step.make());
+      for (const [path, content] of files) {
+        if (!path.endsWith('.html') || typeof content !== 'string') continue;
+        files.set(path, withPreview(content, path, { url: this.edition.url, description: this.description() }));
+      }
+      return files;
+    });
+  }
+
+  /** HTML: what the site is about. */
+  private description(): string {
+    const { home } = this.site;
+    return leadOf(this.render(home, this.around(home))) ?? home.title;
+  }
+
   private isAsked({ file }: Problem): boolean {
     return this.only === undefined || file.startsWith(`lectures/${this.only}/`) || !/^lectures\/[^/]+\//.test(file);
   }
@@ -203,7 +222,7 @@ export class SiteBuild {
   private planText(): Step[] {
     const { site } = this;
     return [
-      this.pageStep(site.home, async (page) => homePage(site, page, await this.shownRun())),
+      this.pageStep(site.home, async (page) => homePage(site, page, await this.shownCluster())),
       ...site.notes.map((it) => this.pageStep(it, (page) => pages.chapterPage(site, page))),
       ...site.notes.filter(hasSlides).flatMap((it) => this.slidesStep(it) ?? []),
       ...site.handouts.map((it) => this.pageStep(it, (page) => pages.handoutPage(site, page, this.mentionsOf(it.lab)))),
@@ -344,14 +363,25 @@ export class SiteBuild {
     return this.edition.editor === undefined ? [] : this.sources.releasedLabs;
   }
 
-  /** The example of the lab that the home page asks for, or else of the first lab that has a short one. */
-  private async shownRun(): Promise<ShownRun | undefined> {
-    const labs = this.runningLabs();
-    for (const lab of [...labs.filter(({ id }) => shortLab(id) === this.sources.cluster), ...labs]) {
-      const animation = await this.shared.playgrounds.animation(lab, this.found);
-      if (animation !== undefined && JSON.stringify(animation).length <= ANIMATION_MAX) return { lab, animation };
+  /** The cluster of the chapter that the home page asks for, or else of the first released chapter that has one. */
+  private async shownCluster(): Promise<ShownCluster | undefined> {
+    const notes = pages.chaptersOf(this.site, 'en').filter(({ chapter }) => this.simulates(chapter));
+    const asked = notes.filter(({ chapter }) => chapterNumber(chapter) === this.sources.cluster);
+    for (const note of [...asked, ...notes]) {
+      const cluster = await this.shared.playgrounds.cluster(note.chapter, this.found);
+      if (cluster !== undefined) return { note, title: cluster.title };
     }
     return undefined;
+  }
+
+  private clusterStep(): Step {
+    return {
+      mayMake: (path) => path === CLUSTER_SCRIPT,
+      make: async () => {
+        const shown = await this.shownCluster();
+        return shown === undefined ? new Map() : this.shared.playgrounds.clusterFiles(shown.note.chapter, this.found);
+      },
+    };
   }
 
   /** Where the released chapters mention a part of this lab. Their figures need not be simulated for that. */

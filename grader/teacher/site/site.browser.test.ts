@@ -10,16 +10,7 @@ import { launchChromium } from '#dev/chromium';
 import { slideFaults } from '#dev/slide-faults.browser';
 import { courseRoot } from '../../grading/loader/root.ts';
 import { listenOnLoopback } from '../../web/page/loopback.ts';
-import {
-  courseWithOwnChallenge,
-  figures,
-  given,
-  notes,
-  slides,
-  smallCourse,
-  withChallenge,
-  writtenDeck,
-} from './course.fixture.ts';
+import { courseWithOwnChallenge, figures, given, notes, slides, smallCourse, writtenDeck } from './course.fixture.ts';
 import type { Edition } from './edition.ts';
 import { Publisher } from './publisher.ts';
 import { serve } from './serve.ts';
@@ -297,39 +288,6 @@ test("a chapter's own challenge can be won in the notes of a student copy, opene
     await page.locator(`[data-move="${move}"]`).click();
   }
   expect(await page.locator('.victory').innerText()).toContain('A timeout does not prove that a request was lost.');
-});
-
-describe('in a site where programs run', () => {
-  const running: Edition = { ...edition, editor: 'none' };
-  // The lab that is asked for is not in this course, so the home page shows the one that is.
-  const files = { ...withChallenge(), 'lectures/index.md': '---\ncluster: 05\n---\n# Course\n\nWelcome.\n' };
-  const onDisk = async () => {
-    const built = await new Publisher(smallCourse(files).root).build(running);
-    return { built, address: write(built.files, 'running') };
-  };
-
-  test('the home page shows a cluster that can be paused, and leads to the first lab', async () => {
-    const { built, address } = await onDisk();
-    expect(built.files.get('index.html')).not.toMatch(/"(fields|events|boxes)"/);
-    const { page, loaded } = await visit(`${address}index.html`);
-    expect(loaded.reduce((sum, url) => sum + statSync(fileURLToPath(url)).size, 0)).toBeLessThanOrEqual(300_000);
-    await page.getByText('a3 misses the accept').waitFor();
-    await page.getByRole('button', { name: 'Pause' }).click();
-    const drawing = await page.locator('svg.cluster').innerHTML();
-    expect(await barriers(page)).toEqual([]);
-    expect(await page.locator('svg.cluster').innerHTML()).toBe(drawing);
-    await page.setViewportSize({ width: 320, height: 600 });
-    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(320);
-    await page.getByRole('link', { name: 'Start lab 04' }).click();
-    await page.waitForURL(/labs\/04-single-decree-paxos.html$/);
-  });
-
-  test('a reader who prefers reduced motion steps through still images', async () => {
-    const { page } = await visit(`${(await onDisk()).address}index.html`, { reducedMotion: 'reduce' });
-    expect(await page.getByRole('button', { name: 'Play' }).count()).toBe(1);
-    await page.getByRole('button', { name: 'Step 4' }).click();
-    expect(await page.locator('.caption').textContent()).toContain('the choice stands');
-  });
 });
 
 test("another site cannot load the instructors' scripts, even if it knows their address", async () => {

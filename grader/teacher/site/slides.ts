@@ -91,7 +91,7 @@ export function slidesPage(note: Page<Note>, slides: readonly Slide[]): string {
   const number = isAppendix(note.chapter) ? '' : `<p>${words.chapter(chapterNumber(note.chapter))}</p>`;
   const links = `<a href="?print-pdf">${words.print}</a> · <a href="${back}">${words.toNotes}</a>`;
   const cover = `<section><div class="cover">${number}<h1>${note.title}</h1>
-<p>${escaped(note.front.summary ?? '')}</p><p class="keys">${words.keys} · ${links}</p></div></section>`;
+<p data-summary>${escaped(note.front.summary ?? '')}</p><p class="keys">${words.keys} · ${links}</p></div></section>`;
   const sections = withLegend(slides, words).map(
     ({ title, content, notes }) =>
       `<section><div class="title fitted"><h2>${title}</h2></div><div class="content fitted">${content}</div>` +

@@ -92,7 +92,7 @@ const HomeFrontMatter = record({ cluster: Type.Optional(Text) });
 const withoutFrontMatter = (whole: string, body: string): string =>
   whole.slice(0, whole.length - body.length).replace(/[^\n]/g, '') + body;
 
-/** `cluster`: the number of the lab whose example run the page should show. */
+/** `cluster`: the number of the chapter whose cluster the page should show. */
 export function readHome(root: string, problems: Problem[]): { readonly text: string; readonly cluster?: string } {
   const whole = readSource(root, homeFile) ?? '# Lecture notes';
   const { yaml, body } = frontMatterOf(whole);

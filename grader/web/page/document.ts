@@ -8,7 +8,7 @@ export interface Policy {
   readonly scripts?: readonly string[];
   /** It loads scripts, styles, fonts, images and data from its own site. */
   readonly loadsFiles?: boolean;
-  /** It runs programs in workers. A worker made from a blob inherits the policy, so it must allow `eval`. */
+  /** It runs the simulator, which needs `eval`. So does a worker made from a blob, which inherits the policy. */
   readonly runsPrograms?: boolean;
 }
 
@@ -34,12 +34,19 @@ function policyOf({ scripts = [], loadsFiles, runsPrograms }: Policy): string {
     .join('; ');
 }
 
+/** Three connected nodes. It is part of each page, because some pages are single files. */
+const icon =
+  '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32" fill="#fff">' +
+  '<rect width="32" height="32" rx="7" fill="#1f5fd1"/>' +
+  '<path d="M16 9L8 23H24Z" fill="none" stroke="#fff" stroke-width="2"/>' +
+  '<circle cx="16" cy="9" r="5" fill="#f7e08a"/><circle cx="8" cy="23" r="4"/><circle cx="24" cy="23" r="4"/></svg>';
+
 /** The elements that start every `<head>`. `title`: HTML. */
 export const headOf = (title: string, policy: Policy | 'none'): string => `<meta charset="utf-8">
 ${policy === 'none' ? '' : `<meta http-equiv="content-security-policy" content="${policyOf(policy)}">`}
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${title}</title>
-<link rel="icon" href="data:,">
+<link rel="icon" href="data:image/svg+xml,${encodeURIComponent(icon)}">
 <script>${savedTheme}</script>`;
 
 /** JSON data for the page's script, which reads it with `pageData`. */

@@ -94,13 +94,13 @@ const killARumour: Challenge = {
     'cycle, in which it swaps hot rumours with a random partner. It loses interest in a rumour after a cycle in ' +
     'which it told only sites that already knew.',
   hints: [
-    'Deliver nothing to s3, and let s1 and s2 tell each other.',
+    'Let s1 and s2 tell each other. If a site picks s3 as its partner, just fire its timer again.',
     'A site learns from its partner’s feedback whether the rumour was news. News stays news until the receiver’s ' +
       'next cycle.',
     'Get the rumour to s2, and fire its timer. Then let s1 and s2 each hear that the other already knew, and fire ' +
       'both timers again.',
   ],
-  limits: `the update, and then ${CYCLES_MAX} cycles each at s1 and s2`,
+  limits: `the update, and then ${CYCLES_MAX} cycles each at s1 and s2, with no deliveries to s3`,
   moral: 'Each site guessed from its own contacts that everybody knew, and the guess was wrong.',
   fix:
     'Back rumours up with anti-entropy: now and then, each site compares its whole ' +

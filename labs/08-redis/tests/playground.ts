@@ -165,12 +165,13 @@ const confirmedAndLost: Challenge = {
   difficulty: 4,
   objective: 'Get the write of x confirmed by WAIT, and then erase it from every server.',
   task:
-    'These Redis servers are correct: a is the master, and the replicas b and c connect with psync to copy its data. ' +
-    'A client sends a two requests: set x, and WAIT, which confirms the write once one replica has it. Then the ' +
+    'These Redis servers are correct: a is the master, and the replicas b and c send psync to copy its data. The ' +
+    'master gets two requests: set x, and WAIT, which confirms the write once one replica has it. Then the ' +
     'operator, op, has three orders: the first makes c the master, and the others tell b and a to follow c.',
   hints: [
     'WAIT does not say which replica has the write. What happens to a server’s data when it follows a new master?',
-    'Let only b receive x and acknowledge it. Then deliver all three orders, and let a and b copy c’s data.',
+    'Make both requests. Deliver b’s psync, the reply and b’s ack, but leave c out.',
+    'Once WAIT has returned, deliver all three orders, and let a and b copy c’s data.',
   ],
   limits: 'each request once and in order, a’s before op’s, and no crashes, duplicates or repeated psyncs',
   moral:

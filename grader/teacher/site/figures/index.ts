@@ -11,6 +11,7 @@ export type { Json, NodeId } from '#contract';
 export * as steps from '../../../grading/course/steps.ts';
 export type { ChapterChallenge } from './challenge.ts';
 export { type Figure, figure, type NodeView } from './figure.ts';
+export type { LiveCluster, RunningNode } from './live-cluster.ts';
 
 /** The base class of a figure's own nodes: the same as the students' (`grader/contract/index.ts`). */
 export const Node: NodeConstructor = SharedNode;

@@ -1,0 +1,49 @@
+/** The Raft cluster on the home page. */
+import type { LiveCluster, RunningNode } from '#figure';
+import { Server, type Status } from './server.ts';
+
+const servers = ['s1', 's2', 's3', 's4', 's5'];
+const MAJORITY = 3;
+
+const colours = { follower: 1, candidate: 2, leader: 'good' } as const;
+
+function describe(running: readonly RunningNode<Status>[]): string {
+  if (running.length === 0) return 'All servers are down. Their terms and votes are safe on disk.';
+  const term = Math.max(...running.map(({ status }) => status.term));
+  const leaders = running.filter(({ status }) => status.role === 'leader');
+  const leader = leaders.find(({ status }) => status.term === term);
+  if (running.length < MAJORITY) {
+    if (leader !== undefined) return `${leader.id} still leads, but without a majority it could commit nothing.`;
+    return `A new leader needs ${MAJORITY} votes, and too few servers are up. Restart one.`;
+  }
+  if (leader !== undefined) return `${leader.id} is the leader of term ${term}. What happens if you crash it?`;
+
+  const candidates = running.filter(({ status }) => status.role === 'candidate' && status.term === term);
+  const [candidate] = candidates;
+  if (candidates.length > 1) return `${candidates.length} candidates compete in term ${term}. At most one can win.`;
+  if (candidate !== undefined)
+    return `${candidate.id} has timed out, and asks for votes. It needs ${MAJORITY} to lead.`;
+  const [oldLeader] = leaders;
+  if (oldLeader !== undefined) return `${oldLeader.id} has not heard of term ${term} yet. When it does, it steps down.`;
+  return 'There is no leader. The first server to time out will start an election.';
+}
+
+export const cluster: LiveCluster<Status> = {
+  title: 'Raft’s leader election, live',
+  roles: { server: Server },
+  nodes: servers.map((id) => ({ id, role: 'server' })),
+  delay: [20, 24],
+  msPerSecond: 40,
+  startMs: 500,
+  marks: {
+    heartbeat: { label: 'H', colour: 3 },
+    requestVote: { label: 'R', colour: 2 },
+    vote: { label: 'V', colour: 5 },
+  },
+  draw: ({ role, term }) => ({
+    summary: `${role}, term ${term}`,
+    colour: colours[role],
+    isHighlighted: role === 'leader',
+  }),
+  describe,
+};
