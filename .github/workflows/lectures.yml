@@ -31,7 +31,8 @@ jobs:
       - run: npm ci
       - id: pages
         uses: actions/configure-pages@v5
-      - run: npx lockstep lectures build --edition students --editor "$EDITOR_TESTS" --url "$SITE_URL" --out .lockstep/site
+      - run: >-
+          npx lockstep lectures build --edition students --editor "$EDITOR_TESTS" --url "$SITE_URL" --out .lockstep/site
         env:
           EDITOR_TESTS: ${{ vars.SITE_EDITOR || 'all-tests' }}
           SITE_URL: ${{ steps.pages.outputs.base_url }}
