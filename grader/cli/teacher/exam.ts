@@ -83,7 +83,7 @@ async function mark(opened: OpenExam, handIns: string, { terminal, cwd }: Contex
     'To review:': exams.flatMap((it) =>
       it.remarks.length > 0 ? `${nameAndId(it.exam)}: ${it.remarks.join(' ')}` : [],
     ),
-    'No hand-in. If none is coming, enter "missing" or "excused" under "mark":': pending.flatMap((it) =>
+    'No hand-in that counts. If none is coming, enter "missing" or "excused" under "mark":': pending.flatMap((it) =>
       it.files.length === 0 ? nameAndId(it.exam) : [],
     ),
   };

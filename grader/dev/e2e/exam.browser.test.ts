@@ -17,16 +17,16 @@ import { courseWith, graded, uploads, write } from '../../teacher/class/gradeboo
 import { readRecords } from '../../teacher/class/records/store.ts';
 import type { ExamData } from '../../web/exam/page-data.ts';
 
-const lab = loadManifest('05-raft-election');
+const lab = loadManifest('04-single-decree-paxos');
 const root = courseWith({
   'course.yaml': `results: results
 roster: roster.csv
 labs: [{ lab: 00, weight: 1 }]
-marks: [{ name: exam 05, weight: 1, file: results/exam-05/marks.csv }]`,
+marks: [{ name: exam 04, weight: 1, file: results/exam-04/marks.csv }]`,
   'roster.csv': 'id,name\nada,Ada\nbob,Bob\n',
   ...uploads('uploads', { ada: 100, bob: 100 }),
 });
-const folder = join(root, 'results/exam-05');
+const folder = join(root, 'results/exam-04');
 const read = (path: string) => readFileSync(join(folder, path), 'utf8');
 const urlOf = (path: string) => pathToFileURL(join(folder, path)).href;
 
@@ -51,8 +51,8 @@ function expectNoSecrets(file: string, flaws: readonly ProvenFlaw[], others: rea
 }
 
 test('an exam is set, sat offline, marked and counted', async () => {
-  expect(await run('quiz 05')).toMatch(/^2 .*submissions/);
-  expect(await run('quiz 05 --exam')).toMatch(/^0 .*2 students/);
+  expect(await run('quiz 04')).toMatch(/^2 .*submissions/);
+  expect(await run('quiz 04 --exam')).toMatch(/^0 .*2 students/);
   const record = readRecords(folder)?.exam;
   const [ada, bob] = ['ada', 'bob'].map((id) => record?.exams.find((it) => it.id === id));
   if (!record || !ada || !bob) throw new Error('The exam was not recorded.');
@@ -80,7 +80,7 @@ test('an exam is set, sat offline, marked and counted', async () => {
     await first.locator('[aria-busy=false]').waitFor();
   }
   await first.locator('.victory').waitFor();
-  expect(await page.locator('main').textContent()).not.toMatch(/\bs\d\b/i);
+  expect(await page.locator('main').textContent()).not.toMatch(/\b[a-z]\d\b/i);
   await first.getByRole('button', { name: 'Undo' }).click();
   await first.locator('.choices').waitFor();
   expect(await barriers(page)).toEqual([]);
@@ -94,7 +94,7 @@ test('an exam is set, sat offline, marked and counted', async () => {
   await page.goto(urlOf('students/Ada-ada.html'));
   await handIn();
 
-  expect(await run('quiz 05 --exam hand-ins')).toMatch(/^0 .*2 of 2 students.*1 of their 4 flaws.*complete: 2 rows/);
+  expect(await run('quiz 04 --exam hand-ins')).toMatch(/^0 .*2 of 2 students.*1 of their 4 flaws.*complete: 2 rows/);
   await page.goto(urlOf('marking.html'));
   expect(await page.locator('main').innerText()).toMatch(/It <b>forgets<\/b>\.\s+Model answer.*Run 1 wins/s);
   expect(errors).toEqual([]);

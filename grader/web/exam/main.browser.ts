@@ -22,12 +22,12 @@ addEventListener('beforeunload', (event) => {
   if (work.isBlocked && work.read('downloaded') !== handInText()) event.preventDefault();
 });
 
-function startChallenge({ world, nodes, flaw, situation, guarantee, graph }: ExamChallenge, nth: number): void {
+function startChallenge({ world, nodes, situation, guarantee, graph }: ExamChallenge, nth: number): void {
   const rename = renaming(nodes, data.numbers);
   const bytes = Uint8Array.from(atob(graph), (it) => it.charCodeAt(0));
   const positionAfter = positionsFrom(data.workerCode, world, new Blob([bytes]));
   new ChallengeView(elementOf(`challenge-${nth}`), {
-    text: rename({ objective: `Break this guarantee: ${guarantee}`, task: `${flaw} ${situation}` }),
+    text: rename({ objective: `Break the guarantee “${guarantee}”`, task: situation }),
     positionAfter: async (moves) => rename(await positionAfter(rename(moves))),
     moves: work.readMoves(`moves ${nth}`),
     onChange({ moves, violation }) {
@@ -49,17 +49,19 @@ function handInText(): string {
 }
 
 function show(): void {
-  render(answers().map(flawSection), elementOf('flaws'));
+  render(data.challenges.map(flawSection), elementOf('flaws'));
   render(handInBar(), elementOf('hand-in'));
 }
 
-function flawSection({ cause }: Answer, nth: number) {
+function flawSection({ flaw, nodes }: ExamChallenge, nth: number) {
+  const cause = work.read(`cause ${nth}`);
   const save = ({ target }: { target: HTMLTextAreaElement }) => {
     work.write(`cause ${nth}`, target.value);
     show();
   };
   return html`<section id="flaw-${nth + 1}">
     <h2>Flaw ${nth + 1}</h2>
+    <p class="card failed">${renaming(nodes, data.numbers)(flaw)}</p>
     <div id="challenge-${nth}"></div>
     <label class="cause">
       <b>The cause, in two sentences.</b> What does the flaw let happen that the correct program prevents? Why does that
@@ -86,13 +88,13 @@ function handInBar() {
 
 function progressOf({ moves, cause }: Answer, nth: number) {
   const run = moves.length > 0 ? 'won' : 'not won';
-  const sentences = cause.trim() === '' ? 'no cause' : 'cause written';
+  const sentences = cause.trim() === '' ? 'no cause' : 'explained';
   return html`<li><a href="#flaw-${nth + 1}">Flaw ${nth + 1}</a>: ${run}, ${sentences}</li>`;
 }
 
 function downloadStatus(): string {
   const downloaded = work.read('downloaded');
   if (downloaded === '') return '';
-  if (downloaded === handInText()) return 'Now hand in the newest file in your downloads.';
+  if (downloaded === handInText()) return 'Now hand in your newest download.';
   return 'Your answers have changed, so download them again.';
 }

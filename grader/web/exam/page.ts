@@ -13,7 +13,8 @@ export async function examPage(title: string, student: string, data: ExamData): 
 <ol>
 <li><b>Break its guarantee (${MARKS.run} marks).</b> You choose what happens next, one move at a time. Any run that
 breaks the guarantee earns all ${MARKS.run} marks, even if it is not the shortest. Undoing moves costs nothing.</li>
-<li><b>Explain the cause in two sentences (${MARKS.cause} marks).</b> You can earn these marks without a run.</li>
+<li><b>Explain the cause in two sentences (${MARKS.cause} marks).</b> You can earn these marks without a run, but
+not by repeating the flaw or the guarantee.</li>
 </ol>
 <p>Before time is up, press <b>Download hand-in</b>, and hand in the downloaded file. This page sends nothing.</p>
 <noscript><p class="card warning">The exam needs JavaScript. Tell the examiner.</p></noscript>

@@ -170,7 +170,7 @@ test.each([
   const files = { [fromAda]: Buffer.from(JSON.stringify(ada)), [fromBob]: Buffer.from(JSON.stringify(cy)) };
   if (platform === 'Gradescope') files['submission_metadata.yml'] = Buffer.from(metadata.join(''));
   const participants = ['Augusta King', 'Bob Kahn'].map((name, nth) => ({ name, id: nth + 1 }));
-  write(root, { 'export.zip': zipSync({ wrapper: files }), 'sheet.csv': worksheet(participants) });
+  write(root, { 'export.zip': Buffer.from(zipSync({ wrapper: files })), 'sheet.csv': worksheet(participants) });
   if (platform.endsWith('worksheet')) await mark('export.zip', {}, { roster: 'sheet.csv' });
   const { rejected } = await mark('export.zip');
   expect(rejected).toEqual([

@@ -87,8 +87,8 @@ function parse(text: string): HandIn | undefined {
 /** A sentence, if all the node numbers in these moves are those of one exam other than `own`. */
 export function traceMoves(moves: readonly string[], { exams }: ExamRecord, own?: StudentExam): string[] {
   const used = [...numbersIn(moves)];
-  // Most numbers are somebody's, so a single one among others proves nothing.
+  // In a large class, most numbers are somebody's, so a single one proves nothing.
   const source = exams.find(({ numbers }) => used.every((it) => numbers.includes(it)));
-  if (used.length === 0 || source === undefined || source === own) return [];
+  if (used.length < 2 || source === undefined || source === own) return [];
   return [`Its moves have the node numbers from the exam of ${nameAndId(source)}.`];
 }

@@ -47,7 +47,8 @@ export function keyPage(title: string, versions: readonly (readonly ProvenFlaw[]
 function keyOf(flaw: ProvenFlaw, nth: number): string {
   const run = replay(flaw.answer, flaw, (it) => it);
   return `<h3>Flaw ${nth + 1}: <code>${safe(flaw.variant)}</code></h3>
-<p>${safe(flaw.flaw)} ${safe(flaw.situation)}</p>
+<p>${safe(flaw.flaw)}</p>
+<p class="aside">${safe(flaw.situation)}</p>
 <p><b>Guarantee:</b> ${safe(flaw.guarantee)}</p>
 ${cardOf('Model answer', flaw.cause, 'won')}
 <details open><summary>A shortest win has ${plural(run.moves.length, 'move')}</summary>${runOf(run)}</details>`;
@@ -100,5 +101,6 @@ function runOf({ moves, log, outcome }: ReplayedRun): string {
   const eventsOf = (move: number) =>
     log.flatMap((it) => (it.move === move ? `<div class="aside">${safe(it.text)}</div>` : [])).join('');
   const items = moves.map((move, nth) => `<li><code>${safe(shorten(move, 100))}</code>${eventsOf(nth + 1)}</li>`);
-  return `${eventsOf(0)}<ol>${items.join('')}</ol><p><b>${safe(outcome)}</b></p>`;
+  const opening = `<details><summary class="aside">Before the first move</summary>${eventsOf(0)}</details>`;
+  return `${opening}<ol>${items.join('')}</ol><p><b>${safe(outcome)}</b></p>`;
 }
