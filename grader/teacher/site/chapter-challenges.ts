@@ -1,9 +1,10 @@
 /** Loads a chapter's `challenges.ts`, and builds what it takes to play them. */
 import { CourseError } from '../../grading/course/errors.ts';
 import { specifierOf } from '../../grading/sandbox/process/bundle.ts';
+import { cachedBundle } from '../../grading/sandbox/process/bundle-cache.mjs';
 import type { SearchedChallenge } from '../../web/playground/challenge/search.ts';
 import { PlaygroundLab } from '../../web/playground/lab.ts';
-import { bundleWorker, cachedSearch } from '../../web/playground/load-lab.ts';
+import { cachedSearch, challengeWorkerCode } from '../../web/playground/load-lab.ts';
 import type { PlayableChallenges } from '../../web/playground/page-data.ts';
 import { type ChapterChallenge, definitionsOf } from './figures/challenge.ts';
 import { ownProgram } from './figures/own-program.ts';
@@ -37,9 +38,14 @@ export async function buildChallenges(root: string, chapter: string): Promise<Pl
   const source = `import { definitionsOf } from ${specifierOf(new URL('./figures/challenge.ts', import.meta.url))};
 import { challenges } from ${JSON.stringify(`./${challengesEntry(chapter)}`)};
 const definitions = definitionsOf(${JSON.stringify(chapter)}, challenges);`;
-  const workerCode = await bundleWorker(source, root);
-  // The worker's code contains both the programs and the model checker.
-  const inputs = new Map([['worker', workerCode]]);
+  const workerCode = await challengeWorkerCode(source, root);
+  // A graph depends on the programs, which are in the worker's code, and on the search, which is not.
+  const entry = `export * from ${specifierOf(new URL('../../web/playground/lab.ts', import.meta.url))};`;
+  const search = await cachedBundle({ entry, resolveDir: root, outFile: 'search.cjs' });
+  const inputs = new Map([
+    ['worker', workerCode],
+    ['search', search.code],
+  ]);
   const graphs: { [challenge: string]: string } = {};
   for (const challenge of challenges) {
     const graph = await cachedSearch(challenge.id, inputs, async () => searchChallenge(chapter, challenge).graph);

@@ -127,7 +127,7 @@ describe.each(paths)('%s', (path) => {
     // A challenge's own page shows its text first, and then loads the worker that plays it.
     const isWorker = (url: string) => path.startsWith('challenges/') && url.endsWith('/challenges.js');
     expect(bytesOf(loaded.filter((url) => !url.endsWith('.woff2') && !isWorker(url)))).toBeLessThanOrEqual(300_000);
-    expect(bytesOf(loaded.filter(isWorker))).toBeLessThanOrEqual(600_000);
+    expect(bytesOf(loaded.filter(isWorker))).toBeLessThanOrEqual(300_000);
     const cutOff = await page.evaluate(() =>
       [...document.querySelectorAll<SVGSVGElement>('svg.space-time')].flatMap((svg) =>
         svg.getBBox().width > svg.viewBox.baseVal.width + 1 ? (svg.closest('figure')?.id ?? '') : [],

@@ -30,6 +30,7 @@ import { loadUnsandboxed } from '../../grading/sandbox/guest/load-unsandboxed.ts
 import { whereIn } from '../../grading/sandbox/guest/where.ts';
 import { type ChallengeGraph, Game } from './challenge/game.ts';
 import { findWin, type SearchedChallenge } from './challenge/search.ts';
+import { challengeWorld, challengeWorlds } from './challenge/worlds.ts';
 import type { PlayedRun } from './frame.ts';
 import { borrowedLayout, defaultLayout } from './layout.ts';
 import { type LabManifest, Session, type SessionSetup } from './session.ts';
@@ -83,7 +84,7 @@ export class PlaygroundLab {
   /** The classes that a program must export, for the worlds of the menu and for these tests. */
   entriesFor(...tests: readonly string[]): readonly { readonly file: string; readonly export: string }[] {
     const needed = this.worldTests.filter((it) => tests.includes(it.id) || this.own.includes(it));
-    const all = [...needed, ...this.challengeWorlds].flatMap(({ protocol }) => Object.values(protocol.roles));
+    const all = [...needed, ...challengeWorlds(this.lab)].flatMap(({ protocol }) => Object.values(protocol.roles));
     return [...new Map(all.map((it) => [`${it.file} ${it.export}`, { file: it.file, export: it.export }])).values()];
   }
 
@@ -106,9 +107,7 @@ export class PlaygroundLab {
 
   /** The world of a public challenge, or one of the exam's. Throws a CourseError. */
   challengeWorld(id: string): ChallengeWorld {
-    const found = this.challengeWorlds.find((it) => it.id === id);
-    if (found === undefined) throw new CourseError(`This lab has no challenge called "${id}".`);
-    return found;
+    return challengeWorld(this.lab, id);
   }
 
   /** `graph`: from a search of this challenge. Throws a CourseError. */
@@ -149,10 +148,6 @@ export class PlaygroundLab {
       return { caption, picture };
     });
     return { alt: example.alt, panels };
-  }
-
-  private get challengeWorlds(): readonly ChallengeWorld[] {
-    return [...(this.playground.challenges ?? []), ...(this.lab.examWorlds ?? [])];
   }
 
   private get worldTests(): readonly WorldTest[] {

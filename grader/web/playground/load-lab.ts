@@ -62,14 +62,25 @@ export default new PlaygroundLab(definitions);`;
 
 /** The whole script of the playground's worker, minified. */
 export async function workerCode(manifest: Manifest, tests: IncludedTests): Promise<string> {
-  return bundleWorker(definitionsSource(manifest, tests), courseRoot);
+  const entry = `import { serveLab } from ${specifierOf(new URL('./page/worker.browser.ts', import.meta.url))};
+${definitionsSource(manifest, tests)}
+serveLab(definitions);`;
+  return bundleWorker(entry, courseRoot);
 }
 
-/** `source` declares `definitions`, a `LabDefinitions`. Its imports are relative to `root`. */
-export async function bundleWorker(source: string, root: string): Promise<string> {
-  const entry = `import { serveLab } from ${specifierOf(new URL('./page/worker.browser.ts', import.meta.url))};
+/**
+ * A smaller worker that can only play challenges. `source` declares `definitions`, a `LabDefinitions`. Its imports are
+ * relative to `root`.
+ */
+export async function challengeWorkerCode(source: string, root: string): Promise<string> {
+  const worker = specifierOf(new URL('./challenge/worker.browser.ts', import.meta.url));
+  const entry = `import { serveChallenges } from ${worker};
 ${source}
-serveLab(definitions);`;
+serveChallenges(definitions);`;
+  return bundleWorker(entry, root);
+}
+
+async function bundleWorker(entry: string, root: string): Promise<string> {
   const { code } = await cachedBundle({ entry, resolveDir: root, outFile: 'playground.js', forBrowser: true });
   return `'use strict';${code}`; // SES refuses to start in sloppy mode
 }
@@ -151,10 +162,15 @@ export async function cachedSearch(
 
 /** Throws a CourseError. */
 export async function playableChallenges(lab: LoadedLab): Promise<PlayableChallenges> {
-  const { menu } = lab.playground;
+  const code = await challengeWorkerCode(definitionsSource(lab.manifest, 'none'), courseRoot);
+  return { menu: lab.playground.menu, workerCode: code, graphs: await encodedGraphs(lab) };
+}
+
+/** Throws a CourseError. */
+export async function encodedGraphs(lab: LoadedLab): Promise<PlayableChallenges['graphs']> {
   const graphs: { [challenge: string]: string } = {};
-  for (const { id } of menu.challenges) graphs[id] = (await graphFile(lab, id)).toString('base64');
-  return { menu, workerCode: await workerCode(lab.manifest, lab.tests), graphs };
+  for (const { id } of lab.playground.menu.challenges) graphs[id] = (await graphFile(lab, id)).toString('base64');
+  return graphs;
 }
 
 /** Path → content, for the student copy: the state graphs of all challenges of these labs. Throws a CourseError. */

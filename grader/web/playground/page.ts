@@ -9,7 +9,7 @@ import { bundle } from '../page/bundle.ts';
 import { singleFilePage } from '../page/document.ts';
 import { shellOf } from '../page/shell.ts';
 import { type PageProgram, pageProgramOf } from './inputs.ts';
-import { type LoadedLab, playableChallenges } from './load-lab.ts';
+import { encodedGraphs, type LoadedLab, workerCode } from './load-lab.ts';
 import type { PageData } from './page-data.ts';
 
 /** The page includes the state graphs of the challenges. Throws a CourseError. */
@@ -18,14 +18,21 @@ export async function standalonePage(
   content: Pick<PageData, 'program' | 'saved' | 'start'>,
 ): Promise<string> {
   const { manifest } = lab;
-  const [style, script, challenges] = await Promise.all([
+  const [style, script, code, graphs] = await Promise.all([
     bundle(new URL('./page/main.css', import.meta.url)),
     bundle(new URL('./page/main.browser.ts', import.meta.url)),
-    playableChallenges(lab),
+    workerCode(manifest, lab.tests),
+    encodedGraphs(lab),
   ]);
   const { id } = manifest;
   const title = `Lab ${shortLab(id)} · ${manifest.title}`;
-  const data: PageData = { ...content, ...challenges, lab: { id, suiteHash: suiteHash(id) } };
+  const data: PageData = {
+    ...content,
+    menu: lab.playground.menu,
+    workerCode: code,
+    graphs,
+    lab: { id, suiteHash: suiteHash(id) },
+  };
   const body = shellOf(`<h1>${escaped(title)}</h1>`, [
     {
       id: 'playground',

@@ -14,8 +14,8 @@ import type { Game } from '../../../web/playground/challenge/game.ts';
 import type { SearchedChallenge } from '../../../web/playground/challenge/search.ts';
 import {
   buildFor,
-  bundleWorker,
   cachedSearch,
+  challengeWorkerCode,
   type LoadedLab,
   labSettings,
   loadDefinitions,
@@ -58,9 +58,9 @@ export async function loadFlaws(manifest: Manifest): Promise<ProvenFlaw[]> {
   return proven;
 }
 
-/** The playground's worker, with the exam's worlds and nothing else. Throws a CourseError. */
+/** A worker with the exam's worlds and nothing else. Throws a CourseError. */
 export const examWorkerCode = async (manifest: Manifest): Promise<string> =>
-  bundleWorker(definitionsSource(manifest), courseRoot);
+  challengeWorkerCode(definitionsSource(manifest), courseRoot);
 
 export const loadExamLab = (manifest: Manifest): Promise<LoadedLab> =>
   loadDefinitions(manifest, definitionsSource(manifest));

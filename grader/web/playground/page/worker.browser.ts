@@ -2,21 +2,13 @@
 
 import { encodeTranscript } from '../../../engine/trace/transcript.ts';
 import { loadSealed, sealRealm } from '../../../grading/sandbox/guest/load-sealed.ts';
-import type { ChallengeGraph, Game } from '../challenge/game.ts';
+import { serveChallenges } from '../challenge/worker.browser.ts';
 import type { Saved } from '../frame.ts';
 import { type LabDefinitions, PlaygroundLab } from '../lab.ts';
-import {
-  type Command,
-  type Order,
-  type PositionOrder,
-  type PositionReply,
-  type Reply,
-  WORKING_EVERY_MS,
-} from '../page-data.ts';
+import { type Command, type Order, type PositionOrder, type Reply, WORKING_EVERY_MS } from '../page-data.ts';
 import type { Session } from '../session.ts';
 
 let session: Session; // the page sends `open` first
-let game: Game | undefined; // each challenge has a worker of its own
 let repliedAt = 0;
 
 function reply(it: Reply): void {
@@ -31,19 +23,10 @@ function onProgress(): void {
 export function serveLab(definitions: LabDefinitions): void {
   sealRealm(); // now, because the page's watchdog does not run yet
   const lab = new PlaygroundLab(definitions, loadSealed);
-  addEventListener('message', async ({ data, ports }: MessageEvent<Order | PositionOrder>) => {
-    if ('challenge' in data) ports[0]?.postMessage(await positionFor(lab, data).catch(failure));
-    else sendFrame(lab, data);
+  addEventListener('message', ({ data }: MessageEvent<Order | PositionOrder>) => {
+    if ('command' in data) sendFrame(lab, data);
   });
-  reply({ kind: 'working' }); // the script has loaded
-}
-
-const failure = (error: unknown) =>
-  ({ kind: 'error', text: error instanceof Error ? error.message : String(error) }) as const;
-
-async function positionFor(lab: PlaygroundLab, { challenge, graph, moves }: PositionOrder): Promise<PositionReply> {
-  game ??= lab.game(challenge, await graphIn(graph));
-  return { kind: 'done', position: game.position(moves) };
+  serveChallenges(definitions); // this also tells the page that the script has loaded
 }
 
 function sendFrame(lab: PlaygroundLab, { command, filter }: Order): void {
@@ -51,7 +34,7 @@ function sendFrame(lab: PlaygroundLab, { command, filter }: Order): void {
     const saved = execute(lab, command);
     reply({ kind: 'done', frame: session.frame(filter), saved });
   } catch (error) {
-    reply(failure(error));
+    reply({ kind: 'error', text: error instanceof Error ? error.message : String(error) });
   }
 }
 
@@ -91,6 +74,3 @@ function execute(lab: PlaygroundLab, command: Command): Saved | undefined {
   }
   return undefined;
 }
-
-const graphIn = (file: Blob): Promise<ChallengeGraph> =>
-  new Response(file.stream().pipeThrough(new DecompressionStream('gzip'))).json();

@@ -1,0 +1,29 @@
+/**
+ * The worker's side of `positionsFrom`. A page that has nothing but challenges bundles only this, and does without the
+ * sandbox and the tracer, which would double its size.
+ */
+import type { LabDefinitions } from '../lab.ts';
+import type { PositionOrder, PositionReply } from '../page-data.ts';
+import { type ChallengeGraph, Game } from './game.ts';
+import { challengeWorld } from './worlds.ts';
+
+export function serveChallenges(definitions: LabDefinitions): void {
+  let game: Game | undefined; // each challenge has a worker of its own
+
+  async function replyTo({ challenge, graph, moves }: PositionOrder): Promise<PositionReply> {
+    try {
+      game ??= new Game(challengeWorld(definitions, challenge), await graphIn(graph), definitions);
+      return { kind: 'done', position: game.position(moves) };
+    } catch (error) {
+      return { kind: 'error', text: error instanceof Error ? error.message : String(error) };
+    }
+  }
+
+  addEventListener('message', async ({ data, ports }) => {
+    if ('challenge' in data) ports[0]?.postMessage(await replyTo(data));
+  });
+  postMessage({ kind: 'working' }); // the script has loaded
+}
+
+const graphIn = (file: Blob): Promise<ChallengeGraph> =>
+  new Response(file.stream().pipeThrough(new DecompressionStream('gzip'))).json();
