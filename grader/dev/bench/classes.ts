@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { labFolders } from '../../grading/loader/labs.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { writeFile } from '../../student/hand-in/files.ts';
-import { hasExam, loadFlaws } from '../../teacher/class/exam/flaws.ts';
+import { hasExam, loadFlaws } from '../../teacher/check/flaws.ts';
 import { readRecords } from '../../teacher/class/records/store.ts';
 import { timed } from '../support/commands.ts';
 import { correctClass, writeUploads } from '../support/correct-class.ts';

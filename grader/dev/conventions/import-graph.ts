@@ -108,7 +108,7 @@ export class ImportGraph {
       this.code.filter(
         (file) =>
           isOfLab(file) &&
-          /\/(tests\/(etcd\/)?index|tests\/(cluster|picture|playground|steps)|public\.suite|domain|lab\.test)\.ts$/.test(
+          /\/(tests\/(etcd\/)?index|tests\/(cluster|exam|exam-worlds|picture|playground|steps)|public\.suite|domain|lab\.test)\.ts$/.test(
             file,
           ),
       ),

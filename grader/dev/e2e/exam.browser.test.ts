@@ -12,7 +12,7 @@ import { fakeContext, sampleCourse } from '../../cli/fakes.fixture.ts';
 import { main } from '../../cli/main.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { readProgram } from '../../grading/loader/read-program.ts';
-import { loadFlaws, type ProvenFlaw } from '../../teacher/class/exam/flaws.ts';
+import { loadFlaws, type ProvenFlaw } from '../../teacher/check/flaws.ts';
 import { courseWith, graded, uploads, write } from '../../teacher/class/gradebook/fake-class.fixture.ts';
 import { readRecords } from '../../teacher/class/records/store.ts';
 import type { ExamData } from '../../web/exam/page-data.ts';

@@ -1,6 +1,7 @@
 /** What a student hands in after winning their whole exam. Used by benchmarks and tests. */
+
+import type { ProvenFlaw } from '../../teacher/check/flaws.ts';
 import { flawsAt } from '../../teacher/class/exam/deal.ts';
-import type { ProvenFlaw } from '../../teacher/class/exam/flaws.ts';
 import type { ExamRecord, StudentExam } from '../../teacher/class/records/records.ts';
 import type { HandIn } from '../../web/exam/page-data.ts';
 import { renaming } from '../../web/exam/renaming.ts';

@@ -2,7 +2,7 @@
 import { CourseError } from '../../grading/course/errors.ts';
 import type { Challenge } from '../../grading/course/playground.ts';
 import { loadPlayground } from '../../grading/loader/load-playground.ts';
-import { hasExam, loadFlaws, type ProvenFlaw } from '../class/exam/flaws.ts';
+import { hasExam, loadFlaws, type ProvenFlaw } from './flaws.ts';
 import type { LabCheck } from './lab-check.ts';
 
 /** A random game may have this many times the fewest moves … */

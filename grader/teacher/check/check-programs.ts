@@ -14,7 +14,6 @@ import { domainEntry, loadSuite } from '../../grading/loader/load-suite.ts';
 import { loadMistakes, loadStepEdits, loadVariants } from '../../grading/loader/load-variants.ts';
 import { knownPrograms, type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
-import { flawsEntry, worldsEntry } from '../class/exam/flaws.ts';
 import { checkAlternative, checkSkeleton, checkSolution } from './check-correct.ts';
 import { checkExam } from './check-exam.ts';
 import { checkPlayground } from './check-playground.ts';
@@ -22,6 +21,7 @@ import { checkPoints } from './check-points.ts';
 import { checkEscapes, checkGoals, checkWorlds } from './check-reach.ts';
 import { checkSteps } from './check-steps.ts';
 import { checkVariant } from './check-variant.ts';
+import { flawsEntry, worldsEntry } from './flaws.ts';
 import type { Caught, CheckLine, LabCheck } from './lab-check.ts';
 import { renderVerdicts } from './verdicts.ts';
 

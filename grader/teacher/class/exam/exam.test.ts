@@ -7,18 +7,18 @@ import { beforeEach, expect, test, vi } from 'vitest';
 import { winningHandIn } from '#dev/hand-in';
 import { loadManifest } from '../../../grading/loader/load-manifest.ts';
 import type { HandIn } from '../../../web/exam/page-data.ts';
+import type { ProvenFlaw } from '../../check/flaws.ts';
 import { csvOf, readTable } from '../csv.ts';
 import { courseWith, worksheet, write } from '../gradebook/fake-class.fixture.ts';
 import { cellOf } from '../gradebook/grade.ts';
 import { readMarks } from '../gradebook/marks.ts';
 import type { StudentExam } from '../records/records.ts';
-import type { ProvenFlaw } from './flaws.ts';
 import { markExam } from './mark-exam.ts';
 import { type ExamOptions, openExam } from './open-exam.ts';
 import { setExam } from './set-exam.ts';
 
 let flaws: ProvenFlaw[] = [];
-vi.mock(import('./flaws.ts'), () => ({
+vi.mock(import('../../check/flaws.ts'), () => ({
   hasExam: (lab: string) => /^0[45]/.test(lab),
   loadFlaws: async () => flaws,
   examWorkerCode: async () => '',

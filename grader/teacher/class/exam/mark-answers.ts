@@ -1,10 +1,10 @@
 /** Replays one student's runs on our graphs. It is pure. */
 import { type Answer, MARKS } from '../../../web/exam/page-data.ts';
 import { type Rename, renaming } from '../../../web/exam/renaming.ts';
+import type { ProvenFlaw } from '../../check/flaws.ts';
 import { hashOf } from '../grading/version.ts';
 import type { ExamRecord, RecordedFlaw, StudentExam } from '../records/records.ts';
 import { flawsAt, versionAt } from './deal.ts';
-import type { ProvenFlaw } from './flaws.ts';
 import { type AcceptedFile, traceMoves } from './hand-ins.ts';
 import type { Material } from './open-exam.ts';
 

@@ -5,6 +5,7 @@ import type { Manifest } from '../../../grading/course/manifest.ts';
 import { listLabs } from '../../../grading/loader/labs.ts';
 import { shownFrom } from '../../../student/hand-in/files.ts';
 import { shortLab } from '../../../views/reports/commands.ts';
+import { examWorkerCode, hasExam, loadFlaws, type ProvenFlaw } from '../../check/flaws.ts';
 import { assignmentOf } from '../../course/assignments.ts';
 import { type CourseFile, loadCourseFile } from '../../course/course-file.ts';
 import { COURSE_FILE } from '../../course/entries.ts';
@@ -15,7 +16,6 @@ import type { ExamRecord } from '../records/records.ts';
 import { readRecords } from '../records/store.ts';
 import { readRoster } from '../roster/read-roster.ts';
 import type { Roster } from '../roster/roster.ts';
-import { examWorkerCode, hasExam, loadFlaws, type ProvenFlaw } from './flaws.ts';
 
 export interface ExamOptions extends Pick<UploadOptions, 'roster' | 'layout' | 'out'> {
   /** Default: 1. */

@@ -5,7 +5,7 @@ import { escaped } from '../../../views/viewer/svg.ts';
 import { MARKS } from '../../../web/exam/page-data.ts';
 import { bundle } from '../../../web/page/bundle.ts';
 import { headOf } from '../../../web/page/document.ts';
-import type { ProvenFlaw } from './flaws.ts';
+import type { ProvenFlaw } from '../../check/flaws.ts';
 import { nameAndId, type RejectedFile } from './hand-ins.ts';
 import { type MarkedExam, type MarkedFlaw, type ReplayedRun, replay } from './mark-answers.ts';
 

@@ -3,15 +3,15 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import type { NodeId } from '#contract';
-import { CourseError } from '../../../grading/course/errors.ts';
-import type { Manifest } from '../../../grading/course/manifest.ts';
-import type { Flaw } from '../../../grading/course/playground.ts';
-import { importModule } from '../../../grading/loader/course-modules.ts';
-import { modulesOf } from '../../../grading/loader/hash.ts';
-import { type ProgramSource, readProgram } from '../../../grading/loader/read-program.ts';
-import { courseRoot } from '../../../grading/loader/root.ts';
-import type { Game } from '../../../web/playground/challenge/game.ts';
-import type { SearchedChallenge } from '../../../web/playground/challenge/search.ts';
+import { CourseError } from '../../grading/course/errors.ts';
+import type { Manifest } from '../../grading/course/manifest.ts';
+import type { Flaw } from '../../grading/course/playground.ts';
+import { importModule } from '../../grading/loader/course-modules.ts';
+import { modulesOf } from '../../grading/loader/hash.ts';
+import { type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
+import type { Game } from '../../web/playground/challenge/game.ts';
+import type { SearchedChallenge } from '../../web/playground/challenge/search.ts';
 import {
   buildFor,
   cachedSearch,
@@ -20,7 +20,7 @@ import {
   labSettings,
   loadDefinitions,
   messageOf,
-} from '../../../web/playground/load-lab.ts';
+} from '../../web/playground/load-lab.ts';
 
 export interface ProvenFlaw extends Flaw, SearchedChallenge {
   readonly game: Game;
