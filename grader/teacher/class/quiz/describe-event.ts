@@ -13,6 +13,7 @@ import { detailSizes } from '../../../grading/judge/runs/details.ts';
 import { watchRun } from '../../../grading/judge/runs/judge-run.ts';
 import type { GuestRunner } from '../../../grading/judge/workers/guest-runner.ts';
 import type { SurveyJob } from './jobs.ts';
+import { EVERY_OPTION } from './properties-read.ts';
 import { type Binding, type EventQuestion, wordsIn } from './questions.ts';
 
 /** In columns. A longer value is shortened, and its question is then dropped. */
@@ -167,8 +168,10 @@ interface Code {
   readonly isOwn: boolean;
   readonly statements: number;
   readonly functions: readonly string[];
-  /** The identifiers in those functions. A field or an option that is not among them cannot matter. */
+  /** The identifiers in those functions. A field that is not among them cannot matter. */
   readonly words: ReadonlySet<string>;
+  /** The properties that it reads, other than to set timers. */
+  readonly properties: ReadonlySet<string>;
   /** The text of each function that calls `random()`. */
   readonly draws: readonly string[];
 }
@@ -184,17 +187,21 @@ function codeIn(probes: readonly number[], { program, sources }: SurveyJob): Cod
     statements: inHandler.length,
     functions: [...new Set(inHandler.map(({ name }) => name))],
     words: wordsIn([...new Set(executed.map((it) => it.function))].join()),
+    properties: new Set(executed.flatMap((it) => it.properties)),
     draws: inHandler.filter(({ line }) => /\brandom\(/.test(line)).map((it) => it.function),
   };
 }
 
-function givenOf({ options, now, random }: Before, nodes: readonly string[], { words, draws }: Code): Binding[] {
+function givenOf({ options, now, random }: Before, nodes: readonly string[], code: Code): Binding[] {
+  const { words, properties, draws } = code;
+  const needsRandom = draws.some((text) => !text.includes('setTimer('));
+  // Code that sets a timer may use up a random number, and so decide which one the rest of the handler gets.
+  const matters = (name: string) => properties.has(name) || (needsRandom && words.has(name));
   const given: Binding[] = [['nodes', short(nodes, VALUE_MAX)]];
   for (const [name, value] of Object.entries(options ?? {}))
-    if (words.has(name)) given.push([`options.${name}`, short(value, VALUE_MAX)]);
-  if (words.has('now')) given.push(['now()', String(now)]);
-  if (draws.some((text) => !text.includes('setTimer(')))
-    given.push(['random()', random.map((it) => it.toFixed(3)).join(', then ')]);
+    if (matters(name) || properties.has(EVERY_OPTION)) given.push([`options.${name}`, short(value, VALUE_MAX)]);
+  if (matters('now')) given.push(['now()', String(now)]);
+  if (needsRandom) given.push(['random()', random.map((it) => it.toFixed(3)).join(', then ')]);
   return given;
 }
 

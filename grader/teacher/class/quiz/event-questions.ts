@@ -17,6 +17,7 @@ import type { GuestRunner } from '../../../grading/judge/workers/guest-runner.ts
 import { effectsOf, questionsAt } from './describe-event.ts';
 import type { SurveyJob } from './jobs.ts';
 import { type EventQuestion, QUESTIONS } from './questions.ts';
+import { STATE_LINES_MAX, stateLinesOf } from './state-table.ts';
 
 export interface SampledRun {
   readonly test: WorldTest;
@@ -137,6 +138,7 @@ function distanceOf(question: EventQuestion, statements: number): number | undef
   const size = widthOf(text);
   if (size > limits.size || widthOf(answer) > limits.answerSize) return undefined;
   if (effects.length > limits.effects || items > limits.items) return undefined;
+  if (stateLinesOf(question) > STATE_LINES_MAX) return undefined;
   // Parts of the state could not be read, or were shortened.
   if (/…|\[(iterator|getter|function)\]/.test(text + answer)) return undefined;
   // Storms try huge numbers and odd strings, which only make a question tedious.

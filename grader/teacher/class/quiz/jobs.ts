@@ -18,8 +18,18 @@ export interface SurveyJob extends Job {
   readonly seed: number;
   /** If the lab continues others: the words in its specification that theirs do not have. */
   readonly newWords: ReadonlySet<string>;
-  /** By the number of a probe: the text of its line and function, and whether the student wrote that line. */
-  readonly sources: readonly { readonly line: string; readonly function: string; readonly isOwn: boolean }[];
+  /** By the number of a probe. */
+  readonly sources: readonly ProbeSource[];
+}
+
+interface ProbeSource {
+  /** The text of its line and of its function. */
+  readonly line: string;
+  readonly function: string;
+  /** Whether the student wrote that line. */
+  readonly isOwn: boolean;
+  /** See `propertiesRead`. */
+  readonly properties: readonly string[];
 }
 
 /** The beginning of a run, in which the program violates no rule. */
@@ -35,22 +45,30 @@ export interface Sample {
 
 export interface Survey {
   readonly samples: readonly Sample[];
+  /** Runs that end before their first fault or race. */
+  readonly calmSamples: readonly Sample[];
   /** The ids of the rules that the program violates in other runs. */
   readonly violated: readonly string[];
   /** The best come first. */
   readonly questions: readonly EventQuestion[];
 }
 
-/** `program` is the mutant, and `samples` are those that reach its changed line. */
+/** `program` is the mutant, and the samples are those that reach its changed line. */
 export interface MutantJob extends Job, Omit<Survey, 'questions'> {
   readonly original: BuiltProgram;
   /** A violation with a higher rank is not shrunk, and gets no question. */
   readonly rankMax: number;
 }
 
+/** What a failure in a calm run adds to a mutant's rank. */
+export const CALM_PENALTY = 4;
+
 /** A mutant that violates a rule, and neither throws nor runs forever. */
 export interface Killed {
-  /** Lower is better. 0: it violates one of this lab's safety rules, in at most half of the runs. */
+  /**
+   * Lower is better. 0: it violates one of this lab's safety rules, in at most half of the runs, and in no calm one.
+   * Without an answer, this is only a lower bound.
+   */
   readonly rank: number;
   readonly answer: Pick<MutationQuestion, 'counterexample' | 'otherRules'> | undefined;
 }

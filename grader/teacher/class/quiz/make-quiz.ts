@@ -10,17 +10,37 @@ import { loadManifest } from '../../../grading/loader/load-manifest.ts';
 import { readText } from '../../../grading/loader/read-text.ts';
 import { courseRoot } from '../../../grading/loader/root.ts';
 import { shippedSkeleton } from '../../../grading/loader/skeletons.ts';
+import { blankComments } from '../../../grading/work/skeleton.ts';
 import { linesOf, type Mutation } from '../../check/mutation.ts';
-import type { Killed, MutantJob, QuizTask, Sample, Survey, SurveyJob } from './jobs.ts';
+import {
+  CALM_PENALTY,
+  type Killed,
+  type MutantJob,
+  type QuizTask,
+  type Sample,
+  type Survey,
+  type SurveyJob,
+} from './jobs.ts';
+import { propertiesRead } from './properties-read.ts';
 import { type MutationQuestion, QUESTIONS, type Question, wordsIn } from './questions.ts';
 
-/** Each pass tries this many mutants, and settles for this rank: first safety, then liveness, then any rule. */
+/**
+ * Each pass tries this many mutants, and settles for this rank. Those that need a fault or a race come first, and in
+ * each group, safety comes before other rules.
+ */
 const passes = [
-  { mutants: 10, rankMax: 0 },
   { mutants: 20, rankMax: 1 },
-  { mutants: 40, rankMax: 4 },
+  { mutants: 40, rankMax: CALM_PENALTY - 1 },
+  { mutants: 40, rankMax: CALM_PENALTY + 1 },
+  { mutants: 40, rankMax: CALM_PENALTY + 4 },
   { mutants: 120, rankMax: Number.MAX_SAFE_INTEGER },
 ];
+/**
+ * Few changes need a fault or a race, so it saves time to start with the likely ones: those next to code that no calm
+ * run reaches, those in functions that use words which are new in this lab, and those that remove a check or a
+ * statement. Reversing a check usually breaks every run.
+ */
+const weights = { forFaults: 4, aboutThisLab: 4, removal: 4 };
 /** In characters: a longer line does not fit on a sheet. */
 const LINE_MAX = 200;
 
@@ -64,10 +84,17 @@ async function questionsFrom(request: QuizRequest, worker: QuizWorker): Promise<
   const handedOut = new Set(
     manifest.handIn.flatMap((file) => linesOf(shippedSkeleton(lab, file)).map((it) => it.trim())),
   );
-  const sources = (built.probed?.probes ?? []).map(({ file, line, function: { from, to } }) => {
+  const probes = built.probed?.probes ?? [];
+  const properties = await propertiesRead(new Map([...program.files].filter(([it]) => built.own.includes(it))), probes);
+  const sources = probes.map(({ file, line, function: { from, to } }, number) => {
     const all = lines.get(file) ?? [];
     const text = all[line - 1] ?? '';
-    return { line: text, function: all.slice(from - 1, to).join('\n'), isOwn: !handedOut.has(text.trim()) };
+    return {
+      line: text,
+      function: all.slice(from - 1, to).join('\n'),
+      isOwn: !handedOut.has(text.trim()),
+      properties: properties[number] ?? [],
+    };
   });
   const job = { manifest, origin, program: built, parts, seed, sources, newWords: newWordsOf(manifest) };
   const survey = await worker.survey(job);
@@ -92,27 +119,58 @@ function newWordsOf({ id, continues }: Manifest): Set<string> {
 interface Candidate {
   readonly mutation: Mutation;
   readonly probe: Probe;
-  /** Those that reach its line, the shortest first. */
+  /** Those that reach its line: first those that go on to code for faults or races, and otherwise the shortest. */
   readonly samples: readonly Sample[];
+  /** Likewise, but the longest first, because those have the widest range of requests. */
+  readonly calmSamples: readonly Sample[];
+  /** A higher weight makes it likely to be tried earlier. */
+  readonly weight: number;
 }
 
 /** The changes to lines that the student wrote and the samples reach, in the order in which to try them. */
-function candidatesOf({ mutations, seed }: QuizRequest, { program, sources }: SurveyJob, survey: Survey): Candidate[] {
+function candidatesOf({ mutations, seed }: QuizRequest, job: SurveyJob, survey: Survey): Candidate[] {
+  const { program, sources, newWords } = job;
+  const probes = program.probed?.probes ?? [];
   const draw = drawFrom(seed);
   const sorted = survey.samples.toSorted((a, b) => a.tier - b.tier || a.length - b.length);
+  const calm = survey.calmSamples.toSorted((a, b) => b.length - a.length);
+  const reachedWhenCalm = new Set(calm.flatMap((it) => it.probes));
   const byLine = new Map<string, Omit<Candidate, 'mutation'>>();
-  for (const [number, probe] of (program.probed?.probes ?? []).entries()) {
+  for (const [number, probe] of probes.entries()) {
     const key = `${probe.file}:${probe.line}`;
-    const { isOwn, line = '' } = sources[number] ?? {};
+    const { isOwn, line = '', function: code = '' } = sources[number] ?? {};
     if (byLine.has(key) || !isOwn || line.length > LINE_MAX || probe.function.name.endsWith('.status')) continue;
-    byLine.set(key, { probe, samples: sorted.filter(({ probes }) => probes.includes(number)) });
+    const reachesLine = (sample: Sample) => sample.probes.includes(number);
+    const forFaults = probesNear(probe, probes).filter((it) => !reachedWhenCalm.has(it));
+    const reaching = sorted.filter(reachesLine);
+    const telling = reaching.filter((sample) => forFaults.some((it) => sample.probes.includes(it)));
+    const isNew = [...wordsIn(blankComments(code))].some((word) => newWords.has(word));
+    byLine.set(key, {
+      probe,
+      samples: [...new Set([...telling, ...reaching])].sort((a, b) => a.tier - b.tier),
+      calmSamples: calm.filter(reachesLine),
+      weight: (telling.length > 0 ? weights.forFaults : 1) * (isNew ? weights.aboutThisLab : 1),
+    });
   }
   const candidates = mutations.flatMap((mutation) => {
     const found = byLine.get(`${mutation.file}:${mutation.line}`);
-    return found?.samples.length ? { ...found, mutation } : [];
+    if (!found?.samples.length) return [];
+    const old = sources[probes.indexOf(found.probe)]?.line ?? '';
+    const isRemoval = placeholdersIn(mutation.text) > placeholdersIn(old);
+    return { ...found, mutation, weight: found.weight * (isRemoval ? weights.removal : 1) };
   });
-  return draw.shuffle(candidates, 'mutants').sort((a, b) => (a.samples[0]?.tier ?? 0) - (b.samples[0]?.tier ?? 0));
+  const tierOf = ({ samples }: Candidate) => samples[0]?.tier ?? 0;
+  return candidates
+    .map((it, nth) => ({ ...it, turn: draw.chance('mutant', nth) / it.weight }))
+    .sort((a, b) => tierOf(a) - tierOf(b) || a.turn - b.turn);
 }
+
+/** A mutation leaves one of these where it removes a check or a statement. */
+const placeholdersIn = (line: string): number => line.match(/\btrue\b|\bfalse\b|\{\}/g)?.length ?? 0;
+
+/** The numbers of the probes on this one's line and the next, where the body of an `if` often starts. */
+const probesNear = ({ file, line }: Probe, probes: readonly Probe[]): number[] =>
+  probes.flatMap((it, number) => (it.file === file && (it.line === line || it.line === line + 1) ? number : []));
 
 export function withMutation(program: Program, { file, line, text }: Mutation): Program {
   const changed = linesOf(program.files.get(file))
@@ -131,7 +189,7 @@ async function mutationQuestions(
   const { manifest, program: original } = job;
   const questions: MutationQuestion[] = [];
   /** Returns the mutant's rank if that is too high. */
-  const attempt = async ({ mutation, probe, samples }: Candidate, rankMax: number) => {
+  const attempt = async ({ mutation, probe, samples, calmSamples }: Candidate, rankMax: number) => {
     const isTaken = questions.some((it) => it.mutation.file === mutation.file && it.mutation.line === mutation.line);
     if (questions.length === wanted || isTaken || request.signal?.aborted) return undefined;
     const mutant = withMutation(request.program, mutation);
@@ -144,6 +202,7 @@ async function mutationQuestions(
       program,
       original,
       samples,
+      calmSamples,
       violated: survey.violated,
       rankMax,
     });

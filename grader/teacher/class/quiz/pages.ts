@@ -9,6 +9,7 @@ import { headOf } from '../../../web/page/document.ts';
 import { linesOf } from '../../check/mutation.ts';
 import type { Submission } from '../submissions/submission.ts';
 import type { Binding, EventQuestion, MutationQuestion, Question } from './questions.ts';
+import { inOneColumn, inTwoColumns, type StateTable } from './state-table.ts';
 
 export const MARKS_PER_QUESTION = 2;
 
@@ -115,12 +116,28 @@ const rowsOf = (rows: Readonly<Record<string, string>>): string =>
     .map(([label, html]) => (html === '' ? '' : `<dt>${label}</dt><dd>${html}</dd>`))
     .join('')}</dl>`;
 
+function tableOf({ nameWidth, rows }: StateTable): string {
+  if (rows.length === 0) return '';
+  const rowOf = (row: readonly Binding[]) => {
+    const span = row.length === 1 ? 3 : 1;
+    const cells = row.map(
+      ([name, value]) => `<th scope="row">${safe(name)}</th><td colspan="${span}">${safe(value)}</td>`,
+    );
+    return `<tr>${cells.join('')}</tr>`;
+  };
+  const columns = '<col class="name"><col>'.repeat(2);
+  return `<table style="--name-width: ${nameWidth}ch">${columns}${rows.map(rowOf).join('')}</table>`;
+}
+
 function situationOf(question: EventQuestion): string {
   const who = `Node ${code(question.node)} runs your ${code(question.className)}.`;
-  const rows = { Given: bindingsOf(question.given), Fields: bindingsOf(question.fields) };
+  const rows = { Given: tableOf(inTwoColumns(question.given)), Fields: tableOf(inTwoColumns(question.fields)) };
   if (question.kind === 'restart')
     return `<p>${who} It crashes between two handlers, while it has these fields, and restarts.</p>${rowsOf(rows)}`;
-  return `<p>${who}</p>${rowsOf({ ...rows, Storage: storageOf(question), Event: code(question.cause) })}`;
+  const storage = tableOf(inOneColumn(question.storage)) || 'empty';
+  return (
+    `<p>${who} Its storage is shown in full.</p>` + rowsOf({ ...rows, Storage: storage, Event: code(question.cause) })
+  );
 }
 
 const storageOf = ({ storage }: EventQuestion): string =>

@@ -4,6 +4,7 @@ import { writeFile } from '../../../student/hand-in/files.ts';
 import { quizPage } from './pages.ts';
 import type { Question } from './questions.ts';
 import { classOf, expectToPrint, testSheets } from './quiz.fixture.ts';
+import { STATE_LINES_MAX, stateLinesOf } from './state-table.ts';
 
 testSheets(['04-single-decree-paxos']);
 
@@ -24,6 +25,7 @@ test('the largest questions that are allowed fit, and what a program says is nev
     event: 399,
     transcript: null,
   };
+  expect(stateLinesOf(question)).toBe(STATE_LINES_MAX);
   const student = { name: `${text(40)} ${text(40)}`, id: text(40), folder: 'x'.repeat(61) };
   const sheet = {
     student,

@@ -1,9 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { contentsOf } from '#dev/commands';
+import { openJudge } from '../../../grading/judge/workers/open-judge.ts';
 import { readProgram } from '../../../grading/loader/read-program.ts';
 import { writeFile } from '../../../student/hand-in/files.ts';
+import type { Mutation } from '../../check/mutation.ts';
+import { makeQuiz, quizJudgeOptions } from './make-quiz.ts';
 import { classOf, confirm, quizIn } from './quiz.fixture.ts';
 
 test('sheets depend on the key and the student, and a later run loses neither marks nor answers', async () => {
@@ -28,6 +31,25 @@ test('sheets depend on the key and the student, and a later run loses neither ma
   expect(contentsOf(folder)['earlier-key-1.html']).toBe(first['key.html']);
   expect(readFileSync(join(folder, 'marks.csv'), 'utf8')).toContain('ada,"4,5",6,B2\r\nbob,,6,\r\n');
   await expect(quizIn(root, lab, { out: '.' })).rejects.toThrow('contains other files');
+});
+
+test('a change that needs a race is preferred to those that fail in a calm run, which are the last resort', async () => {
+  const lab = '04-single-decree-paxos';
+  const program = readProgram(lab, { kind: 'solution' });
+  const changed = (file: string, from: string, to: string) => {
+    const lines = program.files.get(file)?.split('\n') ?? [];
+    const index = lines.findLastIndex((it) => it.includes(from));
+    return { file, line: index + 1, text: lines[index]?.replace(from, to) ?? expect.fail(`${file} has no ${from}`) };
+  };
+  const skipsMajority = changed('proposer.ts', '!this.isMajority(this.promises.size)', 'false');
+  const breaksPromise = changed('acceptor.ts', 'n < this.promised', 'false');
+  const judge = openJudge(quizJudgeOptions);
+  onTestFinished(() => judge.close());
+  const chosenFrom = async (mutations: Mutation[]) =>
+    (await makeQuiz({ lab, program, seed: 1, mutations }, judge))?.at(-1);
+  expect(await chosenFrom([skipsMajority])).toHaveProperty('mutation', skipsMajority);
+  // With so many copies, one of them is tried first.
+  expect(await chosenFrom([...Array(19).fill(skipsMajority), breaksPromise])).toHaveProperty('mutation', breaksPromise);
 });
 
 test('an unfinished program gets questions about the part that works', async () => {

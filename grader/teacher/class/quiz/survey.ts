@@ -1,11 +1,13 @@
 /** Samples a program's runs, to find out which parts work and which events are worth a question. */
 import { drawFrom } from '../../../engine/base/draw.ts';
 import type { TraceEvent } from '../../../engine/trace/events.ts';
-import { boundsOf, type WorldTest } from '../../../grading/course/make-world.ts';
+import type { Choice } from '../../../engine/trace/transcript.ts';
+import { boundsOf, type WorldTest, worldOf } from '../../../grading/course/make-world.ts';
 import { withoutRemarks } from '../../../grading/course/rules-of.ts';
-import { filesOf, type Suite, testsAndChecks } from '../../../grading/course/suite.ts';
+import { filesOf, type Storm, type Suite, testsAndChecks } from '../../../grading/course/suite.ts';
 import { judgeRun } from '../../../grading/judge/runs/judge-run.ts';
 import type { GuestRunner } from '../../../grading/judge/workers/guest-runner.ts';
+import { calmUntil, startsCalm, withoutFaults } from './calm-runs.ts';
 import { eventQuestions, type SampledRun } from './event-questions.ts';
 import type { Sample, Survey, SurveyJob } from './jobs.ts';
 
@@ -14,22 +16,26 @@ const RUN_EVENTS_MAX = 400;
 /** For each part: how many scenarios, and how many runs of its storms. Storms also make up for few scenarios. */
 const SCENARIOS_MAX = 10;
 const STORM_RUNS = 4;
+/** For each part: how many storms run without their faults, and how many seeds are drawn to find them. */
+const CALM_STORMS = { runs: 2, seeds: 12 };
 
 export function surveyOf(job: SurveyJob, suite: Suite, runner: GuestRunner): Survey {
   const { manifest, program, parts } = job;
   const draw = drawFrom(job.seed);
   const violated = new Set<string>();
   const samples: Sample[] = [];
+  const calmSamples: Sample[] = [];
   const runs: SampledRun[] = [];
-  const simulate = (test: WorldTest, seed: number) => {
-    const run = { seed, choices: [], eventsMax: RUN_EVENTS_MAX };
+  const simulate = (test: WorldTest, seed: number, choices: readonly Choice[] = []) => {
+    const run = { seed, choices, eventsMax: RUN_EVENTS_MAX };
     const { backend, coverage } = runner.cover(test, run);
     const events: TraceEvent[] = [];
     const judged = judgeRun(test, run, backend, boundsOf(manifest), { event: (it) => events.push(it) });
     for (const { property } of judged.violations) if (property !== null) violated.add(property.id);
     const fails = judged.ending.kind === 'violated' || judged.ending.kind === 'node-error';
     const own = judged.world.states.filter(({ role }) => program.own.includes(test.protocol.roles[role]?.file ?? ''));
-    return { test, run, events, fails, own: own.map(({ plan }) => plan), probes: coverage.map(([probe]) => probe) };
+    const calmLength = startsCalm(test, judged.world.setup.plan) ? Math.min(events.length, calmUntil(events)) : 0;
+    return { test, run, events, fails, own: own.map(({ plan }) => plan), coverage, calmLength };
   };
   for (const part of manifest.parts.filter(({ id }) => parts?.includes(id) ?? true)) {
     const tests = draw
@@ -53,10 +59,30 @@ export function surveyOf(job: SurveyJob, suite: Suite, runner: GuestRunner): Sur
     // The first steps of an unfinished part may work, although none of its tests pass.
     if (!works) tried.push(...scenarios.filter(({ step }) => step).map((it) => simulate(it, 1)));
     const tier = works ? Number(part.bonus ?? false) : 2;
-    for (const { test, run, events, own, probes } of tried.filter(({ fails }) => !fails)) {
-      samples.push({ test: test.id, run, length: events.length, probes, tier });
+    for (const { test, run, events, own, coverage } of tried.filter(({ fails }) => !fails)) {
+      samples.push({ test: test.id, run, length: events.length, probes: coverage.map(([probe]) => probe), tier });
       runs.push({ test, run, events, own, tier });
     }
+    const calmed = calmStorms(storms, job.seed).map(({ storm, seed, choices }) => simulate(storm, seed, choices));
+    for (const { test, run, events, fails, coverage, calmLength } of [...tried, ...calmed]) {
+      if (fails || calmLength === 0) continue;
+      const eventsMax = calmLength < events.length ? calmLength : RUN_EVENTS_MAX;
+      const probes = coverage.flatMap(([probe, n]) => (n < calmLength ? probe : []));
+      calmSamples.push({ test: test.id, run: { ...run, eventsMax }, length: calmLength, probes, tier });
+    }
   }
-  return { samples, violated: [...violated], questions: eventQuestions(runs, job, runner) };
+  return { samples, calmSamples, violated: [...violated], questions: eventQuestions(runs, job, runner) };
+}
+
+/** Few scenarios are calm, and a storm's workload has a wider range of requests. */
+function calmStorms(storms: readonly Storm[], quizSeed: number) {
+  const found: { storm: Storm; seed: number; choices: Choice[] }[] = [];
+  for (let nth = 0; nth < CALM_STORMS.seeds && found.length < CALM_STORMS.runs; nth++) {
+    const storm = storms[nth % storms.length];
+    if (storm === undefined) break;
+    const seed = drawFrom(quizSeed).integer(1, 999_999, 'calm', storm.id, nth);
+    const { plan } = worldOf(storm, seed);
+    if (startsCalm(storm, plan)) found.push({ storm, seed, choices: withoutFaults(plan) });
+  }
+  return found;
 }
