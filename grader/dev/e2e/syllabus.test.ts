@@ -50,6 +50,14 @@ test('the labs have the weeks, hours and weights of the plan, and none is due be
   }
 });
 
+test("the sittings have the weights of the plan, and each is in the week after its lab's deadline", () => {
+  const sittings = [...syllabus.matchAll(/^\| lab (\d+) \| (\d+) \| (\d+) % \| (\d+) % \|/gm)];
+  expect(sittings.flatMap(([, lab, , quiz, exam]) => [`quiz ${lab}: ${quiz}`, `exam ${lab}: ${exam}`])).toEqual(
+    course.marks.map(({ name, weight }) => `${name}: ${weight}`),
+  );
+  for (const [, lab, week] of sittings) expect(weeks.find(({ due }) => due === lab)?.number).toBe(Number(week) - 1);
+});
+
 test('every paper is among the references', () => {
   const labels = read('lectures/references.yaml').match(/(?<=label: ).*/g);
   for (const { paper } of weeks) expect(labels).toContain(paper);

@@ -10,30 +10,38 @@ late:
 
 labs:
   - lab: 00                # 1 hour
-    weight: 5
+    weight: 3
     release: 2027-02-01
     due: 2027-02-07 23:59
     answers: 2027-02-11    # to the exercises in this lab's chapters of the notes
 
   - lab: 01                # 1 hour: only the logical clock, which prepares for Raft's terms
     parts: [A]
-    weight: 5
+    weight: 3
     release: 2027-02-08
     due: 2027-02-14 23:59
     answers: 2027-02-18
 
   - lab: 05                # 10 hours
-    weight: 30
+    weight: 18
     release: 2027-02-15
     due: 2027-02-28 23:59
     solution: 2027-03-04   # so that everyone can start lab 06 with a working election
     answers: 2027-03-04
 
   - lab: 06                # 28 hours
-    weight: 60
+    weight: 36
     release: 2027-03-01
     due: 2027-04-11 23:59
     answers: 2027-04-15
+
+# Supervised work is 40 % of the grade. Hold each lab's quiz (10 minutes) and exam (20 minutes) together, once its late
+# days are over. `lockstep quiz` and `lockstep quiz --exam` write their files; if you move `results`, change these too.
+marks:
+  - { name: quiz 05, weight: 7, file: ../results/quiz-05/marks.csv }
+  - { name: exam 05, weight: 11, file: ../results/exam-05/marks.csv }
+  - { name: quiz 06, weight: 8, file: ../results/quiz-06/marks.csv }
+  - { name: exam 06, weight: 14, file: ../results/exam-06/marks.csv }
 
 # The chapters of the notes, in the order of the lectures. Add any of your own.
 contents:

@@ -11,48 +11,62 @@ late:
 
 labs:
   - lab: 00                # 1 hour
-    weight: 2
+    weight: 1
     release: 2027-01-25
     due: 2027-01-31 23:59
     answers: 2027-02-04    # to the exercises in this lab's chapters of the notes
 
   - lab: 01                # 5 hours, without vector clocks and physical clocks
     parts: [A, B]
-    weight: 6
+    weight: 4
     release: 2027-02-01
     due: 2027-02-07 23:59
     answers: 2027-02-11
 
   - lab: 02                # 15 hours
-    weight: 15
+    weight: 9
     release: 2027-02-08
     due: 2027-02-28 23:59
     answers: 2027-03-04
 
   - lab: 04                # 12 hours
-    weight: 15
+    weight: 9
     release: 2027-03-01
     due: 2027-03-14 23:59
     answers: 2027-03-18
 
   - lab: 05                # 10 hours
-    weight: 12
+    weight: 7
     release: 2027-03-15
     due: 2027-03-28 23:59
     solution: 2027-04-01   # so that everyone can start lab 06 with a working election
     answers: 2027-04-01
 
   - lab: 06                # 28 hours
-    weight: 30
+    weight: 18
     release: 2027-03-29
     due: 2027-05-02 23:59
     answers: 2027-05-06
 
   - lab: 10                # 15 hours; only its bonus part needs a working lab 06
-    weight: 20
+    weight: 12
     release: 2027-05-03
     due: 2027-05-16 23:59
     answers: 2027-05-20
+
+# Supervised work is 40 % of the grade. Hold each lab's quiz (10 minutes) and exam (20 minutes) together, once its late
+# days are over. `lockstep quiz` and `lockstep quiz --exam` write their files; if you move `results`, change these too.
+marks:
+  - { name: quiz 02, weight: 2, file: ../results/quiz-02/marks.csv }
+  - { name: exam 02, weight: 4, file: ../results/exam-02/marks.csv }
+  - { name: quiz 04, weight: 3, file: ../results/quiz-04/marks.csv }
+  - { name: exam 04, weight: 4, file: ../results/exam-04/marks.csv }
+  - { name: quiz 05, weight: 2, file: ../results/quiz-05/marks.csv }
+  - { name: exam 05, weight: 4, file: ../results/exam-05/marks.csv }
+  - { name: quiz 06, weight: 4, file: ../results/quiz-06/marks.csv }
+  - { name: exam 06, weight: 7, file: ../results/exam-06/marks.csv }
+  # You write this file. See "The oral defence of lab 10" in the teacher's guide.
+  - { name: defence 10, weight: 10, outOf: 15, file: ../defence-10.csv }
 
 # The chapters of the notes, in the order of the lectures. Add any of your own.
 contents:

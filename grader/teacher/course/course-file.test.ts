@@ -13,10 +13,11 @@ const planOf = (hours: number) => readFileSync(join(courseRoot, `grader/docs/pla
 
 test.each([40, 70, 85])('the plan for %i hours is valid, and has about that many', (hours) => {
   const stated = [...planOf(hours).matchAll(/- lab: \d+ +# (\d+) hour/g)].map(([, it]) => Number(it));
-  const { assignments: labs } = load(planOf(hours));
+  const { assignments: labs, marks } = load(planOf(hours));
   expect(stated).toEqual(labs.map(({ lab, parts }, nth) => (parts ? stated[nth] : lab.hours)));
   expect(Math.abs(stated.reduce((a, b) => a + b) - hours)).toBeLessThanOrEqual(2);
-  expect(labs.reduce((sum, { weight }) => sum + weight, 0)).toBe(100);
+  expect(labs.reduce((sum, { weight }) => sum + weight, 0)).toBe(60);
+  expect(marks.reduce((sum, { weight }) => sum + weight, 0)).toBe(40);
 });
 
 test('labs, solutions and chapters are released on their days, and students see the schedule', () => {
@@ -30,12 +31,13 @@ test('labs, solutions and chapters are released on their days, and students see 
     ['00,01,05,06', '05'],
   ]);
   expect(course.chapters.get('05-raft-election')).toEqual({ release: '2027-02-15', answers: '2027-03-04' });
-  expect(scheduleOf(course)).toMatch(/\| 01 .* \| A \| 5 % \| 2027-02-08 \| 2027-02-14 23:59 \|.*loses 10 %/s);
+  expect(scheduleOf(course)).toMatch(/\| 01 .* \| A \| 3 % \| 2027-02-08 \| 2027-02-14 23:59 \|.*loses 10 %/s);
+  expect(scheduleOf(course)).toContain('| exam 06 | 14 % |');
 });
 
 test.each([
-  ['weight: 30', 'wieght: 30', 'course.yaml:26: There is no field "wieght". Did you mean "weight"?'],
-  ['weight: 30', 'weight: 30%', '"weight" must be a number'],
+  ['weight: 18', 'wieght: 18', 'course.yaml:26: There is no field "wieght". Did you mean "weight"?'],
+  ['weight: 18', 'weight: 18%', '"weight" must be a number'],
   ['2027-02-28 23:59', '2027-02-30 23:59', 'course.yaml:28: "due" must be a date and time'],
   ['2027-02-28 23:59', '2027-02-14 23:59', 'course.yaml:28: Lab 05 is due before its release.'],
   ['solution: 2027-03-04', 'solution: 2027-03-03', 'accepts work until 2027-03-03, so its solution must be'],

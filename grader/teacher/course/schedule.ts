@@ -20,7 +20,6 @@ export function scheduleOf({ assignments, marks, late, timeZone }: CourseFile): 
     ];
     return `| ${cells.join(' | ')} |\n`;
   });
-  rows.push(...marks.map(({ name, weight }) => `| ${name} | | ${percentOf(weight)} | | |\n`));
   const policy =
     late &&
     (late.days === 0
@@ -39,5 +38,9 @@ export function scheduleOf({ assignments, marks, late, timeZone }: CourseFile): 
     timeZone === undefined ? [] : `Times are in ${timeZone} time.`,
   ];
   const head = '## Schedule\n\n| lab | parts | weight | released | due |\n| --- | --- | --- | --- | --- |\n';
-  return `${head}${rows.join('')}\n${sentences.flat().join('\n')}\n`;
+  const labs = `${head}${rows.join('')}\n${sentences.flat().join('\n')}\n`;
+  if (marks.length === 0) return labs;
+  // These have no dates here, and the late policy does not apply to them.
+  const others = marks.map(({ name, weight }) => `| ${name} | ${percentOf(weight)} |\n`);
+  return `${labs}\n| other work | weight |\n| --- | --- |\n${others.join('')}`;
 }

@@ -1,9 +1,10 @@
-import { rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { halfWay } from '#dev/sample-endings';
 import { sampleReport } from '#dev/sample-reports';
+import { kitRoot } from '../../../grading/loader/root.ts';
 import { testedParts } from '../../course/assignments.ts';
 import { type CourseFile, loadCourseFile, partsIn } from '../../course/course-file.ts';
 import { scheduleOf } from '../../course/schedule.ts';
@@ -110,6 +111,21 @@ marks: [{ name: exam, weight: 3, outOf: 60, file: exam.csv }]`,
   test('counts with its weight, and an empty cell is never a 0', async () => {
     const root = await withExam('ID;Exam\nada;37,5\nbob;missing\ncy;excused\ndi;');
     expect(termIn(root, 'results').rows.map(({ total }) => total)).toEqual([71.88, 25, 100, undefined]);
+  });
+
+  test('is left out of the total until its file exists, as when a plan lists it from the start', async () => {
+    const plan = readFileSync(join(kitRoot, 'grader/docs/plans/85-hours.yaml'), 'utf8');
+    const root = courseWith({
+      'course.yaml': plan.replaceAll('../', ''),
+      'roster.csv': 'id,submitted\nada,2027-01-30',
+      ...uploads('lab', { ada: 100 }),
+    });
+    await graded(root, { submissions: 'lab', roster: 'roster.csv' });
+    const early = termIn(root, 'results');
+    expect(early.lines).toEqual(['ada: 100 = 100 + 0']);
+    expect(early.ungraded).toContain('defence 10 (defence-10.csv)');
+    write(root, { 'defence-10.csv': 'id,mark,notes\nada,12,Unsure about moves' });
+    expect(termIn(root, 'results').lines).toEqual(['ada: 100 80 = 81.82 + 0']);
   });
 
   test('can be corrected, but does not vanish unnoticed', async () => {
