@@ -135,9 +135,8 @@ function situationOf(question: EventQuestion): string {
   if (question.kind === 'restart')
     return `<p>${who} It crashes between two handlers, while it has these fields, and restarts.</p>${rowsOf(rows)}`;
   const storage = tableOf(inOneColumn(question.storage)) || 'empty';
-  return (
-    `<p>${who} Its storage is shown in full.</p>` + rowsOf({ ...rows, Storage: storage, Event: code(question.cause) })
-  );
+  const state = rowsOf({ ...rows, Storage: storage, Event: code(question.cause) });
+  return `<p>${who} Its storage is shown in full.</p>${state}`;
 }
 
 const storageOf = ({ storage }: EventQuestion): string =>
