@@ -121,6 +121,8 @@ export interface Challenge extends ChallengeWorld, ChallengeText {
 export interface Flaw {
   /** The id of a known-wrong program. */
   readonly variant: string;
+  /** The id of the last part of the lab that a student needs in order to win. */
+  readonly part: string;
   /** The id of one of the `worlds` in `tests/exam-worlds.ts`. */
   readonly world: string;
   /** What the program does differently from a correct one, but not how to exploit it. */

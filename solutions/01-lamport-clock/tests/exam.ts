@@ -10,6 +10,7 @@ const ties = 'Of two equal times, the one from the process with the lower number
 export const flaws: Flaw[] = [
   {
     variant: 'majority-is-enough',
+    part: 'B',
     world: 'four-first-waits',
     flaw:
       'A process whose request is first in its queue does not wait for a later message from every other process. ' +
@@ -22,6 +23,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'request-sent-late',
+    part: 'B',
     world: 'three-first-waits',
     flaw:
       'A process stamps and queues its own request at once, but sends it to the others only when a timer fires. ' +
@@ -34,6 +36,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'ties-to-oneself',
+    part: 'B',
     world: 'two-first-holds',
     flaw:
       'Each process breaks ties in its own favour: it treats its own request as earlier than any request or other ' +
@@ -46,6 +49,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'any-message-counts',
+    part: 'B',
     world: 'two-second-holds',
     flaw:
       'Before it enters, a process should wait for a message from each other process that is stamped later than its ' +
@@ -60,6 +64,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'acknowledgements-never-expire',
+    part: 'B',
     world: 'three-first-holds',
     flaw:
       'A process enters when its request is first in its queue and it has an acknowledgement from every other ' +
@@ -73,6 +78,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'one-time-per-receiver',
+    part: 'B',
     world: 'one-turn-each',
     flaw:
       'A process ticks its clock after sending each copy of a request. If it queues the request with time T, the ' +
@@ -85,6 +91,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'acknowledgement-is-no-event',
+    part: 'B',
     world: 'three-idle',
     flaw:
       'Receiving an acknowledgement leaves a process’s clock unchanged. The process still notes the stamp as the ' +
@@ -99,6 +106,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'clock-only-ticks',
+    part: 'B',
     world: 'three-after-a-turn',
     flaw: 'On receiving a message, a process adds 1 to its clock, but does not move it past the message’s stamp.',
     situation:

@@ -13,6 +13,7 @@ const lazyWrites = 'In this challenge, a lazy record reaches the disk only with 
 export const flaws: Flaw[] = [
   {
     variant: 'abort-while-collecting',
+    part: 'B',
     world: 'one-transfer',
     flaw:
       'The coordinator answers an inquiry with “abort” whenever it has no record of a commit. It never answers ' +
@@ -25,6 +26,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'forgets-at-first-acknowledgement',
+    part: 'B',
     world: 'one-transfer',
     flaw: 'The coordinator forgets a commit as soon as any participant has acknowledged it.',
     situation: `${notBegun} The protocol is presumed abort. ${memory}`,
@@ -35,6 +37,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'presumes-abort-too',
+    part: 'C',
     world: 'one-transfer',
     flaw:
       'A participant that has acknowledged a commit answers inquiries as if it had forgotten the transaction, and ' +
@@ -47,6 +50,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'last-word-counts',
+    part: 'B',
     world: 'one-prepared',
     flaw: 'A participant adopts whichever outcome it heard last, even if it has already decided.',
     situation: `${rent} So far, only p2 has voted. ${inquiries} ${presumedAbort} ${memory}`,
@@ -57,6 +61,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'commit-record-lazy',
+    part: 'C',
     world: 'one-crash',
     flaw: 'The coordinator writes its commit record lazily: it does not force the record to disk.',
     situation: `${notBegun} ${presumedAbort} ${lazyWrites} ${memory}`,
@@ -67,6 +72,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'refusal-forgotten-in-a-crash',
+    part: 'C',
     world: 'one-crash',
     flaw:
       'A participant that is asked about a transaction before it has voted aborts it, as it should. But it writes ' +
@@ -79,6 +85,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'outcome-lazy',
+    part: 'C',
     world: 'committed',
     flaw: 'A participant writes its commit record lazily: it acknowledges without forcing the record to disk.',
     situation:
@@ -91,6 +98,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'restart-frees-locks',
+    part: 'C',
     world: 'two-transactions',
     flaw: 'After a restart, a participant recovers its prepared transactions, but does not lock their accounts again.',
     situation:

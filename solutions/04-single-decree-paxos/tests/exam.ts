@@ -19,6 +19,7 @@ const counting =
 export const flaws: Flaw[] = [
   {
     variant: 'promises-anything',
+    part: 'B',
     world: 'no-duplicates',
     flaw:
       'An acceptor answers every prepare with a promise, and records that number as the one that it has promised, ' +
@@ -31,6 +32,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'promise-in-memory',
+    part: 'B',
     world: 'one-crash',
     flaw: 'After a restart, an acceptor remembers the proposal that it has accepted, but not what it has promised.',
     situation: `${firstInPhaseTwo} Only a1 has accepted so far. ${secondNotStarted}`,
@@ -41,6 +43,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'acceptance-promises-nothing',
+    part: 'B',
     world: 'both-in-phase-two',
     flaw:
       'When an acceptor accepts a proposal, it does not raise its promise to that proposal’s number. As usual, it ' +
@@ -53,6 +56,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'first-acceptance-stays',
+    part: 'B',
     world: 'both-in-phase-two',
     flaw:
       'An acceptor keeps, and reports in its promises, only the first proposal that it accepted. It still accepts ' +
@@ -65,6 +69,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'counts-messages',
+    part: 'B',
     world: 'three-acceptors',
     flaw: 'To decide whether a majority has promised, a proposer counts promise messages instead of acceptors.',
     situation: `${firstInPhaseTwo} ${secondNotStarted} ${unprepared}`,
@@ -75,6 +80,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'any-promise-counts',
+    part: 'B',
     world: 'both-in-phase-one',
     flaw: 'While a proposer collects promises, it does not check which proposal number a promise is for.',
     situation:
@@ -87,6 +93,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'last-report-wins',
+    part: 'B',
     world: 'both-in-phase-two',
     flaw:
       'If several promises report an accepted proposal, a proposer takes the value from the one that arrived last, ' +
@@ -99,6 +106,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'chooses-again',
+    part: 'C',
     world: 'learner-later',
     flaw:
       'A proposer keeps collecting promises after it has sent its accepts. With each further promise, it picks its ' +
@@ -113,6 +121,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'number-in-memory',
+    part: 'C',
     world: 'one-proposer',
     flaw: 'After a restart, a proposer starts again from its first proposal number.',
     situation:
@@ -127,6 +136,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'counts-values',
+    part: 'C',
     world: 'learner',
     flaw: 'A learner counts the acceptors that have accepted each value, and ignores the proposal numbers.',
     situation: `${firstInPhaseTwo} ${secondNotStarted}`,

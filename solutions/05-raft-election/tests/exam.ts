@@ -9,6 +9,7 @@ const cutLink = `${threeFollowers} The link between s1 and s3 is cut.`;
 export const flaws: Flaw[] = [
   {
     variant: 'own-vote-not-stored',
+    part: 'A',
     world: 'three-servers-one-term',
     flaw:
       'A new candidate writes its term to stable storage, but keeps its vote for itself only in memory. ' +
@@ -21,6 +22,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'heartbeat-clears-vote',
+    part: 'A',
     world: 'three-servers-one-term',
     flaw: 'Whenever a server accepts a heartbeat, it sets votedFor to null in memory, even if its term stays the same.',
     situation: threeFollowers,
@@ -31,6 +33,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'old-votes-count',
+    part: 'A',
     world: 'three-servers-three-elections',
     flaw: 'A candidate counts a granted vote without checking that the term of the reply equals its own.',
     situation: cutLink,
@@ -41,6 +44,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'any-term-adopted',
+    part: 'A',
     world: 'three-servers-three-elections',
     flaw:
       'A follower adopts the term of a requestVote whenever it differs from its own, not only when it is higher. ' +
@@ -53,6 +57,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'deposed-and-beating',
+    part: 'B',
     world: 'three-servers-two-elections',
     flaw:
       'A leader that steps down does not cancel its heartbeat timer. When that timer fires, the server sends ' +
@@ -66,6 +71,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'copies-count',
+    part: 'A',
     world: 'four-servers-one-term',
     flaw: 'A candidate counts the granted votes of its term, but does not record which servers they came from.',
     situation: `Four servers start as followers in term 0, with empty logs. A majority is three. ${heartbeats}`,
@@ -76,6 +82,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'votes-carried-over',
+    part: 'A',
     world: 'four-servers-two-terms',
     flaw:
       'A candidate that times out and starts another election does not clear its set of voters. ' +
@@ -90,6 +97,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'longer-log-wins',
+    part: 'C',
     world: 'five-servers',
     flaw: 'A voter considers a candidate’s log up-to-date if, and only if, it is at least as long as its own.',
     situation:

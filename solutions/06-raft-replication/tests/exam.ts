@@ -19,6 +19,7 @@ const reads =
 export const flaws: Flaw[] = [
   {
     variant: 'always-truncates',
+    part: 'A',
     world: 'cut-link',
     flaw:
       'A follower that accepts an appendEntries deletes everything in its log after the last index that the ' +
@@ -32,6 +33,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'match-from-own-log',
+    part: 'A',
     world: 'cut-link',
     flaw:
       'When a follower acknowledges any entry of the leader’s term, the leader assumes that the follower has its ' +
@@ -44,6 +46,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'follower-writes-lazily',
+    part: 'B',
     world: 'one-crash',
     flaw:
       'A follower acknowledges new entries without forcing them to disk. They become durable only with its next ' +
@@ -56,6 +59,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'entry-has-last-term',
+    part: 'A',
     world: 'one-put',
     flaw:
       'A leader gives each new entry the term of the previous entry, if there is one, instead of its current term. ' +
@@ -68,6 +72,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'election-confirms',
+    part: 'C',
     world: 'put-at-leader',
     flaw: 'Until its no-op is committed, a leader answers reads immediately, from the entries that it has applied.',
     situation: `${noopCommitted} Ann has a put for s1, and Bob has a read for s3. ${replication} ${reads}`,
@@ -78,6 +83,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'boots-committed',
+    part: 'A',
     world: 'put-and-crash',
     flaw: 'A server that restarts treats every entry in its log as committed, and applies it.',
     situation: `${noopCommitted} A client has a put for s1. ${replication}`,
@@ -88,6 +94,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'any-reply-confirms',
+    part: 'C',
     world: 'read-at-leader',
     flaw:
       'A leader ignores the round number in a successful appendReply of its term, and counts the reply as an ' +
@@ -102,6 +109,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'repeats-found-at-request',
+    part: 'C',
     world: 'one-append',
     flaw:
       'A leader checks for a retry only when a request arrives, by comparing it with the last command that it has ' +

@@ -13,6 +13,7 @@ const removedGetNothing = 'A leader sends nothing more to a server once it has a
 export const flaws: Flaw[] = [
   {
     variant: 'learners-commit',
+    part: 'A',
     world: 'two-learners',
     flaw: 'A leader commits an entry from its term once a majority of all members has it, voters and learners alike.',
     situation: `s1, s2 and s3 are the voters, and s4 and s5 are learners. ${settled} A client has a put for s1.`,
@@ -23,6 +24,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'learners-confirm-reads',
+    part: 'A',
     world: 'one-learner',
     flaw:
       'Before it answers a read, a leader confirms with a round of heartbeats that it still leads. In that round, ' +
@@ -37,6 +39,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'forgets-at-boot',
+    part: 'A',
     world: 'three-shrink',
     flaw:
       'After a restart, a server keeps its log but ignores the configurations in it. It uses the cluster’s first ' +
@@ -51,6 +54,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'second-change-early',
+    part: 'A',
     world: 'five-shrink',
     flaw: 'A leader accepts a change of configuration even while its previous change is uncommitted.',
     situation:
@@ -64,6 +68,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'commits-by-first-configuration',
+    part: 'A',
     world: 'five-after-growing',
     flaw:
       'To decide whether an entry is committed, a leader counts using the cluster’s first configuration. Elections ' +
@@ -78,6 +83,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'never-rolls-back',
+    part: 'A',
     world: 'second-leader',
     flaw:
       'When a server deletes a conflicting entry that holds a configuration, that configuration stays in force until ' +
@@ -93,6 +99,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'outsider-counts-its-vote',
+    part: 'C',
     world: 'leader-leaves',
     flaw: 'A candidate counts its own vote even if it is not a voter in its own configuration.',
     situation:
@@ -106,6 +113,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'outsider-counts-its-copy',
+    part: 'C',
     world: 'busy-leader-leaves',
     flaw: 'A leader that has appended its own removal still counts its own copy of an entry as that of a voter.',
     situation:
@@ -119,6 +127,7 @@ export const flaws: Flaw[] = [
   },
   {
     variant: 'new-voters-commit',
+    part: 'D',
     world: 'two-replaced',
     flaw:
       'Under a joint configuration, a commit should need a majority of the old voters and of the new ones. ' +
