@@ -5,7 +5,7 @@ import { nameAndId } from '../../teacher/class/exam/hand-ins.ts';
 import { markExam } from '../../teacher/class/exam/mark-exam.ts';
 import { type ExamOptions, type OpenExam, openExam } from '../../teacher/class/exam/open-exam.ts';
 import { pathOf, setExam } from '../../teacher/class/exam/set-exam.ts';
-import { quoted, shortLab } from '../../views/reports/commands.ts';
+import { quoted } from '../../views/reports/commands.ts';
 import { plural } from '../../views/reports/style.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
@@ -16,14 +16,12 @@ import { courseKey } from './official-key.ts';
 
 export interface ExamArguments extends ExamOptions {
   readonly lab: string;
-  readonly part?: string | undefined;
   readonly handIns: string | undefined;
 }
 
 const HOW_TO_START_AGAIN = "If you have handed out nothing yet, delete the exam's folder to set it afresh.";
 
-export async function exam({ lab, part, handIns, ...options }: ExamArguments, context: Context): Promise<ExitCode> {
-  if (part !== undefined) throw new UsageError('An exam is about a whole lab, so leave out the part.');
+export async function exam({ lab, handIns, ...options }: ExamArguments, context: Context): Promise<ExitCode> {
   if (options.replace && handIns === undefined)
     throw new UsageError(`A student's exam is never replaced. ${HOW_TO_START_AGAIN} Otherwise, use another --round.`);
   const course = await context.course();
@@ -36,7 +34,7 @@ export async function exam({ lab, part, handIns, ...options }: ExamArguments, co
 
 async function set(opened: OpenExam, context: Context): Promise<void> {
   const { terminal, cwd } = context;
-  const { lab, title, folder, round, out } = opened;
+  const { subject, parts, title, folder, round, out } = opened;
   const say = (text: string, lead?: string) => terminal.out(paragraph(terminal, text, lead));
   const key = courseKey(opened.root, context, [folder]);
   terminal.status('Checking that each flaw can be won …');
@@ -44,7 +42,7 @@ async function set(opened: OpenExam, context: Context): Promise<void> {
   terminal.status(null);
 
   const totals = record.versions.map((flaws) => flaws.reduce((sum, it) => sum + it.fewestMoves, 0));
-  say(title);
+  say(`${title} (${parts.length === 1 ? 'part' : 'parts'} ${parts.join(', ')})`);
   say(
     `${plural(record.exams.length, 'student')}, and ${totals.length} versions of two flaws each. ` +
       `The fewest moves to win a version are ${totals.slice(0, -1).join(', ')} and ${totals.at(-1)}.`,
@@ -63,7 +61,7 @@ async function set(opened: OpenExam, context: Context): Promise<void> {
   terminal.out(`\nIn ${shownFrom(cwd, folder)}:\n${listing(terminal, contents)}\n`);
   say('Keep this folder, because marking needs it. After the exam, pass the folder or export with the hand-ins:');
   const options = `${round ? ` --round ${round}` : ''}${out ? ` --out ${quoted(out)}` : ''}`;
-  terminal.out(`  npx lockstep quiz ${shortLab(lab.id)} --exam HAND-INS${options}\n`);
+  terminal.out(`  npx lockstep quiz ${subject} --exam HAND-INS${options}\n`);
 }
 
 async function mark(opened: OpenExam, handIns: string, { terminal, cwd }: Context): Promise<void> {
@@ -97,5 +95,7 @@ async function mark(opened: OpenExam, handIns: string, { terminal, cwd }: Contex
   ] as const;
   terminal.out(`\nIn ${shownFrom(cwd, opened.folder)}:\n${listing(terminal, contents)}\n`);
   say(pending.length === 0 ? 'Every row is complete.' : `Still to complete: ${plural(pending.length, 'row')}.`);
-  sayHowMarksCount(opened, opened.root, terminal);
+  // A column of its own would leave everybody who did not resit without a total.
+  if ((opened.round ?? 1) > 1) say(`To count a resit, enter its total under "mark" in the first round's marks.csv.`);
+  else sayHowMarksCount(opened, opened.root, terminal);
 }

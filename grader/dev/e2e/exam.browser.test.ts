@@ -21,7 +21,7 @@ const lab = loadManifest('04-single-decree-paxos');
 const root = courseWith({
   'course.yaml': `results: results
 roster: roster.csv
-labs: [{ lab: 00, weight: 1 }]
+labs: [{ lab: 00, weight: 1 }, { lab: 04, weight: 0 }]
 marks: [{ name: exam 04, weight: 1, file: results/exam-04/marks.csv }]`,
   'roster.csv': 'id,name\nada,Ada\nbob,Bob\n',
   ...uploads('uploads', { ada: 100, bob: 100 }),

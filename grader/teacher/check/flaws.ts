@@ -37,14 +37,25 @@ export const hasExam = (lab: string): boolean => existsSync(join(courseRoot, fla
 /** Setting an exam searches each flaw and each world, and must stay much cheaper than grading. */
 const SEARCH_BOUNDS = { states: 200_000 };
 
+/** Proves nothing. Throws a CourseError. */
+export async function readFlaws(manifest: Manifest): Promise<readonly Flaw[]> {
+  const file = flawsEntry(manifest.id);
+  const { flaws } = await importModule<{ flaws?: readonly Flaw[] }>(file, courseRoot);
+  if (flaws === undefined) throw new CourseError(`${file} must export a list called \`flaws\`.`);
+  const parts = manifest.parts.map(({ id }) => id);
+  const stray = flaws.find(({ part }) => !parts.includes(part));
+  if (stray !== undefined)
+    throw new CourseError(`${file}: the \`part\` of the flaw "${stray.variant}" must be one of ${parts.join(', ')}.`);
+  return flaws;
+}
+
 /**
  * Each flaw can be won, and no moves at all break the solution in its world. The searches are cached. Throws a
  * CourseError.
  */
 export async function loadFlaws(manifest: Manifest): Promise<ProvenFlaw[]> {
   const file = flawsEntry(manifest.id);
-  const { flaws } = await importModule<{ flaws?: readonly Flaw[] }>(file, courseRoot);
-  if (flaws === undefined) throw new CourseError(`${file} must export a list called \`flaws\`.`);
+  const flaws = await readFlaws(manifest);
   const lab = await loadExamLab(manifest);
   const proven: ProvenFlaw[] = [];
   for (const flaw of flaws) {

@@ -53,7 +53,12 @@ export function deal(
   const takenSeats = new Set(exams.map(({ seat }) => seat));
   const takenNumbers = new Set(exams.flatMap(({ numbers }) => numbers));
   const takenFiles = new Set(exams.map(({ file }) => caseless(file)));
-  const joining = students.filter((it) => examOf(it, record.exams) === undefined);
+  // An email address may have passed to a newcomer from somebody who is still on the roster.
+  const listed = new Set(students.map(({ id }) => id));
+  const joining = students.filter((student) => {
+    const exam = examOf(student, record.exams);
+    return exam === undefined || (exam.id !== student.id && listed.has(exam.id));
+  });
   for (const student of draw.shuffleBy(joining, ({ id }) => ['seat', id])) {
     const { name, id, aliases } = student;
     const seat = takeSeat(record, variantsSeenBy(student, earlierRounds), takenSeats);

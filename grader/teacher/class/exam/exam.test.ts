@@ -13,6 +13,7 @@ import { courseWith, worksheet, write } from '../gradebook/fake-class.fixture.ts
 import { cellOf } from '../gradebook/grade.ts';
 import { readMarks } from '../gradebook/marks.ts';
 import type { StudentExam } from '../records/records.ts';
+import { writeRecords } from '../records/store.ts';
 import { markExam } from './mark-exam.ts';
 import { type ExamOptions, openExam } from './open-exam.ts';
 import { setExam } from './set-exam.ts';
@@ -25,14 +26,15 @@ vi.mock(import('../../check/flaws.ts'), () => ({
 }));
 vi.mock(import('../../../web/page/bundle.ts'), () => ({ bundle: async () => '' }));
 
-function flawsWith(timer: string): ProvenFlaw[] {
-  return ['a', 'b', 'c', 'd'].map((variant) => {
+function flawsWith(timer: string, parts = 'AAAA'): ProvenFlaw[] {
+  return [...parts].map((part, place) => {
+    const variant = `${part}-${place}`;
     const answer = [`fire s1 ${timer}`, `deliver s1 s2 ${variant}`];
     const position = (moves: string[]) => {
       const wrong = answer.findIndex((move, nth) => move !== moves[nth]);
       return wrong < 0 ? { moves: answer, violation: 'Broken.', log: [] } : { moves: moves.slice(0, wrong), log: [] };
     };
-    const texts = { variant, flaw: 'A flaw.', situation: '', guarantee: 'A guarantee.', cause: 'The cause.' };
+    const texts = { variant, part, flaw: 'A flaw.', situation: '', guarantee: 'A guarantee.', cause: 'The cause.' };
     const flaw = { ...texts, answer, nodes: ['s1', 's2'], graph: { fewestMoves: 2, timer }, game: { position } };
     return flaw as unknown as ProvenFlaw; // nothing else is used
   });
@@ -45,14 +47,16 @@ beforeEach(() => {
 const lab = loadManifest('05-raft-election');
 const ROSTER = 'id,name,email\nada,Ada Lovelace,s1@example.invalid\nbob,Bob Kahn,s2@example.invalid\ncy,Cy Young,\n';
 
-async function newExam() {
-  const root = courseWith({ 'roster.csv': ROSTER });
+async function newExam(roster = ROSTER) {
+  const root = courseWith({ 'roster.csv': roster });
   const open = (options?: ExamOptions) => openExam(lab, { out: 'exam', ...options }, { root, cwd: root });
   const { record } = await setExam(open({ roster: 'roster.csv' }), 'the key');
-  const examOf = (id: string) => record.exams.find((it) => it.id === id) as StudentExam; // it is on the roster
+  const examOf = (firstName: string) =>
+    record.exams.find(({ name }) => name.toLowerCase().startsWith(firstName)) as StudentExam; // it is on the roster
   const file = join(root, 'exam/marks.csv');
   return {
     root,
+    record,
     open,
     ada: winningHandIn(examOf('ada'), record, flaws),
     bob: winningHandIn(examOf('bob'), record, flaws),
@@ -192,7 +196,7 @@ test("a row is pending until it is complete, and a late batch keeps the examiner
   expect(grades()).toEqual([55, 0, 'missing']);
 
   await mark('late', { bob, cy });
-  expect((await mark('in')).remarks).toContain('The hand-in has changed since you filled in this row.');
+  expect((await mark('in')).remarks).toContain('The hand-in may have changed since this row was filled in.');
   expect(rowOf('bob')).toBe('3,,3,');
   expect(grades()).toEqual([55, 'pending', 'pending']);
   enter('cy', { mark: '', 'to check': '', 'cause 1': '2', 'cause 2': '2' });
@@ -211,4 +215,69 @@ test.each([
   flaws = changed;
   expect((await mark('late', { bob })).remarks).toContain('has changed since the exam was set');
   expect(['ada', 'bob'].map(rowOf)).toEqual(['3,,3,', ',,,']);
+});
+
+test('only the flaws of assigned parts are set, and never those of a bonus part', async () => {
+  flaws = flawsWith('election', 'AAAABBCCDD');
+  const root = courseWith({ 'roster.csv': ROSTER });
+  const set = async (assignments: readonly string[], options: ExamOptions) => {
+    const labs = assignments.map((parts) => `  - { lab: 05, weight: 1, parts: [${[...parts]}] }\n`);
+    write(root, { 'course.yaml': `results: results\nroster: roster.csv\nlabs:\n${labs.join('')}` });
+    const { record } = await setExam(openExam(lab, options, { root, cwd: root }), 'the key');
+    const parts = record.versions.flat().map(({ variant }) => variant[0]);
+    return `${record.name}: ${parts.sort().join('')}`;
+  };
+  expect(await set(['ABCD'], {})).toBe('exam 05: AAAABBCC');
+  await expect(set(['AB'], {})).rejects.toThrow('whose part C is no longer required');
+  expect(await set(['A', 'B'], { out: 'other' })).toBe('exam 05: AAAABB');
+  expect(await set(['A', 'BCD'], { part: 'C' })).toBe('exam 05BCD: BBCC');
+  await expect(set(['A', 'B'], { part: 'B' })).rejects.toThrow('have 2. The lab has 4 in part A, 2 in part B');
+});
+
+test("a newcomer with a classmate's former email address gets their own exam", async () => {
+  const { root, open } = await newExam();
+  write(root, { 'roster.csv': `${ROSTER.replace('s1@', 'ada@')}di,Di Cook,s1@example.invalid\n` });
+  expect((await setExam(open(), 'the key')).written).toMatchObject([{ id: 'di' }]);
+});
+
+test("lost records are made again only if they fit the students' files", async () => {
+  const { root, open, record } = await newExam();
+  writeRecords(join(root, 'exam'), { exam: { ...record, exams: [] } });
+  await expect(setExam(open(), 'another key')).rejects.toThrow("is not in the exam's records");
+  expect((await setExam(open(), 'the key')).record).toEqual(record);
+});
+
+test('marks stay with their students when a spreadsheet sorts the rows and rewrites the numbers', async () => {
+  const { root, mark, read, enter, grades, ada, bob, cy } = await newExam('id,name\n007,Ada\n070,Bob\n700,Cy\n');
+  await mark('in', { ada, bob });
+  const head = `note;${read('marks.csv').trim().split('\r\n')[0]?.replaceAll(',', ';')}`;
+  const rows = [';700;Cy;;;;;;10;', 'vague;70;Bob;3;0,5;3;0;;10;', ';7;Ada;3,0;2;3;2;9,5;10;'];
+  write(root, { 'exam/marks.csv': [head, ...rows].join('\n') });
+  expect(grades()).toEqual([95, 65, 'pending']);
+  expect((await mark('late', { cy: emptied(cy) })).remarks).toBe('');
+  expect(grades()).toEqual([95, 65, 0]);
+  expect(read('marking.html').match(/(?<=<h2>)\w+/g)).toEqual(['Cy', 'Bob', 'Ada']);
+
+  enter('vague', { id: 'a new id' });
+  const edited = read('marks.csv');
+  await mark('in');
+  expect(read('marks.csv').trim()).toBe(edited.trim());
+  enter('vague', { id: '7' });
+  await expect(mark('in')).rejects.toThrow('Ada is also listed at');
+});
+
+test('an early download earns no zeros if a later one is damaged', async () => {
+  const { mark, rowOf, ada, bob, cy } = await newExam();
+  await mark('in', { a: emptied(ada), b: emptied(bob), c: emptied(cy) });
+  const { remarks } = await mark('in', { cut: JSON.stringify(ada).slice(0, -9), 'bob/empty.json': '' });
+  expect(remarks).toContain('in/cut may be theirs');
+  expect(['ada', 'bob', 'cy'].map(rowOf)).toEqual([',,,', ',,,', '0,0,0,0']);
+});
+
+test('the zeros of an interrupted first marking do not stand against a later hand-in', async () => {
+  const { root, record, mark, grades, ada } = await newExam();
+  await mark('in', { early: emptied(ada) });
+  writeRecords(join(root, 'exam'), { exam: record });
+  await mark('in', { ada });
+  expect(grades()[0]).toBe('pending');
 });

@@ -33,6 +33,8 @@ export interface RejectedFile {
   readonly label: string;
   /** Sentences. */
   readonly why: string;
+  /** Those that it may have been meant for, going by its uploader or by a code in it. */
+  readonly exams: readonly StudentExam[];
 }
 
 export const nameAndId = ({ name, id }: Student): string => (name === id ? name : `${name} (${id})`);
@@ -49,7 +51,10 @@ const HandInSchema = Type.Object({
 
 export function checkFile(file: ReceivedFile, record: ExamRecord): AcceptedFile | RejectedFile {
   const { label, uploader } = file;
-  const reject = (...sentences: string[]): RejectedFile => ({ kind: 'rejected', label, why: sentences.join(' ') });
+  const reject = (...sentences: string[]): RejectedFile => {
+    const exams = record.exams.filter((it) => uploader?.exams.includes(it) || file.text.includes(it.code));
+    return { kind: 'rejected', label, why: sentences.join(' '), exams };
+  };
   const handIn = parse(file.text);
   if (handIn === undefined) {
     if (/\.html?$/i.test(label)) return reject('It is a web page, not the file that "Download hand-in" saves.');

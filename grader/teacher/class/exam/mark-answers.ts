@@ -5,7 +5,7 @@ import type { ProvenFlaw } from '../../check/flaws.ts';
 import { hashOf } from '../grading/version.ts';
 import type { ExamRecord, RecordedFlaw, StudentExam } from '../records/records.ts';
 import { flawsAt, versionAt } from './deal.ts';
-import { type AcceptedFile, traceMoves } from './hand-ins.ts';
+import { type AcceptedFile, type RejectedFile, traceMoves } from './hand-ins.ts';
 import type { Material } from './open-exam.ts';
 
 export interface MarkedExam {
@@ -14,7 +14,7 @@ export interface MarkedExam {
   readonly version: number;
   /** The labels of the files that count. */
   readonly files: readonly string[];
-  /** Of the answers, whichever files they came in. */
+  /** Of the answers, whichever files they came in, and of whether a file was rejected. */
   readonly hash: string;
   /** Empty without a hand-in. */
   readonly flaws: readonly MarkedFlaw[];
@@ -41,21 +41,26 @@ export interface ReplayedRun {
   readonly log: readonly { readonly move: number; readonly text: string }[];
 }
 
-/** `files`: all that count for this exam. A further file can never lower a mark, because any winning run counts. */
+/** `received`: the whole class's files. A further file can never lower a mark, because any winning run counts. */
 export function markAnswers(
   exam: StudentExam,
-  files: readonly AcceptedFile[],
+  received: readonly (AcceptedFile | RejectedFile)[],
   record: ExamRecord,
   material: Material,
 ): MarkedExam {
+  const files = received.filter((it) => it.kind === 'accepted').filter((it) => it.exam === exam);
+  const rejected = received.find((it) => it.kind === 'rejected' && it.exams.includes(exam));
+  // The file that counts may be an early download, and the rejected one may have the missing answers.
+  const blankMark = rejected === undefined ? 0 : undefined;
   const labels = files.map(({ label }) => label);
   const contents = [...new Set(files.map(({ answers }) => hashOf(answers)))].sort();
   const flaws = (files.length === 0 ? [] : flawsAt(exam.seat, record)).map((flaw, nth) => {
     const answers = files.flatMap(({ label, answers }) => (answers[nth] ? { ...answers[nth], label } : []));
-    return markFlaw(flaw, material.flaws.get(flaw.variant), answers, renaming(flaw.nodes, exam.numbers));
+    return markFlaw(flaw, material.flaws.get(flaw.variant), answers, renaming(flaw.nodes, exam.numbers), blankMark);
   });
 
   const remarks: string[] = [];
+  if (rejected !== undefined) remarks.push(`${rejected.label} may be theirs, but does not count.`);
   if (files.length > 1)
     remarks.push(
       `${files.length} files have ${contents.length > 1 ? 'different' : 'the same'} answers: ${labels.join(', ')}.`,
@@ -66,7 +71,8 @@ export function markAnswers(
       if (material.hash !== record.material)
         remarks.push('The lab or Lockstep has changed since the exam was set, which may be the reason.');
     }
-  return { exam, version: versionAt(exam.seat, record), files: labels, hash: hashOf(contents), flaws, remarks };
+  const hash = hashOf([contents, rejected !== undefined]);
+  return { exam, version: versionAt(exam.seat, record), files: labels, hash, flaws, remarks };
 }
 
 function markFlaw(
@@ -74,13 +80,14 @@ function markFlaw(
   current: ProvenFlaw | undefined,
   answers: readonly (Answer & { readonly label: string })[],
   rename: Rename,
+  blankMark: number | undefined,
 ): MarkedFlaw {
   const runs = distinct(answers, 'moves').map(({ moves }) => replay(moves, current, rename));
   const causes = distinct(answers, 'cause');
   // The page hands in only runs that won there. If one does not win here, a person must find out why.
-  const withoutWin = runs.length === 0 ? 0 : undefined;
+  const withoutWin = runs.length === 0 ? blankMark : undefined;
   const runMark = runs.some(({ isWon }) => isWon) ? MARKS.run : withoutWin;
-  return { flaw: rename(flaw), runs, causes, runMark, causeMark: causes.length === 0 ? 0 : undefined };
+  return { flaw: rename(flaw), runs, causes, runMark, causeMark: causes.length === 0 ? blankMark : undefined };
 }
 
 /** One answer for each value that this field has, other than an empty one. */

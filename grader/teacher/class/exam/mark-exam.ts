@@ -31,8 +31,8 @@ export async function markExam(opened: OpenExam, handIns: string): Promise<Marki
   const { record, folder, cwd } = opened;
   if (record === undefined)
     throw new UsageError(
-      `No exam has been set in ${shownFrom(cwd, folder)}. To mark one, use the same --round and --out as when you ` +
-        'set it. To set one, leave out the hand-ins.',
+      `No exam has been set in ${shownFrom(cwd, folder)}. To mark one, use the same --part, --round and --out as ` +
+        'when you set it. To set one, leave out the hand-ins.',
     );
   assertSparesInputs([resolve(cwd, handIns)], folder, [], cwd);
   const typed = relative(folder, resolve(cwd, handIns));
@@ -50,21 +50,19 @@ export async function markExam(opened: OpenExam, handIns: string): Promise<Marki
     files = files.concat(checked);
   }
 
-  const accepted = files.filter((it) => it.kind === 'accepted');
   const rejected = files.filter((it) => it.kind === 'rejected');
   const material = await loadMaterial(opened.lab);
-  const all = record.exams.map((exam) => {
-    const own = accepted.filter((it) => it.exam === exam);
-    return markAnswers(exam, own, record, material);
-  });
+  const all = record.exams.map((exam) => markAnswers(exam, files, record, material));
   const marksFile = join(folder, 'marks.csv');
   const existing = existsSync(marksFile) ? readTable(marksFile, shownFrom(cwd, marksFile)) : undefined;
   const { rows, marked, exams, pending } = fillMarks(existing, all.sort(byVersionAndName), record.marked);
   const page = await markingPage(opened.title, exams, rejected);
+  // The table comes after the batches and the page, so that no mark is ever without its evidence.
+  writeRecords(folder, { exam: { ...record, batches } });
+  replaceFiles(folder, new Map([['marking.html', page]]), { keeps: () => true });
   // If it stops between these two, the next run takes the new marks for the examiner's, and asks for a check.
   writeDurably(marksFile, csvOf(rows, true));
   writeRecords(folder, { exam: { ...record, batches, marked } });
-  replaceFiles(folder, new Map([['marking.html', page]]), { keeps: () => true });
   return { exams, pending, rejected, sources };
 }
 

@@ -1,9 +1,9 @@
 /** The exam's marks.csv, which Lockstep and the examiner both fill in. `gradebook/marks.ts` adds up its columns. */
 import { UsageError } from '../../../grading/course/errors.ts';
 import { MARKS } from '../../../web/exam/page-data.ts';
-import { columnOf, numberIn, spaced, type Table } from '../csv.ts';
-import { questionTitle, TO_CHECK } from '../gradebook/marks.ts';
-import type { MarkedRow } from '../records/records.ts';
+import { columnOf, numberIn, readRows, type Table } from '../csv.ts';
+import { questionTitle, rowFinderOf, TO_CHECK } from '../gradebook/marks.ts';
+import type { MarkedRow, StudentExam } from '../records/records.ts';
 import { FLAWS_PER_VERSION } from './deal.ts';
 import type { MarkedExam } from './mark-answers.ts';
 
@@ -42,8 +42,8 @@ export function fillMarks(
         'file away to get a new one.',
     );
   const rows = table.rows.map(({ cells }) => [...cells]);
-  const placeOf = ({ exam }: MarkedExam) =>
-    rows.findIndex((cells) => spaced(cells[columnOf(table, 'id')] ?? '') === spaced(exam.id));
+  const owners = ownersOf(table, all);
+  const placeOf = ({ exam }: MarkedExam) => owners.indexOf(exam);
   const exams: MarkedExam[] = [];
   const pending: MarkedExam[] = [];
   for (const marked of all) {
@@ -59,6 +59,7 @@ export function fillMarks(
     };
     if (!found) {
       rows.push(cells);
+      owners.push(marked.exam);
       row.set('id', id);
       row.set('name', name);
       row.set('out of', String(OUT_OF));
@@ -76,6 +77,24 @@ export function fillMarks(
   };
 }
 
+/** Whose each row is. The examiner may also have added rows for students who have no exam. Throws a UsageError. */
+function ownersOf(table: Table, all: readonly MarkedExam[]): (StudentExam | undefined)[] {
+  const find = rowFinderOf(all.map(({ exam }) => exam));
+  const foundBy = (title: string, cells: readonly string[]) => find(cells[columnOf(table, title)] ?? '');
+  const foundById = new Set(table.rows.flatMap(({ cells }) => foundBy('id', cells)));
+  const places = new Map<StudentExam, string>();
+  return readRows(table, (cells, place) => {
+    const byId = foundBy('id', cells);
+    // The examiner has to edit an id that has changed since the exam, or the gradebook would not find it.
+    const [owner, other] = byId.length > 0 ? byId : foundBy('name', cells).filter((it) => !foundById.has(it));
+    if (owner === undefined) return undefined;
+    if (other !== undefined) throw new UsageError(`This row could be for ${owner.id} or ${other.id}. Write the id.`);
+    if (places.has(owner)) throw new UsageError(`${owner.name} is also listed at ${places.get(owner)}.`);
+    places.set(owner, place);
+    return owner;
+  });
+}
+
 /** A row's cells, by the titles of their columns. */
 interface Row {
   get(title: string): string;
@@ -88,10 +107,10 @@ const cellsOf = ({ flaws }: MarkedExam): string[] =>
 
 /** While the answers stay the same, only empty cells are filled, so a change to the lab cannot take a mark away. */
 function fillRow(row: Row, marked: MarkedExam, before: MarkedRow | undefined): void {
-  if (before !== undefined && before.hash !== marked.hash) {
-    for (const [nth, title] of QUESTIONS.entries()) if (row.get(title) === before.cells[nth]) row.set(title, '');
+  if (before?.hash !== marked.hash) {
+    for (const [nth, title] of QUESTIONS.entries()) if (row.get(title) === before?.cells[nth]) row.set(title, '');
     if ([...QUESTIONS, 'mark'].some((title) => row.get(title) !== ''))
-      row.set(TO_CHECK, 'The hand-in has changed since you filled in this row.');
+      row.set(TO_CHECK, 'The hand-in may have changed since this row was filled in.');
   }
   const cells = cellsOf(marked);
   for (const [nth, title] of QUESTIONS.entries()) if (row.get(title) === '') row.set(title, cells[nth] ?? '');

@@ -17,7 +17,7 @@ import { readRecords } from '../records/store.ts';
 import { readRoster } from '../roster/read-roster.ts';
 import type { Roster } from '../roster/roster.ts';
 
-export interface ExamOptions extends Pick<UploadOptions, 'roster' | 'layout' | 'out'> {
+export interface ExamOptions extends Pick<UploadOptions, 'part' | 'roster' | 'layout' | 'out'> {
   /** Default: 1. */
   readonly round?: number | undefined;
   /** Whether to forget the earlier batches of hand-ins. */
@@ -27,7 +27,11 @@ export interface ExamOptions extends Pick<UploadOptions, 'roster' | 'layout' | '
 export interface OpenExam extends ExamOptions, Where {
   readonly lab: Manifest;
   readonly course: CourseFile | undefined;
-  /** "exam 05", "exam 05 round 2" */
+  /** The lab's number, or with `part` the assignment's name: "05", "06A". */
+  readonly subject: string;
+  /** The ids of the parts whose flaws may be set: those that are assigned, and are not a bonus. */
+  readonly parts: readonly string[];
+  /** "exam 05", "exam 06A round 2" */
   readonly name: string;
   /** The heading of its pages. */
   readonly title: string;
@@ -36,8 +40,8 @@ export interface OpenExam extends ExamOptions, Where {
   readonly record: ExamRecord | undefined;
 }
 
-export const examName = (lab: Manifest, round = 1): string =>
-  `exam ${shortLab(lab.id)}${round === 1 ? '' : ` round ${round}`}`;
+export const examName = (subject: string, round = 1): string =>
+  `exam ${subject}${round === 1 ? '' : ` round ${round}`}`;
 
 export const hyphenated = (name: string): string => name.replace(/[ _]/g, '-');
 
@@ -52,7 +56,12 @@ export function openExam(lab: Manifest, options: ExamOptions, where: Where): Ope
     );
   }
   const course = loadCourseFile(where.root);
-  const name = examName(lab, options.round);
+  const chosen = options.part !== undefined || !course ? assignmentOf(lab, course, options.part) : undefined;
+  const assignments = chosen ? [chosen] : (course?.assignments.filter((it) => it.lab.id === lab.id) ?? []);
+  const isAssigned = (id: string) => assignments.some((it) => it.parts?.includes(id) ?? true);
+  const parts = lab.parts.filter(({ id, bonus }) => !bonus && isAssigned(id)).map(({ id }) => id);
+  const subject = chosen?.name ?? shortLab(lab.id);
+  const name = examName(subject, options.round);
   const out = options.out ?? (course && join(course.results, hyphenated(name)));
   if (out === undefined)
     throw new UsageError(
@@ -64,13 +73,13 @@ export function openExam(lab: Manifest, options: ExamOptions, where: Where): Ope
     throw new UsageError(
       record === undefined
         ? `${shownFrom(where.cwd, folder)} contains other files. Choose a new or empty folder with --out.`
-        : `${shownFrom(where.cwd, folder)} has ${record.name}, not ${name}. Check the lab, --round and --out.`,
+        : `${shownFrom(where.cwd, folder)} has ${record.name}, not ${name}. Check the lab, --part, --round and --out.`,
     );
   const title = `${name.replace('exam', 'Exam')}: ${lab.title}`;
-  return { ...options, ...where, lab, course, name, title, folder, record };
+  return { ...options, ...where, lab, course, subject, parts, name, title, folder, record };
 }
 
-/** `path` is absolute. An exam is about the whole lab, and is sat alone, so parts and groups do not matter. */
+/** `path` is absolute. An exam is sat alone, so groups do not matter. */
 export function rosterAt(path: string, { lab, course, cwd }: OpenExam): Roster {
   const assignment = course?.assignments.find((it) => it.lab.id === lab.id) ?? assignmentOf(lab, undefined);
   const roster = readRoster(path, shownFrom(cwd, path), assignment);

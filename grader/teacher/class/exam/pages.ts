@@ -46,7 +46,7 @@ export function keyPage(title: string, versions: readonly (readonly ProvenFlaw[]
 
 function keyOf(flaw: ProvenFlaw, nth: number): string {
   const run = replay(flaw.answer, flaw, (it) => it);
-  return `<h3>Flaw ${nth + 1}: <code>${safe(flaw.variant)}</code></h3>
+  return `<h3>Flaw ${nth + 1}: <code>${safe(flaw.variant)}</code> (part ${safe(flaw.part)})</h3>
 <p>${safe(flaw.flaw)}</p>
 <p class="aside">${safe(flaw.situation)}</p>
 <p><b>Guarantee:</b> ${safe(flaw.guarantee)}</p>
@@ -97,10 +97,15 @@ function cardOf(heading: string, text: string, kind = ''): string {
   return `<p class="card ${kind}"><b>${safe(heading)}</b><br>${lines.join('<br>')}</p>`;
 }
 
+/** One student's endless run must not make the page too large to open. */
+const LISTED_MOVES_MAX = 200;
+
 function runOf({ moves, log, outcome }: ReplayedRun): string {
   const eventsOf = (move: number) =>
     log.flatMap((it) => (it.move === move ? `<div class="aside">${safe(it.text)}</div>` : [])).join('');
-  const items = moves.map((move, nth) => `<li><code>${safe(shorten(move, 100))}</code>${eventsOf(nth + 1)}</li>`);
+  const listed = moves.slice(0, LISTED_MOVES_MAX);
+  const rest = moves.length > listed.length ? `<p>… and ${moves.length - listed.length} more.</p>` : '';
+  const items = listed.map((move, nth) => `<li><code>${safe(shorten(move, 100))}</code>${eventsOf(nth + 1)}</li>`);
   const opening = `<details><summary class="aside">Before the first move</summary>${eventsOf(0)}</details>`;
-  return `${opening}<ol>${items.join('')}</ol><p><b>${safe(outcome)}</b></p>`;
+  return `${opening}<ol>${items.join('')}</ol>${rest}<p><b>${safe(outcome)}</b></p>`;
 }

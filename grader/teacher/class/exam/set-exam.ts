@@ -2,7 +2,8 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { CourseError, UsageError } from '../../../grading/course/errors.ts';
+import { UsageError } from '../../../grading/course/errors.ts';
+import { contentAt } from '../../../student/hand-in/files.ts';
 import { examPage } from '../../../web/exam/page.ts';
 import type { ExamChallenge } from '../../../web/exam/page-data.ts';
 import type { ProvenFlaw } from '../../check/flaws.ts';
@@ -39,6 +40,8 @@ export async function setExam(opened: OpenExam, key: string): Promise<SetExam> {
   const record = deal({ ...before, roster }, students, key, earlierRoundsOf(opened));
   const versions = record.versions.map((flaws) => flaws.map(({ variant }) => flawOf(variant, material, opened)));
 
+  for (const exam of record.exams.slice(before.exams.length)) assertHasNoOtherFile(exam, folder);
+
   const challenges = versions.map((flaws) => flaws.map(challengeOf));
   const written = record.exams.filter((exam) => !existsSync(join(folder, pathOf(exam))));
   const files = new Map([
@@ -63,6 +66,16 @@ export async function setExam(opened: OpenExam, key: string): Promise<SetExam> {
   return { record, written, unlisted, hasChanged: material.hash !== record.material };
 }
 
+/** A file that has outlived its record would be handed out, but its hand-in would not count. */
+function assertHasNoOtherFile(exam: StudentExam, folder: string): void {
+  const page = contentAt(folder, pathOf(exam));
+  if (page === undefined || page.includes(exam.code)) return;
+  throw new UsageError(
+    `Nothing was changed, because ${pathOf(exam)} is not in the exam's records. Restore them from your backup. ` +
+      "If you have handed out nothing yet, delete the exam's folder instead.",
+  );
+}
+
 function studentsOn(path: string | undefined, opened: OpenExam): readonly Member[] {
   if (path === undefined)
     throw new UsageError(
@@ -78,8 +91,10 @@ function studentsOn(path: string | undefined, opened: OpenExam): readonly Member
   return members;
 }
 
-function newRecord({ lab, name }: OpenExam, material: Material, key: string): ExamRecord {
-  const flaws = [...material.flaws.values()].map(({ variant, flaw, guarantee, cause, nodes, graph }) => ({
+function newRecord({ name, parts }: OpenExam, material: Material, key: string): ExamRecord {
+  const all = [...material.flaws.values()];
+  const assigned = all.filter(({ part }) => parts.includes(part));
+  const flaws = assigned.map(({ variant, flaw, guarantee, cause, nodes, graph }) => ({
     variant,
     flaw,
     guarantee,
@@ -88,24 +103,29 @@ function newRecord({ lab, name }: OpenExam, material: Material, key: string): Ex
     fewestMoves: graph.fewestMoves,
   }));
   const versions = versionsOf(flaws, key, name);
-  if (versions.length < 2)
-    throw new CourseError(
-      `An exam needs at least ${2 * FLAWS_PER_VERSION} flaws, so that neighbours get different ones, but ` +
-        `solutions/${lab.id}/tests/exam.ts has ${flaws.length}.`,
+  if (versions.length < 2) {
+    const partsWithFlaws = [...new Set(all.map(({ part }) => part))].sort();
+    const counts = partsWithFlaws.map((id) => `${all.filter(({ part }) => part === id).length} in part ${id}`);
+    throw new UsageError(
+      `An exam needs at least ${2 * FLAWS_PER_VERSION} flaws, so that neighbours get different ones, but the ` +
+        `assigned parts have ${flaws.length}. The lab has ${counts.join(', ') || 'none'}, and bonus parts do not ` +
+        `count. Check --part and "labs" in ${COURSE_FILE}, or hold a written quiz instead.`,
     );
+  }
   return { name, material: material.hash, versions, exams: [], batches: [], marked: [] };
 }
 
-function earlierRoundsOf({ lab, folder, round = 1 }: OpenExam): ExamRecord[] {
-  const names = Array.from({ length: round - 1 }, (_, nth) => examName(lab, nth + 1));
+function earlierRoundsOf({ subject, folder, round = 1 }: OpenExam): ExamRecord[] {
+  const names = Array.from({ length: round - 1 }, (_, nth) => examName(subject, nth + 1));
   return names.flatMap((name) => readRecords(join(dirname(folder), hyphenated(name)))?.exam ?? []);
 }
 
-function flawOf(variant: string, { flaws }: Material, { name, round = 1 }: OpenExam): ProvenFlaw {
+function flawOf(variant: string, { flaws }: Material, { name, parts, round = 1 }: OpenExam): ProvenFlaw {
   const flaw = flaws.get(variant);
-  if (flaw !== undefined) return flaw;
+  if (flaw !== undefined && parts.includes(flaw.part)) return flaw;
+  const problem = flaw ? `whose part ${flaw.part} is no longer required` : 'which the lab no longer has';
   throw new UsageError(
-    `Nothing was changed, because ${name} was set with the flaw "${variant}", which the lab no longer has. ` +
+    `Nothing was changed, because ${name} was set with the flaw "${variant}", ${problem}. ` +
       `Put it back, or set a new exam with --round ${round + 1}.`,
   );
 }

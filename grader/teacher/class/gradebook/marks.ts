@@ -4,7 +4,7 @@ import { UsageError } from '../../../grading/course/errors.ts';
 import type { MarkColumn } from '../../course/course-file.ts';
 import { COURSE_FILE } from '../../course/entries.ts';
 import { columnOf, numberIn, readRows, readTable, type Table } from '../csv.ts';
-import { finderOf, type Member } from '../roster/roster.ts';
+import { finderOf, indexOf, type Member } from '../roster/roster.ts';
 import { type Grade, rounded } from './grade.ts';
 
 const markOf = (status: Grade['status'], points?: number, typed: string = status): Grade => ({
@@ -25,6 +25,13 @@ export const TO_CHECK = 'to check';
 
 export const questionTitle = (name: string, maximum: number): string => `${name} (of ${maximum})`;
 
+/** Like `finderOf`, but also finds an id from which a spreadsheet has dropped the leading zeros. */
+export function rowFinderOf<T extends Member>(students: readonly T[]): (word: string) => T[] {
+  const find = finderOf(students);
+  const findNumber = indexOf(students, ({ id }) => [id], [(id) => id.replace(/^0+(?=\d+$)/, '')]);
+  return (word) => (find(word).length > 0 ? find(word) : findNumber(word));
+}
+
 /** One grade for each student, out of 100. Without a mark, it is pending. Throws a UsageError. */
 export function readMarks({ name, file, outOf }: MarkColumn, shown: string, students: readonly Member[]): Grade[] {
   const table = readTable(file, shown);
@@ -35,7 +42,7 @@ export function readMarks({ name, file, outOf }: MarkColumn, shown: string, stud
     throw new UsageError(`${shown}:1: The first line needs a column "id", and a column "mark" or "${name}".`);
   if (outOf === undefined && ownMaximum < 0)
     throw new UsageError(`${shown}:1: The maximum mark is unknown. Set "outOf" for "${name}" in ${COURSE_FILE}.`);
-  const find = finderOf(students);
+  const find = rowFinderOf(students);
   const places = new Map<Member, string>();
   const entries = readRows(table, (cells, place) => {
     const student = studentNamed(cells[who] ?? '', students, find);
