@@ -30,6 +30,9 @@ type Received =
   | { readonly kind: 'broken'; readonly reason: string }
   | { readonly kind: 'solution'; readonly moves: readonly string[]; readonly element: HTMLElement };
 
+/** Some moves can be repeated without end, and the reader's own game waits while a link is being checked. */
+const LINK_MOVES_MAX = 500;
+
 const isWon = ({ violation }: Position): boolean => violation !== undefined;
 
 class Player {
@@ -95,6 +98,7 @@ class Player {
   }
 
   private async check(moves: readonly string[]): Promise<Received> {
+    if (moves.length > LINK_MOVES_MAX) return { kind: 'broken', reason: `it has more than ${LINK_MOVES_MAX} moves` };
     const { positionAfter } = this;
     const position = await positionAfter(moves);
     const made = position.moves;

@@ -82,6 +82,8 @@ test("neither a shared solution nor a broken link changes the recipient's game",
   await page.getByText('move 3 is not possible').waitFor();
   await open(OWN_PAGE + fragmentOf(win.slice(0, -1)));
   await page.getByText('it ends before it reaches the goal').waitFor();
+  await open(OWN_PAGE + fragmentOf(Array(501).fill('crash bank')));
+  await page.getByText('it has more than 500 moves').waitFor();
   expect(await movesShown(page)).toBe('Moves: 1');
   expect(await stored(page)).toBe(before);
 });

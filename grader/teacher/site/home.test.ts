@@ -29,6 +29,13 @@ test.each([
   expect(problems).toEqual([{ file: clusterFile, line: 1, text: expect.stringContaining(words) }]);
 });
 
+test("a course's home page cannot name a challenge of a lab that only the kit has", async () => {
+  const { root } = courseWithCluster({ 'lectures/index.md': '# CS 1\n\n::challenge 05 two-leaders\n' });
+  const build = new Publisher(root).open({ ...edition, readers: 'instructors' });
+  await build.file('index.html');
+  expect(build.problems).toMatchObject([{ line: 3, text: expect.stringContaining('There is no lab "05"') }]);
+});
+
 const propertyOf = (page: unknown, name: string) =>
   new RegExp(`<meta property="og:${name}" content="([^"]*)">`).exec(String(page))?.[1];
 

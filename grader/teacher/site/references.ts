@@ -10,7 +10,7 @@ import { shortLab } from '../../views/reports/commands.ts';
 import { escaped } from '../../views/viewer/svg.ts';
 import { quotable } from './quotable.ts';
 import { hrefOf, type Rendering } from './rendering.ts';
-import { referencesFile } from './sources.ts';
+import { homeFile, referencesFile } from './sources.ts';
 import type { Mention } from './syntax.ts';
 
 export const numberedKinds = ['figure', 'algorithm', 'definition', 'theorem', 'exercise'] as const;
@@ -101,7 +101,8 @@ export function labNumbered(number: string, token: object, it: Rendering): Manif
   const found = it.labs.find(({ id }) => shortLab(id) === number);
   // The kit's pages mention labs that a course may leave out, or whose numbers it may use for labs of its own.
   const ofKit = labFolders(kitOf(it.root)).find((id) => shortLab(id) === number);
-  const isKitPage = existsSync(join(kitOf(it.root), it.source.file));
+  // The kit has a home page too, but a course never gets that one.
+  const isKitPage = it.source.file !== homeFile && existsSync(join(kitOf(it.root), it.source.file));
   if (isKitPage && ofKit !== undefined && ofKit !== found?.id) return undefined;
   if (found === undefined)
     it.refuse(token, `There is no lab "${number}". Available: ${it.labs.map(({ id }) => shortLab(id)).join(', ')}.`);

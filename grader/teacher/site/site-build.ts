@@ -468,7 +468,7 @@ export class SiteBuild {
     const { showsAnswers, isForInstructors, runsChallenges, figures } = around;
     const settings = [showsAnswers, isForInstructors, runsChallenges, this.edition.editor];
     const key = JSON.stringify([source, settings, [...around.pages]]);
-    // The partial rendering of `mentionsOf` must not evict the complete one.
+    // The partial rendering of `mentionsOf` or `description` must not evict the complete one.
     const loaded = [figures !== noFigures, around.ownChallenges !== undefined, [...around.playgrounds.keys()]];
     const variant = JSON.stringify([source.file, loaded]);
     const known = this.shared.rendered.get(variant);

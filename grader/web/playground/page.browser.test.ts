@@ -275,6 +275,22 @@ test('a worker that forges a frame, floods the page or dies is replaced', async 
   }
 });
 
+test('play --challenge opens a game that survives a visit to a world, and a failed download is repeated', async () => {
+  const page = await visit(await served('00', '--challenge', 'report-twice'));
+  const menu = page.getByLabel('World or challenge');
+  await page.locator('.suggested').click();
+  await menu.selectOption({ index: 0 });
+  await page.locator('.stage[aria-busy=false]').waitFor();
+  await page.evaluate('window.realFetch = fetch; fetch = () => Promise.reject(); undefined');
+  await menu.selectOption('two-tickets');
+  await page.getByText('The challenge has stopped working').waitFor();
+  await page.evaluate('fetch = realFetch; undefined');
+  await menu.selectOption('report-twice');
+  await page.getByText('Moves: 1').waitFor();
+  await menu.selectOption('two-tickets');
+  await page.getByText('Moves: 0').waitFor();
+});
+
 test('--out names no path of this machine, and mistakes in the command are explained', async () => {
   expect(await lockstep('play', '00', '--solution', '--out', 'page.html')).toMatchObject({ code: 0 });
   expect(readFileSync(join(folder, 'page.html'), 'utf8')).not.toContain(courseRoot);

@@ -1,4 +1,4 @@
-/** Asks the playground's worker for the positions of a challenge. */
+/** Asks a worker for the positions of a challenge. `worker.browser.ts` answers. */
 import { startWorker } from '../page/start-worker.browser.ts';
 import type { PositionOrder, PositionReply } from '../page-data.ts';
 import type { Position } from './position.ts';

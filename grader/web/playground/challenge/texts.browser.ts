@@ -71,8 +71,8 @@ export function reference(position: Position) {
 }
 
 const deliveryRules: { readonly [Network in Position['network']]: string } = {
-  set: 'You may deliver messages in any order, and more than once.',
-  multiset: 'You may deliver messages in any order, but each only once.',
+  set: 'You may deliver messages in any order, and more than once. To lose one, just leave it.',
+  multiset: 'You may deliver messages in any order, but each only once. To lose one, just leave it.',
   fifo: 'Messages from one node to another arrive in the order in which they were sent, and only once.',
 };
 
@@ -80,7 +80,7 @@ function rules({ network, cuts }: Position) {
   return html`<ul>
     <li>The nodes follow their program, but you decide what happens next. Each button makes one move.</li>
     <li>There is no clock. A timer fires only when you fire it.</li>
-    <li>The dots are messages. Each waits until you deliver it, so to lose one, just leave it.</li>
+    <li>The dots are messages. Each waits until you deliver it.</li>
     <li>${deliveryRules[network]}</li>
     ${cuts.length === 0 ? nothing : html`<li>No message gets through a link that is crossed out.</li>`}
     <li>A dashed button is a move that is not allowed now. Press it to find out why.</li>

@@ -12,7 +12,7 @@ import { introduction, reference, victory } from './texts.browser.ts';
 export interface ChallengeOptions {
   readonly text: ShownText;
   readonly positionAfter: (moves: string[]) => Promise<Position>;
-  /** The moves of a saved or shared game. They are made as far as they are possible. */
+  /** The moves of a saved game. They are made as far as they are possible. */
   readonly moves?: readonly string[] | undefined;
   /** Somebody else's winning moves. The view then steps through them, and allows no others. */
   readonly solution?: readonly string[] | undefined;

@@ -22,6 +22,7 @@ export class ChallengeBoxes {
     const box = document.createElement('div');
     box.className = 'challenge-box';
     const loaded = this.load(challenge.id);
+    loaded.catch(() => this.boxes.delete(challenge.id)); // so that choosing it again repeats the download
     new ChallengeView(box, { text: challenge, positionAfter: async (moves) => (await loaded)(moves) });
     return box;
   }

@@ -107,7 +107,7 @@ export class Player {
     return this.options.menu.challenges.find(({ id }) => id === this.chosen);
   }
 
-  /** Starts an item of the menu afresh. */
+  /** Starts an item of the menu afresh. A challenge continues where it was. */
   start(item: string, seed = 1): void {
     this.chosen = item;
     if (this.challenge !== undefined) {
