@@ -46,8 +46,8 @@ export const challenges: ChapterChallenge[] = [
     task:
       'The primary r0 is lying: it has proposed both x and y to the four backups. A backup votes for the first ' +
       'proposal (pre-prepare) that it gets, and tells the others (prepare). It is prepared once it has three ' +
-      'matching votes, including the primary’s and its own. Three were enough in this PBFT cluster until somebody ' +
-      'added a fifth replica.',
+      'matching votes, including the primary’s and its own, but ignores votes until it has voted itself. Three ' +
+      'were enough in this PBFT cluster until somebody added a fifth replica.',
     hints: [
       'With the primary’s vote and its own, how many more does a backup need?',
       'Deliver x to r1 and r2, and y to r3 and r4. Then deliver one prepare within each pair.',

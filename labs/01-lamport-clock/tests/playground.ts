@@ -154,7 +154,7 @@ export const playground: Playground = {
       difficulty: 2,
       objective: 'Make a process pass on the answer A before the question Q that caused it.',
       task:
-        'In this group chat, p1 broadcasts a question Q, and p2 broadcasts an answer A. A process passes each ' +
+        'In this group chat, p1 has broadcast a question Q, and p2 can broadcast an answer A. A process passes each ' +
         'sender’s broadcasts on to its application (it “delivers” them) in the order in which they were sent. It ' +
         'never waits for another sender’s.',
       hints: [
@@ -174,6 +174,8 @@ export const playground: Playground = {
       nodes,
       network: 'multiset',
       requests: [ask(0, 'p1', 'broadcast', 'Q'), ask(0, 'p2', 'broadcast', 'A')],
+      // Otherwise A could cause Q, and delivering Q first would win too.
+      opening: ['request p1'],
     },
   ],
   example: {

@@ -144,7 +144,7 @@ const giveUp: Challenge = {
   limits: 'one transfer and no crashes',
   moral:
     'A participant aborted after it had voted yes, and the coordinator committed on the strength of that vote. So ' +
-    'only half of the transfer can happen.',
+    'c reported a transfer that will never be completed.',
   fix:
     'Voting yes gives up the right to abort. The participant must keep asking until it learns the decision, however ' +
     'long that takes.',

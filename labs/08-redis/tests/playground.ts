@@ -173,7 +173,7 @@ const confirmedAndLost: Challenge = {
     'Make both requests. Deliver b’s psync, the reply and b’s ack, but leave c out.',
     'Once WAIT has returned, deliver all three orders, and let a and b copy c’s data.',
   ],
-  limits: 'each request once and in order, a’s before op’s, and no crashes, duplicates or repeated psyncs',
+  limits: 'orders from op only after WAIT has confirmed the write, and no crashes, duplicates or repeated psyncs',
   moral:
     'Two of three servers had the write, and it is gone. WAIT counts copies, but has no say in who becomes the master.',
   fix:

@@ -108,7 +108,7 @@ const challenges: Challenge[] = [
     id: 'lost-in-takeover',
     title: 'Lose an acknowledged write',
     difficulty: 5,
-    objective: 'Get a put acknowledged by t1, and then have t2 answer a get without it.',
+    objective: 'Get a put acknowledged by t1, and then send t2 a get that misses it.',
     task:
       'The servers t1 and t2 compete for a lock at chubby. The holder serves a table, and appends each put to a log ' +
       'in the file system, gfs. Chubby’s timer takes the lock away. A new holder reads the log, and puts up a fence, ' +
@@ -119,7 +119,7 @@ const challenges: Challenge[] = [
         'Then fire Chubby’s timer.',
       'Let t2 take the lock. Deliver t1’s append after t2 has read the log, but before its fence. Send the get last.',
     ],
-    limits: 'one request for the lock by each server, t1’s first, and no refused requests',
+    limits: 'one request for the lock by each server, t1’s first, no keep-alives, and no refused put or get',
     moral:
       't1 had lost its lock, but its append reached the log after t2 had read it, and before the fence. So t1 ' +
       'acknowledged a write that t2 never saw.',

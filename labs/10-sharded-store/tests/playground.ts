@@ -84,7 +84,7 @@ const writeSkew: Challenge = {
   id: 'write-skew',
   title: 'Cause write skew',
   difficulty: 3,
-  objective: 'Get both transactions committed, without either of them seeing the other’s write.',
+  objective: 'Make both clients report a commit, although neither transaction saw the other’s write.',
   task:
     'The group g1 stores the key a/x, and g2 stores b/x. The transaction of client c1 reads a/x and appends to b/x, ' +
     'and that of c2 reads b/x and appends to a/x. This store locks the keys that a transaction writes, but not those ' +

@@ -4,7 +4,7 @@ import type { Flaw } from '#course';
 const oneHolder = 'At most one process holds the resource at a time.';
 const inOrder = 'If one request happened before another, it is granted first.';
 
-const ticks = 'A request, a release, a receipt and the sending of an acknowledgement are one event each.';
+const ticks = 'A clock ticks once when its process requests, releases, receives a message or acknowledges one.';
 const ties = 'Of two equal times, the one from the process with the lower number counts as earlier.';
 
 export const flaws: Flaw[] = [
@@ -15,7 +15,9 @@ export const flaws: Flaw[] = [
     flaw:
       'A process whose request is first in its queue does not wait for a later message from every other process. ' +
       'A majority is enough, and it counts itself.',
-    situation: `p1 has requested the resource, and p3 and p4 have replied. p2 can request it once. ${ties}`,
+    situation:
+      'p1 has requested the resource, and acknowledgements from p3 and p4 are on their way. ' +
+      `p2 can request it once. ${ties}`,
     guarantee: oneHolder,
     cause:
       'p2 entered without a later message from p1, whose earlier request was still on its way. ' +
@@ -31,7 +33,7 @@ export const flaws: Flaw[] = [
     situation: `p1 has just made a request, and its timer has not fired yet. p3 can make one too. ${ties}`,
     guarantee: oneHolder,
     cause:
-      'p1 acknowledged the request of p3 before sending its own earlier one, so its stamps left out of ' +
+      'p1 acknowledged the request of p3 before sending its own earlier one, so it sent its stamps out of ' +
       'order. p3 took the later stamp as proof that no earlier request could follow, and entered out of turn.',
   },
   {
@@ -110,7 +112,7 @@ export const flaws: Flaw[] = [
     world: 'three-after-a-turn',
     flaw: 'On receiving a message, a process adds 1 to its clock, but does not move it past the message’s stamp.',
     situation:
-      'p3 has just released the resource, and only p1 has heard so. Each process can now request it once. Any chain ' +
+      'p3 has just released the resource, and only p1 knows that. Each process can now request it once. Any chain ' +
       `of messages counts for “happened before”. ${ticks} ${ties}`,
     guarantee: inOrder,
     cause:

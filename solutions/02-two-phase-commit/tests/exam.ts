@@ -7,7 +7,7 @@ const rent = 'c1 coordinates the transaction “rent”, which moves 60 from ann
 const inquiries = 'When its timer fires, a participant in doubt asks c1 and the other participant for the outcome.';
 const notBegun = `${rent} It begins when you send c1 its request. ${inquiries}`;
 const presumedAbort = 'The protocol is presumed abort, and c1 forgets a commit once both participants acknowledge it.';
-const memory = 'The picture still shows an outcome that a process has forgotten; its status does not.';
+const memory = 'A decision still counts after a process has forgotten it. Its status shows what it remembers.';
 const lazyWrites = 'In this challenge, a lazy record reaches the disk only with that process’s next forced write.';
 
 export const flaws: Flaw[] = [

@@ -1,19 +1,9 @@
 /** The worlds of lab 04's exam. Students get this code, minified, so no id or string may give away an answer. */
-import { type ChallengeWorld, type NodeId, typed } from '#course';
+import { type ChallengeWorld, type NodeId, timersUpTo, typed } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { agents, propose, protocol } = paxos;
 const { prune } = typed<paxos.PaxosTypes>();
-
-type Counts = { readonly [node: NodeId]: number };
-
-/** Every timeout of a proposer brings a new number, so a search needs a limit. Agents that are not listed get none. */
-const timeoutsUpTo = (most: Counts) =>
-  prune({
-    initial: () => most,
-    on: { timer: (left: Counts, { node }) => ({ ...left, [node]: (left[node] ?? 0) - 1 }) },
-    when: (left: Counts) => Object.values(left).some((count) => count < 0),
-  });
 
 /** No flaw here depends on a proposer hearing refusals or acceptances, which would multiply the states. */
 const onlyPromisesReturn = prune({
@@ -54,14 +44,14 @@ const rivals = {
     { at: 0, node: 'p2', request: propose('y') },
   ],
   opening: getsPromises('p1', ['a1', 'a2']),
-  prunes: [timeoutsUpTo({}), onlyPromisesReturn],
+  prunes: [timersUpTo({}), onlyPromisesReturn],
   limits: `no timeouts, no crashes, and ${deliveries}`,
   goal: paxos.oneValueChosen,
 } satisfies Partial<ChallengeWorld>;
 
 const rivalsWithRetry = {
   ...rivals,
-  prunes: [timeoutsUpTo({ p1: 1 }), onlyPromisesReturn, noRefusals],
+  prunes: [timersUpTo({ p1: 1 }), onlyPromisesReturn, noRefusals],
   limits: `one timeout at p1, no crashes, no deliveries that an acceptor would refuse, and ${deliveries}`,
 };
 

@@ -14,7 +14,8 @@ const bothInPhaseTwo =
   `for y. No accept has arrived yet. ${retry}`;
 const unprepared = 'An acceptor can accept a proposal whose prepare it has missed.';
 const counting =
-  'l1 counts acceptors by proposal number, and learns the value in the message that completes a majority.';
+  'l1 counts acceptors by proposal number, and learns the value in the message that completes a majority. Every ' +
+  '“accepted” that an acceptor sends counts as an acceptance, even if its status does not change.';
 
 export const flaws: Flaw[] = [
   {
@@ -88,8 +89,8 @@ export const flaws: Flaw[] = [
       `No promise has arrived yet. ${retry} ${unprepared}`,
     guarantee: oneValue,
     cause:
-      'p1 counted an old promise for 2 towards number 4, but it neither reported y nor stopped its sender from ' +
-      'accepting y with number 3. So p1 proposed x without hearing of y, and both got a majority.',
+      'p1 counted an old promise for 2 towards number 4, although that promise did not stop its sender from ' +
+      'accepting y with number 3. So p1 proposed x instead of y, and both got a majority.',
   },
   {
     variant: 'last-report-wins',
