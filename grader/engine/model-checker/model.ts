@@ -81,6 +81,8 @@ export interface WorldModel {
   readonly crashes?: { readonly most: number; readonly nodes?: readonly NodeId[]; readonly betweenHandlers?: boolean };
   readonly properties: readonly AnyProperty[];
   readonly prunes?: readonly Prune[];
+  /** A step that a prune ends violates nothing. Default: it is judged like any other. */
+  readonly ignoresPrunedSteps?: boolean;
   readonly bounds?: Bounds;
   /** The searches to run before the final one. Default: none. */
   readonly stages?: readonly Stage[];

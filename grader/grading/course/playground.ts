@@ -141,6 +141,8 @@ export const modelCheckOf = ({ goal, crashes, ...world }: ChallengeWorld): Model
   kind: 'model-check',
   title: world.id,
   part: '',
+  // Otherwise a move beyond the limits would be allowed exactly when it wins.
+  ignoresPrunedSteps: true,
   properties: [goal.kind === 'always' ? { ...goal, atEnd: () => undefined } : goal],
   ...(crashes && { crashes: { ...crashes, betweenHandlers: true } }),
 });

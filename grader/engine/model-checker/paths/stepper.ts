@@ -28,7 +28,7 @@ export interface NamedMove {
   /** For a message: how many equal ones are in flight. On a `set`, this is always 1. */
   readonly copies: number;
   readonly obstacle: Obstacle | undefined;
-  /** Why the move violates a property. As in the search, a step that is pruned is still judged. */
+  /** Why the move violates a property. */
   readonly violation: string | undefined;
   /** Its index among the machine's steps; undefined if it changes nothing. */
   readonly place: number | undefined;

@@ -42,6 +42,7 @@ export class Observers {
   readonly wants: ReadonlySet<FactKind>;
   readonly properties: readonly AnyProperty[];
   private readonly folds: readonly NumberedFold[];
+  private readonly ignoresPrunedSteps: boolean;
   /** The workload's state, then each fold's. */
   private readonly parts: TupleInterner;
   private readonly memo = new PairMap();
@@ -57,6 +58,7 @@ export class Observers {
 
   constructor(model: WorldModel, protocol: ProtocolCodecs, events: Events) {
     this.properties = model.properties;
+    this.ignoresPrunedSteps = model.ignoresPrunedSteps === true;
     const prunes = model.prunes ?? [];
     this.folds = [
       ...model.properties.map((fold, i) => {
@@ -166,9 +168,15 @@ export class Observers {
     }
     const after = this.number(parts);
     if (violations.length === 0) return after;
+    if (this.ignoresPrunedSteps && this.somePruneHolds(after)) return after;
     // As in a run, the earliest fact that violates a property comes first; at the same fact, the first property.
     violations.sort((a, b) => a.at - b.at);
     return -1 - this.violating.push({ violations, after });
+  }
+
+  /** Unlike `isPruned`, this is false if the path ends only because no property is left. */
+  private somePruneHolds(observers: number): boolean {
+    return this.folds.some((fold, i) => ((fold.flags[this.partOf(observers, i)] ?? 0) & PRUNED) !== 0);
   }
 
   private number(parts: readonly number[]): number {

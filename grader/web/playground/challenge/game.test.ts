@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Challenge } from '#course';
 import { Client, search, totalIsNever } from '../../../dev/support/small-challenge.ts';
+import type { Prune } from '../../../engine/model-checker/model.ts';
 import type { Game } from './game.ts';
 
 /** Tries every sequence of the moves that the page offers. */
@@ -53,6 +54,36 @@ test.each<[string, Partial<Challenge>, string[]]>([
 ])('the last move is refused: %s (%#)', (words, changes, moves) => {
   const refusal = expect.stringContaining(words);
   expect(search(changes).game.judge(moves)).toEqual({ made: moves.length - 1, isWon: false, refusal });
+});
+
+test('a move beyond the limits is refused even if it would win', () => {
+  const noDeliveryAfterATimeout: Prune<{ hasFired: boolean; isOver: boolean }> = {
+    initial: () => ({ hasFired: false, isOver: false }),
+    on: {
+      timer: ({ hasFired }) => ({ hasFired: true, isOver: hasFired }),
+      deliver: ({ hasFired }) => ({ hasFired, isOver: hasFired }),
+    },
+    when: ({ isOver }) => isOver,
+  };
+  const world = { goal: totalIsNever(1), prunes: [noDeliveryAfterATimeout] };
+  const { game } = search({ ...world, opening: sent });
+  expect(game.judge(['deliver c1 s1 add']).isWon).toBe(true);
+  expect(game.judge(['fire c1 soon', 'deliver c1 s1 add']).refusal).toContain('goes beyond');
+  expect(() => search({ ...world, opening: [...sent, 'fire c1 soon'] })).toThrow('cannot be won');
+});
+
+test('the player is told when something is lost at a node that is down', () => {
+  const { game } = search({ network: 'fifo', crashes: { most: 1 } });
+  const causeAfter = (...moves: string[]) => game.position(moves).lastMove?.cause;
+  expect(causeAfter('crash c1', 'request c1')).toBe('c1 is down, so the request is lost');
+  expect(causeAfter(...sent, 'crash s1', 'deliver c1 s1 add')).toBe('s1 is down, so the message is lost');
+});
+
+test('random play without duplicates does not repeat a delivery of the opening', () => {
+  const add = 'deliver c1 s1 add';
+  const { game } = search({ network: 'set', opening: [...sent, add] });
+  for (let seed = 1; seed <= 10; seed++)
+    expect(game.playAtRandom(seed, 10, { duplicates: false }).moves).not.toContain(add);
 });
 
 test('moves after a win are ignored', () => {

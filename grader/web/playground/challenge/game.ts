@@ -138,8 +138,9 @@ export class Game {
   playAtRandom(seed: number, movesMax: number, { duplicates }: { readonly duplicates: boolean }) {
     const draw = drawFrom(seed);
     const moves: string[] = [];
+    const wasMade = (name: string) => moves.includes(name) || this.world.opening?.includes(name);
     const isDuplicate = ({ step, name }: NamedMove) =>
-      this.world.network === 'set' && step.kind === 'deliver' && step.from !== step.to && moves.includes(name);
+      this.world.network === 'set' && step.kind === 'deliver' && step.from !== step.to && wasMade(name);
     let walk = this.start;
     while (moves.length < movesMax) {
       const choices = this.allowedMoves(walk).filter((move) => duplicates || !isDuplicate(move));

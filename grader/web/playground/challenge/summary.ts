@@ -11,6 +11,10 @@ export const TEXT_MAX = 2000;
 /** Undefined for an event that no move causes. `earlier`: the events of the run before this one. */
 export function summaryOf(event: TraceEvent, earlier: readonly TraceEvent[]): Summary | undefined {
   if (event.kind === 'crash') return { node: event.node, cause: `${event.node} crashes`, changes: [], effects: [] };
+  if (event.kind === 'lost' || event.kind === 'lost-request') {
+    const what = event.kind === 'lost' ? 'message' : 'request';
+    return { node: event.node, cause: `${event.node} is down, so the ${what} is lost`, changes: [], effects: [] };
+  }
   if (event.kind !== 'handler') return undefined;
   const reports = earlier.flatMap((it) =>
     it.kind === 'handler' && it.node === event.node && it.status !== undefined ? [it.status] : [],
