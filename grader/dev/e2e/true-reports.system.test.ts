@@ -158,7 +158,7 @@ test('the picture shows which copy of a page is bad', async () => {
 test('a legend is not cut off, and explains only what the picture has', async () => {
   expect((await graded(CLOCKS, 'ties-to-the-other', { part: 'B' })).text).toContain('unless it is holding.');
   const { text } = await graded(MEMBERSHIP, 'distance-from-commit', { test: 'learner-behind-a-backlog' });
-  expect(text).toMatch(/\(1 \{1,2,3\}\) .* A configuration reads/);
+  expect(text).toMatch(/\(1 \{s1,s2,s3\}\) .* A configuration reads/);
 });
 
 test('the code of the event that the likely cause cites is named', async () => {

@@ -8,11 +8,10 @@ import {
   type PlaygroundWorld,
   type RequestButton,
   timersUpTo,
-  typed,
 } from '#course';
+import { elections, firstLeader } from '../../shared/raft/tests/challenges.ts';
+import { nothingIsLost, put, read } from './challenges.ts';
 import * as raft from './rules/index.ts';
-
-const { prune } = typed<raft.RaftTypes>();
 
 // ── Shared with lab 07 ──────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -31,17 +30,6 @@ export const readX: RequestButton = { label: 'read x', request: (nth) => raft.re
 
 /** The liveness rules have deadlines, which a student can make any program miss. */
 export const untimed = (rules: readonly AnyProperty[]) => rules.filter((rule) => rule.class !== 'liveness');
-
-/** Ends a challenge's path when a server stands for a term after its `last`, or has no `last` and stands at all. */
-export const elections = (last: { readonly [candidate: NodeId]: number }) =>
-  prune({
-    initial: () => false,
-    on: {
-      status: (isOver: boolean, { node, after }) =>
-        isOver || (after?.role === 'candidate' && after.term > (last[node] ?? 0)),
-    },
-    when: (isOver: boolean) => isOver,
-  });
 
 // ── Worlds ──────────────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -138,7 +126,7 @@ const loseAnEntry: Challenge = {
   id: 'lose-an-entry',
   title: 'Lose a committed entry',
   difficulty: 5,
-  objective: 'Get an entry committed, and then elect a leader that does not have it.',
+  objective: 'Get an entry committed, and have a later term’s leader elected without it.',
   task:
     'A Raft leader copies its log to the others. This one commits an entry (declares it permanent) as soon as a ' +
     'majority has it, even if the entry is from an earlier term. s1 and s3 have different entries at index 2, and ' +
@@ -146,7 +134,7 @@ const loseAnEntry: Challenge = {
     'its own.',
   hints: [
     's3’s log ends in term 3. Which entries can s2 take from s1, and still vote for s3?',
-    'Elect s1, and deliver its messages one at a time until it commits index 2. Keep index 3 away from s2.',
+    'Elect s1, which appends a no-op at index 3. Let it commit index 2, but keep index 3 away from s2.',
     'Then elect s3. s2 has already voted in term 4, so s3 needs term 5.',
   ],
   limits: 'terms up to 5, with s1 and s3 as candidates',
@@ -158,7 +146,7 @@ const loseAnEntry: Challenge = {
     'those commits all entries before it.',
   variant: 'old-term-commit',
   protocol: raft.protocol,
-  goal: raft.leaderCompleteness,
+  goal: nothingIsLost,
   nodes: servers([[1, 2], [1], [1, 3]], { maxEntries: 1 }),
   network: 'set',
   partition: [['s1'], ['s3']],
@@ -170,17 +158,18 @@ const loseAnEntry: Challenge = {
 const commitByReading: Challenge = {
   id: 'commit-by-reading',
   title: 'Lose a write by reading',
-  objective: 'Get Ann’s write committed, and have a leader elected that does not have it.',
+  objective: 'Get Ann’s write committed, and have a new leader elected without it.',
   task:
     'A Raft leader may commit an entry only when a majority has it. But as in jgroups-raft 1.1.4, a read makes this ' +
-    'leader commit its whole log. s1 leads term 1, and its link to s3 is cut. Ann wants to write, and then Bob to read.',
+    'leader commit its whole log. s1 leads term 1, and its link to s3 is cut. You can send it ' +
+    'Ann’s write, and then Bob’s read.',
   hints: [
     'Watch s1’s commitIndex as the two requests arrive.',
     'Send s1 both requests, but deliver none of its new messages. Then let s3 elect s2.',
   ],
   limits: 'one more timeout, at s2',
   moral:
-    'Only s1 had the write when it told Ann that it was done. s2 and s3 are a majority, and neither has heard of ' +
+    'Only s1 had the write when it told Ann that it was done. s2 and s3 are a majority, and neither has ' +
     'it, so their leader will overwrite it.',
   fix:
     'A read must commit nothing. It notes the commit index, confirms with a majority that the server still leads, ' +
@@ -189,18 +178,12 @@ const commitByReading: Challenge = {
   shipped: { system: 'jgroups-raft', version: '1.1.4' },
   variant: 'read-commits-the-log',
   protocol: raft.protocol,
-  goal: raft.leaderCompleteness,
+  goal: nothingIsLost,
   nodes: servers([[], [], []]),
   network: 'multiset',
   partition: [['s1'], ['s3']],
-  opening: [
-    'fire s1 election',
-    'deliver s1 s2 requestVote',
-    'deliver s2 s1 voteReply',
-    'deliver s1 s2 appendEntries',
-    'deliver s2 s1 appendReply',
-  ],
-  requests: toLeader(raft.put('ann', 1, 'a'), raft.read('bob', 1)),
+  opening: firstLeader('s2'),
+  requests: toLeader(put, read),
   prunes: [timersUpTo({ s1: 1, s2: 1 })],
 };
 

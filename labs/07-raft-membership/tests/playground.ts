@@ -1,6 +1,14 @@
 /** What `lockstep play 07` offers. */
-import { type AnyProperty, type Challenge, type Playground, type PlaygroundWorld, type RequestButton, timersUpTo } from '#course';
-import { elections, pace, putX, timesOf } from '../../06-raft-replication/tests/playground.ts';
+import {
+  type AnyProperty,
+  type Challenge,
+  type Playground,
+  type PlaygroundWorld,
+  type RequestButton,
+  timersUpTo,
+} from '#course';
+import { pace, putX, timesOf } from '../../06-raft-replication/tests/playground.ts';
+import { elections } from '../../shared/raft/tests/challenges.ts';
 import * as raft from './rules/index.ts';
 
 type Setups = NonNullable<Parameters<typeof raft.machines>[2]>;
@@ -187,7 +195,7 @@ const splitWhileGrowing: Challenge = {
   task:
     's4 and s5 are joining s1, s2 and s3. Only s1, s4 and s5 have the joint configuration, in which each decision ' +
     'needs two of the old three voters and three of the new five. As in Apache Ratis 3.3.0, a leader that is elected ' +
-    'under a joint configuration moves straight to the new one. s3 can reach only s2.',
+    'under a joint configuration appends the new one without committing the joint one first. s3 can reach only s2.',
   hints: [
     'Each server counts by the latest configuration in its own log. Which one do s2 and s3 have?',
     's1 needs s2’s vote to win. Once it has won, does it need s2 to commit anything?',
@@ -195,7 +203,7 @@ const splitWhileGrowing: Challenge = {
   ],
   limits: 'one timeout at s1 and one at s3',
   moral:
-    's2 voted for s1, but a vote copies no entries, so s2 and s3 never heard of the change. They are a majority of ' +
+    's2 voted for s1, but a vote copies no entries, so s2 and s3 kept the old configuration. They are a majority of ' +
     'the old three, while s1, s4 and s5 are a majority of the new five. Each group can now decide without the other.',
   fix:
     'Commit an inherited joint configuration before appending the new one. Then a majority of the old voters has ' +

@@ -2,13 +2,14 @@
 import { type ChallengeWorld, type NodeId, type NodePlan, typed, Violation } from '#course';
 import * as raft from '#lab/05-raft-election';
 import { electionsUpTo, termsUpTo } from '../../../labs/05-raft-election/tests/playground.ts';
+import { elections, entriesUpTo } from '../../../labs/shared/raft/tests/challenges.ts';
 
-const { property, prune } = typed<raft.RaftTypes>();
+const { property } = typed<raft.RaftTypes>();
 
 const sameLeader = property<{ readonly [term: number]: NodeId }>({
   id: 'same-leader',
   class: 'safety',
-  rule: 'Only one server is ever recognised as the leader of a term.',
+  rule: 'At most one server is ever recognised as the leader of a term.',
   source: 'Raft §5.2',
   cause: 'Two servers have acted as leader in one term.',
   lecture: 'why-one-leader',
@@ -30,21 +31,7 @@ const sameLeader = property<{ readonly [term: number]: NodeId }>({
   },
 });
 
-const candidates = (...allowed: NodeId[]) =>
-  prune({
-    initial: () => false,
-    on: {
-      status: (isOver: boolean, { node, after }) => isOver || (after?.role === 'candidate' && !allowed.includes(node)),
-    },
-    when: (isOver: boolean) => isOver,
-  });
-
-/** Heartbeats and their replies multiply the states of a search. */
-const heartbeatsAreLost = prune({
-  initial: () => false,
-  on: { deliver: (isOver: boolean, { message }) => isOver || message.type === 'appendEntries' },
-  when: (isOver: boolean) => isOver,
-});
+const heartbeatsAreLost = entriesUpTo(0);
 
 const timeout = raft.timeout(150);
 const threeServers = raft.cluster(timeout, timeout, timeout);
@@ -100,7 +87,7 @@ export const worlds: ChallengeWorld[] = [
     nodes: fourServers,
     partition: [['s1'], ['s4']],
     opening: ['fire s1 election', 'fire s4 election'],
-    prunes: [termsUpTo(2), candidates('s1', 's4'), heartbeatsAreLost],
+    prunes: [elections({ s1: 2, s4: 2 }), heartbeatsAreLost],
     limits: 's1 and s4 as candidates, terms up to 2, and the delivery of any message except a heartbeat',
   },
   {

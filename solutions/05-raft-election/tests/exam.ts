@@ -2,8 +2,10 @@
 import type { Flaw } from '#course';
 
 const oneLeader = 'At most one server is ever elected leader of a term.';
-const heartbeats = 'A heartbeat is an appendEntries message, and a new leader sends its first ones immediately.';
-const threeFollowers = `Three servers start as followers in term 0, with empty logs. ${heartbeats}`;
+const messages =
+  'A heartbeat is an appendEntries message, and a new leader sends its first ones immediately. Messages may arrive ' +
+  'in any order, and more than once.';
+const threeFollowers = `Three servers start as followers in term 0, with empty logs. ${messages}`;
 const cutLink = `${threeFollowers} The link between s1 and s3 is cut.`;
 
 export const flaws: Flaw[] = [
@@ -61,9 +63,9 @@ export const flaws: Flaw[] = [
     world: 'three-servers-two-elections',
     flaw:
       'A leader that steps down does not cancel its heartbeat timer. When that timer fires, the server sends ' +
-      'heartbeats with its current term, whatever its role.',
+      'one more round of heartbeats with its current term, whatever its role.',
     situation: `${cutLink} A server’s status shows which leader it recognises. A leader recognises itself.`,
-    guarantee: 'Only one server is ever recognised as the leader of a term.',
+    guarantee: 'At most one server is ever recognised as the leader of a term.',
     cause:
       'The leader of term 1 adopted term 2 and stepped down, but then sent heartbeats with term 2, which another ' +
       'server won. A receiver trusts that only the winner of a term sends heartbeats in it, so it recognised a ' +
@@ -74,7 +76,7 @@ export const flaws: Flaw[] = [
     part: 'A',
     world: 'four-servers-one-term',
     flaw: 'A candidate counts the granted votes of its term, but does not record which servers they came from.',
-    situation: `Four servers start as followers in term 0, with empty logs. A majority is three. ${heartbeats}`,
+    situation: `Four servers start as followers in term 0, with empty logs. A majority is three. ${messages}`,
     guarantee: oneLeader,
     cause:
       'Each candidate received one server’s vote twice, and counted it as two votes. So each won with only two of ' +
@@ -89,7 +91,7 @@ export const flaws: Flaw[] = [
       'It still ignores replies from older terms.',
     situation:
       'There are four servers with empty logs, so a majority is three. s1 and s4 have just become candidates in ' +
-      `term 1, and the link between them is cut. ${heartbeats}`,
+      `term 1, and the link between them is cut. ${messages}`,
     guarantee: oneLeader,
     cause:
       'Each candidate kept one vote from term 1, and added the other voter’s vote in term 2. A vote binds a server ' +
@@ -102,7 +104,7 @@ export const flaws: Flaw[] = [
     flaw: 'A voter considers a candidate’s log up-to-date if, and only if, it is at least as long as its own.',
     situation:
       'Five servers have restarted as followers, with the terms, votes and logs shown. s2 led term 2, and s3 led ' +
-      `term 4 and committed index 2. Logs do not change in this lab. ${heartbeats}`,
+      `term 4 and committed index 2. Logs do not change in this lab. ${messages}`,
     guarantee:
       'By the paper’s definition, a leader’s log is at least as up-to-date as the logs of a majority, ' +
       'counting its own.',

@@ -33,3 +33,15 @@ test('a program that stores nonsense still gets its picture', () => {
   const nonsense: Json[] = [null, 'x', { term: -1 }, { term: 2, command: { type: 'configuration', voters: 3 } }];
   expect(pictureOf({ entries: nonsense, snapshot: { lastIncludedIndex: 'all' } })).toEqual(['1 2 3 4', '0 0 0 2']);
 });
+
+test('a configuration names its servers in full, unless it would be cut off', () => {
+  const drawn = (voters: string[], next: string[]) => {
+    const entry = { term: 10, command: { type: 'configuration', voters, next, learners: [] } };
+    const storage = { keys: [], logs: [['log', 1, [entry]]] } as const;
+    const { rows } = new RunState([{ id: 's1', role: 'server', storage }]).picture(picture, 'A violation.');
+    return rows[0]?.boxes[0]?.text;
+  };
+  const five = ['s1', 's2', 's3', 's4', 's5'];
+  expect(drawn(five.slice(0, 3), five)).toBe('10 {s1,s2,s3}+{s1,s2,s3,s4,s5}');
+  expect(drawn(five.slice(0, 4), five)).toBe('10 {1,2,3,4}+{1,2,3,4,5}');
+});

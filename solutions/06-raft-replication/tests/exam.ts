@@ -1,8 +1,7 @@
 /** The flaws that lab 06's exam can set. Their worlds are in `exam-worlds.ts`. */
 import type { Flaw } from '#course';
 
-const leaderCompleteness =
-  'When a server becomes leader, its log has every entry that the leaders of earlier terms have committed so far.';
+const leaderCompleteness = 'An entry that is committed in one term is in the log of the leader of every later term.';
 const stateMachineSafety = 'Only one entry is ever applied at an index, whichever server applies it.';
 const readSeesWrite = 'A read that starts after the put has been acknowledged returns the value of that put.';
 
@@ -11,10 +10,14 @@ const noopCommitted = 's1 leads term 1 and has committed index 1, which all thre
 const replication =
   'Every new leader appends a no-op. It sends a follower new entries once that follower has acknowledged the ' +
   'earlier ones.';
+const cutLink =
+  `${elected} Its link to s3 is cut, and a client has a put for s1. ${replication} Messages may arrive in any ` +
+  'order, and more than once.';
 const commits = 'Followers learn of a commit from the next appendEntries, such as a heartbeat.';
 const reads =
   'For a read, a correct leader starts a new, numbered round of heartbeats, and answers once a majority has ' +
-  'acknowledged that round and its no-op is committed. Other servers refuse requests.';
+  'acknowledged that round and its no-op is committed. Only a leader accepts requests, and a refused request is ' +
+  'not sent again.';
 
 export const flaws: Flaw[] = [
   {
@@ -24,7 +27,7 @@ export const flaws: Flaw[] = [
     flaw:
       'A follower that accepts an appendEntries deletes everything in its log after the last index that the ' +
       'message covers, even if nothing conflicts.',
-    situation: `${elected} Its link to s3 is cut, and a client has a put for s1. ${replication}`,
+    situation: cutLink,
     guarantee: leaderCompleteness,
     cause:
       'A late copy of an earlier appendEntries made s2 delete the put, which it had already acknowledged. s1 ' +
@@ -38,7 +41,7 @@ export const flaws: Flaw[] = [
     flaw:
       'When a follower acknowledges any entry of the leader’s term, the leader assumes that the follower has its ' +
       'whole log, and commits all of it.',
-    situation: `${elected} Its link to s3 is cut, and a client has a put for s1. ${replication}`,
+    situation: cutLink,
     guarantee: leaderCompleteness,
     cause:
       's1 appended the put before an acknowledgement of its no-op arrived, and counted that acknowledgement for the ' +
@@ -51,7 +54,7 @@ export const flaws: Flaw[] = [
     flaw:
       'A follower acknowledges new entries without forcing them to disk. They become durable only with its next ' +
       'forced write, such as that of a new term or a vote.',
-    situation: `${elected} ${replication}`,
+    situation: `${elected} ${replication} A crash loses every write that is not durable.`,
     guarantee: leaderCompleteness,
     cause:
       'A follower acknowledged the no-op and then lost it in a crash, but s1 counted that copy and committed the ' +
@@ -68,7 +71,7 @@ export const flaws: Flaw[] = [
     guarantee: stateMachineSafety,
     cause:
       's1’s put and s2’s no-op both got index 2 and term 1, so an index and a term no longer identified one entry. ' +
-      'A server with the put saw no conflict, kept it, and applied it where s2 had applied the no-op.',
+      's1 saw no conflict, kept the put, and applied it where s2 had applied the no-op.',
   },
   {
     variant: 'election-confirms',

@@ -1,14 +1,15 @@
 /** The flaws that lab 07's exam can set. Their worlds are in `exam-worlds.ts`. */
 import type { Flaw } from '#course';
 
-const nothingIsLost =
-  'At the moment when a leader is elected, it has every entry already committed in an earlier term.';
+const nothingIsLost = 'An entry that is committed in one term is in the log of the leader of every later term.';
 
 const settled = 's1 leads, and has committed its no-op, which every server has.';
 const batching =
   'A leader sends a new entry at once to each follower that has acknowledged all earlier ones. Any other follower ' +
   'gets all that it lacks in one message, when its acknowledgement arrives.';
-const removedGetNothing = 'A leader sends nothing more to a server once it has appended that server’s removal.';
+const removals =
+  'A leader sends nothing more to a server once it has appended that server’s removal, but that server keeps running.';
+const statuses = 'Each server’s status shows the configuration that it uses.';
 
 export const flaws: Flaw[] = [
   {
@@ -32,7 +33,7 @@ export const flaws: Flaw[] = [
     situation:
       `s1, s2 and s3 are the voters, and s4 is a learner. ${settled} Ann has a put of x for s3, and Bob has a read ` +
       `of x for s1. Neither tries again if refused. ${batching}`,
-    guarantee: 'A read that begins after a put has been answered returns the value of that put.',
+    guarantee: 'A read that starts after the put has been acknowledged returns the value of that put.',
     cause:
       's3 won a later term and committed the put with s2, and needed neither s1 nor the learner for that. The ' +
       'learner’s reply therefore did not show that s1 still led, but s1 counted it and answered from its stale state.',
@@ -46,7 +47,8 @@ export const flaws: Flaw[] = [
       'configuration until it appends another.',
     situation:
       `s1, s2 and s3 have been the voters from the start. ${settled} The operator will ask s1 to remove s3, and ` +
-      `then s2, and does not try again if refused. ${removedGetNothing}`,
+      'then s2, and does not try again if refused. A leader refuses a change until its previous one is committed. ' +
+      `${removals} ${statuses}`,
     guarantee: nothingIsLost,
     cause:
       'After two removals s1 was the only voter, and committed the second removal alone. s2 restarted with the ' +
@@ -59,7 +61,7 @@ export const flaws: Flaw[] = [
     flaw: 'A leader accepts a change of configuration even while its previous change is uncommitted.',
     situation:
       `All five servers are voters. ${settled} The operator will ask s1 to remove s5, and then s4. ${batching} ` +
-      removedGetNothing,
+      removals,
     guarantee: nothingIsLost,
     cause:
       's1 appended the second removal before the first was committed, so s1 and s2 could commit as two of three ' +
@@ -91,7 +93,7 @@ export const flaws: Flaw[] = [
     situation:
       'The cluster began with four voters. s1 led term 1 and appended the removal of s2, which reached nobody. s2 ' +
       'has just won term 2 and sent its no-op. The operator will ask s2 to remove s4, and does not try again if ' +
-      'refused. A leader refuses changes until it has committed an entry from its term.',
+      `refused. A leader refuses changes until it has committed an entry from its term. ${removals} ${statuses}`,
     guarantee: nothingIsLost,
     cause:
       'The no-op of s2 replaced the removal in the log of s1, but s1 kept the deleted configuration, in which s1 ' +
@@ -105,8 +107,8 @@ export const flaws: Flaw[] = [
     situation:
       'All four servers are voters, and the link between s1 and s4 is cut. s1 leads, and has committed its no-op. ' +
       'The operator will ask s1 to remove itself. As in the lab, a removed server may stand for election until ' +
-      'it knows that its removal is committed. A leader has no election timer.',
-    guarantee: 'At most one server leads in any term.',
+      'it knows that its removal is committed. Only followers and candidates have an election timer.',
+    guarantee: 'At most one server is ever elected leader of a term.',
     cause:
       's1 stood after appending its own removal, and won with its own vote and that of just one of the three ' +
       'remaining voters. The other two are a real majority of the new configuration, and elected s3 in the same term.',

@@ -16,6 +16,8 @@ import {
 /** The minimum and maximum number of indices drawn. The minimum leaves room for entries yet to come. */
 const INDICES_MIN = 4;
 const INDICES_MAX = 12;
+/** A box is cut off after 32 characters, and in a report the entry's term comes first. */
+const CONFIGURATION_LENGTH_MAX = 28;
 
 type Fields = { readonly [field: string]: Json | undefined };
 const fieldsOf = (value: Json | undefined): Fields => Object(value);
@@ -173,7 +175,10 @@ function commandOf({ type, op, voters, next, learners }: Fields): string {
   if (type === 'configuration') {
     // As in `describeVoters`, + always joins the two sets of voters.
     const joint = Array.isArray(next) ? `+${setOf(next)}` : '';
-    return `${setOf(voters)}${joint}${Array.isArray(learners) && learners.length > 0 ? ` L${setOf(learners)}` : ''}`;
+    const others = Array.isArray(learners) && learners.length > 0 ? ` L${setOf(learners)}` : '';
+    const inFull = `${setOf(voters)}${joint}${others}`;
+    // An exam renames the servers, and finds only whole names. Its configurations are short enough to keep them.
+    return inFull.length <= CONFIGURATION_LENGTH_MAX ? inFull : inFull.replace(/\bs(?=\d)/g, '');
   }
   if (type !== 'client') return '?';
   const { type: kind, key, value } = fieldsOf(op);
@@ -181,9 +186,7 @@ function commandOf({ type, op, voters, next, learners }: Fields): string {
   return `${brief(textOf(key))}${kind === 'append' ? '+=' : kind === 'cas' ? '?=' : '='}${brief(textOf(value))}`;
 }
 
-/** `{1,2,3}` for s1, s2 and s3. */
-const setOf = (servers: Json | undefined): string =>
-  `{${(Array.isArray(servers) ? servers : []).map((id) => textOf(id).replace(/^s(?=\d)/, '')).sort()}}`;
+const setOf = (servers: Json | undefined): string => `{${(Array.isArray(servers) ? servers : []).map(textOf).sort()}}`;
 
 function rowOf(view: NodeView, boxes: readonly Box[]): PictureRow {
   const { node, status, isUp } = view;
