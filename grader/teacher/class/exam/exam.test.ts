@@ -281,3 +281,32 @@ test('the zeros of an interrupted first marking do not stand against a later han
   await mark('in', { ada });
   expect(grades()[0]).toBe('pending');
 });
+
+test('a flood of runs is left to the examiner', async () => {
+  const { mark, rowOf, ada } = await newExam();
+  const flood = Array.from({ length: 10 }, (_, nth) => ({ ...ada, answers: [{ ...blank, moves: [`${nth}`] }, blank] }));
+  await mark('in', { ...Object.fromEntries(flood.entries()), last: ada });
+  expect(rowOf('ada')).toBe(',,3,');
+});
+
+test('a changed sentence needs another look, and a cause of only spaces earns nothing', async () => {
+  const { mark, enter, grades, rowOf, ada, bob } = await newExam();
+  const withCause = (it: HandIn, cause: string) => ({ ...it, answers: it.answers.map((own) => ({ ...own, cause })) });
+  await mark('in', { ada, bob: withCause(bob, ' \n') });
+  enter('ada', { 'cause 1': '0', 'cause 2': '0' });
+  await mark('in', { copy: ada });
+  expect(grades()).toEqual([60, 60, 'pending']);
+  await mark('in', { better: withCause(ada, 'A better cause.') });
+  expect([rowOf('ada'), grades()[0]]).toEqual(['3,0,3,0', 'pending']);
+});
+
+test('a deleted row returns only with a hand-in, and a renamed column is refused', async () => {
+  const { root, mark, read, grades, rowOf, ada, bob } = await newExam();
+  await mark('in', { ada: emptied(ada), bob });
+  write(root, { 'exam/marks.csv': read('marks.csv').replace(/^(bob|cy),.*/gm, '') });
+  await mark('in');
+  expect(['bob', 'cy'].map(rowOf)).toEqual(['3,,3,', undefined]);
+  write(root, { 'exam/marks.csv': read('marks.csv').replace('cause 2 (of 2)', 'why') });
+  expect(grades).toThrow('Was a column renamed?');
+  await expect(mark('in')).rejects.toThrow('the column "cause 2 (of 2)" is missing');
+});

@@ -41,7 +41,10 @@ export interface ReplayedRun {
   readonly log: readonly { readonly move: number; readonly text: string }[];
 }
 
-/** `received`: the whole class's files. A further file can never lower a mark, because any winning run counts. */
+/** For each flaw. A long run takes seconds to replay, and one student's archive can hold hundreds. */
+const RUNS_MAX = 10;
+
+/** `received`: the whole class's files. A further file can leave a mark to the examiner, but can never lower it. */
 export function markAnswers(
   exam: StudentExam,
   received: readonly (AcceptedFile | RejectedFile)[],
@@ -82,7 +85,9 @@ function markFlaw(
   rename: Rename,
   blankMark: number | undefined,
 ): MarkedFlaw {
-  const runs = distinct(answers, 'moves').map(({ moves }) => replay(moves, current, rename));
+  const runs = distinct(answers, 'moves')
+    .slice(0, RUNS_MAX)
+    .map(({ moves }) => replay(moves, current, rename));
   const causes = distinct(answers, 'cause');
   // The page hands in only runs that won there. If one does not win here, a person must find out why.
   const withoutWin = runs.length === 0 ? blankMark : undefined;
