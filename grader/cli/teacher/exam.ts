@@ -1,6 +1,7 @@
 /** `lockstep quiz <lab> --exam [hand-ins]`: sets an exam, or marks it. */
 import { UsageError } from '../../grading/course/errors.ts';
 import { shownFrom } from '../../student/hand-in/files.ts';
+import { versionName } from '../../teacher/class/exam/deal.ts';
 import { nameAndId } from '../../teacher/class/exam/hand-ins.ts';
 import { markExam } from '../../teacher/class/exam/mark-exam.ts';
 import { type ExamOptions, type OpenExam, openExam } from '../../teacher/class/exam/open-exam.ts';
@@ -41,11 +42,13 @@ async function set(opened: OpenExam, context: Context): Promise<void> {
   const { record, written, unlisted, hasChanged } = await setExam(opened, key);
   terminal.status(null);
 
-  const totals = record.versions.map((flaws) => flaws.reduce((sum, it) => sum + it.fewestMoves, 0));
+  const lengths = record.versions.map(
+    (flaws, version) => `${flaws.map((it) => it.fewestMoves).join(' + ')} in ${versionName(version)}`,
+  );
   say(`${title} (${parts.length === 1 ? 'part' : 'parts'} ${parts.join(', ')})`);
   say(
-    `${plural(record.exams.length, 'student')}, and ${totals.length} versions of two flaws each. ` +
-      `The fewest moves to win a version are ${totals.slice(0, -1).join(', ')} and ${totals.at(-1)}.`,
+    `${plural(record.exams.length, 'student')}, and ${lengths.length} versions of two flaws each. ` +
+      `The fewest moves that win the two flaws are ${new Intl.ListFormat('en-GB').format(lengths)}.`,
   );
   if (opened.record !== undefined) {
     say(`The students' existing files are unchanged. ${written.length === 0 ? 'There are no new ones.' : 'New:'}`);
@@ -78,11 +81,11 @@ async function mark(opened: OpenExam, handIns: string, { terminal, cwd }: Contex
   say(`They have a winning run for ${won.length} of their ${flaws.length} flaws.`);
   const lists = {
     'Files that do not count:': rejected.map(({ label, why }) => `${label}: ${why}`),
-    'To review:': exams.flatMap((it) =>
+    'To review:': pending.flatMap((it) =>
       it.remarks.length > 0 ? `${nameAndId(it.exam)}: ${it.remarks.join(' ')}` : [],
     ),
-    'No hand-in that counts. If none is coming, enter "missing" or "excused" under "mark":': pending.flatMap((it) =>
-      it.files.length === 0 ? nameAndId(it.exam) : [],
+    'No hand-in. If none is coming, enter "missing" or "excused" under "mark":': pending.flatMap((it) =>
+      it.files.length === 0 && it.remarks.length === 0 ? nameAndId(it.exam) : [],
     ),
   };
   for (const [heading, lines] of Object.entries(lists)) {
@@ -95,6 +98,8 @@ async function mark(opened: OpenExam, handIns: string, { terminal, cwd }: Contex
   ] as const;
   terminal.out(`\nIn ${shownFrom(cwd, opened.folder)}:\n${listing(terminal, contents)}\n`);
   say(pending.length === 0 ? 'Every row is complete.' : `Still to complete: ${plural(pending.length, 'row')}.`);
+  const settled = exams.filter((it) => it.remarks.length > 0 && !pending.includes(it));
+  if (settled.length > 0) say(`marking.html has remarks on ${plural(settled.length, 'complete row')}.`);
   // A column of its own would leave everybody who did not resit without a total.
   if ((opened.round ?? 1) > 1) say(`To count a resit, enter its total under "mark" in the first round's marks.csv.`);
   else sayHowMarksCount(opened, opened.root, terminal);

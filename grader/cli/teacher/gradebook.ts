@@ -66,7 +66,7 @@ export async function gradebook(args: GradebookArguments, context: Context): Pro
   const meanings = {
     missing: 'nothing was handed in, which counts as 0',
     excused: 'the column is left out of the total',
-    pending: "there is no total until you decide, or enter the mark. A lab's review.txt says what is needed",
+    pending: `there is no total until you decide, or enter the mark. See ${term.pendingIn.join(', ')}`,
     unlisted:
       "not in that lab's class, so there is no total. For a late joiner, run `class` again with a current roster",
   };

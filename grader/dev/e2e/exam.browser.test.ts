@@ -88,9 +88,10 @@ test('an exam is set, sat offline, marked and counted', async () => {
   // Bob uses the same browser, whose storage has filled up.
   await page.addInitScript("if (location.href.includes('Bob')) Storage.prototype.setItem = () => { throw Error(); }");
   await page.goto(urlOf('students/Bob-bob.html'));
-  expect(await page.locator('#hand-in').innerText()).toMatch(/cannot save your work.*Flaw 1: not won, no cause/s);
+  expect(await page.locator('#hand-in').innerText()).toMatch(/cannot save your work.*Flaw 1: not won, not explained/s);
   await first.getByRole('textbox').fill('No idea.');
   await handIn();
+  expect(await page.locator('#hand-in').innerText()).toMatch(/unfinished exam.*exam-04-Bob-bob\.json/s);
   await page.goto(urlOf('students/Ada-ada.html'));
   await handIn();
 
@@ -99,6 +100,7 @@ test('an exam is set, sat offline, marked and counted', async () => {
   expect(await page.locator('main').innerText()).toMatch(/It <b>forgets<\/b>\.\s+Model answer.*Run 1 wins/s);
   expect(errors).toEqual([]);
   write(folder, { 'marks.csv': read('marks.csv').replace('ada,Ada,3,,', 'ada,Ada,3,1,') });
+  expect(await run('gradebook')).toMatch(/^0 .*Ada 40 40 .*See results.exam-04.marks\.csv/);
   await graded(root, { submissions: 'uploads' });
   expect(await run('gradebook')).toMatch(/^0 .*Ada 100 40 70 .*Bob 100 pending -/);
 });

@@ -42,10 +42,13 @@ export async function readFlaws(manifest: Manifest): Promise<readonly Flaw[]> {
   const file = flawsEntry(manifest.id);
   const { flaws } = await importModule<{ flaws?: readonly Flaw[] }>(file, courseRoot);
   if (flaws === undefined) throw new CourseError(`${file} must export a list called \`flaws\`.`);
-  const parts = manifest.parts.map(({ id }) => id);
+  const parts = manifest.parts.filter(({ bonus }) => !bonus).map(({ id }) => id);
   const stray = flaws.find(({ part }) => !parts.includes(part));
   if (stray !== undefined)
-    throw new CourseError(`${file}: the \`part\` of the flaw "${stray.variant}" must be one of ${parts.join(', ')}.`);
+    throw new CourseError(
+      `${file}: the \`part\` of the flaw "${stray.variant}" must be one of ${parts.join(', ')}. ` +
+        'An exam never sets a flaw from a bonus part.',
+    );
   return flaws;
 }
 

@@ -3,7 +3,9 @@ import { html, nothing, render } from 'lit-html';
 import { live } from 'lit-html/directives/live.js';
 import { download } from '../page/download.browser.ts';
 import { pageData } from '../page/panes.browser.ts';
+import type { Position } from '../playground/challenge/position.ts';
 import { positionsFrom } from '../playground/challenge/positions.browser.ts';
+import { deliveryRules } from '../playground/challenge/texts.browser.ts';
 import { ChallengeView } from '../playground/challenge/view.browser.ts';
 import type { Answer, ExamChallenge, ExamData, HandIn } from './page-data.ts';
 import { renaming } from './renaming.ts';
@@ -13,6 +15,8 @@ const CAUSE_LENGTH_MAX = 1000;
 
 const data = pageData<ExamData>();
 const work = new SavedWork(data.heading.code);
+/** For each flaw, once its challenge has loaded. */
+const rules: Pick<Position, 'limits' | 'network'>[] = [];
 const elementOf = (id: string) => document.getElementById(id) as HTMLElement; // `examPage` or `show` has made it
 
 show();
@@ -30,12 +34,14 @@ function startChallenge({ world, nodes, situation, guarantee, graph }: ExamChall
     text: rename({ objective: `Break the guarantee “${guarantee}”`, task: situation }),
     positionAfter: async (moves) => rename(await positionAfter(rename(moves))),
     moves: work.readMoves(`moves ${nth}`),
-    onChange({ moves, violation }) {
+    onChange({ moves, violation, limits, network }) {
+      rules[nth] = { limits, network };
       work.writeMoves(`moves ${nth}`, moves);
       if (violation !== undefined) work.writeMoves(`win ${nth}`, moves);
       show();
     },
-    afterWin: () => html`<p>Your hand-in keeps your latest win, even if you play on. Now explain the cause below.</p>`,
+    afterWin: () => html`<p>Your hand-in keeps your latest win, even if you play on.</p>
+      <button type="button" @click=${() => elementOf(`cause-${nth}`).focus()}>Explain the cause</button>`,
   });
 }
 
@@ -60,15 +66,26 @@ function flawSection({ flaw, nodes }: ExamChallenge, nth: number) {
     show();
   };
   return html`<section id="flaw-${nth + 1}">
-    <h2>Flaw ${nth + 1}</h2>
-    <p class="card failed">${renaming(nodes, data.numbers)(flaw)}</p>
+    <div class="question">
+      <h2>Flaw ${nth + 1}</h2>
+      <p class="card failed">${renaming(nodes, data.numbers)(flaw)}</p>
+      ${rulesOf(nth)}
+      <label class="cause">
+        <b>The cause, in two sentences.</b> What does the flaw let happen that the correct program prevents? Why does
+        that break the guarantee?
+        <textarea id="cause-${nth}" rows="5" maxlength=${CAUSE_LENGTH_MAX} .value=${live(cause)} @input=${save}
+        ></textarea>
+      </label>
+    </div>
     <div id="challenge-${nth}"></div>
-    <label class="cause">
-      <b>The cause, in two sentences.</b> What does the flaw let happen that the correct program prevents? Why does that
-      break the guarantee?
-      <textarea rows="4" maxlength=${CAUSE_LENGTH_MAX} .value=${live(cause)} @input=${save}></textarea>
-    </label>
   </section>`;
+}
+
+function rulesOf(nth: number) {
+  if (rules[nth] === undefined) return nothing;
+  const { limits, network } = rules[nth];
+  return html`<p><b>Limits:</b> This challenge allows ${limits}.</p>
+    <p><b>Network:</b> ${deliveryRules[network]}</p>`;
 }
 
 function handInBar() {
@@ -88,13 +105,16 @@ function handInBar() {
 
 function progressOf({ moves, cause }: Answer, nth: number) {
   const run = moves.length > 0 ? 'won' : 'not won';
-  const sentences = cause.trim() === '' ? 'no cause' : 'explained';
+  const sentences = cause.trim() === '' ? 'not explained' : 'explained';
   return html`<li><a href="#flaw-${nth + 1}">Flaw ${nth + 1}</a>: ${run}, ${sentences}</li>`;
 }
 
-function downloadStatus(): string {
+/** An unfinished exam is downloaded without a question, because time may be about to run out. */
+function downloadStatus() {
   const downloaded = work.read('downloaded');
-  if (downloaded === '') return '';
-  if (downloaded === handInText()) return 'Now hand in your newest download.';
-  return 'Your answers have changed, so download them again.';
+  if (downloaded === '') return nothing;
+  if (downloaded !== handInText()) return html`<strong>Your answers have changed, so download them again.</strong>`;
+  const isFinished = answers().every(({ moves, cause }) => moves.length > 0 && cause.trim() !== '');
+  const warning = html`<strong>You have downloaded an unfinished exam.</strong> You can go on and download it again.`;
+  return html`${isFinished ? nothing : warning} Hand in the newest copy of <b>${data.fileName}</b>.`;
 }

@@ -25,7 +25,7 @@ const sameLeader = property<{ readonly [term: number]: NodeId }>({
       if (first === leader) return { ...leaders, [term]: leader };
       const because =
         `${node} recognises ${leader === node ? 'itself' : leader} as the leader of term ${term}, ` +
-        `but ${first} has already been recognised as its leader.`;
+        `but ${first} has already been recognised as the leader of that term.`;
       return new Violation(because, ref, ref);
     },
   },

@@ -109,7 +109,7 @@ export const flaws: Flaw[] = [
       'By the paper’s definition, a leader’s log is at least as up-to-date as the logs of a majority, ' +
       'counting its own.',
     cause:
-      's1 voted for s2 because s2’s log is longer, although it ends in an older term than s1’s. s1 was the only ' +
-      'server in that majority with the committed entry at index 2, so s2 became leader without that entry.',
+      's1 voted for s2 because s2’s log is longer, although it ends in an older term than s1’s. That vote gave s2 a ' +
+      'majority, but its log is at least as up-to-date as only two of the five: its own and that of s4.',
   },
 ];

@@ -104,14 +104,4 @@ export const worlds: ChallengeWorld[] = [
     limits: `one timeout at s3, and ${deliveries}`,
     goal: nothingIsLost,
   },
-  {
-    ...common,
-    id: 'two-replaced',
-    nodes: machines(five, configuration(three, 's4 s5')),
-    opening: firstLeader('s2 s3', 's2 s3 s4 s5'),
-    requests: requestsTo('s1', raft.reconfigure(1, 's1 s4 s5')),
-    prunes: [timersUpTo({ s1: 1, s3: 1 }), entriesUpTo(1)],
-    limits: `one timeout at s3, and ${deliveries}`,
-    goal: nothingIsLost,
-  },
 ];

@@ -127,20 +127,4 @@ export const flaws: Flaw[] = [
       's1 was no longer a voter but counted itself, so it committed the put when only one of the three voters had ' +
       'it. s3 had the new configuration but not the put, and in that configuration s3 and s4 are a majority.',
   },
-  {
-    variant: 'new-voters-commit',
-    part: 'D',
-    world: 'two-replaced',
-    flaw:
-      'Under a joint configuration, a commit should need a majority of the old voters and of the new ones. ' +
-      'This leader counts only the new voters.',
-    situation:
-      `s1, s2 and s3 are the voters, and s4 and s5 are learners. ${settled} The operator will ask s1 to make s1, s4 ` +
-      'and s5 the voters. s1 then waits for a reply from each learner, and appends the joint configuration. Once ' +
-      'that is committed, it appends the new one.',
-    guarantee: nothingIsLost,
-    cause:
-      's1 committed the joint configuration without a majority of the old voters. s2 and s3 did not have it, so ' +
-      'they still used the old configuration, in which the two of them can elect a leader.',
-  },
 ];

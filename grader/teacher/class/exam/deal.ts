@@ -33,6 +33,9 @@ export function versionsOf<T extends { readonly fewestMoves: number }>(
 /** From 0. The versions take turns along the seats, so neighbours never share one. */
 export const versionAt = (seat: number, { versions }: ExamRecord): number => (seat - 1) % versions.length;
 
+/** `version` counts from 0. */
+export const versionName = (version: number): string => String.fromCharCode('A'.charCodeAt(0) + version);
+
 export const flawsAt = (seat: number, record: ExamRecord) => record.versions[versionAt(seat, record)] ?? [];
 
 /** An email address can change, so aliases count too, but only if no id fits. */

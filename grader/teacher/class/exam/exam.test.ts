@@ -9,7 +9,7 @@ import { loadManifest } from '../../../grading/loader/load-manifest.ts';
 import type { HandIn } from '../../../web/exam/page-data.ts';
 import type { ProvenFlaw } from '../../check/flaws.ts';
 import { csvOf, readTable } from '../csv.ts';
-import { courseWith, worksheet, write } from '../gradebook/fake-class.fixture.ts';
+import { courseWith, termIn, worksheet, write } from '../gradebook/fake-class.fixture.ts';
 import { cellOf } from '../gradebook/grade.ts';
 import { readMarks } from '../gradebook/marks.ts';
 import type { StudentExam } from '../records/records.ts';
@@ -35,7 +35,8 @@ function flawsWith(timer: string, parts = 'AAAA'): ProvenFlaw[] {
       return wrong < 0 ? { moves: answer, violation: 'Broken.', log: [] } : { moves: moves.slice(0, wrong), log: [] };
     };
     const texts = { variant, part, flaw: 'A flaw.', situation: '', guarantee: 'A guarantee.', cause: 'The cause.' };
-    const flaw = { ...texts, answer, nodes: ['s1', 's2'], graph: { fewestMoves: 2, timer }, game: { position } };
+    const game = { position: (moves: string[]) => ({ ...position(moves), limits: '' }), summaries: () => [] };
+    const flaw = { ...texts, answer, nodes: ['s1', 's2'], graph: { fewestMoves: 2, timer }, game };
     return flaw as unknown as ProvenFlaw; // nothing else is used
   });
 }
@@ -65,9 +66,10 @@ async function newExam(roster = ROSTER) {
     async mark(folder: string, files: Record<string, unknown> = {}, options?: ExamOptions) {
       for (const [name, it] of Object.entries(files))
         write(root, { [`${folder}/${name}`]: typeof it === 'string' ? it : JSON.stringify(it) });
-      const { exams, rejected } = await markExam(open(options), folder);
+      const { exams, pending, rejected } = await markExam(open(options), folder);
       return {
         rejected: rejected.map(({ label, why }) => `${label}: ${why}`),
+        pending: pending.map(({ exam }) => exam.id).sort(),
         remarks: exams.flatMap(({ remarks }) => remarks).join(' '),
       };
     },
@@ -158,6 +160,7 @@ test('every irregular file is named, and what students write is never markup', a
   expect(remarks).toContain('2 files have the same answers: in/ada, in/again.');
   expect(remarks).toContain(`A run for flaw 1 does not win. Move 1 is not possible. ${traced}`);
   expect(['ada', 'bob', 'cy'].map(rowOf)).toEqual(['3,,3,', ',,,', ',,,']);
+  expect(read('marks.csv')).toMatch(/^bob,.*,10,,[AB],.*from the exam of Ada/m);
   expect(read('marking.html')).not.toContain('<i>');
 });
 
@@ -199,7 +202,10 @@ test("a row is pending until it is complete, and a late batch keeps the examiner
   expect((await mark('in')).remarks).toContain('The hand-in may have changed since this row was filled in.');
   expect(rowOf('bob')).toBe('3,,3,');
   expect(grades()).toEqual([55, 'pending', 'pending']);
-  enter('cy', { mark: '', 'to check': '', 'cause 1': '2', 'cause 2': '2' });
+  enter('cy', { mark: 'Missing', 'to check': '', 'cause 1': '2', 'cause 2': '2' });
+  expect(grades).toThrow('says "missing", but has marks');
+  expect((await mark('in')).remarks).toContain('only if you clear "Missing"');
+  enter('cy', { mark: '' });
   renameSync(join(root, 'late'), join(root, 'in/late'));
   await expect(mark('in')).rejects.toThrow('late, which is gone');
   await mark('in', {}, { replace: true });
@@ -294,7 +300,7 @@ test('a changed sentence needs another look, and a cause of only spaces earns no
   const withCause = (it: HandIn, cause: string) => ({ ...it, answers: it.answers.map((own) => ({ ...own, cause })) });
   await mark('in', { ada, bob: withCause(bob, ' \n') });
   enter('ada', { 'cause 1': '0', 'cause 2': '0' });
-  await mark('in', { copy: ada });
+  await mark('in', { copy: ada, early: { ...ada, answers: [ada.answers[0], blank] } });
   expect(grades()).toEqual([60, 60, 'pending']);
   await mark('in', { better: withCause(ada, 'A better cause.') });
   expect([rowOf('ada'), grades()[0]]).toEqual(['3,0,3,0', 'pending']);
@@ -309,4 +315,54 @@ test('a deleted row returns only with a hand-in, and a renamed column is refused
   write(root, { 'exam/marks.csv': read('marks.csv').replace('cause 2 (of 2)', 'why') });
   expect(grades).toThrow('Was a column renamed?');
   await expect(mark('in')).rejects.toThrow('the column "cause 2 (of 2)" is missing');
+});
+
+test('an exam counts before any lab is graded, for the students on the roster', async () => {
+  const { root, mark, enter, ada } = await newExam();
+  const course = `results: results
+labs: [{ lab: 05, weight: 1 }]
+marks: [{ name: exam 05, weight: 1, file: exam/marks.csv }]`;
+  await mark('in', { ada });
+  enter('ada', { 'cause 1': '2', 'cause 2': '1' });
+  write(root, { 'course.yaml': course });
+  expect(() => termIn(root, 'results')).toThrow(/set "roster".*class 05 SUBMISSIONS/);
+  write(root, { 'course.yaml': `${course}\nroster: roster.csv` });
+  expect(() => termIn(root, 'mistyped')).toThrow('No lab has results in mistyped');
+  expect(termIn(root, 'results')).toMatchObject({
+    rows: [{ id: 'ada', total: 90 }, { total: undefined }, { total: undefined }],
+    ungraded: ['lab 05'],
+    pendingIn: ['exam/marks.csv'],
+  });
+});
+
+test('a later win replaces a zero even if the causes are the same, and the row then needs a check', async () => {
+  const { mark, enter, rowOf, ada } = await newExam();
+  await mark('in', { early: { ...ada, answers: ada.answers.map((it) => ({ ...it, moves: [] })) } });
+  enter('ada', { 'cause 1': '1', 'cause 2': '2' });
+  expect((await mark('in')).pending).toEqual(['bob', 'cy']);
+  const { pending } = await mark('late', { ada });
+  expect(rowOf('ada')).toBe('3,1,3,2');
+  expect(pending).toEqual(['ada', 'bob', 'cy']);
+});
+
+test('a byte order mark does no harm, and a file that lacks an answer earns no zeros', async () => {
+  const { mark, rowOf, ada, bob, cy } = await newExam();
+  await mark('in', { ada: `\uFEFF${JSON.stringify(ada)}`, bob: { ...bob, answers: bob.answers.slice(0, 1) }, cy });
+  expect(['ada', 'bob'].map(rowOf)).toEqual(['3,,3,', ',,,']);
+});
+
+test('the examiner sees the causes from all files, whose order does not matter', async () => {
+  const { mark, read, enter, grades, ada } = await newExam();
+  const [draft, final] = ['A draft.', 'Final.'].map((cause) => ({ ...ada, answers: [{ ...blank, cause }, blank] }));
+  await mark('in', { a: draft, b: final });
+  expect(read('marking.html')).toMatch(/A draft\..*Final\./s);
+  enter('ada', { 'cause 1': '2' });
+  await mark('in', { a: final, b: draft });
+  expect(grades()[0]).toBe(20);
+});
+
+test('a file does not count if somebody without an exam uploaded it', async () => {
+  const { mark, rowOf, ada, bob } = await newExam();
+  await mark('in', { 'lovelaceada_11_901_a.json': ada, 'strangersam_12_902_a.json': bob });
+  expect(['ada', 'bob'].map(rowOf)).toEqual(['3,,3,', ',,,']);
 });

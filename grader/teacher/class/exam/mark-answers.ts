@@ -1,6 +1,7 @@
 /** Replays one student's runs on our graphs. It is pure. */
 import { type Answer, MARKS } from '../../../web/exam/page-data.ts';
 import { type Rename, renaming } from '../../../web/exam/renaming.ts';
+import type { Summary } from '../../../web/playground/challenge/position.ts';
 import type { ProvenFlaw } from '../../check/flaws.ts';
 import { hashOf } from '../grading/version.ts';
 import type { ExamRecord, RecordedFlaw, StudentExam } from '../records/records.ts';
@@ -37,12 +38,16 @@ export interface ReplayedRun {
   readonly isWon: boolean;
   /** Sentences: what it violates, or why it does not win. */
   readonly outcome: string;
+  /** One for each listed move that could be made. */
+  readonly summaries: readonly (Summary | undefined)[];
   /** Move 0 is what happened before the first. */
   readonly log: readonly { readonly move: number; readonly text: string }[];
 }
 
 /** For each flaw. A long run takes seconds to replay, and one student's archive can hold hundreds. */
 const RUNS_MAX = 10;
+/** One student's endless run must not make the page for marking too large to open. */
+export const LISTED_MOVES_MAX = 200;
 
 /** `received`: the whole class's files. A further file can leave a mark to the examiner, but can never lower it. */
 export function markAnswers(
@@ -56,17 +61,20 @@ export function markAnswers(
   // The file that counts may be an early download, and the rejected one may have the missing answers.
   const blankMark = rejected === undefined ? 0 : undefined;
   const labels = files.map(({ label }) => label);
-  const contents = [...new Set(files.map(({ answers }) => hashOf(answers)))].sort();
-  const flaws = (files.length === 0 ? [] : flawsAt(exam.seat, record)).map((flaw, nth) => {
-    const answers = files.flatMap(({ label, answers }) => (answers[nth] ? { ...answers[nth], label } : []));
-    return markFlaw(flaw, material.flaws.get(flaw.variant), answers, renaming(flaw.nodes, exam.numbers), blankMark);
-  });
+  const contents = new Set(files.map(({ answers }) => hashOf(answers)));
+  const answersTo = (nth: number) =>
+    files.flatMap(({ label, answers }) => (answers[nth] ? { ...answers[nth], label } : []));
+  const flaws = (files.length === 0 ? [] : flawsAt(exam.seat, record)).map((flaw, nth) =>
+    markFlaw(flaw, material.flaws.get(flaw.variant), answersTo(nth), renaming(flaw.nodes, exam.numbers), blankMark),
+  );
 
   const remarks: string[] = [];
   if (rejected !== undefined) remarks.push(`${rejected.label} may be theirs, but does not count.`);
+  if (rejected !== undefined && files.length === 0)
+    remarks.push('To download their work again, open their exam in the browser that they used.');
   if (files.length > 1)
     remarks.push(
-      `${files.length} files have ${contents.length > 1 ? 'different' : 'the same'} answers: ${labels.join(', ')}.`,
+      `${files.length} files have ${contents.size > 1 ? 'different' : 'the same'} answers: ${labels.join(', ')}.`,
     );
   for (const [nth, { runs }] of flaws.entries())
     for (const { moves, outcome } of runs.filter(({ isWon }) => !isWon)) {
@@ -74,8 +82,15 @@ export function markAnswers(
       if (material.hash !== record.material)
         remarks.push('The lab or Lockstep has changed since the exam was set, which may be the reason.');
     }
-  const hash = hashOf([contents, rejected !== undefined]);
+  const hash = hashOf([flaws.map((_, nth) => hashesOf(answersTo(nth))), rejected !== undefined]);
   return { exam, version: versionAt(exam.seat, record), files: labels, hash, flaws, remarks };
+}
+
+/** A further file changes these only if it has a new run or a new cause, which an early download usually does not. */
+function hashesOf(answers: readonly Answer[]): string[] {
+  const runs = distinct(answers, 'moves').map(({ moves }) => hashOf(moves));
+  const causes = distinct(answers, 'cause').map(({ cause }) => hashOf(cause));
+  return [...runs, ...causes].sort();
 }
 
 function markFlaw(
@@ -102,10 +117,12 @@ function distinct<T extends Answer>(answers: readonly T[], field: keyof Answer):
 }
 
 export function replay(moves: readonly string[], flaw: ProvenFlaw | undefined, rename: Rename): ReplayedRun {
-  if (flaw === undefined) return { moves, isWon: false, outcome: 'The lab no longer has this flaw.', log: [] };
+  if (flaw === undefined)
+    return { moves, isWon: false, outcome: 'The lab no longer has this flaw.', summaries: [], log: [] };
   const { moves: made, violation, log } = rename(flaw.game.position(rename(moves)));
-  if (violation !== undefined) return { moves: made, isWon: true, outcome: violation, log };
+  const summaries = rename(flaw.game.summaries(rename(made.slice(0, LISTED_MOVES_MAX))));
+  if (violation !== undefined) return { moves: made, isWon: true, outcome: violation, summaries, log };
   const outcome =
     made.length < moves.length ? `Move ${made.length + 1} is not possible.` : 'The guarantee still holds at its end.';
-  return { moves, isWon: false, outcome, log };
+  return { moves, isWon: false, outcome, summaries, log };
 }

@@ -1,17 +1,21 @@
 /** The exam's marks.csv, which Lockstep and the examiner both fill in. `gradebook/marks.ts` adds up its columns. */
+import { harmless, shorten } from '../../../engine/trace/text.ts';
 import { UsageError } from '../../../grading/course/errors.ts';
 import { MARKS } from '../../../web/exam/page-data.ts';
 import { columnOf, numberIn, readRows, type Table } from '../csv.ts';
 import { questionTitle, rowFinderOf, TO_CHECK } from '../gradebook/marks.ts';
 import type { MarkedRow, StudentExam } from '../records/records.ts';
-import { FLAWS_PER_VERSION } from './deal.ts';
+import { FLAWS_PER_VERSION, versionName } from './deal.ts';
 import type { MarkedExam } from './mark-answers.ts';
 
 const QUESTIONS = Array.from({ length: FLAWS_PER_VERSION }, (_, nth) => [
   questionTitle(`run ${nth + 1}`, MARKS.run),
   questionTitle(`cause ${nth + 1}`, MARKS.cause),
 ]).flat();
-const HEAD = ['id', 'name', ...QUESTIONS, 'mark', 'out of', TO_CHECK];
+const REMARKS = 'automatic remarks';
+/** In characters. The page for marking has them in full. */
+const REMARKS_LENGTH_MAX = 500;
+const HEAD = ['id', 'name', ...QUESTIONS, 'mark', 'out of', TO_CHECK, 'version', REMARKS];
 const OUT_OF = FLAWS_PER_VERSION * (MARKS.run + MARKS.cause);
 
 export interface MarksTable {
@@ -26,8 +30,8 @@ export interface MarksTable {
 }
 
 /**
- * Keeps every cell, row and column that the examiner has entered. `earlier`: what the last run filled in, by which it
- * tells its own marks from theirs. Throws a UsageError.
+ * Keeps all that the examiner has entered, except in the last two columns of `HEAD`. `earlier`: what the last run
+ * filled in, by which it tells its own marks from theirs. Throws a UsageError.
  */
 export function fillMarks(
   existing: Table | undefined,
@@ -65,9 +69,12 @@ export function fillMarks(
       row.set('out of', String(OUT_OF));
     }
     fillRow(row, marked, before);
-    exams.push({ ...marked, remarks: [...marked.remarks, ...remarksOn(row, marked)] });
+    row.set('version', versionName(marked.version));
+    row.set(REMARKS, shorten(harmless(marked.remarks.join(' ')), REMARKS_LENGTH_MAX));
+    const remarked = { ...marked, remarks: [...marked.remarks, ...remarksOn(row, marked)] };
+    exams.push(remarked);
     const isFilled = row.get('mark') !== '' || QUESTIONS.every((title) => row.get(title) !== '');
-    if (!isFilled || row.get(TO_CHECK) !== '') pending.push(marked);
+    if (!isFilled || row.get(TO_CHECK) !== '') pending.push(remarked);
   }
   return {
     rows: [table.head, ...rows],
@@ -124,5 +131,7 @@ function remarksOn(row: Row, marked: MarkedExam): string[] {
       : [],
   );
   if (row.get(TO_CHECK) !== '') remarks.push(`${row.get(TO_CHECK)} Check it in marks.csv, and clear "${TO_CHECK}".`);
+  if (marked.files.length > 0 && /^(missing|excused)$/i.test(row.get('mark')))
+    remarks.push(`Their hand-in counts only if you clear "${row.get('mark')}" under "mark".`);
   return remarks;
 }

@@ -5,14 +5,13 @@ import { escaped } from '../../../views/viewer/svg.ts';
 import { MARKS } from '../../../web/exam/page-data.ts';
 import { bundle } from '../../../web/page/bundle.ts';
 import { headOf } from '../../../web/page/document.ts';
+import type { Summary } from '../../../web/playground/challenge/position.ts';
 import type { ProvenFlaw } from '../../check/flaws.ts';
+import { versionName } from './deal.ts';
 import { nameAndId, type RejectedFile } from './hand-ins.ts';
-import { type MarkedExam, type MarkedFlaw, type ReplayedRun, replay } from './mark-answers.ts';
+import { LISTED_MOVES_MAX, type MarkedExam, type MarkedFlaw, type ReplayedRun, replay } from './mark-answers.ts';
 
 const safe = (text: string): string => escaped(harmless(text));
-
-/** `version` counts from 0. */
-export const versionName = (version: number): string => String.fromCharCode('A'.charCodeAt(0) + version);
 
 const RUBRIC =
   'For a cause, give 1 mark for what the flaw lets happen that the correct program prevents, and 1 for why that ' +
@@ -40,15 +39,28 @@ export function keyPage(title: string, versions: readonly (readonly ProvenFlaw[]
   return pageOf(`Key · ${title}`, [
     `<p><b>For the examiner only.</b> Any winning run earns ${MARKS.run} marks. ${RUBRIC}</p>`,
     '<p>Students see longer node numbers with the same first digit, such as s147 for s1.</p>',
+    overviewOf(versions),
     ...articles,
   ]);
 }
 
+function overviewOf(versions: readonly (readonly ProvenFlaw[])[]): string {
+  const rows = versions.flatMap((flaws, version) =>
+    flaws.map(({ variant, flaw, part, answer }, nth) => {
+      const link = `<a href="#${safe(variant)}">${versionName(version)}, flaw ${nth + 1}</a>`;
+      return `<tr><th>${link}</th><td>${safe(flaw)}</td><td>${safe(part)}</td><td>${answer.length}</td></tr>`;
+    }),
+  );
+  return `<table><tr><th>Version</th><th>Flaw</th><th>Part</th><th>Fewest moves</th></tr>${rows.join('')}</table>`;
+}
+
 function keyOf(flaw: ProvenFlaw, nth: number): string {
   const run = replay(flaw.answer, flaw, (it) => it);
-  return `<h3>Flaw ${nth + 1}: <code>${safe(flaw.variant)}</code> (part ${safe(flaw.part)})</h3>
+  return `<h3 id="${safe(flaw.variant)}">Flaw ${nth + 1}:
+<code>${safe(flaw.variant)}</code> (part ${safe(flaw.part)})</h3>
 <p>${safe(flaw.flaw)}</p>
 <p class="aside">${safe(flaw.situation)}</p>
+<p><b>Limits:</b> This challenge allows ${safe(flaw.game.position([]).limits)}.</p>
 <p><b>Guarantee:</b> ${safe(flaw.guarantee)}</p>
 ${cardOf('Model answer', flaw.cause, 'won')}
 <details open><summary>A shortest win has ${plural(run.moves.length, 'move')}</summary>${runOf(run)}</details>`;
@@ -97,15 +109,20 @@ function cardOf(heading: string, text: string, kind = ''): string {
   return `<p class="card ${kind}"><b>${safe(heading)}</b><br>${lines.join('<br>')}</p>`;
 }
 
-/** One student's endless run must not make the page too large to open. */
-const LISTED_MOVES_MAX = 200;
-
-function runOf({ moves, log, outcome }: ReplayedRun): string {
-  const eventsOf = (move: number) =>
-    log.flatMap((it) => (it.move === move ? `<div class="aside">${safe(it.text)}</div>` : [])).join('');
+function runOf({ moves, summaries, log, outcome }: ReplayedRun): string {
   const listed = moves.slice(0, LISTED_MOVES_MAX);
   const rest = moves.length > listed.length ? `<p>… and ${moves.length - listed.length} more.</p>` : '';
-  const items = listed.map((move, nth) => `<li><code>${safe(shorten(move, 100))}</code>${eventsOf(nth + 1)}</li>`);
-  const opening = `<details><summary class="aside">Before the first move</summary>${eventsOf(0)}</details>`;
-  return `${opening}<ol>${items.join('')}</ol>${rest}<p><b>${safe(outcome)}</b></p>`;
+  const items = listed.map((move, nth) => `<li>${moveOf(move, summaries[nth])}</li>`);
+  const events = log
+    .filter(({ move }) => move <= listed.length)
+    .map(({ move, text }) => `<dt>${move === 0 ? 'Start' : `Move ${move}`}</dt><dd>${safe(text)}</dd>`);
+  return `<ol>${items.join('')}</ol>${rest}<p><b>${safe(outcome)}</b></p>
+<details class="aside"><summary>Every event in full</summary><dl>${events.join('')}</dl></details>`;
+}
+
+/** In the words that the student saw. A move that could not be made has only its name. */
+function moveOf(move: string, summary: Summary | undefined): string {
+  if (summary === undefined) return `<code>${safe(shorten(move, 100))}</code>`;
+  const { cause, changes, effects } = summary;
+  return `${safe(cause)}. <span class="aside">${safe([...changes, ...effects].join(' · '))}</span>`;
 }

@@ -26,7 +26,9 @@ test.each(readdirSync(plans))('each exam of %s has two versions, and reaches the
   }
 });
 
-test('a flaw must name a part of its lab', async () => {
+test('a flaw must name a part of its lab that is not a bonus', async () => {
   const lab = loadManifest('05-raft-election');
-  await expect(readFlaws({ ...lab, parts: lab.parts.slice(1) })).rejects.toThrow('must be one of B, C, D.');
+  await expect(readFlaws({ ...lab, parts: lab.parts.slice(1) })).rejects.toThrow('must be one of B, C.');
+  const parts = lab.parts.map((it) => (it.id === 'C' ? { ...it, bonus: true } : it));
+  await expect(readFlaws({ ...lab, parts })).rejects.toThrow('"longer-log-wins" must be one of A, B.');
 });

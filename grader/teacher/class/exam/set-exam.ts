@@ -13,10 +13,10 @@ import type { ExamRecord, StudentExam } from '../records/records.ts';
 import { readRecords, writeRecords } from '../records/store.ts';
 import { replaceFiles } from '../results/own-files.ts';
 import type { Member } from '../roster/roster.ts';
-import { deal, examOf, FLAWS_PER_VERSION, versionAt, versionsOf } from './deal.ts';
+import { deal, examOf, FLAWS_PER_VERSION, versionAt, versionName, versionsOf } from './deal.ts';
 import { nameAndId } from './hand-ins.ts';
 import { examName, hyphenated, loadMaterial, type Material, type OpenExam, rosterAt } from './open-exam.ts';
-import { keyPage, versionName } from './pages.ts';
+import { keyPage } from './pages.ts';
 
 export interface SetExam {
   readonly record: ExamRecord;

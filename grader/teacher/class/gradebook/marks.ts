@@ -69,6 +69,11 @@ function examMarkIn(table: Table, cells: readonly string[], mark: number): strin
     possible += maximum;
   }
   if (cells[columnOf(table, TO_CHECK)]) return '';
+  if (cells[mark]?.toLowerCase() === 'missing' && marks.some((it) => it !== undefined && it > 0))
+    throw new UsageError(
+      'This row says "missing", but has marks for its questions. Did the hand-in arrive later? To count them, clear ' +
+        '"mark". Otherwise, write 0 there.',
+    );
   if (cells[mark]) return cells[mark];
   if (marks.length === 0 || !marks.every((it) => it !== undefined)) return '';
   if (possible !== numberIn(cells[columnOf(table, 'out of')]))
@@ -81,7 +86,7 @@ function studentNamed(word: string, students: readonly Member[], find: (word: st
   if (student === undefined) {
     const known = students.flatMap(({ id, name }) => [id, name]);
     throw new UsageError(
-      `No lab has a student "${word}".${didYouMean(word, known)} If they have left, delete the line.`,
+      `The class has no student "${word}".${didYouMean(word, known)} If they have left, delete the line.`,
     );
   }
   if (other !== undefined) throw new UsageError(`"${word}" could be ${student.id} or ${other.id}. Write the id.`);

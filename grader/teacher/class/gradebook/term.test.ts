@@ -144,7 +144,7 @@ marks: [{ name: exam, weight: 3, outOf: 60, file: exam.csv }]`,
     ['bob,-1', '"-1" is not a mark.'],
     ['bob,4,5', 'There are more cells than columns.'],
     ['ADA,3', 'ada is also listed at exam.csv:2.'],
-    ['bobb,3', 'No lab has a student "bobb". Did you mean "bob"?'],
+    ['bobb,3', 'The class has no student "bobb". Did you mean "bob"?'],
   ])('%s is refused', async (line, words) => {
     const root = await withExam(`id,mark\nada,30\n${line}`);
     expect(() => termIn(root, 'results')).toThrow(`exam.csv:3: ${words}`);

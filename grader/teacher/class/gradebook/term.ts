@@ -7,11 +7,13 @@ import { basename, dirname, join, parse } from 'node:path';
 import { UsageError } from '../../../grading/course/errors.ts';
 import { isWithin, shownFrom } from '../../../student/hand-in/files.ts';
 import type { CourseFile } from '../../course/course-file.ts';
+import { COURSE_FILE } from '../../course/entries.ts';
 import { csvOf } from '../csv.ts';
 import type { Recorded } from '../records/records.ts';
 import { RECORDS, readRecords } from '../records/store.ts';
 import { historiesIn } from '../records/traces.ts';
 import { replaceFiles } from '../results/own-files.ts';
+import { readRoster } from '../roster/read-roster.ts';
 import { idsOf, type Member } from '../roster/roster.ts';
 import { cellOf, type Grade, rounded } from './grade.ts';
 import { readMarks } from './marks.ts';
@@ -46,6 +48,8 @@ export interface Term {
   readonly hasFreeDays: boolean;
   /** The columns in the course file that have a weight but no results, in words. */
   readonly ungraded: readonly string[];
+  /** The files that show why grades are pending, as the user knows them. */
+  readonly pendingIn: readonly string[];
   /** The titles of the labs whose feedback and exports no longer have these grades. */
   readonly stale: readonly string[];
   /** A lab's folder of results → the grades of its class. */
@@ -60,24 +64,22 @@ const titleOf = ({ assignment }: Pick<SavedClass, 'assignment'>): string => `lab
 export function termOf(folders: readonly string[], course: CourseFile | undefined, cwd: string): Term {
   const { assignments = [], marks = [], late, roster = [] } = course ?? {};
   const classes = savedClasses(resultFolders(folders), course, cwd);
-  if (classes.length === 0)
-    throw new UsageError(
-      `There are no results in ${folders.map((it) => shownFrom(cwd, it)).join(', ')}. Grade a lab first: ` +
-        'npx lockstep class 01 SUBMISSIONS',
-    );
-  const keyOf = ({ latest: { name, id } }: Person) => `${name.toLowerCase()}\0${id}`;
-  const people = peopleIn(classes).sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
+  const keyOf = ({ name, id }: Member) => `${name.toLowerCase()}\0${id}`;
+  const byName = (a: Member, b: Member) => (keyOf(a) < keyOf(b) ? -1 : 1);
+  const people = peopleIn(classes).sort((a, b) => byName(a.latest, b.latest));
   addGrades(people, classes, course);
-  const students = people.map(({ latest: { name, id }, works }) => ({
+  const inLabs = people.map(({ latest: { name, id }, works }) => ({
     name,
     id,
     aliases: [...new Set([...works.values()].flatMap(idsOf))],
   }));
+  const students = classes.length > 0 ? inLabs : studentsWithoutLabs(folders, course, cwd).sort(byName);
 
   const columns = classes.map((it) => ({
     id: `${it.lab} ${it.parts?.[0] ?? it.assignment.lab.parts[0]?.id}`,
     title: titleOf(it),
     weight: it.assignment.weight,
+    shown: shownFrom(cwd, join(it.out, 'review.txt')),
     grades: people.map(({ grades }) => grades.get(it.assignment.name)),
   }));
   const ungraded = assignments
@@ -86,12 +88,13 @@ export function termOf(folders: readonly string[], course: CourseFile | undefine
   for (const it of marks) {
     const shown = shownFrom(cwd, it.file);
     if (existsSync(it.file))
-      columns.push({ id: it.name, title: it.name, weight: it.weight, grades: readMarks(it, shown, students) });
+      columns.push({ id: it.name, title: it.name, weight: it.weight, shown, grades: readMarks(it, shown, students) });
     else if (it.weight > 0) ungraded.push(`${it.name} (${shown})`);
   }
 
   const weights = columns.map(({ weight }) => weight);
   const sum = weights.reduce((a, b) => a + b) || 1;
+  const pending = columns.filter(({ grades }) => grades.some((it) => it?.status === 'pending'));
   const isStale = (saved: SavedClass) => {
     const told = new Map<object, string>(saved.students.map((it) => [it.work, it.told]));
     return gradesIn(saved, people).some(({ work, grade }) => told.get(work) !== toldOf(grade));
@@ -104,10 +107,24 @@ export function termOf(folders: readonly string[], course: CourseFile | undefine
     }),
     hasFreeDays: Boolean(late?.freeDays),
     ungraded,
+    pendingIn: [...new Set(pending.map(({ shown }) => shown))],
     stale: classes.filter(isStale).map(titleOf),
     classes: new Map(classes.map((it) => [it.out, gradesIn(it, people)])),
     inputs: [...classes.flatMap((it) => it.inputs), ...marks.map(({ file }) => file), roster].flat(),
   };
+}
+
+/** An exam may be marked before any lab is graded. Only the roster then says who is in the class. */
+function studentsWithoutLabs(folders: readonly string[], course: CourseFile | undefined, cwd: string): Member[] {
+  const first = course?.assignments[0];
+  const hasMarks = course && folders.includes(course.results) && course.marks.some(({ file }) => existsSync(file));
+  if (hasMarks && course.roster !== undefined && first !== undefined)
+    return [...readRoster(course.roster, shownFrom(cwd, course.roster), first).members];
+  const alternative = hasMarks ? ` To count only the other marks, set "roster" in ${COURSE_FILE}.` : '';
+  throw new UsageError(
+    `No lab has results in ${folders.map((it) => shownFrom(cwd, it)).join(', ')}.${alternative} To grade a lab, run: ` +
+      `npx lockstep class ${first?.name ?? 'LAB'} SUBMISSIONS`,
+  );
 }
 
 const gradesIn = (saved: SavedClass, people: readonly Person[]): Recorded[] =>

@@ -27,7 +27,7 @@ import { judgeRun } from '../../../grading/judge/runs/judge-run.ts';
 import { defaultLayout } from '../layout.ts';
 import type { LabManifest } from '../session.ts';
 import { Marks } from '../view.ts';
-import type { MoveOption, Position } from './position.ts';
+import type { MoveOption, Position, Summary } from './position.ts';
 import { summaryOf, TEXT_MAX } from './summary.ts';
 
 export interface ChallengeGraph extends StateGraph {
@@ -118,6 +118,16 @@ export class Game {
   counterexample(moves: readonly string[]): Counterexample | null {
     const { manifest, picture } = this.lab;
     return counterexampleOf(this.test, 0, this.simulate(this.play(moves).walk), manifest, picture);
+  }
+
+  /** What each of the moves did, as far as they can be made. */
+  summaries(moves: readonly string[]): (Summary | undefined)[] {
+    const { walk, made } = this.play(moves);
+    const { events } = this.simulate(walk);
+    return Array.from({ length: made }, (_, nth) => {
+      const event = events.find(({ at }) => Math.floor(at / STEP_DURATION) === this.start.steps.length + nth + 1);
+      return event && summaryOf(event, events.slice(0, event.n));
+    });
   }
 
   /** The moves that follow a path of the model checker, after the opening. Throws an Error if there are none. */

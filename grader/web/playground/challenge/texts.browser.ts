@@ -70,7 +70,7 @@ export function reference(position: Position) {
   </div>`;
 }
 
-const deliveryRules: { readonly [Network in Position['network']]: string } = {
+export const deliveryRules: { readonly [Network in Position['network']]: string } = {
   set: 'You may deliver messages in any order, and more than once. To lose one, just leave it.',
   multiset: 'You may deliver messages in any order, but each only once. To lose one, just leave it.',
   fifo: 'Messages from one node to another arrive in the order in which they were sent, and only once.',
