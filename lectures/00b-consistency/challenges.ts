@@ -1,5 +1,28 @@
+import { type NodeId, property, Violation } from '#course';
 import type { ChapterChallenge } from '#figure';
-import { AcknowledgingReplica, Caller, staysLinearizable, WriteAllServer } from './registers.ts';
+import { AcknowledgingReplica, Caller, type Done, WriteAllServer } from './registers.ts';
+
+/** A replica answers a read at once, so a read that is answered later also began later. */
+const neverGoesBack = property<{ sawWrite: NodeId | null }>({
+  kind: 'always',
+  id: 'never-goes-back',
+  class: 'safety',
+  rule: 'Once a read has returned the new value, no later read returns the old one.',
+  source: '',
+  cause: 'The replicas apply the write at different moments.',
+  lecture: 'consistency-models',
+  goal: 'a read returns the new value',
+  exercised: ({ sawWrite }) => sawWrite !== null,
+  initial: () => ({ sawWrite: null }),
+  on: {
+    output({ sawWrite }, { node, value, ref }) {
+      const done = value as Done; // these nodes output nothing else
+      if (node !== 'c' && done.value === 7) return { sawWrite: node };
+      if (sawWrite === null || done.value !== 0) return { sawWrite };
+      return new Violation(`A read at ${sawWrite} returned 7, but a later read at ${node} returned 0.`, ref, ref);
+    },
+  },
+});
 
 export const challenges: ChapterChallenge[] = [
   {
@@ -17,7 +40,7 @@ export const challenges: ChapterChallenge[] = [
     limits: 'one write, and one read at each replica',
     moral:
       'The replicas applied the write at different moments, so readers saw x go back in time. That could not happen ' +
-      'with a single copy: this store is not linearizable.',
+      'with a single copy. A store that always behaves like one is called linearizable.',
     fix:
       'Send all reads to one copy, or let a replica delay its reads until it knows that every replica has its latest ' +
       'value.',
@@ -34,6 +57,12 @@ export const challenges: ChapterChallenge[] = [
       { at: 0, node: 'a', request: { type: 'read', id: 'a1', key: 'x' } },
       { at: 0, node: 'b', request: { type: 'read', id: 'b1', key: 'x' } },
     ],
-    goal: staysLinearizable,
+    goal: neverGoesBack,
+    layout: { columns: [['c'], ['s'], ['a', 'b']] },
+    hiddenFields: ['id'],
+    caption({ role, status, outputs }) {
+      if (role !== 'replica') return role;
+      return [`x = ${status.x}`, ...outputs.map(({ value }) => `read returned ${value.value}`)].join(', ');
+    },
   },
 ];

@@ -6,7 +6,7 @@ type Write = { readonly type: 'write'; readonly key: string; readonly value: num
 type Read = { readonly type: 'read'; readonly key: string };
 /** `id` identifies the operation within a history. */
 export type Request = (Write | Read) & { readonly id: string };
-type Done = { readonly type: 'done'; readonly id: string; readonly key: string; readonly value: number };
+export type Done = { readonly type: 'done'; readonly id: string; readonly key: string; readonly value: number };
 type Update = { readonly type: 'update'; readonly id: string; readonly key: string; readonly value: number };
 export type Message = Request | Done | Update;
 
@@ -91,6 +91,8 @@ export class WriteAllServer extends Node<Message, never, never> {
 
 /** Serves only reads, from its own copy, and acknowledges each update. */
 export class AcknowledgingReplica extends Copy {
+  override status: Copy['status'] = { x: 0 };
+
   override onRequest(request: Request) {
     this.output(this.done(request));
   }
@@ -120,11 +122,7 @@ const history = {
   },
 };
 
-const linearizability = { ...history, id: 'linearizable', rule: 'The history is linearizable.' };
-
-export const isLinearizable = linearizable(linearizability);
-/** Judged at every answer, because a challenge has no end at which to judge it. */
-export const staysLinearizable = linearizable({ ...linearizability, judged: 'answers' });
+export const isLinearizable = linearizable({ ...history, id: 'linearizable', rule: 'The history is linearizable.' });
 export const isSequential = sequentiallyConsistent({
   ...history,
   id: 'sequential',

@@ -5,8 +5,6 @@ import { Server, type Status } from './server.ts';
 const servers = ['s1', 's2', 's3', 's4', 's5'];
 const MAJORITY = 3;
 
-const colours = { follower: 1, candidate: 2, leader: 'good' } as const;
-
 function describe(running: readonly RunningNode<Status>[]): string {
   if (running.length === 0) return 'All servers are down. Their terms and votes are safe on disk.';
   const term = Math.max(...running.map(({ status }) => status.term));
@@ -35,14 +33,15 @@ export const cluster: LiveCluster<Status> = {
   delay: [20, 24],
   msPerSecond: 40,
   startMs: 500,
+  // The marks and colours are those of lab 05, whose challenge is on the same page.
   marks: {
-    heartbeat: { label: 'H', colour: 3 },
-    requestVote: { label: 'R', colour: 2 },
-    vote: { label: 'V', colour: 5 },
+    requestVote: { label: 'RV', colour: 1 },
+    voteReply: { label: 'VR', colour: 2 },
+    appendEntries: { label: 'AE', colour: 5 },
   },
   draw: ({ role, term }) => ({
     summary: `${role}, term ${term}`,
-    colour: colours[role],
+    colour: term,
     isHighlighted: role === 'leader',
   }),
   describe,

@@ -4,7 +4,7 @@
  */
 import { Node, type NodeId } from '#figure';
 
-type Message = { readonly type: 'requestVote' | 'vote' | 'heartbeat'; readonly term: number };
+type Message = { readonly type: 'requestVote' | 'voteReply' | 'appendEntries'; readonly term: number };
 type Stored = { readonly term: number; readonly votedFor: NodeId | null };
 export type Status = { readonly role: 'follower' | 'candidate' | 'leader'; readonly term: number };
 
@@ -37,12 +37,12 @@ export class Server extends Node<Message, never, never> {
       this.store({ term, votedFor: null });
       this.follow();
     }
-    if (type === 'heartbeat') this.follow();
-    if (type === 'vote' && this.role === 'candidate') this.countVote(from);
+    if (type === 'appendEntries') this.follow();
+    if (type === 'voteReply' && this.role === 'candidate') this.countVote(from);
     if (type === 'requestVote' && this.stored.votedFor === null) {
       this.store({ term, votedFor: from });
       this.resetElectionTimer();
-      this.send(from, { type: 'vote', term });
+      this.send(from, { type: 'voteReply', term });
     }
   }
 
@@ -70,7 +70,7 @@ export class Server extends Node<Message, never, never> {
   }
 
   private sendHeartbeats() {
-    this.broadcast({ type: 'heartbeat', term: this.stored.term });
+    this.broadcast({ type: 'appendEntries', term: this.stored.term });
     this.setTimer('heartbeat', HEARTBEAT_MS);
   }
 

@@ -2,12 +2,14 @@
  * What `lockstep play` offers for a lab. A lab exports a `Playground` as `playground` from its `tests/playground.ts`.
  * No grade depends on it. Times are ms of virtual time.
  */
+
 import type { Json, NodeId } from '#contract';
 import type { AnyProperty } from '../../engine/checkers/property.ts';
 import type { WorldModel } from '../../engine/model-checker/model.ts';
 import type { Action } from '../../engine/simulator/actions.ts';
 import { FOREVER_MS } from '../../engine/simulator/manual-world.ts';
 import type { AnyWorkload, WorldPlan } from '../../engine/simulator/plan.ts';
+import type { NodeView } from '../../engine/trace/picture.ts';
 import type { Transcript } from '../../engine/trace/transcript.ts';
 import { splitChoices, worldOf } from './make-world.ts';
 import type { ModelCheck, PlannedWorld, Protocol, Scenario, Storm, Test } from './suite.ts';
@@ -87,6 +89,14 @@ export interface ChallengeWorld
   readonly goal: AnyProperty;
   /** Moves that have already been made when the player starts: ['fire s1 election', 'deliver s1 s2 requestVote']. */
   readonly opening?: readonly string[];
+  /**
+   * A few words beside a running node, instead of the summary and the badge of the lab's picture. Two lines of about 20
+   * letters fit, and a line breaks at a comma. Without a picture, the default is the node's status.
+   */
+  // biome-ignore lint/suspicious/noExplicitAny: only the lab knows the types of its protocols
+  readonly caption?: (node: NodeView<any>) => string;
+  /** Fields of messages that play no part in this challenge. The buttons leave them out. */
+  readonly hiddenFields?: readonly string[];
   readonly layout?: Layout;
 }
 

@@ -148,9 +148,12 @@ class Player {
       return html`<p class="received card warning" role="alert">The solution in this link does not work:
         ${received.reason}. The link may have been cut off, or the challenge may have changed since it was shared.
         You can still play it yourself.</p>`;
+    const { moves, best } = this.options.progress.read();
+    if (!showsSolution && fragmentOf(moves) === fragmentOf(received.moves)) return nothing; // it is already on screen
+    const advice = best === undefined ? ' You can try the challenge yourself first.' : '';
     const sentence = showsSolution
       ? 'You are watching a shared solution. It does not change your own game.'
-      : `This link has a solution in ${countOfMoves(received.moves)}. You can try the challenge yourself first.`;
+      : `This link has a solution in ${countOfMoves(received.moves)}.${advice}`;
     return html`<p class="received card actions"><span>${sentence}</span>
       <button type="button" @click=${() => this.toggleSolution()}
         >${showsSolution ? 'Back to your game' : 'Step through the solution'}</button></p>`;
@@ -163,7 +166,7 @@ class Player {
     const link = site + challengePath(id) + fragmentOf(moves);
     return html`<p class="actions">
         <a class="button primary" href=${onward}>${next === null ? 'All challenges' : 'Next challenge'}</a>
-        <button type="button" @click=${() => this.share(link)}>Share your solution</button>
+        <button type="button" @click=${() => this.share(link)} aria-label="Share your solution">Share</button>
       </p>
       <div role="status">${this.shareStatus === '' ? nothing : this.sharedLink(link)}</div>`;
   }

@@ -75,6 +75,8 @@ function offer(challenge: HTMLElement, button: HTMLButtonElement): void {
     await open();
     challenge.scrollIntoView({ block: 'nearest' });
   };
+  // The browser would restore the position before the game is there, and end up below it.
+  if (challenge.dataset.ownPage !== undefined) history.scrollRestoration = 'manual';
   if (startsOpen) void open();
   else show('closed');
 }

@@ -81,7 +81,7 @@ function ring(ids: readonly NodeId[], { width, height }: Size) {
   const tallest = Math.min((height - 2 * (RADIUS + 28)) / (1 + depth), height / (3 - depth));
   const widest = width / 2 - 62;
   const ry = length < 3 ? 0 : Math.min(tallest, 1.2 * widest);
-  const rx = length < 2 ? 0 : Math.min(widest, length === 2 ? width : 1.6 * tallest);
+  const rx = length < 2 ? 0 : Math.min(widest, length === 2 ? width : (length === 3 ? 2 : 1.6) * tallest);
   const centre = (ry * (1 - depth)) / 2;
   const gap = 2 * rx * Math.sin(Math.PI / length); // between the two lowest nodes
   const captionWidthAt = (angle: number) => {

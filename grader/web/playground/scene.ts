@@ -12,4 +12,6 @@ export interface Scene extends Pick<Frame, 'layout' | 'cuts'> {
   readonly nodes: readonly SceneNode[];
   readonly messages: readonly SceneMessage[];
   readonly picture: { readonly rows: readonly SceneRow[] };
+  /** The second line takes the room of the timers. */
+  readonly hasTwoLineCaptions?: boolean;
 }

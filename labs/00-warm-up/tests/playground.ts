@@ -2,6 +2,7 @@
 import {
   type Challenge,
   type MessageFilter,
+  type NodeView,
   type Playground,
   type PlaygroundWorld,
   record,
@@ -54,7 +55,14 @@ const threeAsks = prune({
   when: ({ sent, received }) => sent > 3 || received > 3,
 });
 
-const oneQuestion: Pick<Challenge, 'nodes' | 'network' | 'requests' | 'prunes'> = {
+function caption({ role, status, requests, outputs }: NodeView<warmUp.WarmUpTypes>): string {
+  if (role !== 'client') return `tickets issued: ${status?.tickets}`;
+  if (requests.length === 0) return 'no question yet';
+  return outputs.map(({ value }) => `reported ticket ${value.ticket}`).join(', ') || 'waits for an answer';
+}
+
+const oneQuestion: Pick<Challenge, 'caption' | 'nodes' | 'network' | 'requests' | 'prunes'> = {
+  caption,
   nodes: cast(1),
   network: 'set',
   requests: questions.slice(0, 1),
@@ -97,7 +105,7 @@ export const playground: Playground = {
         'A copy of an answer will not fool the client. It needs two different tickets.',
         'Let the ask reach the server twice, and then deliver both answers.',
       ],
-      limits: 'one question, whose ask is sent and delivered at most three times',
+      limits: 'asking one question up to three times',
       moral:
         'The question reached the server twice, and got two tickets. The answers differed, so the client took the ' +
         'second for news. Any retry can cause this, because a client cannot tell a slow answer from a lost one.',
@@ -106,7 +114,7 @@ export const playground: Playground = {
         { move: 'request c1', text: 'You decide what happens next, one move at a time. First, give c1 its question.' },
         {
           move: 'deliver c1 s ask',
-          text: 'c1 has sent an ask. A message arrives only if you deliver it, so deliver this one to s.',
+          text: 'c1 has sent an ask. A message arrives only if you deliver it, so press its button, or tap its dot.',
         },
         {
           move: 'fire c1 q1',
@@ -118,7 +126,9 @@ export const playground: Playground = {
         { move: 'deliver s c1 answer', text: 'Now two answers are on their way. Deliver the one with ticket 1.' },
         {
           move: 'deliver s c1 answer 2',
-          text: 'c1 has reported ticket 1. Deliver ticket 2 to win. Afterwards, can you do it in one move fewer?',
+          text:
+            'Deliver ticket 2 to win. Then try it in five moves: skip the timer, and duplicate the ask with ' +
+            '“Deliver again”.',
         },
       ],
       variant: 'a-new-ticket-is-news',
@@ -138,7 +148,7 @@ export const playground: Playground = {
         'What does the server need in order to recognise a question, and how can you take that away?',
         'Deliver the ask. Then crash the server, restart it, and deliver the same ask again.',
       ],
-      limits: 'one crash of the server, and one question, whose ask is sent and delivered at most three times',
+      limits: 'one crash of the server, and asking one question up to three times',
       moral: 'The crash erased the server’s memory of the question, so it took the repeated ask for a new one.',
       fix:
         'Before it answers, the server must store which question got which ticket. After ' +

@@ -87,7 +87,14 @@ const oneLeaderAtATime = property<{ leader: NodeId | null }>({
   },
 });
 
-const threeServers = { protocol, nodes: cluster(timeout(150), timeout(150), timeout(150)), network: 'set' } as const;
+const threeServers: Pick<Challenge, 'protocol' | 'nodes' | 'network' | 'caption' | 'hiddenFields'> = {
+  protocol,
+  nodes: cluster(timeout(150), timeout(150), timeout(150)),
+  network: 'set',
+  caption: ({ status: { role, term, votedFor } }) => `${role}, term ${term}, voted for ${votedFor ?? 'nobody'}`,
+  // All logs stay empty.
+  hiddenFields: ['lastLogIndex', 'lastLogTerm', 'prevLogIndex', 'prevLogTerm', 'entries', 'leaderCommit', 'round'],
+};
 
 const challenges: Challenge[] = [
   {
@@ -98,8 +105,8 @@ const challenges: Challenge[] = [
     objective: 'Make two servers win the election of term 1.',
     task:
       'In Raft, a server whose election timer fires starts a numbered term, votes for itself, and asks the others ' +
-      'for their votes. Two votes out of three make it the leader. Each server has one vote per term, but these ' +
-      'servers forget their vote when they crash.',
+      'for their votes. Two votes out of three make it the leader. Each server has one vote per term, and ' +
+      'stores it. But these servers never read it back after a crash.',
     hints: [
       'Two leaders need four votes, and there are only three servers. One of them has to vote twice.',
       'Fire the timers of s1 and s3 before any message arrives. Each now needs just the vote of s2.',
@@ -109,7 +116,7 @@ const challenges: Challenge[] = [
     moral:
       'A server voted, crashed, and voted again in the same term. Two majorities always share a server, and that ' +
       'server’s single vote is all that limits a term to one leader.',
-    fix: 'A server must store its vote on disk before it tells anyone, and read it back when it restarts.',
+    fix: 'Storing the vote is not enough. A server must also read it back when it restarts.',
     variant: 'vote-not-restored',
     crashes: { most: 1 },
     prunes: [termsUpTo(1)],

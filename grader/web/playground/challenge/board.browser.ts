@@ -1,4 +1,4 @@
-/** The part of a challenge that stays in view: the number of moves, the cluster, and what the last move did. */
+/** The part of a challenge that stays in view: the goal, the number of moves, the cluster, and the last move. */
 import { html, nothing } from 'lit-html';
 import { classMap } from 'lit-html/directives/class-map.js';
 import { guard } from 'lit-html/directives/guard.js';
@@ -20,6 +20,7 @@ export function board(controller: Controller, display: Display, elapsed: number,
   const ids = position.nodes.map(({ id }) => id);
   const onClick = (event: MouseEvent) => chooseInDrawing(controller, display, event);
   return html`<div class=${classMap({ board: true, 'shows-picture': showsPicture })}>
+    <p class="objective"><b>Goal:</b> ${withCode(controller.text.objective)}</p>
     ${scoreBar(controller, position)}
     <div class="cluster-box" style="--needed: ${heightFor(ids, position.layout)}px" @click=${onClick}>
       ${clusterDrawing(sceneOf(display, elapsed), elapsed, undefined, size)}
@@ -51,9 +52,8 @@ function chooseInDrawing(controller: Controller, { waiting }: Display, event: Mo
 
 function lastMove({ notice, solution }: Controller, position: Position) {
   const warning = notice || deadEndOf(position);
-  const choose = html`Choose a move<span class="if-narrow"> below</span>`;
-  const prompt = solution === undefined ? choose : 'Press Next move';
-  const invitation = html`<p class="quiet">${prompt}, and see here what it did.</p>`;
+  const prompt = solution === undefined ? 'Choose a move' : 'Press Next move';
+  const invitation = html`<p class="quiet invitation">${prompt}, and see here what it did.</p>`;
   return html`<div class="last-move" role="status" aria-label="The last move" tabindex="0">
     ${warning === undefined ? nothing : html`<p class="refusal">${warning}</p>`}
     ${position.lastMove === undefined ? invitation : summary(position.lastMove)}

@@ -1,30 +1,21 @@
 import { gunzipSync } from 'node:zlib';
-import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { loadManifest } from '../../../grading/loader/load-manifest.ts';
 import { graphFile, loadLab } from '../load-lab.ts';
-import { CROSSING_MS, deadEndOf, displayOf, inStableOrder, sceneOf } from './display.ts';
+import { CROSSING_MS, deadEndOf, displayOf, sceneOf } from './display.ts';
 import type { MoveOption } from './position.ts';
-
-test('every option is listed once, and none moves unless the list has become shorter', () => {
-  const moves = fc.shuffledSubarray([...'abcdefgh']);
-  fc.assert(
-    fc.property(moves, moves, (earlier, now) => {
-      const options = now.map((move) => ({ move }));
-      const listed = inStableOrder(options, earlier).map(({ move }) => move);
-      const kept = earlier.filter((move) => now.includes(move));
-      expect(listed.toSorted()).toEqual(now.toSorted());
-      expect(listed.filter((move) => kept.includes(move))).toEqual(kept);
-      if (now.length >= earlier.length) for (const move of kept) expect(listed[earlier.indexOf(move)]).toBe(move);
-    }),
-  );
-});
 
 test('after any move, the summary is about its node, and the animation ends in the still drawing', async () => {
   const lab = await loadLab(loadManifest('05-raft-election'));
   const graph = JSON.parse(gunzipSync(await graphFile(lab, 'two-leaders')).toString());
   const game = lab.playground.game('two-leaders', graph);
-  const verbs = { deliver: 'receives', fire: 'fires', request: 'is asked', crash: 'crashes', restart: 'restarts' };
+  const verbs = {
+    deliver: 'receives',
+    fire: 'fires',
+    request: 'gets the request',
+    crash: 'crashes',
+    restart: 'restarts',
+  };
   for (let seed = 1; seed <= 10; seed++) {
     let display = displayOf(game.position([]));
     for (const move of game.playAtRandom(seed, 12, { duplicates: true }).moves) {
@@ -37,6 +28,7 @@ test('after any move, the summary is about its node, and the animation ends in t
         const hasChanged = position.nodes.some(({ status }, i) => status !== before.nodes[i]?.status);
         expect(position.lastMove?.changes.length !== 0).toBe(hasChanged);
       }
+      expect(display.waiting, 'as after a reload').toEqual(displayOf(position).waiting);
       const still = sceneOf(displayOf(position), CROSSING_MS);
       expect(new Set(sceneOf(display, CROSSING_MS).messages)).toEqual(new Set(still.messages));
     }
@@ -51,5 +43,6 @@ test('a dead end is a position that is not won, and in which every move is refus
   expect(deadEndOf({ options: [refused] })).toContain('dead end');
   expect(deadEndOf({ options: [refused, duplicate] })).toContain('deliver a message again');
   expect(deadEndOf({ options: [crash, duplicate] })).toBeUndefined();
+  expect(deadEndOf({ options: [crash], isLost: true })).toContain('no longer win');
   expect(deadEndOf({ options: [], violation: 'Two leaders.' })).toBeUndefined();
 });

@@ -11,8 +11,10 @@ export type ShownText = Pick<ChallengeText, 'objective' | 'task'> & Partial<Chal
 /** A position, and how it differs from the one that was on screen before it. */
 export interface Display {
   readonly position: Position;
-  /** The nodes that have had a move of their own, such as a timer. Each keeps its row of buttons from then on. */
+  /** The nodes that have had a move of their own. Each keeps its row of buttons from then on. */
   readonly actors: ReadonlySet<string>;
+  /** Those of them that have had a request to make. */
+  readonly requesters: ReadonlySet<string>;
   /** The messages that have not been delivered, in the order of their buttons. */
   readonly waiting: readonly Delivery[];
   /** The move that has just been made. Undefined if the player came here in another way, such as Undo. */
@@ -29,20 +31,9 @@ export function displayOf(position: Position, before?: Display, made?: MoveOptio
   const added = made === undefined ? [] : waiting.filter(({ move }) => !earlier.includes(move));
   const acting = position.options.filter((it) => !isDelivery(it)).map(({ node }) => node);
   const actors = new Set([...(before?.actors ?? []), ...acting]);
-  return { position, actors, waiting: inStableOrder(waiting, earlier), made, added };
-}
-
-/**
- * New options take the places of those that have gone, and any others come last. So a reply appears where its request
- * was, and the other buttons stay where they are. `earlier`: the moves of the previous list.
- */
-export function inStableOrder<T extends Pick<MoveOption, 'move'>>(
-  options: readonly T[],
-  earlier: readonly string[],
-): T[] {
-  const unplaced = options.filter(({ move }) => !earlier.includes(move));
-  const placed = earlier.flatMap((move) => options.find((it) => it.move === move) ?? unplaced.shift() ?? []);
-  return [...placed, ...unplaced];
+  const requesting = position.options.filter(({ kind }) => kind === 'request').map(({ node }) => node);
+  const requesters = new Set([...(before?.requesters ?? []), ...requesting]);
+  return { position, actors, requesters, waiting, made, added };
 }
 
 /** The index of the tutorial's next step. Undefined if there is none, or if the player has made other moves. */
@@ -56,11 +47,13 @@ export function movesFollowed(tutorial: readonly Pick<MoveOption, 'move'>[], mov
   return firstOther < 0 ? moves.length : firstOther;
 }
 
-/** Says so if the player has run out of moves, or nearly so. */
-export function deadEndOf({ options, violation }: Pick<Position, 'options' | 'violation'>): string | undefined {
+/** Says so if the player can no longer win, or has nearly run out of moves. */
+export function deadEndOf(position: Pick<Position, 'options' | 'violation' | 'isLost'>): string | undefined {
+  const { options, violation, isLost } = position;
   if (violation !== undefined) return undefined;
   const allowed = options.filter(({ refusal }) => refusal === undefined);
   if (allowed.length === 0) return 'This is a dead end: no move is left. Undo, or start again.';
+  if (isLost) return 'You can no longer win from here. Undo, or start again.';
   if (allowed.every(({ message }) => message?.wasDelivered))
     return 'All that is left is to deliver a message again. If that does not help, undo or start again.';
   return undefined;
@@ -84,7 +77,11 @@ export function sceneOf({ position, waiting, made, added }: Display, elapsed: nu
   const { layout, cuts, picture } = position;
   const untimed = { hasStarted: true, isPaused: false, waiting: 0, timers: [] };
   const nodes = position.nodes.map(({ id, isUp }) => ({ ...untimed, id, isUp }));
-  return { layout, cuts, picture, nodes, messages };
+  const rows = position.nodes.map(({ id, caption }) => {
+    const row = picture.rows.find(({ node }) => node === id) ?? { node: id, summary: '' };
+    return caption === undefined ? row : { ...row, summary: caption, badge: '' };
+  });
+  return { layout, cuts, picture: { rows }, nodes, messages, hasTwoLineCaptions: true };
 }
 
 function restingDot({ move, node, message: { from, text, mark } }: Delivery): SceneMessage {

@@ -86,6 +86,26 @@ test('random play without duplicates does not repeat a delivery of the opening',
     expect(game.playAtRandom(seed, 10, { duplicates: false }).moves).not.toContain(add);
 });
 
+test('in a small world, a position is proven lost exactly if no moves win', () => {
+  const { game } = search({ network: 'fifo', goal: totalIsNever(7) });
+  const verdicts = new Set<boolean>();
+  for (let seed = 1; seed <= 20; seed++) {
+    const { moves } = game.playAtRandom(seed, seed % 9, { duplicates: true });
+    const isLost = game.isProvenLost(moves);
+    expect(isLost).toBe(!canWinWithin(game, Number.POSITIVE_INFINITY, moves));
+    verdicts.add(isLost);
+  }
+  expect(verdicts.size).toBe(2);
+});
+
+test('a world can choose its captions, and hide fields from the buttons but not from the log', () => {
+  const { game } = search({ caption: (node) => `sent ${node.sent.length}`, hiddenFields: ['amount'] });
+  const { nodes, options, log } = game.position(sent);
+  expect(nodes.map(({ caption }) => caption)).toEqual(['sent 4', 'sent 0']);
+  expect(options.at(-1)?.message?.text).toBe('add');
+  expect(log.at(-1)?.text).toContain('amount=2');
+});
+
 test('moves after a win are ignored', () => {
   const { game, answer } = search();
   expect(game.position([...answer, 'anything'])).toMatchObject({ moves: answer, refusal: undefined, options: [] });

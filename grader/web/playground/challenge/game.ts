@@ -15,8 +15,8 @@ import { typeOf } from '../../../engine/simulator/messages.ts';
 import { RunState } from '../../../engine/simulator/run-state.ts';
 import { describeUntimedInFull } from '../../../engine/trace/describe.ts';
 import type { TraceEvent } from '../../../engine/trace/events.ts';
-import type { DrawPicture } from '../../../engine/trace/picture.ts';
-import { short, status } from '../../../engine/trace/short.ts';
+import type { DrawPicture, NodeView } from '../../../engine/trace/picture.ts';
+import { isRecord, short, status } from '../../../engine/trace/short.ts';
 import { compileProtocol } from '../../../grading/course/compile-protocol.ts';
 import { choicesOf } from '../../../grading/course/make-world.ts';
 import { type ChallengeWorld, modelCheckOf } from '../../../grading/course/playground.ts';
@@ -50,6 +50,9 @@ export interface Judgement {
 
 /** In µs: see `PathDirector`. */
 const STEP_DURATION = 1000;
+
+/** Few enough for a phone to search after every move. */
+const LOOKAHEAD_STATES = 500;
 
 export class Game {
   private readonly world: ChallengeWorld;
@@ -88,7 +91,9 @@ export class Game {
     const { events } = this.simulate(walk);
     const state = new RunState(nodes);
     for (const event of events) state.add(event);
-    const delivered = network === 'set' ? deliveredIn(events) : new Set<string>();
+    const waiting = waitingAfter(events, network);
+    const placeOf = ({ step }: NamedMove) => waiting.indexOf(identityOf(step));
+    const listed = this.stepper.moves(walk).sort((a, b) => placeOf(a) - placeOf(b));
     const moveOf = ({ at }: TraceEvent) => Math.max(0, Math.floor(at / STEP_DURATION) - this.start.steps.length);
     const last = made === 0 ? undefined : events.find((it) => moveOf(it) === made);
     const marks = marksIn(this.world, events);
@@ -106,12 +111,30 @@ export class Game {
         id: it.node,
         isUp: it.isUp,
         status: it.isUp && it.status !== null ? status(it.status, TEXT_MAX) : '',
+        caption: this.captionOf(it),
         outputs: it.outputs.map(({ value }) => short(value, TEXT_MAX)),
       })),
       log: events.map((event) => ({ move: moveOf(event), text: describeUntimedInFull(event) })),
       lastMove: last && summaryOf(last, events.slice(0, last.n)),
-      options: this.stepper.moves(walk).map((move) => this.optionOf(move, delivered, marks)),
+      options: listed.map((move) => this.optionOf(move, waiting, marks)),
     };
+  }
+
+  /** Whether a small search proves that no further moves can win. */
+  isProvenLost(moves: readonly string[]): boolean {
+    const { walk: start } = this.play(moves);
+    if (start.violation !== undefined) return false;
+    const reached = new Map([[start.state.join(), start]]);
+    // This loop also visits the entries that it adds.
+    for (const walk of reached.values()) {
+      for (const move of this.allowedMoves(walk)) {
+        if (move.violation !== undefined || reached.size > LOOKAHEAD_STATES) return false;
+        const next = this.stepper.after(walk, move);
+        const key = next.state.join();
+        if (!reached.has(key)) reached.set(key, next);
+      }
+    }
+    return true;
   }
 
   /** Null unless the moves win. */
@@ -187,6 +210,12 @@ export class Game {
     return { judged, events };
   }
 
+  private captionOf(node: NodeView): string | undefined {
+    if (this.world.caption !== undefined) return node.isUp ? this.world.caption(node) : '';
+    if (this.lab.picture !== undefined) return undefined;
+    return node.status === null ? node.role : status(node.status, TEXT_MAX);
+  }
+
   private refusalOf({ obstacle, step }: NamedMove): string | undefined {
     const node = step.kind === 'deliver' ? step.to : step.node;
     switch (obstacle) {
@@ -207,14 +236,15 @@ export class Game {
     }
   }
 
-  private optionOf(move: NamedMove, delivered: ReadonlySet<string>, marks: Marks): MoveOption {
+  private optionOf(move: NamedMove, waiting: readonly string[], marks: Marks): MoveOption {
     const { step, subject, copies } = move;
     const common = { move: move.name, refusal: this.refusalOf(move) };
     switch (step.kind) {
       case 'deliver': {
         const type = typeOf(subject);
-        const text = short(subject, TEXT_MAX);
-        const wasDelivered = step.from !== step.to && delivered.has(identityOf(step));
+        const { network, hiddenFields = [] } = this.world;
+        const text = short(withoutFields(subject, hiddenFields), TEXT_MAX);
+        const wasDelivered = network === 'set' && step.from !== step.to && !waiting.includes(identityOf(step));
         const message = { from: step.from, text, mark: marks.of(type), copies, wasDelivered };
         return { ...common, kind: 'deliver', node: step.to, label: type, message };
       }
@@ -231,18 +261,28 @@ export class Game {
   }
 }
 
-/** The messages that have arrived since they were last sent, by `identityOf`. */
-function deliveredIn(events: readonly TraceEvent[]): Set<string> {
+function withoutFields(message: Json, fields: readonly string[]): Json {
+  if (!isRecord(message)) return message;
+  return Object.fromEntries(Object.entries(message).filter(([field]) => !fields.includes(field)));
+}
+
+/**
+ * The messages that have not arrived since they were sent, by `identityOf`. A reply takes the place of its request, and
+ * other new messages come last, so that few buttons move.
+ */
+function waitingAfter(events: readonly TraceEvent[], network: ChallengeWorld['network']): string[] {
   const identity = (from: NodeId, to: NodeId, message: Json) => identityOf({ kind: 'deliver', from, to, message });
-  const delivered = new Set<string>();
+  let waiting: string[] = [];
   for (const event of events) {
     if (event.kind !== 'handler') continue;
     const { node, cause, effects } = event;
-    if (cause.kind === 'deliver') delivered.add(identity(cause.from, node, cause.message));
-    for (const effect of effects)
-      if (effect.kind === 'send') delivered.delete(identity(node, effect.to, effect.message));
+    const sent = effects.flatMap((it) => (it.kind === 'send' ? identity(node, it.to, it.message) : []));
+    const place = cause.kind === 'deliver' ? waiting.indexOf(identity(cause.from, node, cause.message)) : -1;
+    if (place < 0) waiting.push(...sent);
+    else waiting = [...waiting.toSpliced(place, 1, ...sent.slice(0, 1)), ...sent.slice(1)];
+    if (network === 'set') waiting = [...new Set(waiting)];
   }
-  return delivered;
+  return waiting;
 }
 
 /** Types that the protocol does not declare are marked in the order of their first use, so no move changes a mark. */

@@ -7,7 +7,7 @@ import { chip } from '../page/widgets.browser.ts';
 import type { Controller } from './controller.browser.ts';
 import { type Delivery, type Display, isDelivery, tutorialStep } from './display.ts';
 import type { MoveOption, Position } from './position.ts';
-import { hintList } from './texts.browser.ts';
+import { hintList, outputList } from './texts.browser.ts';
 
 export function moveButtons(controller: Controller, display: Display) {
   const { position, waiting } = display;
@@ -18,7 +18,7 @@ export function moveButtons(controller: Controller, display: Display) {
     <div class="move-list deliveries" role="group" aria-label="Waiting messages">
       ${waiting.length === 0 ? none : buttons(controller, display, waiting)}
     </div>
-    ${deliverAgain(controller, display)} ${hintList(controller)}
+    ${deliverAgain(controller, display)} ${outputList(position)} ${hintList(controller)}
   </div>`;
 }
 
@@ -27,7 +27,8 @@ function nodeRow(controller: Controller, display: Display, { id, isUp }: Positio
   const { options, picture } = display.position;
   const own = options.filter((it) => it.node === id && !isDelivery(it));
   const colour = colourClass(picture.rows.find(({ node }) => node === id)?.colour);
-  const none = html`<p class="quiet">${isUp ? 'It is waiting for messages.' : 'It is down.'}</p>`;
+  const reason = display.requesters.has(id) ? 'No requests left.' : 'No timer is set.';
+  const none = html`<p class="quiet">${isUp ? reason : 'It is down.'}</p>`;
   return html`<div class="node-moves" role="group" aria-label=${id} data-node=${id} tabindex="-1">
     <b class="node-name ${isUp ? colour : 'is-down'}" aria-hidden="true">${id}</b>
     <div class="move-list">${own.length === 0 ? none : buttons(controller, display, own)}</div>

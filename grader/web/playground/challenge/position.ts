@@ -13,17 +13,21 @@ export interface Position extends Pick<Frame, 'layout' | 'cuts' | 'picture'> {
   readonly network: ChallengeWorld['network'];
   /** Present if the challenge is won: how the run violates its invariant. */
   readonly violation?: string | undefined;
+  /** See `Game.isProvenLost`. Never set in an exam. */
+  readonly isLost?: boolean;
   readonly nodes: readonly {
     readonly id: NodeId;
     readonly isUp: boolean;
     readonly status: string;
+    /** Undefined if the lab's picture describes the node. */
+    readonly caption?: string | undefined;
     readonly outputs: readonly string[];
   }[];
   /** Oldest first. `move` counts from 1; the boots and the opening have 0. */
   readonly log: readonly { readonly move: number; readonly text: string }[];
   /** Absent until the player has moved. */
   readonly lastMove?: Summary | undefined;
-  /** Empty once the challenge is won. */
+  /** In the order of their buttons. Empty once the challenge is won. */
   readonly options: readonly MoveOption[];
 }
 

@@ -33,7 +33,7 @@ function causeOf({ node, cause }: HandlerEvent): string {
     case 'start':
       return `${node} restarts`;
     case 'request':
-      return `${node} is asked ${short(cause.request, TEXT_MAX)}`;
+      return `${node} gets the request ${short(cause.request, TEXT_MAX)}`;
     case 'deliver':
       return `${node} receives ${nameOf(cause.message)} from ${cause.from === node ? 'itself' : cause.from}`;
     case 'timer':

@@ -8,9 +8,8 @@ import type { Position } from './position.ts';
 export const withCode = (text: string) =>
   text.split(/`([^`]+)`/).map((it, i) => (i % 2 === 0 ? it : html`<code>${it}</code>`));
 
-export function introduction({ objective, task }: ShownText, position: Position | undefined) {
-  return html`<p class="objective"><b>Goal:</b> ${withCode(objective)}</p>
-    <p class="setting">${withCode(task)}
+export function introduction({ task }: ShownText, position: Position | undefined) {
+  return html`<p class="setting">${withCode(task)}
       ${position === undefined ? nothing : html`<span class="quiet">This challenge allows ${position.limits}.</span>`}
     </p>`;
 }
@@ -26,11 +25,19 @@ export function victory({ text, solution }: Controller, position: Position, afte
   return html`<div class="victory" role="group" aria-label=${heading} tabindex="-1">
     <h2>${heading} in ${count}</h2>
     <p class="quiet">${comparison}</p>
-    <p class="violation">${violation}</p>
+    <p class="violation">${withCode(violation ?? '')}</p>
+    <div class="after-win">${afterWin}</div>
     ${section('What went wrong', moral)} ${section('What fixes it', fix)}
     ${section('In a real system', shipped && `${shipped.system} ${shipped.version} shipped this bug.`)}
-    ${afterWin === undefined ? nothing : html`<div class="after-win">${afterWin}</div>`}
   </div>`;
+}
+
+/** Many goals are about outputs. */
+export function outputList({ nodes }: Position) {
+  const lines = nodes
+    .filter(({ outputs }) => outputs.length > 0)
+    .map(({ id, outputs }) => html`<p class="quiet"><b>${id}:</b> ${outputs.join(', ')}</p>`);
+  return lines.length === 0 ? nothing : html`<p class="list-title">Outputs so far</p>${lines}`;
 }
 
 export function hintList(controller: Controller) {
@@ -80,7 +87,7 @@ function rules({ network, cuts }: Position) {
   return html`<ul>
     <li>The nodes follow their program, but you decide what happens next. Each button makes one move.</li>
     <li>There is no clock. A timer fires only when you fire it.</li>
-    <li>The dots are messages. Each waits until you deliver it.</li>
+    <li>The dots are messages. Each waits until you deliver it, with its button or by tapping the dot.</li>
     <li>${deliveryRules[network]}</li>
     ${cuts.length === 0 ? nothing : html`<li>No message gets through a link that is crossed out.</li>`}
     <li>A dashed button is a move that is not allowed now. Press it to find out why.</li>

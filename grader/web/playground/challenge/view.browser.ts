@@ -18,7 +18,7 @@ export interface ChallengeOptions {
   readonly solution?: readonly string[] | undefined;
   /** Called with every position that is shown, including the first. */
   readonly onChange?: ((position: Position) => void) | undefined;
-  /** Goes at the end of the text that a winner sees. */
+  /** A winner sees this above the explanation. */
   readonly afterWin?: ((position: Position) => TemplateResult) | undefined;
 }
 
@@ -138,15 +138,22 @@ export class ChallengeView implements Controller {
 
     if (focused?.isConnected === false) this.focusNear(list, place);
     if (made === undefined) return;
-    if (position.violation === undefined) reveal(this.find('.suggested'));
-    else this.revealVictory();
+    if (position.violation !== undefined) this.revealVictory();
+    else if (moves.length === 1) this.revealGame();
+    else reveal(this.find('.suggested'));
+  }
+
+  /** The player has read the task, and now needs its room for the buttons. */
+  private revealGame(): void {
+    const game = this.find('.game');
+    if (game !== null && game.getBoundingClientRect().bottom > innerHeight) reveal(game, 'start');
   }
 
   /** The board no longer sticks, so that the explanation can fill the screen. But the winner should see it first. */
   private revealVictory(): void {
-    this.find('.score-bar')?.scrollIntoView({ block: 'nearest', behavior: 'instant' });
+    this.find('.objective')?.scrollIntoView({ block: 'nearest', behavior: 'instant' });
     this.find('.victory')?.focus({ preventScroll: true });
-    reveal(this.find('.violation'));
+    reveal(this.find('.after-win'));
   }
 
   /** The focused button has gone, so the focus moves to the one that has taken its place. */
@@ -156,9 +163,9 @@ export class ChallengeView implements Controller {
     next?.focus({ preventScroll: true });
   }
 
-  /** During a game, no list of buttons shrinks. That would move everything below it, and might scroll the page. */
+  /** If a node's row shrank, the buttons below it would move. If all the choices did, the page might scroll. */
   private keepHeights(isKept: boolean): void {
-    for (const list of this.root.querySelectorAll<HTMLElement>('.move-list'))
+    for (const list of this.root.querySelectorAll<HTMLElement>('.node-moves, .choices'))
       list.style.minHeight = isKept ? `${list.getBoundingClientRect().height}px` : '';
   }
 
@@ -218,7 +225,7 @@ export class ChallengeView implements Controller {
   }
 }
 
-/** Scrolls only if the element is out of view. */
-function reveal(element: Element | null): void {
-  element?.scrollIntoView({ block: 'nearest', behavior: prefersReducedMotion() ? 'instant' : 'smooth' });
+/** By default, it scrolls only if the element is out of view. */
+function reveal(element: Element | null, block: ScrollLogicalPosition = 'nearest'): void {
+  element?.scrollIntoView({ block, behavior: prefersReducedMotion() ? 'instant' : 'smooth' });
 }

@@ -13,7 +13,9 @@ export function serveChallenges(definitions: LabDefinitions): void {
   async function replyTo({ challenge, graph, moves }: PositionOrder): Promise<PositionReply> {
     try {
       game ??= new Game(challengeWorld(definitions, challenge), await graphIn(graph), definitions);
-      return { kind: 'done', position: game.position(moves) };
+      // In an exam, this would let a student find the way by trial and error.
+      const isLost = definitions.examWorlds === undefined && game.isProvenLost(moves);
+      return { kind: 'done', position: { ...game.position(moves), isLost } };
     } catch (error) {
       return { kind: 'error', text: error instanceof Error ? error.message : String(error) };
     }

@@ -4,7 +4,7 @@ import { classMap } from 'lit-html/directives/class-map.js';
 import { repeat } from 'lit-html/directives/repeat.js';
 import type { NodeId } from '#contract';
 import { colourClass } from '../../../views/picture/svg.ts';
-import { type Arrangement, arrange, RADIUS, type Route, routeOf, type Size } from '../geometry.ts';
+import { type Arrangement, arrange, type Place, RADIUS, type Route, routeOf, type Size } from '../geometry.ts';
 import { HELD_SHARE, type Scene, type SceneMessage, type SceneNode } from '../scene.ts';
 
 export interface Selection {
@@ -17,6 +17,7 @@ export interface Selection {
 const DOT = 10;
 const LANE = 10;
 const CAPTION_LETTER = 6.3;
+const CAPTION_LINE = 12;
 const TIMER_ARCS = 2;
 
 /**
@@ -68,9 +69,14 @@ function progressOf(messages: readonly SceneMessage[], now: number, lengthOf: (i
   const progress = new Map<SceneMessage, number>();
   const behind = new Map<string, number>();
   for (const message of messages.toReversed().sort((a, b) => shareOf(a) - shareOf(b))) {
-    const link = JSON.stringify([message.from, message.to]);
-    const share = Math.min(1, Math.max(shareOf(message), behind.get(link) ?? 0));
-    behind.set(link, share + (1.5 * DOT) / Math.max(1, lengthOf(message)));
+    const { from, to, arrives } = message;
+    const link = JSON.stringify([from, to]);
+    const others = messages.filter((it) => it !== message && it.from === from && it.to === to).length;
+    const gap = Math.min((2.2 * DOT) / Math.max(1, lengthOf(message)), 1 / Math.max(1, others));
+    // A queue of held messages starts further back, so that it fits on the link.
+    const wanted = arrives === undefined ? Math.min(HELD_SHARE, 1 - others * gap) : shareOf(message);
+    const share = Math.min(1, Math.max(wanted, behind.get(link) ?? 0));
+    behind.set(link, share + gap);
     progress.set(message, share);
   }
   return progress;
@@ -94,9 +100,10 @@ function crossedLine({ at }: Route, end: number, cross: number) {
 }
 
 function nodeShape(scene: Scene, node: SceneNode, now: number, arrangement: Arrangement, selection?: Selection) {
-  const { x = 0, y = 0, hasCaptionAbove, captionWidth = 0 } = arrangement.places.get(node.id) ?? {};
+  const place = arrangement.places.get(node.id);
+  const { x = 0, y = 0 } = place ?? {};
   const row = scene.picture.rows.find((it) => it.node === node.id);
-  const caption = shortened(conditionOf(node) || (row?.summary ?? ''), captionWidth / CAPTION_LETTER);
+  const caption = conditionOf(node) || (row?.summary ?? '');
   const arcs = node.timers.slice(0, TIMER_ARCS).map(({ name, ms, due }, i) => {
     const left = due === undefined ? 1 : Math.max(0, Math.min(1, (due - now) / (1000 * ms || 1)));
     return svg`<circle class="timer ${due === undefined ? 'manual' : ''}" r=${RADIUS + 5 + 4 * i} pathLength="1"
@@ -113,7 +120,27 @@ function nodeShape(scene: Scene, node: SceneNode, now: number, arrangement: Arra
     <circle class="halo" r=${RADIUS + 12}/>${arcs}<circle class="body" r=${RADIUS}/>
     <text class="name" y=${row?.badge ? -4 : 5} font-size=${nameSize}>${node.id}</text>
     ${row?.badge ? svg` <text class="badge" y="13">${row.badge}</text>` : nothing}
-    <text class="node-caption" y=${hasCaptionAbove ? -RADIUS - 15 : RADIUS + 23}>${caption}</text></g>`;
+    ${place && captionShape(scene, caption, place)}</g>`;
+}
+
+function captionShape({ hasTwoLineCaptions }: Scene, caption: string, { hasCaptionAbove, captionWidth }: Place) {
+  const letters = captionWidth / CAPTION_LETTER;
+  const lines = hasTwoLineCaptions ? wrapped(caption, letters) : [caption];
+  const distance = RADIUS + (hasTwoLineCaptions ? 6 : 15);
+  const top = hasCaptionAbove ? -distance - CAPTION_LINE * (lines.length - 1) : distance + 8;
+  return lines.map(
+    (line, i) => svg`<text class="node-caption" y=${top + CAPTION_LINE * i}>${shortened(line, letters)}</text>`,
+  );
+}
+
+/** One line or two. It breaks after a clause if it can, and otherwise after a word. */
+function wrapped(text: string, letters: number): string[] {
+  if (text.length <= letters) return [text];
+  for (const separator of [', ', ' ']) {
+    const end = text.lastIndexOf(separator, letters);
+    if (end > 0) return [text.slice(0, end), text.slice(end + separator.length)];
+  }
+  return [text];
 }
 
 /** Leaves out clauses from the end, and only then letters. */
