@@ -19,7 +19,7 @@ const neverGoesBack = property<{ sawWrite: NodeId | null }>({
       const done = value as Done; // these nodes output nothing else
       if (node !== 'c' && done.value === 7) return { sawWrite: node };
       if (sawWrite === null || done.value !== 0) return { sawWrite };
-      return new Violation(`A read at ${sawWrite} returned 7, but a later read at ${node} returned 0.`, ref, ref);
+      return new Violation(`Replica ${sawWrite} returned x = 7, and then replica ${node} returned x = 0.`, ref, ref);
     },
   },
 });

@@ -32,5 +32,9 @@ export const challenges: ChapterChallenge[] = [
     requests: [{ at: 0, node: 'c', request: { type: 'pay' } }],
     crashes: { most: 1, nodes: ['s'] },
     goal: atMostOnce,
+    caption: ({ role, status, outputs }) =>
+      role === 'server'
+        ? `incarnation ${status.incarnation}, payments: ${outputs.length}`
+        : `knows incarnation ${status.incarnation}`,
   },
 ];

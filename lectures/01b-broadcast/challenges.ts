@@ -62,5 +62,7 @@ export const challenges: ChapterChallenge[] = [
       { at: 0, node: 'p2', request: { type: 'pay', to: 'p1', amount: 20 } },
     ],
     goal: noMoneyCreated,
+    caption: ({ status: { balance, saved, inFlight } }) =>
+      `balance ${balance}, ${saved === null ? 'nothing saved' : `saved ${saved} + ${inFlight}`}`,
   },
 ];

@@ -35,5 +35,6 @@ export const challenges: ChapterChallenge[] = [
       { at: 1, node: 's2', request: { type: 'write', value: 'new' } },
     ],
     goal: noStaleRead,
+    caption: ({ status: { role, term, log } }) => `${role}, term ${term}, log: ${log}`,
   },
 ];

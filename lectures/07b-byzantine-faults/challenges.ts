@@ -61,5 +61,10 @@ export const challenges: ChapterChallenge[] = [
     nodes: [{ id: PRIMARY, role: 'faulty' }, ...backups.map((id) => ({ id, role: 'backup' }))],
     network: 'set',
     goal: agreement,
+    caption({ node, status }) {
+      if (node === PRIMARY) return 'lying primary';
+      if (status.accepted === null) return 'no vote yet';
+      return `${status.prepared ? 'prepared' : 'voted'} for ${status.accepted}`;
+    },
   },
 ];

@@ -73,5 +73,6 @@ export const challenges: ChapterChallenge[] = [
       { at: 0, node: 'c', request: write(8) },
     ],
     goal: laterWriteKept,
+    caption: ({ status: { value, tag } }) => (value === null ? 'no value' : `value ${value}, tag ${tag}`),
   },
 ];

@@ -31,5 +31,6 @@ export const challenges: ChapterChallenge[] = [
       { at: 2, node: 'b', request: { type: 'remove', value: 'x' } },
     ],
     goal: strongConvergence,
+    caption: ({ status }) => `set: ${status.value}`,
   },
 ];

@@ -95,7 +95,7 @@ export interface ChallengeWorld
    */
   // biome-ignore lint/suspicious/noExplicitAny: only the lab knows the types of its protocols
   readonly caption?: (node: NodeView<any>) => string;
-  /** Fields of messages that play no part in this challenge. The buttons leave them out. */
+  /** Fields of messages and requests that play no part in this challenge. The buttons leave them out. */
   readonly hiddenFields?: readonly string[];
   readonly layout?: Layout;
 }

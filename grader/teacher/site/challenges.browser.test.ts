@@ -61,6 +61,10 @@ test('a game survives a reload, and a win can be shared, leads on, and stays in 
   expect(await page.getByLabel('Link to your solution').inputValue()).toBe(page.url() + fragmentOf(win));
   expect(await barriers(page)).toEqual([]);
   const next = await page.getByRole('link', { name: 'Next challenge' }).getAttribute('href');
+  await open(OWN_PAGE + fragmentOf(win));
+  await page.reload();
+  await page.locator('.victory').waitFor();
+  expect(await page.locator('.received').count(), 'the link is the reader’s own').toBe(0);
   await press('Start again');
   await page.getByText('Moves: 0').waitFor();
   await page.getByRole('link', { name: 'Challenges', exact: true }).click();

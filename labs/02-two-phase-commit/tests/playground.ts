@@ -99,6 +99,7 @@ const block: Challenge = {
     'Systems such as Spanner replicate the coordinator with a consensus algorithm, so that another machine can take ' +
     'over with its records.',
   crashes: { most: 1, nodes: ['c'] },
+  hiddenFields: ['tx', 'work'],
   goal: property<Blocked>({
     id: 'never-blocks',
     class: 'safety',
@@ -149,6 +150,7 @@ const giveUp: Challenge = {
     'Voting yes gives up the right to abort. The participant must keep asking until it learns the decision, however ' +
     'long that takes.',
   variant: 'aborts-when-in-doubt-for-long',
+  hiddenFields: ['tx', 'work'],
   goal: lab.ac1Agreement,
 };
 

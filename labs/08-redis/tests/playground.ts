@@ -181,6 +181,10 @@ const confirmedAndLost: Challenge = {
     'out takes an election like Raft’s, in which a and b would have refused to vote for c.',
   protocol: redis.partA.protocol,
   goal: confirmedKept,
+  caption({ node, status }) {
+    if (node === 'op') return 'operator';
+    return `${status.master === null ? 'master' : `replica of ${status.master}`}, offset ${status.offset}`;
+  },
   nodes: operated,
   layout: besideOperator,
   network: 'multiset',

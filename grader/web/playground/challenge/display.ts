@@ -11,10 +11,8 @@ export type ShownText = Pick<ChallengeText, 'objective' | 'task'> & Partial<Chal
 /** A position, and how it differs from the one that was on screen before it. */
 export interface Display {
   readonly position: Position;
-  /** The nodes that have had a move of their own. Each keeps its row of buttons from then on. */
-  readonly actors: ReadonlySet<string>;
-  /** Those of them that have had a request to make. */
-  readonly requesters: ReadonlySet<string>;
+  /** Each node that has had a move of its own → the kind of its first. It keeps its row of buttons from then on. */
+  readonly actors: ReadonlyMap<string, MoveOption['kind']>;
   /** The messages that have not been delivered, in the order of their buttons. */
   readonly waiting: readonly Delivery[];
   /** The move that has just been made. Undefined if the player came here in another way, such as Undo. */
@@ -29,11 +27,9 @@ export function displayOf(position: Position, before?: Display, made?: MoveOptio
   const waiting = position.options.filter(isDelivery).filter(({ message }) => !message.wasDelivered);
   const earlier = before?.waiting.map(({ move }) => move) ?? [];
   const added = made === undefined ? [] : waiting.filter(({ move }) => !earlier.includes(move));
-  const acting = position.options.filter((it) => !isDelivery(it)).map(({ node }) => node);
-  const actors = new Set([...(before?.actors ?? []), ...acting]);
-  const requesting = position.options.filter(({ kind }) => kind === 'request').map(({ node }) => node);
-  const requesters = new Set([...(before?.requesters ?? []), ...requesting]);
-  return { position, actors, requesters, waiting, made, added };
+  const actors = new Map(before?.actors);
+  for (const { node, kind } of position.options) if (kind !== 'deliver' && !actors.has(node)) actors.set(node, kind);
+  return { position, actors, waiting, made, added };
 }
 
 /** The index of the tutorial's next step. Undefined if there is none, or if the player has made other moves. */

@@ -15,7 +15,7 @@ import { typeOf } from '../../../engine/simulator/messages.ts';
 import { RunState } from '../../../engine/simulator/run-state.ts';
 import { describeUntimedInFull } from '../../../engine/trace/describe.ts';
 import type { TraceEvent } from '../../../engine/trace/events.ts';
-import type { DrawPicture, NodeView } from '../../../engine/trace/picture.ts';
+import type { DrawPicture, NodeView, Picture } from '../../../engine/trace/picture.ts';
 import { isRecord, short, status } from '../../../engine/trace/short.ts';
 import { compileProtocol } from '../../../grading/course/compile-protocol.ts';
 import { choicesOf } from '../../../grading/course/make-world.ts';
@@ -96,6 +96,7 @@ export class Game {
     const listed = this.stepper.moves(walk).sort((a, b) => placeOf(a) - placeOf(b));
     const moveOf = ({ at }: TraceEvent) => Math.max(0, Math.floor(at / STEP_DURATION) - this.start.steps.length);
     const last = made === 0 ? undefined : events.find((it) => moveOf(it) === made);
+    const picture = state.picture(this.lab.picture, walk.violation);
     const marks = marksIn(this.world, events);
     return {
       moves: moves.slice(0, made),
@@ -105,13 +106,13 @@ export class Game {
       network,
       layout,
       cuts: cutsOf(this.world),
-      picture: state.picture(this.lab.picture, walk.violation),
+      picture,
       violation: walk.violation,
       nodes: state.nodes.map((it) => ({
         id: it.node,
         isUp: it.isUp,
         status: it.isUp && it.status !== null ? status(it.status, TEXT_MAX) : '',
-        caption: this.captionOf(it),
+        caption: this.captionOf(it, picture),
         outputs: it.outputs.map(({ value }) => short(value, TEXT_MAX)),
       })),
       log: events.map((event) => ({ move: moveOf(event), text: describeUntimedInFull(event) })),
@@ -210,10 +211,12 @@ export class Game {
     return { judged, events };
   }
 
-  private captionOf(node: NodeView): string | undefined {
+  private captionOf(node: NodeView, { rows }: Picture): string | undefined {
     if (this.world.caption !== undefined) return node.isUp ? this.world.caption(node) : '';
-    if (this.lab.picture !== undefined) return undefined;
-    return node.status === null ? node.role : status(node.status, TEXT_MAX);
+    const hasStatus = Object.keys(node.status ?? {}).length > 0;
+    if (this.lab.picture === undefined && hasStatus) return status(node.status, TEXT_MAX);
+    const row = rows.find((it) => it.node === node.node);
+    return row?.summary || row?.badge ? undefined : node.role;
   }
 
   private refusalOf({ obstacle, step }: NamedMove): string | undefined {
@@ -238,12 +241,12 @@ export class Game {
 
   private optionOf(move: NamedMove, waiting: readonly string[], marks: Marks): MoveOption {
     const { step, subject, copies } = move;
+    const { network, hiddenFields = [] } = this.world;
+    const text = short(withoutFields(subject, hiddenFields), TEXT_MAX);
     const common = { move: move.name, refusal: this.refusalOf(move) };
     switch (step.kind) {
       case 'deliver': {
         const type = typeOf(subject);
-        const { network, hiddenFields = [] } = this.world;
-        const text = short(withoutFields(subject, hiddenFields), TEXT_MAX);
         const wasDelivered = network === 'set' && step.from !== step.to && !waiting.includes(identityOf(step));
         const message = { from: step.from, text, mark: marks.of(type), copies, wasDelivered };
         return { ...common, kind: 'deliver', node: step.to, label: type, message };
@@ -251,7 +254,7 @@ export class Game {
       case 'timer':
         return { ...common, kind: 'fire', node: step.node, label: step.name };
       case 'request':
-        return { ...common, kind: 'request', node: step.node, label: short(subject, TEXT_MAX) };
+        return { ...common, kind: 'request', node: step.node, label: text };
       case 'crash':
       case 'restart':
         return { ...common, kind: step.kind, node: step.node, label: step.kind };

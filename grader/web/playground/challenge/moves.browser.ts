@@ -23,16 +23,21 @@ export function moveButtons(controller: Controller, display: Display) {
 }
 
 function nodeRow(controller: Controller, display: Display, { id, isUp }: Position['nodes'][number]) {
-  if (!display.actors.has(id)) return nothing;
+  const firstKind = display.actors.get(id);
+  if (firstKind === undefined) return nothing;
   const { options, picture } = display.position;
   const own = options.filter((it) => it.node === id && !isDelivery(it));
   const colour = colourClass(picture.rows.find(({ node }) => node === id)?.colour);
-  const reason = display.requesters.has(id) ? 'No requests left.' : 'No timer is set.';
-  const none = html`<p class="quiet">${isUp ? reason : 'It is down.'}</p>`;
+  const none = html`<p class="quiet">${isUp ? noneLeft(firstKind) : 'It is down.'}</p>`;
   return html`<div class="node-moves" role="group" aria-label=${id} data-node=${id} tabindex="-1">
     <b class="node-name ${isUp ? colour : 'is-down'}" aria-hidden="true">${id}</b>
     <div class="move-list">${own.length === 0 ? none : buttons(controller, display, own)}</div>
   </div>`;
+}
+
+function noneLeft(kind: MoveOption['kind']): string {
+  if (kind === 'request') return 'No requests left.';
+  return kind === 'fire' ? 'No timer is set.' : 'No crashes left.';
 }
 
 function deliverAgain(controller: Controller, display: Display) {
@@ -66,7 +71,7 @@ function labelOf({ kind, label }: MoveOption) {
   const labels = {
     deliver: html`Deliver <b>${label}</b>`,
     fire: html`Fire <b>${label}</b> timer`,
-    request: html`Request <b>${label}</b>`,
+    request: html`Request: <b>${label}</b>`,
     crash: 'Crash',
     restart: 'Restart',
   };
