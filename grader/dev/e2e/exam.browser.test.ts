@@ -13,9 +13,12 @@ import { main } from '../../cli/main.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { readProgram } from '../../grading/loader/read-program.ts';
 import { loadFlaws, type ProvenFlaw } from '../../teacher/check/flaws.ts';
+import { flawsAt } from '../../teacher/class/exam/deal.ts';
 import { courseWith, graded, uploads, write } from '../../teacher/class/gradebook/fake-class.fixture.ts';
 import { readRecords } from '../../teacher/class/records/store.ts';
 import type { ExamData } from '../../web/exam/page-data.ts';
+import { renaming } from '../../web/exam/renaming.ts';
+import { deadEndOf } from '../../web/playground/challenge/display.ts';
 
 const lab = loadManifest('04-single-decree-paxos');
 const root = courseWith({
@@ -50,6 +53,15 @@ function expectNoSecrets(file: string, flaws: readonly ProvenFlaw[], others: rea
   expect([...answers, ...methods, ...others].filter(has)).toEqual([]);
 }
 
+/** After these, no moves win, although some new ones are still allowed. */
+function losingMoves({ game }: ProvenFlaw): string[] {
+  for (let seed = 1; seed <= 100; seed++) {
+    const moves = game.playAtRandom(seed, 60, { duplicates: false }).moves.slice(0, -1);
+    if (game.isProvenLost(moves) && deadEndOf(game.position(moves)) === undefined) return moves;
+  }
+  throw new Error('No random game was lost.');
+}
+
 test('an exam is set, sat offline, marked and counted', async () => {
   expect(await run('quiz 04')).toMatch(/^2 .*submissions/);
   expect(await run('quiz 04 --exam')).toMatch(/^0 .*2 students/);
@@ -66,6 +78,10 @@ test('an exam is set, sat offline, marked and counted', async () => {
   const errors: Error[] = [];
   page.on('pageerror', (error) => errors.push(error));
   const first = page.locator('#flaw-1');
+  const make = async (move: string) => {
+    await first.locator(`button[data-move="${move}"]`).dispatchEvent('click'); // it may be under "Deliver again"
+    await first.locator('[aria-busy=false]').waitFor();
+  };
   const handIn = async () => {
     const started = page.waitForEvent('download');
     await page.getByRole('button', { name: 'Download hand-in' }).click();
@@ -76,14 +92,22 @@ test('an exam is set, sat offline, marked and counted', async () => {
   await first.getByRole('textbox').fill('It <b>forgets</b>.');
   for (const [nth, move] of moves.entries()) {
     if (nth === 2) await page.reload();
-    await first.locator(`button[data-move="${move}"]`).dispatchEvent('click'); // it may be under "Deliver again"
-    await first.locator('[aria-busy=false]').waitFor();
+    await make(move);
   }
   await first.locator('.victory').waitFor();
   expect(await page.locator('main').textContent()).not.toMatch(/\b[a-z]\d\b/i);
   await first.getByRole('button', { name: 'Undo' }).click();
   await first.locator('.choices').waitFor();
   expect(await barriers(page)).toEqual([]);
+
+  // A public challenge would say that this position is lost.
+  const flaw = flaws.find(({ variant }) => variant === flawsAt(ada.seat, record)[0]?.variant) as ProvenFlaw; // was set
+  const lost = renaming(flaw.nodes, ada.numbers)(losingMoves(flaw));
+  await first.getByRole('button', { name: 'Start again' }).click();
+  await first.locator('[aria-busy=false]').waitFor();
+  for (const move of lost) await make(move);
+  expect(await first.innerText()).toContain(`Moves: ${lost.length}`);
+  expect(await first.locator('.refusal').count()).toBe(0);
 
   // Bob uses the same browser, whose storage has filled up.
   await page.addInitScript("if (location.href.includes('Bob')) Storage.prototype.setItem = () => { throw Error(); }");
@@ -98,6 +122,9 @@ test('an exam is set, sat offline, marked and counted', async () => {
   expect(await run('quiz 04 --exam hand-ins')).toMatch(/^0 .*2 of 2 students.*1 of their 4 flaws.*complete: 2 rows/);
   await page.goto(urlOf('marking.html'));
   expect(await page.locator('main').innerText()).toMatch(/It <b>forgets<\/b>\.\s+Model answer.*Run 1 wins/s);
+  const replayed = await page.locator('ol > li').allTextContents();
+  const lastMoves = flaw.answer.map((_, nth) => flaw.game.position(flaw.answer.slice(0, nth + 1)).lastMove?.cause);
+  expect(replayed.map((it) => it.split('. ')[0])).toEqual(renaming(flaw.nodes, ada.numbers)(lastMoves));
   expect(errors).toEqual([]);
   write(folder, { 'marks.csv': read('marks.csv').replace('ada,Ada,3,,', 'ada,Ada,3,1,') });
   expect(await run('gradebook')).toMatch(/^0 .*Ada 40 40 .*See results.exam-04.marks\.csv/);

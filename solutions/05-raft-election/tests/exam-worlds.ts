@@ -44,7 +44,15 @@ function voter(id: NodeId, term: number, votedFor: NodeId, log: readonly number[
   return { ...plan, storage: { keys, logs: plan.storage?.logs ?? [] } };
 }
 
-const common = { protocol: raft.protocol, network: 'set', goal: raft.electionSafety } as const;
+/** No entries are replicated in this lab. */
+const replicationFields = ['prevLogIndex', 'prevLogTerm', 'entries', 'leaderCommit', 'round'];
+
+const common = {
+  protocol: raft.protocol,
+  network: 'set',
+  goal: raft.electionSafety,
+  hiddenFields: [...replicationFields, 'lastLogIndex', 'lastLogTerm'],
+} as const;
 
 export const worlds: ChallengeWorld[] = [
   {
@@ -100,6 +108,7 @@ export const worlds: ChallengeWorld[] = [
       voter('s4', 2, 's2', [1]),
       voter('s5', 4, 's3', [1, 4, 4, 4]),
     ],
+    hiddenFields: replicationFields,
     goal: raft.leaderUpToDate,
     prunes: [termsUpTo(5), electionsUpTo(2), heartbeatsAreLost],
     limits: 'two election timeouts, terms up to 5, and the delivery of any message except a heartbeat',

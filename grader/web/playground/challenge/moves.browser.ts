@@ -14,7 +14,7 @@ export function moveButtons(controller: Controller, display: Display) {
   const none = html`<p class="quiet">No message is waiting.</p>`;
   return html`<div class="choices" role="group" aria-label="Moves" tabindex="-1">
     ${position.nodes.map((node) => nodeRow(controller, display, node))}
-    <p class="list-title">Deliver a message</p>
+    <p class="list-title">Deliver a message${waiting.length > 0 ? ` (${waiting.length} waiting)` : nothing}</p>
     <div class="move-list deliveries" role="group" aria-label="Waiting messages">
       ${waiting.length === 0 ? none : buttons(controller, display, waiting)}
     </div>

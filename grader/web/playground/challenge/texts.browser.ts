@@ -87,6 +87,7 @@ function rules({ network, cuts }: Position) {
   return html`<ul>
     <li>The nodes follow their program, but you decide what happens next. Each button makes one move.</li>
     <li>There is no clock. A timer fires only when you fire it.</li>
+    <li>A node that crashes loses its memory and its timers, and restarts with only what it has stored durably.</li>
     <li>The dots are messages. Each waits until you deliver it, with its button or by tapping the dot.</li>
     <li>${deliveryRules[network]}</li>
     ${cuts.length === 0 ? nothing : html`<li>No message gets through a link that is crossed out.</li>`}

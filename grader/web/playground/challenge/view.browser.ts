@@ -66,7 +66,7 @@ export class ChallengeView implements Controller {
     if (this.awaited !== undefined) return; // the option belongs to the previous position
     if (this.solution !== undefined && option.move !== this.solution[this.moves.length]) return;
     if (option.refusal !== undefined) {
-      this.say(option.refusal);
+      this.say(this.moves.length === 0 ? option.refusal : `${option.refusal} You can also undo earlier moves.`);
       return;
     }
     const isByKeyboard = event.detail === 0;
