@@ -25,20 +25,19 @@ import { propertiesRead } from './properties-read.ts';
 import { type MutationQuestion, QUESTIONS, type Question, wordsIn } from './questions.ts';
 
 /**
- * Each pass tries this many mutants, and settles for this rank. Those that need a fault or a race come first, and in
- * each group, safety comes before other rules.
+ * Each pass tries this many mutants, and settles for this rank. The first two accept only those that need a fault or a
+ * race. In a large program, only about one attempt in twenty finds one.
  */
 const passes = [
   { mutants: 20, rankMax: 1 },
-  { mutants: 40, rankMax: CALM_PENALTY - 1 },
-  { mutants: 40, rankMax: CALM_PENALTY + 1 },
-  { mutants: 40, rankMax: CALM_PENALTY + 4 },
+  { mutants: 80, rankMax: CALM_PENALTY - 1 },
+  { mutants: 80, rankMax: CALM_PENALTY + 1 },
+  { mutants: 80, rankMax: CALM_PENALTY + 4 },
   { mutants: 120, rankMax: Number.MAX_SAFE_INTEGER },
 ];
 /**
  * Few changes need a fault or a race, so it saves time to start with the likely ones: those next to code that no calm
- * run reaches, those in functions that use words which are new in this lab, and those that remove a check or a
- * statement. Reversing a check usually breaks every run.
+ * run reaches, those in functions that use words which are new in this lab, and those that remove a safeguard.
  */
 const weights = { forFaults: 4, aboutThisLab: 4, removal: 4 };
 /** In characters: a longer line does not fit on a sheet. */
@@ -135,7 +134,7 @@ function candidatesOf({ mutations, seed }: QuizRequest, job: SurveyJob, survey: 
   const sorted = survey.samples.toSorted((a, b) => a.tier - b.tier || a.length - b.length);
   const calm = survey.calmSamples.toSorted((a, b) => b.length - a.length);
   const reachedWhenCalm = new Set(calm.flatMap((it) => it.probes));
-  const byLine = new Map<string, Omit<Candidate, 'mutation'>>();
+  const byLine = new Map<string, Omit<Candidate, 'mutation'> & { readonly isForFaults: boolean }>();
   for (const [number, probe] of probes.entries()) {
     const key = `${probe.file}:${probe.line}`;
     const { isOwn, line = '', function: code = '' } = sources[number] ?? {};
@@ -144,19 +143,22 @@ function candidatesOf({ mutations, seed }: QuizRequest, job: SurveyJob, survey: 
     const forFaults = probesNear(probe, probes).filter((it) => !reachedWhenCalm.has(it));
     const reaching = sorted.filter(reachesLine);
     const telling = reaching.filter((sample) => forFaults.some((it) => sample.probes.includes(it)));
+    // A mutant's budget rarely lasts until the samples of a later tier, such as a bonus part's.
+    const isForFaults = telling.some(({ tier }) => tier === reaching[0]?.tier);
     const isNew = [...wordsIn(blankComments(code))].some((word) => newWords.has(word));
     byLine.set(key, {
       probe,
       samples: [...new Set([...telling, ...reaching])].sort((a, b) => a.tier - b.tier),
       calmSamples: calm.filter(reachesLine),
-      weight: (telling.length > 0 ? weights.forFaults : 1) * (isNew ? weights.aboutThisLab : 1),
+      isForFaults,
+      weight: (isForFaults ? weights.forFaults : 1) * (isNew ? weights.aboutThisLab : 1),
     });
   }
   const candidates = mutations.flatMap((mutation) => {
     const found = byLine.get(`${mutation.file}:${mutation.line}`);
     if (!found?.samples.length) return [];
     const old = sources[probes.indexOf(found.probe)]?.line ?? '';
-    const isRemoval = placeholdersIn(mutation.text) > placeholdersIn(old);
+    const isRemoval = removesSafeguard(old, mutation.text, found.isForFaults);
     return { ...found, mutation, weight: found.weight * (isRemoval ? weights.removal : 1) };
   });
   const tierOf = ({ samples }: Candidate) => samples[0]?.tier ?? 0;
@@ -165,8 +167,15 @@ function candidatesOf({ mutations, seed }: QuizRequest, job: SurveyJob, survey: 
     .sort((a, b) => tierOf(a) - tierOf(b) || a.turn - b.turn);
 }
 
-/** A mutation leaves one of these where it removes a check or a statement. */
-const placeholdersIn = (line: string): number => line.match(/\btrue\b|\bfalse\b|\{\}/g)?.length ?? 0;
+/**
+ * Guesses whether a change skips code that only faults and races need, or drops a condition from code that runs anyway.
+ * The opposite changes usually break calm runs too.
+ */
+function removesSafeguard(before: string, after: string, isForFaults: boolean): boolean {
+  const replacement = isForFaults ? /\bfalse\b|\{\}/g : /\btrue\b/g;
+  const countIn = (line: string) => line.match(replacement)?.length ?? 0;
+  return countIn(after) > countIn(before);
+}
 
 /** The numbers of the probes on this one's line and the next, where the body of an `if` often starts. */
 const probesNear = ({ file, line }: Probe, probes: readonly Probe[]): number[] =>
