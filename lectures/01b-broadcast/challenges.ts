@@ -38,7 +38,7 @@ export const challenges: ChapterChallenge[] = [
     id: 'count-twice',
     title: 'Make the bank look richer',
     difficulty: 3,
-    objective: 'Make the snapshot of a bank that owns 200 show more than 200.',
+    objective: 'Make a snapshot show more than the 200 that the bank really has.',
     task:
       'Two branches have 100 each. p1 pays 10 to p2 and then starts a snapshot, and p2 pays 20 to p1. A branch saves ' +
       'its balance and sends a marker when it starts the snapshot or first gets a marker. It then also records ' +

@@ -20,7 +20,7 @@ function describe(running: readonly RunningNode<Status>[]): string {
   const [candidate] = candidates;
   if (candidates.length > 1) return `${candidates.length} candidates compete in term ${term}. At most one can win.`;
   if (candidate !== undefined)
-    return `${candidate.id} has timed out, and asks for votes. It needs ${MAJORITY} to lead.`;
+    return `${candidate.id} has timed out, and is asking for votes. It needs ${MAJORITY} to lead.`;
   const [oldLeader] = leaders;
   if (oldLeader !== undefined) return `${oldLeader.id} has not heard of term ${term} yet. When it does, it steps down.`;
   return 'There is no leader. The first server to time out will start an election.';

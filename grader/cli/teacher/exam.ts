@@ -38,7 +38,7 @@ async function set(opened: OpenExam, context: Context): Promise<void> {
   const { subject, parts, title, folder, round, out } = opened;
   const say = (text: string, lead?: string) => terminal.out(paragraph(terminal, text, lead));
   const key = courseKey(opened.root, context, [folder]);
-  terminal.status('Checking that each flaw can be won …');
+  terminal.status('Checking that each flaw can be exploited …');
   const { record, written, unlisted, hasChanged } = await setExam(opened, key);
   terminal.status(null);
 

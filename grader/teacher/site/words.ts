@@ -24,7 +24,7 @@ const en = {
     all: 'Challenges',
     inChapter: 'Break the protocol: ',
     start: 'Try it',
-    loading: 'Loading the challenge…',
+    loading: 'Loading the challenge …',
     playWith: 'To play it, run',
     failed: 'The challenge did not load. Try again.',
     failedWithCommand: 'The challenge did not load. Try again, or play it with',

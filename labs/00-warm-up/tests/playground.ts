@@ -108,7 +108,7 @@ export const playground: Playground = {
       limits: 'asking one question up to three times',
       moral:
         'The question reached the server twice, and got two tickets. The answers differed, so the client took the ' +
-        'second for news. Any retry can cause this, because a client cannot tell a slow answer from a lost one.',
+        'second for a new one. Any retry can cause this, because a client cannot tell a slow answer from a lost one.',
       fix: 'The client must recognise duplicates by the id of the question, not by the contents of the answer.',
       tutorial: [
         { move: 'request c1', text: 'You decide what happens next, one move at a time. First, give c1 its question.' },

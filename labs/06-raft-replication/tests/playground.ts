@@ -126,7 +126,7 @@ const loseAnEntry: Challenge = {
   id: 'lose-an-entry',
   title: 'Lose a committed entry',
   difficulty: 5,
-  objective: 'Get an entry committed, and have a later term’s leader elected without it.',
+  objective: 'Get an entry committed, and have a server that lacks it win a later term.',
   task:
     'A Raft leader copies its log to the others. This one commits an entry (declares it permanent) as soon as a ' +
     'majority has it, even if the entry is from an earlier term. s1 and s3 have different entries at index 2, and ' +
@@ -158,7 +158,7 @@ const loseAnEntry: Challenge = {
 const commitByReading: Challenge = {
   id: 'commit-by-reading',
   title: 'Lose a write by reading',
-  objective: 'Get Ann’s write committed, and have a new leader elected without it.',
+  objective: 'Get Ann’s write committed, and have a server that lacks it win a later term.',
   task:
     'A Raft leader may commit an entry only when a majority has it. But as in jgroups-raft 1.1.4, a read makes this ' +
     'leader commit its whole log. s1 leads term 1, and its link to s3 is cut. You can send it ' +

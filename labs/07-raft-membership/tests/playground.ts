@@ -158,11 +158,11 @@ const splitTheCluster: Challenge = {
 const smallQuorum: Challenge = {
   id: 'small-quorum',
   title: 'Outvote a small quorum',
-  objective: 'Get an entry committed, and have a later term’s leader elected without it.',
+  objective: 'Get an entry committed, and have a server that lacks it win a later term.',
   task:
     'Like MicroRaft 0.9, this Raft commits an entry once two of four voters have it. An election still needs a ' +
     'majority, so this is safe while the voters never change. But s1, an earlier leader, appended the removal of s2 ' +
-    'and sent it to nobody. Each server counts by the latest configuration in its own log. s1 can now reach only s4.',
+    'and sent it to nobody. Each server uses the latest configuration in its own log. s1 can now reach only s4.',
   hints: [
     'How many votes does s1 need in its own configuration, and who can give them?',
     'A new leader appends a no-op. s2 needs the votes of both s3 and s4, but only one of them to commit that entry.',
@@ -191,13 +191,13 @@ const growing = { log: [raft.change(1, 's1 s2 s3 + s1 s2 s3 s4 s5')] };
 const splitWhileGrowing: Challenge = {
   id: 'split-while-growing',
   title: 'Split a cluster while it grows',
-  objective: 'Get an entry committed, and have a later term’s leader elected without it.',
+  objective: 'Get an entry committed, and have a server that lacks it win a later term.',
   task:
     's4 and s5 are joining s1, s2 and s3. Only s1, s4 and s5 have the joint configuration, in which each decision ' +
     'needs two of the old three voters and three of the new five. As in Apache Ratis 3.3.0, a leader that is elected ' +
     'under a joint configuration appends the new one without committing the joint one first. s3 can reach only s2.',
   hints: [
-    'Each server counts by the latest configuration in its own log. Which one do s2 and s3 have?',
+    'Each server uses the latest configuration in its own log. Which one do s2 and s3 have?',
     's1 needs s2’s vote to win. Once it has won, does it need s2 to commit anything?',
     'Elect s1 with s2 and s4, and commit its new entry with s4 and s5 alone. Then let s2 elect s3.',
   ],
@@ -207,7 +207,7 @@ const splitWhileGrowing: Challenge = {
     'the old three, while s1, s4 and s5 are a majority of the new five. Each group can now decide without the other.',
   fix:
     'Commit an inherited joint configuration before appending the new one. Then a majority of the old voters has ' +
-    'it, and they refuse any candidate that still counts by the old configuration.',
+    'it, and they refuse any candidate that still uses the old configuration.',
   difficulty: 5,
   shipped: { system: 'Apache Ratis', version: '3.3.0' },
   variant: 'inherited-joint-ends-at-once',

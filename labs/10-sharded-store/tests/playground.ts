@@ -86,8 +86,8 @@ const writeSkew: Challenge = {
   difficulty: 3,
   objective: 'Make both clients report a commit, although neither transaction saw the other’s write.',
   task:
-    'The group g1 stores the key a/x, and g2 stores b/x. The transaction of client c1 reads a/x and appends to b/x, ' +
-    'and that of c2 reads b/x and appends to a/x. This store locks the keys that a transaction writes, but not those ' +
+    'The group g1 stores the key a/x, and g2 stores b/x. Client c1’s transaction reads a/x and appends to b/x, ' +
+    'and c2’s reads b/x and appends to a/x. This store locks the keys that a transaction writes, but not those ' +
     'that it reads.',
   hints: [
     'Both reads must happen before either write.',

@@ -33,7 +33,7 @@ export const flaws: Flaw[] = [
     situation: `p1 has just made a request, and its timer has not fired yet. p3 can make one too. ${ties}`,
     guarantee: oneHolder,
     cause:
-      'p1 acknowledged the request of p3 before sending its own earlier one, so it sent its stamps out of ' +
+      'p1 acknowledged p3’s request before sending its own earlier one, so it sent its stamps out of ' +
       'order. p3 took the later stamp as proof that no earlier request could follow, and entered out of turn.',
   },
   {
@@ -54,10 +54,10 @@ export const flaws: Flaw[] = [
     part: 'B',
     world: 'two-second-holds',
     flaw:
-      'Before it enters, a process should wait for a message from each other process that is stamped later than its ' +
+      'Before it takes the resource, a process should wait for a message from each peer stamped later than its ' +
       'request. This one accepts any message that arrives after it made the request, whatever the stamp.',
     situation:
-      'p2 holds the resource, and p1 has just requested it. After its release, each can request it once more. ' +
+      'p2 holds the resource, and p1 has just requested it. Each can request it once more after releasing it. ' +
       `${ticks} ${ties}`,
     guarantee: oneHolder,
     cause:
@@ -69,13 +69,13 @@ export const flaws: Flaw[] = [
     part: 'B',
     world: 'three-first-holds',
     flaw:
-      'A process enters when its request is first in its queue and it has an acknowledgement from every other ' +
+      'A process takes the resource when its request heads its queue and it has an acknowledgement from every other ' +
       'process. It never forgets an acknowledgement, and does not check which request it was for.',
     situation: `p1 holds the resource, and can request it once more. p2 can request it once. ${ticks} ${ties}`,
     guarantee: oneHolder,
     cause:
       'p1 entered a second time on the acknowledgements of its first request, which say nothing about requests ' +
-      'made since. The request of p2 came first by its stamp, but p1 entered without having seen it, and p2 ' +
+      'made since. p2’s request had the earlier stamp, but p1 entered without having seen it, and p2 ' +
       'entered too.',
   },
   {

@@ -6,7 +6,7 @@ const nothingIsLost = 'An entry that is committed in one term is in the log of t
 const settled = 's1 leads, and has committed its no-op, which every server has.';
 const batching =
   'A leader sends a new entry at once to each follower that has acknowledged all earlier ones. Any other follower ' +
-  'gets all that it lacks in one message, when its acknowledgement arrives.';
+  'gets everything it lacks in one message, when its acknowledgement arrives.';
 const removals =
   'A leader sends nothing more to a server once it has appended that server’s removal, but that server keeps running.';
 const statuses = 'Each server’s status shows the configuration that it uses.';
@@ -96,7 +96,7 @@ export const flaws: Flaw[] = [
       `refused. A leader refuses changes until it has committed an entry from its term. ${removals} ${statuses}`,
     guarantee: nothingIsLost,
     cause:
-      'The no-op of s2 replaced the removal in the log of s1, but s1 kept the deleted configuration, in which s1 ' +
+      's2’s no-op replaced the removal in s1’s log, but s1 kept the deleted configuration, in which s1 ' +
       'and s4 are a majority. s2 and s3 are a majority of the real one, and committed the removal of s4 without them.',
   },
   {
@@ -117,7 +117,7 @@ export const flaws: Flaw[] = [
     variant: 'outsider-counts-its-copy',
     part: 'C',
     world: 'busy-leader-leaves',
-    flaw: 'A leader that has appended its own removal still counts its own copy of an entry as that of a voter.',
+    flaw: 'A leader that has appended its own removal still counts its own copy of an entry towards a majority.',
     situation:
       'All four servers are voters. s1 leads and has committed its no-op, which is still on its way to s2. The ' +
       'operator will ask s1 to remove itself, and then a client has a put for s1. A leader steps down as soon as ' +

@@ -64,7 +64,9 @@ export class Stepper {
       const move = allowed.find((it) => it.name === name);
       const which = `Move ${i + 1} of the opening, "${name}",`;
       if (move === undefined)
-        throw new Error(`${which} is not possible. These are: ${allowed.map((it) => it.name).join(', ')}.`);
+        throw new Error(
+          `${which} is not possible. The possible moves are: ${allowed.map((it) => it.name).join(', ')}.`,
+        );
       if (move.violation !== undefined) throw new Error(`${which} already wins: ${move.violation}`);
       walk = this.after(walk, move);
     }

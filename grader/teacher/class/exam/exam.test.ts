@@ -155,7 +155,7 @@ test('every irregular file is named, and what students write is never markup', a
     'in/edited: It has the id "cy", but it comes from the exam of Ada Lovelace (ada).',
     'in/huge: It is too large to be a hand-in.',
     'in/round: It is for "exam 05 round 2", not for exam 05.',
-    `in/unknown: It has the id "<i>", but its code is not that of any exam set here. ${traced}`,
+    `in/unknown: It has the id "<i>", but its code matches no exam that was set here. ${traced}`,
   ]);
   expect(remarks).toContain('2 files have the same answers: in/ada, in/again.');
   expect(remarks).toContain(`A run for flaw 1 does not win. Move 1 is not possible. ${traced}`);

@@ -66,7 +66,7 @@ export function checkFile(file: ReceivedFile, record: ExamRecord): AcceptedFile 
   const claim = `It has the id ${quote(handIn.student)}`;
   const moves = handIn.answers.flatMap((it) => it.moves);
   if (exam === undefined)
-    return reject(`${claim}, but its code is not that of any exam set here.`, ...traceMoves(moves, record));
+    return reject(`${claim}, but its code matches no exam that was set here.`, ...traceMoves(moves, record));
   const origin = `it comes from the exam of ${nameAndId(exam)}`;
   if (handIn.student !== exam.id) return reject(`${claim}, but ${origin}.`, ...traceMoves(moves, record, exam));
   if (uploader !== undefined && !uploader.exams.includes(exam)) {

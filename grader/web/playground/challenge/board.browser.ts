@@ -53,7 +53,7 @@ function chooseInDrawing(controller: Controller, { waiting }: Display, event: Mo
 function lastMove({ notice, solution }: Controller, position: Position) {
   const warning = notice || deadEndOf(position);
   const prompt = solution === undefined ? 'Choose a move' : 'Press Next move';
-  const invitation = html`<p class="quiet invitation">${prompt}, and see here what it did.</p>`;
+  const invitation = html`<p class="quiet invitation">${prompt}, and its effects will appear here.</p>`;
   // Below a refusal, the last move would look like the one that was refused.
   const description = position.lastMove === undefined ? invitation : summary(position.lastMove);
   return html`<div class="last-move" role="status" aria-label="The last move" tabindex="0">

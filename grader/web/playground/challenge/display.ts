@@ -48,7 +48,7 @@ export function deadEndOf(position: Pick<Position, 'options' | 'violation' | 'is
   const { options, violation, isLost } = position;
   if (violation !== undefined) return undefined;
   const allowed = options.filter(({ refusal }) => refusal === undefined);
-  if (allowed.length === 0) return 'This is a dead end: no move is left. Undo, or start again.';
+  if (allowed.length === 0) return 'This is a dead end: there are no moves left. Undo, or start again.';
   if (isLost) return 'You can no longer win from here. Undo, or start again.';
   if (allowed.every(({ message }) => message?.wasDelivered))
     return 'All that is left is to deliver a message again. If that does not help, undo or start again.';

@@ -121,7 +121,7 @@ test('a message counts as delivered until it is sent again', () => {
 test.each<[string, Partial<Challenge>]>([
   ['cannot be won', { goal: totalIsNever(100) }],
   ['cannot be won', { partition: [['c1'], ['s1']] }],
-  ['is not possible. These are: request c1.', { opening: ['crash s1'] }],
+  ['is not possible. The possible moves are: request c1.', { opening: ['crash s1'] }],
   ['already wins', { goal: totalIsNever(1), opening: [...sent, 'deliver c1 s1 add'] }],
   ['must win with its last move', { tutorial: [{ move: 'request c1', text: '' }] }],
 ])("an author's mistake is reported: %s (%#)", (words, changes) => {
