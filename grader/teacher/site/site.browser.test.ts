@@ -113,7 +113,9 @@ async function openPrintView(page: Page): Promise<void> {
   await page.waitForSelector('.print-pdf body[aria-busy=false]');
 }
 
-const bytesOf = (urls: readonly string[]) => urls.reduce((sum, url) => sum + statSync(fileURLToPath(url)).size, 0);
+/** A worker starts from a blob, whose bytes came in one of the files. */
+const bytesOf = (urls: readonly string[]) =>
+  urls.filter((url) => !url.startsWith('blob:')).reduce((sum, url) => sum + statSync(fileURLToPath(url)).size, 0);
 
 describe.each(paths)('%s', (path) => {
   const isAudited = audited.includes(path);
