@@ -28,7 +28,7 @@ export function homePage(site: Site, home: Page, shown: ShownCluster | undefined
   const challenges = home.blocks.filter(({ kind }) => kind === 'challenge').map(({ html }) => html);
   const rest = blocks.slice(lead === '' ? 0 : 1).filter((html) => !challenges.includes(html));
   const chapters = site.notes.filter(({ language }) => language === 'en').map((note) => chapterCard(site, note));
-  const main = `<div class="hero"><div class="pitch">${title}${lead}${waysIn(site)}</div>${cluster(shown)}</div>
+  const main = `<div class="hero"><div class="pitch">${title}${waysIn(site)}${lead}</div>${cluster(shown)}</div>
 ${yourLabs(site)}
 ${invitation(site)}${challenges.join('\n')}
 ${chapters.length === 0 ? '' : `<h2>Chapters</h2><ol class="chapters">${chapters.join('\n')}</ol>`}
@@ -46,7 +46,7 @@ function invitation({ hasChallenges }: Site): string {
 const lessonsOf = ({ handouts }: Site) => handouts.filter(({ kind, isReleased }) => kind === 'lesson' && isReleased);
 const hasEditor = ({ editor }: Site): boolean => editor !== undefined && editor !== 'none';
 
-/** The first of these buttons stands out. */
+/** The first of these buttons stands out. They come before the teacher's text, which may be of any length. */
 function waysIn(site: Site): string {
   const [lab] = lessonsOf(site);
   const chapter = site.notes.find(({ isReleased }) => isReleased);
