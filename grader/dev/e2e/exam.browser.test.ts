@@ -66,7 +66,8 @@ test('an exam is set, sat offline, marked and counted', async () => {
   expect(await run('quiz 04')).toMatch(/^2 .*submissions/);
   expect(await run('quiz 04 --exam')).toMatch(/^0 .*2 students/);
   const record = readRecords(folder)?.exam;
-  const [ada, bob] = ['ada', 'bob'].map((id) => record?.exams.find((it) => it.id === id));
+  const ada = record?.exams.find(({ id }) => id === 'ada');
+  const bob = record?.exams.find(({ id }) => id === 'bob');
   if (!record || !ada || !bob) throw new Error('The exam was not recorded.');
   const flaws = await loadFlaws(lab);
   const moves = winningHandIn(ada, record, flaws).answers[0]?.moves ?? [];

@@ -353,7 +353,9 @@ test('a byte order mark does no harm, and a file that lacks an answer earns no z
 
 test('the examiner sees the causes from all files, whose order does not matter', async () => {
   const { mark, read, enter, grades, ada } = await newExam();
-  const [draft, final] = ['A draft.', 'Final.'].map((cause) => ({ ...ada, answers: [{ ...blank, cause }, blank] }));
+  const withCause = (cause: string) => ({ ...ada, answers: [{ ...blank, cause }, blank] });
+  const draft = withCause('A draft.');
+  const final = withCause('Final.');
   await mark('in', { a: draft, b: final });
   expect(read('marking.html')).toMatch(/A draft\..*Final\./s);
   enter('ada', { 'cause 1': '2' });
