@@ -6,12 +6,12 @@ import { save } from '../grading/loader/save.ts';
 import { programFlags, shortLab } from '../views/reports/commands.ts';
 import { count } from '../views/reports/style.ts';
 import { narrate } from './cluster-console.ts';
-import type { Running } from './cluster-screen.ts';
+import type { RunningCluster } from './cluster-screen.ts';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';
 import { paragraph } from './say.ts';
 
-export async function runBatchJob(running: Running, job: BatchJob, context: Context): Promise<ExitCode> {
+export async function runBatchJob(running: RunningCluster, job: BatchJob, context: Context): Promise<ExitCode> {
   const { terminal, signal, cwd } = context;
   const { cluster, program, data } = running;
   const { lab, servers, deployment, texts = [] } = cluster.plan;

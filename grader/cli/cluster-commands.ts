@@ -1,7 +1,15 @@
 /** Defines the `cluster` and `node` commands. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { ClusterArguments, NodeArguments } from './commands/cluster.ts';
-import { type Commands, type ProgramFlags, partLetter, portNumber, positive, sourceOf, withProgram } from './flags.ts';
+import {
+  type Commands,
+  type ProgramFlags,
+  partLetter,
+  portNumber,
+  positive,
+  sourceFromFlags,
+  withProgram,
+} from './flags.ts';
 
 const withShared = (command: Command): Command =>
   withProgram(command, 'run')
@@ -34,7 +42,7 @@ export function clusterCommands({ add, context, end }: Commands): void {
       ).conflicts(['data', 'port', 'option', 'nemesis']),
     )
     .action(async (lab: string, flags: ProgramFlags & Omit<ClusterArguments, 'lab' | 'source'>) =>
-      end(await (await commands()).runCluster({ ...flags, lab, source: sourceOf(flags) }, context)),
+      end(await (await commands()).runCluster({ ...flags, lab, source: sourceFromFlags(flags) }, context)),
     );
   withShared(add('node', 'run one server of a cluster that spans several machines'))
     .argument('<file>', 'the cluster file (see labs/cluster.md)')
@@ -42,6 +50,6 @@ export function clusterCommands({ add, context, end }: Commands): void {
     .option('--listen <host>', 'listen on this address instead of the one in the file')
     .option('--replace', "this server has lost its log: start it from a copy of the leader's data")
     .action(async (file: string, id: string, flags: ProgramFlags & Omit<NodeArguments, 'file' | 'id' | 'source'>) =>
-      end(await (await commands()).runNode({ ...flags, file, id, source: sourceOf(flags) }, context)),
+      end(await (await commands()).runNode({ ...flags, file, id, source: sourceFromFlags(flags) }, context)),
     );
 }

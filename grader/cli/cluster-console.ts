@@ -11,8 +11,8 @@ import { message } from '../engine/trace/short.ts';
 import { programFlags, shortLab, sourceFolder } from '../views/reports/commands.ts';
 import { hang } from '../views/reports/layout.ts';
 import { renderProblems } from '../views/reports/problems.ts';
-import { shown, styleOf } from '../views/reports/style.ts';
-import { connectCommand, openClusterScreen, type Running, tableOf } from './cluster-screen.ts';
+import { sanitised, styleOf } from '../views/reports/style.ts';
+import { connectCommand, nodeTableLines, openClusterScreen, type RunningCluster } from './cluster-screen.ts';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';
 import { listing, paragraph } from './say.ts';
@@ -28,7 +28,7 @@ const ELECTION_MS = 3000;
 
 /** Starts the cluster, and returns when the user quits. */
 export async function runConsole(
-  running: Running,
+  running: RunningCluster,
   { plain, replace }: { readonly plain?: boolean; readonly replace?: boolean },
   { terminal, signal }: Context,
 ): Promise<ExitCode> {
@@ -44,7 +44,7 @@ export async function runConsole(
     printed.push(...lines);
     write(lines);
   };
-  const say = (text: string) => print(text === '' ? [] : hang('', shown(text, terminal.unicode), terminal.width));
+  const say = (text: string) => print(text === '' ? [] : hang('', sanitised(text, terminal.unicode), terminal.width));
 
   narrate(running, say);
   if (sessions === undefined && redis === undefined)
@@ -81,7 +81,7 @@ export async function runConsole(
   const run = async (line: string) => {
     const word = line.trim().toLowerCase();
     if (word === 'quit' || word === 'exit') return quit.abort();
-    if (word === 'status') return print(tableOf(cluster, styleOf(terminal)));
+    if (word === 'status') return print(nodeTableLines(cluster, styleOf(terminal)));
     if (word !== 'help') return word === '' ? undefined : say(await shell.run(line));
     const rows = [...shell.help(), ...(screen === undefined ? plainCommands : [])];
     print(listing(terminal, rows).trimEnd().split('\n'));
@@ -113,7 +113,7 @@ export async function runConsole(
   }
   const lost = cluster.withoutLog();
   if (lost.length === 0) {
-    terminal.out(`Stopped. Your ${stored} is still in ${shown(data, terminal.unicode)}.\n`);
+    terminal.out(`Stopped. Your ${stored} is still in ${sanitised(data, terminal.unicode)}.\n`);
     return exit.ok;
   }
   terminal.out(paragraph(terminal, `Stopped. The ${stored} of ${lost.join(', ')} is gone from ${data}.`));
@@ -138,7 +138,7 @@ export function describeFailure(lab: string, program: string, node: NodeId, { pr
 }
 
 /** Says what happens in the cluster without the user asking. */
-export function narrate({ cluster, program }: Running, say: (text: string) => void): void {
+export function narrate({ cluster, program }: RunningCluster, say: (text: string) => void): void {
   const { links, plan } = cluster;
   cluster.on('notice', say);
   cluster.on('failed', (node, failure) => say(describeFailure(plan.lab, program, node, failure)));

@@ -10,8 +10,8 @@ import { widthOf } from '../engine/trace/text.ts';
 import type { BuiltProgram } from '../grading/compiler/program.ts';
 import type { Problem } from '../grading/loader/program.ts';
 import { programName, shortLab } from '../views/reports/commands.ts';
-import { clip, ends, padEnd } from '../views/reports/layout.ts';
-import { count, type Style, shown, styleOf } from '../views/reports/style.ts';
+import { clip, leftAndRight, padEnd } from '../views/reports/layout.ts';
+import { count, type Style, sanitised, styleOf } from '../views/reports/style.ts';
 import type { Terminal } from './terminal.ts';
 
 const FRAME_MS = 100;
@@ -20,7 +20,7 @@ const LOG_MAX = 200;
 const cellOf = (value: Json): string => (typeof value === 'string' ? value : value === null ? '' : short(value, 40));
 
 /** A heading, and a line for each node. Without `columns`, nodes of different roles show their fields by name. */
-export function tableOf(cluster: Cluster, style: Style): string[] {
+export function nodeTableLines(cluster: Cluster, style: Style): string[] {
   const { links, plan, isolated, redisPorts } = cluster;
   const { columns = (status: Json) => Object(status) as { readonly [field: string]: Json } } = plan.deployment;
   const { sharded } = plan.deployment;
@@ -33,7 +33,7 @@ export function tableOf(cluster: Cluster, style: Style): string[] {
     return { ...port, ...group, ...(isMixed ? { status: statusWords(status, style.width) } : columns(status)) };
   });
   const headings = [...new Set(fields.flatMap((it) => Object.keys(it)))];
-  const rows = shown(
+  const rows = sanitised(
     [
       ['node', 'pid', 'state', ...headings],
       ...links.ids.map((node, place) => [
@@ -58,7 +58,7 @@ export function tableOf(cluster: Cluster, style: Style): string[] {
   });
 }
 
-export interface Running {
+export interface RunningCluster {
   readonly cluster: Cluster;
   /** Both are undefined if the lab has no store. */
   readonly sessions: Sessions | Clients | undefined;
@@ -79,7 +79,12 @@ export function connectCommand(cluster: Cluster, gatewayPort: number | undefined
 }
 
 /** `port`: the gateway's. `lines` yields the typed commands. Ctrl-C and Ctrl-D call `quit`. */
-export function openClusterScreen(running: Running, port: number | undefined, terminal: Terminal, quit: () => void) {
+export function openClusterScreen(
+  running: RunningCluster,
+  port: number | undefined,
+  terminal: Terminal,
+  quit: () => void,
+) {
   const { cluster, sessions, gateway, program } = running;
   const screen = terminal.openScreen(true);
   const lines = new PassThrough({ objectMode: true });
@@ -95,11 +100,16 @@ export function openClusterScreen(running: Running, port: number | undefined, te
     const { ink, dot, ellipsis, divider, unicode } = style;
     const { width } = terminal;
     const rate = (totals.at(-1) ?? 0) - (totals[0] ?? 0);
-    const title = shown(`Lab ${shortLab(cluster.plan.lab)} ${dot} ${programName(program)}`, unicode);
+    const title = sanitised(`Lab ${shortLab(cluster.plan.lab)} ${dot} ${programName(program)}`, unicode);
     const clients = `${gateway === undefined ? '' : `${count(rate)} ops/s ${dot} `}${connectCommand(cluster, port) ?? ''}`;
     const rule = ink.dim(divider.repeat(width));
-    const top = [ink.bold(ends(title, clients, width, ellipsis)), '', ...tableOf(cluster, { ...style, width }), rule];
-    let visible = shown(input.slice(-2 * width), unicode); // a pasted line may be long
+    const top = [
+      ink.bold(leftAndRight(title, clients, width, ellipsis)),
+      '',
+      ...nodeTableLines(cluster, { ...style, width }),
+      rule,
+    ];
+    let visible = sanitised(input.slice(-2 * width), unicode); // a pasted line may be long
     while (widthOf(visible) > width - 4 && visible !== '') visible = visible.slice(1);
     const keys = `help lists the commands ${dot} Ctrl-C stops the cluster`;
     const bottom = [`> ${visible}${terminal.color ? ink.inverse(' ') : '_'}`, ink.dim(clip(keys, width, ellipsis))];
@@ -122,7 +132,7 @@ export function openClusterScreen(running: Running, port: number | undefined, te
       input = typed[recalled] ?? '';
     } else if ((key === '\r' || key === '\n') && input !== '') {
       const { ink, ellipsis } = styleOf(terminal);
-      print([ink.cyan(clip(`> ${shown(input, terminal.unicode)}`, terminal.width, ellipsis))]);
+      print([ink.cyan(clip(`> ${sanitised(input, terminal.unicode)}`, terminal.width, ellipsis))]);
       recalled = typed.push(input);
       lines.write(input);
       input = '';

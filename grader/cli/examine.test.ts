@@ -5,23 +5,32 @@ import { expect, test } from 'vitest';
 import { otherVersions } from '#dev/other-node';
 import { nodeErrors } from '#dev/sample-endings';
 import { sampleReport } from '#dev/sample-reports';
-import { cores, type Diagnosis, examine, memory, node, terminal, tested, writing } from './examine.ts';
+import {
+  checkCores,
+  checkMemory,
+  checkNode,
+  checkTerminal,
+  checkWriting,
+  type Diagnosis,
+  examine,
+  testedNodeVersions,
+} from './examine.ts';
 import { FakeTerminal, fakeContext, fakeJudge, graded } from './fakes.fixture.ts';
 import { main } from './main.ts';
 
 test.each([
-  [node('20.19.0'), 'fine'],
-  [node('24.1.0'), 'fine'],
-  [node('22.18.0'), 'fine'],
-  [node('26.0.0'), 'fine'],
-  [node('23.11.0'), 'limited'],
-  [cores(8), 'fine'],
-  [cores(1), 'limited'],
-  [memory(4e9), 'fine'],
-  [memory(1e9), 'limited'],
-  [terminal({ terminal: new FakeTerminal() }), 'fine'],
-  [terminal({ terminal: Object.assign(new FakeTerminal(), { width: 60 }) }), 'limited'],
-  [terminal({ terminal: Object.assign(new FakeTerminal(), { unicode: false }) }), 'limited'],
+  [checkNode('20.19.0'), 'fine'],
+  [checkNode('24.1.0'), 'fine'],
+  [checkNode('22.18.0'), 'fine'],
+  [checkNode('26.0.0'), 'fine'],
+  [checkNode('23.11.0'), 'limited'],
+  [checkCores(8), 'fine'],
+  [checkCores(1), 'limited'],
+  [checkMemory(4e9), 'fine'],
+  [checkMemory(1e9), 'limited'],
+  [checkTerminal({ terminal: new FakeTerminal() }), 'fine'],
+  [checkTerminal({ terminal: Object.assign(new FakeTerminal(), { width: 60 }) }), 'limited'],
+  [checkTerminal({ terminal: Object.assign(new FakeTerminal(), { unicode: false }) }), 'limited'],
 ] satisfies [Diagnosis, Diagnosis['kind']][])('%o', (finding, kind) => {
   expect(finding.kind).toBe(kind);
   if (finding.kind !== 'fine') expect(finding.cost).toMatch(/\.$/); // every finding states its effect
@@ -29,10 +38,10 @@ test.each([
 
 test('a folder that cannot be written', () => {
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-doctor-'));
-  expect(writing(folder).kind).toBe('fine');
+  expect(checkWriting(folder).kind).toBe('fine');
   rmSync(join(folder, '.lockstep'), { recursive: true });
   writeFileSync(join(folder, '.lockstep'), 'in the way');
-  expect(writing(folder)).toMatchObject({ kind: 'limited', cost: expect.stringContaining('replay') });
+  expect(checkWriting(folder)).toMatchObject({ kind: 'limited', cost: expect.stringContaining('replay') });
   rmSync(folder, { recursive: true });
 });
 
@@ -68,5 +77,5 @@ test('the quick findings come first', async () => {
 });
 
 test('the versions of Node that doctor calls tested are the ones that the tests run', () => {
-  expect(tested).toEqual(Object.keys(otherVersions).map(Number));
+  expect(testedNodeVersions).toEqual(Object.keys(otherVersions).map(Number));
 });

@@ -19,36 +19,36 @@ export type Diagnosis =
     };
 
 export async function* examine(context: Context): AsyncGenerator<Diagnosis> {
-  yield node(process.versions.node);
-  yield cores(availableParallelism());
-  yield memory(Math.min(totalmem(), limitOf(process.constrainedMemory?.())));
-  yield terminal(context);
-  yield writing(context.cwd);
-  yield await builder();
-  yield await sandbox(context);
-  yield typeChecker();
+  yield checkNode(process.versions.node);
+  yield checkCores(availableParallelism());
+  yield checkMemory(Math.min(totalmem(), limitOf(process.constrainedMemory?.())));
+  yield checkTerminal(context);
+  yield checkWriting(context.cwd);
+  yield await checkBuilder();
+  yield await checkSandbox(context);
+  yield checkTypeChecker();
 }
 
 /** The major versions on which `npm run test:slow` checks that grading gives the same report, byte for byte. */
-export const tested = [20, 22, 24, 26];
+export const testedNodeVersions = [20, 22, 24, 26];
 
-export function node(version: string): Diagnosis {
+export function checkNode(version: string): Diagnosis {
   const major = Number(version.split('.')[0]);
-  if (tested.includes(major))
+  if (testedNodeVersions.includes(major))
     return { kind: 'fine', what: 'Node.js', found: `${version}, one of the versions that Lockstep is tested on` };
   const cost =
-    `Lockstep is tested on Node ${tested.slice(0, -1).join(', ')} and ${tested.at(-1)}. ` +
+    `Lockstep is tested on Node ${testedNodeVersions.slice(0, -1).join(', ')} and ${testedNodeVersions.at(-1)}. ` +
     'This version should work, but is not tested.';
   return {
     kind: 'limited',
     what: 'Node.js',
     found: version,
     cost,
-    fix: `If something goes wrong, try \`nvm install ${tested.at(-1)}\`.`,
+    fix: `If something goes wrong, try \`nvm install ${testedNodeVersions.at(-1)}\`.`,
   };
 }
 
-export function cores(count: number): Diagnosis {
+export function checkCores(count: number): Diagnosis {
   if (count >= 2) return { kind: 'fine', what: 'Cores', found: `${count}: the program and the judge run in parallel` };
   return {
     kind: 'limited',
@@ -62,7 +62,7 @@ export function cores(count: number): Diagnosis {
 const gigabyte = 1024 ** 3;
 const limitOf = (bytes: number | undefined): number => (bytes && bytes > 0 ? bytes : Number.POSITIVE_INFINITY);
 
-export function memory(bytes: number): Diagnosis {
+export function checkMemory(bytes: number): Diagnosis {
   const found = `${(bytes / gigabyte).toFixed(1)} GB`;
   if (bytes >= 1.5 * gigabyte) return { kind: 'fine', what: 'Memory', found };
   return {
@@ -74,7 +74,7 @@ export function memory(bytes: number): Diagnosis {
   };
 }
 
-export function terminal({ terminal }: Pick<Context, 'terminal'>): Diagnosis {
+export function checkTerminal({ terminal }: Pick<Context, 'terminal'>): Diagnosis {
   const found =
     `${terminal.width} columns, ${terminal.color ? 'colours' : 'no colours'}, ` +
     `${terminal.unicode ? 'Unicode' : 'ASCII only'}`;
@@ -97,7 +97,7 @@ export function terminal({ terminal }: Pick<Context, 'terminal'>): Diagnosis {
   return { kind: 'fine', what: 'Terminal', found };
 }
 
-export function writing(folder: string): Diagnosis {
+export function checkWriting(folder: string): Diagnosis {
   const probe = join(folder, '.lockstep', `doctor-${process.pid}.tmp`);
   const saved = save(probe, '', { makeFolder: true });
   if (saved.kind === 'saved') {
@@ -113,7 +113,7 @@ export function writing(folder: string): Diagnosis {
   };
 }
 
-async function builder(): Promise<Diagnosis> {
+async function checkBuilder(): Promise<Diagnosis> {
   try {
     const { transform, version } = await import('esbuild');
     await transform('const one: number = 1', { loader: 'ts' });
@@ -133,7 +133,7 @@ async function builder(): Promise<Diagnosis> {
  * Grades the first lab's skeleton with one seed. This exercises the build, a guest process with its permission flags,
  * and the judge.
  */
-async function sandbox(context: Context): Promise<Diagnosis> {
+async function checkSandbox(context: Context): Promise<Diagnosis> {
   context.terminal.status('Starting a program …');
   const what = 'Sandbox';
   const cost = 'No program can be graded.';
@@ -174,7 +174,7 @@ async function sandbox(context: Context): Promise<Diagnosis> {
   }
 }
 
-function typeChecker(): Diagnosis {
+function checkTypeChecker(): Diagnosis {
   try {
     createRequire(import.meta.url).resolve('typescript/package.json');
     return { kind: 'fine', what: 'TypeScript', found: 'type errors are shown after grading' };

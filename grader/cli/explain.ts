@@ -2,7 +2,7 @@
 import { tmpdir } from 'node:os';
 import { CommanderError } from 'commander';
 import { describeFileError } from '../grading/loader/save.ts';
-import { shown } from '../views/reports/style.ts';
+import { sanitised } from '../views/reports/style.ts';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';
 
@@ -23,7 +23,7 @@ export function explain(error: unknown, { terminal, env, signal }: Context, isTe
   }
   const { name, stack, message: raw } = describe(error);
   // A message may quote what a student typed or wrote, with control characters in it that would move the cursor.
-  const lines = raw.split('\n').map((line) => shown(line, terminal.unicode));
+  const lines = raw.split('\n').map((line) => sanitised(line, terminal.unicode));
   const message = lines.join('\n');
   if (name === 'UsageError') {
     terminal.err(`${message}\n`);

@@ -48,14 +48,17 @@ export function withProgram(command: Command, verb = 'grade', { hidesPath = fals
     .addOption(new Option('--path <folder>', `${verb} the hand-in files in this folder`).hideHelp(hidesPath));
 }
 
-export function sourceOf(flags: ProgramFlags): ProgramSource {
+export function sourceFromFlags(flags: ProgramFlags): ProgramSource {
   if (flags.solution) return { kind: 'solution' };
   if (flags.variant !== undefined) return { kind: 'variant', id: flags.variant };
   if (flags.alternative !== undefined) return { kind: 'alternative', id: flags.alternative };
   return flags.path === undefined ? { kind: 'handed-in' } : { kind: 'folder', path: flags.path };
 }
 
-export async function officialOf(flags: GradeFlags, { env, course }: Context): Promise<OfficialKey | undefined> {
+export async function officialKeyFromFlags(
+  flags: GradeFlags,
+  { env, course }: Context,
+): Promise<OfficialKey | undefined> {
   if (!flags.official) {
     if (flags.key === undefined && flags.student === undefined) return undefined;
     throw usage('--key and --student choose the seeds of an official run. Add --official, or remove them.');
@@ -118,7 +121,7 @@ export function outputFile(text: string): string {
   return text;
 }
 
-export const aLab = 'a number such as 01, or part of a name';
+export const labHelp = 'a number such as 01, or part of a name';
 
 export const platform = () =>
   new Argument('<platform>').choices(['gradescope', 'prairielearn', 'classroom50'] satisfies Platform[]);

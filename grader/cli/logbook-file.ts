@@ -20,7 +20,7 @@ export function readLogbook(root: string): Logbook {
  * Reads the file again first, since another terminal may have written it. Returns an error message if it cannot be
  * written.
  */
-export function log(root: string, entries: readonly LogbookEntry[]): string | undefined {
+export function writeLogbook(root: string, entries: readonly LogbookEntry[]): string | undefined {
   if (entries.length === 0) return undefined;
   const path = join(root, logbookPath);
   const file = readText(path);
@@ -35,7 +35,7 @@ export function log(root: string, entries: readonly LogbookEntry[]): string | un
 }
 
 /** The lab that was typed, or else the current one, or else the first. */
-export async function labOf(course: Course, typed: string | undefined): Promise<Manifest> {
+export async function labOrCurrent(course: Course, typed: string | undefined): Promise<Manifest> {
   if (typed !== undefined) return course.lab(typed);
   const labs = await course.labs();
   const current = currentLab(readLogbook(course.root));

@@ -18,13 +18,13 @@ import {
   type Commands,
   eventNumber,
   type GradeFlags,
-  officialOf,
+  officialKeyFromFlags,
   outputFile,
   partLetter,
   portNumber,
   positive,
   seedNumber,
-  sourceOf,
+  sourceFromFlags,
   withProgram,
 } from './flags.ts';
 import { playCommand } from './play-command.ts';
@@ -180,7 +180,12 @@ class CommandLine {
       .option('--student <id>', "use this id's seeds instead of the class's")
       .addOption(new Option('--inspect', 'the same as `lockstep debug`').hideHelp().conflicts('official'))
       .action(async (lab: string | undefined, flags: GradeFlags) => {
-        const args = { ...flags, lab, source: sourceOf(flags), official: await officialOf(flags, this.context) };
+        const args = {
+          ...flags,
+          lab,
+          source: sourceFromFlags(flags),
+          official: await officialKeyFromFlags(flags, this.context),
+        };
         const grade = flags.inspect
           ? (await import('./commands/debug.ts')).debug
           : lab === 'all'
@@ -231,7 +236,7 @@ class CommandLine {
       .option('--port <n>', 'wait for the debugger on this port (default: 9229)', portNumber)
       .action(async (lab: string | undefined, flags: GradeFlags & Pick<DebugArguments, 'event' | 'port'>) => {
         const { debug } = await import('./commands/debug.ts');
-        this.code = await debug({ ...flags, lab, source: sourceOf(flags) }, this.context);
+        this.code = await debug({ ...flags, lab, source: sourceFromFlags(flags) }, this.context);
       });
   }
 
@@ -256,7 +261,7 @@ class CommandLine {
         const isPart = second === undefined && /^[a-z]\d?$/i.test(first ?? ''); // `hint B`, `hint B2`
         const [lab, about] = isPart ? [undefined, first] : [first, second];
         const { hint } = await import('./commands/hint.ts');
-        this.code = await hint({ lab, about, ...flags, source: sourceOf(flags) }, this.context);
+        this.code = await hint({ lab, about, ...flags, source: sourceFromFlags(flags) }, this.context);
       },
     );
   }

@@ -7,7 +7,7 @@ import {
   type ProgramFlags,
   partLetter,
   portNumber,
-  sourceOf,
+  sourceFromFlags,
   withProgram,
 } from './flags.ts';
 
@@ -25,7 +25,7 @@ export function playCommand({ add, context, end }: Commands): void {
     )
     .action(async (what: string | undefined, flags: ProgramFlags & Omit<PlayArguments, 'what' | 'source'>) => {
       const { play } = await import('./commands/play.ts');
-      const source = sourceOf(flags);
+      const source = sourceFromFlags(flags);
       end(await play({ ...flags, what, source: source.kind === 'handed-in' ? undefined : source }, context));
     });
 }

@@ -1,11 +1,11 @@
 /** Formats text for the terminal: wrapped, and with control characters made harmless. */
 import { hang } from '../views/reports/layout.ts';
-import { shown } from '../views/reports/style.ts';
+import { sanitised } from '../views/reports/style.ts';
 import type { Terminal } from './terminal.ts';
 
 /** `lead` precedes the first line, and the other lines are indented to match. */
 export const paragraph = ({ width, unicode }: Terminal, text: string, lead = ''): string =>
-  `${hang(shown(lead, unicode), shown(text, unicode), width).join('\n')}\n`;
+  `${hang(sanitised(lead, unicode), sanitised(text, unicode), width).join('\n')}\n`;
 
 /** Names and their descriptions, in two columns. */
 export function listing(terminal: Terminal, rows: readonly (readonly [name: string, words: string])[]): string {

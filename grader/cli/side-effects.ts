@@ -7,7 +7,7 @@ import { fragmentText } from '../web/lab/local-data.ts';
 import type { Served, Serving } from '../web/lab/serve.ts';
 import { resetFiles } from './commands/reset.ts';
 import type { Context } from './context.ts';
-import { log } from './logbook-file.ts';
+import { writeLogbook } from './logbook-file.ts';
 import type { Screen } from './terminal.ts';
 
 type Page = Extract<SideEffect, { kind: 'page' }>;
@@ -58,7 +58,7 @@ export async function runSideEffect(
 ): Promise<string | undefined> {
   switch (sideEffect.kind) {
     case 'log':
-      return log(root, sideEffect.entries);
+      return writeLogbook(root, sideEffect.entries);
     case 'reset':
       return resetFiles(root, sideEffect.lab, sideEffect.files);
     case 'edit': {

@@ -1,6 +1,6 @@
 /** Defines the commands that exist only in the student copy. */
 import type { Platform } from '../student/hand-in/hosted.ts';
-import { aLab, type Commands, platform } from './flags.ts';
+import { type Commands, labHelp, platform } from './flags.ts';
 
 export function studentCommands({ add, context, end }: Commands): void {
   add('update', 'update to a new version of the course, keeping your work')
@@ -13,7 +13,7 @@ export function studentCommands({ add, context, end }: Commands): void {
     end(await (await import('./commands/open-lectures.ts')).openLectures(context)),
   );
   add('autograde', 'grade one submission on a platform, for its autograder', { hidden: true })
-    .argument('<lab>', aLab)
+    .argument('<lab>', labHelp)
     .addArgument(platform())
     .argument('<folder>', "the platform's folder")
     .action(async (lab: string, platform: Platform, folder: string) =>

@@ -7,7 +7,7 @@ import { UsageError } from '../grading/course/errors.ts';
 import type { Manifest } from '../grading/course/manifest.ts';
 import type { ProgramSource } from '../grading/loader/read-program.ts';
 import { describeFileError } from '../grading/loader/save.ts';
-import { shown } from '../views/reports/style.ts';
+import { sanitised } from '../views/reports/style.ts';
 
 /** Throws a UsageError. */
 export function readTranscript(file: string, folder: string): Transcript {
@@ -30,7 +30,7 @@ export function readTranscript(file: string, folder: string): Transcript {
   const decoded = decodeTranscript(bytes);
   if (decoded.kind !== 'transcript') throw new UsageError(explainTranscript(decoded, basename(file)));
   // The file may come from someone else: its text must not contain control characters that move the cursor.
-  return { ...decoded.transcript, ...shown(headerWords(decoded.transcript), true) };
+  return { ...decoded.transcript, ...sanitised(headerWords(decoded.transcript), true) };
 }
 
 const headerWords = ({ lab, test, property, program }: Transcript) => ({ lab, test, property, program });
@@ -46,7 +46,7 @@ export function labOfTranscript(transcript: Transcript, file: string, labs: read
 }
 
 /** The program that the label of a transcript names. */
-export function sourceOf(label: string): ProgramSource {
+export function sourceFromLabel(label: string): ProgramSource {
   if (label === 'handed in') return { kind: 'handed-in' };
   if (label === 'solution') return { kind: 'solution' };
   const named = /^(variant|alternative) (\S+)$/.exec(label);

@@ -24,7 +24,7 @@ import { count } from '../../views/reports/style.ts';
 import { runBatchJob } from '../cluster-batch.ts';
 import { runConsole } from '../cluster-console.ts';
 import { runExperiment } from '../cluster-experiment.ts';
-import type { Running } from '../cluster-screen.ts';
+import type { RunningCluster } from '../cluster-screen.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { paragraph } from '../say.ts';
@@ -169,7 +169,7 @@ async function withCluster(
   placement: Pick<Placement, 'data' | 'isScratch' | 'member'>,
   { port = PORT }: SharedArguments,
   { cwd }: Context,
-  use: (running: Running) => Promise<ExitCode>,
+  use: (running: RunningCluster) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const cluster = new Cluster(plan, { ...placement, program: identity, redisPort: port });
   const { store, sharded, protocol } = plan.deployment;
@@ -188,7 +188,7 @@ async function withCluster(
   }
 }
 
-async function underNemesis(running: Running, seconds: number, context: Context): Promise<ExitCode> {
+async function underNemesis(running: RunningCluster, seconds: number, context: Context): Promise<ExitCode> {
   const { terminal, signal, cwd } = context;
   const { cluster, program, data } = running;
   const sessions = running.sessions as Sessions | Clients; // `planCluster` has checked that the lab has a store

@@ -16,7 +16,7 @@ import { renderProblems } from '../../views/reports/problems.ts';
 import { failureOf, topicsOf } from '../../views/reports/topics.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
-import { labOf, readLogbook } from '../logbook-file.ts';
+import { labOrCurrent, readLogbook } from '../logbook-file.ts';
 import { lookOf } from '../terminal.ts';
 import { labOfTranscript, readTranscript } from '../transcript-file.ts';
 import { checkNames } from './grade.ts';
@@ -40,7 +40,9 @@ export async function debug(args: DebugArguments, context: Context): Promise<Exi
     );
   const course = await context.course();
   const saved = args.lab?.endsWith('.lockstep') ? readTranscript(args.lab, context.cwd) : undefined;
-  const lab = saved ? labOfTranscript(saved, args.lab ?? '', await course.labs()) : await labOf(course, args.lab);
+  const lab = saved
+    ? labOfTranscript(saved, args.lab ?? '', await course.labs())
+    : await labOrCurrent(course, args.lab);
   const program = await course.program(lab, args.source);
   const refuse = (problems: Parameters<typeof renderProblems>[0]) => {
     terminal.out(renderProblems(problems, sourceFolder(lab.id, program.label), lookOf(terminal)));

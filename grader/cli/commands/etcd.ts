@@ -7,7 +7,7 @@ import { judgeWithEtcd, labWithEtcd, loadEtcd, type Plays } from '../../cluster/
 import type { Failure, TestResult } from '../../grading/judge/report.ts';
 import { folderOfLines, shortLab } from '../../views/reports/commands.ts';
 import { hang } from '../../views/reports/layout.ts';
-import { plural, shown, styleOf } from '../../views/reports/style.ts';
+import { plural, sanitised, styleOf } from '../../views/reports/style.ts';
 import { renderCounterexample } from '../../views/reports/text.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
@@ -26,7 +26,7 @@ export async function etcd({ plays, solution, part, seeds }: EtcdArguments, cont
   const { terminal, signal } = context;
   const style = styleOf(terminal);
   const say = (lead: string, text: string) =>
-    terminal.out(`${hang(lead, shown(text, style.unicode), style.width).join('\n')}\n`);
+    terminal.out(`${hang(lead, sanitised(text, style.unicode), style.width).join('\n')}\n`);
   const course = await context.course();
   const lab = await course.lab(labWithEtcd());
   if (part !== undefined) partOf(lab, part);

@@ -4,7 +4,7 @@ import { CourseError, UsageError } from '../../grading/course/errors.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
 import { failedBefore } from '../../grading/loader/logbook.ts';
 import { shortLab } from '../../views/reports/commands.ts';
-import { ends } from '../../views/reports/layout.ts';
+import { leftAndRight } from '../../views/reports/layout.ts';
 import { styleOf } from '../../views/reports/style.ts';
 import { scoreWords } from '../../views/reports/text.ts';
 import type { Context } from '../context.ts';
@@ -58,7 +58,7 @@ export async function gradeAll(args: GradeArguments, context: Context): Promise<
         (report.tests.some(({ why }) => why === 'skipped') && report.points > 0 ? 'so far  ' : '') +
         `${report.points} of ${report.of}` +
         `${report.bonusOf === 0 ? '' : ` + ${report.bonus} of ${report.bonusOf} ${style.unicode ? '★' : '*'}`}`;
-      const line = ends(name, score, style.width, style.ellipsis);
+      const line = leftAndRight(name, score, style.width, style.ellipsis);
       terminal.out(`${isDone ? style.ink.green(line) : line}\n`);
     }
   } finally {

@@ -24,7 +24,7 @@ import { renderHtml } from '../../web/report/html.ts';
 import type { Context, Course } from '../context.ts';
 import { saveCounterexamples } from '../counterexamples.ts';
 import { type ExitCode, exit } from '../exit.ts';
-import { labOf, log, readLogbook } from '../logbook-file.ts';
+import { labOrCurrent, readLogbook, writeLogbook } from '../logbook-file.ts';
 import { partOf } from '../part-of.ts';
 import { progressOn } from '../progress.ts';
 import { lookOf } from '../terminal.ts';
@@ -50,7 +50,7 @@ export async function grade(args: GradeArguments, context: Context): Promise<Exi
   opening.catch(() => {}); // awaited below; without this, an early rejection would count as unhandled
   try {
     const course = await context.course();
-    const lab = await labOf(course, args.lab);
+    const lab = await labOrCurrent(course, args.lab);
     const judge = await opening;
     await checkNames(args, lab, judge);
     const program = await course.program(lab, args.source);
@@ -217,7 +217,7 @@ function junitOf(report: GradeReport): string {
 /** Returns the lines that announce a finished part, and the error if the logbook cannot be written. */
 async function recordAchievements(report: GradeReport, { lab, course }: Graded, { terminal }: Context) {
   const { entries, milestone } = achievementsOf(report, lab, await course.labs(), readLogbook(course.root));
-  const logError = log(course.root, entries);
+  const logError = writeLogbook(course.root, entries);
   const lines = milestoneLines(milestone, styleOf(terminal), {
     start: (next) => `npx lockstep start ${next}`,
     play: playCommand(lab.id),

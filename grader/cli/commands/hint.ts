@@ -14,11 +14,11 @@ import { brokenRule, currentStep, hintsUsed, hintsUsedIn, type Logbook } from '.
 import type { ProgramSource } from '../../grading/loader/read-program.ts';
 import { hintLines } from '../../student/watch/lesson-lines.ts';
 import { hintCommand, lessonPath, whereCommand } from '../../views/reports/commands.ts';
-import { ends } from '../../views/reports/layout.ts';
+import { leftAndRight } from '../../views/reports/layout.ts';
 import { plural, type Style, styleOf } from '../../views/reports/style.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
-import { labOf, log, readLogbook } from '../logbook-file.ts';
+import { labOrCurrent, readLogbook, writeLogbook } from '../logbook-file.ts';
 import { partOf } from '../part-of.ts';
 
 export interface HintArguments {
@@ -34,7 +34,7 @@ export interface HintArguments {
 export async function hint(args: HintArguments, context: Context): Promise<ExitCode> {
   const { terminal, course } = context;
   const known = await course();
-  const lab = await labOf(known, args.lab);
+  const lab = await labOrCurrent(known, args.lab);
   const lesson = loadLesson(lab.id, known.root);
   if (args.where) {
     const { hintWhere } = await import('./hint-where.ts');
@@ -62,7 +62,7 @@ export async function hint(args: HintArguments, context: Context): Promise<ExitC
       `${subject ?? `Part ${part.id}`} of lab ${lab.id} has ${plural(count, 'hint')}. ` +
         `To see the last one: ${command} --level ${count}`,
     );
-  const logError = last > used && log(known.root, [{ kind: 'hints', lab: lab.id, hints: id, used: last }]);
+  const logError = last > used && writeLogbook(known.root, [{ kind: 'hints', lab: lab.id, hints: id, used: last }]);
   // The same command shows the next hint only if this one is the last one recorded in the logbook.
   const next = `${command}${logError || last < used ? ` --level ${last + 1}` : ''}`;
   const lines = [style.ink.bold(step ? `${subject}  ${step.title}` : `Part ${part.id}  ${subject ?? part.title}`), ''];
@@ -123,7 +123,7 @@ function contents(lab: Manifest, lesson: Lesson, args: HintArguments, logbook: L
     const hints = [...own, ...lesson.steps.flatMap((step) => (step.id.startsWith(id) ? step.hints : []))];
     const used = Math.min(hints.length, hintsUsedIn(logbook, lab.id, id)); // one hint may serve several rules
     const words = `${plural(hints.length, 'hint')}${used === 0 ? '' : `, ${used} used`}`;
-    return ends(`  ${id}  ${title}`, words, style.width, style.ellipsis);
+    return leftAndRight(`  ${id}  ${title}`, words, style.width, style.ellipsis);
   });
   return [style.ink.bold(lab.title), ...lines, '', `To get the next hint for a part: ${style.ink.cyan(command)}`];
 }

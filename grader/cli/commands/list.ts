@@ -1,17 +1,17 @@
 /** `lockstep list`: lists the labs in order, with their parts, points and hours, and the progress from the logbook. */
 import { currentLab, hintsUsedIn, partsDone } from '../../grading/loader/logbook.ts';
 import { shortLab } from '../../views/reports/commands.ts';
-import { ends } from '../../views/reports/layout.ts';
+import { leftAndRight } from '../../views/reports/layout.ts';
 import { isLabDone } from '../../views/reports/milestone.ts';
 import { plural, styleOf } from '../../views/reports/style.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
-import { labOf, readLogbook } from '../logbook-file.ts';
+import { labOrCurrent, readLogbook } from '../logbook-file.ts';
 
 export async function list({ terminal, course }: Context): Promise<ExitCode> {
   const known = await course();
   const labs = await known.labs();
-  const current = await labOf(known, undefined);
+  const current = await labOrCurrent(known, undefined);
   const logbook = readLogbook(known.root);
   const style = styleOf(terminal);
   const { ink, width, ellipsis } = style;
@@ -22,7 +22,12 @@ export async function list({ terminal, course }: Context): Promise<ExitCode> {
     const standing = isLabDone(lab, done) ? '  (done)' : lab.id === currentLab(logbook) ? '  (current)' : '';
     lines.push(
       ink.bold(
-        ends(`${shortLab(lab.id)}  ${lab.title}${standing}`, `about ${plural(lab.hours, 'hour')}`, width, ellipsis),
+        leftAndRight(
+          `${shortLab(lab.id)}  ${lab.title}${standing}`,
+          `about ${plural(lab.hours, 'hour')}`,
+          width,
+          ellipsis,
+        ),
       ),
     );
     for (const part of lab.parts) {
@@ -30,7 +35,7 @@ export async function list({ terminal, course }: Context): Promise<ExitCode> {
       const used = hintsUsedIn(logbook, lab.id, part.id);
       const points = `${Object.values(part.points).reduce((a, b) => a + b, 0)} points`;
       const name = `  ${isDone ? style.mark('passed') : ' '} ${part.id} ${part.bonus ? star : ' '} ${part.title}`;
-      const line = ends(name, used === 0 ? points : `${plural(used, 'hint')} used, ${points}`, width, ellipsis);
+      const line = leftAndRight(name, used === 0 ? points : `${plural(used, 'hint')} used, ${points}`, width, ellipsis);
       lines.push(isDone ? ink.green(line) : line);
     }
     lines.push(ink.dim(`    labs/${lab.id}/README.md`), '');

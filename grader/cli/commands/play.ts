@@ -18,8 +18,8 @@ import { pageProgram, standalonePage } from '../../web/playground/page.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { loadLabForPage, serveLabPage } from '../lab-pages.ts';
-import { labOf } from '../logbook-file.ts';
-import { labOfTranscript, readTranscript, sourceOf } from '../transcript-file.ts';
+import { labOrCurrent } from '../logbook-file.ts';
+import { labOfTranscript, readTranscript, sourceFromLabel } from '../transcript-file.ts';
 
 interface View {
   readonly part?: string | undefined;
@@ -44,7 +44,9 @@ export async function play(args: PlayArguments, context: Context): Promise<ExitC
   const course = await context.course();
   const { what = '' } = args;
   const transcript = /\.lockstep($|[/\\])/i.test(what) ? readTranscript(what, context.cwd) : undefined;
-  const manifest = transcript ? labOfTranscript(transcript, what, await course.labs()) : await labOf(course, args.what);
+  const manifest = transcript
+    ? labOfTranscript(transcript, what, await course.labs())
+    : await labOrCurrent(course, args.what);
   const canRead = async (source: ProgramSource) => {
     try {
       return (await course.program(manifest, source)).files.size > 0;
@@ -54,7 +56,7 @@ export async function play(args: PlayArguments, context: Context): Promise<ExitC
   };
   const saved = transcript && runIn(transcript);
   const lab = await load(manifest, saved, args.out === undefined);
-  let source = args.source ?? (transcript ? sourceOf(transcript.program) : handedIn);
+  let source = args.source ?? (transcript ? sourceFromLabel(transcript.program) : handedIn);
   // A teacher's run names a program that students do not have.
   if (args.source === undefined && source.kind !== 'handed-in' && !(await canRead(source))) {
     say(`The run was saved with a program that is not here (${transcript?.program}), so yours runs instead.`);

@@ -29,7 +29,7 @@ import { renderCounterexamplePage, renderOpenedRunPage } from '../../web/report/
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { lookOf } from '../terminal.ts';
-import { labOfTranscript, readTranscript, sourceOf } from '../transcript-file.ts';
+import { labOfTranscript, readTranscript, sourceFromLabel } from '../transcript-file.ts';
 
 export interface ReplayArguments {
   readonly file: string;
@@ -138,7 +138,7 @@ function showRecorded(
         );
       terminal.out(`Continue by hand from any event:        ${style.ink.cyan(`npx lockstep play ${typed}`)}\n`);
       const debug = `npx lockstep debug ${typed}${programFlags(transcript.program)}`;
-      if (sourceOf(transcript.program).kind !== 'folder')
+      if (sourceFromLabel(transcript.program).kind !== 'folder')
         terminal.out(`Line by line, in a debugger:            ${style.ink.cyan(debug)}\n`);
       return exit.missing;
     }
@@ -200,7 +200,7 @@ async function replayLive(
 ): Promise<ExitCode> {
   const { terminal, signal } = context;
   const course = await context.course();
-  const program = await course.program(lab, sourceOf(transcript.program));
+  const program = await course.program(lab, sourceFromLabel(transcript.program));
   const judge = await context.openJudge();
   try {
     const { test, seed, choices, property } = transcript;

@@ -11,7 +11,7 @@ import { shortLab } from '../../views/reports/commands.ts';
 import { hang } from '../../views/reports/layout.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
-import { labOf, log } from '../logbook-file.ts';
+import { labOrCurrent, writeLogbook } from '../logbook-file.ts';
 
 export interface ResetArguments {
   readonly lab: string | undefined;
@@ -21,7 +21,7 @@ export interface ResetArguments {
 
 export async function reset(args: ResetArguments, { terminal, course }: Context): Promise<ExitCode> {
   const known = await course();
-  const lab = await labOf(known, args.lab);
+  const lab = await labOrCurrent(known, args.lab);
   const file = args.file?.replace(/^.*[\\/]/, ''); // tab completion produces a path
   const typed = `/${args.file}`.replaceAll('\\', '/');
   const added = addedTo(known.root, lab).find((path) => typed.endsWith(`/${path}`));
@@ -42,7 +42,7 @@ export async function reset(args: ResetArguments, { terminal, course }: Context)
   }
   // The next report will show which parts still pass. This comes first, since a second attempt may have no file left.
   if (files.length > 0)
-    log(
+    writeLogbook(
       known.root,
       lab.parts.map(({ id }) => ({ kind: 'done', lab: lab.id, part: id, isDone: false })),
     );

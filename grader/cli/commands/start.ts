@@ -12,7 +12,7 @@ import { hang } from '../../views/reports/layout.ts';
 import { styleOf } from '../../views/reports/style.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
-import { labOf, log } from '../logbook-file.ts';
+import { labOrCurrent, writeLogbook } from '../logbook-file.ts';
 import { resetFiles } from './reset.ts';
 
 export interface StartArguments {
@@ -22,7 +22,7 @@ export interface StartArguments {
 
 export async function startLab(args: StartArguments, { terminal, course }: Context): Promise<ExitCode> {
   const known = await course();
-  const lab = await labOf(known, args.lab);
+  const lab = await labOrCurrent(known, args.lab);
   const { ink, width } = styleOf(terminal);
   const say = (text: string) => terminal.out(`${hang('', text, width).join('\n')}\n`);
   const step = (verb: string, text: string) => terminal.out(`  ${verb.padEnd(5)}  ${ink.cyan(text)}\n`);
@@ -57,7 +57,7 @@ export async function startLab(args: StartArguments, { terminal, course }: Conte
     );
   const isExtended = files.length > 0 && !isUnchanged;
   if (isExtended) say('Some types may have been extended. The compiler will show what else needs to change.');
-  const logError = log(known.root, [{ kind: 'current', lab: lab.id }]);
+  const logError = writeLogbook(known.root, [{ kind: 'current', lab: lab.id }]);
   say(logError ?? `Lab ${shortLab(lab.id)} is now your current lab. Commands use it by default.`);
   terminal.out('\n');
   step('Read', lessonPath(lab.id));

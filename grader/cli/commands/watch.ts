@@ -9,7 +9,7 @@ import { readCache, writeCache } from '../../grading/judge/cache.ts';
 import { loadLesson } from '../../grading/loader/load-lesson.ts';
 import { watchTests } from '../../grading/loader/watch-files.ts';
 import type { View } from '../../student/watch/events.ts';
-import { keysIn } from '../../student/watch/keys.ts';
+import { splitKeys } from '../../student/watch/keys.ts';
 import { plainRenderer } from '../../student/watch/plain.ts';
 import { screen } from '../../student/watch/screen.ts';
 import { isEarly, reportOf, type WatchState } from '../../student/watch/state.ts';
@@ -19,7 +19,7 @@ import { scoreWords } from '../../views/reports/text.ts';
 import type { Context } from '../context.ts';
 import { saveCounterexamples } from '../counterexamples.ts';
 import { type ExitCode, exit } from '../exit.ts';
-import { labOf, readLogbook } from '../logbook-file.ts';
+import { labOrCurrent, readLogbook } from '../logbook-file.ts';
 import { partOf } from '../part-of.ts';
 import { LabPages, runSideEffect } from '../side-effects.ts';
 import { lookOf } from '../terminal.ts';
@@ -34,7 +34,7 @@ export async function watchLab(args: WatchArguments, context: Context): Promise<
   const { terminal, signal } = context;
   const course = await context.course();
   const labs = await course.labs();
-  const lab = await labOf(course, args.lab);
+  const lab = await labOrCurrent(course, args.lab);
   if (args.part !== undefined) partOf(lab, args.part);
   const { grade, close } = await openJudges(context);
   const isWhole = terminal.interactive && !args.plain;
@@ -78,7 +78,7 @@ export async function watchLab(args: WatchArguments, context: Context): Promise<
       },
       listen(post) {
         window?.onInput((chunk) => {
-          for (const text of keysIn(chunk)) post({ kind: 'typed', text });
+          for (const text of splitKeys(chunk)) post({ kind: 'typed', text });
         });
         if (isWhole) window?.onResize(() => post({ kind: 'resized', view: viewNow() }));
       },

@@ -16,7 +16,7 @@ import { accountWords } from '../../teacher/class/results/uploads.ts';
 import type { Withheld } from '../../teacher/class/results/withheld.ts';
 import { formatTime } from '../../teacher/course/time.ts';
 import { shortLab } from '../../views/reports/commands.ts';
-import { plural, shown, styleOf } from '../../views/reports/style.ts';
+import { plural, sanitised, styleOf } from '../../views/reports/style.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { progressBar } from '../progress.ts';
@@ -198,7 +198,7 @@ function progressOf({ terminal, now }: Context) {
           : `, about ${plural(minutes, 'minute')} left`;
     const more = waitingFor.length > 2 ? ` and ${waitingFor.length - 2} more` : '';
     const names = waitingFor.length === 0 ? '' : `; waiting for ${waitingFor.slice(0, 2).join(', ')}${more}`;
-    const words = `${done} of ${all}${left}${shown(names, terminal.unicode)}`;
+    const words = `${done} of ${all}${left}${sanitised(names, terminal.unicode)}`;
     terminal.status(shorten(`${progressBar(done / all, terminal.unicode)} ${words}`, terminal.width - 1, '...'));
     if (terminal.live || now() - logged < LOG_MS) return;
     logged = now();

@@ -3,7 +3,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { Platform } from '../../student/hand-in/hosted.ts';
 import { labAndPart } from '../../teacher/course/assignment-name.ts';
 import { parseTime, type Time } from '../../teacher/course/time.ts';
-import { aLab, type Commands, day, partLetter, platform, positive } from '../flags.ts';
+import { type Commands, day, labHelp, partLetter, platform, positive } from '../flags.ts';
 import type { ClassArguments } from './class.ts';
 import type { GradebookArguments } from './gradebook.ts';
 import type { HandoutArguments } from './handout.ts';
@@ -39,7 +39,7 @@ export function classroomCommands({ add, context, end }: Commands): void {
     );
   add('class', 'grade the submissions from a class, and write grades and feedback')
     .showHelpAfterError('For example: npx lockstep class 01 ../submissions.zip')
-    .argument('<lab>', aLab)
+    .argument('<lab>', labHelp)
     .argument(
       '<submissions>',
       'a folder with one subfolder or archive per student, or a Moodle, Canvas or Gradescope export',
@@ -73,7 +73,7 @@ export function classroomCommands({ add, context, end }: Commands): void {
     );
   add('quiz', "write questions about each student's own program, or set and mark an exam")
     .showHelpAfterError('For example: npx lockstep quiz 06 ../submissions.zip, or npx lockstep quiz 05 --exam')
-    .argument('<lab>', aLab)
+    .argument('<lab>', labHelp)
     .argument('[submissions]', 'the folder or export that you passed to `class`; with --exam, the hand-ins to mark')
     .addOption(
       new Option('--exam', 'set an exam in which each student breaks two flawed programs, or mark it').conflicts([
@@ -115,7 +115,7 @@ export function classroomCommands({ add, context, end }: Commands): void {
       end(await (await import('./worker.ts')).worker(flags, context)),
     );
   add('autograder', "build a lab's autograder for Gradescope, PrairieLearn or Classroom 50")
-    .argument('<lab>', aLab)
+    .argument('<lab>', labHelp)
     .addArgument(platform())
     .option('--out <path>', 'where to write it (default: in .lockstep/)')
     .addOption(part())

@@ -9,7 +9,7 @@ import { recoverRecords } from '../../teacher/class/records/store.ts';
 import { namesOf } from '../../teacher/class/results/tables.ts';
 import { loadCourseFile } from '../../teacher/course/course-file.ts';
 import { clip, padEnd, padStart } from '../../views/reports/layout.ts';
-import { plural, shown, styleOf } from '../../views/reports/style.ts';
+import { plural, sanitised, styleOf } from '../../views/reports/style.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { paragraph } from '../say.ts';
@@ -46,14 +46,14 @@ export async function gradebook(args: GradebookArguments, context: Context): Pro
   const table = [
     [
       'student',
-      ...columns.map(({ title }) => shown(title.replace(/^lab (?=\d)/, ''), style.unicode)),
+      ...columns.map(({ title }) => sanitised(title.replace(/^lab (?=\d)/, ''), style.unicode)),
       'total',
       'bonus',
       ...(hasFreeDays ? ['days left'] : []),
     ],
     ['weight', ...columns.map(({ percent }) => `${percent} %`)],
     ...rows.map((row) => [
-      clip(shown(nameOf(row), style.unicode), NAME_MAX, style.ellipsis),
+      clip(sanitised(nameOf(row), style.unicode), NAME_MAX, style.ellipsis),
       ...[...row.grades.map(cellOf), row.total ?? '-', row.bonus ?? '-'].map(String),
       ...(hasFreeDays ? [String(row.freeDays ?? '-')] : []),
     ]),

@@ -13,7 +13,7 @@ import { serve } from '../../teacher/site/serve.ts';
 import type { Built, Progress } from '../../teacher/site/site-build.ts';
 import { describeProblem } from '../../teacher/site/sources.ts';
 import { quoted } from '../../views/reports/commands.ts';
-import { plural, shown } from '../../views/reports/style.ts';
+import { plural, sanitised } from '../../views/reports/style.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { assertSiteFolder, writeSite } from './site-folder.ts';
@@ -33,7 +33,7 @@ async function open(context: Context) {
   const tell = ({ problems, remarks }: Pick<Built, 'problems' | 'remarks'>) => {
     context.terminal.status(null);
     for (const problem of [...remarks, ...problems])
-      context.terminal.err(`${shown(describeProblem(problem), context.terminal.unicode)}\n`);
+      context.terminal.err(`${sanitised(describeProblem(problem), context.terminal.unicode)}\n`);
     return problems.length === 0;
   };
   const publisher = new Publisher((await context.course()).root);

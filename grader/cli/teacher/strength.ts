@@ -17,7 +17,7 @@ import { type Statistics, statisticsOf } from '../../teacher/check/strength/stat
 import { summaryPage } from '../../teacher/check/strength/summary.ts';
 import { collateralText, surenessText } from '../../teacher/check/strength/variant-statistics.ts';
 import { hang } from '../../views/reports/layout.ts';
-import { count, plural, type Style, shown, styleOf } from '../../views/reports/style.ts';
+import { count, plural, type Style, sanitised, styleOf } from '../../views/reports/style.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { progressBar } from '../progress.ts';
@@ -101,7 +101,9 @@ function summary({ lab, mutants, variants, passing, problems, seeds }: Statistic
   return [
     style.ink.bold(`Lab ${lab}`),
     ...lines.flatMap((line) => hang('  ', line, style.width)),
-    ...left.flatMap((line) => hang(`  ${style.mark('not-established')} `, shown(line, style.unicode), style.width)),
-    ...problems.flatMap((problem) => hang(`  ${style.mark('violated')} `, shown(problem, style.unicode), style.width)),
+    ...left.flatMap((line) => hang(`  ${style.mark('not-established')} `, sanitised(line, style.unicode), style.width)),
+    ...problems.flatMap((problem) =>
+      hang(`  ${style.mark('violated')} `, sanitised(problem, style.unicode), style.width),
+    ),
   ];
 }

@@ -1,6 +1,6 @@
 /** Defines the teachers' commands. The student copy has neither this file nor anything that only it imports. */
 import type { Command } from 'commander';
-import { aLab, type Commands, outputFile, positive } from '../flags.ts';
+import { type Commands, labHelp, outputFile, positive } from '../flags.ts';
 import type { CheckArguments } from './check.ts';
 import { classroomCommands } from './classroom-commands.ts';
 import { courseFolderCommands, prepareCourse } from './course-folder-commands.ts';
@@ -27,7 +27,7 @@ function authorCommands({ add, context, end }: Commands): void {
       end(await check({ ...flags, lab }, context));
     });
   add('strength', 'measure how many known-wrong programs the tests for a lab catch')
-    .argument('<lab>', aLab)
+    .argument('<lab>', labHelp)
     .option('--seeds <n>', 'seeds per storm for the programs that must pass', positive, 1000)
     .option('--jobs <n>', 'how many programs to grade in parallel (default: one per core)', positive)
     .option('--fresh', 'grade every program again, ignoring cached results')
@@ -37,7 +37,7 @@ function authorCommands({ add, context, end }: Commands): void {
       end(await strength({ ...flags, lab }, context));
     });
   add('demo', "grade a lab's solution, then add a known bug and show its counterexample")
-    .argument('<lab>', aLab)
+    .argument('<lab>', labHelp)
     .argument('<variant>', "an id from the lab's variants.diff")
     .action(async (lab: string, variant: string) => {
       const { demo } = await import('./demo.ts');

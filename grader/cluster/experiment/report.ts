@@ -2,7 +2,7 @@
 
 import { shortLab } from '../../views/reports/commands.ts';
 import { hang, padEnd, padStart } from '../../views/reports/layout.ts';
-import { count, shown, styleOf, type TextOptions } from '../../views/reports/style.ts';
+import { count, sanitised, styleOf, type TextOptions } from '../../views/reports/style.ts';
 import { percentile } from '../../views/reports/timeline.ts';
 import { escaped } from '../../views/viewer/svg.ts';
 import { pageOf } from '../../web/page/pages.ts';
@@ -95,7 +95,7 @@ export function renderExperiment(report: ExperimentReport, options: TextOptions)
     const lines = rows.map(({ label, cells, hasLost }) => (hasLost ? ink.red : String)(line(`  ${label}`, cells)));
     return rows.length === 0 ? [] : [ink.bold(line(title, headings)), ...lines, ''];
   });
-  const notes = notesOf(report).flatMap((note) => [...hang('', shown(note, unicode), width), '']);
+  const notes = notesOf(report).flatMap((note) => [...hang('', sanitised(note, unicode), width), '']);
   return `${[...tables, ...notes].join('\n')}\n`;
 }
 

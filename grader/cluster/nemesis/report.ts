@@ -5,7 +5,7 @@ import { folderOfLines, programFlags, programName, shortLab } from '../../views/
 import { counterexampleLines } from '../../views/reports/counterexample.ts';
 import { preOf } from '../../views/reports/figures.ts';
 import { hang } from '../../views/reports/layout.ts';
-import { count, plainPage, plural, shown, styleOf, type TextOptions } from '../../views/reports/style.ts';
+import { count, plainPage, plural, sanitised, styleOf, type TextOptions } from '../../views/reports/style.ts';
 import { type FaultSpan, percentile, timelineOf } from '../../views/reports/timeline.ts';
 import { escaped } from '../../views/viewer/svg.ts';
 import { pageOf } from '../../web/page/pages.ts';
@@ -67,12 +67,12 @@ function adviceOf({ lab, program, verdict }: NemesisReport): [text: string, comm
 function violationLines({ counterexample, verdict, lab, program }: NemesisReport, options: TextOptions): string[] {
   if (counterexample === null) return [];
   const context = { verdict, folder: folderOfLines(lab, program) };
-  return counterexampleLines(shown(counterexample, options.unicode), styleOf(options), context);
+  return counterexampleLines(sanitised(counterexample, options.unicode), styleOf(options), context);
 }
 
 export function renderNemesis(report: NemesisReport, options: TextOptions): string {
   const style = styleOf(options);
-  const say = (lead: string, text: string) => hang(lead, shown(text, style.unicode), style.width);
+  const say = (lead: string, text: string) => hang(lead, sanitised(text, style.unicode), style.width);
   const [advice, command] = adviceOf(report);
   const violation = violationLines(report, options);
   const lines = [
@@ -90,7 +90,7 @@ export function renderNemesis(report: NemesisReport, options: TextOptions): stri
 
 export function renderNemesisPage(report: NemesisReport): Promise<string> {
   const { verdict, counterexample, history, faults, seconds } = report;
-  const title = shown(titleOf(report), true);
+  const title = sanitised(titleOf(report), true);
   const [advice, command] = adviceOf(report);
   const facts = factsOf(report).map(([term, text]) => `<dt>${term}</dt><dd>${escaped(text)}</dd>`);
   const violatedAt = counterexample?.facts.at(-1)?.atMicros;

@@ -33,7 +33,7 @@ export async function tryWriting<T>(
 }
 
 /** Undefined for binary content. Line endings are normalised, because Git on Windows changes them. */
-export function textOf(content: Content): string | undefined {
+export function normalisedText(content: Content): string | undefined {
   return typeof content === 'string' || isUtf8(content) ? content.toString().replace(/\r\n/g, '\n') : undefined;
 }
 
@@ -41,7 +41,7 @@ export const hashOfFile = (content: Content | undefined): string | undefined =>
   content === undefined
     ? undefined
     : createHash('sha256')
-        .update(textOf(content) ?? content)
+        .update(normalisedText(content) ?? content)
         .digest('hex')
         .slice(0, 16);
 
@@ -95,5 +95,5 @@ export function removeFile(folder: string, path: string): void {
   }
 }
 
-export const inside = (folder: string, files: Files): Files =>
+export const underFolder = (folder: string, files: Files): Files =>
   new Map([...files].map(([path, content]) => [`${folder}/${path}`, content]));

@@ -17,7 +17,7 @@ import {
   githubSummary,
   gradescopeResults,
   prairieLearnResults,
-  type Remarked,
+  type ReportWithChoices,
 } from './platforms.ts';
 import { readTree } from './tree.ts';
 
@@ -51,7 +51,7 @@ const platforms: Record<
     readonly submission: string;
     /** Whether it keeps the autograder's files from students. Only then do they include a key and our nodes. */
     readonly isPrivate: boolean;
-    readonly results: (report: Remarked, env: Env) => Record<string, string>;
+    readonly results: (report: ReportWithChoices, env: Env) => Record<string, string>;
   }
 > = {
   gradescope: {
@@ -117,5 +117,5 @@ export async function hostedRequest(
   return { request: { ...request, official }, choices: [...choices, OTHER_SEEDS] };
 }
 
-export const hostedResults = (platform: Platform, report: Remarked, env: Env): Files =>
+export const hostedResults = (platform: Platform, report: ReportWithChoices, env: Env): Files =>
   new Map(Object.entries(platforms[platform].results(report, env)));

@@ -6,7 +6,7 @@ import { isOpen, openPoints } from '../../grading/judge/lab/score.ts';
 import type { GradeReport, PartResult, PropertyResult } from '../../grading/judge/report.ts';
 import { capSentences, chargeSentence, isListed, scoreSentences } from '../../views/reports/deductions.ts';
 import { renderProblems } from '../../views/reports/problems.ts';
-import { shown, verdictWords } from '../../views/reports/style.ts';
+import { sanitised, verdictWords } from '../../views/reports/style.ts';
 import { renderCounterexample, renderFailure, scoreWords } from '../../views/reports/text.ts';
 
 /** In bytes, for the outputs of all rules: JSON at most doubles them, and PrairieLearn accepts no more than 1 MiB. */
@@ -14,7 +14,7 @@ const OUTPUTS_MAX = 350_000;
 const SENTENCE_MAX = 1000;
 
 /** `choices`: sentences about how the upload was graded, such as which of its versions. */
-export type Remarked = GradeReport & { readonly choices?: readonly string[] };
+export type ReportWithChoices = GradeReport & { readonly choices?: readonly string[] };
 
 function clipped(text: string, bytesMax: number): string {
   const bytes = Buffer.from(text);
@@ -43,7 +43,7 @@ function rulesOf(report: GradeReport) {
     rule: `${rule.rule} (${rule.class})`,
     isBonus: part.bonus,
     isPassed: rule.verdict === 'passed' || rule.verdict === 'remark',
-    message: clipped(shown([verdictWords[rule.verdict], rule.because ?? []].flat().join(': '), true), SENTENCE_MAX),
+    message: clipped(sanitised([verdictWords[rule.verdict], rule.because ?? []].flat().join(': '), true), SENTENCE_MAX),
     run: clipped(runOf(report, rule), Math.floor(OUTPUTS_MAX / all.length)),
   }));
 }
@@ -54,7 +54,7 @@ function runOf({ failures }: GradeReport, rule: PropertyResult): string {
   return !counterexample || isOpen(rule) ? '' : renderCounterexample(counterexample);
 }
 
-function summaryOf(report: Remarked): string {
+function summaryOf(report: ReportWithChoices): string {
   const open = openPoints(report);
   const unsure =
     `\nNot established: ${open} of the missing points. No test saw a violation of these rules. ` +
@@ -63,12 +63,12 @@ function summaryOf(report: Remarked): string {
   // An exception belongs to no rule, so it is shown once, here.
   const thrown = report.failures.find(({ verdict }) => verdict === 'threw');
   const exception = thrown === undefined ? '' : `\n\n${renderFailure(thrown)}`;
-  const lines = [`${scoreWords(report)}.`, ...scoreSentences(report), ...shown(report.choices ?? [], true)];
+  const lines = [`${scoreWords(report)}.`, ...scoreSentences(report), ...sanitised(report.choices ?? [], true)];
   return clipped(`${lines.join('\n')}${open === 0 ? '' : unsure}${problems}${exception}`, 50_000);
 }
 
 /** Gradescope's results.json. Bonus rules are extra credit: they have a score, and a maximum of 0. */
-export const gradescopeResults = (report: Remarked) => ({
+export const gradescopeResults = (report: ReportWithChoices) => ({
   score: report.points + report.bonus,
   output: summaryOf(report),
   output_format: 'text', // the default is HTML, and the text quotes the student's program
@@ -87,7 +87,7 @@ export const gradescopeResults = (report: Remarked) => ({
  * PrairieLearn's results.json. `score` is a fraction from 0 to 1, without the bonus. Its page shows the sum of the
  * rules next to that, so bonus rules score 0 out of 0. A submission that cannot run does not use up an attempt.
  */
-export const prairieLearnResults = (report: Remarked) =>
+export const prairieLearnResults = (report: ReportWithChoices) =>
   report.tests.every(({ verdict }) => verdict === 'rejected')
     ? { gradable: false, format_errors: ['Your program cannot run.'], output: summaryOf(report) }
     : {
@@ -133,7 +133,7 @@ export const classroom50Result = (report: GradeReport, env: Readonly<Record<stri
 });
 
 /** Markdown for a GitHub release or job page. A release allows 125,000 characters. */
-export function githubSummary(report: Remarked): string {
+export function githubSummary(report: ReportWithChoices): string {
   const code = (text: string) => text.replace(/^/gm, '    '); // indented: nothing in it can end the block
   const rules = rulesOf(report);
   const rows = rules.map((it) => `| ${it.name} | ${verdictWords[it.verdict]} | ${it.points} of ${it.of} |\n`);

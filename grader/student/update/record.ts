@@ -6,7 +6,7 @@ import { UsageError } from '../../grading/course/errors.ts';
 import { suiteHash } from '../../grading/loader/hash.ts';
 import { recordIn, recordPath, type Selection, type StudentCopyRecord } from '../../grading/loader/student-copy.ts';
 import { makeTempFolder, removeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
-import { type Files, hashOfFile, textOf, writeFile, writeFiles } from '../hand-in/files.ts';
+import { type Files, hashOfFile, normalisedText, writeFile, writeFiles } from '../hand-in/files.ts';
 import { readTree } from '../hand-in/tree.ts';
 
 const originalsPath = 'grader/originals.json.gz';
@@ -21,7 +21,9 @@ export const isGraderFile = (path: string): boolean =>
 /** Adds the record, as the last file, and the original contents of the files that students may change. */
 export function withRecord(given: Files, selection: Selection, root: string): Files {
   const files = new Map([...given].sort(([a], [b]) => (a < b ? -1 : 1)));
-  const originals = [...files].flatMap(([path, content]) => (isGraderFile(path) ? [] : [[path, textOf(content)]]));
+  const originals = [...files].flatMap(([path, content]) =>
+    isGraderFile(path) ? [] : [[path, normalisedText(content)]],
+  );
   files.set(originalsPath, gzipSync(JSON.stringify(Object.fromEntries(originals))));
   const draft = makeTempFolder();
   try {

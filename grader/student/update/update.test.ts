@@ -8,7 +8,7 @@ import { courseRoot } from '../../grading/loader/root.ts';
 import { pendingUpdatePath } from '../../grading/loader/student-copy.ts';
 import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
 import { writeZip } from '../../teacher/handout/zip.ts';
-import { inside, writeFile, writeFiles } from '../hand-in/files.ts';
+import { underFolder, writeFile, writeFiles } from '../hand-in/files.ts';
 import { attemptsPath, withRecord } from './record.ts';
 import { type Change, carryOut, type Plan, planUndo, planUpdate } from './update.ts';
 
@@ -114,7 +114,7 @@ test('what the student writes after an update survives an undo', async () => {
 test('a zip archive works too, and Windows line endings do not count as a change', async () => {
   const root = copyOf(first, { 'labs/1/theirs': 'a\r b\r c\r d\r e\r', 'labs/1/both': 'a\r b\r c\r d\r mine\r' });
   const archive = join(makeTempFolder(), 'new.zip');
-  await writeZip(archive, inside('lockstep', versionOf(second)));
+  await writeZip(archive, underFolder('lockstep', versionOf(second)));
   expect(told(await update(root, archive, 'new.zip'))).toEqual(['merged labs/1/both']);
   expect(all(root)['labs/1/both']).toBe('A\r\nb\r\nc\r\nd\r\nmine\r\n');
 });

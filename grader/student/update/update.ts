@@ -12,7 +12,7 @@ import { UsageError } from '../../grading/course/errors.ts';
 import { describeFileError } from '../../grading/loader/save.ts';
 import { pendingUpdatePath, readRecord, recordPath } from '../../grading/loader/student-copy.ts';
 import { mergeFile, type Revision } from '../../grading/work/merge.ts';
-import { type Content, contentAt, hashOfFile, textOf, writeFile } from '../hand-in/files.ts';
+import { type Content, contentAt, hashOfFile, normalisedText, writeFile } from '../hand-in/files.ts';
 import { type Breakage, breakagesOf, type CheckOptions } from './breakage.ts';
 import { isGraderFile, readCopy, readOriginals } from './record.ts';
 import { digestAt, type Step, writeSteps } from './write-steps.mjs';
@@ -45,7 +45,7 @@ interface Versions {
 
 const revisionOf = (content: Content | undefined): Revision => ({
   id: hashOfFile(content),
-  text: content === undefined ? undefined : textOf(content),
+  text: content === undefined ? undefined : normalisedText(content),
 });
 
 /** `ending` is the extension of the file that is written next to the student's in a conflict. */

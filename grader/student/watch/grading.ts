@@ -11,7 +11,7 @@ import { plural, standingOf } from '../../views/reports/style.ts';
 import { topicsOf } from '../../views/reports/topics.ts';
 import { achievementsOf, failedIn, failureEntries } from './achievements.ts';
 import type { Depth, Graded, WatchEffect, WatchOutcome } from './events.ts';
-import { reportOf, type Turn, topicOf, topics, type WatchState, withHintChecked } from './state.ts';
+import { reportOf, type Transition, topicOf, topics, type WatchState, withHintChecked } from './state.ts';
 
 /** Seeds per storm in each round of more seeds. */
 const ROUND_SEEDS = 100;
@@ -25,7 +25,7 @@ export function open(
   before: Pick<WatchState, 'labs' | 'lessons' | 'logbook' | 'view' | 'latestGrading'>,
   lab: Manifest,
   part?: string,
-): Turn {
+): Transition {
   const entries = [{ kind: 'current', lab: lab.id } as const];
   const state: WatchState = {
     ...before,
@@ -47,12 +47,12 @@ export function open(
   return after([{ kind: 'watch' }, ...logged(entries)], start(state, 'quick'));
 }
 
-const after = (first: readonly WatchEffect[], { state, effects }: Turn): Turn => ({
+const after = (first: readonly WatchEffect[], { state, effects }: Transition): Transition => ({
   state,
   effects: [...first, ...effects],
 });
 
-export function start(state: WatchState, depth: Depth): Turn {
+export function start(state: WatchState, depth: Depth): Transition {
   const grading = state.latestGrading + 1;
   const more = depth === 'quick' ? noMore : state.more;
   return {
@@ -90,7 +90,7 @@ function askedOf(state: WatchState, depth: Depth): Asked {
 }
 
 /** Only one failure is shrunk at a time, so ask for the topic's counterexample if it lacks one, but only once. */
-export function showTopic(turn: Turn): Turn {
+export function showTopic(turn: Transition): Transition {
   const { phase, outcome } = turn.state;
   if (phase.kind !== 'idle' || outcome?.kind !== 'graded') return turn;
   const topic = topicOf(turn.state);
@@ -118,7 +118,7 @@ export function nextDepth(state: WatchState): Depth | undefined {
   return passedStorms(state).length > 0 ? 'more' : undefined;
 }
 
-export function finish(before: WatchState, depth: Depth, outcome: WatchOutcome): Turn {
+export function finish(before: WatchState, depth: Depth, outcome: WatchOutcome): Transition {
   const state: WatchState = { ...before, phase: { kind: 'idle' } };
   if (outcome.kind === 'interrupted') {
     // Do not ask for the same counterexample again and again.
@@ -173,7 +173,7 @@ function stillChosen(before: WatchState, report: GradeReport): string | undefine
 }
 
 /** Stops at a failure, so the screen does not change while the student is reading it. */
-function proceed(state: WatchState, report: GradeReport): Turn {
+function proceed(state: WatchState, report: GradeReport): Transition {
   if (state.test !== undefined && report.tests.every(({ verdict }) => verdict === 'passed')) {
     const notice = { text: `${state.test} passes now, so all tests are running again.` };
     return start({ ...state, test: undefined, notice }, 'quick');
@@ -190,7 +190,7 @@ function proceed(state: WatchState, report: GradeReport): Turn {
   return start(state, depth);
 }
 
-function finishRound(state: WatchState, report: GradeReport): Turn {
+function finishRound(state: WatchState, report: GradeReport): Transition {
   const runs = report.tests.reduce((sum, test) => sum + test.runs.tried, state.more.runs);
   const [first] = failedIn(report);
   if (first === undefined)

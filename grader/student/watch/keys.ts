@@ -13,7 +13,7 @@ import {
   resetChoices,
   showsStepText,
   stepTextOf,
-  type Turn,
+  type Transition,
   topicOf,
   topics,
   type WatchState,
@@ -24,7 +24,7 @@ export interface Key {
   readonly typed: readonly string[];
   /** Undefined if another key's label also covers this one. */
   readonly label?: string | undefined;
-  readonly press: () => Turn;
+  readonly press: () => Transition;
 }
 
 const csi = (...ends: string[]) => ends.map((end) => `\u001b[${end}`);
@@ -35,19 +35,23 @@ const enter = ['\r', '\n'];
 const interrupt = ['\u0003', '\u0004'];
 
 /** The keys in one chunk of input, which may contain several. */
-export const keysIn = (chunk: string): string[] =>
+export const splitKeys = (chunk: string): string[] =>
   // biome-ignore lint/suspicious/noControlCharactersInRegex: an arrow key is an escape sequence
   (chunk.match(/\u001b(?:\[[0-9;]*[A-Za-z~]|O[A-Z])|[\s\S]/g) ?? []).map((key) =>
     key.length === 1 ? key.toLowerCase() : key,
   );
 
-const key = (typed: readonly string[], label: string | undefined, press: () => Turn): Key => ({ typed, label, press });
-const become = (state: WatchState): Turn => ({ state, effects: [] });
-const send = (state: WatchState, sideEffect: SideEffect): Turn => ({
+const key = (typed: readonly string[], label: string | undefined, press: () => Transition): Key => ({
+  typed,
+  label,
+  press,
+});
+const become = (state: WatchState): Transition => ({ state, effects: [] });
+const send = (state: WatchState, sideEffect: SideEffect): Transition => ({
   state,
   effects: [{ kind: 'side-effect', sideEffect }],
 });
-const quit = (state: WatchState) => (): Turn => ({ state, effects: [{ kind: 'quit' }] });
+const quit = (state: WatchState) => (): Transition => ({ state, effects: [{ kind: 'quit' }] });
 
 /** How far the report can be scrolled, and how many lines of it the window shows. */
 export interface Scrolling {
@@ -55,7 +59,7 @@ export interface Scrolling {
   readonly room: number;
 }
 
-export function keysOf(state: WatchState, scrolling: Scrolling): readonly Key[] {
+export function activeKeys(state: WatchState, scrolling: Scrolling): readonly Key[] {
   if (state.menu !== undefined) return [...menuKeys(state, state.menu), key(interrupt, undefined, quit(state))];
   const { lab, labs } = state;
   const place = labs.findIndex(({ id }) => id === lab.id);

@@ -7,7 +7,7 @@ import { entryLines, labelled } from '../../views/reports/counterexample.ts';
 import { entry } from '../../views/reports/entries.ts';
 import { hang } from '../../views/reports/layout.ts';
 import { workEntries } from '../../views/reports/next-step.ts';
-import { type Style, shown } from '../../views/reports/style.ts';
+import { type Style, sanitised } from '../../views/reports/style.ts';
 import { stepHeader } from '../../views/reports/topic-lines.ts';
 import type { Topic } from '../../views/reports/topics.ts';
 import { markdownLines } from './markdown-lines.ts';
@@ -16,7 +16,7 @@ import { markdownLines } from './markdown-lines.ts';
 export function hintLines(lead: string, { texts, step }: Hints, level: number, lab: string, style: Style): string[] {
   const text = texts[level - 1] ?? '';
   return step === undefined
-    ? hang(lead, shown(text, style.unicode), style.width)
+    ? hang(lead, sanitised(text, style.unicode), style.width)
     : markdownLines(lead, text, lab, style);
 }
 
@@ -28,7 +28,7 @@ export function stepLines(
   style: Style,
 ): string[] {
   const lab = report.lab.id;
-  const step = shown(topic.step, style.unicode);
+  const step = sanitised(topic.step, style.unicode);
   const { text = '', uses = [] } = lesson.steps.find(({ id }) => id === step.id) ?? {};
   const part = step.done.length === 0 ? lesson.parts.find(({ id }) => id === step.part) : undefined;
   const paragraphs = [part?.introduction ?? '', text];

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { Lexer, type MarkedToken, type Token } from 'marked';
 import { widthOf } from '../../engine/trace/text.ts';
 import { wrap } from '../../views/reports/layout.ts';
-import { type Style, shown } from '../../views/reports/style.ts';
+import { type Style, sanitised } from '../../views/reports/style.ts';
 
 /**
  * Wraps prose to the width, with a hanging indent after `lead`. Code and tables keep their lines. The targets of links
@@ -11,7 +11,7 @@ import { type Style, shown } from '../../views/reports/style.ts';
  */
 export function markdownLines(lead: string, markdown: string, lab: string, style: Style): string[] {
   const targets: string[] = [];
-  const harmless = (text: string) => shown(text, style.unicode);
+  const harmless = (text: string) => sanitised(text, style.unicode);
 
   function inline(tokens: readonly Token[]): string {
     const texts = (tokens as MarkedToken[]).map((token) => {

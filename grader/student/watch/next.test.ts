@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { cannotRun, halfWay, nodeErrors, skeleton, unusable } from '#dev/sample-endings';
 import { brokenRule, hintsUsed, partsDone } from '../../grading/loader/logbook.ts';
-import { keysOf } from './keys.ts';
+import { activeKeys } from './keys.ts';
 import { full, type Move, play, quick, save } from './play.fixture.ts';
 import { scrollingOf } from './screen.ts';
 import { isStale, reportOf, topicOf } from './state.ts';
@@ -95,7 +95,7 @@ describe('grading', () => {
 describe('keys', () => {
   const shownAfter = (...moves: Move[]) => {
     const { state } = play(moves);
-    return keysOf(state, scrollingOf(state))
+    return activeKeys(state, scrollingOf(state))
       .flatMap(({ label }) => label?.split(' ')[0] ?? [])
       .join(' ');
   };

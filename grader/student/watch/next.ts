@@ -2,13 +2,13 @@
 import { standingOf } from '../../views/reports/style.ts';
 import type { WatchEvent } from './events.ts';
 import { finish, showEarly, showTopic, start } from './grading.ts';
-import { keysOf } from './keys.ts';
+import { activeKeys } from './keys.ts';
 import { scrollingOf } from './screen.ts';
-import type { Turn, WatchState } from './state.ts';
+import type { Transition, WatchState } from './state.ts';
 
-export const next = (state: WatchState, event: WatchEvent): Turn => showTopic(react(state, event));
+export const next = (state: WatchState, event: WatchEvent): Transition => showTopic(react(state, event));
 
-function react(state: WatchState, event: WatchEvent): Turn {
+function react(state: WatchState, event: WatchEvent): Transition {
   const unchanged = { state, effects: [] };
   const { phase } = state;
   switch (event.kind) {
@@ -20,7 +20,7 @@ function react(state: WatchState, event: WatchEvent): Turn {
     case 'settled':
       return start(state, 'quick');
     case 'typed': {
-      const keys = keysOf({ ...state, notice: undefined }, scrollingOf(state));
+      const keys = activeKeys({ ...state, notice: undefined }, scrollingOf(state));
       return keys.find(({ typed }) => typed.includes(event.text))?.press() ?? unchanged;
     }
     case 'resized':

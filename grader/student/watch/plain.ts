@@ -3,10 +3,10 @@
 import { shortLab } from '../../views/reports/commands.ts';
 import { hang } from '../../views/reports/layout.ts';
 import { partScore } from '../../views/reports/overview.ts';
-import { shown, styleOf } from '../../views/reports/style.ts';
+import { sanitised, styleOf } from '../../views/reports/style.ts';
 import { notJudgedWords, scoreWords } from '../../views/reports/text.ts';
-import { keysOf } from './keys.ts';
-import { menuOf, newsOf, statusOf, topicSection } from './sections.ts';
+import { activeKeys } from './keys.ts';
+import { menuOf, newsOf, statusLine, topicSection } from './sections.ts';
 import { isEarly, isStale, reportOf, type WatchState } from './state.ts';
 
 /** Returns a function that maps each state to the text to print, which is often ''. */
@@ -27,8 +27,8 @@ export function plainRenderer(): (state: WatchState) => string {
 function sectionsOf(state: WatchState): string[][] {
   const { view, lab } = state;
   const style = styleOf(view);
-  const say = (text: string) => hang('', shown(text, view.unicode), style.width);
-  const labels = keysOf(state, { offsetMax: 0, room: 0 }).flatMap(({ label }) => label ?? []);
+  const say = (text: string) => hang('', sanitised(text, view.unicode), style.width);
+  const labels = activeKeys(state, { offsetMax: 0, room: 0 }).flatMap(({ label }) => label ?? []);
   const keys = view.keys ? say(`Keys: ${labels.join(', ')}.`) : [];
   const menu = menuOf(state, style);
   if (menu !== undefined) {
@@ -43,5 +43,5 @@ function sectionsOf(state: WatchState): string[][] {
       ...report.parts.map((part) => `Part ${part.id}, ${part.title}: ${partScore(report, part)}.`),
     ];
   const topic = topicSection(state, style, Number.POSITIVE_INFINITY);
-  return [(score || []).flatMap(say), ...newsOf(state, style), topic, say(statusOf(state, false)), keys];
+  return [(score || []).flatMap(say), ...newsOf(state, style), topic, say(statusLine(state, false)), keys];
 }

@@ -6,7 +6,7 @@ import type { GradeReport } from '../../grading/judge/report.ts';
 import type { Graded, View, WatchEffect, WatchEvent, WatchOutcome } from './events.ts';
 import { sampleManifest } from './fakes.fixture.ts';
 import { open } from './grading.ts';
-import { keysIn } from './keys.ts';
+import { splitKeys } from './keys.ts';
 import { next } from './next.ts';
 import type { WatchState } from './state.ts';
 
@@ -28,7 +28,7 @@ export const full = (endings: Parameters<typeof sampleReport>[0], changes: Parti
 export const save: readonly Move[] = [{ kind: 'saved' }, { kind: 'settled' }];
 
 function eventsOf(move: Move, { latestGrading }: WatchState): WatchEvent[] {
-  if (typeof move === 'string') return keysIn(move).map((text) => ({ kind: 'typed', text }));
+  if (typeof move === 'string') return splitKeys(move).map((text) => ({ kind: 'typed', text }));
   const isOutcome = ['graded', 'course-bug', 'interrupted', 'failed'].includes(move.kind);
   return [
     isOutcome ? { kind: 'finished', grading: latestGrading, outcome: move as WatchOutcome } : (move as WatchEvent),

@@ -3,12 +3,12 @@ import { stripVTControlCharacters } from 'node:util';
 import { takeColumns, widthOf, wrap } from '../../engine/trace/text.ts';
 import type { GradeReport, PartResult } from '../../grading/judge/report.ts';
 import { shortLab } from '../../views/reports/commands.ts';
-import { clip, ends, hang } from '../../views/reports/layout.ts';
+import { clip, hang, leftAndRight } from '../../views/reports/layout.ts';
 import { isWaiting, stepsDone } from '../../views/reports/next-step.ts';
 import { partScore, standingIn, standingOfPart, totalNotJudged, worstStanding } from '../../views/reports/overview.ts';
-import { plural, type Standing, type Style, shown, styleOf } from '../../views/reports/style.ts';
-import { keysOf, type Scrolling } from './keys.ts';
-import { menuOf, newsOf, statusOf, topicSection } from './sections.ts';
+import { plural, type Standing, type Style, sanitised, styleOf } from '../../views/reports/style.ts';
+import { activeKeys, type Scrolling } from './keys.ts';
+import { menuOf, newsOf, statusLine, topicSection } from './sections.ts';
 import { isEarly, isStale, reportOf, topicOf, topics, type WatchState } from './state.ts';
 
 /** In a window at least this tall, each part gets its own line. */
@@ -59,12 +59,12 @@ export function screen(state: WatchState): string[] {
     ...(all.length > 1 && menu === undefined ? [`${place} of ${all.length}`] : []),
   ].join(` ${style.dot} `);
   // The gap becomes a line, which sets the status apart from the report, even without colours.
-  const status = ends(statusOf(state, true), where, view.width, style.ellipsis).replace(
+  const status = leftAndRight(statusLine(state, true), where, view.width, style.ellipsis).replace(
     / {3,}/,
     (gap) => ` ${style.divider.repeat(gap.length - 2)} `,
   );
   const paint = state.phase.kind === 'idle' ? style.ink.dim : style.ink.cyan;
-  const labels = keysOf(state, frame).flatMap(({ label }) => label ?? []);
+  const labels = activeKeys(state, frame).flatMap(({ label }) => label ?? []);
   const lines = [...top, ...window, paint(status), ...keyLines(labels, view.width, style)];
   return lines.slice(0, view.height);
 }
@@ -88,8 +88,8 @@ function heading(state: WatchState, style: Style): string {
     ...(report === undefined ? [] : scoreOf(report)),
     ...(waiting === 0 ? [] : [`${waiting} not judged yet`]),
   ].join(', ');
-  const left = `Lab ${shortLab(lab.id)} ${style.dot} ${shown(lab.title, style.unicode)}`;
-  return style.ink.bold(ends(left, right, view.width, style.ellipsis).trimEnd());
+  const left = `Lab ${shortLab(lab.id)} ${style.dot} ${sanitised(lab.title, style.unicode)}`;
+  return style.ink.bold(leftAndRight(left, right, view.width, style.ellipsis).trimEnd());
 }
 
 function scoreOf(report: GradeReport): string[] {
@@ -134,9 +134,9 @@ function boardOf(state: WatchState, style: Style, isTall: boolean): string[] {
   }
   return parts.map(({ part, marks }) => {
     const points = pointsOf(part).padStart(report.lesson?.waiting.length ? 14 : 10);
-    const name = `Part ${part.id}${star(part.bonus).padEnd(1)} ${shown(part.title, style.unicode)}`;
+    const name = `Part ${part.id}${star(part.bonus).padEnd(1)} ${sanitised(part.title, style.unicode)}`;
     const shownMarks = marks.length + 20 + points.length > style.width ? [] : marks;
-    const left = ends(name, '', style.width - shownMarks.length - points.length, style.ellipsis);
+    const left = leftAndRight(name, '', style.width - shownMarks.length - points.length, style.ellipsis);
     return left + shownMarks.map((it) => markText(it.standing, it.isOld, style)).join('') + points;
   });
 }

@@ -5,11 +5,11 @@
 import { partsDone } from '../../grading/loader/logbook.ts';
 import { playCommand, shortLab, whereCommand } from '../../views/reports/commands.ts';
 import { warningSection } from '../../views/reports/diagnostics.ts';
-import { ends, hang } from '../../views/reports/layout.ts';
+import { hang, leftAndRight } from '../../views/reports/layout.ts';
 import { isLabDone, milestoneLines } from '../../views/reports/milestone.ts';
 import { lastPrintedLines, printedLines, undrawnLines } from '../../views/reports/opened-run.ts';
 import { progressWords } from '../../views/reports/progress.ts';
-import { plural, type Style, shown, styleOf } from '../../views/reports/style.ts';
+import { plural, type Style, sanitised, styleOf } from '../../views/reports/style.ts';
 import { topicLines } from '../../views/reports/topic-lines.ts';
 import type { Topic } from '../../views/reports/topics.ts';
 import type { Graded, View } from './events.ts';
@@ -28,7 +28,7 @@ import {
 /** The milestone, the notice and the hint. */
 export function newsOf(state: WatchState, style: Style): string[][] {
   const { milestone, notice, hint, view } = state;
-  const say = (lead: string, text: string) => hang(lead, shown(text, style.unicode), style.width);
+  const say = (lead: string, text: string) => hang(lead, sanitised(text, style.unicode), style.width);
   const hints = hintsFor(state);
   const topic = topicOf(state);
   const start = (lab: string) => (view.keys ? 'press l' : `npx lockstep watch ${lab}`);
@@ -60,7 +60,7 @@ function whereLines(state: WatchState, { ink, width }: Style): string[] {
 /** Renders the topic, of which `room` lines are visible at first. A stale topic is grey. */
 export function topicSection(state: WatchState, style: Style, room: number): string[] {
   const { outcome, view } = state;
-  const say = (text: string) => hang('', shown(text, style.unicode), style.width);
+  const say = (text: string) => hang('', sanitised(text, style.unicode), style.width);
   switch (outcome?.kind) {
     case undefined:
       return [];
@@ -84,7 +84,7 @@ function reportLines(
 ): string[] {
   const style = styleOf(view);
   const topic = topicOf(state);
-  const printable = shown(report, style.unicode);
+  const printable = sanitised(report, style.unicode);
   const printed = printedLines(printable, topic, style);
   const lesson = showsStepText(state) ? lessonOf(state) : undefined;
   const linesOf = (it: Topic) =>
@@ -119,7 +119,7 @@ const invitation =
 /** There is nothing left to fix: what the program can do, unless the milestone says so, and how to see it. */
 function successLines(state: WatchState, style: Style): string[] {
   const { lab, logbook, milestone } = state;
-  const say = (lead: string, text: string) => hang(lead, shown(text, style.unicode), style.width);
+  const say = (lead: string, text: string) => hang(lead, sanitised(text, style.unicode), style.width);
   const done = milestone?.fresh.length ? [] : partsDone(logbook, lab.id);
   const achievements = lab.parts.flatMap(({ id, achievement }) =>
     achievement !== undefined && done.includes(id) ? say(`${style.mark('passed')} `, achievement) : [],
@@ -150,13 +150,18 @@ export function menuOf({ menu, lab, labs, logbook }: WatchState, style: Style): 
     const done = partsDone(logbook, one.id);
     const parts = one.parts.filter(({ id }) => done.includes(id)).length;
     const words = isLabDone(one, done) ? 'done' : parts === 0 ? '' : `${parts} of ${one.parts.length} parts done`;
-    return ends(`${shortLab(one.id)}  ${shown(one.title, style.unicode)}`, words, 56, style.ellipsis).trimEnd();
+    return leftAndRight(
+      `${shortLab(one.id)}  ${sanitised(one.title, style.unicode)}`,
+      words,
+      56,
+      style.ellipsis,
+    ).trimEnd();
   });
   return { question: 'Which lab?', entries, cursor: menu.cursor };
 }
 
 /** The status line. `withProgress` adds the progress so far. */
-export function statusOf(state: WatchState, withProgress: boolean): string {
+export function statusLine(state: WatchState, withProgress: boolean): string {
   const { phase, more } = state;
   const beyond = plural(more.runs, 'more run');
   if (phase.kind === 'saving') return 'Grading';

@@ -55,7 +55,7 @@ export interface WatchState {
   readonly offset: number;
 }
 
-export interface Turn {
+export interface Transition {
   readonly state: WatchState;
   readonly effects: readonly WatchEffect[];
 }

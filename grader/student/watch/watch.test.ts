@@ -7,7 +7,7 @@ import { sampleReport } from '#dev/sample-reports';
 import type { GradeOutcome, GradeRequest } from '../../grading/judge/api.ts';
 import type { WatchEvent } from './events.ts';
 import { fakeJudge, sampleManifest } from './fakes.fixture.ts';
-import { keysIn } from './keys.ts';
+import { splitKeys } from './keys.ts';
 import { view } from './play.fixture.ts';
 import { watchLab } from './watch.ts';
 
@@ -131,7 +131,7 @@ test('a file that cannot be read does not end the watch: the next save is graded
 });
 
 test('keys', () => {
-  expect(keysIn('rN\u001b[A\u001bOH\u001b[15~\u001b')).toEqual([
+  expect(splitKeys('rN\u001b[A\u001bOH\u001b[15~\u001b')).toEqual([
     'r',
     'n',
     '\u001b[A',

@@ -14,7 +14,7 @@ import { readProgram } from '../../grading/loader/read-program.ts';
 import type { Variant } from '../../grading/loader/variants.ts';
 import { gradeCommand } from '../../views/reports/commands.ts';
 import { countRepeats } from '../../views/reports/layout.ts';
-import { plainPage, shown as printable } from '../../views/reports/style.ts';
+import { plainPage, sanitised } from '../../views/reports/style.ts';
 import { renderText } from '../../views/reports/text.ts';
 import { type Caught, type LabCheck, rulesIn, sourceOf } from './lab-check.ts';
 import { untruthsIn } from './report-invariants.ts';
@@ -91,7 +91,7 @@ export async function checkVariant(
 function reportProblems(text: string, { because }: Counterexample): string[] {
   const lines = text.trimEnd().split('\n');
   const squeezed = (words: string) => words.replace(/\s/g, '');
-  const start = countRepeats(printable(because, plainPage.unicode)).slice(0, 60);
+  const start = countRepeats(sanitised(because, plainPage.unicode)).slice(0, 60);
   const problems: string[] = [];
   if (lines.length > reportMax.lines)
     problems.push(`its report has ${lines.length} lines without its diagrams (the limit is ${reportMax.lines})`);

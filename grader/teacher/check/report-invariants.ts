@@ -11,7 +11,7 @@ import type { Counterexample } from '../../grading/judge/report.ts';
 import { idsIn } from '../../views/diagram/ids.ts';
 import { drawnEvents } from '../../views/diagram/key-events.ts';
 import { runLines, stateLines } from '../../views/reports/counterexample.ts';
-import { plainPage, shown, styleOf } from '../../views/reports/style.ts';
+import { plainPage, sanitised, styleOf } from '../../views/reports/style.ts';
 
 /** Each result continues "variant ID: …". Empty if all is well. */
 export function untruthsIn(run: Counterexample): string[] {
@@ -119,13 +119,13 @@ function undrawnCitations(run: Counterexample): string[] {
   ];
 }
 
-const drawnLines = (run: Counterexample): string[] => runLines(shown(run, true), styleOf(plainPage));
+const drawnLines = (run: Counterexample): string[] => runLines(sanitised(run, true), styleOf(plainPage));
 
 /** Shortening keeps the nodes, requests and keys that the violation names. */
 function hiddenNames(run: Counterexample): string[] {
   const { because, events, nodes, pictures } = run;
   const style = styleOf(plainPage);
-  const picture = stateLines(shown(run, true), style);
+  const picture = stateLines(sanitised(run, true), style);
   const diagram = drawnLines(run).join('\n');
   // A long or unusual name is quoted and cut in its own way.
   const isPlain = (name: string) => /^[a-z]\w{0,11}$/.test(name);

@@ -7,7 +7,7 @@ import { CourseError } from '../../grading/course/errors.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import { KEY_FILE, readCourseKey } from '../../grading/loader/course-key.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
-import { type Content, type Files, inside } from '../../student/hand-in/files.ts';
+import { type Content, type Files, underFolder } from '../../student/hand-in/files.ts';
 import { json, ourNodes, type Platform } from '../../student/hand-in/hosted.ts';
 import { withRecord } from '../../student/update/record.ts';
 import { scan } from './canaries.ts';
@@ -51,7 +51,7 @@ export async function autograderFiles(platform: Platform, lab: Manifest, key: ()
   switch (platform) {
     case 'gradescope':
       return new Map([
-        ...inside('course', withKey()),
+        ...underFolder('course', withKey()),
         [
           'setup.sh',
           `#!/usr/bin/env bash
@@ -74,8 +74,8 @@ ${INSTALL}
       ]);
     case 'prairielearn':
       return new Map([
-        ...inside('tests/course', new Map([...withKey(), ...commitEverything])), // replaces the student copy's own
-        ...inside('tests', commitEverything),
+        ...underFolder('tests/course', new Map([...withKey(), ...commitEverything])), // replaces the student copy's own
+        ...underFolder('tests', commitEverything),
         [
           'tests/run.sh',
           `#!/usr/bin/env bash\nset -e\ncd "$(dirname "$0")/course"\n${INSTALL}\nexec node ${command} ../..\n`,

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { contentsOf } from '#dev/commands';
 import { failingEveryWrite } from '#dev/failing-writes';
 import { courseOf } from '#dev/tiny-course';
-import { inside, writeFile, writeFiles } from '../../student/hand-in/files.ts';
+import { underFolder, writeFile, writeFiles } from '../../student/hand-in/files.ts';
 import { withRecord } from '../../student/update/record.ts';
 import { assertUntouched, attemptsAt, writeCopy } from './destination.ts';
 import { earlierCopy } from './make.ts';
@@ -57,8 +57,8 @@ describe.each(['students', 'students.zip'])('%s', (name) => {
 
 test("neither an autograder nor the folder around another class's copy is taken for an earlier copy", async () => {
   const root = courseOf({});
-  await writeZip(join(root, 'gradescope.zip'), inside('course', versions.first));
-  writeFiles(root, inside('classes/monday', versions.first));
+  await writeZip(join(root, 'gradescope.zip'), underFolder('course', versions.first));
+  writeFiles(root, underFolder('classes/monday', versions.first));
   for (const name of ['gradescope.zip', 'classes'])
     await expect(earlierCopy(join(root, name), name)).rejects.toThrow('is not a student copy');
 });

@@ -11,9 +11,9 @@ import {
   contentAt,
   type Files,
   hashOfFile,
-  inside,
   remove,
   removeFile,
+  underFolder,
   writeFile,
   writeFiles,
 } from '../../student/hand-in/files.ts';
@@ -76,7 +76,7 @@ export async function writeCopy({ path, earlier, selection }: Destination, files
   const changed = new Map(
     [...files].filter(([name, it]) => inDoubt.has(name) || hashOfFile(it) !== hashOfFile(earlier?.files.get(name))),
   );
-  if (isZip(path)) await writeZip(path, inside(ZIP_FOLDER, files));
+  if (isZip(path)) await writeZip(path, underFolder(ZIP_FOLDER, files));
   else {
     // The new record will not list the files that are gone, so the next attempt has to find them here.
     const listed = [...gone.map((name) => [name, earlier?.files.get(name)] as const), ...changed];

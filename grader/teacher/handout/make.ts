@@ -5,7 +5,7 @@ import { CourseError, UsageError } from '../../grading/course/errors.ts';
 import { isChapterFolder } from '../../grading/loader/chapters.ts';
 import { listFolder } from '../../grading/loader/clutter.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
-import { type Content, type Files, inside } from '../../student/hand-in/files.ts';
+import { type Content, type Files, underFolder } from '../../student/hand-in/files.ts';
 import { type Copy, readCopy, withRecord } from '../../student/update/record.ts';
 import { graphFiles } from '../../web/playground/load-lab.ts';
 import { scan } from './canaries.ts';
@@ -53,7 +53,7 @@ export async function makeStudentCopy(request: StudentCopyRequest): Promise<Stud
   const gathered = new Map([
     ...request.contents,
     ...(await graphFiles(selection.labs)),
-    ...inside('lectures', withPointers(request.site)),
+    ...underFolder('lectures', withPointers(request.site)),
   ]);
   if (request.schedule) gathered.set('README.md', `${gathered.get('README.md')}\n${request.schedule}`);
   const { canaries, leaks } = scan(gathered, selection, request.key, courseRoot);

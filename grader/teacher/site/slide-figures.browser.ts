@@ -4,7 +4,7 @@ import { gridOf, type Panel } from '../../views/picture/panels.ts';
 import { svgAround } from '../../views/picture/svg.ts';
 import { layoutOf, ROW, xOf, yOf } from '../../views/viewer/layout.ts';
 import type { SpaceTime } from '../../views/viewer/rows.ts';
-import { namesOf, rowsOf } from '../../views/viewer/svg.ts';
+import { laneNameShapes, rowShapes } from '../../views/viewer/svg.ts';
 import { svgElement } from '../../web/page/markup.browser.ts';
 import { load } from './load.browser.ts';
 
@@ -44,10 +44,10 @@ function diagram(run: SpaceTime, shown: number): Shape {
   const viewBox = `0 ${top - overhang} ${width} ${height + overhang}`;
   const viewport = { y: header - overhang, width, height: height + overhang, viewBox };
   return shape('svg', { class: 'space-time', viewBox: `0 0 ${width} ${space.height}` }, [
-    ...namesOf(run, layout),
+    ...laneNameShapes(run, layout),
     // This line shows that earlier rows have scrolled away.
     ...(top > header ? [shape('path', { class: 'lifeline', d: `M0 ${header}H${width}` })] : []),
-    shape('svg', viewport, [...ahead, ...rowsOf(run, layout, 0, shown)]),
+    shape('svg', viewport, [...ahead, ...rowShapes(run, layout, 0, shown)]),
   ]);
 }
 

@@ -4,7 +4,7 @@ import type { HandlerEvent } from '../../engine/trace/events.ts';
 import { glue, harmless } from '../../engine/trace/text.ts';
 import { type FieldChange, type Value, valueText } from '../../engine/trace/values.ts';
 import { fieldOf, isScalar, someOf, widths } from './fields.ts';
-import { distinct } from './kinds.ts';
+import { distinctBy } from './kinds.ts';
 import type { Phrase } from './phrases.ts';
 import { isCited, type RowContext } from './row.ts';
 
@@ -29,12 +29,12 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
   // Such an event is often the one that forgets what the run waits for.
   if (context.detailed.has(event.n))
     listed.sort((a, b) => Number(a.value !== undefined) - Number(b.value !== undefined));
-  const firsts = new Set(distinct(listed, aliasKey));
+  const firsts = new Set(distinctBy(listed, aliasKey));
   listed.sort((a, b) => Number(firsts.has(b)) - Number(firsts.has(a)));
   if (isRestart(event)) {
     listed.sort((a, b) => Number(isNothing(b.value)) - Number(isNothing(a.value)));
     // The items of one collection must not crowd out the other fields.
-    const onePerField = new Set(distinct(listed, fieldName));
+    const onePerField = new Set(distinctBy(listed, fieldName));
     listed.sort((a, b) => Number(onePerField.has(b)) - Number(onePerField.has(a)));
   }
   const wording = (most: number, write: (change: FieldChange) => string) =>

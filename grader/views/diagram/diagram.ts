@@ -8,10 +8,10 @@ import { name } from '../../engine/trace/describe.ts';
 import { eventOf, type HandlerEvent, type Ref, type TraceEvent } from '../../engine/trace/events.ts';
 import { asciiOf, shortenMiddle, takeColumns, widthOf } from '../../engine/trace/text.ts';
 import { asciiPen, drawRow, type Pen, type Scene, unicodePen } from './canvas.ts';
-import { isQuietStart, type Shown } from './excerpt.ts';
+import { type DiagramItem, isQuietStart } from './excerpt.ts';
 import { flightsOf } from './flights.ts';
 import { idsIn } from './ids.ts';
-import { type Layout, Lifelines, layoutOf, timeText } from './lifelines.ts';
+import { type Layout, Lifelines, lifelineLayout, timeText } from './lifelines.ts';
 import { Past } from './past.ts';
 import { fit, type Phrase } from './phrases.ts';
 import { isCited, type RowContext } from './row.ts';
@@ -42,11 +42,15 @@ export interface DiagramOptions {
 const linesMax = { usual: 2, cited: 5 };
 
 /** `shown` is a run, or an `excerpt` of it. `nodes` lists all nodes in order. */
-export function diagram(shown: readonly Shown[], nodes: readonly NodeId[], options: DiagramOptions = {}): string[] {
+export function diagram(
+  shown: readonly DiagramItem[],
+  nodes: readonly NodeId[],
+  options: DiagramOptions = {},
+): string[] {
   const { width = 80, facts = [], unicode = true, played = [], because = '', verbose = false } = options;
   const pen = unicode ? unicodePen : asciiPen;
   const { isBrief = false, isUntimed = false } = options;
-  const layout = layoutOf(shown, nodes, { facts, width, verbose, isUntimed, because }, pen);
+  const layout = lifelineLayout(shown, nodes, { facts, width, verbose, isUntimed, because }, pen);
   // "commits" also names the field `commitIndex`.
   const named = new Set(
     because
@@ -100,7 +104,7 @@ export function diagram(shown: readonly Shown[], nodes: readonly NodeId[], optio
 }
 
 /** The consecutive first boots, starting at `at`, in which nothing else happens. */
-function quietStarts(shown: readonly Shown[], at: number, facts: readonly Ref[]): HandlerEvent[] {
+function quietStarts(shown: readonly DiagramItem[], at: number, facts: readonly Ref[]): HandlerEvent[] {
   const starts: HandlerEvent[] = [];
   for (let i = at; i < shown.length; i++) {
     const event = shown[i];

@@ -5,10 +5,10 @@ import { Run, send } from '#dev/run-builder';
 import { describeFact } from '../../engine/trace/describe.ts';
 import { refOf } from '../../engine/trace/events.ts';
 import { diagram } from './diagram.ts';
-import { eachEvent, excerpt, type Shown } from './excerpt.ts';
+import { type DiagramItem, eachEvent, excerpt } from './excerpt.ts';
 
 /** `3 4 (5) 9`: the events shown, and in brackets how many are not. */
-const sketch = (shown: readonly Shown[]): string =>
+const sketch = (shown: readonly DiagramItem[]): string =>
   shown.map((item) => (item.kind === 'hidden' ? `(${item.events.length})` : item.n)).join(' ');
 
 /**

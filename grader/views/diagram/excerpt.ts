@@ -13,7 +13,7 @@ export interface Hidden {
   readonly kind: 'hidden';
   readonly events: readonly TraceEvent[];
 }
-export type Shown = TraceEvent | Hidden;
+export type DiagramItem = TraceEvent | Hidden;
 
 /**
  * Network faults belong to no node, so they rank as if they were this many steps away. A node's last crash and last
@@ -28,7 +28,7 @@ const faultDistance = 4;
 const lostDistance = 2;
 
 /** Keeps about `max` events, in order, and collapses the others in place. A short run is shown in full. */
-export function excerpt(events: readonly TraceEvent[], facts: readonly Ref[], max: number): Shown[] {
+export function excerpt(events: readonly TraceEvent[], facts: readonly Ref[], max: number): DiagramItem[] {
   if (events.length <= max) return [...events];
   // The end of an endless run has no causal past to follow, because its messages were sent long before.
   if (facts.length === 0 && events[0]?.n !== 0) return gather(events, new Set([...events.keys()].slice(-max)));
@@ -37,14 +37,14 @@ export function excerpt(events: readonly TraceEvent[], facts: readonly Ref[], ma
     .filter(([place]) => !isQuietStart(events[place]))
     .sort((a, b) => a[1] - b[1] || b[0] - a[0])
     .map(([place]) => place);
-  const printed = printing(events, ranked).slice(0, Math.ceil(max / 3));
+  const printed = printingIndices(events, ranked).slice(0, Math.ceil(max / 3));
   const kept = new Set([...ranked.slice(0, 2), ...printed, ...ranked]);
   return gather(events, new Set([...kept].slice(0, max)));
 }
 
 /** Keeps exactly the events with these numbers, and collapses the others in place. */
-export function only(events: readonly TraceEvent[], numbers: ReadonlySet<number>): Shown[] {
-  const shown: Shown[] = [];
+export function onlyEvents(events: readonly TraceEvent[], numbers: ReadonlySet<number>): DiagramItem[] {
+  const shown: DiagramItem[] = [];
   let hidden: TraceEvent[] = [];
   for (const event of events) {
     if (numbers.has(event.n)) {
@@ -58,7 +58,7 @@ export function only(events: readonly TraceEvent[], numbers: ReadonlySet<number>
   return shown;
 }
 
-export function* eachEvent(shown: readonly Shown[]): Generator<TraceEvent> {
+export function* eachEvent(shown: readonly DiagramItem[]): Generator<TraceEvent> {
   for (const item of shown) {
     if (item.kind === 'hidden') yield* item.events;
     else yield item;
@@ -106,7 +106,7 @@ export function isQuietStart(event: TraceEvent | undefined): boolean {
 }
 
 /** For each line of the program that prints, the index of the event that is closest to the facts, or else the first. */
-export function printing(events: readonly TraceEvent[], ranked: readonly number[]): number[] {
+export function printingIndices(events: readonly TraceEvent[], ranked: readonly number[]): number[] {
   const places = new Map<string, number>();
   for (const place of [...ranked, ...events.keys()]) {
     const event = events[place];
@@ -141,8 +141,8 @@ function lastDowntimes(events: readonly TraceEvent[]): Iterable<number> {
 
 const nodeOf = (event: TraceEvent): string | undefined => ('node' in event ? event.node : undefined);
 
-function gather(events: readonly TraceEvent[], kept: ReadonlySet<number>): Shown[] {
-  const shown: Shown[] = [];
+function gather(events: readonly TraceEvent[], kept: ReadonlySet<number>): DiagramItem[] {
+  const shown: DiagramItem[] = [];
   let left: TraceEvent[] = [];
   const flush = () => {
     const [only] = left;

@@ -4,7 +4,7 @@
 import type { NodeId } from '#contract';
 import { type HandlerEvent, type Ref, sentOf, type WriteOp } from '../../engine/trace/events.ts';
 import { typeOf, word } from '../../engine/trace/short.ts';
-import { eachEvent, type Shown } from './excerpt.ts';
+import { type DiagramItem, eachEvent } from './excerpt.ts';
 
 export interface Landing {
   readonly n: number;
@@ -26,7 +26,7 @@ export interface Flights {
   crashFollows(handler: number): boolean;
 }
 
-export function flightsOf(shown: readonly Shown[]): Flights {
+export function flightsOf(shown: readonly DiagramItem[]): Flights {
   const landings = new Map<Ref, Landing[]>();
   const open = new Map<NodeId, HandlerEvent>();
   const cuts = new Map<number, HandlerEvent>();

@@ -2,7 +2,7 @@
 import type { Json, NodeId } from '#contract';
 import { isRecord, word } from '../../engine/trace/short.ts';
 import { mentions } from '../../engine/trace/text.ts';
-import { eachEvent, type Shown } from './excerpt.ts';
+import { type DiagramItem, eachEvent } from './excerpt.ts';
 import { fieldsOf, idText } from './fields.ts';
 
 /** How deep in a message an id is looked for, and how many are added to one text. */
@@ -10,7 +10,7 @@ const DEPTH_MAX = 3;
 const ADDED_MAX = 2;
 
 /** The strings that `because` names, among the fields of the run's requests. */
-export function idsIn(because: string, shown: readonly Shown[], nodes: readonly NodeId[]): Set<string> {
+export function idsIn(because: string, shown: readonly DiagramItem[], nodes: readonly NodeId[]): Set<string> {
   const values = new Set<string>();
   for (const event of eachEvent(shown)) {
     if (event.kind !== 'handler' || event.cause.kind !== 'request') continue;

@@ -55,7 +55,7 @@ export function senderOf(event: Step['event']): NodeId | undefined {
 export const effectsOf = ({ event }: Step): readonly TraceEffect[] => (event.kind === 'handler' ? event.effects : []);
 
 /** Keeps the first item for each key. */
-export function distinct<T>(items: readonly T[], keyOf: (item: T) => unknown): T[] {
+export function distinctBy<T>(items: readonly T[], keyOf: (item: T) => unknown): T[] {
   const firsts = new Map<unknown, T>();
   for (const item of items) if (!firsts.has(keyOf(item))) firsts.set(keyOf(item), item);
   return [...firsts.values()];

@@ -8,7 +8,7 @@ import { eventOf, type Ref, type TraceEvent } from '../../engine/trace/events.ts
 import { typeOf } from '../../engine/trace/short.ts';
 import { mentions, widthOf } from '../../engine/trace/text.ts';
 import type { Life, Pen, Scene } from './canvas.ts';
-import { eachEvent, isQuietStart, type Shown } from './excerpt.ts';
+import { type DiagramItem, eachEvent, isQuietStart } from './excerpt.ts';
 
 /** The narrowest gap between two lifelines, in columns: a narrower one has no room for the head of an arrow. */
 const gapMin = 3;
@@ -45,8 +45,8 @@ interface LayoutOptions {
   readonly because: string;
 }
 
-export function layoutOf(
-  shown: readonly Shown[],
+export function lifelineLayout(
+  shown: readonly DiagramItem[],
   nodes: readonly NodeId[],
   { facts, width, verbose, isUntimed, because }: LayoutOptions,
   pen: Pen,
@@ -113,7 +113,7 @@ function labelWidth(event: TraceEvent): number {
 
 /** As many of the nodes involved as fit, starting with those of the two facts, and those that `because` names. */
 function choose(
-  shown: readonly Shown[],
+  shown: readonly DiagramItem[],
   nodes: readonly NodeId[],
   facts: readonly Ref[],
   because: string,
@@ -134,7 +134,7 @@ function choose(
 }
 
 /** The nodes where something visible happens and, if they are few, those whose messages arrive there. */
-function involved(shown: readonly Shown[], nodes: readonly NodeId[], facts: readonly Ref[]): readonly NodeId[] {
+function involved(shown: readonly DiagramItem[], nodes: readonly NodeId[], facts: readonly Ref[]): readonly NodeId[] {
   if (nodes.length <= 2) return nodes;
   const active = new Set<NodeId>();
   const senders = new Set<NodeId>();
@@ -160,7 +160,7 @@ export class Lifelines {
   private readonly lives = new Map<NodeId, Life>();
   private cuts: Cut[] = [];
 
-  constructor(shown: readonly Shown[], layout: Layout) {
+  constructor(shown: readonly DiagramItem[], layout: Layout) {
     this.layout = layout;
     // A node has no lifeline before its first boot in this run.
     for (const event of eachEvent(shown))

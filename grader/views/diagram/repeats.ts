@@ -1,7 +1,7 @@
 /** Finds what a run keeps doing until its end, and one round of it. */
 import type { NodeId } from '#contract';
 import { groupBy } from '../../engine/base/groups.ts';
-import { distinct, type Step, senderOf } from './kinds.ts';
+import { distinctBy, type Step, senderOf } from './kinds.ts';
 
 /** Something has to happen this often to count as repeating. */
 const TIMES_MIN = 3;
@@ -45,7 +45,7 @@ export function wholeRoundOf(repeats: readonly Step[], max: number): Step[] | un
     const later = new Set<Step>();
     for (const step of last)
       if (step === start || (step.n > start.n && (isRoot(step) || later.has(step.parent as Step)))) later.add(step);
-    const firsts = distinct([...later], ({ localKind }) => localKind);
+    const firsts = distinctBy([...later], ({ localKind }) => localKind);
     if (firsts.length < kinds) continue;
     const round = [...new Set(firsts.flatMap((step) => chainOf(step, later)))].sort((a, b) => a.n - b.n);
     return round.length <= max ? round : undefined;
@@ -60,7 +60,7 @@ export function wholeRoundOf(repeats: readonly Step[], max: number): Step[] | un
  */
 export function roundOf(repeats: readonly Step[], all: readonly Step[], stuck: readonly NodeId[], max: number): Step[] {
   const among = new Set(repeats);
-  const began = new Map(distinct(all, ({ kind }) => kind).map(({ kind, n }) => [kind, n]));
+  const began = new Map(distinctBy(all, ({ kind }) => kind).map(({ kind, n }) => [kind, n]));
   const nearnessOf = (chain: readonly Step[]) =>
     stuck.filter((it) => chain.some(({ node, event }) => it === node || it === senderOf(event))).length;
   const options = [...groupBy(repeats, ({ localKind }) => localKind).values()].map((group) => {

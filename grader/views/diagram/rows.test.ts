@@ -4,7 +4,7 @@ import type { Json } from '#contract';
 import { type HandlerEvent, refOf, type Send, type TraceEffect, type TraceEvent } from '../../engine/trace/events.ts';
 import { wrap } from '../../engine/trace/text.ts';
 import { type DiagramOptions, diagram } from './diagram.ts';
-import { only, type Shown } from './excerpt.ts';
+import { type DiagramItem, onlyEvents } from './excerpt.ts';
 
 function handler(n: number, effects: TraceEffect[], more: Partial<HandlerEvent> = {}): HandlerEvent {
   return { n, at: 1000 * n, kind: 'handler', node: 'a', cause: { kind: 'timer', name: 't' }, effects, ...more };
@@ -27,7 +27,7 @@ const timer = (name: string, ms = 200): TraceEffect => ({ kind: 'set-timer', nam
 const output = (value: Json): TraceEffect => ({ kind: 'output', value });
 
 /** The lines without their numbers, times and lifelines. */
-function texts(shown: readonly Shown[], options: DiagramOptions = {}): string[] {
+function texts(shown: readonly DiagramItem[], options: DiagramOptions = {}): string[] {
   const [heading = '', ...lines] = diagram(shown, ['a', 'b'], options);
   return lines.map((line) => line.slice(heading.length).trim());
 }
@@ -37,8 +37,8 @@ const vote = { type: 'vote', term: 2 };
 test('the fields of a message appear once, at whichever end is drawn', () => {
   const events = [handler(0, [send(vote)]), arrival(1, vote)];
   expect(texts(events)).toEqual(['timer t fires; vote → b #1', 'vote(term=2) ← a']);
-  expect(texts(only(events, new Set([0])))).toEqual(['timer t fires; vote(term=2) → b']);
-  expect(texts(only(events, new Set([1])))).toEqual(['vote(term=2) ← a #0']);
+  expect(texts(onlyEvents(events, new Set([0])))).toEqual(['timer t fires; vote(term=2) → b']);
+  expect(texts(onlyEvents(events, new Set([1])))).toEqual(['vote(term=2) ← a #0']);
 });
 
 test('a played node shows only the messages that it passes on', () => {
@@ -78,8 +78,8 @@ test('a large stored object shows what changed, which after a crash may be all o
     { n: 2, at: 2000, kind: 'crash', node: 'a', inHandler: false },
     handler(3, [store('state', state(2))]),
   ];
-  expect(texts(only(events, new Set([1])))).toEqual(['timer t fires; stores state: epoch=2 (lazily)']);
-  expect(texts(only(events, new Set([3]))).join(' ')).toContain('epoch=2');
+  expect(texts(onlyEvents(events, new Set([1])))).toEqual(['timer t fires; stores state: epoch=2 (lazily)']);
+  expect(texts(onlyEvents(events, new Set([3]))).join(' ')).toContain('epoch=2');
 });
 
 test('a changed field is left out only if the same value is stored under its name', () => {
@@ -111,7 +111,7 @@ test('changes that do not fit are at least named', () => {
 
 test('a crash inside a handler is drawn even if its own event is not', () => {
   const crash = { n: 1, at: 0, kind: 'crash', node: 'a', inHandler: true } as const;
-  expect(texts(only([handler(0, [], { cut: { lost: 2 } }), crash], new Set([0])))).toContain(
+  expect(texts(onlyEvents([handler(0, [], { cut: { lost: 2 } }), crash], new Set([0])))).toContain(
     'crashes before any effect',
   );
 });
@@ -182,7 +182,7 @@ test('however much a message is shortened, it keeps the transaction that the vio
     fc.property(fc.dictionary(fc.stringMatching(/^[a-h]{3,9}$/), fc.nat()), (padding) => {
       const prepare = { type: 'prepare', attempt: { ...padding, tx: 't7' } };
       const asked = handler(0, [send(prepare)], { cause: { kind: 'request', request: { type: 'begin', id: 't7' } } });
-      const shown = only([asked, arrival(1, prepare), arrival(2, prepare)], new Set([1, 2]));
+      const shown = onlyEvents([asked, arrival(1, prepare), arrival(2, prepare)], new Set([1, 2]));
       expect(texts(shown, { because: 't7 is lost.' }).join().match(/t7/g)).toHaveLength(2);
     }),
   );

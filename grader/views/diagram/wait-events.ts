@@ -10,8 +10,8 @@ import type { FieldChange } from '../../engine/trace/values.ts';
 import type { Counterexample, Wait } from '../../grading/judge/report.ts';
 import { isNothing } from './changes.ts';
 import { type CitingRun, citedIn } from './cited.ts';
-import { printing } from './excerpt.ts';
-import { distinct, effectsOf, type Step, shapeOf, stepsOf, timerKind } from './kinds.ts';
+import { printingIndices } from './excerpt.ts';
+import { distinctBy, effectsOf, type Step, shapeOf, stepsOf, timerKind } from './kinds.ts';
 import { repeating, roundOf, wholeRoundOf } from './repeats.ts';
 
 export type WaitingRun = CitingRun & Pick<Counterexample, 'nodes' | 'played'>;
@@ -139,7 +139,7 @@ function answersAbout(run: WaitingRun, wait: Wait, { steps, faults, news, repeat
   // A boot says little, unless it should have set a timer.
   const lacksTimer = ({ node }: Step) => stuck.includes(node) && !wait.timers.some((timer) => timer.node === node);
   return answers.map((list) =>
-    distinct(list, keyOf)
+    distinctBy(list, keyOf)
       .filter((step) => !isBoot(step) || lacksTimer(step))
       .slice(0, eventsMax.answer),
   );
@@ -246,7 +246,7 @@ function whereNodesStopped(news: readonly Step[], stuck: readonly NodeId[]): Ste
 /** How far did each node get, or what did it store last? */
 const lastAtEachNode = (news: readonly Step[], stuck: readonly NodeId[]): Step[] =>
   stuckFirst(
-    distinct(news, ({ node }) => node),
+    distinctBy(news, ({ node }) => node),
     stuck,
   );
 
@@ -333,7 +333,7 @@ function rarest(steps: readonly Step[], news: readonly Step[]): Step[] {
 
 /** When did the loop begin? The first step of the round's newest kind, and the news just before it. */
 function beginningOf(round: readonly Step[], steps: readonly Step[], news: readonly Step[]): Step[] {
-  const first = distinct(steps, ({ kind }) => kind).findLast(
+  const first = distinctBy(steps, ({ kind }) => kind).findLast(
     ({ kind, event }) => event.kind === 'handler' && round.some((it) => it.kind === kind),
   );
   return first === undefined ? [] : [first, ...news.filter(({ n }) => n < first.n).slice(0, 2)];
@@ -343,6 +343,6 @@ function beginningOf(round: readonly Step[], steps: readonly Step[], news: reado
 function printingEvents(events: readonly TraceEvent[], drawn: readonly number[], news: readonly Step[]): number[] {
   const places = new Map(events.map(({ n }, place) => [n, place]));
   const ranked = [...drawn, ...numbersOf(news)].flatMap((n) => places.get(n) ?? []);
-  const numbers = printing(events, ranked).flatMap((place) => events[place]?.n ?? []);
+  const numbers = printingIndices(events, ranked).flatMap((place) => events[place]?.n ?? []);
   return numbers.filter((n) => !drawn.includes(n)).slice(0, eventsMax.printing);
 }

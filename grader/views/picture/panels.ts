@@ -1,8 +1,8 @@
 /** Several pictures of one run in a grid, like the panels of a figure in a paper. */
 import { legendSentences, type Picture } from '../../engine/trace/picture.ts';
 import { markupOf, type Shape, shape } from './markup.ts';
-import { type Drawing, layoutOf, legendOf, PADDING, svgAround, text, wrappedDrawingOf } from './svg.ts';
-import { linesOf, widthOf } from './svg-text.ts';
+import { type Drawing, legendOf, PADDING, pictureLayout, svgAround, textShape, wrappedDrawingOf } from './svg.ts';
+import { pixelWidth, wrapToPixels } from './svg-text.ts';
 
 export interface Panel {
   readonly caption: string;
@@ -19,7 +19,7 @@ export const panelsSvg = (panels: readonly Panel[], alt: string): string => mark
 
 /** `most`: the width that the grid should stay within. */
 export function gridOf(panels: readonly Panel[], most = WIDTH): Drawing {
-  const layout = layoutOf(panels.map(({ picture }) => picture));
+  const layout = pictureLayout(panels.map(({ picture }) => picture));
   const drawn = panels.map(({ caption, picture }) => ({
     caption,
     ...wrappedDrawingOf(picture, layout, most < WIDTH ? most - 2 * MARGIN : Number.POSITIVE_INFINITY),
@@ -29,18 +29,18 @@ export function gridOf(panels: readonly Panel[], most = WIDTH): Drawing {
   const rows = Math.ceil(panels.length / Math.max(1, Math.floor(room / (least + GUTTER))));
   const across = Math.ceil(panels.length / rows);
   // Captions may use some of the spare width.
-  const wanted = Math.ceil(Math.max(...panels.map(({ caption }) => widthOf(caption, 13)))) + PADDING;
+  const wanted = Math.ceil(Math.max(...panels.map(({ caption }) => pixelWidth(caption, 13)))) + PADDING;
   const cell = Math.max(least, Math.min(wanted, least + 140, Math.floor(room / across) - GUTTER));
   const content: Shape[] = [];
   let y = MARGIN;
   for (let first = 0; first < drawn.length; first += across) {
     const row = drawn.slice(first, first + across);
-    const captions = row.map(({ caption }) => linesOf(caption, cell - PADDING, 13));
+    const captions = row.map(({ caption }) => wrapToPixels(caption, cell - PADDING, 13));
     const top = CAPTION_LINE * Math.max(...captions.map((lines) => lines.length)) + 4;
     for (const [i, panel] of row.entries()) {
       const x = MARGIN + i * (cell + GUTTER);
       for (const [n, line] of (captions[i] ?? []).entries())
-        content.push(text('caption', x + PADDING, y + 14 + n * CAPTION_LINE, line));
+        content.push(textShape('caption', x + PADDING, y + 14 + n * CAPTION_LINE, line));
       content.push(shape('g', { transform: `translate(${x} ${y + top})` }, panel.content));
     }
     y += top + Math.max(...row.map(({ height }) => height)) + GUTTER;

@@ -7,11 +7,11 @@ const NARROW = ' ,.:;()[]filjrt';
 /**
  * A slightly generous estimate, because no font metrics are available and every machine must produce the same picture.
  */
-export const widthOf = (text: string, size: number): number =>
+export const pixelWidth = (text: string, size: number): number =>
   [...text].reduce((sum, sign) => sum + (sign >= '\u2e80' ? 1 : NARROW.includes(sign) ? 0.38 : 0.62), 0) * size;
 
 /** Within a few percent of Helvetica, for where every pixel counts. */
-export function closeWidthOf(text: string, size: number): number {
+export function tightPixelWidth(text: string, size: number): number {
   let width = 0;
   for (const sign of text) {
     if (NARROW.includes(sign)) width += 0.3;
@@ -23,7 +23,7 @@ export function closeWidthOf(text: string, size: number): number {
 }
 
 /** Breaks text into lines of at most `width` pixels, because SVG does not. It breaks at spaces where it can. */
-export function linesOf(text: string, width: number, size: number, measure = widthOf): string[] {
+export function wrapToPixels(text: string, width: number, size: number, measure = pixelWidth): string[] {
   const fits = (line: string) => measure(line, size) <= width;
   const lines: string[] = [];
   for (const word of text.split(' ').filter(Boolean)) {

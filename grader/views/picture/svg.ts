@@ -2,7 +2,7 @@
 import type { Box, Colour, Picture, PictureRow } from '../../engine/trace/picture.ts';
 import { columnWidths, extentOf } from './columns.ts';
 import { type Shape, shape, svgShape } from './markup.ts';
-import { linesOf, widthOf } from './svg-text.ts';
+import { pixelWidth, wrapToPixels } from './svg-text.ts';
 
 const COLOURS = 8;
 const GAP = 3;
@@ -21,7 +21,7 @@ export interface Drawing {
 
 /** The picture with its legend, for a page that includes `viewer.css`. `room`: see `wrappedDrawingOf`. */
 export function pictureShape(picture: Picture, room = Number.POSITIVE_INFINITY): Shape {
-  const rows = wrappedDrawingOf(picture, layoutOf([picture]), room, 1);
+  const rows = wrappedDrawingOf(picture, pictureLayout([picture]), room, 1);
   const width = Math.max(rows.width, Math.min(room, 360));
   const legend = legendOf(picture.legend, width, rows.height);
   const content = [...rows.content, ...legend.content];
@@ -32,8 +32,8 @@ export const svgAround = (drawing: Drawing, alt: string): Shape =>
   svgShape('state-picture', drawing, alt, drawing.content);
 
 export function legendOf(legend: string, width: number, top: number): Drawing {
-  const lines = linesOf(legend, width - 2 * PADDING, 11);
-  const content = lines.map((line, i) => text('key', PADDING, top + (i + 1) * LEGEND_LINE, line));
+  const lines = wrapToPixels(legend, width - 2 * PADDING, 11);
+  const content = lines.map((line, i) => textShape('key', PADDING, top + (i + 1) * LEGEND_LINE, line));
   return { width, height: lines.length * LEGEND_LINE + PADDING, content };
 }
 
@@ -55,11 +55,11 @@ interface Layout {
 }
 
 /** Pictures that share a layout line up with each other. */
-export function layoutOf(pictures: readonly Picture[]): Layout {
+export function pictureLayout(pictures: readonly Picture[]): Layout {
   const rows = pictures.flatMap((picture) => picture.rows);
-  const tag = Math.ceil(Math.max(28, ...rows.map(({ node }) => widthOf(node, 14) + 12)));
+  const tag = Math.ceil(Math.max(28, ...rows.map(({ node }) => pixelWidth(node, 14) + 12)));
   const summaries = rows.flatMap(summaryLines);
-  const summary = Math.ceil(Math.max(0, ...summaries.map((line) => widthOf(line, 12) + 6)));
+  const summary = Math.ceil(Math.max(0, ...summaries.map((line) => pixelWidth(line, 12) + 6)));
   const hasDetails = rows.some(({ boxes }) => boxes.some(({ detail }) => detail !== undefined));
   return { tag, left: PADDING + tag + 8 + summary, box: hasDetails ? 36 : 30 };
 }
@@ -118,15 +118,15 @@ function drawingOf(picture: Picture, layout: Layout): Drawing {
   const { columns, rows } = picture;
   const widths = columnWidths(
     picture,
-    (heading) => Math.ceil(Math.max(layout.box, widthOf(heading, 11) + 4)),
-    ({ text, detail = '' }) => Math.max(widthOf(text, 14) + 12, widthOf(detail, 10.5) + 8),
+    (heading) => Math.ceil(Math.max(layout.box, pixelWidth(heading, 11) + 4)),
+    ({ text, detail = '' }) => Math.max(pixelWidth(text, 14) + 12, pixelWidth(detail, 10.5) + 8),
     GAP,
   );
   const xOf = (column: number) => layout.left + extentOf(widths, 0, column, GAP) + GAP;
   const width = xOf(columns.length) + PADDING - GAP;
   const top = columns.length === 0 ? 0 : 19;
   const pitch = layout.box + 8;
-  const headings = columns.map((heading, i) => text('heading', xOf(i) + (widths[i] ?? 0) / 2, 13, heading));
+  const headings = columns.map((heading, i) => textShape('heading', xOf(i) + (widths[i] ?? 0) / 2, 13, heading));
   const drawn = rows.flatMap((row, i) => {
     const y = top + i * pitch + 4;
     const band = row.isHighlighted && !row.isDown ? [rect('band', 0, y - 4, width, pitch, 8)] : [];
@@ -152,20 +152,20 @@ function labelOf(row: PictureRow, middle: number, { tag }: Layout): Shape[] {
   const lines = summaryLines(row).filter((line) => line !== '');
   const summary = lines.map((line, i) => {
     const emphasis = i > 0 ? '' : isDown ? ' down' : isHighlighted ? ' highlighted' : '';
-    return text(`summary${emphasis}`, PADDING + tag + 8, middle + 4 + 14 * i - 7 * (lines.length - 1), line);
+    return textShape(`summary${emphasis}`, PADDING + tag + 8, middle + 4 + 14 * i - 7 * (lines.length - 1), line);
   });
-  const name = text('name', PADDING + tag / 2, middle + 4.5, node);
+  const name = textShape('name', PADDING + tag / 2, middle + 4.5, node);
   return [rect(kind, PADDING, middle - 14, tag, 28, 14), name, ...summary];
 }
 
 function boxOf(box: Box, x: number, y: number, width: number, height: number): Shape[] {
   const outline = rect(`box ${colourClass(box.colour)}${box.isTentative ? ' tentative' : ''}`, x, y, width, height, 4);
   const centre = x + width / 2;
-  if (box.detail === undefined) return [outline, text('value', centre, y + height / 2 + 4.5, box.text)];
-  return [outline, text('value', centre, y + 16, box.text), text('detail', centre, y + 29.5, box.detail)];
+  if (box.detail === undefined) return [outline, textShape('value', centre, y + height / 2 + 4.5, box.text)];
+  return [outline, textShape('value', centre, y + 16, box.text), textShape('detail', centre, y + 29.5, box.detail)];
 }
 
-export const text = (kind: string, x: number, y: number, content: string): Shape =>
+export const textShape = (kind: string, x: number, y: number, content: string): Shape =>
   shape('text', { class: kind, x, y }, [content]);
 
 const rect = (kind: string, x: number, y: number, width: number, height: number, radius: number): Shape =>

@@ -15,7 +15,7 @@ import { mentions } from '../../engine/trace/text.ts';
 import type { Counterexample, Failure, GradeReport, TestResult, Verdict, Wait } from '../../grading/judge/report.ts';
 import { citedIn } from '../diagram/cited.ts';
 import { type DiagramOptions, diagram } from '../diagram/diagram.ts';
-import { only, type Shown } from '../diagram/excerpt.ts';
+import { type DiagramItem, onlyEvents } from '../diagram/excerpt.ts';
 import { type DrawnRun, drawnEvents, type KeyEvents, keyEvents, predecessors } from '../diagram/key-events.ts';
 import { waitEvents } from '../diagram/wait-events.ts';
 import { pictureLines } from '../picture/lines.ts';
@@ -24,7 +24,7 @@ import { type Entry, entry, placeText } from './entries.ts';
 import { ranEntries, unprintedWords, unreadWords } from './executed.ts';
 import { clip, countRepeats, hang, padEnd } from './layout.ts';
 import { metricWords } from './metrics.ts';
-import { count, plural, type Style, shown } from './style.ts';
+import { count, plural, type Style, sanitised } from './style.ts';
 import { endRows, roundCaption, waitCaptions, waitWords } from './wait-words.ts';
 
 /** A view of a test that takes its verdict from one of its failures. */
@@ -83,7 +83,8 @@ export function briefLines(run: Counterexample, verdict: Verdict, style: Style):
   const drawn = drawnEvents(run);
   const isBoot = (it: TraceEvent) => it.kind === 'handler' && it.cause.kind === 'start' && !isFault(it);
   const numbers = new Set(run.events.filter((it) => drawn.has(it.n) && !isBoot(it)).map(({ n }) => n));
-  const diagram = numbers.size === 0 ? [] : diagramLines(only(run.events, numbers), run, style, { isBrief: true });
+  const diagram =
+    numbers.size === 0 ? [] : diagramLines(onlyEvents(run.events, numbers), run, style, { isBrief: true });
   return [
     ...(diagram.length === 0 ? [] : [...captionLines(run.caveat, style), ...diagram, '']),
     ...entryLines([...claimEntries(run, verdict), ...entry.sentence('Likely cause', run.cause)], style),
@@ -105,7 +106,7 @@ export function claimEntries(
   const ruleName = heading === property ? '' : `${property}: `;
   return [
     ...entry.sentence('Rule', rule && ruleName + ruleWords(rule, source)),
-    ...entry.sentence(labelOf(verdict, counterexample), because, verdict),
+    ...entry.sentence(verdictLabel(verdict, counterexample), because, verdict),
     ...entry.sentence('Waiting', wait && waitWords(counterexample, wait)),
     ...entry.sentence('Instead', wait?.instead),
     ...(property === null ? engineNote : []),
@@ -198,7 +199,7 @@ export function runLines(run: DrawnRun, style: Style): string[] {
   return [
     ...setup,
     ...captionLines(captionOf(key, run), style),
-    ...diagramLines(only(run.events, key.numbers), run, style, { detailed }),
+    ...diagramLines(onlyEvents(run.events, key.numbers), run, style, { detailed }),
   ];
 }
 
@@ -226,7 +227,11 @@ function waitLines(run: DrawnRun, wait: Wait, style: Style): string[] {
   const drawn = (caption: string, numbers: ReadonlySet<number>) =>
     numbers.size === 0
       ? []
-      : [...captionLines(caption, style), ...diagramLines(only(run.events, numbers), run, style, { detailed }), ''];
+      : [
+          ...captionLines(caption, style),
+          ...diagramLines(onlyEvents(run.events, numbers), run, style, { detailed }),
+          '',
+        ];
   return [
     ...drawn(`${waitCaptions.history}${share}:`, history),
     ...drawn(`${roundCaption(isWholeRound)}:`, round),
@@ -237,7 +242,7 @@ function waitLines(run: DrawnRun, wait: Wait, style: Style): string[] {
 /** The final state of a wait, in sentences. Empty for any other run. */
 export function finalStateLines(run: DrawnRun, style: Style): string[] {
   if (run.wait === undefined) return [];
-  const end = shown(endRows(run, run.wait), style.unicode).flatMap(({ term, sentences }) =>
+  const end = sanitised(endRows(run, run.wait), style.unicode).flatMap(({ term, sentences }) =>
     sentences.flatMap((text, i) => labelled(i === 0 ? term : '', text, style)),
   );
   return [...captionLines(`${waitCaptions.end}:`, style), ...end];
@@ -259,7 +264,7 @@ function captionOf({ kind, numbers }: KeyEvents, { events }: DrawnRun): string |
 }
 
 export function diagramLines(
-  shown: readonly Shown[],
+  shown: readonly DiagramItem[],
   run: DrawnRun,
   style: Style,
   { detailed, isBrief }: Pick<DiagramOptions, 'detailed' | 'isBrief'> = {},
@@ -283,7 +288,7 @@ export function diagramLines(
   return inked.map((line) => `  ${line}`.trimEnd());
 }
 
-export function labelOf(verdict: Verdict, counterexample: Counterexample): string {
+export function verdictLabel(verdict: Verdict, counterexample: Counterexample): string {
   if (verdict === 'stopped') return 'Stopped';
   if (verdict === 'todo') return 'To do';
   if (verdict === 'threw') return nodeErrorLabels[nodeErrorOf(counterexample)?.kind ?? 'threw'];
@@ -318,7 +323,7 @@ export function labelled(label: string, text: string, style: Style, verdict?: Ve
 }
 
 /** Commands and paths are never wrapped, so they can be pasted. */
-export const command = (label: string, text: string, style: Style): string[] => [
+export const commandLines = (label: string, text: string, style: Style): string[] => [
   `  ${style.ink.dim(padEnd(label, labelWidth))}  ${style.ink.cyan(text)}`,
 ];
 
@@ -326,9 +331,9 @@ export const command = (label: string, text: string, style: Style): string[] => 
 export function entryLines(entries: readonly Entry[], style: Style, folder = ''): string[] {
   return entries.flatMap((it) => {
     if (it.kind === 'sentence') return labelled(it.label, it.text, style, it.verdict);
-    if (it.kind !== 'source') return command(it.label, it.kind === 'document' ? it.path : it.text, style);
+    if (it.kind !== 'source') return commandLines(it.label, it.kind === 'document' ? it.path : it.text, style);
     const remark = it.text === undefined ? [] : labelled('', it.text, style);
-    return [...command(it.label, placeText(it.place, folder), style), ...remark];
+    return [...commandLines(it.label, placeText(it.place, folder), style), ...remark];
   });
 }
 

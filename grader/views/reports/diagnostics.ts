@@ -7,7 +7,7 @@ import { entryLines, header } from './counterexample.ts';
 import { type Entry, entry } from './entries.ts';
 import { mayHaveRun, mayUseFile } from './executed.ts';
 import { clip } from './layout.ts';
-import { plural, type Style, shown } from './style.ts';
+import { plural, type Style, sanitised } from './style.ts';
 
 /** How many warnings go with a topic. More would push the failure off the screen. */
 const WARNINGS_MAX = 2;
@@ -74,7 +74,7 @@ export function diagnosticEntries(
   const warnings = nearestFirst((report.warnings ?? []).filter(hasRun), where);
   const others = warningEntries(warnings, WARNINGS_MAX, style);
   // A warning says more than a type error on the same line does.
-  const errors = nearestFirst(shown(typeErrors, style.unicode), where).filter(
+  const errors = nearestFirst(sanitised(typeErrors, style.unicode), where).filter(
     (it) => !warnings.slice(0, WARNINGS_MAX).some((warning) => isAt(it, warning)),
   );
   const textOf = ({ text }: TypeProblem) => clip(text, TEXT_MAX, style.ellipsis);
@@ -112,10 +112,10 @@ export function warningSection(
   most = 1,
   typeErrors: readonly TypeProblem[] = [],
 ): string[] {
-  const report = shown(given, style.unicode);
+  const report = sanitised(given, style.unicode);
   const entries = [
     ...warningEntries(report.warnings ?? [], most, style),
-    ...shown(typeErrors, style.unicode).flatMap((it) =>
+    ...sanitised(typeErrors, style.unicode).flatMap((it) =>
       entry.source('Type error', it, clip(it.text, TEXT_MAX, style.ellipsis)),
     ),
   ];

@@ -14,9 +14,9 @@ interface Line {
   readonly paint: (text: string) => string;
 }
 
-export const columns = ['p5', 'p50', 'p90', 'p99', 'max', 'mean'] as const;
+export const percentileColumns = ['p5', 'p50', 'p90', 'p99', 'max', 'mean'] as const;
 
-export function distributions(tests: readonly Pick<TestResult, 'measured'>[], style: Style): string[] {
+export function distributionLines(tests: readonly Pick<TestResult, 'measured'>[], style: Style): string[] {
   const all = tests.flatMap(({ measured }) => (measured ?? []).flatMap(({ row }) => row ?? []));
   return [...groupBy(all, ({ table }) => table)].flatMap(([caption, rows]) => {
     const width = Math.max(...rows.map(({ name }) => widthOf(name)));
@@ -29,18 +29,25 @@ export function distributions(tests: readonly Pick<TestResult, 'measured'>[], st
   });
 }
 
-export function cell({ values, cutOff }: Pick<Line, 'values' | 'cutOff'>, column: (typeof columns)[number]): string {
+export function percentileCell(
+  { values, cutOff }: Pick<Line, 'values' | 'cutOff'>,
+  column: (typeof percentileColumns)[number],
+): string {
   const isCut = values[column === 'mean' ? 'max' : column] >= cutOff;
   return `${isCut ? '>' : ''}${count(Math.round(values[column]))}`;
 }
 
 function table(lines: readonly Line[], indent: string, style: Style): string[] {
-  const width = 1 + Math.max(4, ...lines.flatMap((line) => columns.map((column) => cell(line, column).length)));
-  const shown = indent.length + width * columns.length <= style.width ? columns : columns.filter((it) => it !== 'max');
+  const width =
+    1 + Math.max(4, ...lines.flatMap((line) => percentileColumns.map((column) => percentileCell(line, column).length)));
+  const shown =
+    indent.length + width * percentileColumns.length <= style.width
+      ? percentileColumns
+      : percentileColumns.filter((it) => it !== 'max');
   return [
     style.ink.dim(indent + shown.map((column) => padStart(column, width)).join('')),
     ...lines.map((line) =>
-      line.paint(line.label + shown.map((column) => padStart(cell(line, column), width)).join('')),
+      line.paint(line.label + shown.map((column) => padStart(percentileCell(line, column), width)).join('')),
     ),
   ];
 }

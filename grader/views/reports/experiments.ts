@@ -2,7 +2,7 @@
 import { widthOf } from '../../engine/trace/text.ts';
 import type { Counterexample, GradeReport, TestResult } from '../../grading/judge/report.ts';
 import { gradeCommand } from './commands.ts';
-import { command, diagramLines, entryLines, header, labelled, readEntries, stateLines } from './counterexample.ts';
+import { commandLines, diagramLines, entryLines, header, labelled, readEntries, stateLines } from './counterexample.ts';
 import { hang, padEnd, padStart, wrap } from './layout.ts';
 import type { Style } from './style.ts';
 
@@ -22,7 +22,7 @@ export function experimentLines(report: GradeReport, tests: readonly TestResult[
         : hang(`  ${padEnd(id, width)}  `, demonstration ? title : `${title}. ${NOT_SHOWN}`, style.width),
     ),
     ...(first && report.asked.test === null
-      ? command('To see one', gradeCommand(report, `--test ${first.id}`), style)
+      ? commandLines('To see one', gradeCommand(report, `--test ${first.id}`), style)
       : []),
     ...tests.flatMap(({ table }) => (table ? ['', header(table.title, style), ...tableLines(table, style)] : [])),
   ];

@@ -1,6 +1,6 @@
 /** Explains a counterexample as a list of terms and sentences, for the playground. */
 import type { Counterexample, Verdict } from '../../grading/judge/report.ts';
-import { labelOf, ruleWords } from './counterexample.ts';
+import { ruleWords, verdictLabel } from './counterexample.ts';
 import { verdictOf } from './text.ts';
 import { waitWords } from './wait-words.ts';
 
@@ -21,7 +21,7 @@ export function explanationOf(
   const row = (term: string, text: string | null | undefined) => (text ? [{ term, text }] : []);
   return [
     ...row('Rule', rule && ruleWords(rule, source)),
-    ...row(labelOf(verdict ?? verdictOf(counterexample), counterexample), because),
+    ...row(verdictLabel(verdict ?? verdictOf(counterexample), counterexample), because),
     ...row('Waiting', wait && waitWords(counterexample, wait)),
     ...row('Instead', wait?.instead),
     ...row('Where', where && `${folder ? `${folder}/` : ''}${where.file}:${where.line}`),

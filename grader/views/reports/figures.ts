@@ -8,7 +8,7 @@ import { spaceTimeOf } from '../viewer/space-time.ts';
 import { escaped, svgOf } from '../viewer/svg.ts';
 import { drawingLines, earlierCaption, stateCaption } from './counterexample.ts';
 import { namedIn } from './named.ts';
-import { plainPage, shown, styleOf } from './style.ts';
+import { plainPage, sanitised, styleOf } from './style.ts';
 import { roundCaption } from './wait-words.ts';
 
 /** Few monospaced fonts have circled digits, and a wider one would shift its line of a diagram. */
@@ -20,7 +20,7 @@ export const preOf = (text: string): string =>
  * in pixels in the CSS variable `--width`. The counterexample must have events. `room`: as in `layoutOf`.
  */
 export function counterexampleFigures(given: Counterexample, room?: number): string {
-  const counterexample = shown(given, true);
+  const counterexample = sanitised(given, true);
   const { nodes, events, facts, pictures, earlier, wait, isUntimed, caveat } = counterexample;
   const kept = drawnEvents(counterexample);
   const figure = (svg: string, caption: string) =>

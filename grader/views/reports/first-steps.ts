@@ -3,7 +3,7 @@
 import { widthOf } from '../../engine/trace/text.ts';
 import type { Failure, GradeReport } from '../../grading/judge/report.ts';
 import { hintCommand, lessonPath, playCommand, shortLab } from './commands.ts';
-import { ends, hang, padEnd } from './layout.ts';
+import { hang, leftAndRight, padEnd } from './layout.ts';
 import type { Style } from './style.ts';
 import { heading, partName } from './summary.ts';
 import { todoPlace, todoText } from './unstarted.ts';
@@ -12,7 +12,7 @@ export function firstSteps(report: GradeReport, style: Style): string[] {
   const { ink } = style;
   const lines = [heading(report, style), ''];
   for (const part of report.parts.filter((part) => part.properties.length > 0)) {
-    const line = ends(`  ${partName(part, style)}`, `0 of ${part.of}`, style.width, style.ellipsis);
+    const line = leftAndRight(`  ${partName(part, style)}`, `0 of ${part.of}`, style.width, style.ellipsis);
     lines.push(`${ink.cyan(style.mark('todo'))}${line.slice(1)}`);
   }
   lines.push(

@@ -4,7 +4,7 @@ import { placeText } from './entries.ts';
 import { countRepeats } from './layout.ts';
 import { stepWords } from './next-step.ts';
 import { cannotRunWords, inSourceOrder } from './problems.ts';
-import { plural, type Standing, shown } from './style.ts';
+import { plural, type Standing, sanitised } from './style.ts';
 import { scoreSentence } from './text.ts';
 import { openRules, type Topic, topicsOf } from './topics.ts';
 import { todosOf, todoText } from './unstarted.ts';
@@ -15,7 +15,7 @@ export interface TopicSummary {
   readonly text: string;
 }
 
-export function summaryOf(report: GradeReport, topic: Topic): TopicSummary {
+export function topicSummary(report: GradeReport, topic: Topic): TopicSummary {
   switch (topic.kind) {
     case 'problems': {
       const [first] = inSourceOrder(report.problems);
@@ -60,7 +60,7 @@ export function headlineOf(report: GradeReport): { standing: 'passed' | 'todo' |
   const [topic] = topicsOf(report);
   if (topic === undefined || isDone(report))
     return { standing: 'passed', text: `No test failed. ${scoreSentence(report)}` };
-  const { standing, title, text } = summaryOf(report, topic);
+  const { standing, title, text } = topicSummary(report, topic);
   const sentence = topic.kind === 'next-step' ? `${title} ${text}` : `${title}: ${text}`;
-  return { standing: standing === 'todo' ? 'todo' : 'failed', text: shown(sentence, true) };
+  return { standing: standing === 'todo' ? 'todo' : 'failed', text: sanitised(sentence, true) };
 }

@@ -5,7 +5,7 @@
 import type { GradeReport, PartResult, Verdict } from '../../grading/judge/report.ts';
 import { escaped } from '../viewer/svg.ts';
 import { capSentences } from './deductions.ts';
-import { shown, verdictWords } from './style.ts';
+import { sanitised, verdictWords } from './style.ts';
 
 export interface JunitSuite {
   readonly name: string;
@@ -30,7 +30,7 @@ const elements: Record<Verdict, 'failure' | 'error' | 'skipped' | undefined> = {
 };
 
 /** XML cannot represent control characters, U+FFFE or U+FFFF. */
-const xml = (text: string): string => escaped(shown(text, true)).replace(/[\ufffe\uffff]/g, '?');
+const xml = (text: string): string => escaped(sanitised(text, true)).replace(/[\ufffe\uffff]/g, '?');
 
 /** A cap gets a case of its own, because every rule may have passed despite an exception. */
 const casesOf = (part: PartResult, commands: JunitSuite['commands']) => [

@@ -51,7 +51,7 @@ export function hang(lead: string, text: string, width: number): string[] {
 }
 
 /** Aligns one string left and another right on the same line. */
-export function ends(left: string, right: string, width: number, ellipsis: string): string {
+export function leftAndRight(left: string, right: string, width: number, ellipsis: string): string {
   const room = width - widthOf(right) - 2;
   return padEnd(clip(left, room, ellipsis), room + 2) + right;
 }

@@ -2,7 +2,7 @@
 import type { Manifest } from '../../grading/course/manifest.ts';
 import { shortLab } from './commands.ts';
 import { hang } from './layout.ts';
-import { type Style, shown } from './style.ts';
+import { type Style, sanitised } from './style.ts';
 
 export interface Milestone {
   readonly lab: Manifest;
@@ -26,7 +26,7 @@ interface HowTo {
 
 export function milestoneLines({ lab, fresh, done, nextLab }: Milestone, style: Style, howTo: HowTo): string[] {
   const { ink, width, unicode } = style;
-  const say = (lead: string, text: string) => hang(lead, shown(text, unicode), width);
+  const say = (lead: string, text: string) => hang(lead, sanitised(text, unicode), width);
   const mark = `${style.mark('passed')} `;
   const parts = lab.parts.filter(({ id }) => fresh.includes(id));
   if (parts.length === 0) return [];

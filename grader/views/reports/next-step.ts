@@ -1,7 +1,7 @@
 /** Says how far a program has got in the lesson, and what its next step still lacks. */
 import type { GradeReport, NextStep } from '../../grading/judge/report.ts';
 import { gradeCommand, lessonPath } from './commands.ts';
-import { causeEntries, labelOf } from './counterexample.ts';
+import { causeEntries, verdictLabel } from './counterexample.ts';
 import { type Entry, entry } from './entries.ts';
 import { plural } from './style.ts';
 
@@ -70,7 +70,7 @@ function checkEntries({ failure, check, isAttempted }: NextStep, engineNote: Ent
   if (isOwnRule)
     return [...entry.sentence('Problem', because, 'violated'), ...instead, ...causeEntries(counterexample)];
   return [
-    ...entry.sentence(labelOf(verdict, counterexample), because, verdict),
+    ...entry.sentence(verdictLabel(verdict, counterexample), because, verdict),
     ...instead,
     ...engineNote,
     ...entry.source('Where', where),

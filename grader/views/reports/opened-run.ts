@@ -7,7 +7,7 @@ import { gradeCommand } from './commands.ts';
 import {
   callEntries,
   captionLines,
-  command,
+  commandLines,
   diagramLines,
   entryLines,
   header,
@@ -100,7 +100,7 @@ export function printedLines(report: GradeReport, topic: Topic | undefined, styl
     '',
     header(`Printed in the test ${run.test}`, style),
     ...firstAndLast(notes, style),
-    ...command('Whole run', openCommand(report, run), style),
+    ...commandLines('Whole run', openCommand(report, run), style),
   ];
 }
 

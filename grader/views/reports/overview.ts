@@ -1,9 +1,9 @@
 /** The short form of the score: one line for each part, and the tests as a count. */
 import type { GradeReport, PartResult, TestResult } from '../../grading/judge/report.ts';
 import { cappedPoints } from './deductions.ts';
-import { distributions } from './distributions.ts';
+import { distributionLines } from './distributions.ts';
 import { experimentLines } from './experiments.ts';
-import { ends, hang } from './layout.ts';
+import { hang, leftAndRight } from './layout.ts';
 import { metricWords } from './metrics.ts';
 import { isWaiting, nextStepOf } from './next-step.ts';
 import { count, plural, type Standing, type Style, standingOf } from './style.ts';
@@ -109,7 +109,7 @@ export function overview(report: GradeReport, isAllWell: boolean, style: Style):
   const parts = report.parts.filter(hasRules).map((part) => {
     const standing = standingOfPart(report, part);
     const points = `${partNote(report, part)}  ${partScore(report, part).padStart(scoreWidth)}`;
-    const line = ends(`  ${partName(part, style)}`, points, style.width, style.ellipsis);
+    const line = leftAndRight(`  ${partName(part, style)}`, points, style.width, style.ellipsis);
     return style.paint(standing, style.mark(standing)) + line.slice(1);
   });
   const isNamed = report.asked.part !== null || report.asked.test !== null;
@@ -142,5 +142,5 @@ function metricLines({ tests, asked }: GradeReport, style: Style): string[] {
     if (explored !== null && asked.test !== null) words.push(exploredWords(explored));
     return words.length === 0 ? [] : [`  ${id}`, ...words.flatMap((it) => hang('      ', it, style.width))];
   });
-  return [...(lines.length === 0 ? [] : ['', ...lines]), ...distributions(tests, style)];
+  return [...(lines.length === 0 ? [] : ['', ...lines]), ...distributionLines(tests, style)];
 }

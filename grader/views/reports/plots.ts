@@ -1,7 +1,7 @@
 /** Lays out a program's measurements next to the published ones. `web/report/measurements.browser.ts` draws them. */
 import { groupBy } from '../../engine/base/groups.ts';
 import type { GradeReport, MetricResult, TestResult } from '../../grading/judge/report.ts';
-import { cell, columns } from './distributions.ts';
+import { percentileCell, percentileColumns } from './distributions.ts';
 import { isWaiting } from './next-step.ts';
 import { count } from './style.ts';
 
@@ -91,7 +91,7 @@ function boxPlot(rows: readonly Row[]): Plot {
   const start = Math.min(end / 10, ...summaries.flatMap(({ p5 }) => (p5 > 0 ? 0.8 * p5 : [])));
   const placeOf = (value: number) => Math.max(0, Math.min(1, Math.log(value / start) / Math.log(end / start)));
   const barOf = (values: Row['found'], cutOff: number): Bar => ({
-    text: cell({ values, cutOff }, 'p50'),
+    text: percentileCell({ values, cutOff }, 'p50'),
     from: placeOf(values.p5),
     to: placeOf(values.p90),
     box: {
@@ -119,10 +119,13 @@ function boxPlot(rows: readonly Row[]): Plot {
 }
 
 const percentileRows = (rows: readonly Row[]): string[][] => [
-  ['', ...columns],
+  ['', ...percentileColumns],
   ...rows.flatMap(({ name, found, published, cutOff }) => [
     [name],
-    ['measured', ...columns.map((column) => cell({ values: found, cutOff }, column))],
-    ['published', ...columns.map((column) => cell({ values: published, cutOff: Infinity }, column))],
+    ['measured', ...percentileColumns.map((column) => percentileCell({ values: found, cutOff }, column))],
+    [
+      'published',
+      ...percentileColumns.map((column) => percentileCell({ values: published, cutOff: Infinity }, column)),
+    ],
   ]),
 ];

@@ -5,7 +5,7 @@
 import type { GradeReport } from '../../grading/judge/report.ts';
 import type { Problem } from '../../grading/loader/program.ts';
 import { hang } from './layout.ts';
-import { plainPage, plural, type Style, shown, styleOf, type TextOptions } from './style.ts';
+import { plainPage, plural, type Style, sanitised, styleOf, type TextOptions } from './style.ts';
 
 const shownMax = 5;
 
@@ -31,7 +31,7 @@ export function problemSection(
   const sorted = inSourceOrder(problems);
   const lines = [style.ink.bold(`${title}: ${plural(problems.length, 'problem')} in its source.`)];
   for (const problem of sorted.slice(0, shownMax))
-    lines.push('', ...problemLines(shown(tabless(problem), options.unicode), folder, style));
+    lines.push('', ...problemLines(sanitised(tabless(problem), options.unicode), folder, style));
   if (sorted.length > shownMax) lines.push('', `... and ${sorted.length - shownMax} more. Fix the ones above first.`);
   return lines;
 }

@@ -111,20 +111,22 @@ export function decimal(n: number): string {
  * ASCII.
  */
 // The shape stays: only strings change.
-export const shown = <T>(value: T, unicode: boolean): T => shownValue(value, unicode) as T;
+export const sanitised = <T>(value: T, unicode: boolean): T => sanitisedValue(value, unicode) as T;
 
-function shownValue(value: unknown, unicode: boolean): unknown {
-  if (isPlain(value)) return value;
+function sanitisedValue(value: unknown, unicode: boolean): unknown {
+  if (isPrintableAscii(value)) return value;
   if (typeof value === 'string') return unicode ? harmless(value) : ascii(harmless(value));
-  if (Array.isArray(value)) return value.map((item) => shownValue(item, unicode));
-  return Object.fromEntries(Object.entries(value as object).map(([key, field]) => [key, shownValue(field, unicode)]));
+  if (Array.isArray(value)) return value.map((item) => sanitisedValue(item, unicode));
+  return Object.fromEntries(
+    Object.entries(value as object).map(([key, field]) => [key, sanitisedValue(field, unicode)]),
+  );
 }
 
 /** Whether all its strings are printable ASCII. Copying a long run with large states would take seconds. */
-function isPlain(value: unknown): boolean {
+function isPrintableAscii(value: unknown): boolean {
   if (typeof value === 'string') return !/[^ -~]/.test(value);
   if (typeof value !== 'object' || value === null) return true;
-  return (Array.isArray(value) ? value : Object.values(value)).every(isPlain);
+  return (Array.isArray(value) ? value : Object.values(value)).every(isPrintableAscii);
 }
 
 /** A character without an ASCII spelling becomes `?`. */

@@ -4,9 +4,9 @@ import { widthOf } from '../../engine/trace/text.ts';
 import type { GradeReport, PartResult, PropertyResult, TestResult, Verdict } from '../../grading/judge/report.ts';
 import { programName } from './commands.ts';
 import { cappedPoints, capWords, chargeSentence, isListed } from './deductions.ts';
-import { distributions } from './distributions.ts';
+import { distributionLines } from './distributions.ts';
 import { experimentLines } from './experiments.ts';
-import { clip, ends, hang, padEnd, padStart } from './layout.ts';
+import { clip, hang, leftAndRight, padEnd, padStart } from './layout.ts';
 import { metricWords } from './metrics.ts';
 import { count, plural, type Standing, type Style, standingOf, verdictWords } from './style.ts';
 import { isUnstarted, testsOfPart, todoPlace, todosOf, todoText } from './unstarted.ts';
@@ -34,7 +34,7 @@ export function summary(report: GradeReport, style: Style): string[] {
 export function heading({ lab, program }: GradeReport, style: Style): string {
   const title = `Lab ${/^\d+/.exec(lab.id)?.[0] ?? ''} ${style.dot} ${lab.title}`;
   const whose = clip(programName(program), Math.floor(style.width / 2), style.ellipsis);
-  return style.ink.bold(ends(title, whose, style.width, style.ellipsis));
+  return style.ink.bold(leftAndRight(title, whose, style.width, style.ellipsis));
 }
 
 export const partName = ({ id, bonus, title }: PartResult, { unicode }: Style): string =>
@@ -61,7 +61,7 @@ function partBlock(
 ): string[] {
   const { ink } = style;
   const points = `${part.points} of ${part.of}`;
-  const lines = [ink.bold(ends(partName(part, style), points, style.width, style.ellipsis))];
+  const lines = [ink.bold(leftAndRight(partName(part, style), points, style.width, style.ellipsis))];
   if (isUnstarted(report, part)) return [...lines, ...todoLines(report, part, style)];
   if (tests.length > 0 && tests.every((test) => test.verdict === 'rejected'))
     return [...lines, ...rejectedLines(tests, style)];
@@ -83,7 +83,7 @@ function partBlock(
     const isRepeat = tests.slice(0, i).some((before) => before.because === test.because);
     lines.push(...testLines(report, test, isRepeat, columns, style));
   });
-  return [...lines, ...distributions(tests, style), ...experimentLines(report, tests, style)];
+  return [...lines, ...distributionLines(tests, style), ...experimentLines(report, tests, style)];
 }
 
 /** A part that has not been started is shown as the next step, not as a list of everything that is missing. */

@@ -16,7 +16,7 @@ import {
 } from './commands.ts';
 import {
   briefLines,
-  command,
+  commandLines,
   counterexampleLines,
   failedTestOf,
   header,
@@ -30,7 +30,7 @@ import { clip, countRepeats, hang, padEnd } from './layout.ts';
 import { isWaiting, stepsDone } from './next-step.ts';
 import { openedRunLines, printedLines, undrawnLines } from './opened-run.ts';
 import { hasRules, overview, totalNotJudged } from './overview.ts';
-import { plainPage, plural, type Standing, type Style, shown, styleOf, type TextOptions } from './style.ts';
+import { plainPage, plural, type Standing, type Style, sanitised, styleOf, type TextOptions } from './style.ts';
 import { heading, summary } from './summary.ts';
 import { type TopicOptions, topicLines } from './topic-lines.ts';
 import { failureOf, openRules, type Topic, topicsOf } from './topics.ts';
@@ -60,7 +60,7 @@ const OTHERS_FRAME = 4;
 
 export function renderText(given: GradeReport, options: ReportTextOptions): string {
   const style = styleOf(options);
-  const report = shown(given, options.unicode);
+  const report = sanitised(given, options.unicode);
   if (isUntouched(report))
     return finish([
       ...firstSteps(report, style),
@@ -72,7 +72,7 @@ export function renderText(given: GradeReport, options: ReportTextOptions): stri
   const isRunShown = report.run?.isNamed && report.run.test === options.show;
   const topic = isRunShown ? undefined : (named ?? topics[0]);
   const opened = openedLines(report, topic, options, style);
-  const unknown = `${shown(options.show, options.unicode)} is not among the failures of this run.`;
+  const unknown = `${sanitised(options.show, options.unicode)} is not among the failures of this run.`;
   const top = [
     heading(report, style),
     ...scoreLines(report, style),
@@ -112,7 +112,7 @@ function openedLines(
   return [
     '',
     ...openedRunLines(run, style, options.verbose ? Number.POSITIVE_INFINITY : OPENED_ROOM),
-    ...(path === undefined ? [] : command('Open', `npx lockstep replay ${path} --open`, style)),
+    ...(path === undefined ? [] : commandLines('Open', `npx lockstep replay ${path} --open`, style)),
   ];
 }
 
@@ -122,7 +122,7 @@ const savedPath = ({ transcript }: Pick<OpenedRun, 'transcript'>, { saved = true
 
 /** Formats a run without a report around it, for `replay`. */
 export const renderOpenedRun = (run: OpenedRun, options: TextOptions): string =>
-  finish(openedRunLines(shown(run, options.unicode), styleOf(options), OPENED_ROOM));
+  finish(openedRunLines(sanitised(run, options.unicode), styleOf(options), OPENED_ROOM));
 
 export function scoreSentence(report: GradeReport): string {
   if (report.asked.test !== null && !report.parts.some(hasRules)) return 'This test earns no points.';
@@ -143,12 +143,12 @@ function scoreLines(report: GradeReport, style: Style): string[] {
 type FailureTopic = Extract<Topic, { kind: 'failure' }>;
 
 function replayLines(report: GradeReport, { failure }: FailureTopic, options: ReportTextOptions, style: Style) {
-  const test = failedTestOf(report, shown(failure, options.unicode));
+  const test = failedTestOf(report, sanitised(failure, options.unicode));
   if (test === undefined) return [];
   const path = savedPath(test.counterexample, options);
   return [
-    ...(path === undefined ? [] : command('Replay', `npx lockstep replay ${path}`, style)),
-    ...command('Rerun', rerunCommand(report, test), style),
+    ...(path === undefined ? [] : commandLines('Replay', `npx lockstep replay ${path}`, style)),
+    ...commandLines('Rerun', rerunCommand(report, test), style),
   ];
 }
 
@@ -189,7 +189,7 @@ function otherLines(report: GradeReport, first: Topic | undefined, most: number,
     header(failures.length > 0 ? 'Also failing' : first === undefined ? 'Remarks, which cost nothing' : 'Also', style),
     ...lines,
     ...(more === 0 ? [] : [`  ${style.ellipsis} and ${more} more, which --verbose lists`]),
-    ...(next === undefined ? [] : command('To see one', commandOf(next), style)),
+    ...(next === undefined ? [] : commandLines('To see one', commandOf(next), style)),
   ];
 }
 
@@ -198,7 +198,7 @@ export function renderCounterexample(
   given: Counterexample,
   options: TextOptions & { readonly folder?: string } = plainPage,
 ): string {
-  const counterexample = shown(given, options.unicode);
+  const counterexample = sanitised(given, options.unicode);
   return finish(
     counterexampleLines(counterexample, styleOf(options), {
       verdict: verdictOf(counterexample),
@@ -209,7 +209,7 @@ export function renderCounterexample(
 
 /** Formats a counterexample for a reader who has not seen the program: `briefLines`. */
 export const renderBriefly = (counterexample: Counterexample, options: TextOptions): string =>
-  finish(briefLines(shown(counterexample, options.unicode), verdictOf(counterexample), styleOf(options)));
+  finish(briefLines(sanitised(counterexample, options.unicode), verdictOf(counterexample), styleOf(options)));
 
 /** Its counterexample, or else just its explanation and location. */
 export function renderFailure(
@@ -217,7 +217,7 @@ export function renderFailure(
   options: Parameters<typeof renderCounterexample>[1] = plainPage,
 ): string {
   if (failure.counterexample !== null) return renderCounterexample(failure.counterexample, options);
-  const { because, where } = shown(failure, options.unicode);
+  const { because, where } = sanitised(failure, options.unicode);
   return finish(
     hang('  ', `${because}${where === null ? '' : ` (${where.file}:${where.line})`}`, styleOf(options).width),
   );

@@ -18,7 +18,7 @@ import {
 import { diagnosticEntries } from './diagnostics.ts';
 import { type Entry, entry } from './entries.ts';
 import { nextStepOf, stepEntries, stepWords } from './next-step.ts';
-import { plural, type Style, shown, standingOf } from './style.ts';
+import { plural, type Style, sanitised, standingOf } from './style.ts';
 import { openRules, type Topic } from './topics.ts';
 import { testsOfPart, todosOf, todoText } from './unstarted.ts';
 
@@ -53,7 +53,7 @@ export const demonstrationEntries = (run: Counterexample): TopicEntries => ({
   about: readEntries(run),
 });
 
-/** The report and the topic must be `shown` already. `engine`: the name of what ran the program. */
+/** The report and the topic must be `sanitised` already. `engine`: the name of what ran the program. */
 export function topicEntries(
   report: GradeReport,
   topic: Exclude<Topic, { kind: 'problems' }>,
@@ -63,7 +63,7 @@ export function topicEntries(
 ): TopicEntries {
   const diagnose = (subject?: Failure | 'untested') => diagnosticEntries(report, typeErrors, subject, style);
   const engineNoteOf = (id: string) =>
-    entry.sentence(`${engine} says`, shown(engineNotes.find((it) => it.failure === id)?.text, style.unicode));
+    entry.sentence(`${engine} says`, sanitised(engineNotes.find((it) => it.failure === id)?.text, style.unicode));
   switch (topic.kind) {
     case 'bonus':
       return { ...noEntries, claim: bonusEntries(report, topic.part) };

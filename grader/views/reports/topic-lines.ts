@@ -19,7 +19,7 @@ import type { Entry } from './entries.ts';
 import { hang } from './layout.ts';
 import { stepWords } from './next-step.ts';
 import { cannotRunWords, problemSection } from './problems.ts';
-import { type Style, shown, styleOf, type TextOptions } from './style.ts';
+import { type Style, sanitised, styleOf, type TextOptions } from './style.ts';
 import { type ReportNotes, RUN_LABEL, topicEntries } from './topic-entries.ts';
 import type { Topic } from './topics.ts';
 import { isUntouched } from './unstarted.ts';
@@ -37,10 +37,10 @@ const WELCOME =
 
 export function topicLines(given: GradeReport, givenTopic: Topic, options: TopicOptions): string[] {
   const style = { ...styleOf(options), ...(options.diagrams === false && { divider: '' }) };
-  const folder = folderOfLines(given.lab.id, shown(given.program, options.unicode));
+  const folder = folderOfLines(given.lab.id, sanitised(given.program, options.unicode));
   if (givenTopic.kind === 'problems') return problemSection(given.problems, cannotRunWords(given), folder, options);
-  const report = shown(given, options.unicode);
-  const topic = shown(givenTopic, options.unicode);
+  const report = sanitised(given, options.unicode);
+  const topic = sanitised(givenTopic, options.unicode);
   const { typeError, claim, advice, about } = topicEntries(report, topic, options, style);
   const linesOf = (...entries: Entry[][]) => entryLines(entries.flat(), style, folder);
   const headerOf = (...words: string[]) => header([`Part ${topic.part.id}`, ...words].join(` ${style.dot} `), style);

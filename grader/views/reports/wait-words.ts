@@ -8,7 +8,7 @@ import { typeOf, word } from '../../engine/trace/short.ts';
 import { harmless, listOf, mentions } from '../../engine/trace/text.ts';
 import { type Composite, noFields, type Value, valueText, withChanges } from '../../engine/trace/values.ts';
 import type { Wait } from '../../grading/judge/report.ts';
-import { distinct } from '../diagram/kinds.ts';
+import { distinctBy } from '../diagram/kinds.ts';
 import { stuckNodes, type WaitingRun } from '../diagram/wait-events.ts';
 
 /** How many nodes are described, how many of those with their fields, and how many items of any list. */
@@ -71,7 +71,7 @@ export function endRows(run: WaitingRun, wait: Wait): EndRow[] {
       .sort()}`;
   const open = nodes.filter((node) => outageAt(node)?.kind !== 'crash' && handlersOf(node).some((it) => it.changes));
   const kindOf = (node: NodeId) => (named.includes(node) ? node : roleOf(node));
-  const withFields = distinct(open, kindOf).slice(0, most.withFields);
+  const withFields = distinctBy(open, kindOf).slice(0, most.withFields);
   const hasGaps = events.some((it) => it.kind === 'handler' && hasGap(it));
   const rows = nodes.map((node) => {
     const handlers = handlersOf(node);
@@ -171,7 +171,7 @@ function fieldWords(handlers: readonly HandlerEvent[], hasGaps: boolean): string
     changed: changes.findLastIndex((change) => change.path.every((key, i) => key === (path[i] ?? key))),
   }));
   // Two objects may share a third.
-  const own = distinct(fields, ({ path, text }) => `${path.slice(-2)} ${text}`).sort((a, b) => b.changed - a.changed);
+  const own = distinctBy(fields, ({ path, text }) => `${path.slice(-2)} ${text}`).sort((a, b) => b.changed - a.changed);
   const items = own.map(({ path, text }) => `${path.join('.')}=${text}`);
   // Flags and counters say the most for their size, so they get their room first.
   const fitting = new Set<string>();

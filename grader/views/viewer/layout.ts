@@ -1,5 +1,5 @@
 /** Where the lifelines, the rows and the text of a diagram go. Lengths are in pixels. */
-import { closeWidthOf, linesOf, widthOf } from '../picture/svg-text.ts';
+import { pixelWidth, tightPixelWidth, wrapToPixels } from '../picture/svg-text.ts';
 import type { Row, SpaceTime } from './rows.ts';
 
 /** The height of a row with one line of text, and of each further line. */
@@ -34,7 +34,7 @@ type Columns = Omit<Layout, 'height' | 'tops'>;
 export function layoutOf(run: SpaceTime, room = Number.POSITIVE_INFINITY): Layout {
   const roomy = roomyColumns(run);
   const columns = roomy.width <= room ? roomy : tightColumns(run, roomy, room);
-  const longestName = Math.max(...run.lanes.map((name) => widthOf(name, FONT)));
+  const longestName = Math.max(...run.lanes.map((name) => pixelWidth(name, FONT)));
   // The names of the nodes are above the first row.
   let y = columns.isSlanted ? Math.round(20 + 0.8 * longestName) : 30;
   const tops = [y];
@@ -47,16 +47,16 @@ export function layoutOf(run: SpaceTime, room = Number.POSITIVE_INFINITY): Layou
 }
 
 const widest = (rows: readonly Row[], of: (row: Row) => number) => rows.reduce((most, it) => Math.max(most, of(it)), 0);
-const textWidth = (row: Row): number => widthOf(row.cause, FONT) + BOLD * widthOf(row.result, FONT);
+const textWidth = (row: Row): number => pixelWidth(row.cause, FONT) + BOLD * pixelWidth(row.result, FONT);
 const closeTextWidth = ({ cause, result }: Row): number =>
-  closeWidthOf(cause, FONT) + (result === '' ? 0 : CLOSE_BOLD * closeWidthOf(` ⇒ ${result}`, FONT));
+  tightPixelWidth(cause, FONT) + (result === '' ? 0 : CLOSE_BOLD * tightPixelWidth(` ⇒ ${result}`, FONT));
 
 function roomyColumns({ lanes, rows }: SpaceTime): Columns {
-  const numbers = Math.round(widthOf(`#${rows.at(-1)?.n ?? 0}`, 11) + 3);
-  const timesWidth = Math.round(Math.max(22, widest(rows, (row) => widthOf(row.ms, 11)) + 6));
+  const numbers = Math.round(pixelWidth(`#${rows.at(-1)?.n ?? 0}`, 11) + 3);
+  const timesWidth = Math.round(Math.max(22, widest(rows, (row) => pixelWidth(row.ms, 11)) + 6));
   const times = numbers + (rows[0]?.ms === '' ? 0 : timesWidth);
   const gap = Math.round(Math.max(72, Math.min(170, 360 / Math.max(1, lanes.length - 1))));
-  const left = times + Math.max(26, Math.round(widthOf(lanes[0] ?? '', 16) / 2) + 8);
+  const left = times + Math.max(26, Math.round(pixelWidth(lanes[0] ?? '', 16) / 2) + 8);
   const words = left + gap * (lanes.length - 1) + 30;
   return {
     width: Math.round(words + widest(rows, textWidth) + 28),
@@ -76,7 +76,7 @@ function tightColumns({ lanes, rows }: SpaceTime, roomy: Columns, room: number):
   const gaps = Math.max(1, lanes.length - 1);
   const gapFrom = (left: number) =>
     Math.floor(Math.max(GAP_MIN, Math.min(roomy.gap, (room - text - left - 18) / gaps)));
-  const names = lanes.map((name) => CLOSE_BOLD * closeWidthOf(name, 14));
+  const names = lanes.map((name) => CLOSE_BOLD * tightPixelWidth(name, 14));
   const upright = times + Math.max(16, Math.round((names[0] ?? 0) / 2) + 6);
   const isSlanted = names.some((width, i) => i > 0 && (width + (names[i - 1] ?? 0)) / 2 > gapFrom(upright));
   const left = isSlanted ? times + 16 : upright;
@@ -89,8 +89,9 @@ function tightColumns({ lanes, rows }: SpaceTime, roomy: Columns, room: number):
 export function wrappedText(row: Row, { width, words }: Columns): { cause: string[]; result: string[] } | undefined {
   const room = width - words - 2;
   if (closeTextWidth(row) <= room) return undefined;
-  const result = row.result === '' ? [] : linesOf(`⇒\u00a0${row.result}`, room / CLOSE_BOLD, FONT, closeWidthOf);
-  return { cause: linesOf(row.cause, room, FONT, closeWidthOf), result };
+  const result =
+    row.result === '' ? [] : wrapToPixels(`⇒\u00a0${row.result}`, room / CLOSE_BOLD, FONT, tightPixelWidth);
+  return { cause: wrapToPixels(row.cause, room, FONT, tightPixelWidth), result };
 }
 
 export const xOf = ({ left, gap }: Layout, lane: number): number => left + gap * lane;

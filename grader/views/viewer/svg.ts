@@ -3,7 +3,7 @@
  * pixels.
  */
 import { markupOf, type Shape, shape, svgShape } from '../picture/markup.ts';
-import { escaped, widthOf } from '../picture/svg-text.ts';
+import { escaped, pixelWidth } from '../picture/svg-text.ts';
 import { type Arrow, arrowOf, type Point, path } from './arrows.ts';
 import { type Layout, LINE, layoutOf, wrappedText, xOf, yOf } from './layout.ts';
 import type { Relation, Row, SpaceTime, Span } from './rows.ts';
@@ -16,11 +16,11 @@ export { escaped };
  */
 export function svgOf(run: SpaceTime, alt: string, inside: readonly Shape[] = [], room?: number): string {
   const layout = layoutOf(run, room);
-  const content = [...inside, ...namesOf(run, layout), ...rowsOf(run, layout, 0, run.rows.length)];
+  const content = [...inside, ...laneNameShapes(run, layout), ...rowShapes(run, layout, 0, run.rows.length)];
   return markupOf(svgShape('space-time', layout, alt, content));
 }
 
-export function namesOf({ lanes, rows }: SpaceTime, layout: Layout): Shape[] {
+export function laneNameShapes({ lanes, rows }: SpaceTime, layout: Layout): Shape[] {
   const y = yOf(layout, -0.5) - 11;
   const names = lanes.map((name, lane) => {
     const x = xOf(layout, lane);
@@ -33,7 +33,7 @@ export function namesOf({ lanes, rows }: SpaceTime, layout: Layout): Shape[] {
 /**
  * Draws the rows from `from` up to but not including `to`, so a long run can be drawn only where the reader is looking.
  */
-export function rowsOf(run: SpaceTime, layout: Layout, from: number, to: number, relations?: readonly Relation[]) {
+export function rowShapes(run: SpaceTime, layout: Layout, from: number, to: number, relations?: readonly Relation[]) {
   const bands: Shape[] = [];
   const arrows: Shape[] = [];
   const events: Shape[] = [];
@@ -90,7 +90,7 @@ const messageOf = (row: Row, arrow: NonNullable<Row['arrow']>, place: number, la
   clearance: row.mark === undefined ? 5 : 10,
   isLost: row.sign === 'lost',
   label: arrow.label,
-  room: widthOf(arrow.label, 11),
+  room: pixelWidth(arrow.label, 11),
 });
 
 const text = (kind: string, x: number, y: number, content: string): Shape =>

@@ -7,7 +7,7 @@ import { namedIn } from '../reports/named.ts';
 import { layoutOf, rowAt, wrappedText, yOf } from './layout.ts';
 import { relationsTo, statesAt } from './rows.ts';
 import { spaceTimeOf } from './space-time.ts';
-import { rowsOf, svgOf } from './svg.ts';
+import { rowShapes, svgOf } from './svg.ts';
 import { languages } from './words.ts';
 
 /** Lamport's →, from its definition. */
@@ -48,7 +48,7 @@ test('a state includes what hidden events did to it, and says what it was before
 
 test('a part of a long run is drawn with the arrows that cross it, and with nothing else', () => {
   const run = spaceTimeOf(longRun(10_000));
-  const part = rowsOf(run, layoutOf(run), 5000, 5010).map(markupOf).join('');
+  const part = rowShapes(run, layoutOf(run), 5000, 5010).map(markupOf).join('');
   expect([part.match(/class="dot"/g)?.length, part.match(/class="head"/g)?.length]).toEqual([10, 13]);
 });
 

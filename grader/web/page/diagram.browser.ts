@@ -2,7 +2,7 @@
 
 import { type Layout, layoutOf, rowAt, yOf } from '../../views/viewer/layout.ts';
 import { type Relation, relationsTo, type SpaceTime } from '../../views/viewer/rows.ts';
-import { namesOf, rowsOf } from '../../views/viewer/svg.ts';
+import { laneNameShapes, rowShapes } from '../../views/viewer/svg.ts';
 import { svgElement } from './markup.browser.ts';
 
 /** If a run has more rows than this, only those near the viewport are drawn. */
@@ -54,14 +54,14 @@ export class DiagramView {
     const to = isLong ? (Math.ceil(this.rowAt(innerHeight) / BLOCK) + 1) * BLOCK : run.rows.length;
     if (this.drawn === `${from} ${to}`) return;
     this.drawn = `${from} ${to}`;
-    const shapes = [...namesOf(run, layout), ...rowsOf(run, layout, from, to, this.relations)];
+    const shapes = [...laneNameShapes(run, layout), ...rowShapes(run, layout, from, to, this.relations)];
     this.svg.replaceChildren(...shapes.map(svgElement));
   }
 
   /** Draws only the names of the nodes, for a heading that stays in place while the rows scroll. */
   drawNames(heading: SVGSVGElement): void {
     resize(heading, this.layout.width, yOf(this.layout, -0.5));
-    heading.replaceChildren(...namesOf(this.run, this.layout).map(svgElement));
+    heading.replaceChildren(...laneNameShapes(this.run, this.layout).map(svgElement));
   }
 
   /** The row at this y coordinate of the viewport. */

@@ -7,7 +7,7 @@ import type { Program } from '../../grading/loader/program.ts';
 import { programName, shortLab } from '../../views/reports/commands.ts';
 import { causeEntries, claimEntries, readEntries } from '../../views/reports/counterexample.ts';
 import { type Entry, entry } from '../../views/reports/entries.ts';
-import { plainPage, shown } from '../../views/reports/style.ts';
+import { plainPage, sanitised } from '../../views/reports/style.ts';
 import { renderCounterexample, renderOpenedRun, renderText, verdictOf } from '../../views/reports/text.ts';
 import { noEntries, openedEntries, type ReportNotes } from '../../views/reports/topic-entries.ts';
 import { failureOf, topicsOf } from '../../views/reports/topics.ts';
@@ -81,7 +81,7 @@ export function renderHtml(report: GradeReport, options: HtmlOptions = {}): Prom
   const chosen = topics.find((it) => it.id === show && failureOf(it) !== undefined)?.id;
   const smaller = runsFolder === undefined ? report : withoutHugeRuns(report, chosen ?? topics[0]?.id);
   const data = { report: smaller, engineNotes, typeErrors, runsFolder, files: ownFiles(program) };
-  return pageOf(shown(title, true), text, { kind: 'report', shown: data, chosen }, lead);
+  return pageOf(sanitised(title, true), text, { kind: 'report', shown: data, chosen }, lead);
 }
 
 /** The context of a run, such as the header of its transcript. */
@@ -94,10 +94,10 @@ export interface RunContext {
   readonly program?: Source | undefined;
 }
 
-const rerunEntries = ({ again }: RunContext): Entry[] => (again ? entry.command('Rerun', shown(again, true)) : []);
+const rerunEntries = ({ again }: RunContext): Entry[] => (again ? entry.command('Rerun', sanitised(again, true)) : []);
 
 export function renderCounterexamplePage(given: Counterexample, context: RunContext): Promise<string> {
-  const run = shown(given, true);
+  const run = sanitised(given, true);
   const entries = {
     ...noEntries,
     claim: claimEntries(run, context.verdict ?? verdictOf(run)),
@@ -105,12 +105,12 @@ export function renderCounterexamplePage(given: Counterexample, context: RunCont
     about: [...readEntries(run), ...rerunEntries(context)],
   };
   const data = { kind: 'run', run, entries, files: ownFiles(context.program) } as const;
-  return pageOf(shown(context.title, true), renderCounterexample(run), data);
+  return pageOf(sanitised(context.title, true), renderCounterexample(run), data);
 }
 
 export function renderOpenedRunPage(given: OpenedRun, context: RunContext): Promise<string> {
-  const run = shown(given, true);
+  const run = sanitised(given, true);
   const entries = { ...openedEntries(run), about: rerunEntries(context) };
   const data = { kind: 'run', run, entries, files: ownFiles(context.program) } as const;
-  return pageOf(shown(context.title, true), renderOpenedRun(run, plainPage), data);
+  return pageOf(sanitised(context.title, true), renderOpenedRun(run, plainPage), data);
 }

@@ -7,9 +7,9 @@ import { WARNINGS } from '../../views/reports/diagnostics.ts';
 import { entry } from '../../views/reports/entries.ts';
 import type { Run } from '../../views/reports/event-filter.ts';
 import { DEMONSTRATIONS, NOT_SHOWN } from '../../views/reports/experiments.ts';
-import { isDone, summaryOf, type TopicSummary } from '../../views/reports/headline.ts';
+import { isDone, type TopicSummary, topicSummary } from '../../views/reports/headline.ts';
 import { runOfTopic } from '../../views/reports/opened-run.ts';
-import { shown as harmless, plural } from '../../views/reports/style.ts';
+import { plural, sanitised } from '../../views/reports/style.ts';
 import { demonstrationEntries, openedEntries, type TopicEntries } from '../../views/reports/topic-entries.ts';
 import { type Topic, topicsOf } from '../../views/reports/topics.ts';
 import { isUntouched } from '../../views/reports/unstarted.ts';
@@ -87,7 +87,7 @@ export class ReportView {
       this.run = undefined;
       // A worker's message can hold more than JSON can, such as something that lit-html would take for a template.
       const { files, ...data }: ShownReport = JSON.parse(JSON.stringify(given));
-      this.shown = { ...harmless(data, true), files };
+      this.shown = { ...sanitised(data, true), files };
       const { report } = this.shown;
       const isAwaited = this.opening !== undefined && this.opening === openedTest(report);
       if (given.report.tests !== this.grading) this.follow(report, before, isAwaited);
@@ -301,7 +301,7 @@ const openedTest = ({ run }: GradeReport): string | undefined => (run?.isNamed ?
 function itemsOf(report: GradeReport, wanted: string | undefined): Item[] {
   const items: Item[] = topicsOf(report, wanted)
     .filter((it, place) => place === 0 || it.id === wanted || !isUntouched(report))
-    .map((topic) => ({ ...summaryOf(report, topic), id: topic.id, topic, run: runOfTopic(report, topic) }));
+    .map((topic) => ({ ...topicSummary(report, topic), id: topic.id, topic, run: runOfTopic(report, topic) }));
   const { run } = report;
   if (run?.isNamed) {
     const text = report.tests.find(({ id }) => id === run.test)?.title ?? '';

@@ -13,8 +13,8 @@ import {
   readProgram,
 } from '#grading';
 import * as raft from '#lab/05-raft-election';
-import { distributions } from '../../../grader/views/reports/distributions.ts';
-import { plainPage, shown, styleOf } from '../../../grader/views/reports/style.ts';
+import { distributionLines } from '../../../grader/views/reports/distributions.ts';
+import { plainPage, sanitised, styleOf } from '../../../grader/views/reports/style.ts';
 
 const lab = '05-raft-election';
 
@@ -29,9 +29,9 @@ test('the solution reproduces Figure 16, and the report draws it', async () => {
       expect(Math.abs(found[metric] / published[metric] - 1)).toBeLessThan(0.1);
     expect(narrow?.found.p50).toBeGreaterThan(1.5 * found.p50);
   }
-  const ascii = distributions(shown(tests, false), styleOf({ width: 60, color: false, unicode: false }));
+  const ascii = distributionLines(sanitised(tests, false), styleOf({ width: 60, color: false, unicode: false }));
   for (const line of ascii) expect(line).toMatch(/^[ -~]{0,60}$/);
-  await expect([...distributions(tests, styleOf(plainPage)), ...ascii, ''].join('\n')).toMatchFileSnapshot(
+  await expect([...distributionLines(tests, styleOf(plainPage)), ...ascii, ''].join('\n')).toMatchFileSnapshot(
     'figure-16.txt',
   );
 });

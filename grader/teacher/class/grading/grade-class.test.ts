@@ -6,7 +6,7 @@ import { gradeLocally } from '../../../grading/judge/workers/grade-locally.ts';
 import { loadManifest } from '../../../grading/loader/load-manifest.ts';
 import { readProgram } from '../../../grading/loader/read-program.ts';
 import { makeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
-import { inside, writeFiles } from '../../../student/hand-in/files.ts';
+import { underFolder, writeFiles } from '../../../student/hand-in/files.ts';
 import { gradeOf, type Work } from '../gradebook/grade.ts';
 import { collect } from '../submissions/collect.ts';
 import { overLimit } from './cpu-limit.ts';
@@ -23,7 +23,7 @@ const problem = (text: string) => ({ file: 'client.ts', line: 0, column: 0, text
 async function requestFor(grade: Graders['grade']) {
   const folder = makeTempFolder();
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFiles(folder, inside('class/ada', program.files));
+  writeFiles(folder, underFolder('class/ada', program.files));
   const { submissions } = await collect([{ path: `${folder}/class`, shown: 'class' }], { assignment });
   return {
     assignment,

@@ -5,7 +5,7 @@ import type { Manifest } from '../../../grading/course/manifest.ts';
 import type { GradeReport } from '../../../grading/judge/report.ts';
 import { listFolder } from '../../../grading/loader/clutter.ts';
 import type { Program } from '../../../grading/loader/program.ts';
-import { type Content, type Files, inside } from '../../../student/hand-in/files.ts';
+import { type Content, type Files, underFolder } from '../../../student/hand-in/files.ts';
 import { shortLab } from '../../../views/reports/commands.ts';
 import { renderJson } from '../../../views/reports/json.ts';
 import { hang } from '../../../views/reports/layout.ts';
@@ -134,7 +134,7 @@ export async function writeFeedback(
     for (const [nth, result] of batch.entries()) {
       const { report, program } = gradedFor(result, from + nth);
       for (const [folder, addressee] of addresseesOf(result))
-        files.push(...inside(`${FEEDBACK}/${folder}`, await feedbackOf(lab, addressee, report, program)));
+        files.push(...underFolder(`${FEEDBACK}/${folder}`, await feedbackOf(lab, addressee, report, program)));
     }
     replaceFiles(out, new Map(files), { removes: isFeedbackFor(batch) });
   }

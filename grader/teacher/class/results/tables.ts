@@ -4,7 +4,7 @@ import { widthOf } from '../../../engine/trace/text.ts';
 import type { Manifest } from '../../../grading/course/manifest.ts';
 import { openPoints } from '../../../grading/judge/lab/score.ts';
 import { clip, hang, padEnd, padStart } from '../../../views/reports/layout.ts';
-import { plural, type Style, shown } from '../../../views/reports/style.ts';
+import { plural, type Style, sanitised } from '../../../views/reports/style.ts';
 import { csvOf } from '../csv.ts';
 import { rounded } from '../gradebook/grade.ts';
 import { concerns, type Result } from './result.ts';
@@ -50,7 +50,7 @@ export function namesOf(
 
 export function tableLines({ parts }: Parts, results: readonly Result[], style: Style): string[] {
   const nameOf = namesOf(results);
-  const names = results.map((it) => clip(shown(nameOf(it), style.unicode), NAME_MAX, style.ellipsis));
+  const names = results.map((it) => clip(sanitised(nameOf(it), style.unicode), NAME_MAX, style.ellipsis));
   const width = Math.max(7, ...names.map(widthOf));
   const hasBonus = parts.some(({ bonus }) => bonus);
   const counted = parts.filter(({ bonus }) => !bonus);
@@ -101,10 +101,10 @@ export function reviewLines(results: readonly Result[], style: Style, kinds = Ob
     const lines = results.flatMap((result) => {
       const own = result.concerns.filter((it) => it.kind === kind && kinds.includes(kind));
       const texts = own.flatMap(({ text, line }) => [
-        ...hang('    ', shown(text, style.unicode), style.width),
-        ...(line === undefined ? [] : [`      ${shown(line, style.unicode)}`]),
+        ...hang('    ', sanitised(text, style.unicode), style.width),
+        ...(line === undefined ? [] : [`      ${sanitised(line, style.unicode)}`]),
       ]);
-      return own.length === 0 ? [] : [`  ${shown(nameOf(result), style.unicode)}`, ...texts];
+      return own.length === 0 ? [] : [`  ${sanitised(nameOf(result), style.unicode)}`, ...texts];
     });
     return lines.length === 0 ? [] : [...hang('', `${heading}:`, style.width).map(style.ink.bold), ...lines, ''];
   });
@@ -148,7 +148,7 @@ export function diffLines(before: Points, now: Points, style: Style): string[] {
     .filter(({ change, isNew }) => change !== 0 || isNew)
     .sort((a, b) => a.change - b.change)
     .flatMap(({ change, text }) =>
-      hang(`${padStart(change === 0 ? '' : signed(change), 7)}  `, shown(text, style.unicode), style.width),
+      hang(`${padStart(change === 0 ? '' : signed(change), 7)}  `, sanitised(text, style.unicode), style.width),
     );
   const others = changes.filter(({ change, isNew }) => change === 0 && isNew).length;
   const unchanged = everybody.length - (gain ?? 0) - (lose ?? 0) - others;

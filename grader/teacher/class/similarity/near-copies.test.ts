@@ -5,7 +5,7 @@ import { courseOf } from '#dev/tiny-course';
 import { gradeLocally } from '../../../grading/judge/workers/grade-locally.ts';
 import { loadManifest } from '../../../grading/loader/load-manifest.ts';
 import { readProgram } from '../../../grading/loader/read-program.ts';
-import { inside } from '../../../student/hand-in/files.ts';
+import { underFolder } from '../../../student/hand-in/files.ts';
 import { runClass } from '../class.ts';
 import { openClass } from '../open-class.ts';
 
@@ -15,7 +15,7 @@ test("near-copies are in review.txt, and in nobody's feedback", async () => {
   const outcome = await gradeLocally({ lab: lab.id, program, tests: ['hello'] });
   if (outcome.kind !== 'graded') throw new Error(outcome.kind);
   const root = courseOf(
-    Object.fromEntries(['lovelace', 'hopper'].flatMap((it) => [...inside(`class/${it}`, program.files)])),
+    Object.fromEntries(['lovelace', 'hopper'].flatMap((it) => [...underFolder(`class/${it}`, program.files)])),
   );
   const opened = await openClass(lab, { submissions: 'class' }, { root, cwd: root });
   await runClass({
