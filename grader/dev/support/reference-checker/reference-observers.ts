@@ -46,6 +46,7 @@ export class ReferenceObservers {
       const { properties, prunes = [] } = this.model;
       const folds = [...properties, ...prunes].map((fold, place) => {
         const state = after.folds[place];
+        if (fold.watches?.(observation.fact.node) === false) return state;
         // Of its own kind.
         const on = fold.on[observation.kind] as ((state: Json, fact: unknown) => unknown) | undefined;
         const next = on === undefined || state === undefined ? state : on(state, observation.fact);

@@ -24,6 +24,7 @@ export class NumberedFold {
   private readonly viewNumbers = new Interner();
   // biome-ignore lint/suspicious/noExplicitAny: a fold takes the fact of its own kind and its own state
   private readonly on: { readonly [kind: string]: ((state: any, fact: any) => unknown) | undefined };
+  private readonly watches: AnyProperty['watches'];
   private readonly name: string;
   // biome-ignore lint/suspicious/noExplicitAny: as above
   private readonly flagsOf: (state: any) => number;
@@ -32,6 +33,7 @@ export class NumberedFold {
   // biome-ignore lint/suspicious/noExplicitAny: its state is its own business
   constructor(fold: Fold<any>, property: AnyProperty | undefined, name: string, flagsOf: (state: any) => number) {
     this.on = fold.on;
+    this.watches = fold.watches;
     this.property = property;
     this.name = name;
     this.flagsOf = flagsOf;
@@ -80,7 +82,7 @@ export class NumberedFold {
       if (!('fact' in observation)) continue;
       const { kind, fact } = observation;
       const fold = this.on[kind];
-      if (fold === undefined) continue;
+      if (fold === undefined || this.watches?.(fact.node) === false) continue;
       if (!read) value = valueIn(this.texts[state] as string); // a known number
       read = true;
       const next = guarded(this.name, `the fact ${kind}`, () => fold(value, fact));
