@@ -1,5 +1,6 @@
 /** Defines `init` and `adopt`, and prepares a course folder for every other command. */
 
+import { relative, resolve } from 'node:path';
 import { UsageError } from '../../grading/course/errors.ts';
 import { foldersAround } from '../../grading/loader/root.ts';
 import { isStudentCopy } from '../../grading/loader/student-copy.ts';
@@ -15,12 +16,13 @@ export function courseFolderCommands({ add, context }: Commands): void {
     .option('--from <source>', "Lockstep's folder, tarball or Git address (default: where this copy came from)")
     .action(async (folder: string, { from }: { from?: string }) => {
       const dependency = (await import('../../teacher/course/init.ts')).initCourse({ folder, cwd, from });
-      const steps = [
-        ['Go there', `cd ${quoted(folder)}`],
+      const steps: [label: string, command: string][] = [
         ['Install', 'npm install'],
         ['Choose labs', 'edit course.yaml'],
         ['Hand out', 'npx lockstep handout ../students'],
-      ] as const;
+      ];
+      const isElsewhere = relative(cwd, resolve(cwd, folder)) !== '';
+      if (isElsewhere) steps.unshift(['Go there', `cd ${quoted(folder)}`]);
       terminal.out(`Created a course that gets Lockstep from ${dependency}\n\n${listing(terminal, steps)}`);
     });
   add('adopt', "make one of Lockstep's labs part of your course folder, to edit it")

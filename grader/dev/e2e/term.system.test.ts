@@ -259,5 +259,5 @@ test('the student copy works, can be updated, and never overwrites manual edits'
   expect(await run('handout students')).toContain(
     '2 Files in students have been edited, so nothing was written: labs/00-warm-up/client.ts',
   );
-  expect(await run('handout bob --up-to 00')).toContain('2 bob already exists and is not a student copy.');
+  expect(await run('handout bob')).toContain('2 bob already exists and is not a student copy.');
 });

@@ -60,7 +60,7 @@ test("a new course has our lab with its own points, and grades the teacher's lab
   const root = courseOf({});
   const lockstep = (command: string, cwd = root) => lockstepIn(cwd, command);
   expect(await lockstep('--version')).toBe(`exit 0\n${kitVersion()}\n`);
-  expect(await lockstep('init .')).toMatch(/^exit 0\n.*npm install/s);
+  expect(await lockstep('init .')).toMatch(/^exit 0\n.*\n\n *Install +npm install/s);
   linkKit(root);
   followGuide(root);
 
