@@ -51,6 +51,33 @@ test('while a message to oneself waits, no timer fires, not even one that a cras
   expect(agree(model, it)).toEqual([]);
 });
 
+describe.each([[[]], [['a']], [['b']], [['a', 'b']]])('a fold that watches %j', (watched: string[]) => {
+  const watches = (node: string) => watched.includes(node);
+  const xThenY = program({
+    a: {
+      request: (node) => {
+        node.output('x');
+        node.send('b', 'go');
+      },
+    },
+    b: { message: (node) => node.output('y') },
+  });
+  const world = { nodes: nodes('a', 'b'), network: 'set', requests: [{ at: 0, node: 'a', request: 'go' }] } as const;
+
+  test('is neither violated nor satisfied by the facts of other nodes', () => {
+    const isViolated = (rule: AnyProperty) =>
+      agree({ ...world, properties: [{ ...rule, watches }] }, xThenY).length > 0;
+    expect(isViolated(before('y', 'x'))).toBe(watches('a'));
+    expect(isViolated(before('x', 'y'))).toBe(watches('b') && !watches('a'));
+  });
+
+  test('does not prune a path at the facts of other nodes', () => {
+    const atOutput = { watches, initial: () => false, on: { output: () => true }, when: Boolean };
+    const violated = agree({ ...world, properties: [before('z', 'y')], prunes: [atOutput] }, xThenY);
+    expect(violated).toEqual(watches('a') ? [] : ['z-before-y']);
+  });
+});
+
 test('a fold may be in the state null', () => {
   const it = program({
     a: {

@@ -178,6 +178,7 @@ export interface StatisticalTest extends TestBase {
     readonly initial: (context: PropertyContext) => any;
     // biome-ignore lint/suspicious/noExplicitAny: as above
     readonly on: { readonly [K in FactKind]?: (state: any, fact: Facts[K]) => any };
+    readonly watches?: AnyProperty['watches'];
   };
   /** If none of them is checked against a rule, the test awards no points. */
   readonly metrics: readonly Metric[];

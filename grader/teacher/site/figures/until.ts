@@ -102,7 +102,7 @@ export function guided(test: ModelCheck, ...rule: readonly AnyProperty[]): Model
   return { ...test, properties: [...rule, ...goals] };
 }
 
-const targetOf = (fold: Pick<AnyProperty, 'initial' | 'on'>): AnyProperty => ({
+const targetOf = (fold: Pick<AnyProperty, 'initial' | 'on' | 'watches'>): AnyProperty => ({
   ...fold,
   id: 'until',
   rule: '',
@@ -125,6 +125,7 @@ function among(nodes: number, target: AnyProperty): AnyProperty {
   return targetOf({
     initial: (context) => (context.nodes.length < nodes ? tooFew : target.initial(context)),
     on: eachStep(target, watching),
+    watches: target.watches,
   });
 }
 
@@ -147,7 +148,7 @@ function ruleTarget(rule: AnyProperty): AnyProperty {
       if (next instanceof Violation) throw new Error(`The solution violates ${rule.id}: ${next.because}`);
       return !before && isReached(next) ? new Violation(what, fact.ref, fact.ref) : next;
     };
-  return targetOf({ initial: rule.initial, on: eachStep(rule, watching) });
+  return targetOf({ initial: rule.initial, on: eachStep(rule, watching), watches: rule.watches });
 }
 
 /**
