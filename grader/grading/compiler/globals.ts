@@ -219,7 +219,7 @@ function adviceForMath(member: string): Advice | undefined {
   if (member === 'random')
     return {
       text: 'randomness must come from the simulator, so that a run can be replayed',
-      fix: 'Use `this.random()`, uniform in [0, 1).',
+      fix: 'In a class that extends `Node`, use `this.random()`, uniform in [0, 1).',
     };
   return {
     text: "its result differs between versions of Node, or it is newer than the course's language",
