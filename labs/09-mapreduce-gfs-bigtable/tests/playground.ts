@@ -1,5 +1,5 @@
 /** What `lockstep play 09` offers. */
-import type { Challenge, Playground, PlaygroundWorld, RequestButton } from '#course';
+import { type Challenge, type Playground, type PlaygroundWorld, type RequestButton, typed, Violation } from '#course';
 import * as lab from './rules/index.ts';
 import type { Operation } from './rules/tablet-clients.ts';
 
@@ -103,6 +103,28 @@ const worlds: PlaygroundWorld[] = [
   },
 ];
 
+/** Linearizability for just the challenge's put and get, so that a win is explained in plain words. */
+const putIsSeen = typed<lab.TabletTypes>().property<{ isAcknowledged: boolean; isGetLater: boolean }>({
+  id: 'put-is-seen',
+  class: 'safety',
+  rule: 'A get sees a put that was acknowledged before the get began.',
+  source: 'Bigtable §5.2, §5.3',
+  cause: 'The new server read the log while the old one could still append to it.',
+  lecture: '09b-chubby-and-bigtable/notes.md#bigtable',
+  kind: 'always',
+  goal: 'a get follows an acknowledged put',
+  exercised: ({ isGetLater }) => isGetLater,
+  initial: () => ({ isAcknowledged: false, isGetLater: false }),
+  on: {
+    request: (state, { request }) => (request.type === 'get' ? { ...state, isGetLater: state.isAcknowledged } : state),
+    output(state, { node, value: answer, ref }) {
+      if (answer.type === 'ok') return { ...state, isAcknowledged: true };
+      if (answer.type !== 'row' || answer.cells.length > 0 || !state.isGetLater) return state;
+      return new Violation(`The put was acknowledged, but a later get at ${node} found the row empty.`, ref, ref);
+    },
+  },
+});
+
 const challenges: Challenge[] = [
   {
     id: 'lost-in-takeover',
@@ -130,7 +152,7 @@ const challenges: Challenge[] = [
     variant: 'fence-after-reading',
     ...lab.smallTablet({ t1: [put('a', 'x')], t2: [get('a')] }, { t1: 1, t2: 1 }),
     layout: aboveServices,
-    goal: lab.rowsLinearizable,
+    goal: putIsSeen,
   },
 ];
 

@@ -1,5 +1,13 @@
 /** What `lockstep play 10` offers. */
-import type { Challenge, Playground, PlaygroundWorld, RequestButton, RequestPlan } from '#course';
+import {
+  type Challenge,
+  type Playground,
+  type PlaygroundWorld,
+  type RequestButton,
+  type RequestPlan,
+  typed,
+  Violation,
+} from '#course';
 import type { Op } from '../messages.ts';
 import * as lab from './rules/index.ts';
 
@@ -80,6 +88,28 @@ const onRaft: PlaygroundWorld = {
   msPerSecond: 3 * DELAY,
 };
 
+/** Strict serializability for just the challenge's two transactions, so that a win is explained in plain words. */
+const noWriteSkew = typed<lab.StoreTypes>().property<{ readNothing: string | null }>({
+  id: 'no-write-skew',
+  class: 'safety',
+  rule: 'If two committed transactions each read the key that the other writes, one of them sees that write.',
+  source: lab.serializabilityRule.source,
+  cause: 'The keys that a transaction reads are not locked.',
+  lecture: 'strict-serializability',
+  kind: 'always',
+  goal: 'a transaction reads an empty list, and commits',
+  exercised: ({ readNothing }) => readNothing !== null,
+  initial: () => ({ readNothing: null }),
+  on: {
+    output(state, { node, value: answer, ref }) {
+      // Each transaction starts with its read.
+      if (answer.type !== 'committed' || answer.results[0]?.length !== 0) return state;
+      if (state.readNothing === null || state.readNothing === node) return { readNothing: node };
+      return new Violation('Both transactions committed, but c1 found a/x empty, and c2 found b/x empty.', ref, ref);
+    },
+  },
+});
+
 const writeSkew: Challenge = {
   id: 'write-skew',
   title: 'Cause write skew',
@@ -109,7 +139,7 @@ const writeSkew: Challenge = {
     { at: 1, node: 'c1', request: transaction(1, [get('a/x'), append('b/x')]) },
     { at: 2, node: 'c2', request: transaction(2, [get('b/x'), append('a/x')]) },
   ],
-  goal: lab.strictlySerializable,
+  goal: noWriteSkew,
 };
 
 export const playground: Playground = {
