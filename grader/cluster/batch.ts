@@ -28,7 +28,8 @@ export function differenceOf(found: Rows, expected: Rows): string | undefined {
 
 /**
  * Starts the cluster. In each phase, the worker that starts the second task is killed, and the one that starts the
- * fourth is paused. Resolves to the result, or to undefined if the job got stuck, a node failed or `signal` aborted.
+ * fourth is paused. `result` is undefined if the job got stuck, a node failed or `signal` aborted.
+ * `started` counts the tasks that were started in each phase.
  */
 export async function runBatch(cluster: Cluster, job: BatchJob, say: (text: string) => void, signal: AbortSignal) {
   const outputs: Json[] = [];

@@ -34,7 +34,7 @@ const example = `{ "name": "our-class", "lab": "07", "servers": 3,
 
 const isLoopback = (host: string): boolean => /^(localhost|::1|127(\.\d{1,3}){3})$/.test(host);
 
-/** `shown`: its name in messages. `listen`: the host to listen on, if not the node's own. Throws a UsageError. */
+/** `label`: its name in messages. `listen`: the host to listen on, if not the node's own. Throws a UsageError. */
 export function readClusterFile(path: string, shown: string, listen: string | undefined): ClusterFile {
   const refuse = (why: string): never => {
     throw new UsageError(`The cluster file ${shown} ${why}. It should look like this:\n${example}`);
@@ -63,7 +63,9 @@ export function readClusterFile(path: string, shown: string, listen: string | un
     owners.set(address, node);
   }
   const outside = [...addresses.map(([, { host }]) => host), listen ?? '::1'].find((host) => !isLoopback(host));
-  if (fields.secret === undefined ? outside !== undefined : fields.secret.length < SECRET_MIN)
+  const lacksSecret = fields.secret === undefined && outside !== undefined;
+  const hasShortSecret = fields.secret !== undefined && fields.secret.length < SECRET_MIN;
+  if (lacksSecret || hasShortSecret)
     throw new UsageError(
       `${outside === undefined ? '' : `Other machines can reach ${outside}. `}The cluster file ${shown} needs a ` +
         `secret of at least ${SECRET_MIN} characters. Use this line, and share the file only within your group:\n` +

@@ -186,7 +186,8 @@ export class Cluster extends EventEmitter<Events> {
     const process = this.processes.get(node);
     if (process?.isPaused) return 'paused';
     if (this.links.statuses.has(node)) return 'up';
-    return process !== undefined ? 'starting' : this.local.includes(node) ? 'down' : 'unreachable';
+    if (process !== undefined) return 'starting';
+    return this.local.includes(node) ? 'down' : 'unreachable';
   }
 
   /** The nodes that claim to be Redis masters. */

@@ -49,7 +49,9 @@ const withEtcd =
     return (hooks) => {
       const program = start(hooks);
       const { self, nodes } = new Probe();
-      if (plays !== 'all' && (self === nodes[0]) !== (plays === 'one')) return program;
+      const isFirst = self === nodes[0];
+      const isReplaced = { one: isFirst, others: !isFirst, all: true }[plays];
+      if (!isReplaced) return program;
       const exports = { ...program.exports, ...etcd };
       return Object.create(program, { exports: { value: exports }, position: { value: () => -1 } });
     };
@@ -65,7 +67,8 @@ export async function* judgeWithEtcd(
   { part, ...request }: Pick<GradeRequest, 'lab' | 'program' | 'seeds'> & { readonly part: string | undefined },
 ): AsyncGenerator<TestResult & { readonly failure: Failure | undefined }> {
   for (const test of allTests(await loadSuite(request.lab))) {
-    if ((test.kind !== 'scenario' && test.kind !== 'storm') || (part ?? test.part) !== test.part) continue;
+    if (test.kind !== 'scenario' && test.kind !== 'storm') continue;
+    if (part !== undefined && part !== test.part) continue;
     const outcome = await gradeLocally({ ...request, test: test.id }, { load: withEtcd(etcd, plays) });
     if (outcome.kind === 'graded')
       yield* outcome.report.tests.map((result) => ({ ...result, failure: outcome.report.failures[0] }));

@@ -17,7 +17,10 @@ export async function operate(
   const { links } = cluster;
   const deadline = performance.now() + COMMAND_MS;
   for (const { request, goal } of operator.commands[command]?.steps(node) ?? []) {
-    const isReached = () => [links.leader()].some((leader) => leader !== undefined && goal(leader));
+    const isReached = () => {
+      const leader = links.leader();
+      return leader !== undefined && goal(leader);
+    };
     for (;;) {
       const refusal = await attempt(cluster, operator, request, isReached);
       // An earlier attempt may have succeeded without an answer.
@@ -47,7 +50,8 @@ async function attempt(
     const reply = operator.reply(output);
     if (reply?.id === id) answer = reply.refusal;
   };
-  links.on('output', onOutput).request(leader, { ...request, id });
+  links.on('output', onOutput);
+  links.request(leader, { ...request, id });
   const isReplaced = () => (links.leader()?.id ?? leader) !== leader;
   await cluster.until(() => answer !== null || isReplaced(), ATTEMPT_MS);
   links.off('output', onOutput);

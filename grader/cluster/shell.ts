@@ -59,7 +59,7 @@ export class Shell {
         ? requestForms(deployment.protocol.roles[role]?.request).map((form) => [`${id} ${form}`, 'a request'] as const)
         : [[`${id} COMMAND…`, 'send a Redis command to a node, such as ROLE'] as const],
     );
-    const commands = [...this.commands].map(([name, it]) => [`${name} ${it.takes}`.trim(), it.about] as const);
+    const commands = [...this.commands].map(([name, command]) => [usageOf(name, command), command.about] as const);
     return [...requests, ...commands];
   }
 
@@ -76,9 +76,10 @@ export class Shell {
       if (command === undefined)
         return `There is no command "${name}".${didYouMean(name, [...this.commands.keys()])} Type help for the list.`;
       const wanted = command.takes.match(/\S+/g)?.length ?? 0;
-      if (command.takes.endsWith('…') ? args.length < wanted : args.length !== wanted)
-        return `Usage: ${`${name} ${command.takes}`.trim()}${wanted > 1 ? '. Put quotes around values that contain spaces.' : ''}`;
-      return await command.run(args);
+      const hasRightCount = command.takes.endsWith('…') ? args.length >= wanted : args.length === wanted;
+      if (hasRightCount) return await command.run(args);
+      const advice = wanted > 1 ? '. Put quotes around values that contain spaces.' : '';
+      return `Usage: ${usageOf(name, command)}${advice}`;
     } catch (error) {
       if (error instanceof UsageError) return error.message;
       throw error;
@@ -87,7 +88,8 @@ export class Shell {
 
   private request(node: NodeId, words: readonly string[]): string {
     const { links, plan } = this.cluster;
-    const schema = plan.deployment.protocol.roles[plan.nodes.find(({ id }) => id === node)?.role ?? '']?.request;
+    const role = plan.nodes.find(({ id }) => id === node)?.role ?? '';
+    const schema = plan.deployment.protocol.roles[role]?.request;
     const forms = requestForms(schema);
     const codec = links.codecs.get(node)?.request;
     if (forms.length === 0 || codec === undefined) return `${node} takes no requests.`;
@@ -132,8 +134,9 @@ export class Shell {
     const { links, local, plan } = this.cluster;
     const nodes = words.flatMap((word) => {
       if (word === 'master' && plan.deployment.redis !== undefined) return this.master();
-      if (word !== 'all' && plan.deployment.sharded !== undefined) return this.serversIn(word);
-      return word === 'all' ? local : word === 'leader' ? links.leader()?.id : word;
+      if (word === 'all') return local;
+      if (plan.deployment.sharded !== undefined) return this.serversIn(word);
+      return word === 'leader' ? links.leader()?.id : word;
     });
     for (const node of nodes) {
       if (node === undefined) throw new UsageError('There is no leader at the moment.');
@@ -166,10 +169,7 @@ export class Shell {
       cluster.heal();
       return 'No node is paused or cut off.';
     };
-    const { leads, redis, sharded } = cluster.plan.deployment;
-    const [group] = cluster.links.groups.keys();
-    const leaderNames = sharded ? `${group}, ${group}.leader, leaders` : 'leader';
-    const names = leads ? `${leaderNames} or all` : redis ? 'master or all' : 'all';
+    const names = nodeAliases(cluster);
     return {
       kill: fault(`kill -9 (NODE can also be ${names})`, 'Killed', (nodes) => cluster.kill(nodes), true),
       poweroff: fault('kill, and drop unsynced writes', 'Powered off', (nodes) => cluster.kill(nodes, true), true),
@@ -217,6 +217,18 @@ export class Shell {
   }
 }
 
+/** The words that can stand for nodes, for the help. */
+function nodeAliases({ plan, links }: Cluster): string {
+  const { leads, redis, sharded } = plan.deployment;
+  if (leads === undefined) return redis === undefined ? 'all' : 'master or all';
+  const [group] = links.groups.keys();
+  return sharded === undefined ? 'leader or all' : `${group}, ${group}.leader, leaders or all`;
+}
+
+function usageOf(name: string, { takes }: Command): string {
+  return `${name} ${takes}`.trim();
+}
+
 const shortened = (text: string): string => (text.length > SHOWN_MAX ? `${text.slice(0, SHOWN_MAX)}…` : text);
 
 /** In quotes. Bytes that are not UTF-8 are escaped, as `redis-cli` does. */
@@ -240,11 +252,8 @@ function storeCommands(sessions: Sessions): { readonly [name: string]: Command }
       const outcome = await session.execute(inputOf(key, a, b));
       sessions.giveBack(session);
       if (typeof outcome === 'string') return describeValue(Buffer.from(outcome, 'latin1'));
-      return outcome === undefined
-        ? `Error: ${UNKNOWN}.`
-        : outcome
-          ? 'OK'
-          : 'Not swapped: the key has a different value.';
+      if (outcome === undefined) return `Error: ${UNKNOWN}.`;
+      return outcome ? 'OK' : 'Not swapped: the key has a different value.';
     },
   });
   return {

@@ -3,7 +3,7 @@
  * The first frame is a `Hello`, and the node answers it with a `Welcome` or with its reason for refusing. With a
  * secret, the connection uses TLS with a pre-shared key, which authenticates both ends.
  */
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import type { Json, NodeId } from '#contract';
 import type { StoredWrite } from '../engine/simulator/standalone.ts';
 import type { Position } from './node/wal.ts';
@@ -59,8 +59,10 @@ export function positionIn(value: unknown): Position | undefined {
 
 /** In bytes. A snapshot travels as one message. */
 export const FRAME_MAX = 64 << 20;
+/** The size of the length that starts each frame. */
+const PREFIX_BYTES = 4;
 /** An empty frame. */
-const PING = Buffer.alloc(4);
+const PING = Buffer.alloc(PREFIX_BYTES);
 const HELLO_MAX = 1024;
 /** How long the other end may be silent during the greeting, or at any time if it may be on another machine. */
 const SILENCE_MS = 5000;
@@ -72,7 +74,7 @@ export class Connection {
   private chunks: Buffer[] = [];
   private buffered = 0;
   /** How many bytes must be buffered before another frame can be complete. */
-  private needed = 4;
+  private needed = PREFIX_BYTES;
   private unsent: string[] = [];
   private unsentSize = 0;
   private isAccepted = false;
@@ -111,6 +113,7 @@ export class Connection {
   send(value: unknown): boolean {
     if (this.socket.writableLength + this.unsentSize > BACKLOG_MAX) return true;
     const json = JSON.stringify(value);
+    // A code unit takes at most three bytes in UTF-8, so most frames need not be measured.
     if (3 * json.length > FRAME_MAX && Buffer.byteLength(json) > FRAME_MAX) return false;
     this.unsent.push(json);
     this.unsentSize += json.length;
@@ -130,10 +133,10 @@ export class Connection {
   }
 
   private write(frames: readonly string[]): void {
-    const bytes = Buffer.allocUnsafe(frames.reduce((sum, json) => sum + 4 + Buffer.byteLength(json), 0));
+    const bytes = Buffer.allocUnsafe(frames.reduce((sum, json) => sum + PREFIX_BYTES + Buffer.byteLength(json), 0));
     let at = 0;
     for (const json of frames) {
-      const length = bytes.write(json, at + 4);
+      const length = bytes.write(json, at + PREFIX_BYTES);
       at = bytes.writeUInt32BE(length, at) + length;
     }
     this.socket.write(bytes);
@@ -146,13 +149,14 @@ export class Connection {
     if (this.buffered < this.needed) return;
     let bytes = this.chunks.length === 1 ? chunk : Buffer.concat(this.chunks);
     while (!this.socket.destroyed) {
-      this.needed = 4 + (bytes.length < 4 ? 0 : bytes.readUInt32BE(0));
-      if (this.needed - 4 > (this.isAccepted ? FRAME_MAX : HELLO_MAX))
+      const length = bytes.length < PREFIX_BYTES ? 0 : bytes.readUInt32BE(0);
+      this.needed = PREFIX_BYTES + length;
+      if (length > (this.isAccepted ? FRAME_MAX : HELLO_MAX))
         return this.close(
           this.isAccepted ? `sent more than ${FRAME_MAX >> 20} MiB at once` : 'does not speak this protocol',
         );
       if (bytes.length < this.needed) break;
-      const json = bytes.toString('utf8', 4, this.needed);
+      const json = bytes.toString('utf8', PREFIX_BYTES, this.needed);
       bytes = bytes.subarray(this.needed);
       if (json === '') continue;
       let frame: unknown;
@@ -242,5 +246,5 @@ export const listen = (server: Server, { host, port }: Address): Promise<number>
     server.on('error', ({ code = 'unknown error' }: NodeJS.ErrnoException) =>
       reject(new Error(`cannot listen on ${host}:${port}: ${reasons[code] ?? code}.`)),
     );
-    server.listen(port, host, () => resolve((server.address() as Address & { address: string; family: string }).port));
+    server.listen(port, host, () => resolve((server.address() as AddressInfo).port)); // it listens on TCP
   });

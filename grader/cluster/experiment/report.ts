@@ -45,6 +45,7 @@ const faults = {
 } as const;
 
 const headings = ['acknowledged', 'lost', 'no service', 'p50', 'p99'];
+const columnWidths = [12, 5, 10, 8, 8];
 
 /** One client in one trial. */
 interface Row {
@@ -91,8 +92,11 @@ export function renderExperiment(report: ExperimentReport, options: TextOptions)
     const rows = rowsOf(report, fault);
     const labelWidth = Math.max(title.length, ...rows.map(({ label }) => label.length + 2));
     const line = (label: string, cells: readonly string[]) =>
-      [padEnd(label, labelWidth), ...cells.map((cell, n) => padStart(cell, [12, 5, 10][n] ?? 8))].join('  ');
-    const lines = rows.map(({ label, cells, hasLost }) => (hasLost ? ink.red : String)(line(`  ${label}`, cells)));
+      [padEnd(label, labelWidth), ...cells.map((cell, n) => padStart(cell, columnWidths[n] ?? 0))].join('  ');
+    const lines = rows.map(({ label, cells, hasLost }) => {
+      const text = line(`  ${label}`, cells);
+      return hasLost ? ink.red(text) : text;
+    });
     return rows.length === 0 ? [] : [ink.bold(line(title, headings)), ...lines, ''];
   });
   const notes = notesOf(report).flatMap((note) => [...hang('', sanitised(note, unicode), width), '']);

@@ -19,8 +19,11 @@ export const clientOf = ({ name, sentinels }: SentinelPorts): ClientOptions => (
 
 /** Throws a `NotWorking` with this sentence if the condition does not hold in time, and whatever `holds` throws. */
 export async function waitUntil(holds: () => Promise<boolean>, sentence: string): Promise<void> {
-  for (const deadline = performance.now() + START_MS; !(await holds()); await sleep(POLL_MS))
+  const deadline = performance.now() + START_MS;
+  while (!(await holds())) {
     if (performance.now() > deadline) throw new NotWorking(sentence);
+    await sleep(POLL_MS);
+  }
 }
 
 /** Whether a write reaches every replica. */

@@ -28,14 +28,17 @@ const HEAL_AT = 5000;
 const END_MIN = 6000;
 /** A real sentinel takes over 10 s to demote an old master. */
 const END_MAX = 30_000;
-/** In ms: between the starts of two writes, of each WAIT, after the store has settled, and for the final reads. */
+/** The time between the starts of two writes. */
 const PACE_MS = 20;
+/** The timeout of each WAIT. */
 const WAIT_MS = 200;
+/** How long the clients keep writing after the store has settled. */
 const TAIL_MS = 1000;
+/** How long the first pings, and the final reads, may take. */
 const READ_MS = 20_000;
 export const POLL_MS = 100;
 
-/** `replicas` and `timeout`. */
+/** The arguments of WAIT: the number of replicas, and the timeout. */
 export const WAIT = [1, WAIT_MS] as const;
 
 type Write = Omit<TrialWrite, 'outcome'> & { readonly key: string; readonly isAcknowledged: boolean };

@@ -107,7 +107,8 @@ export class Session {
     const { pool, name } = this;
     const { history } = pool;
     const operation = { client: name, input, asked: history === undefined ? 0 : machineTime() };
-    const place = (history?.push(operation) ?? 0) - 1;
+    const place = history?.length ?? 0;
+    history?.push(operation);
     const result = await new Promise<string | undefined>((finish) => {
       this.pending = {
         request: pool.store.request(name, ++this.seq, input),
@@ -119,7 +120,8 @@ export class Session {
       this.attempt(this.pending);
     });
     if (result === undefined) return undefined; // it may still take effect, so it never ends in the history
-    const output = input.kind === 'get' ? result : input.kind !== 'cas' || result === pool.store.swapped;
+    const hasSucceeded = input.kind !== 'cas' || result === pool.store.swapped;
+    const output = input.kind === 'get' ? result : hasSucceeded;
     if (history !== undefined) history[place] = { ...operation, answer: { at: machineTime(), output } };
     pool.answered++;
     return output;
@@ -129,7 +131,8 @@ export class Session {
     const { pending } = this;
     if (pending === undefined || reply.seq !== this.seq || !pending.asked.has(node)) return;
     if ('result' in reply) {
-      this.server = this.pool.leader = node;
+      this.server = node;
+      this.pool.leader = node;
       return this.finish(pending, reply.result);
     }
     pending.asked.set(node, NOT_WORKING); // whatever its status says, it is not working on the request

@@ -30,7 +30,8 @@ export async function injectFaults(
 ): Promise<void> {
   const wait = (most: number) => cluster.until(isOver, most * (0.1 + 0.9 * Math.random()));
   let kinds: (typeof deck)[number][] = [];
-  for (await wait(GAP_MS); !isOver(); await wait(GAP_MS)) {
+  await wait(GAP_MS);
+  while (!isOver()) {
     if (kinds.length === 0) kinds = shuffled(deck);
     const kind = kinds.pop() ?? 'kill';
     await beforeFault();
@@ -43,6 +44,7 @@ export async function injectFaults(
     cluster.heal();
     await cluster.restart(nodes);
     faults.push({ kind, nodes, from, to: machineTime() });
+    await wait(GAP_MS);
   }
 }
 
@@ -59,13 +61,15 @@ function victimsIn({ links, plan }: Cluster, group: string, mayBeAll: boolean): 
   const leader = Math.random() < 0.7 ? links.leader(group)?.id : undefined;
   const order = [...new Set([leader ?? [], shuffled(members)].flat())];
   const most = mayBeAll && Math.random() < 0.4 ? members.length : Math.floor((plan.servers - 1) / 2);
-  return order.slice(0, pick([most, Math.ceil(most * Math.random())]) || 1).sort();
+  const count = pick([most, Math.ceil(most * Math.random())]);
+  return order.slice(0, Math.max(1, count)).sort();
 }
 
 /** Runs the lab's operator commands until `isOver`, independently of the faults, and adds the successful ones. */
 export async function changeMembers(cluster: Cluster, faults: FaultSpan[], isOver: () => boolean): Promise<void> {
   const { operator } = cluster.plan.deployment;
-  while (operator !== undefined && !(await cluster.until(isOver, 2 * GAP_MS * Math.random()))) {
+  if (operator === undefined) return;
+  while (!(await cluster.until(isOver, 2 * GAP_MS * Math.random()))) {
     const leader = cluster.links.leader();
     if (leader === undefined) continue;
     const [kind, node] = operator.choose(leader, cluster.local, pick);

@@ -64,8 +64,10 @@ class Inputs {
     const old = this.guesses.get(key) ?? '';
     const value = `${this.count.toString(36)};`;
     const kind = pick(['get', 'get', 'get', 'get', 'append', 'append', 'append', 'put', 'cas'] as const);
-    this.guesses.set(key, kind === 'get' ? old : kind === 'append' ? old + value : value);
-    return kind === 'get' ? { kind, key } : kind === 'cas' ? { kind, key, from: old, to: value } : { kind, key, value };
+    const afterwards = { get: old, append: old + value, put: value, cas: value };
+    this.guesses.set(key, afterwards[kind]);
+    if (kind === 'get') return { kind, key };
+    return kind === 'cas' ? { kind, key, from: old, to: value } : { kind, key, value };
   }
 
   /** An operation without an end is concurrent with all later ones, and many on one key make checking exponential. */
@@ -98,7 +100,9 @@ async function readAll(sessions: Sessions, keys: readonly string[], isCut: () =>
   const reads = ['end', ...keys].map((key): Input => ({ kind: 'get', key }));
   for (const input of [{ kind: 'put', key: 'end', value: 'end' } as const, ...reads]) {
     const deadline = machineTime() + RECOVERY_MS;
-    while (!isCut() && (await session.execute(input)) === undefined) if (machineTime() > deadline) return false;
+    while (!isCut() && (await session.execute(input)) === undefined) {
+      if (machineTime() > deadline) return false;
+    }
   }
   return true;
 }

@@ -39,7 +39,8 @@ function headlineOf({ verdict, counterexample, guarantee }: NemesisReport): stri
 
 function factsOf({ history, faults, aborted }: NemesisReport): [term: string, text: string][] {
   const latencies = history.flatMap(({ asked, answer }) => (answer ? answer.at - asked : [])).sort((a, b) => a - b);
-  const [p50, p99] = [50, 99].map((rank) => percentile(latencies, rank)?.toFixed(1));
+  const p50 = percentile(latencies, 50)?.toFixed(1);
+  const p99 = percentile(latencies, 99)?.toFixed(1);
   const kinds = [...new Set(faults.map(({ kind }) => kind))].sort();
   const tally = (kind: string) => `${kind} ${faults.filter((fault) => fault.kind === kind).length}`;
   const deaths = faults.flatMap(({ kind, nodes }) => (kind === 'kill' || kind === 'poweroff' ? nodes : [])).length;

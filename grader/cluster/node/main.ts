@@ -33,6 +33,13 @@ const noteProgress = startHeartbeat(tell);
 let engineNote: string | undefined;
 const stop = (problem: string | NodeError) => tell({ kind: 'failed', problem, engineNote }, die);
 
+/** Freezes the whole process until the launcher writes a byte. If the input ends instead, the launcher has gone. */
+function blockUntilResumed(): void {
+  const STDIN = 0;
+  const bytesRead = readSync(STDIN, Buffer.alloc(1));
+  if (bytesRead === 0) die();
+}
+
 function describeLogError(error: unknown, { wal, remedy }: NodeSetup, hasBooted: boolean): string {
   if (!(error instanceof UnusableLog))
     return (
@@ -105,7 +112,8 @@ async function run(setup: NodeSetup): Promise<void> {
     fail: (problem) => (problem instanceof Error ? stopForLog(problem) : stop(problem)),
   });
   const deliver: Runtime['handle'] = (...event) => (early === undefined ? runtime.handle(...event) : early.push(event));
-  const { request } = protocol.roles[nodes.find(({ id }) => id === self)?.role ?? ''] as RoleCodecs; // `node` has it
+  const role = nodes.find(({ id }) => id === self)?.role ?? '';
+  const { request } = protocol.roles[role] as RoleCodecs; // `node` was made with this role
   const sockets: Sockets = new Sockets(setup, {
     message: protocol.message,
     request,
@@ -145,7 +153,7 @@ async function run(setup: NodeSetup): Promise<void> {
       sockets.reconfigure(order);
       if (!isJoining) void boot();
       isJoining = true;
-    } else if (readSync(0, Buffer.alloc(1)) === 0) die();
+    } else blockUntilResumed();
   });
   setInterval(() => {
     try {
@@ -157,7 +165,8 @@ async function run(setup: NodeSetup): Promise<void> {
   try {
     await redisPort?.listen();
   } catch (error) {
-    return void stop(`${(error as Error).message} Is another cluster running? Choose other ports with --port.`);
+    const { message } = error as Error; // from `listen`
+    return void stop(`${message} Is another cluster running? Choose other ports with --port.`);
   }
   await listen(sockets.server, setup.listen).then(
     (port) => tell({ kind: 'listening', port }),

@@ -130,7 +130,7 @@ export class Sockets {
   }
 
   private send(place: number, message: Json): void {
-    const to = this.ids[place] as NodeId; // the port has checked it
+    const to = this.ids[place] as NodeId; // the program's `send` accepts only known nodes
     if (to === this.setup.self) return void setImmediate(() => this.handlers.deliver(MESSAGE, message, place));
     const peer = this.network.blocked.includes(to) ? undefined : this.peer(to);
     if (peer === undefined) return;
@@ -151,7 +151,8 @@ export class Sockets {
     const existing = this.peers.get(id);
     const address = this.network.addresses[id];
     if (existing !== undefined || address === undefined) return existing;
-    if (performance.now() < (this.failedAt.get(id) ?? -REDIAL_MS) + REDIAL_MS) return undefined;
+    const failedAt = this.failedAt.get(id);
+    if (failedAt !== undefined && performance.now() < failedAt + REDIAL_MS) return undefined;
     let endGreeting = () => {};
     const greeting = new Promise<void>((resolve) => {
       endGreeting = resolve;
@@ -176,7 +177,7 @@ export class Sockets {
     return peer;
   }
 
-  /** Whether the log contains what this peer remembers. If not, it calls `confess`, and the node stops. */
+  /** Whether the log contains what this peer remembers. If not, it calls `tellPeer`, and the node stops. */
   private isIntact(peer: NodeId, { remembers }: Welcome, confess: () => void): boolean {
     const position = positionIn(remembers);
     if (position !== undefined && !this.handlers.wal.contains(position)) {

@@ -77,7 +77,8 @@ interface Body extends Omit<Position, 'nth'> {
 
 function recordOf(json: string): Buffer {
   const record = Buffer.allocUnsafe(HEADER + Buffer.byteLength(json));
-  record.writeUInt32LE(record.write(json, HEADER), 0);
+  const payloadLength = record.write(json, HEADER);
+  record.writeUInt32LE(payloadLength, 0);
   record.writeUInt32LE(crc32(json), 4);
   record.writeUInt32LE(crc32(record.subarray(0, 8)), 8);
   return record;
@@ -311,7 +312,8 @@ export class Wal {
 }
 
 function writeAll(fd: number, bytes: Buffer, offset: number): void {
-  for (let at = 0; at < bytes.length; ) at += writeSync(fd, bytes, at, bytes.length - at, offset + at);
+  let written = 0;
+  while (written < bytes.length) written += writeSync(fd, bytes, written, bytes.length - written, offset + written);
 }
 
 /** At least one, which may be empty. */
@@ -330,5 +332,8 @@ export function dropUnsynced(path: string): void {
   if (!existsSync(path)) return;
   const bytes = readFileSync(path);
   const marker = bytes.lastIndexOf(MARKER);
-  if (marker >= 0) truncateSync(path, Math.min(bytes.length, marker + HEADER + HEADER + 1));
+  if (marker < 0) return;
+  const syncedEnd = marker + MARKER.length;
+  const tornBytes = HEADER + 1;
+  truncateSync(path, Math.min(bytes.length, syncedEnd + tornBytes));
 }

@@ -68,7 +68,7 @@ export class ConnectionCommands {
     return this.multi?.queue({ name, args }) ?? command.run(args, arrivedAt);
   }
 
-  /** Returns the same reply, and makes the transaction fail that the command belongs to, if any. */
+  /** Returns the same reply, and fails the command's transaction, if it is in one. */
   refuse(reply: RedisReply, command = ''): RedisReply {
     return this.multi?.refuse(reply, command.toUpperCase()) ?? reply;
   }
@@ -152,9 +152,13 @@ export class ConnectionCommands {
       const [min, max] = arity;
       const key = this.own[name]?.key;
       const [word = '', subcommand] = name.toLowerCase().split(' ');
-      const count = subcommand !== undefined ? -2 : min === max ? min + 1 : -(min + 1);
-      const place = key === undefined ? 0 : 1;
-      return [word, count, key === undefined ? [] : [{ simple: key }], place, place, place, [], [], [], []];
+      // Redis's arity includes the command's name, and is negative if it is only a minimum.
+      const wordsMin = subcommand === undefined ? min + 1 : 2;
+      const isExact = subcommand === undefined && min === max;
+      const flags = key === undefined ? [] : [{ simple: key }];
+      const firstLastAndStepOfKeys = key === undefined ? [0, 0, 0] : [1, 1, 1];
+      // No ACL categories, tips, key specifications or subcommands.
+      return [word, isExact ? wordsMin : -wordsMin, flags, ...firstLastAndStepOfKeys, [], [], [], []];
     });
   }
 

@@ -32,7 +32,8 @@ export class RequestParser {
     if (this.isBroken) return requests;
     this.text += chunk;
     try {
-      while (this.length < 0 ? this.readLine(requests) : this.readWord(requests));
+      let hasRead = true;
+      while (hasRead) hasRead = this.length < 0 ? this.readLine(requests) : this.readWord(requests);
     } catch (why) {
       this.isBroken = true;
       requests.push({ error: `Protocol error: ${(why as Error).message}`, isFatal: true }); // thrown below
@@ -87,8 +88,9 @@ export class RequestParser {
 }
 
 function countIn(line: string, sign: string, max: number): number {
-  const count = line[0] === sign && /^.\d{1,10}$/.test(line) ? Number(line.slice(1)) : Number.NaN;
-  if (!(count <= max)) throw new Error(`expected '${sign}' and a number up to ${max}`);
+  const isWellFormed = line[0] === sign && /^.\d{1,10}$/.test(line);
+  const count = Number(line.slice(1));
+  if (!isWellFormed || count > max) throw new Error(`expected '${sign}' and a number up to ${max}`);
   return count;
 }
 

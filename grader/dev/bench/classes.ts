@@ -15,8 +15,6 @@ import { writeClass } from './sample-class.ts';
 import { type Benchmark, cpuRatio, fixed, type Say } from './timing.ts';
 
 const SIZE = 180;
-type Timed = Readonly<Record<'wall' | 'cpu', number>>;
-const sum = (all: readonly Timed[], of: keyof Timed) => all.reduce((total, it) => total + it[of], 0);
 
 /** Runs in a copy of the course, so that edits made meanwhile cannot disturb it. */
 const inCopy = (run: (root: string, say: Say) => Promise<void>) => async (say: Say) => {
@@ -28,19 +26,18 @@ export const wholeClass: Benchmark = {
   what: `how well \`class\` uses the cores, for ${SIZE} submissions over all labs`,
   run: inCopy(async (root, say) => {
     const labs = labFolders();
-    const all: Timed[] = [];
+    let wallSeconds = 0;
+    let cpuSeconds = 0;
     for (const [place, lab] of labs.entries()) {
       const folder = join(root, `class-${lab}`);
       const names = writeClass(folder, lab, Math.floor((SIZE + place) / labs.length));
       const whole = timed(root, `class ${lab} ${folder}`);
-      all.push(whole);
+      wallSeconds += whole.wall;
+      cpuSeconds += whole.cpu;
       say(`${lab}: ${fixed(whole.wall / names.length, 1)} s each`);
     }
-    const time = sum(all, 'wall');
-    say(
-      `wall time / (CPU time / cores): ${fixed((time * availableParallelism()) / sum(all, 'cpu'))} (aim: ≤ 1.1; ` +
-        `${fixed(time / 60, 1)} min)`,
-    );
+    const ratio = (wallSeconds * availableParallelism()) / cpuSeconds;
+    say(`wall time / (CPU time / cores): ${fixed(ratio)} (aim: ≤ 1.1; ${fixed(wallSeconds / 60, 1)} min)`);
   }),
 };
 
@@ -54,9 +51,9 @@ export const quiz: Benchmark = {
         const folder = join(root, `${lab}-${id}`);
         writeUploads(folder, [[id, program]]);
         if (place === 0) timed(root, `quiz ${lab} ${folder} --round 2`); // builds the command's bundle
-        const now = timed(root, `quiz ${lab} ${folder}`).cpu;
-        const before = timed(root, `grade ${lab} --path ${folder}/${id} --official`).cpu;
-        say(`${lab}, ${id}: ${cpuRatio({ now, before }, 1)}`);
+        const quizSeconds = timed(root, `quiz ${lab} ${folder}`).cpu;
+        const gradeSeconds = timed(root, `grade ${lab} --path ${folder}/${id} --official`).cpu;
+        say(`${lab}, ${id}: ${cpuRatio(quizSeconds, gradeSeconds, 1)}`);
       }
     }
   }),
@@ -72,8 +69,8 @@ export const exam: Benchmark = {
     const ids = Array.from({ length: EXAMINEES }, (_, nth) => `student${nth}`);
     writeFile(join(root, 'roster.csv'), ['id', ...ids].join('\n'));
     for (const lab of labFolders().filter(hasExam)) {
-      const now = await examSeconds(root, lab);
-      say(`${lab}: ${cpuRatio({ now, before: gradingSeconds(root, lab) }, 0.1)}`);
+      const seconds = await examSeconds(root, lab);
+      say(`${lab}: ${cpuRatio(seconds, gradingSeconds(root, lab), 0.1)}`);
     }
   }),
 };

@@ -90,9 +90,12 @@ async function startEtcd(folder: string): Promise<Store> {
         const metrics = await Promise.all(members.map(metricsOf));
         const place = metrics.findIndex((text) => text.includes('\netcd_server_is_leader 1'));
         if (place < 0 || !metrics.every((text) => text.includes('\netcd_server_has_leader 1'))) return undefined;
-        const argsOf = (leads: boolean) => members.flatMap(({ api }, n) => ((n === place) === leads ? api : []));
-        const [leader, others] = [true, false].map((leads) => ['-store=etcd', ...argsOf(leads)]);
-        return { pid: running[place]?.pid ?? 0, leader: leader ?? [], others: others ?? [] };
+        const urls = members.map(({ api }) => api);
+        return {
+          pid: running[place]?.pid ?? 0,
+          leader: ['-store=etcd', ...urls.filter((_, n) => n === place)],
+          others: ['-store=etcd', ...urls.filter((_, n) => n !== place)],
+        };
       }),
     async repair() {
       running = members.map((member, n) => (running[n]?.signalCode === null ? running[n] : start(member)));
@@ -135,9 +138,9 @@ export const besideEtcd: Benchmark = {
         }
       }
       const [ours, etcd, equal] = sides.map(({ name: side, runs, gaps }) => {
-        const [rate = 0, p50 = 0, p99 = 0] = (['rate', 'p50', 'p99'] as const).map((name) =>
-          median(runs.map((it) => it[name])),
-        );
+        const rate = median(runs.map((run) => run.rate));
+        const p50 = median(runs.map((run) => run.p50));
+        const p99 = median(runs.map((run) => run.p99));
         say(
           `${side}: ${fixed(rate, 0)} writes/s (${runs.map((it) => fixed(it.rate, 0))}), ` +
             `p50 ${fixed(p50, 1)} ms, p99 ${fixed(p99, 1)} ms, ${runs.reduce((sum, it) => sum + it.failed, 0)} failed; ` +

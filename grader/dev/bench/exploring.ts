@@ -4,16 +4,10 @@
  */
 
 import { property, Violation } from '../../engine/checkers/property.ts';
-import { explore, type ModelCheck } from '../../engine/model-checker/explore.ts';
+import type { ModelCheck } from '../../engine/model-checker/explore.ts';
 import type { WorldModel } from '../../engine/model-checker/model.ts';
-import { LocalStates } from '../../engine/model-checker/nodes/local-states.ts';
-import { SharedNode } from '../../engine/simulator/current-node.ts';
-import type { ProtocolCodecs } from '../../engine/simulator/effects.ts';
-import { anyJson } from '../../grading/codec/codec.ts';
+import { exploreModel, exploreReference } from '../support/model-checking/explored.ts';
 import { paxos } from '../support/models/paxos.ts';
-import { modelProgram } from '../support/models/program.ts';
-import type { ReferenceClasses } from '../support/reference-checker/reference-node.ts';
-import { referenceSearch } from '../support/reference-checker/reference-search.ts';
 import { type Benchmark, fixed, median } from './timing.ts';
 
 const REFERENCE_STATES = 20_000;
@@ -57,24 +51,7 @@ function synod(proposers: number, states: number): WorldModel {
   };
 }
 
-const codecs = { request: anyJson, output: anyJson, status: anyJson };
-const protocol: ProtocolCodecs = {
-  message: anyJson,
-  json: anyJson,
-  roles: { acceptor: codecs, proposer: codecs },
-};
-const bounds = { stepsMax: 1e6, effectsMax: 1e4 };
-
-function explored(model: WorldModel): ModelCheck {
-  const program = modelProgram(paxos, { acceptor: 'Acceptor', proposer: 'Proposer' });
-  return explore(model, protocol, new LocalStates({ nodes: model.nodes, protocol, bounds }, program));
-}
-
-function exploreReference(model: WorldModel): number {
-  const { Acceptor, Proposer } = paxos(SharedNode);
-  const classes = { acceptor: Acceptor, proposer: Proposer } as unknown as ReferenceClasses; // node classes
-  return referenceSearch(model, classes, { statesMax: REFERENCE_STATES }).states;
-}
+const program = { make: paxos, roles: { acceptor: 'Acceptor', proposer: 'Proposer' } };
 
 /** The result of one call, and its user CPU time in seconds. */
 function timed<T>(work: () => T): { readonly seconds: number; readonly result: T } {
@@ -92,8 +69,8 @@ export const exploring: Benchmark = {
     const rates: [ours: number, reference: number][] = [];
     let states = 0;
     for (let round = 0; round < 4; round++) {
-      const ours = timed(() => explored(small));
-      const reference = timed(() => exploreReference(small));
+      const ours = timed(() => exploreModel(small, program));
+      const reference = timed(() => exploreReference(small, program, REFERENCE_STATES).states);
       states = ours.result.states;
       if (round > 0) rates.push([states / ours.seconds, reference.result / reference.seconds]);
     }
@@ -104,7 +81,7 @@ export const exploring: Benchmark = {
         `${fixed(reference, 0)} over the first ${REFERENCE_STATES}: ` +
         `${fixed(median(rates.map(([a, b]) => a / b)), 0)}×`,
     );
-    const { seconds, result } = timed(() => explored(synod(3, 4_000_000)));
+    const { seconds, result } = timed(() => exploreModel(synod(3, 4_000_000), program));
     say(
       `three proposers: ${result.states} states in ${fixed(seconds)} s: ` +
         `${fixed(result.states / seconds, 0)} per second (${ending(result)})`,

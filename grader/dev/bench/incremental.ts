@@ -15,9 +15,9 @@ export const check: Benchmark = {
       'grader/engine/simulator/world.ts',
     ];
     try {
-      const before = timed(root, 'check').cpu;
+      const cold = timed(root, 'check').cpu;
       for (const path of edited) appendFileSync(join(root, path), '// A comment.\n');
-      say(cpuRatio({ now: timed(root, 'check').cpu, before }, 0.1));
+      say(cpuRatio(timed(root, 'check').cpu, cold, 0.1));
     } finally {
       rmSync(root, { recursive: true });
     }

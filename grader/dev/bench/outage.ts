@@ -9,7 +9,7 @@ import type { Redis } from 'ioredis';
 import { redisClient } from '../../cluster/redis/call.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
 import { eventually, type RealCluster, startCluster } from '../support/real-cluster.ts';
-import { type Benchmark, fixed, type Say } from './timing.ts';
+import { type Benchmark, fixed, mean, type Say, sum } from './timing.ts';
 
 const CONNECTIONS = [50, 200];
 
@@ -51,8 +51,6 @@ interface Workload {
   /** Counts the writes that were lost, were doubled, or took effect although they were refused. */
   readonly countWrong: (writers: readonly Writer[], cluster: RealCluster) => Promise<number>;
 }
-
-const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0);
 
 const ledgerOf = (name: string, nth: number) => `${name}-ledger-${Math.floor(nth / PER_LEDGER)}`;
 
@@ -153,8 +151,6 @@ function perSecond(writers: readonly Writer[], from: number, seconds: number): n
   const all = writers.flatMap(({ succeededAt }) => succeededAt.map((at) => Math.floor((at - from) / 1000)));
   return Array.from({ length: seconds }, (_, second) => all.filter((it) => it === second).length);
 }
-
-const mean = (values: readonly number[]) => sum(values) / values.length;
 
 async function measure(cluster: RealCluster, load: Load, workload: Workload, connections: number, say: Say) {
   const { write, writeElsewhere } = workload;

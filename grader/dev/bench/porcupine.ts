@@ -63,9 +63,9 @@ async function compare(porcupine: Porcupine, dir: string, say: Say): Promise<voi
   const theirs = await porcupine([...histories.values()], rounds);
   const pairs = [...histories].map(([name, history], i) => ({
     name,
-    theirs: theirs[i] as Judged,
+    theirs: theirs[i] as Judged, // Porcupine gives one result for each history
     ours: judged(history),
-  })); // as many
+  }));
   const differ = pairs.filter(({ theirs, ours }) => theirs.verdict.toLowerCase() !== ours.verdict);
   say(`${pairs.length} histories, ${differ.length} verdicts differ${differ.map(({ name }) => ` ${name}`).join()}`);
   for (const verdict of ['ok', 'illegal']) {
@@ -89,7 +89,7 @@ function judged(history: readonly Operation<KeyedInput>[]): Judged {
     verdict = checkLinearizable(history, keyValue()).kind;
     const ms = performance.now() - from;
     best = Math.min(best, ms);
-    spent = spent + ms;
+    spent += ms;
   }
   return { verdict, ms: best };
 }
@@ -123,32 +123,36 @@ function historyOf(log: string): Operation<KeyedInput>[] {
     const { client = '', type, kind, key = '', value = '' } = found;
     const written = value === 'nil' ? '' : value;
     if (type === 'invoke') {
-      const [from = '', to = ''] = value.replace(/[[\]]/g, '').split(' ');
-      const input =
-        kind === 'cas'
-          ? { kind, key, from, to }
-          : kind === 'get' || kind === 'read'
-            ? { kind, key }
-            : { kind: kind === 'append' ? kind : ('write' as const), key, value: written };
-      latest.set(client, history.push({ client, input: input as KeyedInput, asked: at }) - 1);
+      latest.set(client, history.length);
+      history.push({ client, input: loggedInput(kind, key, written), asked: at });
       continue;
     }
     const place = latest.get(client) ?? -1;
     const asked = history[place];
     if (asked === undefined || type === 'info' || value === ':timed-out') continue;
-    const output = kind === 'cas' ? type === 'ok' : kind === 'get' || kind === 'read' ? written : null;
+    const valueRead = kind === 'get' || kind === 'read' ? written : null;
+    const output = kind === 'cas' ? type === 'ok' : valueRead;
     history[place] = { ...asked, answer: { at, output } };
   }
   return history;
 }
 
+function loggedInput(kind: string | undefined, key: string, value: string): KeyedInput {
+  if (kind === 'get' || kind === 'read') return { kind, key };
+  if (kind !== 'cas') return { kind: kind === 'append' ? kind : 'write', key, value };
+  const [from = '', to = ''] = value.replace(/[[\]]/g, '').split(' ');
+  return { kind, key, from, to };
+}
+
+const porcupineKinds: { readonly [kind: string]: string } = { get: 'read', put: 'write' };
+
 /** Porcupine needs an answer to every call, so unknown answers are placed at the end. */
 function eventsOf(history: readonly Operation<KeyedInput>[]): readonly unknown[] {
   const events = history.flatMap(({ input, asked, answer }, id) => {
-    const kind = input.kind === 'get' ? 'read' : input.kind === 'put' ? 'write' : input.kind;
+    const kind = porcupineKinds[input.kind] ?? input.kind;
     const call = { at: asked, event: { id, input: { ...input, kind } } };
     const output = answer === undefined ? null : String(answer.output);
     return [call, { at: answer?.at ?? Number.POSITIVE_INFINITY, event: { id, output } }];
   });
-  return events.sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0)).map(({ event }) => event);
+  return events.sort((a, b) => (a.at === b.at ? 0 : a.at - b.at)).map(({ event }) => event);
 }

@@ -19,7 +19,8 @@ function graded(lab: string, { files, given }: Program) {
     mkdirSync(source);
     for (const [name, text] of files) if (!given?.includes(name)) writeFileSync(join(source, name), text);
     const { cpu } = timed(courseRoot, `grade ${lab} --path "${source}" --format json --out "${out}"`);
-    return { cpu, report: JSON.parse(readFileSync(out, 'utf8')) as GradeReport };
+    const report: GradeReport = JSON.parse(readFileSync(out, 'utf8'));
+    return { cpu, report };
   } finally {
     rmSync(folder, { recursive: true });
   }

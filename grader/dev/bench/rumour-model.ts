@@ -43,6 +43,11 @@ export function simulateRumour(options: RumourOptions, seed: number): RumourMetr
   };
 }
 
+/** The bits of `Run.heard`. */
+const NEEDED = 1;
+const NOT_NEEDED = 2;
+
+/** Each array has an element for every site, which is why an element can be cast to a number. */
 class Run {
   cycle = 0;
   sent = 0;
@@ -52,7 +57,7 @@ class Run {
   private readonly hot: Uint8Array;
   private readonly counter: Int32Array;
   private readonly accepted: Int32Array;
-  /** The feedback that each site got in this cycle, as bits: 1 the update was needed, 2 it was not. */
+  /** The feedback that each site got in this cycle: whether its update was needed, as bits. */
   private readonly heard: Uint8Array;
   private draws: number;
 
@@ -89,10 +94,10 @@ class Run {
 
   private give(from: number, to: number): void {
     this.sent++;
-    const reached = this.reachedIn[to] as number; // a site
+    const reached = this.reachedIn[to] as number;
     const { reading } = this.options;
     const needed = reached < 0 || (reached === this.cycle && reading !== 'within-cycle');
-    this.heard[from] = (this.heard[from] as number) | (needed ? 1 : 2); // a site
+    this.heard[from] = (this.heard[from] as number) | (needed ? NEEDED : NOT_NEEDED);
     if (reached >= 0) return;
     this.reachedIn[to] = this.cycle;
     this.hot[to] = 1;
@@ -105,8 +110,8 @@ class Run {
       const drawn = Math.floor(this.draw() * (n - 1));
       const partner = drawn < site ? drawn : drawn + 1;
       if (connectionLimit === undefined) return partner;
-      if ((this.accepted[partner] as number) >= connectionLimit) continue; // a site
-      this.accepted[partner] = (this.accepted[partner] as number) + 1; // a site
+      if ((this.accepted[partner] as number) >= connectionLimit) continue;
+      this.accepted[partner] = (this.accepted[partner] as number) + 1;
       return partner;
     }
     return -1;
@@ -115,14 +120,14 @@ class Run {
   /** After the contacts of a cycle a site may lose interest. A site without contacts keeps it. */
   private maybeLose(site: number): void {
     const { feedback, by, k, reading } = this.options;
-    const heard = this.heard[site] as number; // a site
+    const heard = this.heard[site] as number;
     if (heard === 0) return;
-    const useful = feedback && (heard & 1) === 1;
+    const useful = feedback && (heard & NEEDED) !== 0;
     if (useful) {
       if (by === 'counter' && reading !== 'no-reset') this.counter[site] = 0;
       return;
     }
-    this.counter[site] = (this.counter[site] as number) + 1; // a site
+    this.counter[site] = (this.counter[site] as number) + 1;
     const lost = by === 'counter' ? (this.counter[site] as number) >= k : this.draw() < 1 / k;
     if (!lost) return;
     this.hot[site] = 0;

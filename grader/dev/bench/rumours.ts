@@ -15,7 +15,7 @@ import { readProgram } from '../../grading/loader/read-program.ts';
 import { loadUnsandboxed } from '../../grading/sandbox/guest/load-unsandboxed.ts';
 import { whereIn } from '../../grading/sandbox/guest/where.ts';
 import { type RumourOptions, simulateRumour } from './rumour-model.ts';
-import type { Benchmark } from './timing.ts';
+import { type Benchmark, mean } from './timing.ts';
 
 const LAB = '03-gossip';
 /** Runs of the reference solution. The array-based simulation does five times as many. */
@@ -78,7 +78,7 @@ const words = ({ exchange, k, connectionLimit, hunt = 0 }: RumourOptions): strin
   `${exchange}, k = ${k}, connection limit ${connectionLimit}, hunting ${hunt}`;
 
 function meanAndSpread(values: readonly number[]): string {
-  const mean = values.reduce((sum, value) => sum + value, 0) / values.length;
-  const variance = values.reduce((sum, value) => sum + (value - mean) ** 2, 0) / values.length;
-  return `${mean.toPrecision(5)} ± ${Math.sqrt(variance).toPrecision(3)}`;
+  const average = mean(values);
+  const variance = mean(values.map((value) => (value - average) ** 2));
+  return `${average.toPrecision(5)} ± ${Math.sqrt(variance).toPrecision(3)}`;
 }

@@ -26,7 +26,7 @@ export function writeClass(folder: string, lab: string, size: number): string[] 
   return Array.from({ length: size }, (_, place) => {
     const name = `s${String(place + 1).padStart(3, '0')}`;
     const kind = kinds[place % kinds.length] ?? [];
-    // A prime: spread over the list.
+    // Stepping by a large prime spreads a small class over the whole list.
     const { files } = kind[(7919 * Math.floor(place / kinds.length)) % kind.length]?.program ?? {};
     const texts = loadManifest(lab).handIn.map((file) => [file, `${files?.get(file)}`] as const);
     writeFiles(join(folder, name), new Map(texts));

@@ -36,11 +36,9 @@ export async function inTurn(rounds: number, ...works: readonly (() => unknown)[
 
 export const fixed = (value: number, digits = 2): string => value.toFixed(digits);
 
-/** CPU seconds. */
-export interface Times {
-  readonly now: number;
-  readonly before: number;
-}
+export const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
-export const cpuRatio = ({ now, before }: Times, aim: number): string =>
-  `${fixed(now / before)} (aim: ≤ ${aim}; ${fixed(now, 1)} s / ${fixed(before, 1)} s)`;
+export const mean = (values: readonly number[]): number => sum(values) / values.length;
+
+export const cpuRatio = (seconds: number, baselineSeconds: number, aim: number): string =>
+  `${fixed(seconds / baselineSeconds)} (aim: ≤ ${aim}; ${fixed(seconds, 1)} s / ${fixed(baselineSeconds, 1)} s)`;

@@ -26,12 +26,18 @@ export const isProduct = (file: string): boolean =>
 /** The public entry points that re-export. The contract and `#schemas` define their names. */
 const isBarrel = (file: string): boolean => /^grader\/(?!contract\/).*\/index\.ts$/.test(file);
 
+/** The files of a lab that the grader or Vitest finds by their names. */
+const isLabEntry = (file: string): boolean =>
+  /\/tests\/(index|etcd\/index|cluster|exam|exam-worlds|picture|playground|steps)\.ts$/.test(file) ||
+  /\/(public\.suite|domain|lab\.test)\.ts$/.test(file);
+
 export const withoutComments = (text: string): string =>
   text.replace(/^\s*\/\*[\s\S]*?\*\/|^\s*\/\/.*$|(?<=\s)\/\/ .*$/gm, '');
 
 const groupOf = (file: string): string => file.split('/')[file.startsWith('grader/') ? 1 : 0] ?? '';
 const moduleOf = (file: string): string => file.split('/').slice(1, 3).join('/');
-const rankOf = (file: string): number => (groups as readonly string[]).indexOf(groupOf(file));
+const groupNames: readonly string[] = groups;
+const rankOf = (file: string): number => groupNames.indexOf(groupOf(file));
 
 /** All files go through one run of the bundler, which is much faster than one run for each. */
 async function askBundler(tree: Tree, options: ImportOptions): Promise<Import[]> {
@@ -85,7 +91,7 @@ export class ImportGraph {
     for (const it of this.imports) this.byFile.get(it.file)?.push(it);
   }
 
-  /** Imports that point in the wrong direction, or take the wrong way. */
+  /** Imports that point in the wrong direction, or go through the wrong entry point. */
   forbiddenImports(): string[] {
     return this.imports.flatMap((it) => {
       const why = whyForbidden(it);
@@ -104,15 +110,7 @@ export class ImportGraph {
       'grader/dev/tiers/main.ts',
     ]);
     const isOfLab = (file: string) => /^(labs|solutions)\/(shared\/)?[^/]+\/tests\//.test(file);
-    const labs = this.reachable(
-      this.code.filter(
-        (file) =>
-          isOfLab(file) &&
-          /\/(tests\/(etcd\/)?index|tests\/(cluster|exam|exam-worlds|picture|playground|steps)|public\.suite|domain|lab\.test)\.ts$/.test(
-            file,
-          ),
-      ),
-    );
+    const labs = this.reachable(this.code.filter((file) => isOfLab(file) && isLabEntry(file)));
     const isGiven = (file: string) =>
       this.tree.get(posix.join(file, '../../lab.json'))?.includes(`"${posix.basename(file)}"`);
     return this.code.filter((file) => {
@@ -126,13 +124,19 @@ export class ImportGraph {
     // Alternatives are stored as their authors wrote them.
     const left = new Set(this.code.filter((file) => !file.includes('/alternatives/')));
     const next = (file = '') => this.byFile.get(file)?.find((it) => it.kind !== 'dynamic' && left.has(it.target));
-    for (let before = -1; before !== left.size; ) {
-      before = left.size;
+    // A file that imports none of those that are left is in no cycle.
+    let sizeBefore: number;
+    do {
+      sizeBefore = left.size;
       for (const file of left) if (next(file) === undefined) left.delete(file);
-    }
+    } while (left.size < sizeBefore);
+    // Each of the rest imports another, so following their imports must lead into a cycle.
     const path: string[] = [];
     let [file] = left;
-    for (; file !== undefined && !path.includes(file); file = next(file)?.target) path.push(file);
+    while (file !== undefined && !path.includes(file)) {
+      path.push(file);
+      file = next(file)?.target;
+    }
     return path.slice(path.indexOf(file ?? ''));
   }
 

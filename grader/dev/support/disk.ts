@@ -24,7 +24,8 @@ export function snapshotOf(folder: string): Snapshot {
 export function restore(folder: string, snapshot: Snapshot, present = snapshotOf(folder)): void {
   for (const name of new Set([...present.keys(), ...snapshot.keys()])) {
     const path = join(folder, name);
-    const [old, wanted] = [present.get(name), snapshot.get(name)];
+    const old = present.get(name);
+    const wanted = snapshot.get(name);
     if (Buffer.isBuffer(old) && Buffer.isBuffer(wanted) && old.equals(wanted)) continue;
     if (old instanceof Map && wanted instanceof Map) {
       restore(path, wanted, old);

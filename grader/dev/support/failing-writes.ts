@@ -183,16 +183,21 @@ function intercept(root: string, onWrite: OnWrite, disk?: Disk): () => void {
     const path = pathOf(target);
     if (disk !== undefined && path !== undefined) unobserved(() => tell(disk, path));
   };
-  const halfOf = (data: unknown) => Buffer.from(data as string).subarray(0, Buffer.byteLength(data as string) >> 1);
+  const halfOf = (data: unknown) => {
+    const bytes = Buffer.from(data as string); // or bytes, which `Buffer.from` accepts too
+    return bytes.subarray(0, Math.floor(bytes.length / 2));
+  };
   const removeHalf = (folder: string) => {
     const names = real.lstatSync(folder).isDirectory() ? real.readdirSync(folder) : [];
-    for (const name of names.slice(0, (names.length + 1) >> 1)) real.rmSync(join(folder, name), { recursive: true });
+    for (const name of names.slice(0, Math.ceil(names.length / 2)))
+      real.rmSync(join(folder, name), { recursive: true });
   };
 
   const patches: Record<string, unknown> = {};
   for (const name of [...removals, ...transfers, ...writes, 'writeSync', 'truncateSync', 'mkdirSync', 'chmodSync']) {
-    const call = real[name as keyof typeof real] as Call;
+    const call = real[name as keyof typeof real] as Call; // each name is that of a function
     patches[name] = (...args: unknown[]) => {
+      // `data` is the destination of a transfer, and the options of a removal.
       const [path, data, options] = args;
       const begin = () => {
         if (writes.includes(name)) call(path, halfOf(data), options);

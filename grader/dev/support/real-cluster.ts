@@ -16,9 +16,11 @@ export interface RealCluster extends Running {
 
 /** Polls until `find` returns something. The limit only turns a hang into a message. */
 export async function eventually<T>(find: () => T | Promise<T>, what = () => String(find)): Promise<NonNullable<T>> {
-  for (const deadline = performance.now() + 60_000; performance.now() < deadline; await sleep(5)) {
+  const deadline = performance.now() + 60_000;
+  while (performance.now() < deadline) {
     const found = await find();
     if (found) return found;
+    await sleep(5);
   }
   throw new Error(`Timed out waiting for ${what()}`);
 }

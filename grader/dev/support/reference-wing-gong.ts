@@ -6,7 +6,7 @@
 import { answeredAt, type History, type Operation } from '../../engine/checkers/consistency/history.ts';
 import type { AnyModel } from '../../engine/checkers/consistency/model.ts';
 
-/** `keeps`: whether `a` must come before `b`. Default: when `a` was answered before `b` was asked. */
+/** `precedes`: whether `a` must come before `b`. Default: when `a` was answered before `b` was asked. */
 export function referenceSearch(
   history: History<unknown>,
   model: AnyModel,
@@ -19,13 +19,9 @@ export function referenceSearch(
     return left.some((next) => {
       if (left.some((other) => other !== next && keeps(other, next))) return false;
       const after = model.step(state, next.input, next.answer?.output);
-      return (
-        after !== undefined &&
-        place(
-          left.filter((other) => other !== next),
-          after,
-        )
-      );
+      if (after === undefined) return false;
+      const others = left.filter((other) => other !== next);
+      return place(others, after);
     });
   };
   const legal = place(history, model.init);

@@ -168,7 +168,8 @@ function failuresIn(tests: readonly SampleTest[], report: Pick<GradeReport, 'par
       return { result, ruleVerdicts: new Map(), failures: [] };
     const { property, where, events } = counterexample;
     const id = property ?? (where === null ? verdict : `${where.file}:${where.line}`);
-    const severity = severityOf(property ? (classes[property] ?? 'safety') : verdict === 'todo' ? verdict : 'error');
+    const kindWithoutRule = verdict === 'todo' ? verdict : 'error';
+    const severity = severityOf(property ? (classes[property] ?? 'safety') : kindWithoutRule);
     const failure = { ...counterexample, id, verdict, severity, length: events.length, shown: { counterexample } };
     return { result, ruleVerdicts: new Map(), failures: [failure] };
   });

@@ -1,8 +1,8 @@
 /** Model checks that cannot run, or whose result cannot be trusted: each says why, and none earns points. */
 import { describe, expect, test } from 'vitest';
+import { about } from '#dev/model-checking/about';
 import { exploreModel, nodeRunnerOf, protocolOf } from '#dev/model-checking/explored';
 import * as odd from '#dev/model-checking/odd-models';
-import { about } from '#dev/model-checking/parts';
 import * as small from '#dev/model-checking/small-models';
 import { counter } from '#dev/model-checking/small-worlds';
 import { modelProgram } from '#dev/models/program';

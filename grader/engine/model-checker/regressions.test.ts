@@ -1,7 +1,8 @@
 /** Small worlds that the model checker once judged wrongly. */
 import { describe, expect, test } from 'vitest';
+import { about } from '#dev/model-checking/about';
 import { exploreModel, exploreReference, saidBy, saidByReference } from '#dev/model-checking/explored';
-import { about, before, nodes, program } from '#dev/model-checking/parts';
+import { before, nodes, program } from '#dev/model-checking/parts';
 import type { SmallProgram } from '#dev/model-checking/small-worlds';
 import { type RegisterInput, register } from '../checkers/consistency/models.ts';
 import { linearizable } from '../checkers/consistent.ts';

@@ -7,8 +7,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Json } from '#contract';
+import { about } from '#dev/model-checking/about';
 import { exploreModel } from '#dev/model-checking/explored';
-import { about, type Part, program } from '#dev/model-checking/parts';
+import { type Part, program } from '#dev/model-checking/parts';
 import { type Fold, property } from '../checkers/property.ts';
 import type { NetworkPlan } from '../simulator/plan.ts';
 import { simulate } from '../simulator/simulate.fixture.ts';

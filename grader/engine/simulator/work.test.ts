@@ -1,8 +1,9 @@
 /** Work that takes time (`WorkloadRequest.isWork`), in a simulation and in a model check. */
 import { expect, test } from 'vitest';
+import { about } from '#dev/model-checking/about';
 import { exploreModel } from '#dev/model-checking/explored';
 import { bounds, ending, modelCheckOf } from '#dev/model-checking/explored-run';
-import { about, nodes, program } from '#dev/model-checking/parts';
+import { nodes, program } from '#dev/model-checking/parts';
 import { backendOf } from '../../grading/course/make-world.ts';
 import type { Scenario } from '../../grading/course/suite.ts';
 import { judgeRun } from '../../grading/judge/runs/judge-run.ts';

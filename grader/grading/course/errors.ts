@@ -9,3 +9,6 @@ export class CourseError extends Error {
 export class UsageError extends Error {
   override readonly name: string = 'UsageError';
 }
+
+/** JavaScript can throw any value, not only an Error. */
+export const errorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));

@@ -1,8 +1,9 @@
+import { errorMessage } from '../../grading/course/errors.ts';
 import { loadPlayground } from '../../grading/loader/load-playground.ts';
 import { type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
 import type { Alternative } from '../../grading/loader/variants.ts';
 import { panelsFile } from '../../web/page/panels-file.ts';
-import { buildFor, loadLab, messageOf } from '../../web/playground/load-lab.ts';
+import { buildFor, loadLab } from '../../web/playground/load-lab.ts';
 import { playAtRandom } from '../../web/playground/players.ts';
 import type { LabCheck } from './lab-check.ts';
 
@@ -45,7 +46,7 @@ export async function checkPlayground(
       const { answer } = lab.playground.graphOf(id, program);
       say(true, `challenge ${id}: it can be won in ${answer.length} moves`);
     } catch (error) {
-      say(false, messageOf(error));
+      say(false, errorMessage(error));
     }
   }
 

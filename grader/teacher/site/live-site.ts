@@ -4,7 +4,7 @@
  * has passed every check.
  */
 import { setImmediate, setTimeout } from 'node:timers/promises';
-import { messageOf } from '../../web/playground/load-lab.ts';
+import { errorMessage } from '../../grading/course/errors.ts';
 import type { Edition } from './edition.ts';
 import { canariesIn } from './leaks.ts';
 import type { Publisher } from './publisher.ts';
@@ -162,7 +162,7 @@ export class LiveSite {
   }
 
   private fail(error: unknown): void {
-    const problems = [...(this.latest?.problems ?? []), problemOf(messageOf(error))];
+    const problems = [...(this.latest?.problems ?? []), problemOf(errorMessage(error))];
     this.announce(problems, { hasChanged: false });
     this.options.onBuilt?.({ problems, remarks: [] });
   }

@@ -1,11 +1,12 @@
 /** What runs in the site's pages: the labs' and chapters' challenges, and the home page's cluster. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { errorMessage } from '../../grading/course/errors.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import type { Playground } from '../../grading/course/playground.ts';
 import { CompileError } from '../../grading/loader/course-modules.ts';
 import { loadPlayground, playgroundEntry } from '../../grading/loader/load-playground.ts';
-import { loadLab, messageOf, playableChallenges } from '../../web/playground/load-lab.ts';
+import { loadLab, playableChallenges } from '../../web/playground/load-lab.ts';
 import type { PlayableChallenges } from '../../web/playground/page-data.ts';
 import { graphScript, workerScript } from './challenge-paths.ts';
 import { buildChallenges, challengesEntry, loadChallenges } from './chapter-challenges.ts';
@@ -106,7 +107,7 @@ async function reporting<T>(file: string, problems: Problem[], compute: () => Pr
   try {
     return await compute();
   } catch (error) {
-    problems.push(error instanceof CompileError ? error.problem : { file, line: 1, text: messageOf(error) });
+    problems.push(error instanceof CompileError ? error.problem : { file, line: 1, text: errorMessage(error) });
     return undefined;
   }
 }

@@ -2,11 +2,11 @@
 import type { ServerResponse } from 'node:http';
 import { join, relative, sep } from 'node:path';
 import { watch } from 'chokidar';
+import { errorMessage } from '../../grading/course/errors.ts';
 import { isClutter } from '../../grading/loader/clutter.ts';
 import { escaped } from '../../views/viewer/svg.ts';
 import { bundle } from '../../web/page/bundle.ts';
 import { contentTypeOf, EventStream, listenOnLoopback } from '../../web/page/loopback.ts';
-import { messageOf } from '../../web/playground/load-lab.ts';
 import { type LiveOptions, LiveSite, problemOf, type Status } from './live-site.ts';
 import type { Publisher } from './publisher.ts';
 import type { Problem } from './sources.ts';
@@ -79,7 +79,7 @@ export async function serve(publisher: Publisher, options: ServeOptions): Promis
 
   const server = await listenOnLoopback(options.port ?? 0, 'npx lockstep lectures', (path, response) =>
     answer(path, response).catch((error) =>
-      send(response, 500, 'error.html', noticePage('This page cannot be built', escaped(messageOf(error)))),
+      send(response, 500, 'error.html', noticePage('This page cannot be built', escaped(errorMessage(error)))),
     ),
   );
 

@@ -2,6 +2,8 @@
  * One build of one edition. It is a list of steps, each of which makes some of the site's files. A whole build takes
  * all steps, and a request for one file takes only the step that makes it, so both give the same bytes.
  */
+
+import { errorMessage } from '../../grading/course/errors.ts';
 import { lessonFor } from '../../grading/course/lesson.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import type { Playground } from '../../grading/course/playground.ts';
@@ -10,7 +12,6 @@ import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { kitOf } from '../../grading/loader/root.ts';
 import { shortLab } from '../../views/reports/commands.ts';
 import { lessonDataPath } from '../../web/lab/lesson-data.ts';
-import { messageOf } from '../../web/playground/load-lab.ts';
 import { COURSE_FILE } from '../course/entries.ts';
 import { type Assets, siteAssets } from './assets.ts';
 import { definesChallenges, type ListedChallenge, listChallenges } from './challenge-list.ts';
@@ -328,7 +329,7 @@ export class SiteBuild {
     try {
       lab = await builtLabs.get(`${id} ${hasHiddenTests}`, () => buildLab(loadManifest(id, root), hasHiddenTests));
     } catch (error) {
-      const text = `The lab's page cannot be built. ${messageOf(error)}`;
+      const text = `The lab's page cannot be built. ${errorMessage(error)}`;
       this.found.push({ file: `labs/${id}/lab.json`, line: 1, text });
       return new Map();
     }

@@ -1,4 +1,6 @@
 /** The worker's end of a `WorkerClient`. */
+
+import { errorMessage } from '../../grading/course/errors.ts';
 import type { Message } from './worker-client.browser.ts';
 
 export const tell = (message: Message): void => postMessage(message);
@@ -8,7 +10,7 @@ export function answerCommands<Command>(answer: (command: Command) => unknown): 
     try {
       tell({ kind: 'done', reply: await answer(data) });
     } catch (error) {
-      tell({ kind: 'error', text: error instanceof Error ? error.message : String(error) });
+      tell({ kind: 'error', text: errorMessage(error) });
     }
   });
 }

@@ -15,8 +15,10 @@ import type { SoughtLab } from '../../grading/work/lab.ts';
 import { isCourseFile, type Version, versionsIn, wantsOf } from '../../grading/work/versions.ts';
 import type { Files } from '../lab/page-data.ts';
 
-export const zipOf = (lab: string, files: Files): Uint8Array<ArrayBuffer> =>
-  zipSync(Object.fromEntries(Object.entries(files).map(([name, text]) => [`${lab}/${name}`, strToU8(text)]))).slice();
+export function zipOf(lab: string, files: Files): Uint8Array<ArrayBuffer> {
+  const entries = Object.entries(files).map(([name, text]) => [`${lab}/${name}`, strToU8(text)]);
+  return zipSync(Object.fromEntries(entries)).slice(); // the copy has the type of buffer that a Blob accepts
+}
 
 export interface ZippedVersion {
   /** The path of a file that sets it apart from the other versions. */

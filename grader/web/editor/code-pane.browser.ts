@@ -67,7 +67,9 @@ export class CodePane {
     const refresh = () => this.refresh();
     addEventListener('storage', refresh);
     addEventListener('focus', refresh); // a tab in the background may have been frozen
-    addEventListener('beforeunload', (event) => work.lifetime !== 'browser' && event.preventDefault());
+    addEventListener('beforeunload', (event) => {
+      if (work.lifetime !== 'browser') event.preventDefault();
+    });
   }
 
   get cursor(): Place {
@@ -126,7 +128,8 @@ export class CodePane {
 
   get resetLabel(): string {
     const { file } = this.editor;
-    return `${file in this.work.start || !(file in this.work.files) ? 'Reset' : 'Delete'} ${file}`;
+    const isOwnFile = file in this.work.files && !(file in this.work.start);
+    return `${isOwnFile ? 'Delete' : 'Reset'} ${file}`;
   }
 
   restore(backup: Backup): void {
@@ -244,7 +247,8 @@ export class CodePane {
 
   private add(event: SubmitEvent): void {
     event.preventDefault();
-    const typed = String(new FormData(event.target as HTMLFormElement).get('name')).trim(); // a form submits
+    const form = event.target as HTMLFormElement; // only a form fires `submit`
+    const typed = String(new FormData(form).get('name')).trim();
     const name = typed.endsWith('.ts') ? typed : `${typed}.ts`;
     if (typed !== '' && !this.names.includes(name)) {
       if (!isOwnPath(this.data, name))
@@ -273,8 +277,15 @@ export class CodePane {
         >Open a zip of ${name} …</button></p>`;
   }
 
+  /** Empty if storage is full or switched off, because a warning says so. */
+  private savingStatus(): string {
+    if (!(this.editor.file in this.work.files)) return 'Read only';
+    if (this.host.isShared) return 'Not saved';
+    return this.work.lifetime === 'browser' ? 'Saved in this browser' : '';
+  }
+
   private draw(): void {
-    const { lifetime, files } = this.work;
+    const { lifetime } = this.work;
     const fileButton = (name: string) =>
       html`<button type="button" aria-pressed=${name === this.editor.file} @click=${() => this.open(name)}
         >${name.replaceAll('../', '')}</button>`;
@@ -297,8 +308,7 @@ export class CodePane {
         ? nothing
         : html`<p class="card warning"><span>${this.notices.join(' ')}</span>
             <button type="button" @click=${() => this.say()}>OK</button></p>`;
-    const saving = this.host.isShared ? 'Not saved' : lifetime === 'browser' ? 'Saved in this browser' : '';
-    const state = this.editor.file in files ? saving : 'Read only';
+    const state = this.savingStatus();
     render(
       html`<div class="files" role="group" aria-label="Files">${this.names.map(fileButton)}${adding}<small>${state}</small></div>
         ${this.earlierLabCard()}

@@ -45,7 +45,8 @@ test('the file has the code for which storage had no room', () => {
 test('however little room there is, what a restore replaces outlasts the tab, and it says what it skipped', () => {
   fc.assert(
     fc.property(fc.nat(900), fc.nat(100), fc.nat(100), (room, mine, theirs) => {
-      const [before, after] = [`m${'m'.repeat(mine)}`, 't'.repeat(theirs)];
+      const before = `m${'m'.repeat(mine)}`;
+      const after = 't'.repeat(theirs);
       const { shared, open, restore } = browserWith(before);
       shared.quota = [...shared.items.values()].join('').length + room;
       const { restored, skipped } = restore(backUpCourse(browserWith(after).store, '/').text);

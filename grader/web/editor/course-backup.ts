@@ -63,7 +63,8 @@ export function restoreCourse(text: string, store: Store, lab: Pick<Lab, 'id' | 
   for (const { id, work: saved } of labs) {
     if (id === lab.id) work.load(saved, REASON);
     const isRestored = id === lab.id || loadOtherLab(store, labKey(lab.course, id), saved, REASON);
-    (isRestored ? restored : skipped).push(id);
+    if (isRestored) restored.push(id);
+    else skipped.push(id);
   }
   for (const { id, progress, summary, passed } of labs.filter((it) => restored.includes(it.id))) {
     const records = new Records(store, lab.course, id);

@@ -98,7 +98,9 @@ export class Editor {
           'aria-label': `${file}. ${KEYS}`,
           tabindex: '0',
         }),
-        EditorView.updateListener.of(({ docChanged, state }) => docChanged && this.onEdit(file, state.doc.toString())),
+        EditorView.updateListener.of(({ docChanged, state }) => {
+          if (docChanged) this.onEdit(file, state.doc.toString());
+        }),
         linter(({ state }) => this.diagnosticsIn(file, state), { delay: 500 }),
         autocompletion({
           override: [(context) => this.completionsIn(file, context)],

@@ -27,6 +27,8 @@ export function filesMenu(groups: () => readonly MenuGroup[]) {
   };
   const groupOf = ({ heading, items }: MenuGroup) =>
     items.length === 0 ? nothing : html`${heading && html`<p>${heading}</p>`}${items.map(buttonOf)}`;
-  menu.addEventListener('beforetoggle', ({ newState }) => newState === 'open' && render(groups().map(groupOf), menu));
+  menu.addEventListener('beforetoggle', ({ newState }) => {
+    if (newState === 'open') render(groups().map(groupOf), menu);
+  });
   return html`<button type="button" popovertarget="files-menu">Files</button>${menu}`;
 }

@@ -11,7 +11,7 @@ import { loadSealed, sealRealm } from '../../grading/sandbox/guest/load-sealed.t
 import { answerCommands, tell } from './answer.browser.ts';
 import type { JudgeCommand } from './lab-data.ts';
 
-/** The least time between two signs of life, in ms. */
+/** The least time between two heartbeats, in ms. */
 const QUIET_MS = 100;
 
 export function serveJudge(suite: Suite): void {
@@ -39,7 +39,9 @@ export function serveJudge(suite: Suite): void {
     const session: Parameters<typeof judgeTests>[2] = {
       runner: () => runner,
       progress({ tests, test, ended }) {
-        Object.assign(working, { done: working.done + (ended ? 1 : 0), of: tests, test: ended ? '' : test });
+        if (ended) working.done++;
+        working.of = tests;
+        working.test = ended ? '' : test;
         tell(working);
       },
       // The judge asks this before every run, also while it shrinks. The page cancels a job by ending the worker.

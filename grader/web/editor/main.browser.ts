@@ -146,11 +146,13 @@ const setRunning = (isRunning: boolean) => store.set(running, isRunning ? 'yes' 
 let gradings = 0;
 
 async function judge(files: Files, asked: Asked, signal: AbortSignal, onProgress: (tests: TestsDone) => void) {
-  setRunning(++gradings > 0);
+  gradings++;
+  setRunning(true);
   try {
     return await workers.grade(files, asked, signal, onProgress);
   } finally {
-    setRunning(--gradings > 0);
+    gradings--;
+    setRunning(gradings > 0);
   }
 }
 

@@ -13,7 +13,8 @@ test('code is stored exactly as if nothing were cached, and the cache never retu
   fc.assert(
     fc.property(fc.array(write, { maxLength: 20, size: 'max' }), (writes) => {
       const small = () => storeOf(Object.assign(new FakeArea(), { quota: 100 }));
-      const [caching, plain] = [small(), small()];
+      const caching = small();
+      const plain = small();
       const stateOf = (store: Store) => ['a', 'b', 'c'].map((key) => [store.get(key), store.lifetimeOf(key)]);
       for (const [n, { isCached, key, size }] of writes.entries()) {
         const value = String(n).padEnd(size);

@@ -108,8 +108,8 @@ export class Records {
     if (version.done.length === 0) return;
     const kept = this.passed;
     const gain = version.done.length - (kept?.done.length ?? 0);
-    if (gain > 0 || (!hasFailure && (gain === 0 || version.tests !== kept?.tests)))
-      this.store.set(`${this.key} passed`, JSON.stringify(version));
+    const mayBeAsGood = gain === 0 || version.tests !== kept?.tests;
+    if (gain > 0 || (mayBeAsGood && !hasFailure)) this.store.set(`${this.key} passed`, JSON.stringify(version));
   }
 }
 

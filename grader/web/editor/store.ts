@@ -1,6 +1,6 @@
 /** The browser's storage, with somewhere else to put a value when it is full or switched off. */
 
-/** The part of the DOM's `Storage` that is needed. */
+/** A storage area, such as `localStorage`: the part of the DOM's `Storage` that is needed. */
 export interface Area {
   readonly length: number;
   key(place: number): string | null;
@@ -78,7 +78,8 @@ export class Store {
 
   /** An empty store that has nothing to do with the browser's. */
   static inMemory(): Store {
-    const [browser, tab] = [new MemoryArea(), new MemoryArea()];
+    const browser = new MemoryArea();
+    const tab = new MemoryArea();
     return new Store(
       () => browser,
       () => tab,

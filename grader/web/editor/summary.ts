@@ -16,9 +16,9 @@ export interface Summary {
 export const summaryKey = (course: string, lab: string): string => `${labKey(course, lab)} summary`;
 
 export function isSummary(value: unknown): value is Summary {
-  const { done, of, isFinished, next = 'A1', at } = Object(value);
-  const isStep = typeof next === 'string' && /^[A-Z]\d+$/.test(next);
-  return [done, of, at].every(Number.isSafeInteger) && typeof isFinished === 'boolean' && isStep;
+  const { done, of, isFinished, next, at } = Object(value);
+  const isNextValid = next === undefined || (typeof next === 'string' && /^[A-Z]\d+$/.test(next));
+  return [done, of, at].every(Number.isSafeInteger) && typeof isFinished === 'boolean' && isNextValid;
 }
 
 /** Undefined if the lab has never been graded in this browser. */

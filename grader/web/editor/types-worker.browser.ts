@@ -39,6 +39,7 @@ const typescript6 = {
   partsOf: (type: ts.Type) => (type.isUnionOrIntersection() ? type.types : []),
   declarationOf: (symbol: ts.Symbol) => symbol.valueDeclaration,
   isDeclaredIn: (symbol: ts.Symbol, source: ts.SourceFile) => symbol.declarations?.[0]?.getSourceFile() === source,
+  // TypeScript has no type guard for a reference. Its flag is what shows that the casts hold.
   typeArgumentsOf: (type: ts.Type, checker: ts.TypeChecker) =>
     (type as ts.ObjectType).objectFlags & ts.ObjectFlags.Reference
       ? checker.getTypeArguments(type as ts.TypeReference)

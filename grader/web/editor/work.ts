@@ -101,7 +101,8 @@ export class Work {
   /** How long the files and their backups will last. */
   get lifetime(): Lifetime {
     const lifetimes = [this.key, `${this.key} backups`].map((key) => this.store.lifetimeOf(key));
-    return lifetimes.find((it) => it === 'page') ?? lifetimes.find((it) => it === 'tab') ?? 'browser';
+    if (lifetimes.includes('page')) return 'page';
+    return lifetimes.includes('tab') ? 'tab' : 'browser';
   }
 
   /** Newest first. */
@@ -268,9 +269,8 @@ const isUntouched = ({ files, skeleton }: BasedFiles): boolean => areEqual(files
 function backupsIn(store: Store, labKey: string): readonly Backup[] {
   const key = `${labKey} backups`;
   const all = [store.get(key), store.shared(key)].flatMap((json) => parsed(Backups, json) ?? []);
-  return all
-    .sort((a, b) => b.at - a.at)
-    .filter(({ files }, place) => all.findIndex((it) => areEqual(it.files, files)) === place);
+  all.sort((a, b) => b.at - a.at);
+  return all.filter(({ files }, place) => all.findIndex((it) => areEqual(it.files, files)) === place);
 }
 
 function withBackup(backups: readonly Backup[], { files, skeleton }: BasedFiles, reason: string): readonly Backup[] {

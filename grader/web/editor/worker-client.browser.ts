@@ -3,7 +3,7 @@ import { type Static, Type } from '@sinclair/typebox';
 import { matches } from '../../grading/judge/checked.ts';
 
 const Message = Type.Union([
-  /** A sign of life. `test` is the one that is running, if that is known. */
+  /** A heartbeat. `test` is the one that is running, if that is known. */
   Type.Object({ kind: Type.Literal('working'), done: Type.Integer(), of: Type.Integer(), test: Type.String() }),
   Type.Object({ kind: Type.Literal('done'), reply: Type.Unknown() }),
   Type.Object({ kind: Type.Literal('error'), text: Type.String() }),
@@ -78,10 +78,10 @@ export class WorkerClient<Command> {
   ): Promise<Reply> {
     return new Promise((resolve, reject) => {
       let silentSeconds = 0;
-      const watchdog = setInterval(
-        () => ++silentSeconds > SILENT_SECONDS_MAX && fail(new Hung('A worker stopped responding. Try again.')),
-        1000,
-      );
+      const watchdog = setInterval(() => {
+        silentSeconds++;
+        if (silentSeconds > SILENT_SECONDS_MAX) fail(new Hung('A worker stopped responding. Try again.'));
+      }, 1000);
       const onAbort = () => fail(signal?.reason);
       const finish = () => {
         clearInterval(watchdog);

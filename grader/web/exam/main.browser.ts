@@ -1,6 +1,7 @@
 /** The script of a student's exam file. */
 import { html, nothing, render } from 'lit-html';
 import { live } from 'lit-html/directives/live.js';
+import { decodeBase64 } from '../page/base64.ts';
 import { download } from '../page/download.browser.ts';
 import { pageData } from '../page/panes.browser.ts';
 import type { Position } from '../playground/challenge/position.ts';
@@ -28,8 +29,7 @@ addEventListener('beforeunload', (event) => {
 
 function startChallenge({ world, nodes, situation, guarantee, graph }: ExamChallenge, nth: number): void {
   const rename = renaming(nodes, data.numbers);
-  const bytes = Uint8Array.from(atob(graph), (it) => it.charCodeAt(0));
-  const positionAfter = positionsFrom(data.workerCode, world, new Blob([bytes]));
+  const positionAfter = positionsFrom(data.workerCode, world, new Blob([decodeBase64(graph)]));
   new ChallengeView(elementOf(`challenge-${nth}`), {
     text: rename({ objective: `Break the guarantee “${guarantee}”`, task: situation }),
     positionAfter: async (moves) => rename(await positionAfter(rename(moves))),

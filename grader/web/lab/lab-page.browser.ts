@@ -9,6 +9,7 @@ import { withWarnings } from '../../views/reports/diagnostics.ts';
 import { headlineOf } from '../../views/reports/headline.ts';
 import { scoreWords } from '../../views/reports/text.ts';
 import type { Topic } from '../../views/reports/topics.ts';
+import { decodeBase64 } from '../page/base64.ts';
 import { Panes } from '../page/panes.browser.ts';
 import { runIn } from '../playground/inputs.ts';
 import { type PlaygroundOptions, PlaygroundView } from '../playground/page/playground.browser.ts';
@@ -70,7 +71,7 @@ export class LabPage {
   private readonly footer = document.createElement('footer');
   private lesson: Lesson | undefined;
   private progress: LessonProgress = { done: [] };
-  /** The parts that the last report has finished. */
+  /** The steps and parts that the last report has newly ticked off. */
   private finished: readonly string[] = [];
   private grading: { readonly abort: AbortController; readonly request: Request; tests?: TestsDone } | undefined;
   /** The failure or test to show once the grading in progress has ended. */
@@ -312,7 +313,7 @@ export class LabPage {
   }
 
   private continueFrom(transcript: string, event: number): void {
-    const decoded = decodeTranscript(Uint8Array.from(atob(transcript), (it) => it.charCodeAt(0)));
+    const decoded = decodeTranscript(decodeBase64(transcript));
     if (decoded.kind !== 'transcript') return this.fail('This run was not saved properly. Grade again.');
     this.play((playground) => playground.openRun(runIn(decoded.transcript), event));
   }
@@ -398,14 +399,18 @@ export class LabPage {
       }`;
   }
 
-  private statusOf() {
+  private statusHeadline(): { readonly standing: string; readonly text: string } {
     const { grading, report, failure } = this;
-    const headline = report && headlineOf(report);
-    const [standing, text] = grading
-      ? ['busy', grading.request.isFull ? 'Running all tests …' : 'Grading …']
-      : failure !== undefined
-        ? ['failed', failure]
-        : [headline?.standing ?? 'todo', headline?.text ?? this.workspace.welcome];
+    if (grading !== undefined)
+      return { standing: 'busy', text: grading.request.isFull ? 'Running all tests …' : 'Grading …' };
+    if (failure !== undefined) return { standing: 'failed', text: failure };
+    if (report === undefined) return { standing: 'todo', text: this.workspace.welcome };
+    return headlineOf(report);
+  }
+
+  private statusOf() {
+    const { grading, report } = this;
+    const { standing, text } = this.statusHeadline();
     const stop = () => {
       grading?.abort.abort();
       this.endWithoutReport();

@@ -3,6 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers/promises';
 import type { BuildCache } from '../../grading/compiler/build-program.ts';
+import { errorMessage } from '../../grading/course/errors.ts';
 import { diagnose } from '../../grading/diagnostics/type-checker.ts';
 import type { GradeOutcome, GradeRequest } from '../../grading/judge/api.ts';
 import type { Program } from '../../grading/loader/program.ts';
@@ -14,7 +15,7 @@ import { bundle } from '../page/bundle.ts';
 import { singleFilePage } from '../page/document.ts';
 import { contentTypeOf, EventStream, listenOnLoopback } from '../page/loopback.ts';
 import type { PlayedRun } from '../playground/frame.ts';
-import { graphFile, type LoadedLab, messageOf, workerCode } from '../playground/load-lab.ts';
+import { graphFile, type LoadedLab, workerCode } from '../playground/load-lab.ts';
 import { pageProgram } from '../playground/page.ts';
 import type { LocalData, Saved, ServerEvent } from './local-data.ts';
 import { labPageData, labShell } from './page.ts';
@@ -77,7 +78,7 @@ export async function serve(served: Served): Promise<Serving> {
       if (content !== undefined) return send(200, path, content);
       return send(404, 'error.txt', 'There is no such page.');
     } catch (error) {
-      return send(500, 'error.txt', messageOf(error));
+      return send(500, 'error.txt', errorMessage(error));
     }
   });
 
@@ -92,7 +93,7 @@ export async function serve(served: Served): Promise<Serving> {
     latest = latest.then(async () => {
       const next = await read()
         .then(savedOf)
-        .catch((error): ServerEvent => ({ kind: 'unreadable', text: messageOf(error) }));
+        .catch((error): ServerEvent => ({ kind: 'unreadable', text: errorMessage(error) }));
       events.send(next);
       return next;
     });

@@ -14,6 +14,7 @@ export function bundle(entry: URL): Promise<string> {
 
 async function build(file: string): Promise<string> {
   const outFile = basename(file);
-  const entry = `${outFile.endsWith('.css') ? '@' : ''}import './${outFile}';`;
+  const keyword = outFile.endsWith('.css') ? '@import' : 'import';
+  const entry = `${keyword} './${outFile}';`;
   return (await cachedBundle({ entry, resolveDir: dirname(file), outFile, forBrowser: true })).code;
 }

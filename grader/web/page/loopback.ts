@@ -92,7 +92,8 @@ export class EventStream<Event> {
 
   /** `first` goes to this page only. */
   add(page: ServerResponse, first: Event): void {
-    this.pages.add(page.on('close', () => this.pages.delete(page)));
+    this.pages.add(page);
+    page.on('close', () => this.pages.delete(page));
     page.writeHead(200, { 'content-type': 'text/event-stream' }).write(eventOf(first));
   }
 

@@ -1,17 +1,17 @@
-/** Makes the frame of `shell.ts` work: its tabs, its splitters and its theme button. */
+/** Makes the markup of `shell.ts` work: its tabs, its splitters and its theme button. */
 import { addSplitter } from './splitter.browser.ts';
 
 /** What `dataScript` wrote into the page. */
 export const pageData = <Data>(): Data => JSON.parse(document.getElementById('data')?.textContent ?? '');
 
-const elementOf = (id: string) => document.getElementById(id) as HTMLElement; // the frame has it
+const elementOf = (id: string) => document.getElementById(id) as HTMLElement; // `shellOf` writes it
 const tabsIn = (list: Element) => [...list.querySelectorAll<HTMLElement>('[role=tab]')];
 const paneIdOf = (tab: Element): string => tab.id.slice('tab-'.length);
 
 export class Panes {
   /** Where a page puts its own buttons. */
   readonly tools = elementOf('tools');
-  private readonly main = document.querySelector('.panes') as HTMLElement; // the frame has it
+  private readonly main = document.querySelector('.panes') as HTMLElement; // `shellOf` writes it
   private readonly onChange: () => void;
   /** See `offerBeside`. `beside`: the panes that it stays beside. */
   private companion: { readonly id: string; readonly button: HTMLElement; readonly beside: Set<string> } | undefined;

@@ -1,4 +1,4 @@
-/** Writes the frame. Without JavaScript there are no tabs, and the first pane fills the page. */
+/** Writes a page's header and tabbed panes. Without JavaScript there are no tabs, and the first pane fills the page. */
 
 export interface Pane {
   /** The pane's element has the id `pane-ID`. */

@@ -67,9 +67,13 @@ function groupsOf(ids: readonly NodeId[], named: readonly (readonly NodeId[])[])
 /** Two nodes stand side by side. */
 const ringSize = (count: number): Size => ({ width: 190 + 22 * count, height: count < 3 ? 104 : 130 + 20 * count });
 
-function gridSize(groups: readonly (readonly NodeId[])[], inRows: boolean): Size {
+function cellCounts(groups: readonly (readonly NodeId[])[], inRows: boolean) {
   const longest = Math.max(1, ...groups.map(({ length }) => length));
-  const [across, down] = inRows ? [longest, groups.length] : [groups.length, longest];
+  return inRows ? { across: longest, down: groups.length } : { across: groups.length, down: longest };
+}
+
+function gridSize(groups: readonly (readonly NodeId[])[], inRows: boolean): Size {
+  const { across, down } = cellCounts(groups, inRows);
   return { width: Math.max(2, across) * CELL.width, height: Math.max(1, down) * CELL.height };
 }
 
@@ -81,7 +85,9 @@ function ring(ids: readonly NodeId[], { width, height }: Size) {
   const tallest = Math.min((height - 2 * (RADIUS + 28)) / (1 + depth), height / (3 - depth));
   const widest = width / 2 - 62;
   const ry = length < 3 ? 0 : Math.min(tallest, 1.2 * widest);
-  const rx = length < 2 ? 0 : Math.min(widest, length === 2 ? width : (length === 3 ? 2 : 1.6) * tallest);
+  const aspectRatioMax = length === 3 ? 2 : 1.6;
+  const rxMax = length === 2 ? width : aspectRatioMax * tallest;
+  const rx = length < 2 ? 0 : Math.min(widest, rxMax);
   const centre = (ry * (1 - depth)) / 2;
   const gap = 2 * rx * Math.sin(Math.PI / length); // between the two lowest nodes
   const captionWidthAt = (angle: number) => {
@@ -101,15 +107,15 @@ function ring(ids: readonly NodeId[], { width, height }: Size) {
 }
 
 function grid(groups: readonly (readonly NodeId[])[], inRows: boolean, { width, height }: Size) {
-  const longest = Math.max(1, ...groups.map(({ length }) => length));
-  const [across, down] = inRows ? [longest, groups.length] : [groups.length, longest];
+  const { across, down } = cellCounts(groups, inRows);
   const pitch = { x: width / Math.max(1, across), y: down < 2 ? 0 : (height - CELL.height) / (down - 1) };
   const cell = { width: Math.min(pitch.x - 8, CAPTION_WIDTH), height: CELL.height - 4 };
   const places = new Map<NodeId, Place>();
   const backdrops = groups.map((group, g) => {
     const centreOf = (member: number): Point => {
       const offsets = { group: g - (groups.length - 1) / 2, member: member - (group.length - 1) / 2 };
-      const [column, row] = inRows ? [offsets.member, offsets.group] : [offsets.group, offsets.member];
+      const column = inRows ? offsets.member : offsets.group;
+      const row = inRows ? offsets.group : offsets.member;
       return { x: column * pitch.x, y: row * pitch.y };
     };
     for (const [i, id] of group.entries()) {

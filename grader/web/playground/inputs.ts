@@ -1,6 +1,6 @@
 /** What a page hands to the playground: a program, and a run to open. This file also runs in a browser. */
 import type { Transcript } from '../../engine/trace/transcript.ts';
-import type { BuildResult, BuiltProgram, Problem } from '../../grading/compiler/program.ts';
+import type { BuiltProgram, Problem } from '../../grading/compiler/program.ts';
 import { splitChoices } from '../../grading/course/make-world.ts';
 import type { PlayedRun } from './frame.ts';
 
@@ -13,13 +13,6 @@ export interface PageProgram {
   /** With problems, this is the part of the program that still runs. */
   readonly built: BuiltProgram;
   readonly problems: readonly Problem[];
-}
-
-/** `result`: a build that exports `LoadedLab.entries`. */
-export function pageProgramOf(result: BuildResult, label: string, folder: string, sourceHash: string): PageProgram {
-  return result.kind === 'built'
-    ? { label, folder, sourceHash, built: result.program, problems: [] }
-    : { label, folder, sourceHash, built: result.rest, problems: result.problems };
 }
 
 /** The run in a saved file, or that of a counterexample. */

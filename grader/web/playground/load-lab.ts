@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { type BuildCache, buildProgram } from '../../grading/compiler/build-program.ts';
 import type { BuiltProgram } from '../../grading/compiler/program.ts';
-import { CourseError } from '../../grading/course/errors.ts';
+import { CourseError, errorMessage } from '../../grading/course/errors.ts';
 import { boundsOf } from '../../grading/course/make-world.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import { hashFiles } from '../../grading/loader/hash.ts';
@@ -56,7 +56,7 @@ export default new PlaygroundLab(definitions);`;
     const entries = tests === 'none' ? playground.entriesFor() : playground.entriesFor(...playground.testIds);
     return { manifest, tests, code, playground, entries };
   } catch (error) {
-    throw new CourseError(`The playground of lab ${manifest.id} cannot be loaded: ${messageOf(error)}`);
+    throw new CourseError(`The playground of lab ${manifest.id} cannot be loaded: ${errorMessage(error)}`);
   }
 }
 
@@ -141,7 +141,7 @@ export async function graphFile(lab: LoadedLab, id: string): Promise<Buffer> {
     try {
       return lab.playground.graphOf(id, built).graph;
     } catch (error) {
-      throw new CourseError(messageOf(error)); // the bundle has a `CourseError` class of its own
+      throw new CourseError(errorMessage(error)); // the bundle has a `CourseError` class of its own
     }
   });
 }
@@ -183,5 +183,3 @@ export async function graphFiles(labs: readonly string[]): Promise<Map<string, B
   }
   return files;
 }
-
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

@@ -3,6 +3,7 @@ import { type Static, Type } from '@sinclair/typebox';
 import type { Move } from '../../engine/simulator/actions.ts';
 import type { Transcript } from '../../engine/trace/transcript.ts';
 import type { BuiltProgram } from '../../grading/compiler/program.ts';
+import { decodeBase64 } from '../page/base64.ts';
 import type { Position } from './challenge/position.ts';
 import type { EventFilter } from './event-log.ts';
 import { Frame, type Moment, object, optional, type PlayedRun, Saved } from './frame.ts';
@@ -19,7 +20,7 @@ export interface PlayableChallenges {
 }
 
 export const graphBlob = ({ graphs }: PlayableChallenges, challenge: string): Blob =>
-  new Blob([Uint8Array.from(atob(graphs[challenge] ?? ''), (it) => it.charCodeAt(0))]);
+  new Blob([decodeBase64(graphs[challenge] ?? '')]);
 
 export interface PageData extends PlayableChallenges {
   readonly lab: { readonly id: string; readonly suiteHash: string };

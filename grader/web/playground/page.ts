@@ -1,6 +1,6 @@
 /** Writes a page that has only the playground. It is one file, and loads nothing. */
 
-import { type BuildCache, buildProgram } from '../../grading/compiler/build-program.ts';
+import type { BuildCache } from '../../grading/compiler/build-program.ts';
 import { sourceHash, suiteHash } from '../../grading/loader/hash.ts';
 import type { Program } from '../../grading/loader/program.ts';
 import { folderOfLines, shortLab } from '../../views/reports/commands.ts';
@@ -8,8 +8,8 @@ import { escaped } from '../../views/viewer/svg.ts';
 import { bundle } from '../page/bundle.ts';
 import { singleFilePage } from '../page/document.ts';
 import { shellOf } from '../page/shell.ts';
-import { type PageProgram, pageProgramOf } from './inputs.ts';
-import { encodedGraphs, type LoadedLab, workerCode } from './load-lab.ts';
+import type { PageProgram } from './inputs.ts';
+import { buildFor, encodedGraphs, type LoadedLab, workerCode } from './load-lab.ts';
 import type { PageData } from './page-data.ts';
 
 /** The page includes the state graphs of the challenges. Throws a CourseError. */
@@ -45,6 +45,7 @@ export async function standalonePage(
 }
 
 export async function pageProgram(lab: LoadedLab, program: Program, cache?: BuildCache): Promise<PageProgram> {
-  const result = await buildProgram({ ...program, entries: lab.entries, cache });
-  return pageProgramOf(result, program.label, folderOfLines(lab.manifest.id, program.label), sourceHash(program));
+  const { built, problems } = await buildFor(lab, program, cache);
+  const { label } = program;
+  return { label, folder: folderOfLines(lab.manifest.id, label), sourceHash: sourceHash(program), built, problems };
 }

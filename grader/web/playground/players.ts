@@ -22,10 +22,12 @@ export function playAtRandom(session: Session, seed: number, moves: number, forb
     const timer = pick(node.timers)?.name;
     const label = pick(node.buttons);
     const named = message && { from: message.from, to: message.to, type: message.type, nth: message.nth };
-    const undoing = nodes.flatMap(({ id, isUp, isPaused }): Move[] =>
-      isPaused ? [{ kind: 'resume', node: id }] : isUp ? [] : [{ kind: 'restart', node: id }],
-    );
+    const undoing = nodes.flatMap(({ id, isUp, isPaused }): Move[] => {
+      if (isPaused) return [{ kind: 'resume', node: id }];
+      return isUp ? [] : [{ kind: 'restart', node: id }];
+    });
     const request = label === undefined ? undefined : session.requestOf(node.id, label);
+    // A move that is listed several times is that much more likely.
     const choices: (Move | undefined)[] = [
       pick(undoing),
       pick(undoing),

@@ -2,7 +2,7 @@
  * One run in the playground: it can be played, rewound and steered. Programs cannot be copied, so a rewind simulates
  * the run again from its start. This file runs in a browser's worker as well as in Node.js.
  */
-import type { Json, NodeId } from '#contract';
+import type { NodeId } from '#contract';
 import { Writer } from '../../engine/base/bytes.ts';
 import { REFUSED } from '../../engine/base/codec.ts';
 import type { Action, Move } from '../../engine/simulator/actions.ts';
@@ -49,7 +49,7 @@ export interface SessionSetup {
   readonly msPerSecond?: number | undefined;
   /** A test's schedule runs until the first action. */
   readonly isScripted: boolean;
-  /** Called now and then during a long simulation, as a sign of life. */
+  /** Called now and then during a long simulation, as a heartbeat. */
   readonly onProgress?: (() => void) | undefined;
 }
 
@@ -93,7 +93,7 @@ export class Session {
   /** Simulates a saved run up to its end, or up to its `stop`. That action is removed, so that the run can continue. */
   finish(): void {
     const { actions } = this.world;
-    const taken = actions.length - Number(actions.at(-1)?.kind === 'stop');
+    const taken = actions.at(-1)?.kind === 'stop' ? actions.length - 1 : actions.length;
     this.reach({ at: Number.POSITIVE_INFINITY, taken });
     this.world.actions.length = taken;
   }
@@ -291,11 +291,13 @@ export class Session {
 
   /** Why the protocol does not allow one of these requests. */
   private invalid(moves: readonly Move[]): string | undefined {
-    const refusalOf = (node: NodeId, request: Json) => {
+    for (const move of moves) {
+      if (move.kind !== 'request') continue;
+      const { node, request } = move;
       if (this.isBusy(node)) return busyRestriction(node).reason;
       const codec = this.world.states.find(({ id }) => id === node)?.codecs.request;
-      return codec?.copy(request) === REFUSED ? `${node} cannot be sent that request: ${codec.refusal(request)}.` : [];
-    };
-    return moves.flatMap((move) => (move.kind === 'request' ? refusalOf(move.node, move.request) : []))[0];
+      if (codec?.copy(request) === REFUSED) return `${node} cannot be sent that request: ${codec.refusal(request)}.`;
+    }
+    return undefined;
   }
 }

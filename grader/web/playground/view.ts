@@ -33,7 +33,8 @@ export class Marks {
     const first = type.slice(0, 1).toUpperCase();
     const initials = (type.match(/(?<=.)[A-Z]|(?<=[-_])./g) ?? []).map((it) => it.toUpperCase());
     const taken = [...this.byType.values()].map(({ label }) => label);
-    const label = [...initials, ...type.slice(1)].map((it) => first + it).find((it) => !taken.includes(it)) ?? first;
+    const candidates = [...initials, ...type.slice(1)].map((second) => first + second);
+    const label = candidates.find((candidate) => !taken.includes(candidate)) ?? first;
     const mark = { label, colour: this.byType.size + 1 };
     this.byType.set(type, mark);
     return mark;
@@ -88,9 +89,11 @@ function outputsOf(node: NodeId, recent: readonly TraceEvent[]): FrameNode['outp
   const latest = new Map<unknown, FrameNode['outputs'][number]>();
   for (const event of recent) {
     if (event.kind !== 'handler' || event.node !== node) continue;
-    for (const effect of event.effects.toReversed())
-      if (effect.kind === 'output' && latest.size < OUTPUTS_MAX && !latest.has(Object(effect.value).type))
-        latest.set(Object(effect.value).type, { at: event.at, text: short(effect.value, TEXT_MAX) });
+    for (const effect of event.effects.toReversed()) {
+      if (effect.kind !== 'output' || latest.size >= OUTPUTS_MAX) continue;
+      const { type } = Object(effect.value);
+      if (!latest.has(type)) latest.set(type, { at: event.at, text: short(effect.value, TEXT_MAX) });
+    }
   }
   return [...latest.values()];
 }

@@ -34,7 +34,8 @@ export class HintLog {
       this.onChange();
       onReveal();
     };
-    const label = next === undefined ? 'No more hints' : isNew ? 'Hint' : 'Next hint';
+    const offer = isNew ? 'Hint' : 'Next hint';
+    const label = next === undefined ? 'No more hints' : offer;
     return html`<button type="button" aria-disabled=${next === undefined} @click=${reveal}>${label}</button>`;
   }
 

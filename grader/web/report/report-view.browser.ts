@@ -33,7 +33,7 @@ interface Item extends TopicSummary {
 
 /** An item, for another pane to show. */
 export interface Card extends Omit<Item, 'run' | 'entries'> {
-  /** A template. It throws if the report is forged, so draw it on a `Surface`. */
+  /** A template. It throws if the report is forged, so draw it in an `ErrorBoundary`. */
   details(): unknown;
   /** Undefined if it has no run to draw. */
   readonly showRun: (() => void) | undefined;
@@ -132,7 +132,7 @@ export class ReportView {
     this.attempt(() => this.draw());
   }
 
-  /** What the program printed in the run that is shown, or `nothing`. Draw it on a `Surface`. */
+  /** What the program printed in the run that is shown, or `nothing`. Draw it in an `ErrorBoundary`. */
   printed(): unknown {
     return this.run === undefined ? nothing : printedList(this.run, 'Printed', (event) => this.goTo(event));
   }

@@ -210,7 +210,6 @@ export class RunView {
   private filterBar(reading: Reading) {
     const { run, filters, filter } = reading;
     const change = (to: Partial<Filter>) => this.attempt(() => this.refilter(reading, to));
-    const typed = ({ target }: Event) => (target as HTMLInputElement).value; // or a select, which has one too
     const scopes = [...filters.scopes].map(([scope, events]) => {
       const [name, meaning] = scopeWords[scope];
       return html`<button type="button" aria-pressed=${scope === filter.scope} title=${meaning}
@@ -221,11 +220,11 @@ export class RunView {
       html`<option value=${node} .selected=${live(node === filter.node)}>${text}</option>`;
     return html`<div class="filters">
       ${scopes.length > 1 ? choice : html`<p class="quiet">${plural(run.events.length, 'event')}</p>`}
-      <select aria-label="Node" @change=${(event: Event) => change({ node: typed(event) })}>
+      <select aria-label="Node" @change=${(event: Event) => change({ node: inputValue(event) })}>
         ${option('', 'All nodes')}${run.nodes.map((node) => option(node, node))}
       </select>
       <input type="search" aria-label="Filter the events by text" placeholder="Filter by text"
-        .value=${live(filter.text)} @input=${(event: Event) => change({ text: typed(event) })}>
+        .value=${live(filter.text)} @input=${(event: Event) => change({ text: inputValue(event) })}>
     </div>`;
   }
 
@@ -256,7 +255,7 @@ export class RunView {
           @click=${() => go(row - 1)}>←</button>
         <input type="range" min="0" max=${events.length - 1} .value=${live(String(row))} aria-label="Event"
           aria-valuetext="#${event.n}, ${row + 1} of ${events.length}"
-          @input=${({ target }: Event) => go(Number((target as HTMLInputElement).value))}>
+          @input=${(input: Event) => go(Number(inputValue(input)))}>
         <button type="button" aria-label="Next event" aria-disabled=${row === events.length - 1}
           @click=${() => go(row + 1)}>→</button>
         ${legendOf(diagram.run)}
@@ -275,6 +274,9 @@ export class RunView {
       </div>`;
   }
 }
+
+/** Only for the events of an `<input>` or a `<select>`. */
+const inputValue = ({ target }: Event): string => (target as HTMLInputElement | HTMLSelectElement).value;
 
 const isSame = (a: Run, b: Run): boolean => a === b || JSON.stringify(a) === JSON.stringify(b);
 

@@ -66,16 +66,17 @@ export function clickable(code: TemplateResult, file: string, { host }: Surround
   return html`<div class="clickable" @click=${open}>${code}</div>`;
 }
 
+function documentTitle(file: string): string {
+  if (file.startsWith('lectures/')) return 'Lecture notes';
+  return file.endsWith('/spec.md') ? 'Specification' : 'Open the lesson';
+}
+
 function documentLink(path: string, { host, topic }: Surroundings) {
   const isInCourse = /^(labs|lectures)(\/\w[\w.-]*)+(#[^\s/]*)?$/.test(path);
   const href = isInCourse ? host.hrefOf?.(path, topic) : undefined;
   if (href === undefined) return html`<code>${path}</code>`;
   const [file = '', section] = path.split('#');
-  const name = file.startsWith('lectures/')
-    ? 'Lecture notes'
-    : file.endsWith('/spec.md')
-      ? 'Specification'
-      : 'Open the lesson';
+  const name = documentTitle(file);
   const target = href.startsWith('#') ? nothing : '_blank';
   return html`<a href=${href} target=${target} rel="noopener">${name}${section && `: ${section}`}</a>`;
 }
@@ -122,7 +123,7 @@ function quotation(source: string, line: number, ran: RanFunction | undefined): 
   return excerptListing(source, Math.max(ran.from, first - 1), last, [], ran.lines);
 }
 
-/** An element whose content is drawn from data that may be forged. */
+/** An element whose content is drawn from data that may be forged. An exception spoils only this element. */
 export class Surface {
   private readonly parent: HTMLElement;
   private readonly kind: string;

@@ -8,6 +8,7 @@ import { SharedNode } from '../../../engine/simulator/current-node.ts';
 import type { ProtocolCodecs } from '../../../engine/simulator/effects.ts';
 import { anyJson } from '../../../grading/codec/codec.ts';
 import { modelProgram } from '../models/program.ts';
+import type { ReferenceClasses } from '../reference-checker/reference-node.ts';
 import { type ReferenceResult, referenceSearch } from '../reference-checker/reference-search.ts';
 import type { SmallProgram } from './small-worlds.ts';
 
@@ -38,11 +39,8 @@ export function exploreReference(
 ): ReferenceResult {
   const made = make(SharedNode);
   const classes = Object.fromEntries(Object.entries(roles).map(([role, name]) => [role, made[name]]));
-  return referenceSearch(
-    model,
-    classes as Parameters<typeof referenceSearch>[1],
-    statesMax === undefined ? {} : { statesMax },
-  );
+  const limits = statesMax === undefined ? {} : { statesMax };
+  return referenceSearch(model, classes as ReferenceClasses, limits); // `roles` names only node classes
 }
 
 const lengths = (violated: Iterable<readonly [AnyProperty, number]>) =>

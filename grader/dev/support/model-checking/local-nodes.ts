@@ -72,5 +72,5 @@ export function walk(of: LocalStates, events: readonly Event[], node = 0, left =
   const answers = [ask(of, left, start, node)];
   for (const event of events) answers.push(ask(of, answers.at(-1)?.state ?? -1, event, node));
   const history = { node, left, events, states: answers.map(({ state }) => state) };
-  return { answers, last: answers.at(-1) as Answer, history };
+  return { answers, last: answers.at(-1) as Answer, history }; // the start has an answer
 }

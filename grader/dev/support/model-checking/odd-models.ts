@@ -2,11 +2,10 @@
 import type { NodeConstructor, NodeId } from '#contract';
 import { property, Violation } from '../../../engine/checkers/property.ts';
 import type { Prune } from '../../../engine/model-checker/model.ts';
+import { about } from './about.ts';
 
+/** Every message, request and output of these programs, so a property can cast an output to it. */
 type Word = { readonly type: string; readonly n?: number };
-
-const common = { class: 'safety', source: 'here', cause: 'a bug' } as const;
-const about = (id: string) => ({ id, rule: `Rule ${id}.`, lecture: id, ...common });
 
 /** Sends itself a note about each request, and passes the notes on to its peer one by one. */
 export function clerk(Node: NodeConstructor) {

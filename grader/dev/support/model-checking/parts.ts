@@ -4,16 +4,8 @@
  */
 import type { Json, NodeConstructor } from '#contract';
 import { type AnyProperty, property, Violation } from '../../../engine/checkers/property.ts';
+import { about } from './about.ts';
 import type { SmallProgram } from './small-worlds.ts';
-
-export const about = (id: string) => ({
-  id,
-  rule: `Rule ${id}.`,
-  class: 'safety' as const,
-  source: 'here',
-  cause: 'a bug',
-  lecture: id,
-});
 
 /** `second` is never output before `first`. */
 export const before = (first: string, second: string): AnyProperty =>

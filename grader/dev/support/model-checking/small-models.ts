@@ -3,11 +3,11 @@
 import type { NodeConstructor, NodeId } from '#contract';
 import { Overdue, property, Violation } from '../../../engine/checkers/property.ts';
 import type { AnyWorkload } from '../../../engine/simulator/plan.ts';
+import { about } from './about.ts';
 
+/** Every message, request and output of these programs, so a property can cast an output to it. */
 type Word = { readonly type: string; readonly n?: number };
 
-const common = { class: 'safety', source: 'here', cause: 'a bug' } as const;
-const about = (id: string) => ({ id, rule: `Rule ${id}.`, lecture: id, ...common });
 const violation = (because: string) => new Violation(because, 0, 0);
 
 /** Asks until it has an answer or has tried `tries` times. Reports the answer once; `wrong` reports each. */

@@ -114,7 +114,7 @@ export class ReferenceHandlers {
 
   private did(effect: Effect): void {
     this.effects.push(effect);
-    this.durable.push(this.durable[this.durable.length - 1] as string); // one at least
+    this.durable.push(this.durable[this.durable.length - 1] as string); // `run` starts the list with one
   }
 
   private write(op: WriteOp, options: WriteOptions | undefined, perform: (content: Content) => void): void {

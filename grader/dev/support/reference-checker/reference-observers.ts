@@ -47,7 +47,7 @@ export class ReferenceObservers {
       const folds = [...properties, ...prunes].map((fold, place) => {
         const state = after.folds[place];
         if (fold.watches?.(observation.fact.node) === false) return state;
-        // Of its own kind.
+        // The cast holds because a handler gets only facts of its own kind.
         const on = fold.on[observation.kind] as ((state: Json, fact: unknown) => unknown) | undefined;
         const next = on === undefined || state === undefined ? state : on(state, observation.fact);
         return next instanceof Violation ? undefined : (next as Json | undefined); // JSON data
@@ -77,7 +77,7 @@ export class ReferenceObservers {
 
   missing(observed: Observed): readonly AnyProperty[] {
     return this.model.properties.filter(
-      // It can only be violated here.
+      // A liveness property is judged only here, so its fold still has a state.
       (property, place) => property.kind === 'eventually' && property.missing(observed.folds[place]) !== undefined,
     );
   }

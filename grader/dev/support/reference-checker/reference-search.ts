@@ -146,9 +146,12 @@ class ReferenceSearch {
     for (const goal of this.observers.goals(state.observed)) this.goals.add(goal);
     if (state.depth > 0 && this.observers.isPruned(state.observed)) return true;
     this.visited.add(key);
-    const late = this.later[state.depth] ?? [];
     if (this.observers.violated(state.observed).length === 0) this.queue.push(state);
-    else if (late.push(state) === 1) this.later[state.depth] = late;
+    else {
+      const sameDepth = this.later[state.depth] ?? [];
+      sameDepth.push(state);
+      this.later[state.depth] = sameDepth;
+    }
     this.most.crashes = Math.max(this.most.crashes, state.crashes);
     return true;
   }

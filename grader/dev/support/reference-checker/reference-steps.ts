@@ -81,12 +81,12 @@ export class ReferenceSteps {
     for (const key of state.observed.wakes)
       yield {
         place: -1,
-        node: state.nodes[0] as ReferenceNode,
+        node: state.nodes[0] as ReferenceNode, // ignored, because no node changes
         outbox: [],
         seen: [{ kind: 'wake', key }],
         crashes: 0,
         event: `wake ${key}`,
-      }; // no node changes
+      };
   }
 
   private mayCrash({ crashes }: State, place: number): boolean {
@@ -117,8 +117,10 @@ export class ReferenceSteps {
     const taken = kind === MESSAGE && from !== place ? this.taken(state, place, subject, from) : undefined;
     let outbox = state.outboxes[place] as State['outboxes'][number]; // as above
     if (kind === MESSAGE && from === place) outbox = outbox.with(place, (outbox[place] ?? []).slice(1));
-    if (before.instance === null && kind !== START)
-      return void (yield { place, node: before, outbox, taken, seen, crashes: 0, event });
+    if (before.instance === null && kind !== START) {
+      yield { place, node: before, outbox, taken, seen, crashes: 0, event };
+      return;
+    }
     if (kind === START) see({ kind: 'boot', fact: { ...here, boot: before.boot + 1 } });
     if (kind === REQUEST) see({ kind: 'request', fact: { ...here, request: subject } });
     if (kind === MESSAGE)
@@ -141,8 +143,10 @@ export class ReferenceSteps {
     );
     let counted = 0;
     for (const effect of [...run.effects, null]) {
-      if (cuts[counted] && !run.threw && !this.model.crashes?.betweenHandlers && this.mayCrash(state, place))
-        yield { ...this.crashed(state, place, run.durable[counted] as string, outbox, seen, boot), taken }; // 0 … many
+      if (cuts[counted] && !run.threw && !this.model.crashes?.betweenHandlers && this.mayCrash(state, place)) {
+        const durable = run.durable[counted] as string; // there is one for each number of effects
+        yield { ...this.crashed(state, place, durable, outbox, seen, boot), taken };
+      }
       counted++;
       if (effect?.kind === 'output') see({ kind: 'output', fact: { ...here, value: effect.value } });
       if (effect?.kind === 'write') see({ kind: 'write', fact: { ...here, op: effect.op, lazy: effect.lazy } });
@@ -158,7 +162,8 @@ export class ReferenceSteps {
       run.effects,
       this.model.timers === 'ordered',
     );
-    const node = this.node(place, { ...run, durable: run.durable[many] as string, timers, boot }); // as above
+    const durable = run.durable[many] as string; // its last element
+    const node = this.node(place, { ...run, durable, timers, boot });
     yield { place, node, outbox, taken, seen, crashes: 0, threw: run.threw, event };
   }
 

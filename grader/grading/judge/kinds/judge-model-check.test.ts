@@ -4,9 +4,10 @@
  */
 
 import { describe, expect, test } from 'vitest';
+import { about } from '#dev/model-checking/about';
 import { exploreModel, nodeRunnerOf } from '#dev/model-checking/explored';
 import { bounds, ending, modelCheckOf } from '#dev/model-checking/explored-run';
-import { about, before, nodes, type Part, program } from '#dev/model-checking/parts';
+import { before, nodes, type Part, program } from '#dev/model-checking/parts';
 import type { SmallProgram } from '#dev/model-checking/small-worlds';
 import { type AnyProperty, Overdue, property, Violation } from '../../../engine/checkers/property.ts';
 import type { WorldModel } from '../../../engine/model-checker/model.ts';

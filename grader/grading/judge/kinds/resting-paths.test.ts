@@ -5,9 +5,10 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { about } from '#dev/model-checking/about';
 import { exploreModel } from '#dev/model-checking/explored';
 import { ending, modelCheckOf } from '#dev/model-checking/explored-run';
-import { about, nodes, type Part, program } from '#dev/model-checking/parts';
+import { nodes, type Part, program } from '#dev/model-checking/parts';
 import { property, Violation } from '../../../engine/checkers/property.ts';
 import type { WorldModel } from '../../../engine/model-checker/model.ts';
 

@@ -2,6 +2,8 @@
  * The worker's side of `positionsFrom`. A page that has nothing but challenges bundles only this, and does without the
  * sandbox and the tracer, which would double its size.
  */
+
+import { errorMessage } from '../../../grading/course/errors.ts';
 import type { LabDefinitions } from '../lab.ts';
 import type { PositionOrder, PositionReply } from '../page-data.ts';
 import { type ChallengeGraph, Game } from './game.ts';
@@ -17,7 +19,7 @@ export function serveChallenges(definitions: LabDefinitions): void {
       const isLost = definitions.examWorlds === undefined && game.isProvenLost(moves);
       return { kind: 'done', position: { ...game.position(moves), isLost } };
     } catch (error) {
-      return { kind: 'error', text: error instanceof Error ? error.message : String(error) };
+      return { kind: 'error', text: errorMessage(error) };
     }
   }
 

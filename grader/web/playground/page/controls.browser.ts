@@ -77,7 +77,8 @@ function linkControls(player: Player, frame: Frame, node: string, peers: readonl
 function customRequest(player: Player, { id: node, sample }: FrameNode) {
   const send = (event: SubmitEvent) => {
     event.preventDefault();
-    const text = String(new FormData(event.target as HTMLFormElement).get('request')); // a form submits
+    const form = event.target as HTMLFormElement; // only a form fires `submit`
+    const text = String(new FormData(form).get('request'));
     try {
       player.act({ kind: 'request', node, request: JSON.parse(text) });
     } catch {

@@ -97,7 +97,8 @@ function eventList(player: Player, { events, latest }: Frame) {
     const current = n === latest?.n && !isClockRunning;
     const rewind = ({ currentTarget }: Event) => {
       // The event is about to be the last one, and the end of the list is at 0.
-      (currentTarget as Element).closest('.log')?.scrollTo(0, 0);
+      const button = currentTarget as HTMLButtonElement; // it has the listener
+      button.closest('.log')?.scrollTo(0, 0);
       player.go({ kind: 'seek', step });
     };
     return html`<li class=${classMap({ current, idle: current && addsLatest === true })}><button type="button"

@@ -72,6 +72,8 @@ export class Player {
   /** Where the user has taken the run. A broken program may not get that far, but the next one should. */
   private wanted: Moment | undefined;
   private queue: Promise<unknown> = Promise.resolve();
+  /** Dragging the slider asks for many steps, of which only the last matters. */
+  private latest: Command | undefined;
   private pending = 0;
   private opening = 0;
   private isWaitingForProgram = false;
@@ -258,9 +260,6 @@ export class Player {
     this.notice = notice;
     this.redraw();
   }
-
-  /** Dragging the slider asks for many steps, of which only the last matters. */
-  private latest: Command | undefined;
 
   private command(command: Command): Promise<Saved | undefined> {
     this.latest = command;

@@ -26,8 +26,9 @@ export function listenForShortcuts(root: HTMLElement, player: Player, { isVisibl
     });
   const takeFocusFrom = (control: string) => (event: Event) => {
     if (player.challenge !== undefined) return;
-    if (isByMouse && document.activeElement?.matches(control) && document.activeElement.contains(event.target as Node))
-      root.focus({ preventScroll: true });
+    const focused = document.activeElement;
+    const hasFocus = event.target instanceof Node && focused?.matches(control) && focused.contains(event.target);
+    if (isByMouse && hasFocus) root.focus({ preventScroll: true });
   };
   root.addEventListener('click', takeFocusFrom('button'));
   root.addEventListener('change', takeFocusFrom('select'));
@@ -47,10 +48,16 @@ function isForControl({ key, ctrlKey, metaKey, altKey }: KeyboardEvent, target: 
   return key.startsWith('Arrow') && target.matches('[type=range], select');
 }
 
+/** As in `aria-keyshortcuts`. */
+function ariaKeyName(key: string): string {
+  if (key === ' ') return 'Space';
+  return key.length === 1 ? key.toUpperCase() : key;
+}
+
 /** Returns whether the key is a shortcut. */
 function runShortcut({ key, shiftKey }: KeyboardEvent, root: HTMLElement, player: Player): boolean {
   const { nodes = [], messages = [] } = player.frame ?? {};
-  const name = key === ' ' ? 'Space' : key.length === 1 ? key.toUpperCase() : key;
+  const name = ariaKeyName(key);
   const button = root.querySelector<HTMLElement>(`[aria-keyshortcuts="${CSS.escape(name)}"]`);
   if (button !== null) button.click();
   else if (/^[1-9]$/.test(key)) player.select(nodes[Number(key) - 1]?.id);

@@ -36,7 +36,9 @@ export class Simulator {
       let signsLeft = COMMAND_MAX_MS / WORKING_EVERY_MS;
       const stop = (result: Result) => {
         clearTimeout(watchdog);
-        worker.onmessage = worker.onmessageerror = worker.onerror = null;
+        worker.onmessage = null;
+        worker.onmessageerror = null;
+        worker.onerror = null;
         worker.terminate();
         this.worker = undefined;
         resolve(result);

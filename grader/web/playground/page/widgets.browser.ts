@@ -21,7 +21,8 @@ export const chip = ({ label, colour }: Mark) =>
 export function dropDown(label: string, content: unknown) {
   const boxOf = ({ currentTarget }: Event) => currentTarget as HTMLDetailsElement; // it has the listeners
   const closeIfLeft = (event: FocusEvent) => {
-    if (!boxOf(event).contains(event.relatedTarget as Node | null)) boxOf(event).open = false;
+    const staysInside = event.relatedTarget instanceof Node && boxOf(event).contains(event.relatedTarget);
+    if (!staysInside) boxOf(event).open = false;
   };
   const closeOnEscape = (event: KeyboardEvent) => {
     if (event.key !== 'Escape') return;

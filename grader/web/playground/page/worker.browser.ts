@@ -1,6 +1,7 @@
 /** Runs the simulation, so that a program which never returns cannot freeze the page. */
 
 import { encodeTranscript } from '../../../engine/trace/transcript.ts';
+import { errorMessage } from '../../../grading/course/errors.ts';
 import { loadSealed, sealRealm } from '../../../grading/sandbox/guest/load-sealed.ts';
 import { serveChallenges } from '../challenge/worker.browser.ts';
 import type { Saved } from '../frame.ts';
@@ -34,7 +35,7 @@ function sendFrame(lab: PlaygroundLab, { command, filter }: Order): void {
     const saved = execute(lab, command);
     reply({ kind: 'done', frame: session.frame(filter), saved });
   } catch (error) {
-    reply({ kind: 'error', text: error instanceof Error ? error.message : String(error) });
+    reply({ kind: 'error', text: errorMessage(error) });
   }
 }
 
