@@ -5,7 +5,8 @@ import { pathToFileURL } from 'node:url';
 export async function openInBrowser(page: string): Promise<void> {
   try {
     const { default: open } = await import('open');
-    (await open(page.startsWith('http:') ? page : pathToFileURL(page).href)).on('error', () => {});
+    const browser = await open(page.startsWith('http:') ? page : pathToFileURL(page).href);
+    browser.on('error', () => {});
   } catch {
     // see above
   }

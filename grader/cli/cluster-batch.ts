@@ -1,22 +1,22 @@
 /** What `lockstep cluster` prints while it runs a batch job. */
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { differenceOf, runBatch } from '../cluster/batch.ts';
 import type { BatchJob } from '../grading/course/deployment.ts';
-import { save } from '../grading/loader/save.ts';
 import { programFlags, shortLab } from '../views/reports/commands.ts';
-import { count } from '../views/reports/style.ts';
+import { count, plural } from '../views/reports/style.ts';
 import { narrate } from './cluster-console.ts';
+import { saveResult } from './cluster-results.ts';
 import type { RunningCluster } from './cluster-screen.ts';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';
 import { paragraph } from './say.ts';
 
 export async function runBatchJob(running: RunningCluster, job: BatchJob, context: Context): Promise<ExitCode> {
-  const { terminal, signal, cwd } = context;
+  const { terminal, signal } = context;
   const { cluster, program, data } = running;
   const { lab, servers, deployment, texts = [] } = cluster.plan;
   const say = (text: string) => terminal.out(paragraph(terminal, text));
-  const plural = (many: number, noun: string) => `${count(many)} ${noun}${many === 1 ? '' : 's'}`;
+
   const fail = (text: string) => {
     say(text);
     say(`To find out why: npx lockstep grade ${shortLab(lab)}${programFlags(program)} --part ${deployment.parts[0]}`);
@@ -34,17 +34,11 @@ export async function runBatchJob(running: RunningCluster, job: BatchJob, contex
   if (result === undefined) return fail(`The job did not finish${executions && `, after ${executions}`}.`);
 
   const sorted = [...result].sort(([a, m], [b, n]) => Number(n) - Number(m) || (a < b ? -1 : 1));
-  const path = join(data, 'result.txt');
-  const saved = save(resolve(cwd, path), sorted.map((row) => `${row.join('\t')}\n`).join(''));
+
   say(`The job finished after ${executions || 'no executions'}.`);
-  if (sorted.length > 0)
-    say(
-      `Most frequent: ${sorted
-        .slice(0, 5)
-        .map(([key, value]) => `${key} (${value})`)
-        .join(', ')}.`,
-    );
-  terminal.out(`Result: ${path}${saved.kind === 'saved' ? '' : ` cannot be written: ${saved.why}.`}\n`);
+  const mostFrequent = sorted.slice(0, 5).map(([key, value]) => `${key} (${value})`);
+  if (mostFrequent.length > 0) say(`Most frequent: ${mostFrequent.join(', ')}.`);
+  saveResult('Result:', join(data, 'result.txt'), sorted.map((row) => `${row.join('\t')}\n`).join(''), context);
   const difference = differenceOf(result, job.sequential(texts));
   if (difference !== undefined) return fail(`The result differs from a sequential count: ${difference}`);
   say(`It equals a sequential count, for all ${count(result.length)} different ${job.what}.`);

@@ -82,7 +82,8 @@ export async function runConsole(
     const word = line.trim().toLowerCase();
     if (word === 'quit' || word === 'exit') return quit.abort();
     if (word === 'status') return print(nodeTableLines(cluster, styleOf(terminal)));
-    if (word !== 'help') return word === '' ? undefined : say(await shell.run(line));
+    if (word === '') return;
+    if (word !== 'help') return say(await shell.run(line));
     const rows = [...shell.help(), ...(screen === undefined ? plainCommands : [])];
     print(listing(terminal, rows).trimEnd().split('\n'));
   };

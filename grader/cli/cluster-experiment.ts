@@ -13,9 +13,9 @@ import { NotWorking, runTrial, type Subject, WAIT } from '../cluster/experiment/
 import { type ClusterPlan, planCluster } from '../cluster/plan.ts';
 import type { RedisExperiment } from '../grading/course/redis-service.ts';
 import type { ProgramSource } from '../grading/loader/read-program.ts';
-import { save } from '../grading/loader/save.ts';
 import { shortLab } from '../views/reports/commands.ts';
 import { describeFailure } from './cluster-console.ts';
+import { saveResult } from './cluster-results.ts';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';
 import { paragraph } from './say.ts';
@@ -66,9 +66,7 @@ export async function runExperiment(given: Experimenting, context: Context): Pro
 
   const report = { lab: plan.lab, wait: WAIT, downAfter: experiment.downAfter, stores };
   terminal.out(renderExperiment(report, lookOf(terminal)));
-  const path = join(folder, 'report.html');
-  const saved = save(resolve(cwd, path), await renderExperimentPage(report));
-  terminal.out(`Page: ${path}${saved.kind === 'saved' ? '' : ` cannot be written: ${saved.why}.`}\n`);
+  saveResult('Page:', join(folder, 'report.html'), await renderExperimentPage(report), context);
   const recovered = stores[0]?.trials.filter(({ hasSettled }) => hasSettled);
   return recovered?.length === faults.length ? exit.ok : exit.missing;
 }

@@ -17,12 +17,26 @@ import type { Terminal } from './terminal.ts';
 const FRAME_MS = 100;
 const LOG_MAX = 200;
 
-const cellOf = (value: Json): string => (typeof value === 'string' ? value : value === null ? '' : short(value, 40));
+const CTRL_C = '\u0003';
+const CTRL_D = '\u0004';
+const CTRL_U = '\u0015';
+const DELETE = '\u007f';
+
+function cellOf(value: Json): string {
+  if (typeof value === 'string') return value;
+  return value === null ? '' : short(value, 40);
+}
+
+/** A character may take two UTF-16 code units. */
+function withoutLastCharacter(text: string): string {
+  const last = [...text.slice(-2)].at(-1) ?? '';
+  return text.slice(0, text.length - last.length);
+}
 
 /** A heading, and a line for each node. Without `columns`, nodes of different roles show their fields by name. */
 export function nodeTableLines(cluster: Cluster, style: Style): string[] {
   const { links, plan, isolated, redisPorts } = cluster;
-  const { columns = (status: Json) => Object(status) as { readonly [field: string]: Json } } = plan.deployment;
+  const { columns = (status: Json): { readonly [field: string]: Json } => Object(status) } = plan.deployment;
   const { sharded } = plan.deployment;
   const isMixed = plan.deployment.columns === undefined && new Set(plan.nodes.map(({ role }) => role)).size > 1;
   const fields = links.ids.map((node) => {
@@ -54,7 +68,9 @@ export function nodeTableLines(cluster: Cluster, style: Style): string[] {
     const cells = row.map((cell, column) => padEnd(cell, widthAt(column)));
     const line = clip(cells.join('  ').trimEnd(), style.width, style.ellipsis);
     if (place === 0) return style.ink.dim(line);
-    return row[2] !== 'up' ? style.ink.red(line) : leaders.includes(row[0] ?? '') ? style.ink.green(line) : line;
+    const [node = '', , state] = row;
+    if (state !== 'up') return style.ink.red(line);
+    return leaders.includes(node) ? style.ink.green(line) : line;
   });
 }
 
@@ -124,16 +140,18 @@ export function openClusterScreen(
   }
 
   function press(key: string): void {
-    if (key === '\u0003' || key === '\u0004') quit();
-    else if (key === '\u007f' || key === '\b') input = input.slice(0, -([...input.slice(-2)].at(-1)?.length ?? 1));
-    else if (key === '\u0015') input = '';
+    if (key === CTRL_C || key === CTRL_D) quit();
+    else if (key === DELETE || key === '\b') input = withoutLastCharacter(input);
+    else if (key === CTRL_U) input = '';
     else if (key.length === 3 && 'AB'.includes(key[2] ?? '')) {
+      // The escape sequence for the up arrow ends in A, and that for the down arrow in B.
       recalled = Math.max(0, Math.min(typed.length, recalled + (key[2] === 'A' ? -1 : 1)));
       input = typed[recalled] ?? '';
     } else if ((key === '\r' || key === '\n') && input !== '') {
       const { ink, ellipsis } = styleOf(terminal);
       print([ink.cyan(clip(`> ${sanitised(input, terminal.unicode)}`, terminal.width, ellipsis))]);
-      recalled = typed.push(input);
+      typed.push(input);
+      recalled = typed.length;
       lines.write(input);
       input = '';
     } else if (key >= ' ') input += key;
@@ -145,11 +163,12 @@ export function openClusterScreen(
     draw();
   });
   const frames = setInterval(() => {
-    if (totals.push((sessions?.answered ?? 0) + (gateway?.answered() ?? 0)) > 1 + 1000 / FRAME_MS) totals.shift();
+    totals.push((sessions?.answered ?? 0) + (gateway?.answered() ?? 0));
+    if (totals.length > 1 + 1000 / FRAME_MS) totals.shift();
     draw();
   }, FRAME_MS);
   return {
-    lines: lines as AsyncIterable<string>,
+    lines: lines as AsyncIterable<string>, // `press` writes only strings
     print,
     close() {
       clearInterval(frames);

@@ -4,26 +4,19 @@ import type { GradeReport } from '../grading/judge/report.ts';
 import { save } from '../grading/loader/save.ts';
 import { transcriptPath } from '../views/reports/commands.ts';
 
-export type Saved =
-  | { readonly kind: 'saved'; readonly files: readonly string[] }
-  | { readonly kind: 'refused'; readonly text: string };
+export type SavedCounterexamples = { readonly kind: 'saved' } | { readonly kind: 'refused'; readonly text: string };
 
-export function saveCounterexamples(report: GradeReport, folder: string): Saved {
-  const files: string[] = [];
+export function saveCounterexamples(report: GradeReport, folder: string): SavedCounterexamples {
   // A counterexample goes last, in case the opened run has the same name.
   const runs = [report.run, ...report.failures.map(({ counterexample }) => counterexample)];
   for (const transcript of runs.flatMap((run) => run?.transcript ?? [])) {
     const file = transcriptPath(transcript.name);
     const saved = save(resolve(folder, file), Buffer.from(transcript.base64, 'base64'), { makeFolder: true });
     if (saved.kind === 'refused') return { kind: 'refused', text: refusedText(file, saved.why) };
-    files.push(file);
   }
-  return { kind: 'saved', files };
+  return { kind: 'saved' };
 }
 
-const refusedText = (
-  file: string,
-  why: string,
-): string => `The counterexamples could not be saved for \`replay\` (${file}: ${why}). The result above is still valid.
-Run Lockstep in a writable folder, or save the report elsewhere: --format json --out /elsewhere/report.json
-`;
+const refusedText = (file: string, why: string): string =>
+  `The counterexamples could not be saved for \`replay\` (${file}: ${why}). The result above is still valid.\n` +
+  'Run Lockstep in a writable folder, or save the report elsewhere: --format json --out /elsewhere/report.json\n';

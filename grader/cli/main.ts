@@ -1,8 +1,7 @@
 /**
- * CLI: the `lockstep` command, from the command line to an exit code. This is the only module that prints or exits, and
- * it does so through a `Context`, so tests can pass fakes. It never judges a program itself. `commands/` has one file
- * per command, which takes its arguments as data; this file parses them from the command line. To add a command, write
- * such a file and add a method here that loads it.
+ * The `lockstep` command, from the command line to an exit code. `commands/` has one file per command, which takes its
+ * arguments as data; this file parses them from the command line. To add a command, write such a file and add a method
+ * here that loads it.
  */
 import { Command, type CommandOptions, Option } from 'commander';
 import { kitVersion } from '../grading/loader/kit.ts';
@@ -30,8 +29,8 @@ import {
 import { playCommand } from './play-command.ts';
 import { studentCommands } from './student-commands.ts';
 
-const teachers = 'For teachers:';
-const currentLab = 'a number such as 01, or part of a name (default: your current lab)';
+const teachersHeading = 'For teachers:';
+const optionalLabHelp = 'a number such as 01, or part of a name (default: your current lab)';
 
 export async function main(argv: readonly string[], context: Context): Promise<ExitCode> {
   const line = await commandLineOf(context);
@@ -105,7 +104,7 @@ class CommandLine {
     this.doctor();
     if (teacherCommands === undefined) studentCommands(commands);
     else {
-      this.program.commandsGroup(teachers);
+      this.program.commandsGroup(teachersHeading);
       teacherCommands(this.program, commands);
     }
   }
@@ -117,7 +116,7 @@ class CommandLine {
   }
 
   isForTeachers(name: string | undefined): boolean {
-    return this.program.commands.some((it) => it.name() === name && it.helpGroup() === teachers);
+    return this.program.commands.some((it) => it.name() === name && it.helpGroup() === teachersHeading);
   }
 
   private command(usage: string, description: string, options?: CommandOptions): Command {
@@ -149,7 +148,7 @@ class CommandLine {
     withProgram(
       this.command('grade', 'grade a lab and show what fails, and why').argument(
         '[lab]',
-        `${currentLab}, or "all" for one line per lab`,
+        `${optionalLabHelp}, or "all" for one line per lab`,
       ),
     )
       .option(
@@ -186,18 +185,22 @@ class CommandLine {
           source: sourceFromFlags(flags),
           official: await officialKeyFromFlags(flags, this.context),
         };
-        const grade = flags.inspect
-          ? (await import('./commands/debug.ts')).debug
-          : lab === 'all'
-            ? (await import('./commands/grade-all.ts')).gradeAll
-            : (await import('./commands/grade.ts')).grade;
-        this.code = await grade(args, this.context);
+        if (flags.inspect) {
+          const { debug } = await import('./commands/debug.ts');
+          this.code = await debug(args, this.context);
+        } else if (lab === 'all') {
+          const { gradeAll } = await import('./commands/grade-all.ts');
+          this.code = await gradeAll(args, this.context);
+        } else {
+          const { grade } = await import('./commands/grade.ts');
+          this.code = await grade(args, this.context);
+        }
       });
   }
 
   private watch() {
     this.command('watch', 'regrade a lab every time you save')
-      .argument('[lab]', currentLab)
+      .argument('[lab]', optionalLabHelp)
       .option('--part <letter>', 'only this part', partLetter)
       .option('--plain', 'print sentences instead of drawing a screen (for screen readers)')
       .action(async (lab: string | undefined, flags: { part?: string; plain?: boolean }) => {
@@ -223,7 +226,7 @@ class CommandLine {
     withProgram(
       this.command('debug', 'run the current counterexample once, under a debugger').argument(
         '[lab]',
-        `${currentLab}, or a file in .lockstep/`,
+        `${optionalLabHelp}, or a file in .lockstep/`,
       ),
       'debug',
       { hidesPath: true },
@@ -242,7 +245,7 @@ class CommandLine {
 
   private hint() {
     const command = this.command('hint', 'show the next hint, or where to look in your code')
-      .argument('[lab]', currentLab)
+      .argument('[lab]', optionalLabHelp)
       .argument('[about]', 'a step (A1, A2, …), a part (A, B, …) or a rule')
       .option('--level <n>', 'show the nth hint; later hints reveal more', positive)
       .option('--all', 'show all hints for the step, part or rule')
@@ -259,7 +262,8 @@ class CommandLine {
         flags: GradeFlags & Pick<HintArguments, 'level' | 'all' | 'where'>,
       ) => {
         const isPart = second === undefined && /^[a-z]\d?$/i.test(first ?? ''); // `hint B`, `hint B2`
-        const [lab, about] = isPart ? [undefined, first] : [first, second];
+        const lab = isPart ? undefined : first;
+        const about = isPart ? first : second;
         const { hint } = await import('./commands/hint.ts');
         this.code = await hint({ lab, about, ...flags, source: sourceFromFlags(flags) }, this.context);
       },
@@ -268,7 +272,7 @@ class CommandLine {
 
   private reset() {
     this.command('reset', 'restore the skeleton, after backing up your work')
-      .argument('[lab]', currentLab)
+      .argument('[lab]', optionalLabHelp)
       .option('--file <name>', 'only this file')
       .option('--yes', 'do not ask for confirmation')
       .action(async (lab: string | undefined, flags: { file?: string; yes?: boolean }) => {

@@ -1,4 +1,4 @@
-/** Reads a saved run, for `replay` and `play`. */
+/** Reads a saved run, for `replay`, `play` and `debug`. */
 import { readFileSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { decodeTranscript, type Transcript } from '../engine/trace/transcript.ts';

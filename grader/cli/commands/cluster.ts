@@ -17,13 +17,13 @@ import type { BuiltProgram } from '../../grading/compiler/program.ts';
 import { UsageError } from '../../grading/course/errors.ts';
 import type { Problem } from '../../grading/loader/program.ts';
 import type { ProgramSource } from '../../grading/loader/read-program.ts';
-import { save } from '../../grading/loader/save.ts';
 import { programName, sourceFolder } from '../../views/reports/commands.ts';
 import { renderProblems } from '../../views/reports/problems.ts';
 import { count } from '../../views/reports/style.ts';
 import { runBatchJob } from '../cluster-batch.ts';
 import { runConsole } from '../cluster-console.ts';
 import { runExperiment } from '../cluster-experiment.ts';
+import { saveResult } from '../cluster-results.ts';
 import type { RunningCluster } from '../cluster-screen.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
@@ -78,8 +78,10 @@ export async function runCluster(args: ClusterArguments, context: Context): Prom
 
   // Each program and each shape of cluster has its own data.
   const { protocol, batch } = planned.plan.deployment;
-  const purpose = isExperiment ? 'experiment' : nemesis === undefined ? [] : 'nemesis';
-  const folder = join(FOLDER, [protocol.id, nameOf(source, context), servers, purpose].flat().join('-'));
+  const nameParts = [protocol.id, ...programFolderWords(source, context), servers];
+  if (isExperiment) nameParts.push('experiment');
+  else if (nemesis !== undefined) nameParts.push('nemesis');
+  const folder = join(FOLDER, nameParts.join('-'));
   if (isExperiment) return runExperiment({ ...planned, source, folder }, context);
   const isScratch = nemesis !== undefined || batch !== undefined;
   if (isScratch && args.data !== undefined)
@@ -122,7 +124,7 @@ const dataFolder = async ({ data }: SharedArguments, usual: string, context: Con
   data === undefined ? join((await context.course()).root, usual) : resolve(context.cwd, data);
 
 /** The words for a program in the name of a data folder. */
-function nameOf(source: ProgramSource, { cwd }: Context): string[] {
+function programFolderWords(source: ProgramSource, { cwd }: Context): string[] {
   if (source.kind === 'folder') return [basename(resolve(cwd, source.path))];
   return source.kind === 'handed-in' ? [] : ['id' in source ? source.id : source.kind];
 }
@@ -189,7 +191,7 @@ async function withCluster(
 }
 
 async function underNemesis(running: RunningCluster, seconds: number, context: Context): Promise<ExitCode> {
-  const { terminal, signal, cwd } = context;
+  const { terminal, signal } = context;
   const { cluster, program, data } = running;
   const sessions = running.sessions as Sessions | Clients; // `planCluster` has checked that the lab has a store
   const gateway = running.gateway as Gateway; // as above
@@ -212,14 +214,9 @@ async function underNemesis(running: RunningCluster, seconds: number, context: C
   const servers = cluster.plan.servers * cluster.links.groups.size;
   const report = { ...run, lab: cluster.plan.lab, servers, program };
   terminal.out(`\n${renderNemesis(report, lookOf(terminal))}\n`);
-  const files = [
-    ['Plots:  ', 'report.html', await renderNemesisPage(report)],
-    ['History:', 'history.json', JSON.stringify({ faults: run.faults, history: run.history })],
-  ] as const;
-  for (const [label, name, text] of files) {
-    const path = join(data, name);
-    const saved = save(resolve(cwd, path), text);
-    terminal.out(`${label} ${path}${saved.kind === 'saved' ? '' : ` cannot be written: ${saved.why}.`}\n`);
-  }
-  return run.verdict === 'passed' ? exit.ok : run.verdict === 'not-established' ? exit.notEstablished : exit.missing;
+  saveResult('Plots:  ', join(data, 'report.html'), await renderNemesisPage(report), context);
+  const history = JSON.stringify({ faults: run.faults, history: run.history });
+  saveResult('History:', join(data, 'history.json'), history, context);
+  if (run.verdict === 'passed') return exit.ok;
+  return run.verdict === 'not-established' ? exit.notEstablished : exit.missing;
 }

@@ -1,6 +1,6 @@
 /** `lockstep debug [lab]`: finds the current counterexample, and runs it once under a debugger. */
 import { harmless } from '../../engine/trace/text.ts';
-import { CourseError, UsageError } from '../../grading/course/errors.ts';
+import { UsageError } from '../../grading/course/errors.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import type { Asked } from '../../grading/judge/api.ts';
 import { readCache } from '../../grading/judge/cache.ts';
@@ -17,6 +17,7 @@ import { failureOf, topicsOf } from '../../views/reports/topics.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { labOrCurrent, readLogbook } from '../logbook-file.ts';
+import { reportUnlessInterrupted } from '../outcome.ts';
 import { lookOf } from '../terminal.ts';
 import { labOfTranscript, readTranscript } from '../transcript-file.ts';
 import { checkNames } from './grade.ts';
@@ -89,8 +90,7 @@ async function findRun(args: DebugArguments, lab: Manifest, program: Program, co
       cached: readCache(context.cwd, lab.id),
       signal: context.signal,
     });
-    if (outcome.kind === 'course-bug') throw new CourseError(outcome.text);
-    return outcome.kind === 'graded' && !context.signal.aborted ? outcome.report : undefined;
+    return reportUnlessInterrupted(outcome, context.signal);
   };
   try {
     await checkNames(args, lab, judge);
@@ -117,12 +117,12 @@ function targetOf(report: GradeReport, { seed = 1, show }: DebugArguments): Debu
   const topics = topicsOf(report);
   const topic = topics.find(({ id }) => id === show) ?? topics[0];
   const failure = topic && failureOf(topic);
-  const shown = opened?.isNamed
+  const chosen = opened?.isNamed
     ? { ...opened, property: null }
     : failure?.counterexample && { ...failure.counterexample, test: failure.test };
-  if (!shown || (shown.events.length === 0 && shown.call === undefined)) return undefined;
-  const run = runOf(shown) ?? { seed: shown.seed ?? seed, choices: [] };
-  return { lab: lab.id, test: shown.test, property: shown.property, run, args: shown.call?.args };
+  if (!chosen || (chosen.events.length === 0 && chosen.call === undefined)) return undefined;
+  const run = runOf(chosen) ?? { seed: chosen.seed ?? seed, choices: [] };
+  return { lab: lab.id, test: chosen.test, property: chosen.property, run, args: chosen.call?.args };
 }
 
 function noRun({ lab, program, tests }: GradeReport): never {

@@ -15,10 +15,17 @@ import { exitCodeOf, type GradeArguments } from './grade.ts';
 
 const forOneLab = ['part', 'test', 'seed', 'seeds', 'states', 'runs', 'official', 'out', 'show', 'verbose'] as const;
 
-function checkArguments(args: GradeArguments): void {
+/** The name of the first flag that makes sense only for a single lab. */
+function singleLabFlag(args: GradeArguments): string | undefined {
   const { kind } = args.source;
-  const source = kind === 'handed-in' || kind === 'solution' ? undefined : kind === 'folder' ? 'path' : kind;
-  const flag = source ?? (args.format === 'text' ? forOneLab.find((name) => args[name] !== undefined) : 'format');
+  if (kind === 'folder') return 'path';
+  if (kind !== 'handed-in' && kind !== 'solution') return kind;
+  if (args.format !== 'text') return 'format';
+  return forOneLab.find((name) => args[name] !== undefined);
+}
+
+function checkArguments(args: GradeArguments): void {
+  const flag = singleLabFlag(args);
   if (flag !== undefined)
     throw new UsageError(
       `--${flag} requires a single lab: npx lockstep grade 01 --${flag} …. ` +
@@ -68,9 +75,8 @@ export async function gradeAll(args: GradeArguments, context: Context): Promise<
   const sum = (field: 'points' | 'of' | 'bonus' | 'bonusOf') => reports.reduce((total, it) => total + it[field], 0);
   const total = { points: sum('points'), of: sum('of'), bonus: sum('bonus'), bonusOf: sum('bonusOf') };
   const isPartial = reports.some(({ tests }) => tests.some(({ why }) => why === 'skipped'));
-  terminal.out(
-    `\n${scoreWords(total)}${args.full ? '' : ` (quick run${isPartial ? ', with tests skipped after a failure' : ''})`}.\n`,
-  );
+  const quickNote = isPartial ? ' (quick run, with tests skipped after a failure)' : ' (quick run)';
+  terminal.out(`\n${scoreWords(total)}${args.full ? '' : quickNote}.\n`);
   const open = reports.filter((it) => exitCodeOf(it) !== exit.ok);
   const flags = `${args.source.kind === 'solution' ? ' --solution' : ''}${args.full ? ' --full' : ''}`;
   const next = (words: string, command: string) =>

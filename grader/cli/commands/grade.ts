@@ -1,6 +1,6 @@
 /** `lockstep grade [lab]`: judges a program, prints the report and saves the counterexamples. */
 import { resolve } from 'node:path';
-import { nearest } from '../../engine/base/nearest.ts';
+import { didYouMean } from '../../engine/base/nearest.ts';
 import { CourseError, UsageError } from '../../grading/course/errors.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import { type Diagnostics, diagnose } from '../../grading/diagnostics/type-checker.ts';
@@ -57,7 +57,11 @@ export async function grade(args: GradeArguments, context: Context): Promise<Exi
     const cached = isForPoints(args) ? undefined : readCache(context.cwd, lab.id);
     const failed = isOwn(args) && !args.full ? failedBefore(readLogbook(course.root), lab.id) : [];
     const remembered = { ...(cached && { cached }), ...(failed.length > 0 && { failedBefore: failed }) };
-    const outcome = await judge.grade({ ...requestOf(args, lab, program, context), ...shownOf(args), ...remembered });
+    const outcome = await judge.grade({
+      ...requestOf(args, lab, program, context),
+      ...showOptions(args),
+      ...remembered,
+    });
     if (cached && outcome.kind === 'graded' && !context.signal.aborted) writeCache(context.cwd, lab.id, cached);
     context.terminal.status(null);
     return await conclude(outcome, { args, lab, course, program }, context);
@@ -86,13 +90,9 @@ export async function checkNames(args: Pick<Asked, 'part' | 'test'>, lab: Manife
   const tests = await judge.tests(lab.id);
   const found = tests.find((test) => test.id === args.test);
   if (found === undefined) {
-    const near = nearest(
-      args.test,
-      tests.map((test) => test.id),
-    );
-    const guess = near === undefined ? '' : ` Did you mean "${near}"?`;
+    const ids = tests.map((test) => test.id);
     throw new UsageError(
-      `Lab ${lab.id} has no test "${args.test}".${guess}\nAvailable tests: ${tests.map((test) => test.id).join(', ')}.`,
+      `Lab ${lab.id} has no test "${args.test}".${didYouMean(args.test, ids)}\nAvailable tests: ${ids.join(', ')}.`,
     );
   }
   if (args.part !== undefined && found.part !== args.part) {
@@ -103,7 +103,7 @@ export async function checkNames(args: Pick<Asked, 'part' | 'test'>, lab: Manife
 }
 
 /** JUnit has no counterexamples, but with --out the terminal still shows one. */
-function shownOf({ format, show, out }: GradeArguments): Pick<Asked, 'show' | 'showsMore'> {
+function showOptions({ format, show, out }: GradeArguments): Pick<Asked, 'show' | 'showsMore'> {
   if (format === 'junit' && out === undefined) return { show: 'none' };
   return {
     ...(show !== undefined && { show: { id: show } }),
@@ -236,8 +236,8 @@ function deliver(
   terminal.out(text);
   if (args.out === undefined) return code;
   // Write through the open stream, because the file behind it may already contain other output.
-  const stream = args.out === '/dev/stdout' ? 'out' : args.out === '/dev/stderr' ? 'err' : undefined;
-  if (stream !== undefined) {
+  if (args.out === '/dev/stdout' || args.out === '/dev/stderr') {
+    const stream = args.out === '/dev/stdout' ? 'out' : 'err';
     terminal[stream](file());
     return code;
   }
@@ -265,12 +265,8 @@ function deliverPage(text: string, page: string, code: ExitCode, { args, lab }: 
 
 /** The exit code for a report. Bonus points count only when nothing but bonus parts was graded. */
 export function exitCodeOf(report: GradeReport): ExitCode {
-  const complete =
-    report.asked.test === null
-      ? report.of > 0
-        ? report.points === report.of
-        : report.bonus === report.bonusOf
-      : report.tests.every((test) => test.verdict === 'passed');
+  const hasAllPoints = report.of > 0 ? report.points === report.of : report.bonus === report.bonusOf;
+  const complete = report.asked.test === null ? hasAllPoints : report.tests.every((test) => test.verdict === 'passed');
   if (complete) return exit.ok;
   const graded =
     report.of > 0

@@ -1,6 +1,5 @@
 /** `lockstep hint [lab] [about] --where`: names the functions that are the most likely to cause a failure. */
 
-import { CourseError } from '../../grading/course/errors.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import type { Asked } from '../../grading/judge/api.ts';
 import { readCache } from '../../grading/judge/cache.ts';
@@ -16,6 +15,7 @@ import { failureOf, topicsOf } from '../../views/reports/topics.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { readLogbook } from '../logbook-file.ts';
+import { reportUnlessInterrupted } from '../outcome.ts';
 import { lookOf } from '../terminal.ts';
 
 /** Which failure is meant. Default: the one that `grade` shows. */
@@ -46,8 +46,7 @@ export async function hintWhere(
   const grade = async (asked: Asked) => {
     const show = subject.rule === undefined ? undefined : { id: subject.rule };
     const outcome = await judge.grade({ lab: lab.id, program, cached, signal, show, failedBefore: failed, ...asked });
-    if (outcome.kind === 'course-bug') throw new CourseError(outcome.text);
-    return outcome.kind === 'graded' && !signal.aborted ? outcome.report : undefined;
+    return reportUnlessInterrupted(outcome, signal);
   };
   try {
     terminal.status('Looking for a counterexample …');

@@ -4,7 +4,7 @@
  * been used, including in `watch`.
  */
 
-import { nearest } from '../../engine/base/nearest.ts';
+import { didYouMean } from '../../engine/base/nearest.ts';
 import { UsageError } from '../../grading/course/errors.ts';
 import { type Hints, hintsOf, stepHints } from '../../grading/course/hints.ts';
 import type { Lesson } from '../../grading/course/lesson.ts';
@@ -32,20 +32,20 @@ export interface HintArguments {
 }
 
 export async function hint(args: HintArguments, context: Context): Promise<ExitCode> {
-  const { terminal, course } = context;
-  const known = await course();
-  const lab = await labOrCurrent(known, args.lab);
-  const lesson = loadLesson(lab.id, known.root);
+  const { terminal } = context;
+  const course = await context.course();
+  const lab = await labOrCurrent(course, args.lab);
+  const lesson = loadLesson(lab.id, course.root);
   if (args.where) {
     const { hintWhere } = await import('./hint-where.ts');
     return hintWhere(lab, subjectOf(args.about, lab, lesson), args.source, context);
   }
   if (args.source.kind !== 'handed-in')
     throw new UsageError(
-      'The written hints are the same for every program. To find out where to look in this one, ' + 'add --where.',
+      'The written hints are the same for every program. To find out where to look in this one, add --where.',
     );
   const style = styleOf(terminal);
-  const logbook = readLogbook(known.root);
+  const logbook = readLogbook(course.root);
   if (args.about === undefined) {
     terminal.out(`${contents(lab, lesson, args, logbook, style).join('\n')}\n`);
     return exit.ok;
@@ -62,7 +62,7 @@ export async function hint(args: HintArguments, context: Context): Promise<ExitC
       `${subject ?? `Part ${part.id}`} of lab ${lab.id} has ${plural(count, 'hint')}. ` +
         `To see the last one: ${command} --level ${count}`,
     );
-  const logError = last > used && writeLogbook(known.root, [{ kind: 'hints', lab: lab.id, hints: id, used: last }]);
+  const logError = last > used && writeLogbook(course.root, [{ kind: 'hints', lab: lab.id, hints: id, used: last }]);
   // The same command shows the next hint only if this one is the last one recorded in the logbook.
   const next = `${command}${logError || last < used ? ` --level ${last + 1}` : ''}`;
   const lines = [style.ink.bold(step ? `${subject}  ${step.title}` : `Part ${part.id}  ${subject ?? part.title}`), ''];
@@ -105,12 +105,9 @@ function hintsAbout(about: string, lab: Manifest, lesson: Lesson, logbook: Logbo
   }
   const part = lab.parts.find(({ points }) => Object.hasOwn(points, about));
   if (part !== undefined) return hintsOf(lab, part, about);
-  const near = nearest(
-    about,
-    lab.parts.flatMap(({ points }) => Object.keys(points)),
-  );
+  const rules = lab.parts.flatMap(({ points }) => Object.keys(points));
   throw new UsageError(
-    `Lab ${lab.id} has no rule "${about}".${near === undefined ? '' : ` Did you mean "${near}"?`} ` +
+    `Lab ${lab.id} has no rule "${about}".${didYouMean(about, rules)} ` +
       `You can also name a part: ${hintCommand(lab.id, lab.parts[0]?.id ?? 'A')}`,
   );
 }

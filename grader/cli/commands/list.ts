@@ -8,18 +8,21 @@ import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { labOrCurrent, readLogbook } from '../logbook-file.ts';
 
-export async function list({ terminal, course }: Context): Promise<ExitCode> {
-  const known = await course();
-  const labs = await known.labs();
-  const current = await labOrCurrent(known, undefined);
-  const logbook = readLogbook(known.root);
+export async function list(context: Context): Promise<ExitCode> {
+  const { terminal } = context;
+  const course = await context.course();
+  const labs = await course.labs();
+  const current = await labOrCurrent(course, undefined);
+  const logbook = readLogbook(course.root);
   const style = styleOf(terminal);
   const { ink, width, ellipsis } = style;
   const star = style.unicode ? '★' : '*';
   const lines: string[] = [];
   for (const lab of labs) {
     const done = partsDone(logbook, lab.id);
-    const standing = isLabDone(lab, done) ? '  (done)' : lab.id === currentLab(logbook) ? '  (current)' : '';
+    let standing = '';
+    if (isLabDone(lab, done)) standing = '  (done)';
+    else if (lab.id === currentLab(logbook)) standing = '  (current)';
     lines.push(
       ink.bold(
         leftAndRight(

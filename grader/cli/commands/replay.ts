@@ -125,21 +125,14 @@ function showRecorded(
       const folder = folderOfLines(transcript.lab, transcript.program);
       terminal.out(`\n${renderCounterexample(outcome.counterexample, { ...lookOf(terminal), folder })}\n`);
       const typed = quoted(args.file);
-      if (!args.full)
-        terminal.out(
-          `Every event, one per line:              ${style.ink.cyan(`npx lockstep replay ${typed} --full`)}\n`,
-        );
-      terminal.out(
-        `Step by step, in your browser:          ${style.ink.cyan(`npx lockstep replay ${typed} --open`)}\n`,
-      );
-      if (!isPlayed(transcript))
-        terminal.out(
-          `The current program, same schedule:     ${style.ink.cyan(`npx lockstep replay ${typed} --live`)}\n`,
-        );
-      terminal.out(`Continue by hand from any event:        ${style.ink.cyan(`npx lockstep play ${typed}`)}\n`);
-      const debug = `npx lockstep debug ${typed}${programFlags(transcript.program)}`;
+      const suggest = (label: string, command: string) =>
+        terminal.out(`${label.padEnd(40)}${style.ink.cyan(`npx lockstep ${command}`)}\n`);
+      if (!args.full) suggest('Every event, one per line:', `replay ${typed} --full`);
+      suggest('Step by step, in your browser:', `replay ${typed} --open`);
+      if (!isPlayed(transcript)) suggest('The current program, same schedule:', `replay ${typed} --live`);
+      suggest('Continue by hand from any event:', `play ${typed}`);
       if (sourceFromLabel(transcript.program).kind !== 'folder')
-        terminal.out(`Line by line, in a debugger:            ${style.ink.cyan(debug)}\n`);
+        suggest('Line by line, in a debugger:', `debug ${typed}${programFlags(transcript.program)}`);
       return exit.missing;
     }
     case 'holds':
@@ -246,10 +239,13 @@ function showLive(
 ): ExitCode {
   const style = styleOf(terminal);
   // A failure that needs a liberty has the id of a convention, but its counterexample says what went wrong.
-  const shown = found?.counterexample;
-  const { id, verdict } = shown ? { id: shown.property, verdict: verdictOf(shown) } : (found ?? {});
+  const counterexample = found?.counterexample;
+  const { id, verdict } = counterexample
+    ? { id: counterexample.property, verdict: verdictOf(counterexample) }
+    : (found ?? {});
   const same = transcript.property === null ? verdict === 'threw' : id === transcript.property;
-  const kind = found === undefined ? 'no-longer-breaks' : same ? 'still-breaks' : 'breaks-otherwise';
+  const kindOfFailure = same ? 'still-breaks' : 'breaks-otherwise';
+  const kind = found === undefined ? 'no-longer-breaks' : kindOfFailure;
   const code = kind === 'no-longer-breaks' ? exit.ok : exit.missing;
   if (args.format === 'json') {
     terminal.out(
@@ -272,9 +268,7 @@ function showLive(
     terminal.out(`\n${renderFailure(found, look)}`);
     return code;
   }
-  terminal.out(
-    `${hang('', `That is only one schedule. To run them all: npx lockstep grade ${shortLab(transcript.lab)} --test ${transcript.test}`, style.width).join('\n')}` +
-      '\n',
-  );
+  const grade = `npx lockstep grade ${shortLab(transcript.lab)} --test ${transcript.test}`;
+  terminal.out(`${hang('', `That is only one schedule. To run them all: ${grade}`, style.width).join('\n')}\n`);
   return code;
 }

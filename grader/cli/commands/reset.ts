@@ -19,16 +19,17 @@ export interface ResetArguments {
   readonly yes?: boolean | undefined;
 }
 
-export async function reset(args: ResetArguments, { terminal, course }: Context): Promise<ExitCode> {
-  const known = await course();
-  const lab = await labOrCurrent(known, args.lab);
+export async function reset(args: ResetArguments, context: Context): Promise<ExitCode> {
+  const { terminal } = context;
+  const course = await context.course();
+  const lab = await labOrCurrent(course, args.lab);
   const file = args.file?.replace(/^.*[\\/]/, ''); // tab completion produces a path
   const typed = `/${args.file}`.replaceAll('\\', '/');
-  const added = addedTo(known.root, lab).find((path) => typed.endsWith(`/${path}`));
+  const added = addedTo(course.root, lab).find((path) => typed.endsWith(`/${path}`));
   if (added !== undefined) throw new UsageError(`You added ${added} yourself, so it has no skeleton to restore.`);
   if (file !== undefined && !lab.handIn.includes(file))
     throw new UsageError(`Lab ${shortLab(lab.id)} has no hand-in file ${file}. It has: ${lab.handIn.join(', ')}.`);
-  const files = changedOf(known.root, lab, file === undefined ? lab.handIn : [file]);
+  const files = changedFromSkeleton(course.root, lab, file === undefined ? lab.handIn : [file]);
   const say = (text: string) => terminal.out(`${hang('', text, terminal.width).join('\n')}\n`);
   if (files.length > 0 && !args.yes) {
     const what = `This replaces ${files.join(', ')} in labs/${lab.id}/ with the skeleton. A backup will be saved.`;
@@ -43,10 +44,10 @@ export async function reset(args: ResetArguments, { terminal, course }: Context)
   // The next report will show which parts still pass. This comes first, since a second attempt may have no file left.
   if (files.length > 0)
     writeLogbook(
-      known.root,
+      course.root,
       lab.parts.map(({ id }) => ({ kind: 'done', lab: lab.id, part: id, isDone: false })),
     );
-  say(resetFiles(known.root, lab, files));
+  say(resetFiles(course.root, lab, files));
   return exit.ok;
 }
 
@@ -56,7 +57,7 @@ const addedTo = (root: string, lab: Manifest): string[] =>
     kind === 'text' && !lab.handIn.includes(name) ? name : [],
   );
 
-const changedOf = (root: string, { id }: Manifest, files: readonly string[]): readonly string[] =>
+const changedFromSkeleton = (root: string, { id }: Manifest, files: readonly string[]): readonly string[] =>
   files.filter((name) => {
     const file = readText(join(root, 'labs', id, name));
     return file.kind !== 'text' || file.text !== readSkeleton(id, name, root);
@@ -67,7 +68,7 @@ const changedOf = (root: string, { id }: Manifest, files: readonly string[]): re
  * one cannot be written.
  */
 export function resetFiles(root: string, lab: Manifest, wanted: readonly string[]): string {
-  const files = changedOf(root, lab, wanted);
+  const files = changedFromSkeleton(root, lab, wanted);
   if (files.length === 0) return 'Nothing to reset: there are no changes from the skeleton.';
   const write = (path: string, data: string | Uint8Array) => {
     const saved = save(join(root, path), data, { makeFolder: true });
@@ -84,9 +85,11 @@ export function resetFiles(root: string, lab: Manifest, wanted: readonly string[
   let nth = 1;
   while (existsSync(join(root, folderOf(nth + 1)))) nth++;
   // Add to the last backup unless that would overwrite something, so that an interrupted reset ends with just one.
-  const isTaken = (name: string, path = join(root, folderOf(nth), name)) =>
-    existsSync(path) && !readFileSync(path).equals(own(name));
-  if (work.some((name) => isTaken(name))) nth++;
+  const isTaken = (name: string) => {
+    const path = join(root, folderOf(nth), name);
+    return existsSync(path) && !readFileSync(path).equals(own(name));
+  };
+  if (work.some(isTaken)) nth++;
   for (const name of work) write(`${folderOf(nth)}/${name}`, own(name));
   for (const name of files) write(`labs/${lab.id}/${name}`, readSkeleton(lab.id, name, root));
   const backup = work.length === 0 ? '' : ` Your work is in ${folderOf(nth)}/.`;

@@ -20,9 +20,10 @@ export interface StartArguments {
   readonly from: 'own' | 'reference';
 }
 
-export async function startLab(args: StartArguments, { terminal, course }: Context): Promise<ExitCode> {
-  const known = await course();
-  const lab = await labOrCurrent(known, args.lab);
+export async function startLab(args: StartArguments, context: Context): Promise<ExitCode> {
+  const { terminal } = context;
+  const course = await context.course();
+  const lab = await labOrCurrent(course, args.lab);
   const { ink, width } = styleOf(terminal);
   const say = (text: string) => terminal.out(`${hang('', text, width).join('\n')}\n`);
   const step = (verb: string, text: string) => terminal.out(`  ${verb.padEnd(5)}  ${ink.cyan(text)}\n`);
@@ -37,13 +38,13 @@ export async function startLab(args: StartArguments, { terminal, course }: Conte
     say('To see all labs and your progress, run `npx lockstep list`.');
     return exit.ok;
   }
-  const files = carryOver(lab, args.from === 'own' ? 'handed-in' : 'solution', known.root);
+  const files = carryOver(lab, args.from === 'own' ? 'handed-in' : 'solution', course.root);
   const isUnchanged = lab.continues?.unchanged === true;
   const replaced = files.filter((it) => it.replacesWork).map(({ name }) => name);
-  if (replaced.length > 0) say(resetFiles(known.root, lab, replaced));
+  if (replaced.length > 0) say(resetFiles(course.root, lab, replaced));
   for (const { name, text, steps } of files) {
     const path = `labs/${lab.id}/${name}`;
-    saveOrThrow(join(known.root, path), text, path);
+    saveOrThrow(join(course.root, path), text, path);
     const source = `${args.from === 'own' ? 'labs' : 'solutions'}/${lab.continues?.lab}/${name}`;
     const how = steps?.isInClass ? '' : ', as a comment: move them into your class';
     say(`Copied ${source} to ${path}${steps ? `, and added the new steps at line ${steps.line}${how}` : ''}.`);
@@ -57,7 +58,7 @@ export async function startLab(args: StartArguments, { terminal, course }: Conte
     );
   const isExtended = files.length > 0 && !isUnchanged;
   if (isExtended) say('Some types may have been extended. The compiler will show what else needs to change.');
-  const logError = writeLogbook(known.root, [{ kind: 'current', lab: lab.id }]);
+  const logError = writeLogbook(course.root, [{ kind: 'current', lab: lab.id }]);
   say(logError ?? `Lab ${shortLab(lab.id)} is now your current lab. Commands use it by default.`);
   terminal.out('\n');
   step('Read', lessonPath(lab.id));

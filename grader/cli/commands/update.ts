@@ -30,16 +30,21 @@ export async function update({ source, undo }: UpdateArguments, context: Context
     terminal.out('Your copy is already up to date.\n');
     return exit.ok;
   }
-  const report = reportOf(plan, options.labs, terminal);
+  const report = describePlan(plan, options.labs, terminal);
   const beside = carryOut(course.root, plan, report);
   terminal.out(report);
-  for (const path of beside) terminal.out(paragraph(terminal, ...wordsOf({ path, kind: 'conflict', content: '' })));
+  for (const path of beside)
+    terminal.out(paragraph(terminal, ...describeChange({ path, kind: 'conflict', content: '' })));
   return exit.ok;
 }
 
 const ERRORS_SHOWN = 3;
 
-function reportOf({ isUndo: undo, changes, breakages }: Plan, before: readonly Manifest[], terminal: Terminal): string {
+function describePlan(
+  { isUndo: undo, changes, breakages }: Plan,
+  before: readonly Manifest[],
+  terminal: Terminal,
+): string {
   let report = '';
   const say = (text: string, lead = '') => {
     report += paragraph(terminal, text, lead);
@@ -58,7 +63,7 @@ function reportOf({ isUndo: undo, changes, breakages }: Plan, before: readonly M
     const isOfOldLab = before
       .filter((lab) => !gone.includes(lab))
       .some(({ id }) => change.path.startsWith(`labs/${id}/`));
-    if (change.kind !== 'taken' || isOfOldLab) say(...wordsOf(change));
+    if (change.kind !== 'taken' || isOfOldLab) say(...describeChange(change));
   }
   for (const { lab, errors } of breakages) {
     const program = `Your program for lab ${shortLab(lab)}`;
@@ -80,7 +85,7 @@ function reportOf({ isUndo: undo, changes, breakages }: Plan, before: readonly M
   return report;
 }
 
-function wordsOf({ path, kind, content }: Change): [text: string, lead: string] {
+function describeChange({ path, kind, content }: Change): [text: string, lead: string] {
   switch (kind) {
     case 'taken':
       return [

@@ -110,8 +110,8 @@ export async function watchLab(args: WatchArguments, context: Context): Promise<
  * judge for longer runs has one worker, to keep the machine responsive.
  */
 async function openJudges({ openJudge, cwd }: Context) {
-  const quick = inTurns(await openJudge({ warm: true }));
-  const longer = inTurns(await openJudge({ workers: 1 }));
+  const quick = oneAtATime(await openJudge({ warm: true }));
+  const longer = oneAtATime(await openJudge({ workers: 1 }));
   const caches = new Map<string, CachedResults>();
   const grade: WatchOptions['grade'] = async (request, depth) => {
     if (depth === 'more') return longer.grade(request);
@@ -128,7 +128,7 @@ async function openJudges({ openJudge, cwd }: Context) {
 }
 
 /** The lab's page uses the same judges as the terminal, so the second to ask finds its results in the cache. */
-function inTurns(judge: Judge): Pick<Judge, 'grade' | 'close'> {
+function oneAtATime(judge: Judge): Pick<Judge, 'grade' | 'close'> {
   let last: Promise<unknown> = Promise.resolve();
   return {
     grade(request) {

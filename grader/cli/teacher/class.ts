@@ -104,14 +104,11 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
 
   const style = styleOf(terminal);
   const { results, before, isNew } = graded;
-  const changes = () => [
-    ...(before === undefined
-      ? ['Nothing has changed since the class was first graded.']
-      : isNew
-        ? []
-        : ['This run did not change any points. The last change was:']),
-    ...(before === undefined ? [] : diffLines(before, pointsOf(results), style)),
-  ];
+  const changes = () => {
+    if (before === undefined) return ['Nothing has changed since the class was first graded.'];
+    const diff = diffLines(before, pointsOf(results), style);
+    return isNew ? diff : ['This run did not change any points. The last change was:', ...diff];
+  };
   const lines = [
     '',
     ...(args.diff ? changes() : tableLines(opened.counted, results, style)),
@@ -190,12 +187,8 @@ function progressOf({ terminal, now }: Context) {
     if (graded === 0 && waitingFor.length === 0) began = now();
     last = progress;
     const minutes = Math.round((((now() - began) / graded) * (all - done)) / 60_000);
-    const left =
-      graded < 2 || done === all
-        ? ''
-        : minutes === 0
-          ? ', less than a minute left'
-          : `, about ${plural(minutes, 'minute')} left`;
+    const estimate = minutes === 0 ? 'less than a minute' : `about ${plural(minutes, 'minute')}`;
+    const left = graded < 2 || done === all ? '' : `, ${estimate} left`;
     const more = waitingFor.length > 2 ? ` and ${waitingFor.length - 2} more` : '';
     const names = waitingFor.length === 0 ? '' : `; waiting for ${waitingFor.slice(0, 2).join(', ')}${more}`;
     const words = `${done} of ${all}${left}${sanitised(names, terminal.unicode)}`;

@@ -34,9 +34,10 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .option('--up-to <lab>', 'include only the labs up to this one (default: as course.yaml says, or as last time)')
     .option('--solutions <labs...>', 'include the solutions to these labs, or "none" (default: same as last time)')
     .option('--date <day>', 'include the notes, and the labs in course.yaml, as of this day (default: today)', day)
-    .action(async (folder: string, flags: Omit<HandoutArguments, 'folder'>) =>
-      end(await (await import('./handout.ts')).handout({ ...flags, folder }, context)),
-    );
+    .action(async (folder: string, flags: Omit<HandoutArguments, 'folder'>) => {
+      const { handout } = await import('./handout.ts');
+      end(await handout({ ...flags, folder }, context));
+    });
   add('class', 'grade the submissions from a class, and write grades and feedback')
     .showHelpAfterError('For example: npx lockstep class 01 ../submissions.zip')
     .argument('<lab>', labHelp)
@@ -68,9 +69,10 @@ export function classroomCommands({ add, context, end }: Commands): void {
     )
     .addOption(jobs().conflicts('queue'))
     .option('--queue <url>', 'distribute grading to workers through a queue: redis://host:6379')
-    .action(async (lab: string, submissions: string, flags: Omit<ClassArguments, 'lab' | 'submissions'>) =>
-      end(await (await import('./class.ts')).gradeClass({ ...flags, ...labAndPart(lab), submissions }, context)),
-    );
+    .action(async (lab: string, submissions: string, flags: Omit<ClassArguments, 'lab' | 'submissions'>) => {
+      const { gradeClass } = await import('./class.ts');
+      end(await gradeClass({ ...flags, ...labAndPart(lab), submissions }, context));
+    });
   add('quiz', "write questions about each student's own program, or set and mark an exam")
     .showHelpAfterError('For example: npx lockstep quiz 06 ../submissions.zip, or npx lockstep quiz 05 --exam')
     .argument('<lab>', labHelp)
@@ -105,26 +107,32 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .option('--out <file>', 'where to write the table (default: gradebook.csv, with the results)')
     .addOption(allowLower())
     .option('--recover <folder>', 'instead of writing the table, recover the damaged or missing records of a folder')
-    .action(async (folders: string[], flags: Omit<GradebookArguments, 'folders'>) =>
-      end(await (await import('./gradebook.ts')).gradebook({ ...flags, folders }, context)),
-    );
+    .action(async (folders: string[], flags: Omit<GradebookArguments, 'folders'>) => {
+      const { gradebook } = await import('./gradebook.ts');
+      end(await gradebook({ ...flags, folders }, context));
+    });
   add('worker', 'grade submissions queued by `class --queue`, until Ctrl-C')
     .requiredOption('--queue <url>', 'redis://host:6379')
     .addOption(jobs())
-    .action(async (flags: { queue: string; jobs?: number }) =>
-      end(await (await import('./worker.ts')).worker(flags, context)),
-    );
+    .action(async (flags: { queue: string; jobs?: number }) => {
+      const { worker } = await import('./worker.ts');
+      end(await worker(flags, context));
+    });
   add('autograder', "build a lab's autograder for Gradescope, PrairieLearn or Classroom 50")
     .argument('<lab>', labHelp)
     .addArgument(platform())
     .option('--out <path>', 'where to write it (default: in .lockstep/)')
     .addOption(part())
-    .action(async (lab: string, platform: Platform, flags: { out?: string; part?: string }) =>
-      end(await (await import('./autograder.ts')).autograder({ ...flags, ...labAndPart(lab), platform }, context)),
-    );
+    .action(async (lab: string, platform: Platform, flags: { out?: string; part?: string }) => {
+      const { autograder } = await import('./autograder.ts');
+      end(await autograder({ ...flags, ...labAndPart(lab), platform }, context));
+    });
   add('new', 'create your own lab from a small working example')
     .argument('<name>', 'the folder name, such as 20-ring-election')
-    .action(async (name: string) => end(await (await import('./new.ts')).newLab(name, context)));
+    .action(async (name: string) => {
+      const { newLab } = await import('./new.ts');
+      end(await newLab(name, context));
+    });
 }
 
 function moment(text: string): Time {

@@ -11,6 +11,7 @@ import { renderBriefly, scoreWords } from '../../views/reports/text.ts';
 import { exitCodeOf } from '../commands/grade.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
+import { reportUnlessInterrupted } from '../outcome.ts';
 import { progressOn } from '../progress.ts';
 import { listing, paragraph } from '../say.ts';
 import { lookOf } from '../terminal.ts';
@@ -37,8 +38,7 @@ export async function demo(args: DemoArguments, context: Context): Promise<ExitC
     const onProgress = progressOn(terminal, context.now) ?? (() => {});
     const outcome = await judge.grade({ lab: lab.id, program, quick: true, ...asked, signal, onProgress });
     terminal.status(null);
-    if (outcome.kind === 'course-bug') throw new CourseError(outcome.text);
-    return outcome.kind === 'graded' && !signal.aborted ? outcome.report : undefined;
+    return reportUnlessInterrupted(outcome, signal);
   };
   try {
     heading(`1. Grading our solution to lab ${shortLab(lab.id)} (${lab.title})`);

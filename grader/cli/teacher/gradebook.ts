@@ -42,7 +42,7 @@ export async function gradebook(args: GradebookArguments, context: Context): Pro
   writeGradebook(out, shownFrom(cwd, out), term, args.allowLower);
 
   const style = styleOf(terminal);
-  const nameOf = namesOf(rows);
+  const displayName = namesOf(rows);
   const table = [
     [
       'student',
@@ -53,7 +53,7 @@ export async function gradebook(args: GradebookArguments, context: Context): Pro
     ],
     ['weight', ...columns.map(({ percent }) => `${percent} %`)],
     ...rows.map((row) => [
-      clip(sanitised(nameOf(row), style.unicode), NAME_MAX, style.ellipsis),
+      clip(sanitised(displayName(row), style.unicode), NAME_MAX, style.ellipsis),
       ...[...row.grades.map(cellOf), row.total ?? '-', row.bonus ?? '-'].map(String),
       ...(hasFreeDays ? [String(row.freeDays ?? '-')] : []),
     ]),

@@ -108,12 +108,12 @@ export async function handout(args: HandoutArguments, context: Context): Promise
         'Its README.md tells them how to start.',
     );
   else if (made.changed === 0) say('Nothing has changed since last time.');
-  else
-    say(
-      `${plural(made.changed, 'file')} changed since last time. ` +
-        `${isZip ? 'Give it to your students again: they' : 'Commit and push there, and students run `git pull`. Or give them an archive of it, and they'}` +
-        ` run \`npx lockstep update ARCHIVE\`.`,
-    );
+  else {
+    const howToShare = isZip
+      ? 'Give it to your students again: they'
+      : 'Commit and push there, and students run `git pull`. Or give them an archive of it, and they';
+    say(`${plural(made.changed, 'file')} changed since last time. ${howToShare} run \`npx lockstep update ARCHIVE\`.`);
+  }
   return exit.ok;
 }
 

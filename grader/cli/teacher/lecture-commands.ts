@@ -65,7 +65,8 @@ export function lectureCommands({ add, context, end }: Commands): void {
     .option('--test <id>', 'search only the world of this test')
     .addOption(new Option('--format <format>', 'default: text, or svg if --out ends in .svg').choices(['text', 'svg']))
     .option('--out <file>', 'write the run to this file', outputFile)
-    .action(async (lab: string, flags: Omit<ShowArguments, 'lab'>) =>
-      end(await (await import('./show.ts')).show({ ...flags, lab }, context)),
-    );
+    .action(async (lab: string, flags: Omit<ShowArguments, 'lab'>) => {
+      const { show } = await import('./show.ts');
+      end(await show({ ...flags, lab }, context));
+    });
 }

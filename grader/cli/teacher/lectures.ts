@@ -29,7 +29,7 @@ export interface EditionFlags {
 
 const describeProgress = ({ done, of }: Progress): string => `Building the site: step ${done + 1} of ${of} …`;
 
-async function open(context: Context) {
+async function openPublisher(context: Context) {
   const tell = ({ problems, remarks }: Pick<Built, 'problems' | 'remarks'>) => {
     context.terminal.status(null);
     for (const problem of [...remarks, ...problems])
@@ -54,7 +54,7 @@ export async function serveLectures(
   context: Context,
 ): Promise<ExitCode> {
   const { terminal, signal } = context;
-  const { tell, publisher, editionOf } = await open(context);
+  const { tell, publisher, editionOf } = await openPublisher(context);
   editionOf(flags); // a wrong date must fail before the server starts
   const isForStudents = flags.edition === 'students';
   let last: Pick<Built, 'problems' | 'remarks'> | undefined;
@@ -87,7 +87,7 @@ export async function serveLectures(
 
 /** If the notes have problems, prints them and returns undefined. */
 export async function builtSite(flags: EditionFlags, context: Context): Promise<(Built & Edition) | undefined> {
-  const { tell, editionOf, build } = await open(context);
+  const { tell, editionOf, build } = await openPublisher(context);
   const edition = editionOf(flags);
   const built = await build(edition);
   if (tell(built)) return { ...built, ...edition };
@@ -128,7 +128,7 @@ async function refuseLeaks(built: Built, { course, env }: Context): Promise<void
 }
 
 export async function checkLectures(typed: string | undefined, context: Context): Promise<ExitCode> {
-  const { tell, publisher, editionOf, build } = await open(context);
+  const { tell, publisher, editionOf, build } = await openPublisher(context);
   const chapter = typed === undefined ? undefined : publisher.chapter(typed);
   const built = (edition: Edition['readers']) => build(editionOf({ edition }), chapter);
   // Only the students' edition reveals links to content that it withholds.
@@ -139,7 +139,7 @@ export async function checkLectures(typed: string | undefined, context: Context)
 
 export async function listRun(typed: string, name: string, context: Context): Promise<ExitCode> {
   const { terminal } = context;
-  const { tell, publisher } = await open(context);
+  const { tell, publisher } = await openPublisher(context);
   const chapter = publisher.chapter(typed);
   terminal.status('Simulating the figures …');
   const { simulated, problem } = await publisher.figuresOf(chapter);

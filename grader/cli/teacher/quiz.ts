@@ -46,11 +46,11 @@ export async function quiz(args: QuizArguments, context: Context): Promise<ExitC
   }
 
   const { sheets, skipped, replaced } = made;
-  const nameOf = namesOf(submissions);
-  const namesIn = (some: typeof sheets) => some.map(({ student }) => nameOf(student)).join('; ');
+  const displayName = namesOf(submissions);
+  const namesIn = (some: typeof sheets) => some.map(({ student }) => displayName(student)).join('; ');
   say(`Lab ${assignment.name}: ${plural(sheets.length, 'sheet')} for ${plural(all, 'student')}.`);
   if (skipped.length > 0) say('No sheet:');
-  for (const { student, why } of skipped) say(`${nameOf(student)}: ${why}`, '  ');
+  for (const { student, why } of skipped) say(`${displayName(student)}: ${why}`, '  ');
   const short = sheets.filter(({ questions }) => questions.length < QUESTIONS);
   if (short.length > 0) say(`Fewer than ${QUESTIONS} questions, for lack of working code: ${namesIn(short)}.`);
   if (replaced.length > 0)

@@ -12,7 +12,7 @@ import type { Edition } from '../../teacher/site/edition.ts';
 import { HOME_PAGE, INSTRUCTORS_LABEL } from '../../teacher/site/pages.ts';
 
 /** Lists the files of the last build: only these are ours to remove. */
-const list = '.lockstep-site';
+const FILE_LIST = '.lockstep-site';
 
 const unwritable = (shownAs: string, error: unknown) =>
   new UsageError(
@@ -27,7 +27,7 @@ export function assertSiteFolder(folder: string, shownAs: string, readers: Editi
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw unwritable(shownAs, error); // a file system error
   }
-  if (names.some((name) => !isClutter(name) && name !== 'CNAME') && !names.includes(list))
+  if (names.some((name) => !isClutter(name) && name !== 'CNAME') && !names.includes(FILE_LIST))
     throw new UsageError(
       `${shownAs} contains files that are not part of a Lockstep site. Use --out to choose a new or empty folder.`,
     );
@@ -44,15 +44,15 @@ export function assertSiteFolder(folder: string, shownAs: string, readers: Editi
  * instructors' edition may be left behind. Other files in the folder are left alone.
  */
 export function writeSite(folder: string, shownAs: string, files: ReadonlyMap<string, string | Uint8Array>): void {
-  const draft = join(folder, `${list}-draft`);
+  const draft = join(folder, `${FILE_LIST}-draft`);
   const place = (under: string, path: string) => {
     mkdirSync(dirname(join(under, path)), { recursive: true });
     return join(under, path);
   };
-  const note = (paths: Iterable<string>) => writeFileSync(join(folder, list), [...paths].join('\n'));
+  const note = (paths: Iterable<string>) => writeFileSync(join(folder, FILE_LIST), [...paths].join('\n'));
   try {
     for (const [path, content] of files) writeFileSync(place(draft, path), content);
-    const old = existsSync(join(folder, list)) ? readFileSync(join(folder, list), 'utf8').split(/\r?\n/) : [];
+    const old = existsSync(join(folder, FILE_LIST)) ? readFileSync(join(folder, FILE_LIST), 'utf8').split(/\r?\n/) : [];
     note([...old, ...files.keys()]); // in case this build is cut short
     for (const path of files.keys()) renameSync(join(draft, path), place(folder, path));
     for (const path of old)

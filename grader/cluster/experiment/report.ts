@@ -1,10 +1,10 @@
 /** The result of lab 08's experiment on real processes, as text and as a self-contained page. */
 
+import { escaped } from '../../views/picture/svg-text.ts';
 import { shortLab } from '../../views/reports/commands.ts';
 import { hang, padEnd, padStart } from '../../views/reports/layout.ts';
 import { count, sanitised, styleOf, type TextOptions } from '../../views/reports/style.ts';
 import { percentile } from '../../views/reports/timeline.ts';
-import { escaped } from '../../views/viewer/svg.ts';
 import { pageOf } from '../../web/page/pages.ts';
 
 /** Times are ms since the start of the trial. `lost`: it was acknowledged, but is not there at the end. */

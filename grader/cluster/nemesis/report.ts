@@ -1,13 +1,13 @@
 /** The result of a nemesis run on a real cluster, as text and as a self-contained page. */
 import type { History } from '../../engine/checkers/consistency/history.ts';
 import type { Counterexample, Verdict } from '../../grading/judge/report.ts';
+import { escaped } from '../../views/picture/svg-text.ts';
 import { folderOfLines, programFlags, programName, shortLab } from '../../views/reports/commands.ts';
 import { counterexampleLines } from '../../views/reports/counterexample.ts';
 import { preOf } from '../../views/reports/figures.ts';
 import { hang } from '../../views/reports/layout.ts';
 import { count, plainPage, plural, sanitised, styleOf, type TextOptions } from '../../views/reports/style.ts';
 import { type FaultSpan, percentile, timelineOf } from '../../views/reports/timeline.ts';
-import { escaped } from '../../views/viewer/svg.ts';
 import { pageOf } from '../../web/page/pages.ts';
 
 export interface NemesisReport {

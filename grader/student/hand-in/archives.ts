@@ -20,7 +20,7 @@ export function* inFolder(folder: Buffer, needs: Needs, above = ''): Generator<M
     const name = above + each.toString(isUtf8(each) ? 'utf8' : 'latin1');
     try {
       const stats = lstatSync(path);
-      const kind = stats.isDirectory() ? 'folder' : stats.isFile() ? 'file' : 'special';
+      const kind = memberKind({ isFolder: stats.isDirectory(), isFile: stats.isFile() });
       const member = { name, kind, size: kind === 'file' ? stats.size : 0 } as const;
       yield kind === 'file' && needs(member) ? { ...member, content: readFileSync(path) } : member;
       if (kind === 'folder' && needs(member)) yield* inFolder(path, needs, `${name}/`);
@@ -37,6 +37,11 @@ export function inArchive(source: Uint8Array | string, needs: Needs): AsyncItera
   if (magic === 'PK') return inZip(archive, needs);
   const stream = typeof archive === 'string' ? createReadStream(archive) : Readable.from([archive]);
   return inTar(magic === '\x1f\x8b' ? pipeline(stream, createGunzip(), () => {}) : stream, needs);
+}
+
+function memberKind({ isFolder, isFile }: { readonly isFolder: boolean; readonly isFile: boolean }): Member['kind'] {
+  if (isFolder) return 'folder';
+  return isFile ? 'file' : 'special';
 }
 
 function headOf(path: string): Buffer {
@@ -58,8 +63,9 @@ async function* inZip(archive: Buffer | string, needs: Needs): AsyncGenerator<Me
       const { generalPurposeBitFlag: flags, fileNameRaw: raw, extraFields } = entry;
       // Many programs write UTF-8 without saying so.
       const name = isUtf8(raw) ? raw.toString() : yauzl.getFileNameLowLevel(flags, raw, extraFields, false);
+      // The upper half of the attributes is the Unix mode, which starts with the type of file.
       const isLink = ((entry.externalFileAttributes >>> 16) & 0o170000) === 0o120000;
-      const kind = isLink ? 'special' : /[/\\]$/.test(name) ? 'folder' : 'file';
+      const kind = isLink ? 'special' : memberKind({ isFolder: /[/\\]$/.test(name), isFile: true });
       const member = { name, kind, size: entry.uncompressedSize } as const;
       if (kind !== 'file' || !needs(member)) yield member;
       else if (entry.isEncrypted()) yield { ...member, content: 'is encrypted' };
@@ -86,7 +92,7 @@ async function* inTar(chunks: AsyncIterable<Buffer>, needs: Needs): AsyncGenerat
     strict: true,
     onReadEntry(entry) {
       const { path: name, type, size } = entry;
-      const kind = type === 'Directory' ? 'folder' : /^(Old|Contiguous)?File$/.test(type) ? 'file' : 'special';
+      const kind = memberKind({ isFolder: type === 'Directory', isFile: /^(Old|Contiguous)?File$/.test(type) });
       const member = { name, kind, size, isStreamed: true } as const;
       unexplained -= size + HEADERS_MAX;
       if (kind === 'file' && needs(member)) {

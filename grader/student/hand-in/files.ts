@@ -28,7 +28,8 @@ export async function tryWriting<T>(
     return await write();
   } catch (error) {
     if (!(error instanceof Unwritten)) throw error;
-    return void onUnwritten(error);
+    onUnwritten(error);
+    return undefined;
   }
 }
 
@@ -52,8 +53,10 @@ export const contentAt = (folder: string, path: string): Buffer | undefined =>
     : undefined;
 
 /** A path for a message: relative, unless that is longer. */
-export const shownFrom = (cwd: string, path: string): string =>
-  [relative(cwd, path) || '.', path].sort((a, b) => a.length - b.length)[0] ?? path;
+export function shownFrom(cwd: string, path: string): string {
+  const relativePath = relative(cwd, path) || '.';
+  return relativePath.length <= path.length ? relativePath : path;
+}
 
 /** Whether `inner` is `outer` or is inside it, even through links. Both are absolute, and need not exist. */
 export function isWithin(outer: string, inner: string): boolean {

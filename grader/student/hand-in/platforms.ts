@@ -44,17 +44,17 @@ function rulesOf(report: GradeReport) {
     isBonus: part.bonus,
     isPassed: rule.verdict === 'passed' || rule.verdict === 'remark',
     message: clipped(sanitised([verdictWords[rule.verdict], rule.because ?? []].flat().join(': '), true), SENTENCE_MAX),
-    run: clipped(runOf(report, rule), Math.floor(OUTPUTS_MAX / all.length)),
+    run: clipped(counterexampleText(report, rule), Math.floor(OUTPUTS_MAX / all.length)),
   }));
 }
 
 /** The counterexample that shows why the rule has no points; '' if there is none. */
-function runOf({ failures }: GradeReport, rule: PropertyResult): string {
+function counterexampleText({ failures }: GradeReport, rule: PropertyResult): string {
   const { counterexample } = failures.find(({ id }) => id === rule.id) ?? {};
   return !counterexample || isOpen(rule) ? '' : renderCounterexample(counterexample);
 }
 
-function summaryOf(report: ReportWithChoices): string {
+function summaryText(report: ReportWithChoices): string {
   const open = openPoints(report);
   const unsure =
     `\nNot established: ${open} of the missing points. No test saw a violation of these rules. ` +
@@ -70,16 +70,18 @@ function summaryOf(report: ReportWithChoices): string {
 /** Gradescope's results.json. Bonus rules are extra credit: they have a score, and a maximum of 0. */
 export const gradescopeResults = (report: ReportWithChoices) => ({
   score: report.points + report.bonus,
-  output: summaryOf(report),
+  output: summaryText(report),
   output_format: 'text', // the default is HTML, and the text quotes the student's program
   test_output_format: 'text',
   test_name_format: 'text',
-  tests: rulesOf(report).map((it) => ({
-    name: it.name,
-    score: it.points,
-    max_score: it.isBonus ? 0 : it.of,
-    status: it.isPassed ? 'passed' : 'failed',
-    output: [it.rule, it.because === null ? '' : it.message, it.run].filter((text) => text !== '').join('\n\n'),
+  tests: rulesOf(report).map((result) => ({
+    name: result.name,
+    score: result.points,
+    max_score: result.isBonus ? 0 : result.of,
+    status: result.isPassed ? 'passed' : 'failed',
+    output: [result.rule, result.because === null ? '' : result.message, result.run]
+      .filter((text) => text !== '')
+      .join('\n\n'),
   })),
 });
 
@@ -89,18 +91,18 @@ export const gradescopeResults = (report: ReportWithChoices) => ({
  */
 export const prairieLearnResults = (report: ReportWithChoices) =>
   report.tests.every(({ verdict }) => verdict === 'rejected')
-    ? { gradable: false, format_errors: ['Your program cannot run.'], output: summaryOf(report) }
+    ? { gradable: false, format_errors: ['Your program cannot run.'], output: summaryText(report) }
     : {
         gradable: true,
         score: report.points / report.of,
-        output: summaryOf(report),
-        tests: rulesOf(report).map((it) => ({
-          name: it.name,
-          description: it.rule,
-          points: it.isBonus ? 0 : it.points,
-          max_points: it.isBonus ? 0 : it.of,
-          message: it.isBonus ? `${it.points} of ${it.of} bonus points; ${it.message}` : it.message,
-          output: it.run,
+        output: summaryText(report),
+        tests: rulesOf(report).map((result) => ({
+          name: result.name,
+          description: result.rule,
+          points: result.isBonus ? 0 : result.points,
+          max_points: result.isBonus ? 0 : result.of,
+          message: result.isBonus ? `${result.points} of ${result.of} bonus points; ${result.message}` : result.message,
+          output: result.run,
         })),
       };
 
@@ -123,12 +125,12 @@ export const classroom50Result = (report: GradeReport, env: Readonly<Record<stri
   score: report.points,
   'max-score': report.of,
   tests: rulesOf(report)
-    .filter((it) => it.isPassed || (!it.isBonus && it.of > 0))
-    .map((it) => ({
-      'test-name': it.name,
-      passed: it.isBonus || it.points === it.of,
-      score: it.isBonus ? 0 : it.points,
-      'max-score': it.isBonus ? 0 : it.of,
+    .filter((result) => result.isPassed || (!result.isBonus && result.of > 0))
+    .map((result) => ({
+      'test-name': result.name,
+      passed: result.isBonus || result.points === result.of,
+      score: result.isBonus ? 0 : result.points,
+      'max-score': result.isBonus ? 0 : result.of,
     })),
 });
 
@@ -138,6 +140,6 @@ export function githubSummary(report: ReportWithChoices): string {
   const rules = rulesOf(report);
   const rows = rules.map((it) => `| ${it.name} | ${verdictWords[it.verdict]} | ${it.points} of ${it.of} |\n`);
   const details = rules.flatMap((it) => (it.isPassed ? [] : `\n### ${it.name}\n\n${code(it.run || it.message)}\n`));
-  const head = `## ${report.lab.title}\n\n${code(summaryOf(report))}\n\n| rule | verdict | points |\n| --- | --- | --- |\n`;
+  const head = `## ${report.lab.title}\n\n${code(summaryText(report))}\n\n| rule | verdict | points |\n| --- | --- | --- |\n`;
   return clipped([head, ...rows, ...details].join(''), 120_000);
 }

@@ -5,15 +5,15 @@ import { describeFileError } from '../../grading/loader/save.ts';
 import { type Entry, entriesOf, needing, normalized, type Wants } from '../../grading/work/entries.ts';
 import { inArchive, inFolder } from './archives.ts';
 
-/** `shown`: the path as the user typed it. Throws a UsageError if it cannot be read at all. */
-export async function readTree(path: string, shown: string, wants: Wants): Promise<Entry[]> {
-  return (await readRawTree(path, shown, wants)).map(normalized);
+/** `typedPath`: the path as the user typed it. Throws a UsageError if it cannot be read at all. */
+export async function readTree(path: string, typedPath: string, wants: Wants): Promise<Entry[]> {
+  return (await readRawTree(path, typedPath, wants)).map(normalized);
 }
 
 /** Like `readTree`, but keeps apart the names that differ only in their Unicode normalisation. */
-export async function readRawTree(path: string, shown: string, wants: Wants): Promise<Entry[]> {
+export async function readRawTree(path: string, typedPath: string, wants: Wants): Promise<Entry[]> {
   const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats === undefined) throw new UsageError(`There is no folder or archive ${shown}.`);
+  if (stats === undefined) throw new UsageError(`There is no folder or archive ${typedPath}.`);
   const needs = needing(wants);
   try {
     if (!stats.isDirectory() && !stats.isFile()) throw new Error('a pipe or a device');
@@ -22,8 +22,8 @@ export async function readRawTree(path: string, shown: string, wants: Wants): Pr
   } catch (error) {
     throw new UsageError(
       (error as NodeJS.ErrnoException).syscall === undefined // only system errors have this field
-        ? `${shown} is neither a folder nor a valid zip or tar archive. Was the download interrupted?`
-        : `${shown} cannot be read: ${describeFileError(error)}.`,
+        ? `${typedPath} is neither a folder nor a valid zip or tar archive. Was the download interrupted?`
+        : `${typedPath} cannot be read: ${describeFileError(error)}.`,
     );
   }
 }

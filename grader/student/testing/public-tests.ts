@@ -15,7 +15,7 @@ import { renderFailure } from '../../views/reports/text.ts';
 export async function editorTests(lab: string): Promise<void> {
   const manifest = withParts(loadManifest(lab));
   const suite = await loadSuite(lab);
-  describe(`${manifest.title}`, () => {
+  describe(manifest.title, () => {
     let judge: Judge;
     beforeAll(() => {
       judge = openJudge({ warm: true });
@@ -27,8 +27,8 @@ export async function editorTests(lab: string): Promise<void> {
           test(title, async () => {
             const program = readProgram(lab, { kind: 'handed-in' });
             const outcome = await judge.grade({ lab, program, test: id, seeds: 50 });
-            const text = textOf(outcome);
-            if (text !== 'passed') fail(text);
+            const text = failureText(outcome);
+            if (text !== undefined) fail(text);
           });
         }
       });
@@ -41,13 +41,14 @@ function fail(text: string): never {
   throw Object.assign(new Error(`\n${text}`), { name: 'Failed', stack: '' });
 }
 
-function textOf(outcome: GradeOutcome): string {
+/** Undefined if the test passed. */
+function failureText(outcome: GradeOutcome): string | undefined {
   switch (outcome.kind) {
     case 'graded': {
       const [result] = outcome.report.tests;
-      if (result?.verdict === 'rejected') return renderProblems(outcome.report.problems);
-      if (result === undefined || result.verdict === 'passed')
-        return result === undefined ? 'the test did not run' : 'passed';
+      if (result === undefined) return 'the test did not run';
+      if (result.verdict === 'passed') return undefined;
+      if (result.verdict === 'rejected') return renderProblems(outcome.report.problems);
       const [failure] = outcome.report.failures;
       return failure === undefined ? (result.because ?? result.verdict) : renderFailure(failure);
     }

@@ -157,6 +157,7 @@ export class Simulation {
 
   act(move: Move): void {
     const { world, setup } = this;
+    // `stateOf` throws if there is no such node.
     if ('from' in move) for (const id of [move.from, move.to]) this.stateOf(id);
     if (move.kind === 'request') {
       const codec = this.stateOf(move.node).codecs.request;
@@ -191,9 +192,10 @@ export class Simulation {
     }
     if (!('type' in move) || (move.from === move.to && move.kind !== 'deliver'))
       return "A node's messages to itself do not cross the network, so nothing can interfere with them.";
-    const nameOf = ({ type, from, to, nth = 1 }: Omit<typeof move, 'kind'>) =>
+    const describeMessage = ({ type, from, to, nth = 1 }: Omit<typeof move, 'kind'>) =>
       `${type}${nth === 1 ? '' : ` number ${nth}`} from ${from} to ${to}`;
-    return `There is no ${nameOf(move)} to ${move.kind}. In flight: ${this.world.inFlight().map(nameOf).join(', ') || 'nothing'}.`;
+    const inFlight = this.world.inFlight().map(describeMessage).join(', ');
+    return `There is no ${describeMessage(move)} to ${move.kind}. In flight: ${inFlight || 'nothing'}.`;
   }
 
   private report(): void {

@@ -60,12 +60,12 @@ export async function breakagesOf(
       const after = await errorsOf(lab, updated, next, signal);
       if (after?.length === 0) continue;
       const before = (after && (await errorsOf(lab, root, now, signal))) ?? [];
-      const errors = after && without(before, after);
+      const errors = after && newErrors(before, after);
       if (errors?.length === 0) continue;
       const kept = merged.filter((path) => lab.handIn.some((name) => path === `labs/${lab.id}/${name}`));
       const unmerged = (path: string) => (kept.includes(path) ? now(path) : next(path));
       const other = errors && kept.length > 0 ? await errorsOf(lab, updated, unmerged, signal) : undefined;
-      const fewer = other && without(before, other);
+      const fewer = other && newErrors(before, other);
       const isBetter = errors !== undefined && fewer !== undefined && fewer.length < errors.length;
       found.push({ lab: lab.id, errors: isBetter ? fewer : errors, kept: isBetter ? kept : [] });
     }
@@ -83,11 +83,11 @@ async function errorsOf(
   signal: AbortSignal,
 ): Promise<TypeProblem[] | undefined> {
   const { id } = lab;
-  const textOf = (name: string): TextFile => {
+  const readLabFile = (name: string): TextFile => {
     const content = read(`labs/${id}/${name}`);
     return content === undefined ? { kind: 'missing' } : { kind: 'text', text: String(content) };
   };
-  const { files } = handInOf(programFiles(lab, textOf, ownPathsOf(lab, root)), () => undefined);
+  const { files } = handInOf(programFiles(lab, readLabFile, ownPathsOf(lab, root)), () => undefined);
   const options = { signal, secondsMax: 600, warns: false };
   const checked = await diagnoseAll(id, new Map([[id, { label: id, files }]]), root, options).catch(() => undefined);
   signal.throwIfAborted();
@@ -95,11 +95,11 @@ async function errorsOf(
 }
 
 /** A merge moves lines, so errors are matched by their text, without the folders that it may name. */
-function without(old: readonly TypeProblem[], errors: readonly TypeProblem[]): TypeProblem[] {
-  const keyOf = ({ file, text }: TypeProblem) => `${file} ${text.replace(/"[^"]*[/\\]/g, '"')}`;
-  const unmatched = old.map(keyOf);
+function newErrors(old: readonly TypeProblem[], errors: readonly TypeProblem[]): TypeProblem[] {
+  const fingerprint = ({ file, text }: TypeProblem) => `${file} ${text.replace(/"[^"]*[/\\]/g, '"')}`;
+  const unmatched = old.map(fingerprint);
   return errors.filter((error) => {
-    const at = unmatched.indexOf(keyOf(error));
+    const at = unmatched.indexOf(fingerprint(error));
     if (at >= 0) unmatched.splice(at, 1);
     return at < 0;
   });

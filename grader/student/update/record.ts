@@ -66,15 +66,15 @@ const FILE_MAX = 50_000_000;
  * Reads from a folder or an archive, or from one level below it. Undefined if it is not a student copy. Throws a
  * UsageError.
  */
-export async function readCopy(path: string, shown: string): Promise<Copy | undefined> {
-  const entries = await readTree(path, shown, (_, size) => size <= FILE_MAX);
+export async function readCopy(path: string, typedPath: string): Promise<Copy | undefined> {
+  const entries = await readTree(path, typedPath, (_, size) => size <= FILE_MAX);
   const all = new Map(
     entries.flatMap(({ path, bytes }) => (bytes ? [[path.join('/'), Buffer.from(bytes)] as const] : [])),
   );
   const top = ['', `${entries[0]?.path[0]}/`].find((it) => all.has(it + recordPath));
   if (top === undefined) return undefined;
   const record = recordIn(String(all.get(top + recordPath)));
-  if (record === undefined) throw new UsageError(`${recordPath} in ${shown} is damaged.`);
+  if (record === undefined) throw new UsageError(`${recordPath} in ${typedPath} is damaged.`);
   const files = [...Object.keys(record.files), recordPath].flatMap((name) => {
     const bytes = all.get(top + name); // a path outside the folder never has any content
     return bytes === undefined ? [] : [[name, bytes] as const];

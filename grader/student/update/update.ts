@@ -73,46 +73,60 @@ const journalPath = (number: number): string => `${JOURNAL}/${number}.json.gz`;
 const readJournal = (root: string, number: number): Journal =>
   JSON.parse(gunzipSync(readFileSync(join(root, journalPath(number)))).toString());
 
-const numbersIn = (root: string): number[] =>
+const journalNumbers = (root: string): number[] =>
   (existsSync(join(root, JOURNAL)) ? readdirSync(join(root, JOURNAL)) : [])
     .flatMap((name) => (/^\d+\.json\.gz$/.test(name) ? Number.parseInt(name, 10) : []))
     .sort((a, b) => a - b);
 
-const coded = (content: Content | undefined) =>
+const toBase64 = (content: Content | undefined) =>
   content === undefined ? null : Buffer.from(content).toString('base64');
+
+const fromBase64 = (text: string | null) => (text === null ? undefined : Buffer.from(text, 'base64'));
 
 const stepOf = (root: string, { path, content }: Pick<Change, 'path' | 'content'>): Step => ({
   path,
   before: digestAt(join(root, path)),
-  after: coded(content),
+  after: toBase64(content),
 });
 
 /** Merges each file, except where that would break a program. */
 async function checkedChanges(root: string, all: ReadonlyMap<string, Versions>, ending: string, options: CheckOptions) {
   const wanted = [...all].flatMap(([path, versions]) => changeOf(root, path, versions, ending));
   const merged = wanted.flatMap(({ path, kind }) => (kind === 'merged' ? path : []));
-  const found = await breakagesOf(root, new Map(wanted.map((it) => [it.path, it.content])), merged, options);
+  const found = await breakagesOf(
+    root,
+    new Map(wanted.map((change) => [change.path, change.content])),
+    merged,
+    options,
+  );
   const changes = wanted.map(
-    (it): Change =>
-      found.some(({ kept }) => kept.includes(it.path))
-        ? { path: `${it.path}.${ending}`, kind: 'unmerged', content: all.get(it.path)?.theirs }
-        : it,
+    (change): Change =>
+      found.some(({ kept }) => kept.includes(change.path))
+        ? { path: `${change.path}.${ending}`, kind: 'unmerged', content: all.get(change.path)?.theirs }
+        : change,
   );
   return { changes, breakages: found.filter(({ errors }) => errors?.length !== 0) };
 }
 
 /** `source`: a folder or an archive. Throws a UsageError. */
-export async function planUpdate(root: string, source: string, shown: string, options: CheckOptions): Promise<Plan> {
-  const copy = await readCopy(source, shown);
+export async function planUpdate(
+  root: string,
+  source: string,
+  typedPath: string,
+  options: CheckOptions,
+): Promise<Plan> {
+  const copy = await readCopy(source, typedPath);
   if (copy === undefined)
     throw new UsageError(
-      `${shown} is not a copy of the course. Pass the zip archive or folder that your teacher handed out.`,
+      `${typedPath} is not a copy of the course. Pass the zip archive or folder that your teacher handed out.`,
     );
   const missing = Object.keys(copy.record.files).find((path) => !copy.files.has(path));
   if (missing !== undefined)
-    throw new UsageError(`${shown} is missing ${missing}, so nothing was changed. Download it again.`);
+    throw new UsageError(`${typedPath} is missing ${missing}, so nothing was changed. Download it again.`);
   if (copy.isUnfinished)
-    throw new UsageError(`${shown} is only partly written, so nothing was changed. Ask your teacher for a new copy.`);
+    throw new UsageError(
+      `${typedPath} is only partly written, so nothing was changed. Ask your teacher for a new copy.`,
+    );
   const recorded = readRecord(root)?.files ?? {};
   const originals = readOriginals(root);
   const gone = Object.keys(recorded).filter((path) => !copy.files.has(path) && !path.split(/[/\\]/).includes('..'));
@@ -121,21 +135,30 @@ export async function planUpdate(root: string, source: string, shown: string, op
     return [path, { baseHash, base: originals[path], theirs: copy.files.get(path) }] as const;
   });
   const { changes, breakages } = await checkedChanges(root, new Map(versions), 'new', options);
-  const journal: Journal = changes.map(({ path, content }) => [path, coded(contentAt(root, path)), coded(content)]);
-  const entry = { path: journalPath((numbersIn(root).at(-1) ?? 0) + 1), content: gzipSync(JSON.stringify(journal)) };
+  const journal: Journal = changes.map(({ path, content }) => [
+    path,
+    toBase64(contentAt(root, path)),
+    toBase64(content),
+  ]);
+  const entry = {
+    path: journalPath((journalNumbers(root).at(-1) ?? 0) + 1),
+    content: gzipSync(JSON.stringify(journal)),
+  };
   const steps = changes.length === 0 ? [] : [entry, ...changes].map((it) => stepOf(root, it));
   return { isUndo: false, changes, breakages, steps };
 }
 
 /** Reverts the last update, keeping what the student has written since. Throws a UsageError. */
 export async function planUndo(root: string, options: CheckOptions): Promise<Plan> {
-  const number = numbersIn(root).at(-1);
+  const number = journalNumbers(root).at(-1);
   if (number === undefined) throw new UsageError('There is no update to undo.');
   // Deletions come first, in case a file has given way to a folder of the same name.
   const versions = readJournal(root, number)
     .toSorted(([, a], [, b]) => Number(a !== null) - Number(b !== null))
-    .map(([path, ...both]) => {
-      const [theirs, base] = both.map((it) => (it === null ? undefined : Buffer.from(it, 'base64')));
+    .map(([path, before, after]) => {
+      // To undo is to merge in the other direction.
+      const base = fromBase64(after);
+      const theirs = fromBase64(before);
       return [path, { baseHash: hashOfFile(base), base, theirs }] as const;
     });
   const { changes, breakages } = await checkedChanges(root, new Map(versions), 'old', options);
@@ -159,8 +182,9 @@ export function carryOut(root: string, { isUndo, steps: planned }: Plan, report:
     rmSync(script, { force: true });
     return beside;
   } catch (error) {
+    const { path = pendingUpdatePath } = error as NodeJS.ErrnoException; // both calls throw only file system errors
     throw new UsageError(
-      `${(error as NodeJS.ErrnoException).path ?? pendingUpdatePath} cannot be written: ${describeFileError(error)}. ` +
+      `${path} cannot be written: ${describeFileError(error)}. ` +
         'Nothing is lost. Fix this and run the command again to finish it.',
     );
   }

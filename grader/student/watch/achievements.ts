@@ -43,7 +43,7 @@ export const failureEntries = (lab: string, failed: readonly TestResult[]): Logb
     }));
 
 /** Whether the part is done; undefined if the report cannot tell. `done`: the parts that were done before. */
-function doneness(report: GradeReport, part: PartResult, done: readonly string[]): boolean | undefined {
+function isPartDone(report: GradeReport, part: PartResult, done: readonly string[]): boolean | undefined {
   const { id, points, of, properties, buildsOn, cap, charges } = part;
   if (isWaiting(report, id)) return nextStepOf(report, id) === undefined ? undefined : false;
   if (points === of) {
@@ -76,7 +76,7 @@ export function achievementsOf(
   );
   const graded = isWhole ? report.parts : [];
   const parts = graded.flatMap((part) => {
-    const isDone = doneness(report, part, before);
+    const isDone = isPartDone(report, part, before);
     return isDone === undefined || isDone === before.includes(part.id)
       ? []
       : [{ kind: 'done', lab: lab.id, part: part.id, isDone } as const];
@@ -95,8 +95,8 @@ export function achievementsOf(
     .filter(({ test }) => report.tests.some(({ id, verdict }) => id === test && verdict === 'passed'))
     .map(({ test }): LogbookEntry => ({ kind: 'failed', lab: lab.id, test }));
   // Only a quick run retries the recorded seed.
-  const failures = !isWhole ? [] : report.seeds.kind === 'quick' ? fixed : failureEntries(lab.id, failedIn(report));
-  const entries = [...parts, ...broken, ...steps, ...failures];
+  const failures = report.seeds.kind === 'quick' ? fixed : failureEntries(lab.id, failedIn(report));
+  const entries = [...parts, ...broken, ...steps, ...(isWhole ? failures : [])];
   const fresh = parts.filter(({ isDone }) => isDone).map(({ part }) => part);
   const done = partsDone(withEntries(logbook, entries), lab.id);
   return { entries, milestone: { lab, fresh, done, nextLab: labs.find(({ id }) => id > lab.id) } };

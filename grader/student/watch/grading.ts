@@ -44,10 +44,10 @@ export function open(
     menu: undefined,
     offset: 0,
   };
-  return after([{ kind: 'watch' }, ...logged(entries)], start(state, 'quick'));
+  return withEffectsFirst([{ kind: 'watch' }, ...logged(entries)], start(state, 'quick'));
 }
 
-const after = (first: readonly WatchEffect[], { state, effects }: Transition): Transition => ({
+const withEffectsFirst = (first: readonly WatchEffect[], { state, effects }: Transition): Transition => ({
   state,
   effects: [...first, ...effects],
 });
@@ -90,14 +90,14 @@ function askedOf(state: WatchState, depth: Depth): Asked {
 }
 
 /** Only one failure is shrunk at a time, so ask for the topic's counterexample if it lacks one, but only once. */
-export function showTopic(turn: Transition): Transition {
-  const { phase, outcome } = turn.state;
-  if (phase.kind !== 'idle' || outcome?.kind !== 'graded') return turn;
-  const topic = topicOf(turn.state);
+export function showTopic(transition: Transition): Transition {
+  const { phase, outcome } = transition.state;
+  if (phase.kind !== 'idle' || outcome?.kind !== 'graded') return transition;
+  const topic = topicOf(transition.state);
   const { show } = outcome.asked;
   const isAsked = typeof show === 'object' && show.id === topic?.id;
   const isMissing = topic?.kind === 'failure' && topic.failure.counterexample === null && !isAsked;
-  return isMissing ? after(turn.effects, start(turn.state, 'show')) : turn;
+  return isMissing ? withEffectsFirst(transition.effects, start(transition.state, 'show')) : transition;
 }
 
 const failedIds = (report: GradeReport | undefined): string[] =>
@@ -121,10 +121,9 @@ export function nextDepth(state: WatchState): Depth | undefined {
 export function finish(before: WatchState, depth: Depth, outcome: WatchOutcome): Transition {
   const state: WatchState = { ...before, phase: { kind: 'idle' } };
   if (outcome.kind === 'interrupted') {
+    if (depth !== 'show' || state.outcome?.kind !== 'graded') return { state, effects: [] };
     // Do not ask for the same counterexample again and again.
-    const asked = depth === 'show' &&
-      state.outcome?.kind === 'graded' && { ...state.outcome, asked: askedOf(state, depth) };
-    return { state: asked ? { ...state, outcome: asked } : state, effects: [] };
+    return { state: { ...state, outcome: { ...state.outcome, asked: askedOf(state, depth) } }, effects: [] };
   }
   if (outcome.kind !== 'graded') return { state: { ...state, outcome, more: noMore, offset: 0 }, effects: [] };
   const { report } = outcome;
@@ -140,25 +139,27 @@ export function finish(before: WatchState, depth: Depth, outcome: WatchOutcome):
         )
       : undefined;
   const isSame = report.sourceHash === reportOf(state)?.sourceHash;
-  const shown: WatchState = {
-    ...showing(state, outcome, missed?.id),
+  const earlierMilestone = isSame && !isUndone ? state.milestone : undefined;
+  const updated: WatchState = {
+    ...withOutcome(state, outcome, missed?.id),
     logbook: withEntries(state.logbook, entries),
-    milestone: milestone.fresh.length > 0 ? milestone : isSame && !isUndone ? state.milestone : undefined,
+    milestone: milestone.fresh.length > 0 ? milestone : earlierMilestone,
     ...(missed && { notice: { text: 'The full run found a failure that the quick run missed.' } }),
   };
-  return after(logged(entries), proceed(shown, report));
+  return withEffectsFirst(logged(entries), proceed(updated, report));
 }
 
 export const showEarly = (state: WatchState, outcome: Graded): WatchState => ({
-  ...showing(state, { ...outcome, isEarly: true }, state.chosen),
+  ...withOutcome(state, { ...outcome, isEarly: true }, state.chosen),
   milestone: undefined,
 });
 
 /** Replaces the report, and keeps the student's place in it if possible. */
-function showing(state: WatchState, outcome: Graded, chosen = stillChosen(state, outcome.report)): WatchState {
-  const shown = { ...state, outcome, chosen };
-  const isSame = outcome.report.sourceHash === reportOf(state)?.sourceHash && topicOf(shown)?.id === topicOf(state)?.id;
-  return withHintChecked({ ...shown, offset: isSame ? state.offset : 0, isSwitched: isSame && state.isSwitched });
+function withOutcome(state: WatchState, outcome: Graded, chosen = stillChosen(state, outcome.report)): WatchState {
+  const updated = { ...state, outcome, chosen };
+  const isSame =
+    outcome.report.sourceHash === reportOf(state)?.sourceHash && topicOf(updated)?.id === topicOf(state)?.id;
+  return withHintChecked({ ...updated, offset: isSame ? state.offset : 0, isSwitched: isSame && state.isSwitched });
 }
 
 const logged = (entries: readonly LogbookEntry[]): WatchEffect[] =>
@@ -205,5 +206,5 @@ function finishRound(state: WatchState, report: GradeReport): Transition {
   const entries = failureEntries(state.lab.id, [first]);
   const notice = { text: `${within}: seed ${first.failingSeed} of ${first.id}.` };
   const found = { ...state, logbook: withEntries(state.logbook, entries), chosen: report.failures[0]?.id, notice };
-  return after(logged(entries), start(found, 'quick'));
+  return withEffectsFirst(logged(entries), start(found, 'quick'));
 }

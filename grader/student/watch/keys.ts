@@ -27,6 +27,7 @@ export interface Key {
   readonly press: () => Transition;
 }
 
+/** The escape sequences of special keys start with the control sequence introducer, `ESC [`. */
 const csi = (...ends: string[]) => ends.map((end) => `\u001b[${end}`);
 const up = ['k', ...csi('A'), '\u001bOA'];
 const down = ['j', ...csi('B'), '\u001bOB'];

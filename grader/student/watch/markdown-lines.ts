@@ -5,6 +5,9 @@ import { widthOf } from '../../engine/trace/text.ts';
 import { wrap } from '../../views/reports/layout.ts';
 import { type Style, sanitised } from '../../views/reports/style.ts';
 
+/** `Token` also covers the tokens of extensions, but this lexer has none. */
+const builtIn = (tokens: readonly Token[]) => tokens as readonly MarkedToken[];
+
 /**
  * Wraps prose to the width, with a hanging indent after `lead`. Code and tables keep their lines. The targets of links
  * follow the text, each on a line of its own so that a terminal can open it; paths start at the course's folder.
@@ -14,13 +17,11 @@ export function markdownLines(lead: string, markdown: string, lab: string, style
   const harmless = (text: string) => sanitised(text, style.unicode);
 
   function inline(tokens: readonly Token[]): string {
-    const texts = (tokens as MarkedToken[]).map((token) => {
-      if (token.type !== 'link' && token.type !== 'image')
-        return 'tokens' in token && token.tokens
-          ? inline(token.tokens)
-          : token.type === 'escape'
-            ? token.text
-            : token.raw;
+    const texts = builtIn(tokens).map((token) => {
+      if (token.type !== 'link' && token.type !== 'image') {
+        if ('tokens' in token && token.tokens) return inline(token.tokens);
+        return token.type === 'escape' ? token.text : token.raw;
+      }
       const { href } = token;
       const target = /^\w+:/.test(href) ? href : posix.join('labs', lab, href.replace(/^#/, 'README.md#'));
       if (!targets.includes(target)) targets.push(target);
@@ -31,7 +32,7 @@ export function markdownLines(lead: string, markdown: string, lab: string, style
 
   function blocks(first: string, tokens: readonly Token[], width: number): string[] {
     const indent = ' '.repeat(widthOf(first));
-    return (tokens as MarkedToken[])
+    return builtIn(tokens)
       .filter(({ type }) => type !== 'space')
       .flatMap((token) => ['', ...block(token, width - indent.length)])
       .slice(1)

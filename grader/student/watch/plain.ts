@@ -1,5 +1,6 @@
 /** Renders `watch` as a stream of lines, for screen readers and pipes. Only what has changed is printed. */
 
+import type { GradeReport } from '../../grading/judge/report.ts';
 import { shortLab } from '../../views/reports/commands.ts';
 import { hang } from '../../views/reports/layout.ts';
 import { partScore } from '../../views/reports/overview.ts';
@@ -36,12 +37,15 @@ function sectionsOf(state: WatchState): string[][] {
     return [say(menu.question), say(entry), keys];
   }
   const report = reportOf(state);
-  const waiting = report && notJudgedWords(report);
-  const score = report &&
-    !isEarly(state) && [
-      `Lab ${shortLab(lab.id)}: ${scoreWords(report)}.${waiting === undefined ? '' : ` Not judged yet: ${waiting}.`}`,
-      ...report.parts.map((part) => `Part ${part.id}, ${part.title}: ${partScore(report, part)}.`),
-    ];
+  const score = report === undefined || isEarly(state) ? [] : scoreSentences(lab.id, report);
   const topic = topicSection(state, style, Number.POSITIVE_INFINITY);
-  return [(score || []).flatMap(say), ...newsOf(state, style), topic, say(statusLine(state, false)), keys];
+  return [score.flatMap(say), ...newsOf(state, style), topic, say(statusLine(state, false)), keys];
+}
+
+function scoreSentences(lab: string, report: GradeReport): string[] {
+  const waiting = notJudgedWords(report);
+  return [
+    `Lab ${shortLab(lab)}: ${scoreWords(report)}.${waiting === undefined ? '' : ` Not judged yet: ${waiting}.`}`,
+    ...report.parts.map((part) => `Part ${part.id}, ${part.title}: ${partScore(report, part)}.`),
+  ];
 }

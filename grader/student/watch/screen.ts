@@ -117,7 +117,8 @@ function boardOf(state: WatchState, style: Style, isTall: boolean): string[] {
   const report = reportOf(state);
   if (report === undefined) return [];
   const parts = report.parts.map((part) => ({ part, marks: marksOf(state, report, part.id) }));
-  const star = (bonus: boolean) => (!bonus ? '' : style.unicode ? '★' : '*');
+  const bonusMark = style.unicode ? '★' : '*';
+  const star = (bonus: boolean) => (bonus ? bonusMark : '');
   const pointsOf = (part: PartResult) =>
     isEarly(state) && !isWaiting(report, part.id) ? `? of ${part.of}` : partScore(report, part);
   if (!isTall) {

@@ -149,7 +149,8 @@ export function menuOf({ menu, lab, labs, logbook }: WatchState, style: Style): 
   const entries = labs.map((one) => {
     const done = partsDone(logbook, one.id);
     const parts = one.parts.filter(({ id }) => done.includes(id)).length;
-    const words = isLabDone(one, done) ? 'done' : parts === 0 ? '' : `${parts} of ${one.parts.length} parts done`;
+    const progress = parts === 0 ? '' : `${parts} of ${one.parts.length} parts done`;
+    const words = isLabDone(one, done) ? 'done' : progress;
     return leftAndRight(
       `${shortLab(one.id)}  ${sanitised(one.title, style.unicode)}`,
       words,

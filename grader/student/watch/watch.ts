@@ -53,38 +53,39 @@ export async function watchLab(options: WatchOptions): Promise<WatchState> {
   const { labs, lessons, logbook, view, signal } = options;
   const queue = new EventQueue<WatchEvent>();
   const post = (event: WatchEvent) => queue.post(event);
-  const performer = new Performer(options, post);
+  const runner = new EffectRunner(options, post);
   const stop = () => post({ kind: 'stop' });
   signal.addEventListener('abort', stop, { once: true });
   if (signal.aborted) stop();
   options.listen?.(post);
   if (options.notice !== undefined) post({ kind: 'notice', text: options.notice });
-  let turn = open({ labs, lessons, logbook, view, latestGrading: 0 }, options.lab, options.part);
+  let transition = open({ labs, lessons, logbook, view, latestGrading: 0 }, options.lab, options.part);
   let drawing: NodeJS.Timeout | undefined;
   const draw = () => {
     clearTimeout(drawing);
     drawing = undefined;
-    options.draw(turn.state);
+    options.draw(transition.state);
   };
   try {
     draw();
     for (;;) {
-      for (const effect of turn.effects) if (!performer.perform(effect, turn.state.lab)) return turn.state;
+      for (const effect of transition.effects)
+        if (!runner.perform(effect, transition.state.lab)) return transition.state;
       const event = await queue.take();
-      turn = next(turn.state, event);
+      transition = next(transition.state, event);
       if (event.kind === 'progress') drawing ??= setTimeout(draw, drawMs);
       else draw();
     }
   } finally {
     clearTimeout(drawing);
     signal.removeEventListener('abort', stop);
-    await performer.end();
+    await runner.end();
   }
 }
 
 type Grade = Extract<WatchEffect, { kind: 'grade' }>;
 
-class Performer {
+class EffectRunner {
   private readonly options: WatchOptions;
   private readonly post: (event: WatchEvent) => void;
   private files: FileWatch | undefined;
@@ -120,7 +121,9 @@ class Performer {
         void this.options
           .run(effect.sideEffect)
           .catch(messageOf)
-          .then((text) => text === undefined || this.post({ kind: 'notice', text }));
+          .then((text) => {
+            if (text !== undefined) this.post({ kind: 'notice', text });
+          });
         return true;
       case 'quit':
         return false;
@@ -139,8 +142,8 @@ class Performer {
     this.abort?.abort();
     this.abort = new AbortController();
     const { signal } = this.abort;
-    const line = effect.depth === 'quick' || effect.depth === 'show' ? 'quick' : 'longer';
-    this.over[line] = this.over[line].then(async () => {
+    const queue = effect.depth === 'quick' || effect.depth === 'show' ? 'quick' : 'longer';
+    this.over[queue] = this.over[queue].then(async () => {
       if (signal.aborted) return;
       const outcome = await this.outcomeOf(effect, lab, signal).catch(
         (error): WatchOutcome => ({ kind: 'failed', text: messageOf(error) }),
@@ -177,7 +180,9 @@ class Performer {
       // These results are cached, so the whole quick run does not repeat them.
       const outcome = await grade({
         longTests: failed,
-        onProgress: (it) => it.ended?.why === 'skipped' || onProgress(it),
+        onProgress: (progress) => {
+          if (progress.ended?.why !== 'skipped') onProgress(progress);
+        },
       });
       if (outcome.kind !== 'graded') return outcome;
       const [first] = topicsOf(outcome.report);

@@ -1,8 +1,8 @@
 /** The markup of a challenge, in a chapter, on the home page and on its own page. `challenges.browser.ts` opens it. */
 import type { ChallengeText } from '../../grading/course/playground.ts';
 import { chapterNumber } from '../../grading/loader/chapters.ts';
+import { escaped } from '../../views/picture/svg-text.ts';
 import { shortLab } from '../../views/reports/commands.ts';
-import { escaped } from '../../views/viewer/svg.ts';
 import { challengeAnchor, challengePath, graphScript, workerScript } from './challenge-paths.ts';
 import { labAssets } from './playgrounds.ts';
 import { hrefOf } from './rendering.ts';

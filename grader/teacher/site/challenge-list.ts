@@ -2,7 +2,7 @@
 import type { Manifest } from '../../grading/course/manifest.ts';
 import { chapterNumber, chaptersOfLab, isAppendix } from '../../grading/loader/chapters.ts';
 import { playgroundEntry } from '../../grading/loader/load-playground.ts';
-import { escaped } from '../../views/viewer/svg.ts';
+import { escaped } from '../../views/picture/svg-text.ts';
 import { chapterOrigin, labOrigin, type SiteChallenge } from './challenge-box.ts';
 import { CHALLENGE_LIST, challengeAnchor, challengePath } from './challenge-paths.ts';
 import { challengesEntry } from './chapter-challenges.ts';

@@ -1,5 +1,5 @@
 /** Lays out the list of challenges, and each challenge's own page. */
-import { escaped } from '../../views/viewer/svg.ts';
+import { escaped } from '../../views/picture/svg-text.ts';
 import { standaloneChallenge, withCode } from './challenge-box.ts';
 import type { ListedChallenge } from './challenge-list.ts';
 import { CHALLENGE_LIST, challengePath } from './challenge-paths.ts';

@@ -1,8 +1,8 @@
 /** The home page: a title, a way into the first lab and a running cluster, then a challenge, and then the chapters. */
 
 import { chapterNumber, isAppendix } from '../../grading/loader/chapters.ts';
+import { escaped } from '../../views/picture/svg-text.ts';
 import { shortLab } from '../../views/reports/commands.ts';
-import { escaped } from '../../views/viewer/svg.ts';
 import { CHALLENGE_LIST } from './challenge-paths.ts';
 import { CLUSTER_SCRIPT } from './home-cluster.ts';
 import type { Rendered } from './markdown.ts';

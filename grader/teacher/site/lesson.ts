@@ -3,7 +3,7 @@ import { lessonFor, parseLesson, type Reader, type StepHint, type StepText } fro
 import { type StepTodo, stepTodosIn } from '../../grading/course/lesson-steps.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { shippedSkeleton } from '../../grading/loader/skeletons.ts';
-import { escaped } from '../../views/viewer/svg.ts';
+import { escaped } from '../../views/picture/svg-text.ts';
 import type { LessonData, StepData } from '../../web/lab/lesson-data.ts';
 import { highlighted } from './blocks.ts';
 import { type Declaration, declarationsOf } from './declarations.ts';

@@ -1,6 +1,6 @@
 /** What a search engine or a chat program shows for a link to a page: https://ogp.me. */
 import { readFileSync } from 'node:fs';
-import { escaped } from '../../views/viewer/svg.ts';
+import { escaped } from '../../views/picture/svg-text.ts';
 import { HOME_PAGE } from './pages.ts';
 import { textOf } from './rendering.ts';
 

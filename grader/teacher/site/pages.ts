@@ -1,6 +1,6 @@
 /** Lays out the pages: the shared frame, a chapter, a handout, a guide, the glossary and the references. */
 import { chapterNumber, isAppendix } from '../../grading/loader/chapters.ts';
-import { escaped } from '../../views/viewer/svg.ts';
+import { escaped } from '../../views/picture/svg-text.ts';
 import type { Language } from '../../views/viewer/words.ts';
 import { headOf, type Policy } from '../../web/page/document.ts';
 import { CHALLENGE_LIST, challengePath } from './challenge-paths.ts';

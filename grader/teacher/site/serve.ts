@@ -4,7 +4,7 @@ import { join, relative, sep } from 'node:path';
 import { watch } from 'chokidar';
 import { errorMessage } from '../../grading/course/errors.ts';
 import { isClutter } from '../../grading/loader/clutter.ts';
-import { escaped } from '../../views/viewer/svg.ts';
+import { escaped } from '../../views/picture/svg-text.ts';
 import { bundle } from '../../web/page/bundle.ts';
 import { contentTypeOf, EventStream, listenOnLoopback } from '../../web/page/loopback.ts';
 import { type LiveOptions, LiveSite, problemOf, type Status } from './live-site.ts';

@@ -1,7 +1,7 @@
 /** Renders the directives of a slides.md. They take figures and boxes from the notes, so the two cannot disagree. */
 import type { Token, Tokens } from 'marked';
 import { didYouMean } from '../../engine/base/nearest.ts';
-import { escaped } from '../../views/viewer/svg.ts';
+import { escaped } from '../../views/picture/svg-text.ts';
 import type { RenderedNotes, Rendering } from './rendering.ts';
 import { type Narration, unfoldingFigure } from './slide-figures.ts';
 import { type Directive, tokensIn } from './syntax.ts';

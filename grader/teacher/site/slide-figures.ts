@@ -2,7 +2,7 @@
  * Lays out a figure on a slide, where it unfolds one event (or panel) at a time above a short text. The slide has only
  * the texts and the list of frames. `slide-figures.browser.ts` draws the run.
  */
-import { escaped } from '../../views/viewer/svg.ts';
+import { escaped } from '../../views/picture/svg-text.ts';
 import { type PublishedFigure, textOf } from './rendering.ts';
 import type { Words } from './words.ts';
 

@@ -1,7 +1,7 @@
 /** Makes a chapter's reveal.js slides: from its slides.md, or else from its notes. */
 
 import { chapterNumber, isAppendix } from '../../grading/loader/chapters.ts';
-import { escaped } from '../../views/viewer/svg.ts';
+import { escaped } from '../../views/picture/svg-text.ts';
 import { documentOf, type Page } from './pages.ts';
 import { type Block, hrefOf, textOf } from './rendering.ts';
 import { narrationFromCaption, unfoldingFigure } from './slide-figures.ts';

@@ -207,7 +207,7 @@ class Canvas {
       if (this.cells[from + side] === ' ') this.cells[from + side] = this.pen.stub[side === 1 ? 'right' : 'left'];
       return;
     }
-    const stop = fate === 'cut' ? this.cutAt(from, to) : this.before(from, to, label);
+    const stop = fate === 'cut' ? this.cutAt(from, to) : this.dropAt(from, to, label);
     this.line(from, stop, label);
     this.cells[stop] = fate === 'held' ? this.pen.held : this.pen.lost;
   }
@@ -217,10 +217,10 @@ class Canvas {
     if (x === undefined) return;
     this.cells[x] = this.pen.sign[sign];
     const room = this.scene.gap - 3;
-    const shown = this.fitting(label, room);
+    const fitted = this.fitting(label, room);
     // The text starts to the right of the last lifeline, so that lifeline's labels go on the left.
     const last = x === this.cells.length - 1;
-    if (shown !== '' && (!last || x > 0)) this.write(last ? x - 1 - shown.length : x + 2, shown);
+    if (fitted !== '' && (!last || x > 0)) this.write(last ? x - 1 - fitted.length : x + 2, fitted);
   }
 
   /** Draws a line across any lifelines in its way, with the label in the first segment. */
@@ -231,9 +231,9 @@ class Canvas {
     else this.cells[from] = this.pen.line;
     const stretch = Math.min(Math.abs(to - from), this.scene.gap) - 1;
     const ends = Math.abs(to - from) <= this.scene.gap ? 1 : 0;
-    const shown = this.fitting(label, stretch - 1 - ends);
-    if (shown === '') return;
-    const spaced = shown.length + 4 <= stretch - ends ? ` ${shown} ` : shown;
+    const fitted = this.fitting(label, stretch - 1 - ends);
+    if (fitted === '') return;
+    const spaced = fitted.length + 4 <= stretch - ends ? ` ${fitted} ` : fitted;
     const lead = Math.max(1, Math.floor((stretch - ends - spaced.length) / 2));
     this.write(side === 1 ? from + 1 + lead : from - lead - spaced.length, spaced);
   }
@@ -249,7 +249,7 @@ class Canvas {
   }
 
   /** Half-way before the receiver, or nearer to it where the label needs the room. */
-  private before(from: number, to: number, label: string): number {
+  private dropAt(from: number, to: number, label: string): number {
     const half = Math.max(1, Math.ceil(this.scene.gap / 2));
     const neighbour = Math.abs(to - from) === this.scene.gap;
     const left = neighbour ? Math.max(2, Math.min(half, this.scene.gap - label.length - 4)) : half;

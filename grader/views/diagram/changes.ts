@@ -25,6 +25,7 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
   const all = changes.filter(({ text }) => text !== undefined);
   const listed = context.verbose ? all : certainChanges(all, doubtful).filter((it) => !isStored(it, event));
   if (listed.length === 0) return [];
+  // Sorting is stable, so each sort outranks the ones before it.
   listed.sort((a, b) => rankOf(a, context) - rankOf(b, context));
   // Such an event is often the one that forgets what the run waits for.
   if (context.detailed.has(event.n))
@@ -50,10 +51,10 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
     const hasUnnamed = listed.slice(most).some((it) => named.includes(fieldName(it)));
     const also = [...others, ...(hasUnnamed ? ['…'] : [])];
     if (!isRestart(event) || others.length === 0) wordings.push(wording(most, wholeText));
-    if (others.length > 0)
-      wordings.push(
-        `${wording(most, isDetailed ? wholeText : newValueText).slice(0, -1)}also ${someOf(also, isRestart(event) ? LOST_MAX : CHANGES_MAX)}`,
-      );
+    if (others.length > 0) {
+      const withoutEllipsis = wording(most, isDetailed ? wholeText : newValueText).slice(0, -1);
+      wordings.push(`${withoutEllipsis}also ${someOf(also, isRestart(event) ? LOST_MAX : CHANGES_MAX)}`);
+    }
   }
   return [{ topic: 'changes', wordings }];
 }
@@ -124,7 +125,7 @@ function newValueText({ text = '', value }: FieldChange): string {
   return `${name} → ${now.includes('…') ? valueText(value, 0) : now}`;
 }
 
-/** Lower is earlier: a likely slip, a field that the violation names, and then simple fields before nested ones. */
+/** Lower is earlier: a NaN, a field that the violation names, and then simple fields before nested ones. */
 function rankOf({ path, value }: FieldChange, { named }: RowContext): number {
   if (value === 'NaN') return 0;
   const words = (path.at(-1) ?? '').split(/(?=[A-Z])/).map((it) => it.toLowerCase());

@@ -41,16 +41,16 @@ export interface DiagramOptions {
 /** The lines that an event may fill with optional details. */
 const linesMax = { usual: 2, cited: 5 };
 
-/** `shown` is a run, or an `excerpt` of it. `nodes` lists all nodes in order. */
+/** `items` is a run, or an `excerpt` of it. `nodes` lists all nodes in order. */
 export function diagram(
-  shown: readonly DiagramItem[],
+  items: readonly DiagramItem[],
   nodes: readonly NodeId[],
   options: DiagramOptions = {},
 ): string[] {
   const { width = 80, facts = [], unicode = true, played = [], because = '', verbose = false } = options;
   const pen = unicode ? unicodePen : asciiPen;
   const { isBrief = false, isUntimed = false } = options;
-  const layout = lifelineLayout(shown, nodes, { facts, width, verbose, isUntimed, because }, pen);
+  const layout = lifelineLayout(items, nodes, { facts, width, verbose, isUntimed, because }, pen);
   // "commits" also names the field `commitIndex`.
   const named = new Set(
     because
@@ -67,16 +67,16 @@ export function diagram(
     because,
     detailed,
     named,
-    ids: idsIn(because, shown, nodes),
+    ids: idsIn(because, items, nodes),
     verbose,
     isUntimed,
-    flights: flightsOf(shown),
+    flights: flightsOf(items),
     past,
   };
-  const lifelines = new Lifelines(shown, layout);
+  const lifelines = new Lifelines(items, layout);
   const lines = [header(layout, pen)];
-  for (let i = 0; i < shown.length; ) {
-    const item = shown[i];
+  for (let i = 0; i < items.length; ) {
+    const item = items[i];
     if (item === undefined) break;
     if (item.kind === 'hidden') {
       // A gap needs no line, because it shows in the numbers of the events.
@@ -88,12 +88,12 @@ export function diagram(
       i++;
       continue;
     }
-    const starts = quietStarts(shown, i, facts);
+    const starts = quietStarts(items, i, facts);
     const events = starts.length > 0 ? starts : [item];
-    const phrases =
-      starts.length > 0 ? [startsPhrase(starts, nodes)] : (isBrief ? briefPhrasesOf : phrasesOf)(item, context);
+    const describe = isBrief ? briefPhrasesOf : phrasesOf;
+    const phrases = starts.length > 0 ? [startsPhrase(starts, nodes)] : describe(item, context);
     for (const event of events) lifelines.enter(event);
-    lines.push(...linesOf(phrases, item, lifelines.scene(), layout, pen, context));
+    lines.push(...eventLines(phrases, item, lifelines.scene(), layout, pen, context));
     for (const event of events) {
       lifelines.leave(event);
       past.add(event, true);
@@ -104,10 +104,10 @@ export function diagram(
 }
 
 /** The consecutive first boots, starting at `at`, in which nothing else happens. */
-function quietStarts(shown: readonly DiagramItem[], at: number, facts: readonly Ref[]): HandlerEvent[] {
+function quietStarts(items: readonly DiagramItem[], at: number, facts: readonly Ref[]): HandlerEvent[] {
   const starts: HandlerEvent[] = [];
-  for (let i = at; i < shown.length; i++) {
-    const event = shown[i];
+  for (let i = at; i < items.length; i++) {
+    const event = items[i];
     if (event?.kind !== 'handler' || !isQuietStart(event)) break;
     if (facts.some((fact) => eventOf(fact) === event.n)) break;
     starts.push(event);
@@ -116,7 +116,7 @@ function quietStarts(shown: readonly DiagramItem[], at: number, facts: readonly 
 }
 
 /** The lines of one event. The first has its number and time. */
-function linesOf(
+function eventLines(
   phrases: readonly Phrase[],
   event: TraceEvent,
   scene: Scene,
@@ -139,12 +139,13 @@ function linesOf(
   const isTight = !isCited(event, context);
   const lines = printed + (isTight ? linesMax.usual : linesMax.cited);
   return fit(spelled, { width: layout.textWidth, lines, isTight, ellipsis: pen.ellipsis }).map((row, i) => {
-    const [number, time] = i === 0 ? [String(event.n), timeText(event.at, layout.decimals)] : ['', ''];
-    return line(layout, pen, number, time, row.marks, drawRow(row.strokes, scene, pen), row.text);
+    const number = i === 0 ? String(event.n) : '';
+    const time = i === 0 ? timeText(event.at, layout.decimals) : '';
+    return composeLine(layout, pen, number, time, row.marks, drawRow(row.strokes, scene, pen), row.text);
   });
 }
 
-function line(
+function composeLine(
   layout: Layout,
   pen: Pen,
   number: string,
@@ -163,8 +164,8 @@ function header(layout: Layout, pen: Pen): string {
   const names = [...layout.columns.map(name), ...(layout.others ? ['others'] : [])];
   const cells = names.map((text, i) => {
     const spelling = pen === asciiPen ? asciiOf(text) : text;
-    const shown = i === names.length - 1 ? spelling : shortenMiddle(spelling, layout.gap - 1, pen.ellipsis);
-    return shown + ' '.repeat(Math.max(0, layout.gap - widthOf(shown)));
+    const fitted = i === names.length - 1 ? spelling : shortenMiddle(spelling, layout.gap - 1, pen.ellipsis);
+    return fitted + ' '.repeat(Math.max(0, layout.gap - widthOf(fitted)));
   });
-  return line(layout, pen, '#', 'ms', [], cells.join('').trimEnd(), '');
+  return composeLine(layout, pen, '#', 'ms', [], cells.join('').trimEnd(), '');
 }

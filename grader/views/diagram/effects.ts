@@ -29,6 +29,7 @@ import {
 import type { Landing } from './flights.ts';
 import { withIds } from './ids.ts';
 import { applyWrites } from './past.ts';
+import { payloadOf } from './payload.ts';
 import type { Phrase } from './phrases.ts';
 import { isCited, marksAt, point, type RowContext } from './row.ts';
 
@@ -53,13 +54,17 @@ export function effectPhrases(event: HandlerEvent, context: RowContext): Phrase[
   const store = new Map(context.past.storeOf(event.node));
   const most = context.verbose ? groupsMax.verbose : groupsMax.usual;
   const phrases: Phrase[] = [];
-  let faults = 0;
+  let extraFaults = 0;
   let omitted = 0;
   for (const [i, group] of groupsOf(event, printed, context).entries()) {
     const { effects, start, marks } = group;
     phrases.push(...(printed.get(start) ?? []));
-    if (i < most || marks.length > 0 || (effects.some(isFaulty) && faults++ < most))
-      phrases.push(...groupPhrases(group, event, store, context).map((phrase) => ({ ...phrase, marks })));
+    let isWritten = i < most || marks.length > 0;
+    if (!isWritten && effects.some(isFaulty)) {
+      isWritten = extraFaults < most;
+      extraFaults++;
+    }
+    if (isWritten) phrases.push(...groupPhrases(group, event, store, context).map((phrase) => ({ ...phrase, marks })));
     else omitted += effects.length;
     applyWrites(store, effects);
   }
@@ -164,6 +169,7 @@ function groupPhrases(group: Group, event: HandlerEvent, store: Store, context: 
 /** An effect's wordings: the least for any event, for a cited event, and for a marked effect. */
 type Wordings = [any: string, cited: string, marked: string];
 
+/** The index of the first of the `Wordings` that this group may use. */
 function leastDetail({ marks }: Group, event: HandlerEvent, context: RowContext): number {
   if (marks.length > 0) return 2;
   return isCited(event, context) ? 1 : 0;
@@ -236,7 +242,7 @@ const listText = (values: readonly Json[], width: number): string =>
 function outputPhrases(group: Group, event: HandlerEvent, context: RowContext): Phrase[] {
   const { cause, node } = event;
   const outputs = group.effects.filter((it) => it.kind === 'output').map(({ value }) => value);
-  const input = cause.kind === 'deliver' ? cause.message : cause.kind === 'request' ? cause.request : null;
+  const input = payloadOf(cause);
   const isNew = ([name, value]: Field) => !isSame(value, fieldOf(input, name));
   return [...new Set(outputs.map(typeOf))].map((type) => {
     const values = outputs.filter((value) => typeOf(value) === type);
@@ -278,10 +284,10 @@ function sendPhrase(group: Group, event: HandlerEvent, context: RowContext): Phr
   const isBroadcast = messages.every((message) => isSame(message, first));
   const times = new Set(sends.map((send) => send.to)).size < sends.length ? `${sends.length}${glue}×${glue}` : '';
   const wording = (width: number, keeps?: (field: Field) => boolean) => {
-    const textOf = (message: Json) => withIds(recordText(message, width, keeps), message, ids);
-    if (isBroadcast) return `${times}${textOf(first)} ${to(sends)}`;
+    const messageText = (message: Json) => withIds(recordText(message, width, keeps), message, ids);
+    if (isBroadcast) return `${times}${messageText(first)} ${to(sends)}`;
     if (sends.length > UNFOLDED_MAX) return `${times}${foldedText(messages)} ${to(sends)}`;
-    return sends.map((send) => `${textOf(send.message)} ${to([send])}`).join('; ');
+    return sends.map((send) => `${messageText(send.message)} ${to([send])}`).join('; ');
   };
   const whole = [wording(widths.usual), wording(widths.wide)];
   if (isCited(event, context)) return { topic: 'send', wordings: whole.slice(group.marks.length > 0 ? 1 : 0), strokes };

@@ -31,7 +31,7 @@ const lostDistance = 2;
 export function excerpt(events: readonly TraceEvent[], facts: readonly Ref[], max: number): DiagramItem[] {
   if (events.length <= max) return [...events];
   // The end of an endless run has no causal past to follow, because its messages were sent long before.
-  if (facts.length === 0 && events[0]?.n !== 0) return gather(events, new Set([...events.keys()].slice(-max)));
+  if (facts.length === 0 && events[0]?.n !== 0) return collapseOthers(events, new Set([...events.keys()].slice(-max)));
   const distance = distances(events, facts.map(eventOf));
   const ranked = [...distance.entries()]
     .filter(([place]) => !isQuietStart(events[place]))
@@ -39,27 +39,27 @@ export function excerpt(events: readonly TraceEvent[], facts: readonly Ref[], ma
     .map(([place]) => place);
   const printed = printingIndices(events, ranked).slice(0, Math.ceil(max / 3));
   const kept = new Set([...ranked.slice(0, 2), ...printed, ...ranked]);
-  return gather(events, new Set([...kept].slice(0, max)));
+  return collapseOthers(events, new Set([...kept].slice(0, max)));
 }
 
 /** Keeps exactly the events with these numbers, and collapses the others in place. */
 export function onlyEvents(events: readonly TraceEvent[], numbers: ReadonlySet<number>): DiagramItem[] {
-  const shown: DiagramItem[] = [];
+  const items: DiagramItem[] = [];
   let hidden: TraceEvent[] = [];
   for (const event of events) {
     if (numbers.has(event.n)) {
-      shown.push(event);
+      items.push(event);
       hidden = [];
     } else {
-      if (hidden.length === 0) shown.push({ kind: 'hidden', events: hidden });
+      if (hidden.length === 0) items.push({ kind: 'hidden', events: hidden });
       hidden.push(event);
     }
   }
-  return shown;
+  return items;
 }
 
-export function* eachEvent(shown: readonly DiagramItem[]): Generator<TraceEvent> {
-  for (const item of shown) {
+export function* eachEvent(items: readonly DiagramItem[]): Generator<TraceEvent> {
+  for (const item of items) {
     if (item.kind === 'hidden') yield* item.events;
     else yield item;
   }
@@ -110,7 +110,8 @@ export function printingIndices(events: readonly TraceEvent[], ranked: readonly 
   const places = new Map<string, number>();
   for (const place of [...ranked, ...events.keys()]) {
     const event = events[place];
-    for (const { at } of (event?.kind === 'handler' && event.notes) || [])
+    if (event?.kind !== 'handler') continue;
+    for (const { at } of event.notes ?? [])
       if (at !== undefined && !places.has(`${at.file}:${at.line}`)) places.set(`${at.file}:${at.line}`, place);
   }
   return [...new Set(places.values())];
@@ -141,14 +142,15 @@ function lastDowntimes(events: readonly TraceEvent[]): Iterable<number> {
 
 const nodeOf = (event: TraceEvent): string | undefined => ('node' in event ? event.node : undefined);
 
-function gather(events: readonly TraceEvent[], kept: ReadonlySet<number>): DiagramItem[] {
-  const shown: DiagramItem[] = [];
+/** Like `onlyEvents`, but `kept` has indices, and an event is never hidden on its own. */
+function collapseOthers(events: readonly TraceEvent[], kept: ReadonlySet<number>): DiagramItem[] {
+  const items: DiagramItem[] = [];
   let left: TraceEvent[] = [];
   const flush = () => {
     const [only] = left;
     // Leaving out a single event saves too little to be worth a gap.
-    if (left.length === 1 && only !== undefined) shown.push(only);
-    else if (left.length > 1) shown.push({ kind: 'hidden', events: left });
+    if (left.length === 1 && only !== undefined) items.push(only);
+    else if (left.length > 1) items.push({ kind: 'hidden', events: left });
     left = [];
   };
   for (const [place, event] of events.entries()) {
@@ -157,8 +159,8 @@ function gather(events: readonly TraceEvent[], kept: ReadonlySet<number>): Diagr
       continue;
     }
     flush();
-    shown.push(event);
+    items.push(event);
   }
   flush();
-  return shown;
+  return items;
 }

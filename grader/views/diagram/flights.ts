@@ -26,14 +26,14 @@ export interface Flights {
   crashFollows(handler: number): boolean;
 }
 
-export function flightsOf(shown: readonly DiagramItem[]): Flights {
+export function flightsOf(items: readonly DiagramItem[]): Flights {
   const landings = new Map<Ref, Landing[]>();
   const open = new Map<NodeId, HandlerEvent>();
   const cuts = new Map<number, HandlerEvent>();
   const lazy = new Map<NodeId, readonly string[]>();
   const lost = new Map<number, readonly string[]>();
   const timesSent = new Map<string, number>();
-  for (const event of eachEvent(shown)) {
+  for (const event of eachEvent(items)) {
     if (event.kind === 'handler')
       for (const type of typesSent(event)) timesSent.set(type, (timesSent.get(type) ?? 0) + 1);
     if (event.kind === 'handler' && event.cut !== undefined) open.set(event.node, event);
@@ -52,7 +52,7 @@ export function flightsOf(shown: readonly DiagramItem[]): Flights {
     if (known === undefined) landings.set(sent, [landing]);
     else known.push(landing);
   }
-  const numbers = new Set(shown.flatMap((item) => (item.kind === 'hidden' ? [] : [item.n])));
+  const numbers = new Set(items.flatMap((item) => (item.kind === 'hidden' ? [] : [item.n])));
   const followed = new Set([...cuts].flatMap(([crash, handler]) => (numbers.has(crash) ? handler.n : [])));
   return {
     landings: (sent) => landings.get(sent) ?? [],
@@ -74,12 +74,12 @@ function lazyAfter(before: readonly string[], { effects }: HandlerEvent): readon
   let names = before;
   for (const effect of effects) {
     if (effect.kind !== 'write') continue;
-    names = effect.lazy ? [...names.filter((name) => name !== placeOf(effect.op)), placeOf(effect.op)] : [];
+    names = effect.lazy ? [...names.filter((name) => name !== describeWrite(effect.op)), describeWrite(effect.op)] : [];
   }
   return names;
 }
 
-function placeOf(op: WriteOp): string {
+function describeWrite(op: WriteOp): string {
   switch (op.kind) {
     case 'set':
       return word(op.key);

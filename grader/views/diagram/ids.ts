@@ -10,9 +10,9 @@ const DEPTH_MAX = 3;
 const ADDED_MAX = 2;
 
 /** The strings that `because` names, among the fields of the run's requests. */
-export function idsIn(because: string, shown: readonly DiagramItem[], nodes: readonly NodeId[]): Set<string> {
+export function idsIn(because: string, items: readonly DiagramItem[], nodes: readonly NodeId[]): Set<string> {
   const values = new Set<string>();
-  for (const event of eachEvent(shown)) {
+  for (const event of eachEvent(items)) {
     if (event.kind !== 'handler' || event.cause.kind !== 'request') continue;
     for (const [, value] of fieldsOf(event.cause.request)) if (typeof value === 'string') values.add(value);
   }

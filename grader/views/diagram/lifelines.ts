@@ -46,7 +46,7 @@ interface LayoutOptions {
 }
 
 export function lifelineLayout(
-  shown: readonly DiagramItem[],
+  items: readonly DiagramItem[],
   nodes: readonly NodeId[],
   { facts, width, verbose, isUntimed, because }: LayoutOptions,
   pen: Pen,
@@ -54,7 +54,7 @@ export function lifelineLayout(
   let last = 0;
   let labels = 0;
   let n = 1;
-  const drawn = shown.filter((item) => item.kind !== 'hidden');
+  const drawn = items.filter((item) => item.kind !== 'hidden');
   for (const event of drawn) {
     last = Math.max(last, event.at);
     n = Math.max(n, event.n);
@@ -69,8 +69,8 @@ export function lifelineLayout(
   // A few lifelines with legible names are better than many with illegible ones.
   const nameGap = Math.max(gapMin, ...nodes.slice(0, -1).map((node) => Math.min(widthOf(name(node)), 8) + 1));
   const columnsMax = Math.max(2, Math.floor((free - 1 - textMin) / nameGap) + 1);
-  const columns = choose(shown, nodes, facts, because, columnsMax);
-  const others = columns.length < involved(shown, nodes, facts).length;
+  const columns = nodesWithLifelines(items, nodes, facts, because, columnsMax);
+  const others = columns.length < involvedNodes(items, nodes, facts).length;
   const spread = columns.length + (others ? 1 : 0) - 1;
   const gapLeaving = (text: number) => Math.floor((free - 1 - text) / Math.max(1, spread));
   // The last name has the text's space to itself.
@@ -112,18 +112,18 @@ function labelWidth(event: TraceEvent): number {
 }
 
 /** As many of the nodes involved as fit, starting with those of the two facts, and those that `because` names. */
-function choose(
-  shown: readonly DiagramItem[],
+function nodesWithLifelines(
+  items: readonly DiagramItem[],
   nodes: readonly NodeId[],
   facts: readonly Ref[],
   because: string,
   max: number,
 ): readonly NodeId[] {
-  const some = involved(shown, nodes, facts);
+  const some = involvedNodes(items, nodes, facts);
   if (some.length <= max) return some;
   const weight = new Map<NodeId, number>();
   const add = (node: NodeId, by: number) => weight.set(node, (weight.get(node) ?? 0) + by);
-  for (const item of shown) {
+  for (const item of items) {
     if (item.kind === 'hidden' || !('node' in item)) continue;
     add(item.node, facts.some((fact) => eventOf(fact) === item.n) ? 1_000_000 : 1);
     if (item.kind === 'handler' && item.cause.kind === 'deliver') add(item.cause.from, 1);
@@ -134,11 +134,15 @@ function choose(
 }
 
 /** The nodes where something visible happens and, if they are few, those whose messages arrive there. */
-function involved(shown: readonly DiagramItem[], nodes: readonly NodeId[], facts: readonly Ref[]): readonly NodeId[] {
+function involvedNodes(
+  items: readonly DiagramItem[],
+  nodes: readonly NodeId[],
+  facts: readonly Ref[],
+): readonly NodeId[] {
   if (nodes.length <= 2) return nodes;
   const active = new Set<NodeId>();
   const senders = new Set<NodeId>();
-  for (const item of shown) {
+  for (const item of items) {
     if (item.kind === 'hidden' || !('node' in item)) continue;
     if (isQuietStart(item) && !facts.some((fact) => eventOf(fact) === item.n)) continue;
     active.add(item.node);
@@ -146,7 +150,7 @@ function involved(shown: readonly DiagramItem[], nodes: readonly NodeId[], facts
     if (item.kind === 'handler' && item.cause.kind === 'deliver') senders.add(item.cause.from);
   }
   if (active.size === 0) {
-    const starting = nodes.filter((node) => shown.some((item) => 'node' in item && item.node === node));
+    const starting = nodes.filter((node) => items.some((item) => 'node' in item && item.node === node));
     return starting.length === 0 ? nodes.slice(0, fewColumns) : starting;
   }
   const both = nodes.filter((node) => active.has(node) || senders.has(node));
@@ -160,10 +164,10 @@ export class Lifelines {
   private readonly lives = new Map<NodeId, Life>();
   private cuts: Cut[] = [];
 
-  constructor(shown: readonly DiagramItem[], layout: Layout) {
+  constructor(items: readonly DiagramItem[], layout: Layout) {
     this.layout = layout;
     // A node has no lifeline before its first boot in this run.
-    for (const event of eachEvent(shown))
+    for (const event of eachEvent(items))
       if (event.kind === 'handler' && event.cause.kind === 'start' && !this.lives.has(event.node))
         this.lives.set(event.node, event.cause.boot > 1 ? 'up' : 'down');
   }

@@ -43,8 +43,10 @@ export function wholeRoundOf(repeats: readonly Step[], max: number): Step[] | un
   const starts = last.some(isRoot) ? last.filter(isRoot) : last;
   for (const start of starts.toReversed()) {
     const later = new Set<Step>();
-    for (const step of last)
-      if (step === start || (step.n > start.n && (isRoot(step) || later.has(step.parent as Step)))) later.add(step);
+    for (const step of last) {
+      const followsOn = isRoot(step) || (step.parent !== undefined && later.has(step.parent));
+      if (step === start || (step.n > start.n && followsOn)) later.add(step);
+    }
     const firsts = distinctBy([...later], ({ localKind }) => localKind);
     if (firsts.length < kinds) continue;
     const round = [...new Set(firsts.flatMap((step) => chainOf(step, later)))].sort((a, b) => a.n - b.n);

@@ -84,7 +84,7 @@ export function waitEvents(run: WaitingRun, wait: Wait): WaitEvents {
   if (requests.length <= eventsMax.requests)
     for (const step of requests) if (!round.includes(step)) history.add(step.n);
   const suspects = [...forgetting, ...rarest(steps, news).slice(0, eventsMax.rarest)];
-  const best = inTurns([forgetting, ...answers]);
+  const best = roundRobin([forgetting, ...answers]);
   // If there is room left, a step between two others completes their story.
   const links = best.flatMap(({ parent }) => (parent?.parent && best.includes(parent.parent) ? parent : []));
   const chosen = [...new Set([...best, ...links])].filter((step) => !history.has(step.n) && !round.includes(step));
@@ -135,11 +135,11 @@ function answersAbout(run: WaitingRun, wait: Wait, { steps, faults, news, repeat
     beginningOf(round, steps, news),
   ];
   // One step stands for all of its kind, except that no node stands for one that the rule names.
-  const keyOf = ({ kind, node }: Step) => (wait.nodes.includes(node) ? `${node} ${kind}` : kind);
+  const similarityKey = ({ kind, node }: Step) => (wait.nodes.includes(node) ? `${node} ${kind}` : kind);
   // A boot says little, unless it should have set a timer.
   const lacksTimer = ({ node }: Step) => stuck.includes(node) && !wait.timers.some((timer) => timer.node === node);
   return answers.map((list) =>
-    distinctBy(list, keyOf)
+    distinctBy(list, similarityKey)
       .filter((step) => !isBoot(step) || lacksTimer(step))
       .slice(0, eventsMax.answer),
   );
@@ -177,7 +177,7 @@ const isRequest = ({ event }: Step): boolean => event.kind === 'handler' && even
 const isBoot = ({ event }: Step): boolean => event.kind === 'handler' && event.cause.kind === 'start';
 
 /** The first step of each list, then the second of each, and so on, without duplicates. */
-function inTurns(lists: readonly (readonly Step[])[]): Step[] {
+function roundRobin(lists: readonly (readonly Step[])[]): Step[] {
   const ranked = lists.flatMap((list) => list.map((step, rank) => ({ step, rank })));
   return [...new Set(ranked.sort((a, b) => a.rank - b.rank).map(({ step }) => step))];
 }
@@ -214,8 +214,10 @@ function removals(steps: readonly Step[], first: number | null): Step[] {
 }
 
 /** A change without a text was made by some earlier step, which was not traced. */
-const changesOf = ({ event }: Step): FieldChange[] =>
-  (event.kind === 'handler' && event.changes?.filter(({ text }) => text !== undefined)) || [];
+function changesOf({ event }: Step): FieldChange[] {
+  if (event.kind !== 'handler') return [];
+  return event.changes?.filter(({ text }) => text !== undefined) ?? [];
+}
 
 const stores = (step: Step): boolean => effectsOf(step).some(({ kind }) => kind === 'write' || kind === 'put');
 
@@ -240,7 +242,7 @@ function newsAmong(steps: readonly Step[], repeats: readonly Step[]): Step[] {
 /** Where did each node stop? Its last two pieces of news, which are often a call and the reply that it ignored. */
 function whereNodesStopped(news: readonly Step[], stuck: readonly NodeId[]): Step[] {
   const byNode = groupBy(stuckFirst(news, stuck), ({ node }) => node);
-  return inTurns([...byNode.values()].map((own) => own.slice(0, 2)));
+  return roundRobin([...byNode.values()].map((own) => own.slice(0, 2)));
 }
 
 /** How far did each node get, or what did it store last? */
@@ -293,14 +295,17 @@ function stoppedTimers(steps: readonly Step[], { timers }: Wait): Step[] {
   const running = new Set<string>();
   for (const step of steps) {
     const { node, event } = step;
-    const keyOf = (name: string) => `${node} ${timerKind(name)}`;
-    const stop = (name: string) => running.delete(`${node} ${name}`) && ends.set(keyOf(name), step);
+    const timerKey = (name: string) => `${node} ${timerKind(name)}`;
+    const stop = (name: string) => {
+      const wasRunning = running.delete(`${node} ${name}`);
+      if (wasRunning) ends.set(timerKey(name), step);
+    };
     if (event.kind === 'handler' && event.cause.kind === 'timer') stop(event.cause.name);
     for (const effect of effectsOf(step)) {
       if (effect.kind === 'cancel-timer') stop(effect.name);
       if (effect.kind !== 'set-timer') continue;
       running.add(`${node} ${effect.name}`);
-      ends.delete(keyOf(effect.name));
+      ends.delete(timerKey(effect.name));
     }
   }
   for (const { node, name } of timers) ends.delete(`${node} ${timerKind(name)}`);

@@ -25,6 +25,10 @@ export class Shape {
 export const shape = (tag: string, attributes: Attributes, children: readonly (Shape | string)[] = []): Shape =>
   new Shape(tag, attributes, children);
 
+/** `kind`: its CSS class. */
+export const textShape = (kind: string, x: number, y: number, content: string): Shape =>
+  shape('text', { class: kind, x, y }, [content]);
+
 export const SVG_NAMESPACE = 'http://www.w3.org/2000/svg';
 
 /** The root of a drawing. `alt`: its text alternative. */
@@ -39,6 +43,6 @@ export function markupOf({ tag, attributes, children }: Shape): string {
   const start = tag + attributes.map(([name, value]) => ` ${name}="${escaped(value)}"`).join('');
   if (children.length === 0) return `<${start}/>`;
   // A style sheet is always one of ours.
-  const textOf = (text: string) => (tag === 'style' ? text : escaped(text));
-  return `<${start}>${children.map((it) => (it instanceof Shape ? markupOf(it) : textOf(it))).join('')}</${tag}>`;
+  const textMarkup = (text: string) => (tag === 'style' ? text : escaped(text));
+  return `<${start}>${children.map((it) => (it instanceof Shape ? markupOf(it) : textMarkup(it))).join('')}</${tag}>`;
 }

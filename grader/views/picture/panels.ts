@@ -1,7 +1,7 @@
 /** Several pictures of one run in a grid, like the panels of a figure in a paper. */
 import { legendSentences, type Picture } from '../../engine/trace/picture.ts';
-import { markupOf, type Shape, shape } from './markup.ts';
-import { type Drawing, legendOf, PADDING, pictureLayout, svgAround, textShape, wrappedDrawingOf } from './svg.ts';
+import { markupOf, type Shape, shape, textShape } from './markup.ts';
+import { type Drawing, legendOf, PADDING, pictureLayout, svgAround, wrappedDrawingOf } from './svg.ts';
 import { pixelWidth, wrapToPixels } from './svg-text.ts';
 
 export interface Panel {

@@ -1,23 +1,31 @@
 /** Text in SVG: how to escape it, and how many pixels it takes. */
 
-export const escaped = (text: string): string => text.replace(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+export const escaped = (text: string): string =>
+  text.replace(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`);
 
+const FIRST_CJK = '\u2e80';
 const NARROW = ' ,.:;()[]filjrt';
 
 /**
  * A slightly generous estimate, because no font metrics are available and every machine must produce the same picture.
  */
-export const pixelWidth = (text: string, size: number): number =>
-  [...text].reduce((sum, sign) => sum + (sign >= '\u2e80' ? 1 : NARROW.includes(sign) ? 0.38 : 0.62), 0) * size;
+export function pixelWidth(text: string, size: number): number {
+  let width = 0;
+  for (const character of text) {
+    if (character >= FIRST_CJK) width += 1;
+    else width += NARROW.includes(character) ? 0.38 : 0.62;
+  }
+  return width * size;
+}
 
 /** Within a few percent of Helvetica, for where every pixel counts. */
 export function tightPixelWidth(text: string, size: number): number {
   let width = 0;
-  for (const sign of text) {
-    if (NARROW.includes(sign)) width += 0.3;
-    else if (sign > '\u00ff') width += 1;
-    else if ('mMW@%'.includes(sign)) width += 0.9;
-    else width += sign === 'w' || sign !== sign.toLowerCase() ? 0.72 : 0.56;
+  for (const character of text) {
+    if (NARROW.includes(character)) width += 0.3;
+    else if (character > '\u00ff') width += 1;
+    else if ('mMW@%'.includes(character)) width += 0.9;
+    else width += character === 'w' || character !== character.toLowerCase() ? 0.72 : 0.56;
   }
   return width * size;
 }

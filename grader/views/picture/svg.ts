@@ -1,7 +1,7 @@
 /** Draws a picture as SVG, both at build time and in the browser. Lengths are in pixels. */
 import type { Box, Colour, Picture, PictureRow } from '../../engine/trace/picture.ts';
 import { columnWidths, extentOf } from './columns.ts';
-import { type Shape, shape, svgShape } from './markup.ts';
+import { type Shape, shape, svgShape, textShape } from './markup.ts';
 import { pixelWidth, wrapToPixels } from './svg-text.ts';
 
 const COLOURS = 8;
@@ -138,35 +138,37 @@ function drawingOf(picture: Picture, layout: Layout): Drawing {
       const x = xOf(column);
       const extent = extentOf(widths, column, span, GAP);
       if (box === undefined) cells.push(rect('slot', x, y, extent, layout.box, 4));
-      else cells.push(...boxOf(box, x, y, extent, layout.box));
+      else cells.push(...boxShapes(box, x, y, extent, layout.box));
       column += span;
     }
-    return [...band, ...labelOf(row, y + layout.box / 2, layout), ...cells];
+    return [...band, ...labelShapes(row, y + layout.box / 2, layout), ...cells];
   });
   return { width, height: top + rows.length * pitch, content: [...headings, ...drawn] };
 }
 
-function labelOf(row: PictureRow, middle: number, { tag }: Layout): Shape[] {
+function labelShapes(row: PictureRow, middle: number, { tag }: Layout): Shape[] {
   const { node, colour, isDown, isHighlighted } = row;
   const kind = isDown ? 'tag down' : `tag ${colourClass(colour)}${isHighlighted ? ' highlighted' : ''}`;
   const lines = summaryLines(row).filter((line) => line !== '');
   const summary = lines.map((line, i) => {
-    const emphasis = i > 0 ? '' : isDown ? ' down' : isHighlighted ? ' highlighted' : '';
+    const emphasis = i === 0 ? emphasisClass(row) : '';
     return textShape(`summary${emphasis}`, PADDING + tag + 8, middle + 4 + 14 * i - 7 * (lines.length - 1), line);
   });
   const name = textShape('name', PADDING + tag / 2, middle + 4.5, node);
   return [rect(kind, PADDING, middle - 14, tag, 28, 14), name, ...summary];
 }
 
-function boxOf(box: Box, x: number, y: number, width: number, height: number): Shape[] {
+function emphasisClass({ isDown, isHighlighted }: PictureRow): string {
+  if (isDown) return ' down';
+  return isHighlighted ? ' highlighted' : '';
+}
+
+function boxShapes(box: Box, x: number, y: number, width: number, height: number): Shape[] {
   const outline = rect(`box ${colourClass(box.colour)}${box.isTentative ? ' tentative' : ''}`, x, y, width, height, 4);
   const centre = x + width / 2;
   if (box.detail === undefined) return [outline, textShape('value', centre, y + height / 2 + 4.5, box.text)];
   return [outline, textShape('value', centre, y + 16, box.text), textShape('detail', centre, y + 29.5, box.detail)];
 }
-
-export const textShape = (kind: string, x: number, y: number, content: string): Shape =>
-  shape('text', { class: kind, x, y }, [content]);
 
 const rect = (kind: string, x: number, y: number, width: number, height: number, radius: number): Shape =>
   shape('rect', { class: kind, x, y, width, height, rx: radius });

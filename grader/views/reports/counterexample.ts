@@ -264,7 +264,7 @@ function captionOf({ kind, numbers }: KeyEvents, { events }: DrawnRun): string |
 }
 
 export function diagramLines(
-  shown: readonly DiagramItem[],
+  items: readonly DiagramItem[],
   run: DrawnRun,
   style: Style,
   { detailed, isBrief }: Pick<DiagramOptions, 'detailed' | 'isBrief'> = {},
@@ -272,7 +272,7 @@ export function diagramLines(
   const { facts, nodes, played, because, isUntimed } = run;
   const { ink, circled, unicode, width, verbose } = style;
   const refs = facts.map((fact) => fact.ref);
-  const [heading = '', ...lines] = diagram(shown, nodes, {
+  const [heading = '', ...lines] = diagram(items, nodes, {
     width: width - 2,
     facts: refs,
     played,
@@ -385,6 +385,6 @@ export function rerunCommand(report: GradeReport, test: FailedTest): string {
   const { seed } = test.counterexample;
   const seeded = (test.kind === 'storm' || test.kind === 'statistical-test') && seed !== null;
   // The same run may have a more important failure, and a named test stops at a flood only on request.
-  const shown = test.failure === report.failures[0]?.id && test.failure !== 'flood' ? '' : ` --show ${test.failure}`;
-  return gradeCommand(report, `--test ${test.id}${seeded ? ` --seed ${seed}` : ''}${shown}`);
+  const showFlag = test.failure === report.failures[0]?.id && test.failure !== 'flood' ? '' : ` --show ${test.failure}`;
+  return gradeCommand(report, `--test ${test.id}${seeded ? ` --seed ${seed}` : ''}${showFlag}`);
 }

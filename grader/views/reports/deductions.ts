@@ -1,4 +1,6 @@
 /** Explains why a part has fewer points than its rules add up to (`grading/judge/lab/score.ts`). */
+
+import { listOf } from '../../engine/trace/text.ts';
 import type { GradeReport, PartResult, PropertyResult } from '../../grading/judge/report.ts';
 import { plural } from './style.ts';
 
@@ -16,8 +18,7 @@ const uncappedPoints = ({ properties, charges }: PartResult): number =>
 export const cappedPoints = (part: PartResult): number => uncappedPoints(part) - part.points;
 
 /** "part A", "parts A, B and C" */
-const partWords = (ids: readonly string[]): string =>
-  ids.length === 1 ? `part ${ids[0]}` : `parts ${ids.slice(0, -1).join(', ')} and ${ids.at(-1)}`;
+const partWords = (ids: readonly string[]): string => `${ids.length === 1 ? 'part' : 'parts'} ${listOf(ids)}`;
 
 const shareWords = ({ percent }: Cap): string => (percent === 50 ? 'half' : `${percent} %`);
 
@@ -45,8 +46,12 @@ export function capWords(cap: Cap, part: string): string {
 /** One sentence for each cause, naming all the parts that it caps. */
 export function capSentences(parts: readonly PartResult[]): string[] {
   const byCause = new Map<string, { readonly cap: Cap; readonly ids: readonly string[] }>();
-  for (const { id, cap } of parts)
-    if (cap !== null) byCause.set(causeWords(cap), { cap, ids: [...(byCause.get(causeWords(cap))?.ids ?? []), id] });
+  for (const { id, cap } of parts) {
+    if (cap === null) continue;
+    const cause = causeWords(cap);
+    const earlierIds = byCause.get(cause)?.ids ?? [];
+    byCause.set(cause, { cap, ids: [...earlierIds, id] });
+  }
   return [...byCause].map(([cause, { cap, ids }]) => {
     const whose = ids.length === 1 ? 'its' : 'their';
     const capped = `${cause} caps ${partWords(ids)} at ${shareWords(cap)} of ${whose} points`;

@@ -77,18 +77,18 @@ export function diagnosticEntries(
   const errors = nearestFirst(sanitised(typeErrors, style.unicode), where).filter(
     (it) => !warnings.slice(0, WARNINGS_MAX).some((warning) => isAt(it, warning)),
   );
-  const textOf = ({ text }: TypeProblem) => clip(text, TEXT_MAX, style.ellipsis);
+  const clippedText = ({ text }: TypeProblem) => clip(text, TEXT_MAX, style.ellipsis);
   const cause = errors.find((it) => failure?.verdict === 'threw' && isAt(it, where) && !isFormality(it));
   if (cause !== undefined)
     return {
-      cause: [...entry.sentence('TypeScript', textOf(cause), 'threw'), ...entry.source('Where', cause)],
+      cause: [...entry.sentence('TypeScript', clippedText(cause), 'threw'), ...entry.source('Where', cause)],
       others,
     };
   if (subject === undefined) return { cause: [], others };
   const likely =
     errors.find((it) => isLikelyBug(it) && hasRun(it)) ??
     errors.find((it) => explainsDeadCode(it) && mayUseFile(run, it.file));
-  return { cause: [], others: [...others, ...(likely ? entry.source('Type error', likely, textOf(likely)) : [])] };
+  return { cause: [], others: [...others, ...(likely ? entry.source('Type error', likely, clippedText(likely)) : [])] };
 }
 
 /** Spells out the first `most`, and names the lines of the others. */

@@ -40,21 +40,24 @@ export function percentileCell(
 function table(lines: readonly Line[], indent: string, style: Style): string[] {
   const width =
     1 + Math.max(4, ...lines.flatMap((line) => percentileColumns.map((column) => percentileCell(line, column).length)));
-  const shown =
+  const visibleColumns =
     indent.length + width * percentileColumns.length <= style.width
       ? percentileColumns
       : percentileColumns.filter((it) => it !== 'max');
   return [
-    style.ink.dim(indent + shown.map((column) => padStart(column, width)).join('')),
+    style.ink.dim(indent + visibleColumns.map((column) => padStart(column, width)).join('')),
     ...lines.map((line) =>
-      line.paint(line.label + shown.map((column) => padStart(percentileCell(line, column), width)).join('')),
+      line.paint(line.label + visibleColumns.map((column) => padStart(percentileCell(line, column), width)).join('')),
     ),
   ];
 }
 
+const unicodeSymbols = { box: '▒', median: '█', whisker: '─', beyond: '→' };
+const asciiSymbols = { box: '=', median: '#', whisker: '-', beyond: '>' };
+
 /** The axis is scaled to the typical published row. A row that extends beyond it ends in an arrow. */
 function plot(lines: readonly Line[], indent: string, style: Style): string[] {
-  const [box, median, whisker, beyond] = style.unicode ? ['▒', '█', '─', '→'] : ['=', '#', '-', '>'];
+  const { box, median, whisker, beyond } = style.unicode ? unicodeSymbols : asciiSymbols;
   const published = lines
     .flatMap(({ values, cutOff }) => (cutOff === Infinity ? values.p99 : []))
     .sort((a, b) => a - b);
@@ -65,7 +68,8 @@ function plot(lines: readonly Line[], indent: string, style: Style): string[] {
     Array.from({ length: 4 * perTick + 1 }, (_, at) => {
       if (at === 4 * perTick && place(p99) > at) return beyond;
       if (at < place(p5) || at > place(p99)) return ' ';
-      return at === place(p50) ? median : at <= place(p90) ? box : whisker;
+      if (at === place(p50)) return median;
+      return at <= place(p90) ? box : whisker;
     }).join('');
   const axis = [0, 1, 2, 3].map((nth) => padEnd(count(nth * tick), perTick)).join('');
   return [

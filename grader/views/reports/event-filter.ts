@@ -49,10 +49,10 @@ export class EventFilter {
     const wanted = text.trim().toLowerCase();
     return (this.scopes.get(scope) ?? [])
       .filter((event) => node === '' || involves(event, node))
-      .filter((event) => wanted === '' || this.textOf(event).includes(wanted));
+      .filter((event) => wanted === '' || this.searchableText(event).includes(wanted));
   }
 
-  private textOf(event: TraceEvent): string {
+  private searchableText(event: TraceEvent): string {
     const known = this.texts.get(event);
     if (known !== undefined) return known;
     const changes = event.kind === 'handler' ? (event.changes ?? []).map(({ text }) => text) : [];
@@ -86,7 +86,9 @@ function idleEvents(events: readonly TraceEvent[]): Set<number> {
 
 /** The node, what it reacted to, and the types of the messages that it sent. */
 function kindOf({ node, cause, effects }: HandlerEvent): string {
-  const reason = cause.kind === 'deliver' ? typeOf(cause.message) : cause.kind === 'timer' ? cause.name : '';
+  let reason = '';
+  if (cause.kind === 'deliver') reason = typeOf(cause.message);
+  if (cause.kind === 'timer') reason = cause.name;
   const sent = new Set(effects.flatMap((effect) => (effect.kind === 'send' ? typeOf(effect.message) : [])));
   return [node, reason, ...sent].join('\n');
 }

@@ -4,6 +4,7 @@ import type { HandlerEvent, RanFunction, TraceEvent, Unreached } from '../../eng
 import { typeOf, word } from '../../engine/trace/short.ts';
 import { listOf, mentions } from '../../engine/trace/text.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
+import { payloadOf } from '../diagram/payload.ts';
 import { type Entry, placeText } from './entries.ts';
 import { handlerNames } from './handlers.ts';
 
@@ -29,8 +30,7 @@ const asCode = (name: string): string => `\`${name}\``;
 export function mainFunctionOf({ cause, ran = [] }: HandlerEvent): RanFunction | undefined {
   const letters = (text: string) => text.toLowerCase().replace(/[^a-z]/g, '');
   const handler = ran.find((it) => shortName(it.name) === handlerNames[cause.kind]) ?? ran[0];
-  const subject = cause.kind === 'deliver' ? cause.message : cause.kind === 'request' ? cause.request : null;
-  const type = letters(typeOf(subject));
+  const type = letters(typeOf(payloadOf(cause)));
   if (type === '') return handler;
   const names = [type, `${type}d`, `${type}ed`, `on${type}`, `handle${type}`, `receive${type}`];
   const named = ran.filter((it) => names.includes(letters(shortName(it.name))));

@@ -11,12 +11,12 @@ export const NOT_SHOWN = 'That did not happen to your program, which is fine too
 
 /** Draws a demonstration if its test was asked for by name. Otherwise only lists it. */
 export function experimentLines(report: GradeReport, tests: readonly TestResult[], style: Style): string[] {
-  const shown = tests.filter(({ demonstration }) => demonstration !== undefined);
-  const first = shown.find(({ demonstration }) => demonstration);
-  const width = Math.max(0, ...shown.map(({ id }) => widthOf(id)));
+  const demonstrating = tests.filter(({ demonstration }) => demonstration !== undefined);
+  const first = demonstrating.find(({ demonstration }) => demonstration);
+  const width = Math.max(0, ...demonstrating.map(({ id }) => widthOf(id)));
   return [
-    ...(shown.length === 0 ? [] : ['', header(DEMONSTRATIONS, style)]),
-    ...shown.flatMap(({ id, title, demonstration }) =>
+    ...(demonstrating.length === 0 ? [] : ['', header(DEMONSTRATIONS, style)]),
+    ...demonstrating.flatMap(({ id, title, demonstration }) =>
       demonstration && id === report.asked.test
         ? demonstrationLines(title, demonstration, style)
         : hang(`  ${padEnd(id, width)}  `, demonstration ? title : `${title}. ${NOT_SHOWN}`, style.width),
@@ -41,16 +41,11 @@ const demonstrationLines = (title: string, run: Counterexample, style: Style): s
 
 /** The first column wraps if the terminal is narrow. */
 function tableLines({ caption, rows }: NonNullable<TestResult['table']>, style: Style): string[] {
-  const [labels = 0, ...widths] = (rows[0] ?? []).map((_, i) =>
+  const [labelWidth = 0, ...widths] = (rows[0] ?? []).map((_, i) =>
     Math.max(...rows.map((row) => (row.length > 1 ? widthOf(row[i] ?? '') : 0))),
   );
-  const room = Math.max(
-    8,
-    Math.min(
-      labels,
-      widths.reduce((left, it) => left - it - 2, style.width - 2),
-    ),
-  );
+  const spare = widths.reduce((left, width) => left - width - 2, style.width - 2);
+  const room = Math.max(8, Math.min(labelWidth, spare));
   const lines = rows.flatMap(([label = '', ...cells]) => {
     if (cells.length === 0) return hang('  ', label, style.width).map(style.ink.bold);
     const values = cells.map((cell, i) => padStart(cell, (widths[i] ?? 0) + 2)).join('');

@@ -2,6 +2,7 @@
 import type { NodeId } from '#contract';
 import type { HandlerEvent, TraceEvent } from '../../engine/trace/events.ts';
 import { typeOf } from '../../engine/trace/short.ts';
+import { payloadOf } from '../diagram/payload.ts';
 import { tokensOf } from './tokens.ts';
 
 export const handlerNames = { start: 'onStart', request: 'onRequest', deliver: 'onMessage', timer: 'onTimer' } as const;
@@ -45,7 +46,7 @@ export function methodsOf(source: string): Method[] {
  */
 export function branchOf(source: string, handler: Method, { cause }: HandlerEvent) {
   if (cause.kind === 'start') return undefined;
-  const word = cause.kind === 'timer' ? cause.name : typeOf(cause.kind === 'deliver' ? cause.message : cause.request);
+  const word = cause.kind === 'timer' ? cause.name : typeOf(payloadOf(cause));
   const lines = source
     .replaceAll('"', "'")
     .split('\n')
@@ -64,9 +65,9 @@ export function branchOf(source: string, handler: Method, { cause }: HandlerEven
 function endOf(lines: readonly string[], start: number): number {
   let depth = 0;
   for (let place = start; place < lines.length; place++) {
-    for (const sign of lines[place] ?? '') {
-      if ('([{'.includes(sign)) depth++;
-      if (')]}'.includes(sign)) depth--;
+    for (const character of lines[place] ?? '') {
+      if ('([{'.includes(character)) depth++;
+      if (')]}'.includes(character)) depth--;
     }
     if (depth <= 0 && !lines[place + 1]?.trimStart().startsWith('{')) return place;
   }

@@ -26,11 +26,10 @@ export function topicSummary(report: GradeReport, topic: Topic): TopicSummary {
       return { standing: topic.failure.verdict, title: topic.id, text: countRepeats(topic.failure.because) };
     case 'next-step': {
       const { step } = topic;
-      return {
-        standing: step.isAttempted ? (step.failure.verdict === 'threw' ? 'threw' : 'violated') : 'todo',
-        title: stepWords(step),
-        text: step.isAttempted ? countRepeats(step.failure.because) : step.title,
-      };
+      const title = stepWords(step);
+      if (!step.isAttempted) return { standing: 'todo', title, text: step.title };
+      const standing = step.failure.verdict === 'threw' ? 'threw' : 'violated';
+      return { standing, title, text: countRepeats(step.failure.because) };
     }
     case 'todo':
       return { standing: 'todo', title: 'Still to do', text: todoText(todosOf(report, topic.part)[0]?.because ?? '') };

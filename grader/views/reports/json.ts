@@ -15,19 +15,19 @@ const BYTES_MAX = 1_000_000;
 export function renderJson(given: GradeReport): string {
   const report = { ...given, failures: given.failures.map((it) => ({ ...it, command: failureCommand(given, it) })) };
   for (let size = BYTES_MAX; ; size = Math.floor(size / 2)) {
-    const text = `${harmlessJson(print(shortened(report, size), schema as Shape, ''))}\n`;
+    const text = `${harmlessJson(print(shortened(report, size), schema, ''))}\n`;
     if (size === 0 || new TextEncoder().encode(text).length <= BYTES_MAX) return text;
   }
 }
 
 /** The fields of a JSON Schema that we read. */
-interface Shape {
-  readonly properties?: Readonly<Record<string, Shape>>;
-  readonly items?: Shape;
-  readonly anyOf?: readonly Shape[];
+interface SchemaNode {
+  readonly properties?: Readonly<Record<string, SchemaNode>>;
+  readonly items?: SchemaNode;
+  readonly anyOf?: readonly SchemaNode[];
 }
 
-function print(value: unknown, shape: Shape | undefined, indent: string): string {
+function print(value: unknown, shape: SchemaNode | undefined, indent: string): string {
   const known = shape?.anyOf?.find((option) => option.properties !== undefined || option.items !== undefined) ?? shape;
   if (Array.isArray(value)) return printList(value, known, indent);
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
@@ -39,7 +39,7 @@ function print(value: unknown, shape: Shape | undefined, indent: string): string
   return fields.length === 0 ? '{}' : `{\n${fields.join(',\n')}\n${indent}}`;
 }
 
-function printList(list: readonly unknown[], shape: Shape | undefined, indent: string): string {
+function printList(list: readonly unknown[], shape: SchemaNode | undefined, indent: string): string {
   if (list.length === 0) return '[]';
   const deeper = `${indent}  `;
   // Each leaf and each event gets its own line, so a run of 300 events takes 300 lines.
@@ -49,7 +49,7 @@ function printList(list: readonly unknown[], shape: Shape | undefined, indent: s
   return `[\n${lines.join(',\n')}\n${indent}]`;
 }
 
-function inline(value: unknown, shape?: Shape): string {
+function inline(value: unknown, shape?: SchemaNode): string {
   if (Array.isArray(value)) return `[${value.map((item) => inline(item)).join(', ')}]`;
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
   const object = value as Readonly<Record<string, unknown>>; // as above
@@ -58,8 +58,8 @@ function inline(value: unknown, shape?: Shape): string {
 }
 
 /** The schema's fields first, in its order; then the others (an event's own), sorted. */
-function orderedKeys(object: Readonly<Record<string, unknown>>, shape: Shape | undefined): string[] {
+function orderedKeys(object: Readonly<Record<string, unknown>>, shape: SchemaNode | undefined): string[] {
   const known = Object.keys(shape?.properties ?? {}).filter((key) => object[key] !== undefined);
-  const open = Object.keys(object).filter((key) => object[key] !== undefined && !known.includes(key));
-  return [...known, ...open.sort((a, b) => (a < b ? -1 : a > b ? 1 : 0))];
+  const others = Object.keys(object).filter((key) => object[key] !== undefined && !known.includes(key));
+  return [...known, ...others.sort()];
 }

@@ -3,7 +3,7 @@
  * case per rule.
  */
 import type { GradeReport, PartResult, Verdict } from '../../grading/judge/report.ts';
-import { escaped } from '../viewer/svg.ts';
+import { escaped } from '../picture/svg-text.ts';
 import { capSentences } from './deductions.ts';
 import { sanitised, verdictWords } from './style.ts';
 

@@ -3,15 +3,16 @@ import type { MetricResult } from '../../grading/judge/report.ts';
 import { decimal } from './style.ts';
 
 export function metricWords(measured: MetricResult): string {
-  const { mean, spread, reference, tolerance, atMost, unit, published } = measured;
-  const expected =
-    reference === null || tolerance === null
-      ? 'not graded'
-      : atMost
-        ? `expected at most ${metric(reference + tolerance)}`
-        : `expected between ${metric(reference - tolerance)} and ${metric(reference + tolerance)}`;
+  const { mean, spread, unit, published } = measured;
+  const expected = expectationWords(measured);
   const paper = published === null ? '' : `; published: ${published}`;
   return `${metric(mean)} ${unit} (spread ${metric(spread)}); ${expected}${paper}.`;
+}
+
+function expectationWords({ reference, tolerance, atMost }: MetricResult): string {
+  if (reference === null || tolerance === null) return 'not graded';
+  if (atMost) return `expected at most ${metric(reference + tolerance)}`;
+  return `expected between ${metric(reference - tolerance)} and ${metric(reference + tolerance)}`;
 }
 
 /** Small numbers keep all the digits that are in the report. */

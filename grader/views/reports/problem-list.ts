@@ -19,41 +19,41 @@ interface Place {
 /** `files`: the program's source. Type errors are left out, because an editor finds those itself. */
 export function renderProblemList(report: GradeReport, files: Program['files']): string {
   const folder = sourceFolder(report.lab.id, report.program);
-  const lineOf = ({ file, line, column = 1 }: Place, severity: string, message: string) =>
+  const problemLine = ({ file, line, column = 1 }: Place, severity: string, message: string) =>
     harmless(`${folder}/${file}:${Math.max(1, line)}:${Math.max(1, column)}: ${severity}: ${message}`);
   // Only the first failure has a run. The others are usually its symptoms, so they are listed in the same file.
   const [first] = report.failures.flatMap(({ counterexample }) => handlerOf(counterexample, files) ?? []);
   const [anyFile = ''] = files.keys();
   const fallback = { file: first?.file ?? anyFile, line: 1 };
-  const linesOf = (topic: Topic): string[] => {
+  const topicProblems = (topic: Topic): string[] => {
     switch (topic.kind) {
       case 'problems':
-        return report.problems.map((it) => lineOf(it, 'error', `${it.text}. ${it.fix}`));
+        return report.problems.map((it) => problemLine(it, 'error', `${it.text}. ${it.fix}`));
       case 'failure': {
         const { id, because, where, counterexample } = topic.failure;
         const message = `${where ? '' : `${id}: `}${because} To see why: ${showCommand(report, id)}`;
-        return [lineOf(where ?? handlerOf(counterexample, files) ?? fallback, 'error', message)];
+        return [problemLine(where ?? handlerOf(counterexample, files) ?? fallback, 'error', message)];
       }
       case 'next-step': {
         const { step } = topic;
         const todo = step.isAttempted ? undefined : step.todos[0];
         const message = `${stepWords(step)} ${step.title}: ${todo?.text ?? step.failure.because}`;
-        return [lineOf(placeOfStep(step), step.isAttempted ? 'error' : 'info', message)];
+        return [problemLine(placeOfStep(step), step.isAttempted ? 'error' : 'info', message)];
       }
       case 'todo':
         return todosOf(report, topic.part).map((it) =>
-          lineOf(it.where ?? fallback, 'info', `To do: ${todoText(it.because)}`),
+          problemLine(it.where ?? fallback, 'info', `To do: ${todoText(it.because)}`),
         );
       case 'open':
-        return openRules(topic.part).map(({ id, because }) => lineOf(fallback, 'warning', `${id}: ${because}`));
+        return openRules(topic.part).map(({ id, because }) => problemLine(fallback, 'warning', `${id}: ${because}`));
       case 'bonus':
         return [];
       default:
         return topic satisfies never;
     }
   };
-  const warnings = (report.warnings ?? []).map((it) => lineOf(it, 'warning', it.message));
-  return `${[...new Set(topicsOf(report).flatMap(linesOf)), ...warnings, `${scoreWords(report)}.`].join('\n')}\n`;
+  const warnings = (report.warnings ?? []).map((it) => problemLine(it, 'warning', it.message));
+  return `${[...new Set(topicsOf(report).flatMap(topicProblems)), ...warnings, `${scoreWords(report)}.`].join('\n')}\n`;
 }
 
 /** A violation has no line, so this finds the last of the student's handlers that ran up to its facts. */

@@ -19,7 +19,10 @@ export const cannotRunWords = ({ tests }: GradeReport): string =>
   `${tests.every((test) => test.verdict === 'rejected') ? 'The' : 'Part of the'} program cannot run yet`;
 
 export const inSourceOrder = (problems: readonly Problem[]): Problem[] =>
-  problems.toSorted((a, b) => (a.file < b.file ? -1 : a.file > b.file ? 1 : a.line - b.line || a.column - b.column));
+  problems.toSorted((a, b) => {
+    if (a.file !== b.file) return a.file < b.file ? -1 : 1;
+    return a.line - b.line || a.column - b.column;
+  });
 
 export function problemSection(
   problems: readonly Problem[],

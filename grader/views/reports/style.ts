@@ -53,17 +53,17 @@ export function styleOf(options: TextOptions): Style {
     remark: ink.cyan,
     'not-yet': ink.dim,
   };
-  const [passed, failed, todo, notYet] = unicode ? (['✔', '✘', '○', '·'] as const) : (['+', 'x', 'o', '.'] as const);
+  const failed = unicode ? '✘' : 'x';
   const marks: Record<Standing, string> = {
-    passed,
+    passed: unicode ? '✔' : '+',
     rejected: failed,
     violated: failed,
     threw: failed,
     stopped: failed,
-    todo,
+    todo: unicode ? '○' : 'o',
     'not-established': '?',
     remark: 'i',
-    'not-yet': notYet,
+    'not-yet': unicode ? '·' : '.',
   };
   return {
     width: Math.max(60, options.width),
@@ -75,7 +75,7 @@ export function styleOf(options: TextOptions): Style {
     dot: unicode ? '·' : '-',
     divider: unicode ? '─' : '-',
     arrow: unicode ? '→' : '->',
-    circled: (n) => (unicode ? (n === 1 ? '①' : '②') : `(${n})`),
+    circled: (n) => (unicode ? '①②'.charAt(n - 1) : `(${n})`),
     paint: (verdict, text) => paints[verdict](text),
   };
 }
@@ -110,16 +110,16 @@ export function decimal(n: number): string {
  * program, which must not move the cursor, or hide or reorder the text around it. Without Unicode, the result is all
  * ASCII.
  */
-// The shape stays: only strings change.
-export const sanitised = <T>(value: T, unicode: boolean): T => sanitisedValue(value, unicode) as T;
+export function sanitised<T>(value: T, unicode: boolean): T {
+  return sanitisedValue(value, unicode) as T; // the shape stays: only strings change
+}
 
 function sanitisedValue(value: unknown, unicode: boolean): unknown {
   if (isPrintableAscii(value)) return value;
   if (typeof value === 'string') return unicode ? harmless(value) : ascii(harmless(value));
   if (Array.isArray(value)) return value.map((item) => sanitisedValue(item, unicode));
-  return Object.fromEntries(
-    Object.entries(value as object).map(([key, field]) => [key, sanitisedValue(field, unicode)]),
-  );
+  const fields = Object.entries(value as object); // every other primitive counts as printable
+  return Object.fromEntries(fields.map(([key, field]) => [key, sanitisedValue(field, unicode)]));
 }
 
 /** Whether all its strings are printable ASCII. Copying a long run with large states would take seconds. */

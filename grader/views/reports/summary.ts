@@ -37,8 +37,10 @@ export function heading({ lab, program }: GradeReport, style: Style): string {
   return style.ink.bold(leftAndRight(title, whose, style.width, style.ellipsis));
 }
 
-export const partName = ({ id, bonus, title }: PartResult, { unicode }: Style): string =>
-  `Part ${id}${bonus ? (unicode ? ' ★' : ' (bonus)') : ''}  ${title}`;
+export function partName({ id, bonus, title }: PartResult, { unicode }: Style): string {
+  const bonusMark = unicode ? ' ★' : ' (bonus)';
+  return `Part ${id}${bonus ? bonusMark : ''}  ${title}`;
+}
 
 function columnsOf(report: GradeReport): Columns {
   const properties = report.parts.flatMap((part) => [...part.properties, ...part.charges]).filter(isListed);
@@ -156,20 +158,21 @@ function testLines(report: GradeReport, test: TestResult, isRepeat: boolean, col
   return lines;
 }
 
-/** The judge stops a test after this many failing runs. */
+/** The judge stops a test after this many failing runs: `FAILURES_MAX` in `grading/judge/kinds/judge-test.ts`. */
 const failuresMax = 25;
 
 export function testRunWords({ seeds }: GradeReport, test: TestResult): string {
   const { tried, failed } = test.runs;
   const stopped = failed === failuresMax && seeds.perStorm !== tried ? '; stopped early' : '';
   const failing = tried === 1 ? '1 run failed' : `${count(failed)} of ${count(tried)} runs failed${stopped}`;
+  const cases = tried === 0 ? 'property test' : plural(tried, 'case');
   const words = {
     storm: failed === 0 ? plural(tried, 'run') : failing,
     scenario: 'scenario',
     'model-check': 'model check',
     'property-test':
       // A property test stops at its first failing case.
-      failed === 0 ? (tried === 0 ? 'property test' : plural(tried, 'case')) : `failed at case ${count(tried)}`,
+      failed === 0 ? cases : `failed at case ${count(tried)}`,
     'statistical-test': tried === 0 ? 'statistical test' : plural(tried, 'run'),
   }[test.kind];
   return test.visibility === 'hidden' ? `${words}, hidden` : words;

@@ -6,7 +6,7 @@ import { failureCommand, gradeCommand, sourceFolder } from './commands.ts';
 import { hang } from './layout.ts';
 import { plural, type Style } from './style.ts';
 
-const SHOWN = 3;
+const SUSPECTS_MAX = 3;
 
 const paragraph = (text: string, style: Style): string[] => hang('', harmless(text), style.width);
 
@@ -20,25 +20,21 @@ interface Ranking {
 
 /** `ranking`: undefined if the failure has no run whose coverage could be measured. */
 export function suspectLines(report: GradeReport, failure: Failure, ranking: Ranking | undefined, style: Style) {
-  const { id, verdict, because, where, counterexample } = failure;
+  const { id, verdict, because, where } = failure;
   const place = where === null ? [] : [`  ${pathOf(report, where, style)}`];
   if (verdict === 'todo')
     return [...paragraph(`Your program stops at a todo, so start there: ${because}`, style), ...place];
   const heading = [style.ink.bold(`Where to look: ${harmless(id)}`), ...paragraph(because, style), ...place, ''];
   const rerun = `To see the failure: ${style.ink.cyan(failureCommand(report, failure))}`;
   if (ranking === undefined || ranking.suspects.length === 0) {
-    const why = counterexample?.call
-      ? 'This test calls just that function, so read it, and the functions that it calls.'
-      : ranking === undefined
-        ? 'No single, complete run shows this failure, so there is nothing to compare with the runs that pass.'
-        : 'None of your code runs before this failure. Is a handler missing, empty or misspelt?';
+    const why = whyNoSuspects(failure, ranking);
     return [...heading, ...paragraph(why, style), rerun];
   }
   const { runs, suspects } = ranking;
-  const list = suspects.slice(0, SHOWN).flatMap((it, place) => {
-    const counts = `${it.failing} of ${runs.failing} failing and ${it.passing} of ${runs.passing} passing runs`;
+  const list = suspects.slice(0, SUSPECTS_MAX).flatMap((suspect, place) => {
+    const counts = `${suspect.failing} of ${runs.failing} failing and ${suspect.passing} of ${runs.passing} passing runs`;
     return [
-      `  ${place + 1}. ${style.ink.bold(harmless(it.function.name))}  ${pathOf(report, it, style)}`,
+      `  ${place + 1}. ${style.ink.bold(harmless(suspect.function.name))}  ${pathOf(report, suspect, style)}`,
       ...(runs.passing === 0
         ? []
         : hang('     ', `${counts} reach this line.`, style.width).map((line) => style.ink.dim(line))),
@@ -50,11 +46,18 @@ export function suspectLines(report: GradeReport, failure: Failure, ranking: Ran
   return [...heading, ...paragraph(basisOf(ranking), style), '', ...list, '', ...paragraph(caveat, style), rerun];
 }
 
+function whyNoSuspects({ counterexample }: Failure, ranking: Ranking | undefined): string {
+  if (counterexample?.call) return 'This test calls just that function, so read it, and the functions that it calls.';
+  if (ranking === undefined)
+    return 'No single, complete run shows this failure, so there is nothing to compare with the runs that pass.';
+  return 'None of your code runs before this failure. Is a handler missing, empty or misspelt?';
+}
+
 function basisOf({ runs, suspects }: Ranking): string {
   if (runs.passing === 0)
     return 'None of the sampled runs passes, so there is nothing to compare. This code ran before the failure:';
   const tied = suspects.filter(({ score }) => score === suspects[0]?.score).length;
-  if (tied > SHOWN)
+  if (tied > SUSPECTS_MAX)
     return `The runs cannot tell ${plural(tied, 'function')} apart. The failing run reaches these last:`;
   if (suspects[0]?.passing === runs.passing)
     return 'The runs that pass execute the same code, so nothing stands out. This code ran before the failure:';

@@ -5,6 +5,7 @@
 
 import { widthOf } from '../../engine/trace/text.ts';
 import type { Counterexample, Failure, GradeReport, OpenedRun, Verdict } from '../../grading/judge/report.ts';
+import { distinctBy } from '../diagram/kinds.ts';
 import {
   failureCommand,
   gradeCommand,
@@ -62,7 +63,7 @@ export function renderText(given: GradeReport, options: ReportTextOptions): stri
   const style = styleOf(options);
   const report = sanitised(given, options.unicode);
   if (isUntouched(report))
-    return finish([
+    return joinLines([
       ...firstSteps(report, style),
       ...openedLines(report, undefined, options, style),
       ...warningSection(given, style),
@@ -84,16 +85,16 @@ export function renderText(given: GradeReport, options: ReportTextOptions): stri
   const brief = topic === undefined ? warningSection(given, style) : [];
   const warnings = options.verbose ? warningSection(given, style, Number.POSITIVE_INFINITY, options.typeErrors) : brief;
   const bottom = [...warnings, ...points, '', ...closing(report, topic ?? topics[0], style)];
-  const first = (showsRun: boolean) =>
+  const mainTopicLines = (showsRun: boolean) =>
     topic ? ['', ...topicLines(given, topic, { ...options, showsRun }), ...replay] : [];
   const room = options.verbose
     ? Number.POSITIVE_INFINITY
     : LINES_MAX - (options.linesAdded ?? 0) - top.length - bottom.length - opened.length;
-  const most = options.verbose ? room : Math.min(OTHERS_MAX, room - first(false).length - OTHERS_FRAME);
+  const most = options.verbose ? room : Math.min(OTHERS_MAX, room - mainTopicLines(false).length - OTHERS_FRAME);
   const others = otherLines(report, topic, Math.max(1, most), style);
-  const drawn = first(options.showsRun !== false);
+  const drawn = mainTopicLines(options.showsRun !== false);
   const undrawn = options.listsPrinted ? undrawnLines(report, topic, drawn, style) : [];
-  return finish([...top, ...drawn, ...undrawn, ...opened, ...others, ...bottom]);
+  return joinLines([...top, ...drawn, ...undrawn, ...opened, ...others, ...bottom]);
 }
 
 /** The number of lines for the diagram of a run that passes. */
@@ -122,7 +123,7 @@ const savedPath = ({ transcript }: Pick<OpenedRun, 'transcript'>, { saved = true
 
 /** Formats a run without a report around it, for `replay`. */
 export const renderOpenedRun = (run: OpenedRun, options: TextOptions): string =>
-  finish(openedRunLines(sanitised(run, options.unicode), styleOf(options), OPENED_ROOM));
+  joinLines(openedRunLines(sanitised(run, options.unicode), styleOf(options), OPENED_ROOM));
 
 export function scoreSentence(report: GradeReport): string {
   if (report.asked.test !== null && !report.parts.some(hasRules)) return 'This test earns no points.';
@@ -157,15 +158,18 @@ function otherLines(report: GradeReport, first: Topic | undefined, most: number,
   const topics = topicsOf(report).filter(({ id }) => id !== first?.id);
   const rules = report.parts.flatMap(({ properties, charges }) => [...properties, ...charges]);
   const failures = topics.flatMap((topic) => (topic.kind === 'failure' ? topic.failure : []));
-  const kindOf = (id: string, verdict: Verdict) =>
-    verdict === 'violated' ? (rules.find((it) => it.id === id)?.class ?? '') : verdict === 'threw' ? 'exception' : '';
-  const rows: { id: string; verdict: Standing; kind: string; because: string | null }[] = [
-    ...failures.map((it) => ({ ...it, kind: kindOf(it.id, it.verdict) })),
-    ...[
-      ...topics.flatMap((topic) => (topic.kind === 'open' ? openRules(topic.part) : [])),
-      ...rules.filter(({ id, verdict }) => verdict === 'remark' && rules.find((it) => it.id === id)?.of === 0),
-    ].map((it) => ({ ...it, kind: it.verdict === 'remark' ? 'remark' : 'untested' })),
-  ].filter(({ id }, place, all) => all.findIndex((it) => it.id === id) === place);
+  const kindOf = (id: string, verdict: Verdict) => {
+    if (verdict === 'violated') return rules.find((it) => it.id === id)?.class ?? '';
+    return verdict === 'threw' ? 'exception' : '';
+  };
+  const untested = topics.flatMap((topic) => (topic.kind === 'open' ? openRules(topic.part) : []));
+  const remarks = rules.filter(({ id, verdict }) => verdict === 'remark' && rules.find((it) => it.id === id)?.of === 0);
+  const candidates: { id: string; verdict: Standing; kind: string; because: string | null }[] = [
+    ...failures.map((failure) => ({ ...failure, kind: kindOf(failure.id, failure.verdict) })),
+    ...untested.map((rule) => ({ ...rule, kind: 'untested' })),
+    ...remarks.map((rule) => ({ ...rule, kind: 'remark' })),
+  ];
+  const rows = distinctBy(candidates, ({ id }) => id);
   if (rows.length === 0) return [];
   const listed = rows.slice(0, most);
   const ids = listed.map(({ id }) => widthOf(id));
@@ -184,9 +188,10 @@ function otherLines(report: GradeReport, first: Topic | undefined, most: number,
   // An official run cannot be repeated without the course key, but one of its seeds can.
   const commandOf = (it: Failure) =>
     report.seeds.kind === 'official' ? failureCommand(report, it) : showCommand(report, it.id);
+  const titleWithoutFailures = first === undefined ? 'Remarks, which cost nothing' : 'Also';
   return [
     '',
-    header(failures.length > 0 ? 'Also failing' : first === undefined ? 'Remarks, which cost nothing' : 'Also', style),
+    header(failures.length > 0 ? 'Also failing' : titleWithoutFailures, style),
     ...lines,
     ...(more === 0 ? [] : [`  ${style.ellipsis} and ${more} more, which --verbose lists`]),
     ...(next === undefined ? [] : commandLines('To see one', commandOf(next), style)),
@@ -199,7 +204,7 @@ export function renderCounterexample(
   options: TextOptions & { readonly folder?: string } = plainPage,
 ): string {
   const counterexample = sanitised(given, options.unicode);
-  return finish(
+  return joinLines(
     counterexampleLines(counterexample, styleOf(options), {
       verdict: verdictOf(counterexample),
       folder: options.folder ?? '',
@@ -209,7 +214,7 @@ export function renderCounterexample(
 
 /** Formats a counterexample for a reader who has not seen the program: `briefLines`. */
 export const renderBriefly = (counterexample: Counterexample, options: TextOptions): string =>
-  finish(briefLines(sanitised(counterexample, options.unicode), verdictOf(counterexample), styleOf(options)));
+  joinLines(briefLines(sanitised(counterexample, options.unicode), verdictOf(counterexample), styleOf(options)));
 
 /** Its counterexample, or else just its explanation and location. */
 export function renderFailure(
@@ -218,7 +223,7 @@ export function renderFailure(
 ): string {
   if (failure.counterexample !== null) return renderCounterexample(failure.counterexample, options);
   const { because, where } = sanitised(failure, options.unicode);
-  return finish(
+  return joinLines(
     hang('  ', `${because}${where === null ? '' : ` (${where.file}:${where.line})`}`, styleOf(options).width),
   );
 }
@@ -230,7 +235,7 @@ export function verdictOf(counterexample: Counterexample): Verdict {
   return nodeError?.kind === 'todo' ? 'todo' : 'threw';
 }
 
-const finish = (lines: readonly string[]): string =>
+const joinLines = (lines: readonly string[]): string =>
   `${lines
     .map((line) => line.trimEnd())
     .join('\n')

@@ -1,7 +1,7 @@
 /** Plots the throughput and latency of a real run as SVG, with its faults on the same time axis. */
 import type { NodeId } from '#contract';
 import type { History } from '../../engine/checkers/consistency/history.ts';
-import { escaped } from '../viewer/svg.ts';
+import { escaped } from '../picture/svg-text.ts';
 import { count } from './style.ts';
 
 /** A fault or an operator's command. Times are in ms. */
@@ -88,13 +88,14 @@ export function timelineOf(
   const rates = buckets.map(({ length }) => (1000 * length) / span);
   const rateStep = roundedUp(Math.max(1, ...rates) / 4);
   const rateTicks = Array.from({ length: Math.ceil(Math.max(1, ...rates) / rateStep) + 1 }, (_, n) => n * rateStep);
-  const [p50, p99] = [50, 99].map((rank) => buckets.map((bucket) => percentile(bucket, rank)));
+  const p50 = buckets.map((bucket) => percentile(bucket, 50));
+  const p99 = buckets.map((bucket) => percentile(bucket, 99));
   const step = roundedUp(seconds / 12);
   const parts = [
     ...plot(throughputTop, 'Operations per second', rateTicks, (rate) => rate / (rateTicks.at(-1) ?? 1), { rates }),
     ...plot(latencyTop, 'Latency in ms (log scale)', [1, 10, 100, 1000], (ms) => Math.log10(2 * ms) / 3.6, {
-      p99: p99 ?? [],
-      p50: p50 ?? [],
+      p99,
+      p50,
     }),
     text(LEFT, lanesTop - 10, 'Faults', 'start', 'title'),
     ...nodes.flatMap((node, lane) => [

@@ -19,7 +19,7 @@ export interface Arrow {
 export const path = (kind: string, d: string): Shape => shape('path', { class: kind, d });
 
 const rounded = (value: number, by = 10): number => Math.round(value * by) / by;
-const text = ([x, y]: Point): string => `${rounded(x)} ${rounded(y)}`;
+const coordinates = ([x, y]: Point): string => `${rounded(x)} ${rounded(y)}`;
 const distance = (a: Point, b: Point): number =>
   Math.sqrt((a[0] - b[0]) * (a[0] - b[0]) + (a[1] - b[1]) * (a[1] - b[1]));
 
@@ -50,8 +50,14 @@ export function arrowOf({ from, to, crosses, clearance, isLost, label, room }: A
     return [x + sin * by, y - cos * by];
   };
   const end = length - clearance;
-  const line = path(isLost ? 'message lost' : 'message', `M${text(from)}Q${text(control)} ${text(onCurve(end - 2))}`);
-  const head = path('head', `M${text(onCurve(end))}L${text(above(end - 9, 3.5))}L${text(above(end - 9, -3.5))}z`);
+  const line = path(
+    isLost ? 'message lost' : 'message',
+    `M${coordinates(from)}Q${coordinates(control)} ${coordinates(onCurve(end - 2))}`,
+  );
+  const head = path(
+    'head',
+    `M${coordinates(onCurve(end))}L${coordinates(above(end - 9, 3.5))}L${coordinates(above(end - 9, -3.5))}z`,
+  );
   const arrow = isLost ? [line] : [line, head];
   if (label === '' || room > end - 4) return arrow;
 
@@ -66,7 +72,7 @@ export function arrowOf({ from, to, crosses, clearance, isLost, label, room }: A
   taken.push(...pointsAt(centre));
   taken.splice(0, taken.length - TAKEN_MAX);
   const [cos = 1, sin = 0] = slope(centre).map((it) => rounded(it, 1000));
-  const transform = `matrix(${cos} ${sin} ${-sin} ${cos} ${text(above(centre, 4))})`;
+  const transform = `matrix(${cos} ${sin} ${-sin} ${cos} ${coordinates(above(centre, 4))})`;
   return [...arrow, shape('text', { class: 'label', transform }, [label])];
 }
 

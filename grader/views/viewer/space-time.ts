@@ -108,9 +108,9 @@ class Builder {
     const isShown = this.run.shown?.has(event.n) ?? true;
     const place = this.rows.length - (isShown ? 0 : 0.5);
     this.places.set(event.n, place);
-    const after = this.follow(event, isShown);
-    const changed = this.update(event);
-    this.stretch(event, place);
+    const after = this.trackPredecessors(event, isShown);
+    const changed = this.updateFields(event);
+    this.updateSpans(event, place);
     if (!isShown) return;
     const mark = this.run.marks.indexOf(event.n) + 1;
     const arrow = this.arrowOf(event);
@@ -143,7 +143,7 @@ class Builder {
   }
 
   /** The rows that directly precede the event. A lost message is not a step of its receiver. */
-  private follow(event: TraceEvent, isShown: boolean): readonly number[] {
+  private trackPredecessors(event: TraceEvent, isShown: boolean): readonly number[] {
     const sent = sentOf(event);
     const node = 'node' in event && !event.kind.startsWith('lost') ? event.node : undefined;
     const own = node === undefined ? undefined : this.pastOfNode.get(node);
@@ -156,15 +156,15 @@ class Builder {
   }
 
   /** Records the node's new state, and returns the fields that differ from its last one: `role=leader`. */
-  private update(event: TraceEvent): string[] {
+  private updateFields(event: TraceEvent): string[] {
     if (event.kind !== 'handler') return [];
     const state = this.run.stateAfter === undefined ? event.status : this.run.stateAfter.get(event.n);
     if (state === undefined) return [];
     const isRecord = typeof state === 'object' && state !== null && !Array.isArray(state);
-    const textOf = (value: Json) =>
+    const fieldText = (value: Json) =>
       typeof value === 'string' && this.run.stateAfter !== undefined ? value : short(value, VALUE_MAX);
     const entries = Object.entries(isRecord ? state : { status: state }).filter(([, value]) => value !== undefined);
-    const now = new Map(entries.map(([field, value]) => [harmless(field), textOf(value as Json)])); // JSON data
+    const now = new Map(entries.map(([field, value]) => [harmless(field), fieldText(value as Json)])); // JSON data
     const before = this.fields.get(event.node);
     this.fields.set(event.node, now);
     const changed = [...now].filter(([field, value]) => before?.get(field) !== value);
@@ -174,14 +174,14 @@ class Builder {
       for (const field of before?.keys() ?? []) if (!now.has(field)) this.changes.push([lane, field, null]);
     }
     // A boot lists every field that the figure shows for a node, because what survived a crash is also of interest.
-    const atBoot = this.run.stateAfter === undefined ? (before === undefined ? [] : changed) : [...now];
-    return (event.cause.kind === 'start' ? atBoot : changed).map(
-      ([field, value]) => `${field}=${value === '' ? '∅' : value}`,
-    );
+    const isBoot = event.cause.kind === 'start';
+    const listsAll = isBoot && this.run.stateAfter !== undefined;
+    if (isBoot && !listsAll && before === undefined) return [];
+    return (listsAll ? [...now] : changed).map(([field, value]) => `${field}=${value === '' ? '∅' : value}`);
   }
 
   /** Opens and closes the spans during which a node is down, paused, or waiting for an operation to finish. */
-  private stretch(event: TraceEvent, place: number): void {
+  private updateSpans(event: TraceEvent, place: number): void {
     const lane = 'node' in event ? this.named.indexOf(event.node) : -1;
     if (lane < 0) return;
     const end = (kind: Span['kind']) => {
@@ -232,7 +232,9 @@ class Builder {
   /** An id that would be cut off the end of the event's `cause` moves to the front. */
   private fitted(event: TraceEvent, cause: string, width: number): string {
     const source = event.kind === 'handler' ? event.cause : event;
-    const input = 'message' in source ? source.message : 'request' in source ? source.request : null;
+    let input: Json = null;
+    if ('message' in source) input = source.message;
+    else if ('request' in source) input = source.request;
     return shorten(this.withIds(shorten(harmless(cause), width), input), width);
   }
 

@@ -2,13 +2,11 @@
  * Draws rows as SVG, both at build time and in the browser. Colours and fonts are in `diagram.css`. Lengths are in
  * pixels.
  */
-import { markupOf, type Shape, shape, svgShape } from '../picture/markup.ts';
-import { escaped, pixelWidth } from '../picture/svg-text.ts';
+import { markupOf, type Shape, shape, svgShape, textShape } from '../picture/markup.ts';
+import { pixelWidth } from '../picture/svg-text.ts';
 import { type Arrow, arrowOf, type Point, path } from './arrows.ts';
 import { type Layout, LINE, layoutOf, wrappedText, xOf, yOf } from './layout.ts';
 import type { Relation, Row, SpaceTime, Span } from './rows.ts';
-
-export { escaped };
 
 /**
  * The whole diagram. `alt`: its text alternative. `inside` is inserted first, and is used for the styles of a
@@ -24,10 +22,10 @@ export function laneNameShapes({ lanes, rows }: SpaceTime, layout: Layout): Shap
   const y = yOf(layout, -0.5) - 11;
   const names = lanes.map((name, lane) => {
     const x = xOf(layout, lane);
-    if (!layout.isSlanted) return text('name', x, y, name);
+    if (!layout.isSlanted) return textShape('name', x, y, name);
     return shape('text', { class: 'name slanted', transform: `translate(${x} ${y + 4}) rotate(-55)` }, [name]);
   });
-  return rows[0]?.ms === '' ? names : [text('ms', layout.times, y, 'ms'), ...names];
+  return rows[0]?.ms === '' ? names : [textShape('ms', layout.times, y, 'ms'), ...names];
 }
 
 /**
@@ -47,7 +45,7 @@ export function rowShapes(run: SpaceTime, layout: Layout, from: number, to: numb
       // A message belongs to the future only if it was sent there.
       const sender = relations?.[Math.floor(row.arrow.row)];
       const isEarly = relation === 'future' && sender !== 'future' && sender !== 'now';
-      const arrow = arrowOf(messageOf(row, row.arrow, place, layout), labels);
+      const arrow = arrowOf(messageArrow(row, row.arrow, place, layout), labels);
       arrows.push(...group(isEarly ? 'concurrent' : relation, arrow));
     }
     if (place >= to) continue;
@@ -56,7 +54,7 @@ export function rowShapes(run: SpaceTime, layout: Layout, from: number, to: numb
       const y = yOf(layout, place - 0.5);
       bands.push(shape('rect', { class: kind, y, width: '100%', height: yOf(layout, place + 0.5) - y, rx: 5 }));
     }
-    events.push(...group(relation, eventOf(row, place, layout, run.rows[place - 1]?.ms !== row.ms)));
+    events.push(...group(relation, eventShapes(row, place, layout, run.rows[place - 1]?.ms !== row.ms)));
   }
   const spans = run.spans.filter((span) => span.from < to && span.to >= from - 1);
   const lines = run.lanes.flatMap((_, lane) => lifelineOf(spans, lane, layout, top, bottom));
@@ -83,7 +81,7 @@ function lifelineOf(spans: readonly Span[], lane: number, layout: Layout, top: n
   return [path('lifeline', `${line}M${x} ${y}V${bottom}`), ...parts];
 }
 
-const messageOf = (row: Row, arrow: NonNullable<Row['arrow']>, place: number, layout: Layout): Arrow => ({
+const messageArrow = (row: Row, arrow: NonNullable<Row['arrow']>, place: number, layout: Layout): Arrow => ({
   from: [xOf(layout, arrow.lane), yOf(layout, arrow.row)],
   to: [xOf(layout, row.lane), yOf(layout, place)],
   crosses: Math.abs(arrow.lane - row.lane) - 1,
@@ -93,15 +91,12 @@ const messageOf = (row: Row, arrow: NonNullable<Row['arrow']>, place: number, la
   room: pixelWidth(arrow.label, 11),
 });
 
-const text = (kind: string, x: number, y: number, content: string): Shape =>
-  shape('text', { class: kind, x, y }, [content]);
-
 const circle = (kind: string, cx: number, cy: number, r: number): Shape => shape('circle', { class: kind, cx, cy, r });
 
 const cross = (x: number, y: number, size: number): Shape =>
   path('cross', `M${x - size} ${y - size}l${2 * size} ${2 * size}m0 ${-2 * size}l${-2 * size} ${2 * size}`);
 
-function signOf({ sign }: Row, x: number, y: number, { left, words }: Layout): Shape[] {
+function symbolShapes({ sign }: Row, x: number, y: number, { left, words }: Layout): Shape[] {
   switch (sign) {
     case 'message':
       return [circle('dot', x, y, 4)];
@@ -122,7 +117,7 @@ function signOf({ sign }: Row, x: number, y: number, { left, words }: Layout): S
   }
 }
 
-function eventOf(row: Row, place: number, layout: Layout, isLater: boolean): Shape[] {
+function eventShapes(row: Row, place: number, layout: Layout, isLater: boolean): Shape[] {
   const x = row.lane < 0 ? layout.left - 14 : xOf(layout, row.lane);
   const y = yOf(layout, place);
   const shapes: Shape[] = [];
@@ -131,10 +126,10 @@ function eventOf(row: Row, place: number, layout: Layout, isLater: boolean): Sha
     shapes.push(path(isDropped ? 'message lost' : 'message open', `M${x} ${y}L${end} ${y + 11}`));
     if (isDropped) shapes.push(cross(end, y + 11, 3));
   }
-  shapes.push(...signOf(row, x, y, layout));
-  if (row.mark !== undefined) shapes.push(circle('mark', x, y, 9.5), text('number', x, y + 4.5, String(row.mark)));
-  shapes.push(text('n', layout.numbers, y + 4, `#${row.n}`));
-  if (isLater) shapes.push(text('ms', layout.times, y + 4, row.ms));
+  shapes.push(...symbolShapes(row, x, y, layout));
+  if (row.mark !== undefined) shapes.push(circle('mark', x, y, 9.5), textShape('number', x, y + 4.5, String(row.mark)));
+  shapes.push(textShape('n', layout.numbers, y + 4, `#${row.n}`));
+  if (isLater) shapes.push(textShape('ms', layout.times, y + 4, row.ms));
   const isFault = row.sign === 'crash' || row.sign === 'lost' || row.sign === 'network';
   const attributes = { class: isFault ? 'fault' : undefined, x: layout.words, y: y + 4.5 };
   return [...shapes, shape('text', attributes, wordsOf(row, layout))];

@@ -1,5 +1,5 @@
 /** Writes one student's exam. It is one file, and loads nothing. */
-import { escaped } from '../../views/viewer/svg.ts';
+import { escaped } from '../../views/picture/svg-text.ts';
 import { bundle } from '../page/bundle.ts';
 import { singleFilePage } from '../page/document.ts';
 import { type ExamData, MARKS } from './page-data.ts';

@@ -1,7 +1,7 @@
 /** Writes the parts of a lab's page that the local server and the published site have in common. */
 import { suiteHash } from '../../grading/loader/hash.ts';
+import { escaped } from '../../views/picture/svg-text.ts';
 import { shortLab } from '../../views/reports/commands.ts';
-import { escaped } from '../../views/viewer/svg.ts';
 import { shellOf } from '../page/shell.ts';
 import type { LoadedLab } from '../playground/load-lab.ts';
 import type { LabPageData } from './page-data.ts';

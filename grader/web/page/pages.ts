@@ -1,7 +1,8 @@
 /** Self-contained files: a page of plain HTML, and an SVG diagram for use in other programs. */
 import { shape } from '../../views/picture/markup.ts';
+import { escaped } from '../../views/picture/svg-text.ts';
 import { type ShownRun, spaceTimeOf } from '../../views/viewer/space-time.ts';
-import { escaped, svgOf } from '../../views/viewer/svg.ts';
+import { svgOf } from '../../views/viewer/svg.ts';
 import { bundle } from './bundle.ts';
 
 /** `title`: plain text. `body`: HTML. */

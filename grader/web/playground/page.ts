@@ -3,8 +3,8 @@
 import type { BuildCache } from '../../grading/compiler/build-program.ts';
 import { sourceHash, suiteHash } from '../../grading/loader/hash.ts';
 import type { Program } from '../../grading/loader/program.ts';
+import { escaped } from '../../views/picture/svg-text.ts';
 import { folderOfLines, shortLab } from '../../views/reports/commands.ts';
-import { escaped } from '../../views/viewer/svg.ts';
 import { bundle } from '../page/bundle.ts';
 import { singleFilePage } from '../page/document.ts';
 import { shellOf } from '../page/shell.ts';

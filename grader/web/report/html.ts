@@ -4,6 +4,7 @@
  */
 import type { Counterexample, GradeReport, OpenedRun, Verdict } from '../../grading/judge/report.ts';
 import type { Program } from '../../grading/loader/program.ts';
+import { escaped } from '../../views/picture/svg-text.ts';
 import { programName, shortLab } from '../../views/reports/commands.ts';
 import { causeEntries, claimEntries, readEntries } from '../../views/reports/counterexample.ts';
 import { type Entry, entry } from '../../views/reports/entries.ts';
@@ -11,7 +12,6 @@ import { plainPage, sanitised } from '../../views/reports/style.ts';
 import { renderCounterexample, renderOpenedRun, renderText, verdictOf } from '../../views/reports/text.ts';
 import { noEntries, openedEntries, type ReportNotes } from '../../views/reports/topic-entries.ts';
 import { failureOf, topicsOf } from '../../views/reports/topics.ts';
-import { escaped } from '../../views/viewer/svg.ts';
 import { bundle } from '../page/bundle.ts';
 import { singleFilePage } from '../page/document.ts';
 import { shellOf } from '../page/shell.ts';

@@ -1,7 +1,7 @@
 /** The examiner's pages: the key, and the page for marking. They show what students wrote, so they have no script. */
 import { harmless, shorten } from '../../../engine/trace/text.ts';
+import { escaped } from '../../../views/picture/svg-text.ts';
 import { plural } from '../../../views/reports/style.ts';
-import { escaped } from '../../../views/viewer/svg.ts';
 import { MARKS } from '../../../web/exam/page-data.ts';
 import { bundle } from '../../../web/page/bundle.ts';
 import { headOf } from '../../../web/page/document.ts';

@@ -1,9 +1,9 @@
 /** The sheets and the key, as HTML for printing. A sheet has exactly two pages, so it can be printed double-sided. */
 import { harmless, shorten, widthOf } from '../../../engine/trace/text.ts';
 import { blankComments } from '../../../grading/work/skeleton.ts';
+import { escaped } from '../../../views/picture/svg-text.ts';
 import { quoted } from '../../../views/reports/commands.ts';
 import { counterexampleFigures } from '../../../views/reports/figures.ts';
-import { escaped } from '../../../views/viewer/svg.ts';
 import { bundle } from '../../../web/page/bundle.ts';
 import { headOf } from '../../../web/page/document.ts';
 import { linesOf } from '../../check/mutation.ts';

@@ -3,11 +3,11 @@
 import type { Manifest } from '../../../grading/course/manifest.ts';
 import type { Counterexample, GradeReport, PartResult, PropertyResult } from '../../../grading/judge/report.ts';
 import { courseRoot } from '../../../grading/loader/root.ts';
+import { escaped } from '../../../views/picture/svg-text.ts';
 import { shortLab } from '../../../views/reports/commands.ts';
 import { isListed } from '../../../views/reports/deductions.ts';
 import { counterexampleFigures } from '../../../views/reports/figures.ts';
 import { plural } from '../../../views/reports/style.ts';
-import { escaped } from '../../../views/viewer/svg.ts';
 import { bundle } from '../../../web/page/bundle.ts';
 import { pageOf } from '../../../web/page/pages.ts';
 import { renderCounterexamplePage } from '../../../web/report/html.ts';
