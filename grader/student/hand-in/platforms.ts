@@ -140,6 +140,7 @@ export function githubSummary(report: ReportWithChoices): string {
   const rules = rulesOf(report);
   const rows = rules.map((it) => `| ${it.name} | ${verdictWords[it.verdict]} | ${it.points} of ${it.of} |\n`);
   const details = rules.flatMap((it) => (it.isPassed ? [] : `\n### ${it.name}\n\n${code(it.run || it.message)}\n`));
-  const head = `## ${report.lab.title}\n\n${code(summaryText(report))}\n\n| rule | verdict | points |\n| --- | --- | --- |\n`;
-  return clipped([head, ...rows, ...details].join(''), 120_000);
+  const head = `## ${report.lab.title}\n\n${code(summaryText(report))}\n\n`;
+  const tableHead = '| rule | verdict | points |\n| --- | --- | --- |\n';
+  return clipped([head, tableHead, ...rows, ...details].join(''), 120_000);
 }

@@ -37,12 +37,12 @@ function sectionsOf(state: WatchState): string[][] {
     return [say(menu.question), say(entry), keys];
   }
   const report = reportOf(state);
-  const score = report === undefined || isEarly(state) ? [] : scoreSentences(lab.id, report);
+  const score = report === undefined || isEarly(state) ? [] : pointsByPart(lab.id, report);
   const topic = topicSection(state, style, Number.POSITIVE_INFINITY);
   return [score.flatMap(say), ...newsOf(state, style), topic, say(statusLine(state, false)), keys];
 }
 
-function scoreSentences(lab: string, report: GradeReport): string[] {
+function pointsByPart(lab: string, report: GradeReport): string[] {
   const waiting = notJudgedWords(report);
   return [
     `Lab ${shortLab(lab)}: ${scoreWords(report)}.${waiting === undefined ? '' : ` Not judged yet: ${waiting}.`}`,

@@ -15,7 +15,8 @@ const BYTES_MAX = 1_000_000;
 export function renderJson(given: GradeReport): string {
   const report = { ...given, failures: given.failures.map((it) => ({ ...it, command: failureCommand(given, it) })) };
   for (let size = BYTES_MAX; ; size = Math.floor(size / 2)) {
-    const text = `${harmlessJson(print(shortened(report, size), schema, ''))}\n`;
+    // Any JSON Schema is a `SchemaNode`, but TypeScript rejects a leaf that has none of its optional fields.
+    const text = `${harmlessJson(print(shortened(report, size), schema as SchemaNode, ''))}\n`;
     if (size === 0 || new TextEncoder().encode(text).length <= BYTES_MAX) return text;
   }
 }

@@ -32,7 +32,8 @@ export function suspectLines(report: GradeReport, failure: Failure, ranking: Ran
   }
   const { runs, suspects } = ranking;
   const list = suspects.slice(0, SUSPECTS_MAX).flatMap((suspect, place) => {
-    const counts = `${suspect.failing} of ${runs.failing} failing and ${suspect.passing} of ${runs.passing} passing runs`;
+    const { failing, passing } = suspect;
+    const counts = `${failing} of ${runs.failing} failing and ${passing} of ${runs.passing} passing runs`;
     return [
       `  ${place + 1}. ${style.ink.bold(harmless(suspect.function.name))}  ${pathOf(report, suspect, style)}`,
       ...(runs.passing === 0
