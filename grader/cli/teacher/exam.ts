@@ -5,7 +5,7 @@ import { versionName } from '../../teacher/class/exam/deal.ts';
 import { nameAndId } from '../../teacher/class/exam/hand-ins.ts';
 import { markExam } from '../../teacher/class/exam/mark-exam.ts';
 import { type ExamOptions, type OpenExam, openExam } from '../../teacher/class/exam/open-exam.ts';
-import { pathOf, setExam } from '../../teacher/class/exam/set-exam.ts';
+import { examFilePath, setExam } from '../../teacher/class/exam/set-exam.ts';
 import { quoted } from '../../views/reports/commands.ts';
 import { plural } from '../../views/reports/style.ts';
 import type { Context } from '../context.ts';
@@ -52,7 +52,7 @@ async function set(opened: OpenExam, context: Context): Promise<void> {
   );
   if (opened.record !== undefined) {
     say(`The students' existing files are unchanged. ${written.length === 0 ? 'There are no new ones.' : 'New:'}`);
-    for (const it of written) say(`${pathOf(it)}, for seat ${it.seat}`, '  ');
+    for (const it of written) say(`${examFilePath(it)}, for seat ${it.seat}`, '  ');
   }
   if (unlisted.length > 0) say(`Not on this roster, but their exams stay: ${unlisted.map(nameAndId).join('; ')}.`);
   if (hasChanged) say(`The lab or Lockstep has changed since this exam was set. ${HOW_TO_START_AGAIN}`);

@@ -3,10 +3,10 @@ import { dirname, join, resolve } from 'node:path';
 import { widthOf } from '../../engine/trace/text.ts';
 import { UsageError } from '../../grading/course/errors.ts';
 import { shownFrom } from '../../student/hand-in/files.ts';
-import { cellOf } from '../../teacher/class/gradebook/grade.ts';
+import { gradeCell } from '../../teacher/class/gradebook/grade.ts';
 import { termOf, writeGradebook } from '../../teacher/class/gradebook/term.ts';
 import { recoverRecords } from '../../teacher/class/records/store.ts';
-import { namesOf } from '../../teacher/class/results/tables.ts';
+import { displayNamesAmong } from '../../teacher/class/results/tables.ts';
 import { loadCourseFile } from '../../teacher/course/course-file.ts';
 import { clip, padEnd, padStart } from '../../views/reports/layout.ts';
 import { plural, sanitised, styleOf } from '../../views/reports/style.ts';
@@ -42,7 +42,7 @@ export async function gradebook(args: GradebookArguments, context: Context): Pro
   writeGradebook(out, shownFrom(cwd, out), term, args.allowLower);
 
   const style = styleOf(terminal);
-  const displayName = namesOf(rows);
+  const displayName = displayNamesAmong(rows);
   const table = [
     [
       'student',
@@ -54,7 +54,7 @@ export async function gradebook(args: GradebookArguments, context: Context): Pro
     ['weight', ...columns.map(({ percent }) => `${percent} %`)],
     ...rows.map((row) => [
       clip(sanitised(displayName(row), style.unicode), NAME_MAX, style.ellipsis),
-      ...[...row.grades.map(cellOf), row.total ?? '-', row.bonus ?? '-'].map(String),
+      ...[...row.grades.map(gradeCell), row.total ?? '-', row.bonus ?? '-'].map(String),
       ...(hasFreeDays ? [String(row.freeDays ?? '-')] : []),
     ]),
   ];
@@ -62,7 +62,7 @@ export async function gradebook(args: GradebookArguments, context: Context): Pro
   const lines = table.map((cells) => cells.map((it, n) => (n === 0 ? padEnd : padStart)(it, widthAt(n))).join('  '));
   terminal.out(`${lines.map((line, n) => (n < 2 ? style.ink.bold(line) : line)).join('\n')}\n\n`);
 
-  const having = (cell: string) => rows.filter(({ grades }) => grades.map(cellOf).includes(cell)).length;
+  const having = (cell: string) => rows.filter(({ grades }) => grades.map(gradeCell).includes(cell)).length;
   const meanings = {
     missing: 'nothing was handed in, which counts as 0',
     excused: 'the column is left out of the total',

@@ -3,7 +3,7 @@ import { defaultJobs } from '../../grading/judge/workers/open-judge.ts';
 import { shownFrom } from '../../student/hand-in/files.ts';
 import { QUESTIONS } from '../../teacher/class/quiz/questions.ts';
 import { openQuiz, type QuizOptions, writeQuiz } from '../../teacher/class/quiz/quiz.ts';
-import { namesOf } from '../../teacher/class/results/tables.ts';
+import { displayNamesAmong } from '../../teacher/class/results/tables.ts';
 import { plural } from '../../views/reports/style.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
@@ -46,7 +46,7 @@ export async function quiz(args: QuizArguments, context: Context): Promise<ExitC
   }
 
   const { sheets, skipped, replaced } = made;
-  const displayName = namesOf(submissions);
+  const displayName = displayNamesAmong(submissions);
   const namesIn = (some: typeof sheets) => some.map(({ student }) => displayName(student)).join('; ');
   say(`Lab ${assignment.name}: ${plural(sheets.length, 'sheet')} for ${plural(all, 'student')}.`);
   if (skipped.length > 0) say('No sheet:');

@@ -11,7 +11,7 @@ import { Part } from '../../grading/course/manifest.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { kitRoot } from '../../grading/loader/root.ts';
 import { saveOrThrow } from '../../grading/loader/save.ts';
-import { cellOf } from '../../teacher/class/gradebook/grade.ts';
+import { gradeCell } from '../../teacher/class/gradebook/grade.ts';
 import { readMarks } from '../../teacher/class/gradebook/marks.ts';
 import { readAdjustments } from '../../teacher/class/gradebook/read-adjustments.ts';
 import { readRoster } from '../../teacher/class/roster/read-roster.ts';
@@ -60,7 +60,7 @@ describe('"Running a term"', () => {
     expect(untested).toEqual([]);
     const students = ['ada', 'bob', 'cy'].map((name) => ({ name, id: `${name}@example.edu`, aliases: [] }));
     const exam = { name: 'exam', weight: 30, outOf: 60, file: fileWith(marks) };
-    expect(readMarks(exam, 'exam.csv', students).map(cellOf)).toEqual([87.5, 'missing', 'excused']);
+    expect(readMarks(exam, 'exam.csv', students).map(gradeCell)).toEqual([87.5, 'missing', 'excused']);
     const { members } = readRoster(
       fileWith(roster),
       'roster.csv',

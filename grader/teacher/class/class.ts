@@ -4,7 +4,14 @@ import { join } from 'node:path';
 import { tryWriting, Unwritten } from '../../student/hand-in/files.ts';
 import { noAdjustments } from './gradebook/adjustments.ts';
 import { decisionOf, gradeOf, type Work } from './gradebook/grade.ts';
-import { type Change, lossesBetween, record, recordedAt, recordOf, refuseLosses } from './gradebook/record.ts';
+import {
+  type Change,
+  lossesBetween,
+  recordedAt,
+  recordGrades,
+  recordPlaceIn,
+  refuseLosses,
+} from './gradebook/record.ts';
 import { noteExtensions } from './gradebook/released.ts';
 import { noteRevision } from './gradebook/revisions.ts';
 import { savedOf } from './gradebook/saved.ts';
@@ -64,7 +71,7 @@ export async function runClass(request: RunRequest): Promise<GradedClass | undef
     noteExtensions(request);
   });
   const byHand = gradesByHand(readRecords(out)?.exports, request);
-  const recorded = recordedAt(recordOf(out));
+  const recorded = recordedAt(recordPlaceIn(out));
   const completed = (work: Work): Work => ({
     ...work,
     byHand: byHand.get(work.id),
@@ -89,7 +96,9 @@ export async function runClass(request: RunRequest): Promise<GradedClass | undef
   const work = savedOf({ lab: lab.id, parts: assignment.parts, hasTermIds }, works);
 
   // No file may show a grade that has not been recorded.
-  const history = await writing(() => record(recordOf(out), grades, { grading, work, exports: exported.history }));
+  const history = await writing(() =>
+    recordGrades(recordPlaceIn(out), grades, { grading, work, exports: exported.history }),
+  );
   if (history !== undefined) {
     await writing(() => noteRevision(request));
     // After a failed write, the cache may still have the report of an earlier program.
@@ -129,7 +138,8 @@ function refuseLossesIn({ isReplacing }: OpenClass, losses: readonly Change[]): 
 }
 
 function staleTimesOf({ id, upload, isAdded }: Work, recorded: readonly Recorded[]): Work['staleTimes'] {
-  const { work, grade } = (isAdded && recorded.find((it) => it.work.id === id)) || {};
+  if (!isAdded) return undefined;
+  const { work, grade } = recorded.find((it) => it.work.id === id) ?? {};
   if (work?.upload === undefined || work.upload === upload) return work?.staleTimes;
   return [work.staleTimes ?? [], work.submitted ?? [], grade?.times ?? []].flat();
 }

@@ -88,7 +88,7 @@ export function readRows<T>({ shown, head, rows }: Table, read: (cells: Row['cel
 const MISTAKES_MAX = 20;
 
 /** With single spaces, and without the ' that `csvOf` puts in front of a formula. For comparing what a person typed. */
-export const spaced = (text: string): string =>
+export const normalText = (text: string): string =>
   text
     .normalize('NFC')
     .replace(/^'(?=[=+\-@])/, '')

@@ -8,10 +8,10 @@ import { isWithin, shownFrom } from '../../student/hand-in/files.ts';
 import { type Assignment, assignmentOf } from '../course/assignments.ts';
 import { type CourseFile, loadCourseFile } from '../course/course-file.ts';
 import type { Time } from '../course/time.ts';
-import { type Adjustment, adjustmentsFor, lastOf } from './gradebook/adjustments.ts';
+import { type Adjustment, adjustmentsFor, prevailingAdjustment } from './gradebook/adjustments.ts';
 import { type Terms, termsOf } from './gradebook/lateness.ts';
 import { readAdjustments } from './gradebook/read-adjustments.ts';
-import { adjustmentsIn, isFor, savedIn } from './gradebook/saved.ts';
+import { adjustmentsIn, isSavedFor, savedIn } from './gradebook/saved.ts';
 import { hashOf } from './grading/version.ts';
 import type { Remembered } from './records/records.ts';
 import { rememberedIn } from './results/folder.ts';
@@ -81,7 +81,7 @@ export async function openUploads(
   const sources = sourcesOf(options, before, out, cwd);
   const due = assignment.due === undefined ? (options.due ?? before.due) : undefined;
   const terms = termsOf(assignment, course, due);
-  const chosen = (name: 'roster' | 'adjustments') => {
+  const pathsForOption = (name: 'roster' | 'adjustments') => {
     const typed = options[name];
     const earlier = before[name] && resolve(out, before[name]);
     return { typed: typed && resolve(cwd, typed), earlier };
@@ -90,11 +90,13 @@ export async function openUploads(
   let rosterFile: string | undefined;
   let seen: string[] = [];
   const rosterFor = (attempts: readonly Attempt[]): Roster | undefined => {
-    const { typed, earlier } = chosen('roster');
+    const { typed, earlier } = pathsForOption('roster');
     const fromMoodle = attempts.filter(({ platform }) => platform === 'moodle');
     const folders = new Set(fromMoodle.map(({ batch }) => dirname(sources[batch]?.path ?? source)));
     const beside = [...folders].flatMap((folder) => worksheetsIn(folder, shown));
-    const fitting = beside.flatMap(([path, it]) => (fits(it, fromMoodle) ? { path, hash: hashOf(it.members) } : []));
+    const fitting = beside.flatMap(([path, it]) =>
+      isWorksheetFor(it, fromMoodle) ? { path, hash: hashOf(it.members) } : [],
+    );
     seen = fitting.map(({ hash }) => hash);
     const kept = earlier && existsSync(earlier) ? [earlier] : [];
     const fresh = fitting.filter(({ hash }) => kept.length === 0 || !before.seen?.includes(hash));
@@ -108,14 +110,14 @@ export async function openUploads(
     return path === undefined ? undefined : readRoster(path, shown(path), assignment, terms);
   };
 
-  const { typed, earlier } = chosen('adjustments');
+  const { typed, earlier } = pathsForOption('adjustments');
   const file = typed ?? assertExists(earlier, 'adjustments', cwd) ?? adjustmentsIn(out, course);
   const all = typed || existsSync(file) ? readAdjustments(file, shown(file), course, { [assignment.name]: due }) : [];
   const claimsOf = (students: readonly Submission[]): Claims => {
     const claims = all.filter(({ kind }) => kind === 'upload');
     const enrolled = students.filter(({ isEnrolled }) => isEnrolled);
     const entries = [...adjustmentsFor(assignment.name, enrolled, claims)].flatMap(([id, own]) => {
-      const claim = lastOf(own, 'upload');
+      const claim = prevailingAdjustment(own, 'upload');
       return claim === undefined ? [] : [[id, claim] as const];
     });
     return new Map(entries);
@@ -147,7 +149,7 @@ export async function openUploads(
 /** A part that was graded before its lab was split keeps its folder. */
 function folderFor(assignment: Assignment, results: string): string {
   const unsplit = join(results, assignment.name.slice(0, 2));
-  return isFor(assignment, savedIn(unsplit)) ? unsplit : join(results, assignment.name);
+  return isSavedFor(assignment, savedIn(unsplit)) ? unsplit : join(results, assignment.name);
 }
 
 function sourcesOf(
@@ -214,9 +216,10 @@ function assertExists(path: string | undefined, option: string, cwd: string): st
   );
 }
 
-function fits(worksheet: Roster, attempts: readonly Attempt[]): boolean {
+function isWorksheetFor(worksheet: Roster, attempts: readonly Attempt[]): boolean {
   try {
-    return Boolean(ownersOn(worksheet, attempts));
+    ownersOn(worksheet, attempts);
+    return true;
   } catch (error) {
     if (error instanceof UsageError) return false;
     throw error;

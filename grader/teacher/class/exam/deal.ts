@@ -5,7 +5,7 @@ import { hashOf } from '../grading/version.ts';
 import type { ExamRecord, StudentExam } from '../records/records.ts';
 import { idsOf } from '../roster/roster.ts';
 import { caseless } from '../submissions/names.ts';
-import { folderOf } from '../submissions/submission.ts';
+import { takeFileName } from '../submissions/submission.ts';
 
 export const FLAWS_PER_VERSION = 2;
 
@@ -68,7 +68,7 @@ export function deal(
     const numbers = takeNumbers(draw, exams.length, takenNumbers);
     const variants = flawsAt(seat, record).map(({ variant }) => variant);
     const code = hashOf([officialKeyOf(key).key, record.name, id, variants, numbers]).slice(0, 16);
-    exams.push({ name, id, aliases, seat, numbers, code, file: folderOf(student, takenFiles) });
+    exams.push({ name, id, aliases, seat, numbers, code, file: takeFileName(student, takenFiles) });
   }
   return { ...record, exams };
 }

@@ -10,7 +10,7 @@ import type { HandIn } from '../../../web/exam/page-data.ts';
 import type { ProvenFlaw } from '../../check/flaws.ts';
 import { csvOf, readTable } from '../csv.ts';
 import { courseWith, termIn, worksheet, write } from '../gradebook/fake-class.fixture.ts';
-import { cellOf } from '../gradebook/grade.ts';
+import { gradeCell } from '../gradebook/grade.ts';
 import { readMarks } from '../gradebook/marks.ts';
 import type { StudentExam } from '../records/records.ts';
 import { writeRecords } from '../records/store.ts';
@@ -87,7 +87,7 @@ async function newExam(roster = ROSTER) {
     },
     grades() {
       const column = { name: 'exam 05', file, weight: 1, outOf: undefined };
-      return readMarks(column, 'marks.csv', ['ada', 'bob', 'cy'].map(examOf)).map(cellOf);
+      return readMarks(column, 'marks.csv', ['ada', 'bob', 'cy'].map(examOf)).map(gradeCell);
     },
   };
 }

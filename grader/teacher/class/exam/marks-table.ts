@@ -46,14 +46,14 @@ export function fillMarks(
         'file away to get a new one.',
     );
   const rows = table.rows.map(({ cells }) => [...cells]);
-  const owners = ownersOf(table, all);
-  const placeOf = ({ exam }: MarkedExam) => owners.indexOf(exam);
+  const owners = rowOwners(table, all);
+  const rowIndexOf = ({ exam }: MarkedExam) => owners.indexOf(exam);
   const exams: MarkedExam[] = [];
   const pending: MarkedExam[] = [];
   for (const marked of all) {
     const { id, name } = marked.exam;
     const before = earlier.find((it) => it.id === id);
-    const found = rows[placeOf(marked)];
+    const found = rows[rowIndexOf(marked)];
     // The gradebook asks the examiner to delete the rows of students who have left.
     if (existing && before && !found && marked.files.length === 0) continue;
     const cells = found ?? table.head.map(() => '');
@@ -78,14 +78,14 @@ export function fillMarks(
   }
   return {
     rows: [table.head, ...rows],
-    marked: all.map((it) => ({ id: it.exam.id, hash: it.hash, cells: cellsOf(it) })),
-    exams: exams.sort((a, b) => placeOf(a) - placeOf(b)),
+    marked: all.map((it) => ({ id: it.exam.id, hash: it.hash, cells: automaticMarks(it) })),
+    exams: exams.sort((a, b) => rowIndexOf(a) - rowIndexOf(b)),
     pending,
   };
 }
 
 /** Whose each row is. The examiner may also have added rows for students who have no exam. Throws a UsageError. */
-function ownersOf(table: Table, all: readonly MarkedExam[]): (StudentExam | undefined)[] {
+function rowOwners(table: Table, all: readonly MarkedExam[]): (StudentExam | undefined)[] {
   const find = rowFinderOf(all.map(({ exam }) => exam));
   const foundBy = (title: string, cells: readonly string[]) => find(cells[columnOf(table, title)] ?? '');
   const foundById = new Set(table.rows.flatMap(({ cells }) => foundBy('id', cells)));
@@ -109,7 +109,7 @@ interface Row {
 }
 
 /** In the order of `QUESTIONS`. */
-const cellsOf = ({ flaws }: MarkedExam): string[] =>
+const automaticMarks = ({ flaws }: MarkedExam): string[] =>
   flaws.flatMap(({ runMark, causeMark }) => [runMark, causeMark]).map((it) => String(it ?? ''));
 
 /** While the answers stay the same, only empty cells are filled, so a change to the lab cannot take a mark away. */
@@ -119,12 +119,12 @@ function fillRow(row: Row, marked: MarkedExam, before: MarkedRow | undefined): v
     if ([...QUESTIONS, 'mark'].some((title) => row.get(title) !== ''))
       row.set(TO_CHECK, 'The hand-in may have changed since this row was filled in.');
   }
-  const cells = cellsOf(marked);
+  const cells = automaticMarks(marked);
   for (const [nth, title] of QUESTIONS.entries()) if (row.get(title) === '') row.set(title, cells[nth] ?? '');
 }
 
 function remarksOn(row: Row, marked: MarkedExam): string[] {
-  const cells = cellsOf(marked);
+  const cells = automaticMarks(marked);
   const remarks = QUESTIONS.flatMap((title, nth) =>
     cells[nth] && numberIn(row.get(title)) !== Number(cells[nth])
       ? `marks.csv has ${row.get(title)} for "${title}", where Lockstep would give ${cells[nth]}.`

@@ -17,7 +17,7 @@ const RUBRIC =
   'For a cause, give 1 mark for what the flaw lets happen that the correct program prevents, and 1 for why that ' +
   'breaks the guarantee. Accept any wording, but give nothing for only repeating the flaw or the guarantee.';
 
-const pageOf = async (title: string, parts: readonly string[]): Promise<string> => `<!doctype html>
+const examinerPage = async (title: string, parts: readonly string[]): Promise<string> => `<!doctype html>
 <html lang="en">
 <head>
 ${headOf(safe(title), {})}
@@ -34,17 +34,18 @@ ${parts.join('\n')}
 
 export function keyPage(title: string, versions: readonly (readonly ProvenFlaw[])[]): Promise<string> {
   const articles = versions.map(
-    (flaws, version) => `<article><h2>Version ${versionName(version)}</h2>${flaws.map(keyOf).join('')}</article>`,
+    (flaws, version) =>
+      `<article><h2>Version ${versionName(version)}</h2>${flaws.map(modelAnswerHtml).join('')}</article>`,
   );
-  return pageOf(`Key · ${title}`, [
+  return examinerPage(`Key · ${title}`, [
     `<p><b>For the examiner only.</b> Any winning run earns ${MARKS.run} marks. ${RUBRIC}</p>`,
     '<p>Students see longer node numbers with the same first digit, such as s147 for s1.</p>',
-    overviewOf(versions),
+    overviewHtml(versions),
     ...articles,
   ]);
 }
 
-function overviewOf(versions: readonly (readonly ProvenFlaw[])[]): string {
+function overviewHtml(versions: readonly (readonly ProvenFlaw[])[]): string {
   const rows = versions.flatMap((flaws, version) =>
     flaws.map(({ variant, flaw, part, answer }, nth) => {
       const link = `<a href="#${safe(variant)}">${versionName(version)}, flaw ${nth + 1}</a>`;
@@ -54,7 +55,7 @@ function overviewOf(versions: readonly (readonly ProvenFlaw[])[]): string {
   return `<table><tr><th>Version</th><th>Flaw</th><th>Part</th><th>Fewest moves</th></tr>${rows.join('')}</table>`;
 }
 
-function keyOf(flaw: ProvenFlaw, nth: number): string {
+function modelAnswerHtml(flaw: ProvenFlaw, nth: number): string {
   const run = replay(flaw.answer, flaw, (it) => it);
   return `<h3 id="${safe(flaw.variant)}">Flaw ${nth + 1}:
 <code>${safe(flaw.variant)}</code> (part ${safe(flaw.part)})</h3>
@@ -62,8 +63,8 @@ function keyOf(flaw: ProvenFlaw, nth: number): string {
 <p class="aside">${safe(flaw.situation)}</p>
 <p><b>Limits:</b> This challenge allows ${safe(flaw.game.position([]).limits)}.</p>
 <p><b>Guarantee:</b> ${safe(flaw.guarantee)}</p>
-${cardOf('Model answer', flaw.cause, 'won')}
-<details open><summary>A shortest win has ${plural(run.moves.length, 'move')}</summary>${runOf(run)}</details>`;
+${cardHtml('Model answer', flaw.cause, 'won')}
+<details open><summary>A shortest win has ${plural(run.moves.length, 'move')}</summary>${runHtml(run)}</details>`;
 }
 
 export function markingPage(
@@ -72,47 +73,49 @@ export function markingPage(
   rejected: readonly RejectedFile[],
 ): Promise<string> {
   const items = rejected.map(({ label, why }) => `<li><code>${safe(label)}</code>: ${safe(why)}</li>`);
-  return pageOf(`Marking · ${title}`, [
+  return examinerPage(`Marking · ${title}`, [
     `<p>Fill in the empty cells for runs and causes in marks.csv, which has the students in this order. ${RUBRIC}</p>`,
     items.length === 0 ? '' : `<h2>Files that do not count</h2><ul>${items.join('')}</ul>`,
-    ...exams.map(studentOf),
+    ...exams.map(studentHtml),
   ]);
 }
 
-function studentOf({ exam, version, files, flaws, remarks }: MarkedExam): string {
+function studentHtml({ exam, version, files, flaws, remarks }: MarkedExam): string {
   return `<article>
 <h2>${safe(nameAndId(exam))}</h2>
 <p class="aside">Seat ${exam.seat} · version ${versionName(version)} · ${safe(files.join(', ')) || 'no hand-in'}</p>
 ${remarks.length === 0 ? '' : `<p class="card warning">${safe(remarks.join(' '))}</p>`}
-${flaws.map(answerOf).join('\n')}
+${flaws.map(answerHtml).join('\n')}
 </article>`;
 }
 
-function answerOf({ flaw, runs, causes }: MarkedFlaw, nth: number): string {
+function answerHtml({ flaw, runs, causes }: MarkedFlaw, nth: number): string {
   const heading = `Cause ${nth + 1}`;
-  const cards = causes.map(({ label, cause }) => cardOf(causes.length > 1 ? `${heading} in ${label}` : heading, cause));
+  const cards = causes.map(({ label, cause }) =>
+    cardHtml(causes.length > 1 ? `${heading} in ${label}` : heading, cause),
+  );
   const replays = runs.map((run) => {
     const verdict = run.isWon ? `wins in ${plural(run.moves.length, 'move')}` : 'does not win';
-    return `<details><summary>Run ${nth + 1} ${verdict}</summary>${runOf(run)}</details>`;
+    return `<details><summary>Run ${nth + 1} ${verdict}</summary>${runHtml(run)}</details>`;
   });
   return `<h3>Flaw ${nth + 1}</h3>
 <p class="aside">${safe(flaw.flaw)} <b>Guarantee:</b> ${safe(flaw.guarantee)}</p>
 <div class="beside">
 <div>${cards.join('') || '<p>No cause was handed in.</p>'}</div>
-${cardOf('Model answer', flaw.cause, 'won')}
+${cardHtml('Model answer', flaw.cause, 'won')}
 </div>
 ${replays.join('') || '<p>No run was handed in.</p>'}`;
 }
 
-function cardOf(heading: string, text: string, kind = ''): string {
+function cardHtml(heading: string, text: string, kind = ''): string {
   const lines = text.split(/[\r\n]+/).map(safe);
   return `<p class="card ${kind}"><b>${safe(heading)}</b><br>${lines.join('<br>')}</p>`;
 }
 
-function runOf({ moves, summaries, log, outcome }: ReplayedRun): string {
+function runHtml({ moves, summaries, log, outcome }: ReplayedRun): string {
   const listed = moves.slice(0, LISTED_MOVES_MAX);
   const rest = moves.length > listed.length ? `<p>… and ${moves.length - listed.length} more.</p>` : '';
-  const items = listed.map((move, nth) => `<li>${moveOf(move, summaries[nth])}</li>`);
+  const items = listed.map((move, nth) => `<li>${moveHtml(move, summaries[nth])}</li>`);
   const events = log
     .filter(({ move }) => move <= listed.length)
     .map(({ move, text }) => `<dt>${move === 0 ? 'Start' : `Move ${move}`}</dt><dd>${safe(text)}</dd>`);
@@ -121,7 +124,7 @@ function runOf({ moves, summaries, log, outcome }: ReplayedRun): string {
 }
 
 /** In the words that the student saw. A move that could not be made has only its name. */
-function moveOf(move: string, summary: Summary | undefined): string {
+function moveHtml(move: string, summary: Summary | undefined): string {
   if (summary === undefined) return `<code>${safe(shorten(move, 100))}</code>`;
   const { cause, changes, effects } = summary;
   return `${safe(cause)}. <span class="aside">${safe([...changes, ...effects].join(' · '))}</span>`;

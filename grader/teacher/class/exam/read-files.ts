@@ -57,11 +57,11 @@ function layoutFor(entries: readonly Entry[], { layout }: Source, { members }: R
 function isWrapped(entries: readonly Entry[], layout: Layout): boolean {
   const top = topOf(entries[0]);
   const isAllInside = entries.length > 0 && entries.every(({ path }) => path.length > 1 && path[0] === top);
-  return isAllInside && accountsOf(top, layout).length === 0;
+  return isAllInside && platformAccountsOf(top, layout).length === 0;
 }
 
 /** Empty if the name is not of the platform's form. */
-function accountsOf(top: string, layout: Layout): readonly Uploader[] {
+function platformAccountsOf(top: string, layout: Layout): readonly Uploader[] {
   try {
     return layout.uploadOf(top)?.students ?? [];
   } catch (error) {
@@ -73,7 +73,7 @@ function accountsOf(top: string, layout: Layout): readonly Uploader[] {
 /** A guess at an account's owner is good enough here, because the code in the file has to confirm it. */
 function uploaderFinder(files: readonly Entry[], layout: Layout, roster: Roster, exams: readonly StudentExam[]) {
   const foldersOf = (entry: Entry) => (entry.path.length > 1 ? folderUpload(topOf(entry)).students : []);
-  const allAccounts = files.flatMap((it) => accountsOf(topOf(it), layout));
+  const allAccounts = files.flatMap((it) => platformAccountsOf(topOf(it), layout));
   const ownerOfAccount = ownershipOn(roster, layout.platform, allAccounts);
   const ownerOfFolder = ownershipOn(roster, 'folders', files.flatMap(foldersOf));
   const examsOf = (members: readonly Member[]) => members.flatMap((it) => examOf(it, exams) ?? []);
@@ -84,7 +84,7 @@ function uploaderFinder(files: readonly Entry[], layout: Layout, roster: Roster,
     return roster.members.filter(({ name }) => hasSameLetters(name, account.name));
   };
   return (entry: Entry): ReceivedFile['uploader'] => {
-    const accounts = accountsOf(topOf(entry), layout);
+    const accounts = platformAccountsOf(topOf(entry), layout);
     if (accounts.length > 0)
       return { name: accounts.map(({ name }) => name).join(' and '), exams: examsOf(accounts.flatMap(membersOf)) };
     // A folder may also be named after a room or a computer.

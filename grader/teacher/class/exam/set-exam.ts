@@ -28,7 +28,7 @@ export interface SetExam {
   readonly hasChanged: boolean;
 }
 
-export const pathOf = ({ file }: StudentExam): string => `students/${file}.html`;
+export const examFilePath = ({ file }: StudentExam): string => `students/${file}.html`;
 
 /** Never replaces a student's file, which may have been handed out. Throws a UsageError or an `Unwritten`. */
 export async function setExam(opened: OpenExam, key: string): Promise<SetExam> {
@@ -43,9 +43,9 @@ export async function setExam(opened: OpenExam, key: string): Promise<SetExam> {
   for (const exam of record.exams.slice(before.exams.length)) assertHasNoOtherFile(exam, folder);
 
   const challenges = versions.map((flaws) => flaws.map(challengeOf));
-  const written = record.exams.filter((exam) => !existsSync(join(folder, pathOf(exam))));
+  const written = record.exams.filter((exam) => !existsSync(join(folder, examFilePath(exam))));
   const files = new Map([
-    ['seating.csv', seatingOf(record)],
+    ['seating.csv', seatingCsv(record)],
     ['key.html', await keyPage(title, versions)],
   ]);
   for (const exam of written) {
@@ -56,7 +56,7 @@ export async function setExam(opened: OpenExam, key: string): Promise<SetExam> {
       workerCode: material.workerCode,
       challenges: challenges[versionAt(exam.seat, record)] ?? [],
     });
-    files.set(pathOf(exam), page);
+    files.set(examFilePath(exam), page);
   }
   writeRecords(folder, { exam: record }); // first, so that no file exists that could not be marked
   replaceFiles(folder, files, { keeps: (path) => path === 'key.html' });
@@ -68,10 +68,10 @@ export async function setExam(opened: OpenExam, key: string): Promise<SetExam> {
 
 /** A file that has outlived its record would be handed out, but its hand-in would not count. */
 function assertHasNoOtherFile(exam: StudentExam, folder: string): void {
-  const page = contentAt(folder, pathOf(exam));
+  const page = contentAt(folder, examFilePath(exam));
   if (page === undefined || page.includes(exam.code)) return;
   throw new UsageError(
-    `Nothing was changed, because ${pathOf(exam)} is not in the exam's records. Restore them from your backup. ` +
+    `Nothing was changed, because ${examFilePath(exam)} is not in the exam's records. Restore them from your backup. ` +
       "If you have handed out nothing yet, delete the exam's folder instead.",
   );
 }
@@ -140,9 +140,9 @@ const challengeOf = ({ world, nodes, flaw, situation, guarantee, graph }: Proven
   graph: gzipSync(JSON.stringify(graph)).toString('base64'),
 });
 
-function seatingOf(record: ExamRecord): string {
+function seatingCsv(record: ExamRecord): string {
   const rows = record.exams
     .toSorted((a, b) => a.seat - b.seat)
-    .map((it) => [it.seat, it.name, it.id, versionName(versionAt(it.seat, record)), pathOf(it)]);
+    .map((it) => [it.seat, it.name, it.id, versionName(versionAt(it.seat, record)), examFilePath(it)]);
   return csvOf([['seat', 'name', 'id', 'version', 'file'], ...rows], true);
 }

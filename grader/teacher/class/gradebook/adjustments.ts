@@ -2,8 +2,8 @@
 import { didYouMean } from '../../../engine/base/nearest.ts';
 import { UsageError } from '../../../grading/course/errors.ts';
 import type { Time } from '../../course/time.ts';
-import { csvOf, spaced } from '../csv.ts';
-import { finderOf, indexOf, type Member } from '../roster/roster.ts';
+import { csvOf, normalText } from '../csv.ts';
+import { lookupBy, type Member, studentFinder } from '../roster/roster.ts';
 
 export const ADJUSTMENTS = 'adjustments.csv';
 
@@ -38,16 +38,20 @@ export type Adjustment = Decision & {
 
 type Named = Pick<Member, 'name' | 'id' | 'aliases' | 'group'> & { readonly isEnrolled?: boolean };
 
+/** Whom an adjustment is addressed to. */
+type Scope = 'everyone' | 'group' | 'student';
+
 /**
  * Student id → that student's adjustments for this assignment, in ascending order of precedence: everyone's, the
  * group's, the student's own, and within these the order of the file. Throws a UsageError unless each names exactly one
  * student or group.
  */
 export function adjustmentsFor(assignment: string, students: readonly Named[], all: readonly Adjustment[]) {
-  const found = new Map(students.map(({ id }) => [id, [[], [], []] as Adjustment[][]]));
-  const findEnrolled = finderOf(students.filter(({ isEnrolled = true }) => isEnrolled));
-  const findAnybody = finderOf(students);
-  const byGroup = indexOf(students, ({ group = '' }) => [group], [(it) => spaced(it).toLowerCase()]);
+  const found = new Map<string, Record<Scope, Adjustment[]>>();
+  for (const { id } of students) found.set(id, { everyone: [], group: [], student: [] });
+  const findEnrolled = studentFinder(students.filter(({ isEnrolled = true }) => isEnrolled));
+  const findAnybody = studentFinder(students);
+  const byGroup = lookupBy(students, ({ group = '' }) => [group], [(it) => normalText(it).toLowerCase()]);
   const known = students.flatMap(({ name, id, group }) => [id, name, group ?? []].flat());
   const mistakes: string[] = [];
   for (const adjustment of all.filter((it) => it.assignment === assignment)) {
@@ -68,15 +72,19 @@ export function adjustmentsFor(assignment: string, students: readonly Named[], a
         `${place}: This lab has no student or group "${student}".${didYouMean(student, known)} If they joined late, ` +
           'download the roster again. If they have left, delete the line.',
       );
-    const rank = named.length > 0 ? 2 : word === '*' ? 0 : 1;
-    for (const { id } of named.length > 0 ? named : group) found.get(id)?.[rank]?.push(adjustment);
+    if (named.length > 0) {
+      for (const { id } of named) found.get(id)?.student.push(adjustment);
+    } else {
+      const scope = word === '*' ? 'everyone' : 'group';
+      for (const { id } of group) found.get(id)?.[scope].push(adjustment);
+    }
   }
   if (mistakes.length > 0) throw new UsageError(mistakes.join('\n'));
-  return new Map([...found].map(([id, ranks]) => [id, ranks.flat()] as const));
+  return new Map([...found].map(([id, own]) => [id, [...own.everyone, ...own.group, ...own.student]] as const));
 }
 
 /** The adjustment of these kinds that takes precedence. */
-export const lastOf = <K extends Adjustment['kind']>(own: readonly Adjustment[], ...kinds: K[]) =>
+export const prevailingAdjustment = <K extends Adjustment['kind']>(own: readonly Adjustment[], ...kinds: K[]) =>
   own.findLast((it): it is Adjustment & { kind: K } => kinds.some((kind) => kind === it.kind));
 
-export const sentence = (text: string): string => (/[.?!。]$/.test(text) ? text : `${text}.`);
+export const withFullStop = (text: string): string => (/[.?!。]$/.test(text) ? text : `${text}.`);

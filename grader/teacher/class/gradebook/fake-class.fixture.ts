@@ -15,7 +15,7 @@ import { type RunRequest, runClass } from '../class.ts';
 import type { Graders } from '../grading/graders.ts';
 import { type ClassOptions, openClass } from '../open-class.ts';
 import { claimFolder } from '../results/folder.ts';
-import { cellOf } from './grade.ts';
+import { gradeCell } from './grade.ts';
 import { termOf, writeGradebook } from './term.ts';
 
 // Hashing the grader and comparing with solutions/ would take most of the time. They have tests of their own.
@@ -103,7 +103,7 @@ export async function graded(root: string, options: FakeOptions, lab = '00') {
     /** "Ada: 90, 1 day late, deadline" */
     lines: (done?.results ?? []).map(({ name, grade, concerns }) => {
       const kinds = concerns.flatMap(({ kind }) => (kind === 'rejected' ? [] : kind)); // the lab's other files
-      return `${name}: ${[cellOf(grade), grade.late || [], kinds].flat().join(', ')}`;
+      return `${name}: ${[gradeCell(grade), grade.late || [], kinds].flat().join(', ')}`;
     }),
   };
 }
@@ -115,7 +115,7 @@ export function termIn(root: string, ...folders: string[]) {
     loadCourseFile(root),
     root,
   );
-  const lines = term.rows.map((it) => `${it.name}: ${it.grades.map(cellOf).join(' ')} = ${it.total} + ${it.bonus}`);
+  const lines = term.rows.map((it) => `${it.name}: ${it.grades.map(gradeCell).join(' ')} = ${it.total} + ${it.bonus}`);
   const save = (allowLower = false, name = 'results/gradebook.csv') =>
     writeGradebook(join(root, name), name, term, allowLower);
   return { ...term, lines, save };

@@ -3,7 +3,7 @@ import { plural } from '../../../views/reports/style.ts';
 import { formatTime } from '../../course/time.ts';
 import { csvOf } from '../csv.ts';
 import type { Member } from '../roster/roster.ts';
-import { type Adjustment, lastOf, sentence, type When } from './adjustments.ts';
+import { type Adjustment, prevailingAdjustment, type When, withFullStop } from './adjustments.ts';
 import { type Lateness, latenessOf, PERHAPS_LATE, type Terms, type Timed } from './lateness.ts';
 
 /** Everything about a student's work that the grade depends on. JSON data, saved for `gradebook`. */
@@ -78,32 +78,33 @@ export function isShownAs(grade: number, shown: string): boolean {
 }
 
 /** A string that changes when an override or an excuse is added, or its points change. */
-export const decisionOf = (own: readonly Adjustment[]): string =>
-  own.flatMap((it) => (it.kind === 'override' ? it.points : it.kind === 'excuse' ? it.kind : [])).join();
+export function decisionOf(own: readonly Adjustment[]): string {
+  const decisions = own.filter(({ kind }) => kind === 'override' || kind === 'excuse');
+  return decisions.map((it) => (it.kind === 'override' ? it.points : it.kind)).join();
+}
 
 /** `own`: the student's adjustments, in ascending order of precedence. Throws a UsageError. */
 export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): Grade {
   const { score, byHand } = work;
   const doubts: Grade['doubts'][number][] = [];
-  const advise = (kind: Doubt, text: string, ...cells: [kind: Adjustment['kind'], value: string]) =>
+  const advise = (kind: Doubt, text: string, remedy: Adjustment['kind'], value: string) =>
     doubts.push({
       kind,
       text: `${text} add this to the adjustments:`,
-      line: csvOf([[terms.name, work.id, ...cells, 'REASON']]).trim(),
+      line: csvOf([[terms.name, work.id, remedy, value, 'REASON']]).trim(),
     });
-  const comments = own.flatMap((it) => (it.kind === 'comment' ? `Comment: ${sentence(it.text)}` : []));
-  const timing = latenessOf(score === 'missing' ? { extension: work.extension } : work, terms, own);
+  const comments = own.flatMap((it) => (it.kind === 'comment' ? `Comment: ${withFullStop(it.text)}` : []));
+  const lateness = latenessOf(score === 'missing' ? { extension: work.extension } : work, terms, own);
   const tested = typeof score === 'object' ? score : undefined;
   const scaled = tested && (100 * tested.points) / tested.of;
-  const earned = scaled === undefined ? undefined : rounded(scaled * timing.share);
-  const decision = lastOf(own, 'override', 'excuse');
-  const bonus = rounded(
-    (decision?.kind === 'override' ? decision.bonus : undefined) ?? (tested?.bonus ?? 0) * timing.share,
-  );
+  const earned = scaled === undefined ? undefined : rounded(scaled * lateness.share);
+  const decision = prevailingAdjustment(own, 'override', 'excuse');
+  const overriddenBonus = decision?.kind === 'override' ? decision.bonus : undefined;
+  const bonus = rounded(overriddenBonus ?? (tested?.bonus ?? 0) * lateness.share);
   const scaling =
     tested && tested.of !== 100 ? [`The ${tested.of} points for the assigned parts are scaled to 100.`] : [];
-  const notes = [...timing.notes, ...(decision === undefined ? [...scaling, ...timing.penalty] : [])];
-  const graded = (status: Grade['status'], points?: number): Grade => {
+  const notes = [...lateness.notes, ...(decision === undefined ? [...scaling, ...lateness.penalty] : [])];
+  const conclude = (status: Grade['status'], points?: number): Grade => {
     // The tests' own grade is never a surprise, even if this folder has not exported it.
     const differs =
       byHand !== undefined &&
@@ -127,8 +128,8 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
       points: isFinal ? points : undefined,
       bonus: isFinal ? bonus : 0,
       isOverridden: decision?.kind === 'override',
-      late: timing.late,
-      freeDays: freeDaysOf(timing, decision?.kind),
+      late: lateness.late,
+      freeDays: freeDaysUsed(lateness, decision?.kind),
       overrides: own.flatMap((it) => (it.kind === 'override' ? `${it.student} ${it.points} + ${it.bonus}` : [])),
       times: own.flatMap((it) => (it.kind === 'submitted' ? it.when : [])),
       notes: [...notes, ...comments],
@@ -138,22 +139,22 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
 
   if (work.unconfirmed !== undefined) {
     doubts.push({ kind: 'unconfirmed', text: work.unconfirmed });
-    return graded('pending');
+    return conclude('pending');
   }
   if (decision?.kind === 'excuse') {
-    notes.splice(0, notes.length, `Excused from this lab: ${sentence(decision.reason)}`);
-    return graded('excused');
+    notes.splice(0, notes.length, `Excused from this lab: ${withFullStop(decision.reason)}`);
+    return conclude('excused');
   }
   if (decision !== undefined) {
     const points = rounded(decision.points);
-    notes.push(`Grade set to ${points} of 100: ${sentence(decision.reason)}`);
-    if (timing.freeDays > 0) notes.push(`This lab still uses ${plural(timing.freeDays, 'free late day')}.`);
+    notes.push(`Grade set to ${points} of 100: ${withFullStop(decision.reason)}`);
+    if (lateness.freeDays > 0) notes.push(`This lab still uses ${plural(lateness.freeDays, 'free late day')}.`);
     if (earned !== undefined && earned > points)
       doubts.push({ kind: 'overridden', text: `${decision.place} gives ${points}, but the tests give ${earned}.` });
-    return graded('graded', points);
+    return conclude('graded', points);
   }
-  const claim = lastOf(own, 'upload');
-  if (claim !== undefined) notes.push(`Your teacher chose the upload that counts: ${sentence(claim.reason)}`);
+  const claim = prevailingAdjustment(own, 'upload');
+  if (claim !== undefined) notes.push(`Your teacher chose the upload that counts: ${withFullStop(claim.reason)}`);
   for (const { path, why } of work.guesses ?? []) {
     const instead = work.upload === undefined ? '' : ` instead of ${work.upload}`;
     advise('guessed', `${path} may be theirs. ${why} To count it${instead},`, 'upload', path);
@@ -165,12 +166,12 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
       'override',
       '0',
     );
-    return graded('pending');
+    return conclude('pending');
   }
   if (work.guesses !== undefined && work.upload !== undefined && work.versions === undefined) {
     advise('guessed', `To keep ${work.upload},`, 'upload', work.upload);
     // Their real work is probably the other upload: this one may be just the skeleton.
-    if (tested?.points === 0) return graded('pending');
+    if (tested?.points === 0) return conclude('pending');
   }
   if (work.versions !== undefined) {
     for (const { path, points } of work.versions)
@@ -180,63 +181,63 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
         'upload',
         path,
       );
-    return graded('pending');
+    return conclude('pending');
   }
   if (work.unclaimed?.[0] !== undefined) {
     const paths = work.unclaimed.slice(0, 3).join(' or ');
     advise('unclaimed', `If ${paths} is theirs,`, 'upload', work.unclaimed.length === 1 ? paths : 'PATH');
     advise('unclaimed', 'If they handed in nothing, move that upload away, or', 'override', '0');
-    return graded('pending');
+    return conclude('pending');
   }
   if (score === 'missing' && (work.submitted === undefined || work.isDraft)) {
     doubts.push({ kind: 'missing', text: 'Nothing was handed in.' });
-    return graded('missing');
+    return conclude('missing');
   }
   if (score === 'missing') {
     const text = 'The roster has a time of submission, but there are no files. Was the attempt reopened?';
     advise('absent', `${text} Add the files, or`, 'override', 'POINTS');
   }
-  if (earned === undefined) return graded('pending');
-  if (work.isDraft && !terms.acceptsDrafts && lastOf(own, 'submitted') === undefined) {
+  if (earned === undefined) return conclude('pending');
+  if (work.isDraft && !terms.acceptsDrafts && prevailingAdjustment(own, 'submitted') === undefined) {
     notes.push('Your work is a draft that was never submitted.');
     const accept = work.submitted ? formatTime(work.submitted.clock) : 'on time';
     advise('draft', `The tests give it ${rounded(scaled ?? 0)}. To accept it,`, 'submitted', accept);
-    return graded('pending');
+    return conclude('pending');
   }
-  if (timing.late === PERHAPS_LATE) {
+  if (lateness.late === PERHAPS_LATE) {
     const text = `The word "late" in ${work.upload} may be part of a name. Look up the time (or write "on time"), and`;
-    advise(timing.lacks === 'time' ? 'untimed' : 'deadline', text, 'submitted', 'TIME');
-    if (timing.lacks === 'time') return graded('pending');
+    advise(lateness.lacks === 'time' ? 'untimed' : 'deadline', text, 'submitted', 'TIME');
+    if (lateness.lacks === 'time') return conclude('pending');
   }
-  if (timing.lacks === 'time') {
+  if (lateness.lacks === 'time') {
     const cause = work.isAdded || work.hasLater ? `${work.upload} needs its own time of submission` : 'It is late';
     const why = work.isUnsubmitted
       ? 'The roster is older than this upload. Download it again, or'
       : `${cause}. Look up the time, and`;
-    const stale = lastOf(own, 'submitted');
+    const stale = prevailingAdjustment(own, 'submitted');
     if (stale !== undefined)
       doubts.push({
         kind: 'untimed',
         text: `${stale.place} has the time of an earlier upload. This one's must differ.`,
       });
     advise('untimed', why, 'submitted', 'TIME');
-    return graded('pending');
+    return conclude('pending');
   }
-  if (timing.lacks === 'freeDays') {
+  if (lateness.lacks === 'freeDays') {
     const earlier = terms.freeDays?.waitsFor.map((name) => `lab ${name}`).join(' and ');
-    const text = `It is ${timing.late}. Finish grading ${earlier} first, without --out.`;
+    const text = `It is ${lateness.late}. Finish grading ${earlier} first, without --out.`;
     doubts.push({ kind: 'freeDays', text });
-    return graded('pending');
+    return conclude('pending');
   }
-  doubts.push(...timing.doubts.map((text) => ({ kind: 'deadline' as const, text })));
-  return graded('graded', earned);
+  doubts.push(...lateness.doubts.map((text) => ({ kind: 'deadline' as const, text })));
+  return conclude('graded', earned);
 }
 
 /** An override does not return the days, or an appeal in one lab would change the grade in another. */
-function freeDaysOf({ lacks, freeDays }: Lateness, decision: 'override' | 'excuse' | undefined): number | undefined {
+function freeDaysUsed({ lacks, freeDays }: Lateness, decision: 'override' | 'excuse' | undefined): number | undefined {
   if (decision === 'excuse' || (decision === 'override' && lacks === 'time')) return 0;
   return lacks === undefined ? freeDays : undefined;
 }
 
 /** The points, or a word that says why there are none. */
-export const cellOf = (grade: Grade | undefined): string | number => grade?.points ?? grade?.status ?? 'unlisted';
+export const gradeCell = (grade: Grade | undefined): string | number => grade?.points ?? grade?.status ?? 'unlisted';

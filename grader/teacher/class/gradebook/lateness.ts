@@ -9,7 +9,7 @@ import type { LatePolicy } from '../../course/late-policy.ts';
 import { farFrom } from '../../course/period.ts';
 import { DAY, formatTime, GAP_MAX, localTime, MINUTE, type Time } from '../../course/time.ts';
 import type { Timing } from '../roster/roster.ts';
-import { type Adjustment, sentence, type When } from './adjustments.ts';
+import { type Adjustment, type When, withFullStop } from './adjustments.ts';
 
 /** The rules that apply to one assignment. */
 export interface Terms
@@ -50,7 +50,7 @@ export function termsOf(
 }
 
 /** A sentence if nobody can mean this time of submission or this extension, and otherwise undefined. */
-export function mistakeIn(kind: 'submitted' | 'extension', when: When, terms: Terms): string | undefined {
+export function mistakeInTime(kind: 'submitted' | 'extension', when: When, terms: Terms): string | undefined {
   const { name, due, release = '' } = terms;
   if ('after' in when) {
     if (when.after > GAP_MAX) return `That is more than ${GAP_MAX / DAY} days after the deadline.`;
@@ -102,10 +102,12 @@ export function latenessOf(work: Timed, terms: Terms, own: readonly Adjustment[]
   const extension = extensions.sort((a, b) => clockOf(a.when, terms) - clockOf(b.when, terms)).at(-1);
   const isStale = (when: When | undefined) => work.staleTimes?.some((it) => isDeepStrictEqual(it, when));
   const corrected = own.filter((it) => it.kind === 'submitted').findLast(({ when }) => !isStale(when));
-  const because = (reason: string) => (reason === '' ? '.' : `: ${sentence(reason)}`);
+  const because = (reason: string) => (reason === '' ? '.' : `: ${withFullStop(reason)}`);
   const notes = [
-    ...(extension ? [`Extension until ${wordsOf(extension.when, terms)}${because(extension.reason)}`] : []),
-    ...(corrected ? [`Counted as handed in at ${wordsOf(corrected.when, terms)}${because(corrected.reason)}`] : []),
+    ...(extension ? [`Extension until ${describeWhen(extension.when, terms)}${because(extension.reason)}`] : []),
+    ...(corrected
+      ? [`Counted as handed in at ${describeWhen(corrected.when, terms)}${because(corrected.reason)}`]
+      : []),
   ];
   const isDecided = own.some(({ kind }) => kind === 'extension' || kind === 'submitted');
   const deadline = Math.max(due ?? 0, extension ? clockOf(extension.when, terms) : 0);
@@ -127,7 +129,8 @@ export function latenessOf(work: Timed, terms: Terms, own: readonly Adjustment[]
     };
   }
   const at = clockOf(when, terms);
-  const days = at - deadline <= (policy?.graceMinutes ?? 0) * MINUTE ? 0 : Math.ceil((at - deadline) / DAY);
+  const isOnTime = at - deadline <= (policy?.graceMinutes ?? 0) * MINUTE;
+  const days = isOnTime ? 0 : Math.ceil((at - deadline) / DAY);
   const handedIn = `Handed in at ${formatTime(at)}`;
   const late = days === 0 ? '' : `${plural(days, 'day')} late`;
   const { least = 0, most = 0 } = terms.freeDays ?? {};
@@ -142,7 +145,8 @@ export function latenessOf(work: Timed, terms: Terms, own: readonly Adjustment[]
     days === 0 ? [] : [`${handedIn}, ${late}${costs.length === 0 ? '' : ', which '}${costs.join(' and ')}.`];
   const doubts: string[] = [];
   // The platform counts seconds, and may be right about the deadline's own minute.
-  if (!isDecided && !work.isDraft && at !== deadline && work.isLate === at < deadline)
+  const platformDisagrees = (work.isLate === true && at < deadline) || (work.isLate === false && at > deadline);
+  if (!isDecided && !work.isDraft && platformDisagrees)
     doubts.push(
       `${handedIn} and due at ${formatTime(deadline)}, but the platform calls it ` +
         `${work.isLate ? 'late' : 'on time'}. Does it have another deadline or time zone?`,
@@ -174,7 +178,7 @@ export function clockOf(when: When, { due, zone }: Terms): number {
   );
 }
 
-function wordsOf(when: When, terms: Terms): string {
+function describeWhen(when: When, terms: Terms): string {
   if (!('after' in when) || terms.due !== undefined) return formatTime(clockOf(when, terms));
   const hours = (24 * when.after) / DAY;
   if (hours === 0) return 'the deadline';

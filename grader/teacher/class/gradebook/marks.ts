@@ -4,10 +4,10 @@ import { UsageError } from '../../../grading/course/errors.ts';
 import type { MarkColumn } from '../../course/course-file.ts';
 import { COURSE_FILE } from '../../course/entries.ts';
 import { columnOf, numberIn, readRows, readTable, type Table } from '../csv.ts';
-import { finderOf, indexOf, type Member } from '../roster/roster.ts';
+import { lookupBy, type Member, studentFinder } from '../roster/roster.ts';
 import { type Grade, rounded } from './grade.ts';
 
-const markOf = (status: Grade['status'], points?: number, typed: string = status): Grade => ({
+const typedGrade = (status: Grade['status'], points?: number, typed: string = status): Grade => ({
   status,
   points,
   bonus: 0,
@@ -25,34 +25,34 @@ export const TO_CHECK = 'to check';
 
 export const questionTitle = (name: string, maximum: number): string => `${name} (of ${maximum})`;
 
-/** Like `finderOf`, but also finds an id from which a spreadsheet has dropped the leading zeros. */
+/** Like `studentFinder`, but also finds an id from which a spreadsheet has dropped the leading zeros. */
 export function rowFinderOf<T extends Member>(students: readonly T[]): (word: string) => T[] {
-  const find = finderOf(students);
-  const findNumber = indexOf(students, ({ id }) => [id], [(id) => id.replace(/^0+(?=\d+$)/, '')]);
+  const find = studentFinder(students);
+  const findNumber = lookupBy(students, ({ id }) => [id], [(id) => id.replace(/^0+(?=\d+$)/, '')]);
   return (word) => (find(word).length > 0 ? find(word) : findNumber(word));
 }
 
 /** One grade for each student, out of 100. Without a mark, it is pending. Throws a UsageError. */
 export function readMarks({ name, file, outOf }: MarkColumn, shown: string, students: readonly Member[]): Grade[] {
   const table = readTable(file, shown);
-  const who = columnOf(table, 'id', 'student', 'email', 'name');
+  const studentColumn = columnOf(table, 'id', 'student', 'email', 'name');
   const mark = columnOf(table, name.toLowerCase(), 'mark');
-  const ownMaximum = columnOf(table, 'out of');
-  if (who < 0 || mark < 0)
+  const maximumColumn = columnOf(table, 'out of');
+  if (studentColumn < 0 || mark < 0)
     throw new UsageError(`${shown}:1: The first line needs a column "id", and a column "mark" or "${name}".`);
-  if (outOf === undefined && ownMaximum < 0)
+  if (outOf === undefined && maximumColumn < 0)
     throw new UsageError(`${shown}:1: The maximum mark is unknown. Set "outOf" for "${name}" in ${COURSE_FILE}.`);
   const find = rowFinderOf(students);
   const places = new Map<Member, string>();
   const entries = readRows(table, (cells, place) => {
-    const student = studentNamed(cells[who] ?? '', students, find);
+    const student = studentNamed(cells[studentColumn] ?? '', students, find);
     if (places.has(student)) throw new UsageError(`${student.name} is also listed at ${places.get(student)}.`);
     places.set(student, place);
     const cell = columnOf(table, TO_CHECK) < 0 ? cells[mark] : examMarkIn(table, cells, mark);
-    return [student, gradeIn(cell ?? '', cells[ownMaximum] ? numberIn(cells[ownMaximum]) : outOf)] as const;
+    return [student, gradeIn(cell ?? '', cells[maximumColumn] ? numberIn(cells[maximumColumn]) : outOf)] as const;
   });
   const grades = new Map(entries);
-  return students.map((it) => grades.get(it) ?? markOf('pending'));
+  return students.map((it) => grades.get(it) ?? typedGrade('pending'));
 }
 
 /** The cell in the column `mark`, or else the sum for the questions. It is '' while the row is incomplete. */
@@ -95,11 +95,11 @@ function studentNamed(word: string, students: readonly Member[], find: (word: st
 
 function gradeIn(cell: string, maximum: number | undefined): Grade {
   const word = cell.toLowerCase();
-  if (word === '') return markOf('pending');
-  if (word === 'missing' || word === 'excused') return markOf(word);
+  if (word === '') return typedGrade('pending');
+  if (word === 'missing' || word === 'excused') return typedGrade(word);
   if (!maximum) throw new UsageError('"out of" must be a number greater than 0.');
   const mark = numberIn(cell);
   if (mark === undefined || mark > maximum)
     throw new UsageError(`"${cell}" is not a mark. Write a number from 0 to ${maximum}, "missing" or "excused".`);
-  return markOf('graded', rounded((100 * mark) / maximum), String(mark));
+  return typedGrade('graded', rounded((100 * mark) / maximum), String(mark));
 }

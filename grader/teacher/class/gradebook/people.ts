@@ -2,11 +2,11 @@
 import { UsageError } from '../../../grading/course/errors.ts';
 import type { Assignment } from '../../course/assignments.ts';
 import type { CourseFile } from '../../course/course-file.ts';
-import { idsOf, indexOf } from '../roster/roster.ts';
+import { idsOf, lookupBy } from '../roster/roster.ts';
 import { adjustmentsFor } from './adjustments.ts';
 import { type Grade, gradeOf, type Work } from './grade.ts';
 import type { FreeDays } from './lateness.ts';
-import { isFor, resultFolders, type SavedClass, savedClasses, savedIn } from './saved.ts';
+import { isSavedFor, resultFolders, type SavedClass, savedClasses, savedIn } from './saved.ts';
 
 export interface Person {
   latest: Work;
@@ -16,6 +16,9 @@ export interface Person {
 }
 
 type Class = Pick<SavedClass, 'assignment' | 'hasTermIds'> & { readonly students: readonly { readonly work: Work }[] };
+
+/** The ways of recognising a student in another class, the most reliable first. */
+const identities: readonly ((work: Work) => string[])[] = [({ id }) => [id], ({ id }) => [id.toLowerCase()], idsOf];
 
 /**
  * An email address can change, so aliases count too, but only after all ids. If a match could go either way, the rows
@@ -31,9 +34,9 @@ export function peopleIn(classes: readonly Class[]): Person[] {
           'with --roster and a grading worksheet that shows email addresses or ID numbers.',
       );
     const waiting = new Set(students.flatMap(({ work }) => (work.isEnrolled ? work : [])));
-    for (const keysOf of [({ id }: Work) => [id], ({ id }: Work) => [id.toLowerCase()], idsOf]) {
+    for (const keysOf of identities) {
       const free = people.filter(({ works }) => !works.has(name));
-      const byKey = indexOf(free, ({ works }) => [...works.values()].flatMap(keysOf), [(it) => it.normalize('NFC')]);
+      const byKey = lookupBy(free, ({ works }) => [...works.values()].flatMap(keysOf), [(it) => it.normalize('NFC')]);
       const matches = [...waiting].map((work) => ({ work, fitting: new Set(keysOf(work).flatMap(byKey)) }));
       const claims = new Map<Person, number>();
       for (const person of matches.flatMap(({ fitting }) => [...fitting]))
@@ -66,7 +69,7 @@ export function addGrades(
     const adjustments = adjustmentsFor(name, [...listed, ...strangers], saved.adjustments);
     for (const person of people) {
       const work = workOf(person);
-      const terms = { ...saved.terms, freeDays: freeDaysOf(person, saved.assignment, course) };
+      const terms = { ...saved.terms, freeDays: freeDaysLeftFor(person, saved.assignment, course) };
       const grade = gradeOf(work, terms, adjustments.get(work.id) ?? []);
       person.grades.set(name, grade.status === 'missing' && !person.works.has(name) ? undefined : grade);
     }
@@ -90,7 +93,11 @@ const earlierThan = (assignment: Assignment, course: CourseFile): Assignment[] =
   course.assignments.filter((it) => usesFreeDays(it) && byDeadline(it, assignment) < 0);
 
 /** Free late days are used in the order of the deadlines, whatever the order of grading. */
-function freeDaysOf({ grades }: Person, assignment: Assignment, course: CourseFile | undefined): FreeDays | undefined {
+function freeDaysLeftFor(
+  { grades }: Person,
+  assignment: Assignment,
+  course: CourseFile | undefined,
+): FreeDays | undefined {
   if (!course?.late?.freeDays || !usesFreeDays(assignment)) return undefined;
   let most = course.late.freeDays;
   const waitsFor: string[] = [];
@@ -113,12 +120,12 @@ export function freeDaysIn(
   const others = course.assignments.filter((it) => it !== assignment);
   const outs = resultFolders([course.results]).filter((out) => {
     const saved = savedIn(out);
-    return saved?.hasTermIds && others.some((it) => isFor(it, saved));
+    return saved?.hasTermIds && others.some((it) => isSavedFor(it, saved));
   });
   const classes = savedClasses(outs, course, cwd);
   const people = peopleIn([...classes, current]);
   const earlier = classes.filter((it) => earlierThan(assignment, course).includes(it.assignment));
   addGrades(people, earlier, course);
   const enrolled = people.filter(({ works }) => works.has(assignment.name));
-  return new Map(enrolled.map((it) => [it.latest.id, freeDaysOf(it, assignment, course)]));
+  return new Map(enrolled.map((it) => [it.latest.id, freeDaysLeftFor(it, assignment, course)]));
 }

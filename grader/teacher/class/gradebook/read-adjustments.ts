@@ -8,41 +8,43 @@ import { labAndPart } from '../../course/assignment-name.ts';
 import { type Assignment, assignmentOf } from '../../course/assignments.ts';
 import type { CourseFile } from '../../course/course-file.ts';
 import { DAY, parseTime, type Time } from '../../course/time.ts';
-import { columnOf, numberIn, readRows, readTable, spaced } from '../csv.ts';
+import { columnOf, normalText, numberIn, readRows, readTable } from '../csv.ts';
 import { type Adjustment, COLUMNS, type Decision, type When } from './adjustments.ts';
-import { mistakeIn, termsOf } from './lateness.ts';
+import { mistakeInTime, termsOf } from './lateness.ts';
 
-const kinds: Record<Decision['kind'], (value: string) => Decision | string> = {
+/** For each kind, a function that reads its value. A string says what the value should have been. */
+const valueParsers: Record<Decision['kind'], (value: string) => Decision | string> = {
   override(value) {
     const [, given, of = '100', extra] = /^([\d.,]+)(?: ?(?:\/|of) ?([\d.,]+))?(?: ?\+ ?(\d+))?$/.exec(value) ?? [];
     const points = (100 * (numberIn(given) ?? Number.NaN)) / (numberIn(of) ?? Number.NaN);
     // Whoever sets 0 does not mean to leave a bonus.
-    const bonus = extra === undefined ? (points === 0 ? 0 : undefined) : Number(extra);
+    const defaultBonus = points === 0 ? 0 : undefined;
+    const bonus = extra === undefined ? defaultBonus : Number(extra);
     return points <= 100
       ? { kind: 'override', points, bonus }
       : 'the points out of 100, such as 95; with a bonus, as in 95 + 10; or out of another maximum, as in 19 of 20';
   },
   excuse: (value) => (value === '' ? { kind: 'excuse' } : 'empty'),
   extension(value) {
-    const when = whenIn(value);
+    const when = parseWhen(value);
     return when ? { kind: 'extension', when } : 'the new deadline, such as 2027-03-05 23:59, or 3 days';
   },
   submitted(value) {
-    const when = value.toLowerCase() === 'on time' ? { after: 0 } : whenIn(value.replace(/ late$/i, ''));
+    const when = value.toLowerCase() === 'on time' ? { after: 0 } : parseWhen(value.replace(/ late$/i, ''));
     return when ? { kind: 'submitted', when } : 'a time such as 2027-03-05 14:30, or on time, or 2 days late';
   },
   upload: (path) => (path === '' ? 'the path of an upload, as in uploads.csv' : { kind: 'upload', path }),
   comment: (text) => (text === '' ? 'the text of the comment' : { kind: 'comment', text }),
 };
 
-function whenIn(value: string): When | undefined {
+function parseWhen(value: string): When | undefined {
   const [, number, unit] = /^\+?(\d{1,3}) ?(day|hour)s?$/i.exec(value) ?? [];
   return unit === undefined ? parseTime(value) : { after: (Number(number) * DAY) / (/day/i.test(unit) ? 1 : 24) };
 }
 
 /**
  * `shown`: the path as the user knows it. `typed`: assignment name → the deadline that `--due` gave it. Throws a
- * UsageError that lists every mistake in the file.
+ * UsageError that lists the mistakes in the file.
  */
 export function readAdjustments(
   path: string,
@@ -54,20 +56,22 @@ export function readAdjustments(
   const columns = COLUMNS.map((name) => columnOf(table, name));
   if (columns.includes(-1)) throw new UsageError(`${shown}:1: The first line must be ${COLUMNS.join(',')}`);
   return readRows(table, (cells, place) => {
-    const [lab = '', student = '', word = '', value = '', reason = ''] = columns.map((it) => spaced(cells[it] ?? ''));
+    const [lab = '', student = '', word = '', value = '', reason = ''] = columns.map((it) =>
+      normalText(cells[it] ?? ''),
+    );
     const kind = word.toLowerCase();
-    const known = Object.keys(kinds);
+    const known = Object.keys(valueParsers);
     if (!known.includes(kind))
       throw new UsageError(`There is no kind "${word}".${didYouMean(kind, known)} Available: ${known.join(', ')}.`);
-    const decision = kinds[kind as Decision['kind']](value); // checked above
+    const decision = valueParsers[kind as Decision['kind']](value); // checked above
     if (typeof decision === 'string') throw new UsageError(`For ${kind}, the value must be ${decision}.`);
     if (reason === '' && kind !== 'comment') throw new UsageError('Give a reason. The student will see it.');
     const assignment = assignmentNamed(lab, course);
     const terms = termsOf(assignment, course, typed[assignment.name]);
-    const mistake = 'when' in decision ? mistakeIn(decision.kind, decision.when, terms) : undefined;
+    const mistake = 'when' in decision ? mistakeInTime(decision.kind, decision.when, terms) : undefined;
     if (mistake !== undefined) throw new UsageError(mistake);
-    if (decision.kind === 'override' && (decision.bonus ?? 0) > bonusOf(assignment))
-      throw new UsageError(`The bonus in lab ${assignment.name} is at most ${bonusOf(assignment)}.`);
+    if (decision.kind === 'override' && (decision.bonus ?? 0) > maximumBonus(assignment))
+      throw new UsageError(`The bonus in lab ${assignment.name} is at most ${maximumBonus(assignment)}.`);
     return { ...decision, place, assignment: assignment.name, student, reason };
   });
 }
@@ -78,7 +82,7 @@ function assignmentNamed(text: string, course: CourseFile | undefined): Assignme
   return assignmentOf(loadManifest(resolveLab(lab)), course, part, () => 'Write one of these.');
 }
 
-const bonusOf = ({ lab, parts }: Assignment): number =>
+const maximumBonus = ({ lab, parts }: Assignment): number =>
   withParts(lab, parts)
     .parts.flatMap(({ bonus, points }) => (bonus ? Object.values(points) : []))
     .reduce((a, b) => a + b, 0);

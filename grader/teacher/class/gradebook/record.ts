@@ -11,29 +11,30 @@ import type { Ledger, Recorded, Records } from '../records/records.ts';
 import { readRecords, writeRecords } from '../records/store.ts';
 import { HISTORY_COLUMNS } from '../records/traces.ts';
 import { idsOf } from '../roster/roster.ts';
-import { cellOf } from './grade.ts';
+import { gradeCell } from './grade.ts';
 
 /** Where a record is kept: its folder, and the name of the CSV file with its history. */
 export type RecordPlace = { readonly folder: string; readonly file: string };
 
 /** That of one assignment. `out`: its folder of results. */
-export const recordOf = (out: string): RecordPlace => ({ folder: out, file: 'history.csv' });
+export const recordPlaceIn = (out: string): RecordPlace => ({ folder: out, file: 'history.csv' });
 
-const storedAt = ({ folder, file }: RecordPlace): Ledger =>
+const ledgerAt = ({ folder, file }: RecordPlace): Ledger =>
   readRecords(folder)?.ledgers?.[file] ?? { grades: [], history: [] };
 
-export const recordedAt = (place: RecordPlace): readonly Recorded[] => storedAt(place).grades;
+export const recordedAt = (place: RecordPlace): readonly Recorded[] => ledgerAt(place).grades;
 
 /** How many runs have changed a grade. */
-export const revisionAt = (place: RecordPlace): number => storedAt(place).history.length;
+export const revisionAt = (place: RecordPlace): number => ledgerAt(place).history.length;
 
 /** Returns a test of whether one assignment's record has, or once had, that grade for that student. */
 export function wasRecordedAt(place: RecordPlace): (it: Recorded) => boolean {
-  const { grades, history } = storedAt(place);
-  const keyOf = (id: unknown, words: unknown) => `${String(id).toLowerCase()}\0${words}`;
-  const known = new Set(grades.map((it) => keyOf(it.work.id, wordsOf(it))));
-  for (const [, id, , before, after] of history.flat()) known.add(keyOf(id, before)).add(keyOf(id, after));
-  return (it) => idsOf(it.work).some((id) => known.has(keyOf(id, wordsOf(it))));
+  const { grades, history } = ledgerAt(place);
+  const studentAndGrade = (id: unknown, words: unknown) => `${String(id).toLowerCase()}\0${words}`;
+  const known = new Set(grades.map((it) => studentAndGrade(it.work.id, gradeText(it))));
+  for (const [, id, , before, after] of history.flat())
+    known.add(studentAndGrade(id, before)).add(studentAndGrade(id, after));
+  return (it) => idsOf(it.work).some((id) => known.has(studentAndGrade(id, gradeText(it))));
 }
 
 /** At least one side is present. */
@@ -65,12 +66,12 @@ function changesBetween(before: readonly Recorded[], after: readonly Recorded[])
     ...[...unpaired].map((it) => ({ before: it, after: undefined })),
   ];
   return all.filter(
-    (it) => wordsOf(it.before) !== wordsOf(it.after) || (it.before?.grade.status === 'pending' && isLoss(it)),
+    (it) => gradeText(it.before) !== gradeText(it.after) || (it.before?.grade.status === 'pending' && isLoss(it)),
   );
 }
 
-const wordsOf = (it: Recorded | undefined): string =>
-  `${cellOf(it?.grade)}${it?.grade.bonus ? ` + ${it.grade.bonus}` : ''}`;
+const gradeText = (it: Recorded | undefined): string =>
+  `${gradeCell(it?.grade)}${it?.grade.bonus ? ` + ${it.grade.bonus}` : ''}`;
 
 /** The grades that would be lowered or removed, apart from those that a person has decided on. */
 export const lossesBetween = (before: readonly Recorded[], after: readonly Recorded[]): Change[] =>
@@ -97,7 +98,7 @@ function isIntended({ before, after }: Change): boolean {
   return hasNewTime && wasTested && status === 'graded' && isDeepStrictEqual(before.work.score, after.work.score);
 }
 
-function causeOf({ before, after }: Change): string {
+function explainChange({ before, after }: Change): string {
   if (after === undefined) return '';
   const { score, upload } = after.work;
   const sentences: string[] = [];
@@ -122,12 +123,14 @@ function causeOf({ before, after }: Change): string {
 /** Throws a UsageError that lists the losses, if there are any. `advice`: sentences about their usual cause. */
 export function refuseLosses(losses: readonly Change[], advice: readonly string[] = []): void {
   if (losses.length === 0) return;
-  const lines = losses.flatMap((it) => {
-    const { column, work } = it.before as Recorded; // only a recorded grade can be lost
-    const change = `  ${work.name}, ${column}: from ${wordsOf(it.before)} to ${wordsOf(it.after)}. ${causeOf(it)}`;
+  const lines = losses.flatMap((loss) => {
+    const { before, after } = loss;
+    const { column, work } = before as Recorded; // only a recorded grade can be lost
+    const cause = explainChange(loss);
+    const change = `  ${work.name}, ${column}: from ${gradeText(before)} to ${gradeText(after)}. ${cause}`;
     // review.txt is not written, so this must say what a pending grade needs.
-    const isWaiting = it.after?.grade.status === 'pending' && it.after.work.upload !== undefined;
-    const doubts = it.after?.grade.doubts.filter(({ kind }) => isWaiting || kind === 'guessed') ?? [];
+    const isWaiting = after?.grade.status === 'pending' && after.work.upload !== undefined;
+    const doubts = after?.grade.doubts.filter(({ kind }) => isWaiting || kind === 'guessed') ?? [];
     return [change.trimEnd(), ...doubts.map(({ text, line }) => `    ${text}${line ? `\n      ${line}` : ''}`)];
   });
   throw new UsageError(
@@ -144,11 +147,11 @@ export function refuseLosses(losses: readonly Change[], advice: readonly string[
  * Replaces the recorded grades, and adds every change to the history. `others` are recorded in the same atomic step.
  * Returns the history as a CSV file, for the caller to write. Throws an `Unwritten`.
  */
-export function record(place: RecordPlace, grades: readonly Recorded[], others: Records = {}): Files {
-  const stored = storedAt(place);
+export function recordGrades(place: RecordPlace, grades: readonly Recorded[], others: Records = {}): Files {
+  const stored = ledgerAt(place);
   const rows = changesBetween(stored.grades, grades).map((it) => {
     const { column, work } = (it.after ?? it.before) as Recorded; // see `Change`
-    return [work.name, work.id, column, it.before ? wordsOf(it.before) : '', wordsOf(it.after), causeOf(it)];
+    return [work.name, work.id, column, it.before ? gradeText(it.before) : '', gradeText(it.after), explainChange(it)];
   });
   const history = rows.length === 0 ? stored.history : [...stored.history, rows];
   const ledgers = { ...readRecords(place.folder)?.ledgers, [place.file]: { grades, history } };

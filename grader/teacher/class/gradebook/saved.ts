@@ -18,11 +18,12 @@ import type { Grade, Work } from './grade.ts';
 import { type Terms, termsOf } from './lateness.ts';
 import { readAdjustments } from './read-adjustments.ts';
 
-export const toldOf = ({ status, points, bonus, notes }: Grade): string => hashOf([status, points, bonus, notes]);
+/** A hash of all that a student is told about a grade. It shows when their feedback has become stale. */
+export const gradeHash = ({ status, points, bonus, notes }: Grade): string => hashOf([status, points, bonus, notes]);
 
 export const savedOf = (lab: Omit<Saved, 'students'>, all: readonly { work: Work; grade: Grade }[]): Saved => ({
   ...lab,
-  students: all.map(({ work, grade }) => ({ work, told: toldOf(grade) })),
+  students: all.map(({ work, grade }) => ({ work, told: gradeHash(grade) })),
 });
 
 /** Where the adjustments are, unless the teacher has chosen another file. `out`: a lab's folder of results. */
@@ -54,7 +55,7 @@ function resultsIn(folder: string, depth: number): string[] {
 /** Undefined if the grading in that folder of results has never finished. */
 export const savedIn = (out: string): Saved | undefined => readRecords(out)?.work;
 
-export const isFor = ({ lab, parts }: Assignment, saved: Saved | undefined): boolean =>
+export const isSavedFor = ({ lab, parts }: Assignment, saved: Saved | undefined): boolean =>
   lab.id === saved?.lab && String(parts) === String(saved.parts);
 
 /** Sorted by name, and without the labs that the course file does not list. Throws a UsageError. */
@@ -67,7 +68,7 @@ export function savedClasses(outs: readonly string[], course: CourseFile | undef
       throw new UsageError(`The grading in ${shown} did not finish. Run \`class\` again to complete it.`);
     const listed = course?.assignments ?? [assignmentOf(loadManifest(saved.lab), undefined)];
     if (!listed.some(({ lab }) => lab.id === saved.lab)) continue;
-    const assignment = listed.find((it) => isFor(it, saved));
+    const assignment = listed.find((it) => isSavedFor(it, saved));
     if (assignment === undefined)
       throw new UsageError(
         `Lab ${saved.lab.slice(0, 2)} was graded on different parts from those in ${COURSE_FILE}. ` +

@@ -14,20 +14,20 @@ import { RECORDS, readRecords } from '../records/store.ts';
 import { historiesIn } from '../records/traces.ts';
 import { replaceFiles } from '../results/own-files.ts';
 import { readRoster } from '../roster/read-roster.ts';
-import { idsOf, type Member } from '../roster/roster.ts';
-import { cellOf, type Grade, rounded } from './grade.ts';
+import { byNameAndId, idsOf, type Member } from '../roster/roster.ts';
+import { type Grade, gradeCell, rounded } from './grade.ts';
 import { readMarks } from './marks.ts';
 import { addGrades, type Person, peopleIn } from './people.ts';
 import {
   lossesBetween,
   type RecordPlace,
-  record,
   recordedAt,
-  recordOf,
+  recordGrades,
+  recordPlaceIn,
   refuseLosses,
   wasRecordedAt,
 } from './record.ts';
-import { resultFolders, type SavedClass, savedClasses, toldOf } from './saved.ts';
+import { gradeHash, resultFolders, type SavedClass, savedClasses } from './saved.ts';
 
 export interface TermRow extends Pick<Member, 'name' | 'id' | 'aliases'> {
   /** One for each column. Undefined: the student was not in that lab's class. */
@@ -58,38 +58,37 @@ export interface Term {
   readonly inputs: readonly string[];
 }
 
-const titleOf = ({ assignment }: Pick<SavedClass, 'assignment'>): string => `lab ${assignment.name}`;
+const columnTitle = ({ assignment }: Pick<SavedClass, 'assignment'>): string => `lab ${assignment.name}`;
 
 /** `folders`: absolute; folders of results, or folders up to two levels above them. Throws a UsageError. */
 export function termOf(folders: readonly string[], course: CourseFile | undefined, cwd: string): Term {
   const { assignments = [], marks = [], late, roster = [] } = course ?? {};
   const classes = savedClasses(resultFolders(folders), course, cwd);
-  const keyOf = ({ name, id }: Member) => `${name.toLowerCase()}\0${id}`;
-  const byName = (a: Member, b: Member) => (keyOf(a) < keyOf(b) ? -1 : 1);
-  const people = peopleIn(classes).sort((a, b) => byName(a.latest, b.latest));
+  const people = peopleIn(classes).sort((a, b) => byNameAndId(a.latest, b.latest));
   addGrades(people, classes, course);
   const inLabs = people.map(({ latest: { name, id }, works }) => ({
     name,
     id,
     aliases: [...new Set([...works.values()].flatMap(idsOf))],
   }));
-  const students = classes.length > 0 ? inLabs : studentsWithoutLabs(folders, course, cwd).sort(byName);
+  const students = classes.length > 0 ? inLabs : studentsWithoutLabs(folders, course, cwd).sort(byNameAndId);
 
   const columns = classes.map((it) => ({
     id: `${it.lab} ${it.parts?.[0] ?? it.assignment.lab.parts[0]?.id}`,
-    title: titleOf(it),
+    title: columnTitle(it),
     weight: it.assignment.weight,
     shown: shownFrom(cwd, join(it.out, 'review.txt')),
     grades: people.map(({ grades }) => grades.get(it.assignment.name)),
   }));
   const ungraded = assignments
     .filter((assignment) => assignment.weight > 0 && !classes.some((it) => it.assignment === assignment))
-    .map((assignment) => titleOf({ assignment }));
-  for (const it of marks) {
-    const shown = shownFrom(cwd, it.file);
-    if (existsSync(it.file))
-      columns.push({ id: it.name, title: it.name, weight: it.weight, shown, grades: readMarks(it, shown, students) });
-    else if (it.weight > 0) ungraded.push(`${it.name} (${shown})`);
+    .map((assignment) => columnTitle({ assignment }));
+  for (const column of marks) {
+    const { name, weight, file } = column;
+    const shown = shownFrom(cwd, file);
+    if (existsSync(file))
+      columns.push({ id: name, title: name, weight, shown, grades: readMarks(column, shown, students) });
+    else if (weight > 0) ungraded.push(`${name} (${shown})`);
   }
 
   const weights = columns.map(({ weight }) => weight);
@@ -97,18 +96,18 @@ export function termOf(folders: readonly string[], course: CourseFile | undefine
   const pending = columns.filter(({ grades }) => grades.some((it) => it?.status === 'pending'));
   const isStale = (saved: SavedClass) => {
     const told = new Map<object, string>(saved.students.map((it) => [it.work, it.told]));
-    return gradesIn(saved, people).some(({ work, grade }) => told.get(work) !== toldOf(grade));
+    return gradesIn(saved, people).some(({ work, grade }) => told.get(work) !== gradeHash(grade));
   };
   return {
     columns: columns.map(({ id, title, weight }) => ({ id, title, percent: rounded((100 * weight) / sum) })),
     rows: students.map((student, nth) => {
       const grades = columns.map((column) => column.grades[nth]);
-      return { ...student, grades, ...totalOf(grades, weights), freeDays: leftOf(late?.freeDays ?? 0, grades) };
+      return { ...student, grades, ...totalOf(grades, weights), freeDays: freeDaysLeft(late?.freeDays ?? 0, grades) };
     }),
     hasFreeDays: Boolean(late?.freeDays),
     ungraded,
     pendingIn: [...new Set(pending.map(({ shown }) => shown))],
-    stale: classes.filter(isStale).map(titleOf),
+    stale: classes.filter(isStale).map(columnTitle),
     classes: new Map(classes.map((it) => [it.out, gradesIn(it, people)])),
     inputs: [...classes.flatMap((it) => it.inputs), ...marks.map(({ file }) => file), roster].flat(),
   };
@@ -131,10 +130,10 @@ const gradesIn = (saved: SavedClass, people: readonly Person[]): Recorded[] =>
   people.flatMap(({ works, grades }) => {
     const work = works.get(saved.assignment.name);
     const grade = grades.get(saved.assignment.name);
-    return work && grade ? { column: titleOf(saved), work, grade } : [];
+    return work && grade ? { column: columnTitle(saved), work, grade } : [];
   });
 
-function leftOf(budget: number, grades: TermRow['grades']): number | undefined {
+function freeDaysLeft(budget: number, grades: TermRow['grades']): number | undefined {
   if (grades.some((it) => it !== undefined && it.freeDays === undefined)) return undefined;
   return grades.reduce((left, it) => left - (it?.freeDays ?? 0), budget);
 }
@@ -144,9 +143,10 @@ function totalOf(grades: TermRow['grades'], weights: readonly number[]): Pick<Te
     weight === 0 || grades[place]?.status === 'excused' ? [] : { weight, grade: grades[place] },
   );
   const isKnown = counted.length > 0 && counted.every(({ grade }) => grade && grade.status !== 'pending');
-  const sumOf = (value: (grade?: Grade) => number) => counted.reduce((sum, it) => sum + it.weight * value(it.grade), 0);
+  const weightedSum = (value: (grade?: Grade) => number) =>
+    counted.reduce((sum, it) => sum + it.weight * value(it.grade), 0);
   const meanOf = (field: 'points' | 'bonus') =>
-    isKnown ? rounded(sumOf((grade) => grade?.[field] ?? 0) / sumOf(() => 1)) : undefined;
+    isKnown ? rounded(weightedSum((grade) => grade?.[field] ?? 0) / weightedSum(() => 1)) : undefined;
   return { total: meanOf('points'), bonus: meanOf('bonus') };
 }
 
@@ -170,14 +170,14 @@ export function writeGradebook(path: string, shown: string, term: Term, allowLow
     // A lab has a record of its own, in which `class` may already have lowered a grade. That record cannot vouch for
     // a grade that it never had, as when the lab has been graded again in a new folder.
     const labs = new Map(
-      [...term.classes.keys()].map((out, nth) => [term.columns[nth]?.id, wasRecordedAt(recordOf(out))]),
+      [...term.classes.keys()].map((out, nth) => [term.columns[nth]?.id, wasRecordedAt(recordPlaceIn(out))]),
     );
     const others = recordedAt(place).filter((it) => !labs.get(it.columnId)?.(it));
-    const inLabs = [...term.classes].flatMap(([out, grades]) => lossesBetween(recordedAt(recordOf(out)), grades));
+    const inLabs = [...term.classes].flatMap(([out, grades]) => lossesBetween(recordedAt(recordPlaceIn(out)), grades));
     refuseLosses([...inLabs, ...lossesBetween(others, cells)]);
   }
-  for (const [out, grades] of term.classes) replaceFiles(out, record(recordOf(out), grades));
-  const history = record(place, cells);
+  for (const [out, grades] of term.classes) replaceFiles(out, recordGrades(recordPlaceIn(out), grades));
+  const history = recordGrades(place, cells);
   replaceFiles(folder, new Map([...history, [name, termCsv(term)]]));
 }
 
@@ -196,7 +196,7 @@ function termCsv({ columns, rows, hasFreeDays }: Term): string {
     const notes = columns.flatMap(({ title }, nth) =>
       grades[nth]?.notes.length ? `${title.replace(/^lab/, 'Lab')}: ${grades[nth].notes.join(' ')}` : [],
     );
-    return [name, id, ...grades.map(cellOf), total, bonus, ...(hasFreeDays ? [freeDays] : []), notes.join(' ')];
+    return [name, id, ...grades.map(gradeCell), total, bonus, ...(hasFreeDays ? [freeDays] : []), notes.join(' ')];
   });
   return csvOf([head, ...lines], true);
 }

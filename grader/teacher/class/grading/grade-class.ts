@@ -61,11 +61,12 @@ function reusable(cached: Cached | undefined, id: string, cpuLimit: number): Gra
 
 const PROGRESS_MS = 5000;
 
-const nameOf = ({ id }: Pick<Submission, 'id'>): string => hashOf(id).slice(0, 32);
+/** The name of a student's file in the cache. */
+const cacheNameOf = ({ id }: Pick<Submission, 'id'>): string => hashOf(id).slice(0, 32);
 
 /** The report that `gradeClass` last cached for the student in the folder of results `out`, if any. */
 export function cachedReport(out: string, student: Pick<Submission, 'id'>): GradeReport | undefined {
-  const cached = readCached<Cached>(out, nameOf(student));
+  const cached = readCached<Cached>(out, cacheNameOf(student));
   return cached !== undefined && 'report' in cached ? cached.report : undefined;
 }
 
@@ -104,7 +105,7 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
   const showProgress = () =>
     onProgress({ done: results.size, all: jobs.size, graded, reused, waitingFor: [...running].map((it) => it.name) });
   const cache = (job: Job, cached: Cached) => {
-    const saved = writeCached(out, nameOf(job), cached);
+    const saved = writeCached(out, cacheNameOf(job), cached);
     if (saved.kind === 'refused') request.onUnwritten(new Unwritten(out, saved.why));
   };
   const conclude = (job: Job, found: GradeReport | NoGrade) => {
@@ -123,7 +124,7 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
     const { handIn } = found;
     const official = officialKeyOf(key, seedIdOf(request.seeds, team));
     const id = hashOf([version, parts, handIn, official]);
-    const cached = reusable(readCached<Cached>(out, nameOf(job)), id, cpuLimit);
+    const cached = reusable(readCached<Cached>(out, cacheNameOf(job)), id, cpuLimit);
     if (cached !== undefined) {
       reused++;
       conclude(job, cached);
@@ -134,11 +135,12 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
   }
   showProgress();
   const testKeys = waiting.size === 0 ? {} : await testKeysOf(lab);
+  // The concurrent loops share this iterator, so each task goes to exactly one of them.
   const next = waiting.values();
-  const lane = async () => {
+  const gradeUntilDone = async () => {
     for (const { task, owners } of next) {
       if (signal.aborted) return;
-      const before = readCached<Cached>(out, nameOf(owners[0] as Job))?.results ?? []; // every task has an owner
+      const before = readCached<Cached>(out, cacheNameOf(owners[0] as Job))?.results ?? []; // every task has an owner
       for (const owner of owners) running.add(owner);
       showProgress();
       const outcome = await graders.grade({ ...task, cpuLimit, testKeys, results: before }, signal);
@@ -151,7 +153,9 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
     }
   };
   const timer = setInterval(showProgress, PROGRESS_MS);
-  await Promise.all(Array.from({ length: graders.capacity }, () => lane().catch((error) => failed.abort(error))));
+  await Promise.all(
+    Array.from({ length: graders.capacity }, () => gradeUntilDone().catch((error) => failed.abort(error))),
+  );
   clearInterval(timer);
   if (failed.signal.aborted && !request.signal.aborted) throw failed.signal.reason;
   if (signal.aborted) return undefined;

@@ -106,10 +106,11 @@ async function gradeWith(judge: Judge, task: Task, shared: CachedResults, signal
   if (outcome.kind === 'interrupted')
     return { kind: 'failed', why: 'The judge exited early, perhaps because it ran out of memory.' };
   if (outcome.kind === 'course-bug') return { kind: 'failed', why: `The tests have a bug: ${outcome.text}` };
-  for (const [key, it] of now) {
-    if (it.failures.some(({ shown }) => shown)) continue; // counterexamples are large
+  for (const [key, result] of now) {
+    if (result.failures.some(({ shown }) => shown)) continue; // counterexamples are large
+    // A map keeps the order of insertion, so the oldest results are evicted first.
     shared.delete(key);
-    shared.set(key, it);
+    shared.set(key, result);
   }
   for (const key of shared.keys()) if (shared.size > SHARED_MAX) shared.delete(key);
   return stalledIn(outcome.report, task.cpuLimit) ?? { kind: 'graded', report: outcome.report, results: [...now] };

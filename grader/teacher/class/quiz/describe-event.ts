@@ -22,7 +22,7 @@ const VALUE_MAX = 600;
 const FIELDS_ASKED = 4;
 
 /** The writes, messages and outputs. What the network then does with a message is not up to the handler. */
-export function effectsOf({ effects }: HandlerEvent): string[] {
+export function describeEffects({ effects }: HandlerEvent): string[] {
   const texts: string[] = [];
   let lastMessage: string | undefined;
   for (const effect of effects) {
@@ -36,7 +36,7 @@ export function effectsOf({ effects }: HandlerEvent): string[] {
   return texts;
 }
 
-function causeOf(event: HandlerEvent): string {
+function describeCause(event: HandlerEvent): string {
   const { node, cause } = event;
   if (cause.kind === 'deliver') return `${node} receives ${short(cause.message, VALUE_MAX)} from ${cause.from}`;
   if (cause.kind === 'request') return `${node} gets the request ${short(cause.request, VALUE_MAX)}`;
@@ -54,7 +54,11 @@ interface Before {
   readonly handlers: readonly number[];
 }
 
-function beforeOf({ role, options, store, clock, handlerIdentity }: NodeState, at: number, handlers: number[]): Before {
+function stateBeforeHandler(
+  { role, options, store, clock, handlerIdentity }: NodeState,
+  at: number,
+  handlers: number[],
+): Before {
   const { keys, logs } = store.content();
   const storage = keys.map(([key, value]): Binding => [short(key, VALUE_MAX), short(value, VALUE_MAX)]);
   for (const [log, first, values] of logs) {
@@ -79,7 +83,7 @@ function inspect(numbers: readonly number[], test: WorldTest, whole: Run, job: S
     handle(node, ...call) {
       const earlier = handlers.get(node.id) ?? [];
       if (numbers.includes(world.event) && world.outcome === undefined)
-        states.set(world.event, beforeOf(node, world.now, earlier));
+        states.set(world.event, stateBeforeHandler(node, world.now, earlier));
       earlier.push(world.event);
       handlers.set(node.id, earlier);
       backend.handle(node, ...call);
@@ -131,7 +135,7 @@ export function questionsAt(
       className: test.protocol.roles[before.role]?.export ?? before.role,
       given: givenOf(before, nodes, code),
       storage: before.storage,
-      effects: effectsOf(event),
+      effects: describeEffects(event),
       functions: code.functions,
       event: event.n,
       transcript: null,
@@ -156,7 +160,7 @@ export function questionsAt(
       ...common,
       kind: 'handler',
       fields: bindingsOf(fields).filter(isUsed),
-      cause: causeOf(event),
+      cause: describeCause(event),
       changes: differencesOf('', fields, after).map(([name, value]) => [name, isRandom(value) ? '(random)' : value]),
     });
   });
@@ -205,13 +209,13 @@ function givenOf({ options, now, random }: Before, nodes: readonly string[], cod
   return given;
 }
 
-const isHelper = (value: Value): value is Composite =>
+const isInstance = (value: Value): value is Composite =>
   typeof value === 'object' && value.kind === 'object' && value.type !== '';
 
 /** The fields of an instance of a class are listed one by one: "store.sessions". */
 const bindingsOf = ({ entries }: Composite, prefix = ''): Binding[] =>
   entries.flatMap(([name, value]): Binding[] =>
-    isHelper(value) ? bindingsOf(value, `${prefix}${name}.`) : [[prefix + name, valueText(value, VALUE_MAX)]],
+    isInstance(value) ? bindingsOf(value, `${prefix}${name}.`) : [[prefix + name, valueText(value, VALUE_MAX)]],
   );
 
 /** Names the one entry of a collection that changes, and otherwise the whole. `name`: '' for the node itself. */
@@ -222,10 +226,13 @@ function differencesOf(name: string, before: Value | undefined, after: Value | u
   if (before.kind !== after.kind || before.type !== after.type || after.kind === 'set') return whole;
   const old = new Map(before.entries);
   const fresh = new Map(after.entries);
-  const nameOf = (key: string) => (name === '' ? key : after.kind === 'object' ? `${name}.${key}` : `${name}[${key}]`);
+  const pathTo = (key: string) => {
+    if (name === '') return key;
+    return after.kind === 'object' ? `${name}.${key}` : `${name}[${key}]`;
+  };
   const keys = new Set([...fresh.keys(), ...old.keys()]);
-  const parts = [...keys].flatMap((key) => differencesOf(nameOf(key), old.get(key), fresh.get(key)));
-  return name === '' || isHelper(after) || parts.length <= 1 ? parts : whole;
+  const parts = [...keys].flatMap((key) => differencesOf(pathTo(key), old.get(key), fresh.get(key)));
+  return name === '' || isInstance(after) || parts.length <= 1 ? parts : whole;
 }
 
 /** Fields that had changed since the first boot: some that the node recovers, and some that it forgets. */

@@ -14,7 +14,7 @@ import { boundsOf, type Run, type WorldTest } from '../../../grading/course/make
 import { replayRecorded, transcriptOf } from '../../../grading/judge/runs/counterexample.ts';
 import { detailSizes, traced } from '../../../grading/judge/runs/details.ts';
 import type { GuestRunner } from '../../../grading/judge/workers/guest-runner.ts';
-import { effectsOf, questionsAt } from './describe-event.ts';
+import { describeEffects, questionsAt } from './describe-event.ts';
 import type { SurveyJob } from './jobs.ts';
 import { type EventQuestion, QUESTIONS } from './questions.ts';
 import { STATE_LINES_MAX, stateLinesOf } from './state-table.ts';
@@ -76,10 +76,10 @@ function isCleanRestart({ cause, node, n }: HandlerEvent, events: readonly Trace
   return last?.kind === 'handler' && last.cut === undefined && last.cause.kind !== 'start';
 }
 
-const topicOf = (cause: Cause): string =>
-  cause.kind === 'deliver'
-    ? typeOf(cause.message)
-    : `${cause.kind} ${cause.kind === 'request' ? typeOf(cause.request) : ''}`;
+function topicOf(cause: Cause): string {
+  if (cause.kind === 'deliver') return typeOf(cause.message);
+  return `${cause.kind} ${cause.kind === 'request' ? typeOf(cause.request) : ''}`;
+}
 
 /** The best come first. */
 function candidatesOf(
@@ -123,7 +123,7 @@ function candidatesOf(
 /** In a lab on replication, a request for a vote would only repeat the quiz on elections. */
 function isAboutThisLab(event: HandlerEvent, { newWords }: SurveyJob): boolean {
   if (newWords.size === 0) return true;
-  const typesAndKeys = [describeFact(event, 0), ...effectsOf(event)].join().match(/\w+(?=[(=:])/g) ?? [];
+  const typesAndKeys = [describeFact(event, 0), ...describeEffects(event)].join().match(/\w+(?=[(=:])/g) ?? [];
   return typesAndKeys.some((word) => newWords.has(word));
 }
 

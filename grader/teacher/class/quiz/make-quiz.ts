@@ -105,13 +105,13 @@ async function questionsFrom(request: QuizRequest, worker: QuizWorker): Promise<
 
 function newWordsOf({ id, continues }: Manifest): Set<string> {
   if (continues === undefined) return new Set();
-  const wordsOf = (lab: string) => {
+  const wordsInSpec = (lab: string) => {
     const spec = readText(join(courseRoot, 'labs', lab, 'spec.md'));
     return wordsIn(spec.kind === 'text' ? spec.text : '');
   };
-  const words = wordsOf(id);
+  const words = wordsInSpec(id);
   for (let lab: string | undefined = continues.lab; lab !== undefined; lab = loadManifest(lab).continues?.lab)
-    for (const word of wordsOf(lab)) words.delete(word);
+    for (const word of wordsInSpec(lab)) words.delete(word);
   return words;
 }
 

@@ -1,6 +1,6 @@
 /** The file in which the examiner enters the marks, in the format that `gradebook/marks.ts` reads. */
 import { existsSync } from 'node:fs';
-import { columnOf, csvOf, readTable, spaced } from '../csv.ts';
+import { columnOf, csvOf, normalText, readTable } from '../csv.ts';
 import { writeDurably } from '../records/durable.ts';
 import type { Student } from '../roster/roster.ts';
 import { MARKS_PER_QUESTION, type Sheet } from './pages.ts';
@@ -22,7 +22,7 @@ export function writeMarksFile(path: string, students: readonly Student[], sheet
       ['name', student.name],
       ['out of', String(questions * MARKS_PER_QUESTION)],
     ]);
-    const place = rows.findIndex((cells) => spaced(cells[id] ?? '') === spaced(student.id));
+    const place = rows.findIndex((cells) => normalText(cells[id] ?? '') === normalText(student.id));
     const old = rows[place];
     const row = table.head.map((title, column) => values.get(title.toLowerCase()) ?? old?.[column] ?? '');
     if (old === undefined) rows.push(row);

@@ -27,7 +27,7 @@ export interface Sheet {
 /** Where the run that confirms an answer is saved, relative to the key. `nth` counts from 0. */
 export const runPath = ({ student }: Sheet, nth: number): string => `runs/${student.folder}-${nth + 1}.lockstep`;
 
-export const transcriptOf = (it: Question) => (it.kind === 'mutation' ? it.counterexample : it).transcript;
+export const transcriptForQuestion = (it: Question) => (it.kind === 'mutation' ? it.counterexample : it).transcript;
 
 /** How many printed lines of code fit on a whole page, on half a page, and in the key; and how wide they are. */
 const LINES = { page: 34, half: 12, key: 3 };
@@ -46,19 +46,19 @@ ${headOf(safe(`${title}: ${kind === 'key' ? 'key to the quiz' : 'quiz'}`), {})}
 <style>${await bundle(new URL('./quiz.css', import.meta.url))}</style>
 </head>
 <body>
-${sheets.map((it) => (kind === 'key' ? keyOf(title, it) : sheetOf(title, it))).join('\n')}
+${sheets.map((it) => (kind === 'key' ? answerKeyHtml(title, it) : sheetHtml(title, it))).join('\n')}
 </body>
 </html>
 `;
 }
 
-function headerOf(title: string, { student: { name, id }, code: sheet }: Sheet): string {
+function headerHtml(title: string, { student: { name, id }, code: sheet }: Sheet): string {
   const who = shorten(name === id ? name : `${name} (${id})`, 70);
   return `<header><h1>${safe(who)}</h1><span>${safe(title)} · sheet ${sheet}</span></header>`;
 }
 
 /** The last question gets the second page. */
-function pagesOf(kind: string, header: string, lead: string, sections: readonly string[]): string {
+function twoPagesHtml(kind: string, header: string, lead: string, sections: readonly string[]): string {
   const front = Math.max(1, sections.length - 1);
   const pages = [[`<p class="lead">${lead}</p>`, ...sections.slice(0, front)], sections.slice(front)];
   return pages.map((parts) => `<article class="page ${kind}">${header}${parts.join('')}</article>`).join('\n');
@@ -66,22 +66,22 @@ function pagesOf(kind: string, header: string, lead: string, sections: readonly 
 
 const headings = { handler: 'What does your handler do?', restart: 'What survives a crash?', mutation: 'What breaks?' };
 
-function sectionOf({ kind }: Question, nth: number, body: string): string {
+function sectionHtml({ kind }: Question, nth: number, body: string): string {
   const heading = `<h2>${nth + 1}. ${headings[kind]}<span>/ ${MARKS_PER_QUESTION}</span></h2>`;
   return `<section class="${kind}">${heading}${body}</section>`;
 }
 
-function sheetOf(title: string, sheet: Sheet): string {
+function sheetHtml(title: string, sheet: Sheet): string {
   const { questions } = sheet;
   const sections = questions.map((question, nth) => {
     const lines = nth === questions.length - 1 ? LINES.page : LINES.half;
-    const setting = question.kind === 'mutation' ? changeOf(question, sheet, lines) : situationOf(question);
-    return sectionOf(question, nth, `${setting}<p class="ask">${promptOf(question)}</p><div class="space"></div>`);
+    const setting = question.kind === 'mutation' ? changeHtml(question, sheet, lines) : situationHtml(question);
+    return sectionHtml(question, nth, `${setting}<p class="ask">${promptOf(question)}</p><div class="space"></div>`);
   });
   const lead =
     'These questions are about the program that you handed in. Answer in words or in code: the values matter, but ' +
     'exact names and syntax do not.';
-  return pagesOf('sheet', headerOf(title, sheet), lead, sections);
+  return twoPagesHtml('sheet', headerHtml(title, sheet), lead, sections);
 }
 
 function promptOf(question: Question): string {
@@ -106,17 +106,17 @@ function promptOf(question: Question): string {
   }
 }
 
-const bindingsOf = (bindings: readonly Binding[]): string =>
+const bindingsHtml = (bindings: readonly Binding[]): string =>
   bindings
     .map(([name, value]) => `<code class="binding"><b>${safe(name)}</b>&nbsp;=&nbsp;${safe(value)}</code>`)
     .join(' ');
 
-const rowsOf = (rows: Readonly<Record<string, string>>): string =>
+const rowsHtml = (rows: Readonly<Record<string, string>>): string =>
   `<dl>${Object.entries(rows)
     .map(([label, html]) => (html === '' ? '' : `<dt>${label}</dt><dd>${html}</dd>`))
     .join('')}</dl>`;
 
-function tableOf({ nameWidth, rows }: StateTable): string {
+function tableHtml({ nameWidth, rows }: StateTable): string {
   if (rows.length === 0) return '';
   const rowOf = (row: readonly Binding[]) => {
     const span = row.length === 1 ? 3 : 1;
@@ -129,21 +129,21 @@ function tableOf({ nameWidth, rows }: StateTable): string {
   return `<table style="--name-width: ${nameWidth}ch">${columns}${rows.map(rowOf).join('')}</table>`;
 }
 
-function situationOf(question: EventQuestion): string {
+function situationHtml(question: EventQuestion): string {
   const who = `Node ${code(question.node)} runs your ${code(question.className)}.`;
-  const rows = { Given: tableOf(inTwoColumns(question.given)), Fields: tableOf(inTwoColumns(question.fields)) };
+  const rows = { Given: tableHtml(inTwoColumns(question.given)), Fields: tableHtml(inTwoColumns(question.fields)) };
   if (question.kind === 'restart')
-    return `<p>${who} It crashes between two handlers, while it has these fields, and restarts.</p>${rowsOf(rows)}`;
-  const storage = tableOf(inOneColumn(question.storage)) || 'empty';
-  const state = rowsOf({ ...rows, Storage: storage, Event: code(question.cause) });
+    return `<p>${who} It crashes between two handlers, while it has these fields, and restarts.</p>${rowsHtml(rows)}`;
+  const storage = tableHtml(inOneColumn(question.storage)) || 'empty';
+  const state = rowsHtml({ ...rows, Storage: storage, Event: code(question.cause) });
   return `<p>${who} Its storage is shown in full.</p>${state}`;
 }
 
-const storageOf = ({ storage }: EventQuestion): string =>
-  storage.length === 0 ? 'empty' : `${bindingsOf(storage)} and&nbsp;nothing&nbsp;else`;
+const storageHtml = ({ storage }: EventQuestion): string =>
+  storage.length === 0 ? 'empty' : `${bindingsHtml(storage)} and&nbsp;nothing&nbsp;else`;
 
 /** The function, or as many of its lines around the change as fit into `room` printed lines. */
-function changeOf(
+function changeHtml(
   { mutation, function: { name, from, to } }: MutationQuestion,
   { files }: Sheet,
   room: number,
@@ -159,9 +159,8 @@ function changeOf(
     .filter(({ text }) => text !== '');
   const shown = new Set<number>();
   let height = 0;
-  for (const { text, line } of all.toSorted(
-    (a, b) => Math.abs(a.line - mutation.line) - Math.abs(b.line - mutation.line),
-  )) {
+  const nearestFirst = all.toSorted((a, b) => Math.abs(a.line - mutation.line) - Math.abs(b.line - mutation.line));
+  for (const { text, line } of nearestFirst) {
     height += heightOf(text);
     if (height <= room || line === mutation.line) shown.add(line);
   }
@@ -171,11 +170,10 @@ function changeOf(
     `<div class="${kind}"><span>${label}</span>` +
     `<code>${withDifference(text.slice(indent), other.slice(indent))}</code></div>`;
   const isDeleted = changed.trim() === '{}';
-  const rows = excerpt.map(({ text, line }) =>
-    line === mutation.line
-      ? row('old', `− ${line}`, text, changed) + (isDeleted ? '' : row('new', '+', changed, text))
-      : row('', line, text),
-  );
+  const rows = excerpt.map(({ text, line }) => {
+    if (line !== mutation.line) return row('', line, text);
+    return row('old', `− ${line}`, text, changed) + (isDeleted ? '' : row('new', '+', changed, text));
+  });
   return (
     `<p>This is ${excerpt.length < all.length ? 'part of ' : ''}your ${code(shorten(name, 60))} in ` +
     `${code(mutation.file)}, without comments. Suppose that line ${mutation.line} is ` +
@@ -197,39 +195,39 @@ function withDifference(line: string, other: string): string {
 const withoutComments = (lines: readonly string[]): string[] =>
   linesOf(blankComments(lines.join('\n'))).map((it) => it.replaceAll('\t', '  ').trimEnd());
 
-function keyOf(title: string, sheet: Sheet): string {
+function answerKeyHtml(title: string, sheet: Sheet): string {
   const sections = sheet.questions.map((question, nth) => {
     const command = `npx lockstep replay ${quoted(`${sheet.folder}/${runPath(sheet, nth)}`)}`;
     const body =
       question.kind === 'mutation'
-        ? changeOf(question, sheet, LINES.key) + violationOf(question, command)
-        : situationOf(question) + answerOf(question, command);
-    return sectionOf(question, nth, body);
+        ? changeHtml(question, sheet, LINES.key) + violationHtml(question, command)
+        : situationHtml(question) + answerHtml(question, command);
+    return sectionHtml(question, nth, body);
   });
   const lead = '<b>For the examiner.</b> Accept any wording that has the same values, and count a slip only once.';
-  return pagesOf('key', headerOf(`Key · ${title}`, sheet), lead, sections);
+  return twoPagesHtml('key', headerHtml(`Key · ${title}`, sheet), lead, sections);
 }
 
-function answerOf(question: EventQuestion, command: string): string {
+function answerHtml(question: EventQuestion, command: string): string {
   const effects = question.effects.map((it) => `<div>${code(it)}</div>`).join('');
   const rows =
     question.kind === 'handler'
       ? {
           Effects: effects,
-          Changes: bindingsOf(question.changes) || 'none',
+          Changes: bindingsHtml(question.changes) || 'none',
           Marks: '1 for the effects, and 1 for the changes.',
         }
       : {
-          Values: bindingsOf(question.after),
-          Storage: storageOf(question),
+          Values: bindingsHtml(question.after),
+          Storage: storageHtml(question),
           Marks: '1 for the values or where they come from, and 1 for a sound reason, which you must judge.',
         };
   const replay = `event #${question.event} in ${code(`${command} --full`)}`;
   const methods = question.functions.map((it) => it.replace(/.*\./, '')).join(', ');
-  return `<div class="answer">${rowsOf({ ...rows, Code: code(shorten(methods, COLUMNS)), Replay: replay })}</div>`;
+  return `<div class="answer">${rowsHtml({ ...rows, Code: code(shorten(methods, COLUMNS)), Replay: replay })}</div>`;
 }
 
-function violationOf({ counterexample, otherRules }: MutationQuestion, command: string): string {
+function violationHtml({ counterexample, otherRules }: MutationQuestion, command: string): string {
   const rows = {
     Rule: safe(counterexample.rule ?? ''),
     Violation: safe(shorten(counterexample.because, 400)),
@@ -241,5 +239,5 @@ function violationOf({ counterexample, otherRules }: MutationQuestion, command: 
     Replay: `the changed program in ${code(command)}`,
   };
   const { drawing, pictures, ...run } = counterexample;
-  return `<div class="answer">${rowsOf(rows)}</div>${counterexampleFigures(run, DIAGRAM_WIDTH)}`;
+  return `<div class="answer">${rowsHtml(rows)}</div>${counterexampleFigures(run, DIAGRAM_WIDTH)}`;
 }

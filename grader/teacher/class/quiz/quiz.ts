@@ -23,7 +23,7 @@ import type { Submission } from '../submissions/submission.ts';
 import { teamOf } from '../submissions/team.ts';
 import { makeQuiz, quizJudgeOptions } from './make-quiz.ts';
 import { writeMarksFile } from './marks-file.ts';
-import { quizPage, runPath, type Sheet, transcriptOf } from './pages.ts';
+import { quizPage, runPath, type Sheet, transcriptForQuestion } from './pages.ts';
 import type { Question } from './questions.ts';
 import { isFolderFor, optionsFor, rebased, refuseLostSheets } from './quiz-record.ts';
 
@@ -51,13 +51,13 @@ export async function openQuiz(
   where: Where,
 ): Promise<OpenQuiz> {
   const { cwd } = where;
-  const placeOf = (results: string, assignment: Assignment) => {
+  const nameAndFolder = (results: string, assignment: Assignment) => {
     const name = `quiz ${assignment.name}${round === 1 ? '' : ` round ${round}`}`;
     return { name, folder: resolve(cwd, out ?? join(dirname(results), name.replaceAll(' ', '-'))) };
   };
   const typed = options.add ? undefined : resolve(cwd, options.submissions);
   const opened = await openUploads(lab, options, where, (results, assignment) => {
-    const { folder } = placeOf(results, assignment);
+    const { folder } = nameAndFolder(results, assignment);
     const earlier = optionsFor(folder, results, typed);
     if (options.add && !earlier.batches?.length)
       throw new UsageError(
@@ -66,7 +66,7 @@ export async function openQuiz(
       );
     return earlier;
   });
-  const { name, folder } = placeOf(opened.out, opened.assignment);
+  const { name, folder } = nameAndFolder(opened.out, opened.assignment);
   assertSparesInputs(opened.inputs, folder, ['sheets', 'runs'], cwd);
   if (!isFolderFor(name, folder))
     throw new UsageError(`${shownFrom(cwd, folder)} contains other files. Choose a new or empty folder with --out.`);
@@ -123,7 +123,7 @@ export async function writeQuiz(request: QuizRequest): Promise<Quiz | undefined>
   for (const sheet of sheets) {
     files.set(`sheets/${sheet.student.folder}.html`, await quizPage(title, [sheet], 'sheet'));
     for (const [nth, question] of sheet.questions.entries())
-      files.set(runPath(sheet, nth), Buffer.from(transcriptOf(question)?.base64 ?? '', 'base64'));
+      files.set(runPath(sheet, nth), Buffer.from(transcriptForQuestion(question)?.base64 ?? '', 'base64'));
   }
 
   const codes = sheets.map(({ student, code }) => [student.id, code] as const);
@@ -156,7 +156,7 @@ async function outcomesOf(request: QuizRequest): Promise<Map<Submission, Sheet |
   const version = hashOf([versionOf(request.assignment.lab), codeHash(graderSources(QUESTION_MAKERS))]);
   const outcomes = new Map<Submission, Sheet | string>();
   const waiting = [...submissions];
-  const lane = async () => {
+  const makeSheets = async () => {
     const judge = await request.openJudge(quizJudgeOptions);
     try {
       for (let student = waiting.shift(); student !== undefined && !signal.aborted; student = waiting.shift()) {
@@ -164,11 +164,11 @@ async function outcomesOf(request: QuizRequest): Promise<Map<Submission, Sheet |
         request.onProgress(outcomes.size);
       }
     } finally {
-      waiting.length = 0; // after an error, the other lanes stop too
+      waiting.length = 0; // after an error, the other loops stop too
       await judge.close();
     }
   };
-  const ended = await Promise.allSettled(Array.from({ length: Math.min(jobs, submissions.length) }, lane));
+  const ended = await Promise.allSettled(Array.from({ length: Math.min(jobs, submissions.length) }, makeSheets));
   for (const it of ended) if (it.status === 'rejected') throw it.reason;
   return outcomes;
 }

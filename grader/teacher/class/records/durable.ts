@@ -27,7 +27,10 @@ export function removeDurably(folder: string, path: string): void {
  */
 export function keepCopy(folder: string, pathOf: (nth: number) => string, content: Buffer): void {
   let nth = 1;
-  for (; existsSync(join(folder, pathOf(nth))); nth++) if (contentAt(folder, pathOf(nth))?.equals(content)) return;
+  while (existsSync(join(folder, pathOf(nth)))) {
+    if (contentAt(folder, pathOf(nth))?.equals(content)) return;
+    nth++;
+  }
   writeDurably(join(folder, pathOf(nth)), content);
 }
 

@@ -70,7 +70,7 @@ export interface Saved {
   readonly parts: readonly string[] | undefined;
   /** See `Roster`. */
   readonly hasTermIds: boolean;
-  /** `told`: the result of `toldOf` for the grade in the student's feedback and in the exports. */
+  /** `told`: the result of `gradeHash` for the grade in the student's feedback and in the exports. */
   readonly students: readonly { readonly work: Work; readonly told: string }[];
 }
 

@@ -1,6 +1,6 @@
 /**
- * The records of a folder: everything that `class`, `gradebook` and `quiz` know and cannot compute again. A cache may
- * be lost (`grading/judge/cache.ts`); these may not.
+ * The records of a folder: everything that `class`, `gradebook`, `quiz` and `exam` know and cannot compute again. A
+ * cache may be lost (`grading/judge/cache.ts`); these may not.
  *
  * They are one JSON file, so that a change to several parts is atomic, and there is a spare copy to recover from. A
  * command writes both before any table or feedback, so nobody ever sees a grade that either copy lacks.

@@ -18,7 +18,7 @@ export interface Vocabulary {
   readonly people: ReadonlySet<string>;
 }
 
-const wordsOf = (text: string): string[] => text.match(WORD) ?? [];
+const splitWords = (text: string): string[] => text.match(WORD) ?? [];
 /** Anything but ASCII's punctuation, spaces, and the signs with which Lockstep shortens and draws. */
 const WORD = /[^\s!-/:-@[-`{-~…→←·×−–—≤≥≠’“”①②✓✗∅]+/gu;
 /** Numbers, and the names that tests make up for nodes and values: `s2`, `q16`. */
@@ -35,14 +35,14 @@ export function vocabularyOf(lab: Manifest, people: readonly string[], root: str
       if (!/(?<!\.test|\.fixture)\.ts$/.test(path) || lab.handIn.includes(basename(path))) continue;
       if (isOwnPath(relative(join(root, 'labs', lab.id), join(folder, path)).replaceAll('\\', '/'))) continue;
       const text = readFileSync(join(folder, path), 'utf8');
-      for (const word of [...wordsOf(text), ...(text.match(/[a-z]+(-[a-z]+)+/g) ?? [])]) course.add(word);
+      for (const word of [...splitWords(text), ...(text.match(/[a-z]+(-[a-z]+)+/g) ?? [])]) course.add(word);
     }
-  const words = people.flatMap((it) => wordsOf(it.toLowerCase()));
+  const words = people.flatMap((it) => splitWords(it.toLowerCase()));
   return { course, people: new Set(words.filter((it) => it.length > 2 && !/^\d{0,4}$/.test(it))) };
 }
 
 /** The fields of an event whose content a program chooses. */
-const chosen = new Set(['message', 'request', 'status', 'value', 'data', 'name', 'key', 'log']);
+const programFields = new Set(['message', 'request', 'status', 'value', 'data', 'name', 'key', 'log']);
 /** How much of a string a sentence must have for it to count as a quotation that has been cut short. */
 const QUOTED_MIN = 8;
 
@@ -58,14 +58,15 @@ class Pseudonyms {
     this.given = new Set(nodes);
   }
 
-  /** `field`: the outermost of the `chosen` fields that contains the value, if any. */
+  /** `field`: the outermost of the `programFields` that contains the value, if any. */
   inData<T>(value: T, field?: string): T {
+    // The casts hold because only strings are replaced, and by strings.
     if (typeof value === 'string') return this.of(value, field) as T;
     if (Array.isArray(value)) return value.map((it) => this.inData(it, field)) as T;
     if (typeof value !== 'object' || value === null) return value;
     const entries = Object.entries(value).map(([key, it]) => [
       field === undefined ? key : this.of(key, field),
-      this.inData(it, field ?? (chosen.has(key) ? key : undefined)),
+      this.inData(it, field ?? (programFields.has(key) ? key : undefined)),
     ]);
     return Object.fromEntries(entries);
   }
@@ -76,15 +77,16 @@ class Pseudonyms {
     if (field === 'request' && !this.replaced.has(text)) this.given.add(text);
     const isPerson = field !== undefined && people.has(text.toLowerCase());
     if (this.given.has(text) || (!isPerson && (course.has(text) || isLabel(text)))) return text;
-    if (!this.replaced.has(text)) this.replaced.set(text, `anon${this.replaced.size + 1}`);
-    return this.replaced.get(text) as string; // set above
+    const pseudonym = this.replaced.get(text) ?? `anon${this.replaced.size + 1}`;
+    this.replaced.set(text, pseudonym);
+    return pseudonym;
   }
 
   /** For what the rules and the lab's picture make of the run. Call it after `inData` has seen all events. */
   inTexts<T>(value: T): T {
     const { course, people } = this.vocabulary;
-    const known = new Set([...this.replaced.values(), ...[...this.given].flatMap(wordsOf)]);
-    const own = new Set([...this.replaced.keys()].flatMap((it) => wordsOf(it.toLowerCase())));
+    const known = new Set([...this.replaced.values(), ...[...this.given].flatMap(splitWords)]);
+    const own = new Set([...this.replaced.keys()].flatMap((it) => splitWords(it.toLowerCase())));
     const isPerson = (word: string) => own.has(word.toLowerCase()) && people.has(word.toLowerCase());
     const isFit = (word: string) =>
       known.has(word) || (!isPerson(word) && (course.has(word) || isLabel(word) || /^\d+$/.test(word)));
@@ -102,7 +104,7 @@ class Pseudonyms {
 /** Replaces each quotation of `quoted`, whole or cut short, that does not begin or end inside a word. */
 function unquoted(text: string, quoted: string, pseudonym: string): string {
   const start = quoted.slice(0, QUOTED_MIN);
-  if (wordsOf(quoted).length === 0) return text;
+  if (splitWords(quoted).length === 0) return text;
   for (let from = text.indexOf(start); from >= 0; from = text.indexOf(start, from + 1)) {
     let to = from;
     while (to < text.length && text[to] === quoted[to - from]) to++;
@@ -160,7 +162,7 @@ const anonymousWait = (wait: Wait, pseudonyms: Pseudonyms): Wait => ({
 });
 
 /** Times and the positions of effects are large numbers, like students' ids, but the simulator chooses them. */
-const simulated = new Set(['at', 'atMicros', 'dueMicros', 'endMicros', 'inFlight', 'ref', 'sent']);
+const simulatorFields = new Set(['at', 'atMicros', 'dueMicros', 'endMicros', 'inFlight', 'ref', 'sent']);
 
 /**
  * The counterexample of a violated rule, without its seed, transcript, notes, exception texts and source locations, and
@@ -183,8 +185,8 @@ export function anonymous(given: Counterexample, vocabulary: Vocabulary): Counte
   };
   const data = JSON.stringify(fromRun, (key, it) => {
     // As a string, it keeps a field of the program's that happens to be called `at`.
-    if (chosen.has(key)) return JSON.stringify(it);
-    return simulated.has(key) ? undefined : it;
+    if (programFields.has(key)) return JSON.stringify(it);
+    return simulatorFields.has(key) ? undefined : it;
   });
   if (data.match(/\d{5,}/g)?.some((number) => vocabulary.people.has(number))) return undefined;
   return {
@@ -202,5 +204,5 @@ export function anonymous(given: Counterexample, vocabulary: Vocabulary): Counte
 /** Whether a likely cause can be shown without its run. Any of its words may then be a quotation of the program. */
 export function canStandAlone(cause: string, { course, people }: Vocabulary): boolean {
   const isFit = (word: string) => !people.has(word.toLowerCase()) && (course.has(word) || isLabel(word));
-  return citedEvents(cause).length === 0 && wordsOf(cause).every(isFit);
+  return citedEvents(cause).length === 0 && splitWords(cause).every(isFit);
 }

@@ -1,5 +1,6 @@
 /** class.html: how the class did, and its commonest mistakes. It is for a lecture, so it names nobody. */
 
+import { groupBy } from '../../../engine/base/groups.ts';
 import type { Manifest } from '../../../grading/course/manifest.ts';
 import type { Counterexample, GradeReport, PartResult, PropertyResult } from '../../../grading/judge/report.ts';
 import { courseRoot } from '../../../grading/loader/root.ts';
@@ -12,6 +13,7 @@ import { bundle } from '../../../web/page/bundle.ts';
 import { pageOf } from '../../../web/page/pages.ts';
 import { renderCounterexamplePage } from '../../../web/report/html.ts';
 import { anonymous, canStandAlone, vocabularyOf } from './anonymous.ts';
+import { medianOfSorted } from './median.ts';
 import type { Result, Score } from './result.ts';
 
 type Student = Pick<Result, 'name' | 'id' | 'team' | 'score'>;
@@ -92,7 +94,7 @@ const OPEN_RUNS = `for (const link of document.querySelectorAll('a[data-page]'))
   link.hidden = false;
 }`;
 
-const order = (a: string, b: string): number => Number(a > b) - Number(a < b);
+const compareStrings = (a: string, b: string): number => Number(a > b) - Number(a < b);
 
 const lengthOf = ({ counterexample: { needed, events } }: Example): number => (needed ?? events).length;
 
@@ -100,13 +102,14 @@ const lengthOf = ({ counterexample: { needed, events } }: Example): number => (n
 const byLength = (a: Example, b: Example): number =>
   Number(a.isUnstarted) - Number(b.isUnstarted) ||
   lengthOf(a) - lengthOf(b) ||
-  order(JSON.stringify(a), JSON.stringify(b));
+  compareStrings(JSON.stringify(a), JSON.stringify(b));
 
-const rulesOf = ({ properties, charges }: PartResult): PropertyResult[] => [...properties, ...charges].filter(isListed);
+const listedRules = ({ properties, charges }: PartResult): PropertyResult[] =>
+  [...properties, ...charges].filter(isListed);
 
 /** By id. Most students leave out the bonus parts, which is not a mistake. */
 function violatedIn({ parts }: Score): Map<string, PropertyResult> {
-  const rules = parts.filter(({ bonus }) => !bonus).flatMap(rulesOf);
+  const rules = parts.filter(({ bonus }) => !bonus).flatMap(listedRules);
   return new Map(rules.filter(({ verdict }) => verdict === 'violated').map((it) => [it.id, it]));
 }
 
@@ -115,14 +118,12 @@ function mistakesOf(programs: readonly Score[]): Mistake[] {
   const all = groupedById(programs.flatMap((it) => [...violatedIn(it).values()]));
   return [...all.values()]
     .map((same) => ({ rule: same[0] as PropertyResult, times: same.length, causes: [] })) // no group is empty
-    .sort((a, b) => b.times - a.times || order(a.rule.id, b.rule.id))
+    .sort((a, b) => b.times - a.times || compareStrings(a.rule.id, b.rule.id))
     .slice(0, MISTAKES_MAX);
 }
 
 function groupedById<T extends { readonly id: string }>(items: readonly T[]): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const it of items) groups.set(it.id, [...(groups.get(it.id) ?? []), it]);
-  return groups;
+  return groupBy(items, ({ id }) => id);
 }
 
 const percent = (some: number, all: number): string => `${Math.round((1000 * some) / all) / 10}%`;
@@ -145,7 +146,7 @@ function pointsSection(scores: readonly Score[], ungraded: number): string {
       `<i style="--height:${(times / most).toFixed(3)}"></i>` +
       `<b>${times}<span class="unseen"> ${times === 1 ? 'student' : 'students'}</span></b></li>`,
   );
-  const median = ((points[(points.length - 1) >> 1] ?? 0) + (points[points.length >> 1] ?? 0)) / 2;
+  const median = medianOfSorted(points);
   const withBonus = scores.filter(({ bonus }) => bonus > 0).length;
   const sentences = [
     `${plural(points.length, 'student')} graded${ungraded === 0 ? '' : `, and ${ungraded} not`}.`,
@@ -178,7 +179,7 @@ function rulesSection(programs: readonly Score[], mistakes: readonly Mistake[], 
   };
   const parts = [...groupedById(programs.flatMap((it) => it.parts)).values()].map((results) => {
     const { id, title, bonus } = results[0] as PartResult; // as above
-    const rows = [...groupedById(results.flatMap(rulesOf)).values()].map(row);
+    const rows = [...groupedById(results.flatMap(listedRules)).values()].map(row);
     const name = `Part ${escaped(id)}${bonus ? ' (bonus)' : ''} · ${escaped(title)}`;
     return `<tbody><tr><th scope="rowgroup" colspan="4">${name}</th></tr>\n${rows.join('')}</tbody>`;
   });
@@ -198,9 +199,9 @@ async function mistakeSection({ rule, times, causes, example }: Mistake, place: 
   const row = (term: string, text: string | null | undefined) =>
     text ? `<dt>${term}</dt><dd>${escaped(text)}</dd>` : '';
   const title = `Mistake ${place} · ${rule.id}`;
-  const likely = run === undefined ? causes.toSorted(order)[0] : run.cause;
+  const likely = run === undefined ? causes.toSorted(compareStrings)[0] : run.cause;
   const page = run && (await renderCounterexamplePage(run, { title, verdict: 'violated' }));
-  const shown =
+  const runHtml =
     run && page
       ? `${counterexampleFigures(run)}<p><a hidden target="_blank" data-page="${escaped(page)}">` +
         `Step through ${run.events.length === 1 ? 'it' : `all ${run.events.length} events`} in a new tab</a></p>`
@@ -209,6 +210,6 @@ async function mistakeSection({ rule, times, causes, example }: Mistake, place: 
   const answer = likely ? `<details><summary>Likely cause</summary><p>${escaped(likely)}</p></details>` : '';
   return (
     `<section id="mistake-${place}"><h2>${escaped(title)} <small>${times} of ${plural(all, 'program')}</small></h2>` +
-    `<dl>${row('Rule', run?.rule ?? rule.rule)}${row('Violation', run?.because)}</dl>${shown}${answer}</section>`
+    `<dl>${row('Rule', run?.rule ?? rule.rule)}${row('Violation', run?.because)}</dl>${runHtml}${answer}</section>`
   );
 }

@@ -16,11 +16,11 @@ import type { Entry, Mark, Sheet } from '../roster/roster.ts';
 import type { Collected } from '../submissions/collect.ts';
 import type { Result } from './result.ts';
 
-const isRecorded = ({ grade }: Mark, entry: Entry | undefined): boolean =>
+const isOnPlatform = ({ grade }: Mark, entry: Entry | undefined): boolean =>
   entry?.grade !== undefined && (grade === undefined ? entry.grade === 'EX' : isShownAs(grade, entry.grade));
 
 /** `isFresh`: the roster has grades, and is not the one that the last export saw. */
-function rosterIn(students: readonly Pick<Result, 'id' | 'entry'>[], history: ExportHistory | undefined) {
+function rosterStatus(students: readonly Pick<Result, 'id' | 'entry'>[], history: ExportHistory | undefined) {
   const graded = students.flatMap(({ id, entry }) => (entry?.grade ? [[id, entry.grade, entry.comment]] : []));
   const hash = graded.length === 0 ? (history?.roster ?? '') : hashOf(graded);
   return { hash, hasGrades: graded.length > 0, isFresh: hash !== (history?.roster ?? '') };
@@ -32,11 +32,11 @@ export function gradesByHand(
   { submissions, sheet }: Collected,
 ): ReadonlyMap<string, ByHand> {
   const rows = new Map(history?.rows);
-  const { isFresh } = rosterIn(submissions, history);
+  const { isFresh } = rosterStatus(submissions, history);
   const found = new Map<string, ByHand>();
   for (const { id, entry } of submissions) {
     const { sent = [], possible = [], decision = decisionOf([]), byHand } = rows.get(id) ?? {};
-    const isOurs = sent.some((mark, nth) => possible.includes(nth) && isRecorded(mark, entry));
+    const isOurs = sent.some((mark, nth) => possible.includes(nth) && isOnPlatform(mark, entry));
     if (byHand !== undefined && (!isFresh || entry?.grade === byHand.grade)) found.set(id, byHand);
     else if (isFresh && sheet !== undefined && entry?.grade !== undefined && !isOurs)
       found.set(id, { grade: entry.grade, maximum: sheet.maximum, decision });
@@ -44,7 +44,7 @@ export function gradesByHand(
   return found;
 }
 
-function markOf({ grade, score }: Result, { platform, maximum }: Sheet): Mark | undefined {
+function exportedMark({ grade, score }: Result, { platform, maximum }: Sheet): Mark | undefined {
   if (grade.status !== 'graded' && grade.status !== 'excused') return undefined;
   const scaled = (points: number) => rounded((points * maximum) / 100);
   const sentences = [score && grade.status === 'graded' ? `${scoreWords(score)}.` : [], grade.notes].flat();
@@ -81,19 +81,19 @@ export function exportOf(
 ): Exported {
   if (sheet === undefined) return { files: new Map(), changed: undefined, isRepeated: false, history };
   const rows = new Map(history?.rows);
-  const { hash, hasGrades, isFresh } = rosterIn(results, history);
+  const { hash, hasGrades, isFresh } = rosterStatus(results, history);
   const lines = results.flatMap((result) => {
     const { id, entry } = result;
     if (entry === undefined) return [];
-    const mark = markOf(result, sheet);
+    const mark = exportedMark(result, sheet);
     const earlier = rows.get(id)?.sent ?? [];
     const sent = mark === undefined || earlier.some((it) => isDeepStrictEqual(it, mark)) ? earlier : [...earlier, mark];
     const place = sent.findIndex((it) => isDeepStrictEqual(it, mark));
-    const possible = isFresh ? placesOf(entry, sent) : (rows.get(id)?.possible ?? [history ? -1 : place]);
+    const possible = isFresh ? possibleMarkIndexes(entry, sent) : (rows.get(id)?.possible ?? [history ? -1 : place]);
     rows.set(id, {
       sent,
       possible: [...new Set(mark === undefined ? possible : [...possible, place])],
-      byHand: mark !== undefined && isRecorded(mark, entry) ? undefined : byHand.get(id),
+      byHand: mark !== undefined && isOnPlatform(mark, entry) ? undefined : byHand.get(id),
       decision: decisions.get(id) ?? decisionOf([]),
     });
     if (mark === undefined) return [];
@@ -117,11 +117,11 @@ export function exportOf(
 const commentIn = (entry: Entry): string => entry.comment?.replace(/\s+/g, ' ') ?? '';
 
 /** Which of these marks the platform's row may be. It shows no bonus, so there can be several. */
-function placesOf(entry: Entry, sent: readonly Mark[]): number[] {
+function possibleMarkIndexes(entry: Entry, sent: readonly Mark[]): number[] {
   // Moodle shows an excuse only in the comment.
   const isExcuse = ({ grade, comment }: Mark) =>
     grade === undefined && comment !== '' && commentIn(entry).includes(comment);
-  const recorded = sent.filter((it) => isRecorded(it, entry) || isExcuse(it));
+  const recorded = sent.filter((it) => isOnPlatform(it, entry) || isExcuse(it));
   const quoted = recorded.filter(({ comment }) => commentIn(entry).includes(comment));
   const longest = Math.max(...quoted.map(({ comment }) => comment.length));
   const found = quoted.length === 0 ? recorded : quoted.filter(({ comment }) => comment.length === longest);

@@ -73,14 +73,14 @@ export async function feedbackOf(
     if (kind === 'slow') return 'Your program took too long to grade. Look for work that it repeats in every handler.';
     return kind === 'refused' || kind === 'choice' || kind === 'ignored' ? text : [];
   });
-  const textOf = (paragraphs: readonly string[]) =>
+  const asPlainText = (paragraphs: readonly string[]) =>
     paragraphs.map((it) => `${hang('', it, plainPage.width).join('\n')}\n\n`).join('');
-  const htmlOf = (paragraphs: readonly string[]) => paragraphs.map((it) => `<p>${escaped(it)}</p>`).join('');
+  const asHtml = (paragraphs: readonly string[]) => paragraphs.map((it) => `<p>${escaped(it)}</p>`).join('');
   if (report === undefined) {
     const words = [...grade, ...remarks, ...(result.score === undefined ? [] : [withheldWords(lab)])];
     return new Map([
-      ['feedback.txt', textOf([title, ...words])],
-      ['feedback.html', await pageOf(title, `<main><h1>${escaped(title)}</h1>${htmlOf(words)}</main>`)],
+      ['feedback.txt', asPlainText([title, ...words])],
+      ['feedback.html', await pageOf(title, `<main><h1>${escaped(title)}</h1>${asHtml(words)}</main>`)],
     ]);
   }
   const transcripts = report.failures.flatMap(({ counterexample }) => counterexample?.transcript ?? []);
@@ -100,7 +100,7 @@ export async function feedbackOf(
       ...result.concerns.filter(({ kind }) => kind === 'choice' || kind === 'ignored').map(({ text }) => text),
     ],
   });
-  const lead = textOf([`${title}.`, ...grade, ...remarks]);
+  const lead = asPlainText([`${title}.`, ...grade, ...remarks]);
   const text = renderText(report, { ...plainPage, runsFolder: RUNS, linesAdded: lead.split('\n').length });
   return new Map<string, Content>([
     ['feedback.txt', lead + text],

@@ -75,20 +75,23 @@ export type Tested = (Score & Pick<GradeReport, 'problems'>) | NoGrade;
 export function testedOf(report: GradeReport, counted: readonly string[] | undefined): Tested {
   const { points, of, bonus, bonusOf, problems } = report;
   const others = report.parts.filter(({ id }) => counted?.includes(id) === false);
-  const sumOf = (field: 'points' | 'of', isBonus: boolean) =>
+  const uncounted = (field: 'points' | 'of', isBonus: boolean) =>
     others.reduce((sum, part) => sum + (part.bonus === isBonus ? part[field] : 0), 0);
   return {
-    points: points - sumOf('points', false),
-    of: of - sumOf('of', false),
-    bonus: bonus - sumOf('points', true),
-    bonusOf: bonusOf - sumOf('of', true),
+    points: points - uncounted('points', false),
+    of: of - uncounted('of', false),
+    bonus: bonus - uncounted('points', true),
+    bonusOf: bonusOf - uncounted('of', true),
     parts: report.parts.filter((it) => !others.includes(it)),
     problems,
   };
 }
 
-const wordsOf = (it: Tested | undefined): string =>
-  it === undefined || 'why' in it ? '?' : `${it.points}${it.bonus === 0 ? '' : ` + ${it.bonus}`}`;
+/** "30", "100 + 20", or "?" if there are no points. */
+function pointsText(tested: Tested | undefined): string {
+  if (tested === undefined || 'why' in tested) return '?';
+  return tested.bonus === 0 ? `${tested.points}` : `${tested.points} + ${tested.bonus}`;
+}
 
 /** `ofVersions`: the results for the submission's `versions`, as far as they were tested. */
 export function resultOf(
@@ -101,34 +104,16 @@ export function resultOf(
   const { entry, entries, platformId, lookalikes, isDefaultGroup, folder, team, returned, ...facts } = student;
   const report = 'why' in found ? undefined : found;
   const tested = report && { points: report.points, of: report.of, bonus: report.bonus };
-  const versions = programs?.map(({ path }, nth) => ({ path, points: wordsOf(ofVersions[nth]) }));
+  const versions = programs?.map(({ path }, nth) => ({ path, points: pointsText(ofVersions[nth]) }));
   const work: Work = {
     ...facts,
     score: upload.kind === 'missing' ? 'missing' : tested,
-    versions: versions?.some(({ points }) => points !== wordsOf(found)) ? versions : undefined,
+    versions: versions?.some(({ points }) => points !== pointsText(found)) ? versions : undefined,
   };
   const grade = policy(work);
-  const stranger = 'Download the roster again, or say whose upload it is with an adjustment of the kind "upload".';
-  const ungrouped = `Did the members of "${student.group}" really work together? Moodle cannot give them feedback files.`;
-  const all: Concern[] = [
-    ...grade.doubts,
-    ...(grade.status === 'excused' && /\d/.test(entry?.grade ?? '')
-      ? [
-          {
-            kind: 'replaced' as const,
-            text: `Excused, but it still shows ${entry?.grade}. In Moodle, remove that by hand.`,
-          },
-        ]
-      : []),
-    ...(student.isEnrolled || student.unconfirmed ? [] : [{ kind: 'stranger' as const, text: stranger }]),
-    ...(isDefaultGroup && student.group ? [{ kind: 'group' as const, text: ungrouped }] : []),
-    ...(lookalikes.length === 0 ? [] : [{ kind: 'lookalike' as const, text: `See ${lookalikes.join(', ')}.` }]),
-    ...('why' in found
-      ? found.kind === 'missing' || grade.status !== 'pending'
-        ? []
-        : [{ kind: found.kind, text: found.why }]
-      : concernsIn(found, upload)),
-  ];
+  const all: Concern[] = [...grade.doubts, ...rosterConcerns(submission, grade)];
+  if (!('why' in found)) all.push(...programConcerns(found, upload));
+  else if (found.kind !== 'missing' && grade.status === 'pending') all.push({ kind: found.kind, text: found.why });
   const inOrder = Object.keys(concerns).flatMap((kind) => all.filter((it) => it.kind === kind));
   return {
     ...student,
@@ -156,32 +141,49 @@ export const withGroupsChecked = (results: readonly Result[]): Result[] =>
     return { ...result, concerns: [...result.concerns, { kind: 'group', text }] };
   });
 
-function concernsIn(
+function rosterConcerns(submission: Submission, grade: Grade): Concern[] {
+  const { entry, isEnrolled, unconfirmed, isDefaultGroup, group, lookalikes } = submission;
+  const found: Concern[] = [];
+  if (grade.status === 'excused' && /\d/.test(entry?.grade ?? '')) {
+    const text = `Excused, but it still shows ${entry?.grade}. In Moodle, remove that by hand.`;
+    found.push({ kind: 'replaced', text });
+  }
+  if (!isEnrolled && !unconfirmed) {
+    const text = 'Download the roster again, or say whose upload it is with an adjustment of the kind "upload".';
+    found.push({ kind: 'stranger', text });
+  }
+  if (isDefaultGroup && group) {
+    const text = `Did the members of "${group}" really work together? Moodle cannot give them feedback files.`;
+    found.push({ kind: 'group', text });
+  }
+  if (lookalikes.length > 0) found.push({ kind: 'lookalike', text: `See ${lookalikes.join(', ')}.` });
+  return found;
+}
+
+function programConcerns(
   { points, bonus, parts, problems }: Exclude<Tested, NoGrade>,
   upload: Submission['found'],
 ): Concern[] {
   // The others have concerns of their own.
   const first = parts.flatMap(({ properties }) => properties).find((it) => it.verdict !== 'rejected' && !isOpen(it));
-  return [
-    ...parts.flatMap(concernsOf),
-    ...(points + bonus === 0 && first
-      ? [{ kind: 'zero' as const, text: `${first.id}, ${verdictWords[first.verdict]}: ${first.because}` }]
-      : []),
-    ...problems
-      .filter((it, place) => problems.findIndex(({ file }) => file === it.file) === place)
-      .map(({ file, line, text }) => ({
-        kind: text === GAVE_UP ? ('stopped' as const) : ('rejected' as const),
-        text: `${file}${line ? `:${line}` : ''}: ${text}.`,
-      })),
-    ...(upload.kind === 'found' ? upload.choices : []).map((text) => ({ kind: 'choice' as const, text })),
-    ...(upload.kind === 'found' ? upload.remarks : []).map((text) => ({ kind: 'ignored' as const, text })),
-  ];
+  const found = parts.flatMap(partConcerns);
+  if (points + bonus === 0 && first)
+    found.push({ kind: 'zero', text: `${first.id}, ${verdictWords[first.verdict]}: ${first.because}` });
+  const firstInEachFile = problems.filter((it, place) => problems.findIndex(({ file }) => file === it.file) === place);
+  for (const { file, line, text } of firstInEachFile)
+    found.push({ kind: text === GAVE_UP ? 'stopped' : 'rejected', text: `${file}${line ? `:${line}` : ''}: ${text}.` });
+  if (upload.kind === 'found') {
+    for (const text of upload.choices) found.push({ kind: 'choice', text });
+    for (const text of upload.remarks) found.push({ kind: 'ignored', text });
+  }
+  return found;
 }
 
-function concernsOf({ id, properties, cap }: PartResult): Concern[] {
+function partConcerns({ id, properties, cap }: PartResult): Concern[] {
   const hasMistake = cap?.cause === 'exception' || properties.some((it) => it.points < it.of && !isOpen(it));
+  const unlessStopped = hasMistake ? 'hidden' : 'open';
   return properties.filter(isOpen).map((it) => ({
-    kind: it.verdict === 'stopped' ? 'stopped' : hasMistake ? 'hidden' : 'open',
+    kind: it.verdict === 'stopped' ? 'stopped' : unlessStopped,
     text: `part ${id}, ${it.id}, ${it.of} ${it.of === 1 ? 'point' : 'points'}: ${it.because}`,
   }));
 }

@@ -6,7 +6,8 @@ import { openPoints } from '../../../grading/judge/lab/score.ts';
 import { clip, hang, padEnd, padStart } from '../../../views/reports/layout.ts';
 import { plural, type Style, sanitised } from '../../../views/reports/style.ts';
 import { csvOf } from '../csv.ts';
-import { rounded } from '../gradebook/grade.ts';
+import { type Grade, rounded } from '../gradebook/grade.ts';
+import { medianOfSorted } from './median.ts';
 import { concerns, type Result } from './result.ts';
 
 const NAME_MAX = 28;
@@ -42,15 +43,15 @@ export function gradesCsv({ parts }: Parts, results: readonly Result[]): string 
 }
 
 /** Adds the id if the name alone is ambiguous. */
-export function namesOf(
+export function displayNamesAmong(
   results: readonly Pick<Result, 'name' | 'id'>[],
 ): (result: Pick<Result, 'name' | 'id'>) => string {
   return ({ name, id }) => (results.some((other) => other.name === name && other.id !== id) ? `${name} (${id})` : name);
 }
 
 export function tableLines({ parts }: Parts, results: readonly Result[], style: Style): string[] {
-  const nameOf = namesOf(results);
-  const names = results.map((it) => clip(sanitised(nameOf(it), style.unicode), NAME_MAX, style.ellipsis));
+  const displayName = displayNamesAmong(results);
+  const names = results.map((it) => clip(sanitised(displayName(it), style.unicode), NAME_MAX, style.ellipsis));
   const width = Math.max(7, ...names.map(widthOf));
   const hasBonus = parts.some(({ bonus }) => bonus);
   const counted = parts.filter(({ bonus }) => !bonus);
@@ -58,23 +59,28 @@ export function tableLines({ parts }: Parts, results: readonly Result[], style: 
   const line = (name: string, cells: readonly (string | number | undefined)[]) =>
     [padEnd(name, width), ...heads.map((head, i) => padStart(String(cells[i] ?? '-'), head.length + 1))].join(' ');
   const rows = results.map((result, row) => {
-    const { points, bonus, status, late, isOverridden } = result.grade;
+    const { points, bonus, status } = result.grade;
     const cells = [...counted.map(({ id }) => pointsIn(result, id)), points, points === undefined ? points : bonus];
     const start = line(names[row] ?? '', cells);
-    const decided = status === 'excused' ? status : isOverridden ? 'override' : late;
-    const words = [...new Set([decided || [], concernWords(result)].flat())].join(', ');
+    const words = [...new Set([remarkOn(result.grade) || [], concernWords(result)].flat())].join(', ');
     const ink = status === 'pending' ? style.ink.red : style.ink.yellow;
     return words === '' ? start : `${start}  ${ink(clip(words, style.width - widthOf(start) - 2, style.ellipsis))}`;
   });
   return [style.ink.bold(line('student', heads)), ...rows];
 }
 
+/** Why the grade may differ from the tests' points, or ''. */
+function remarkOn({ status, isOverridden, late }: Grade): string {
+  if (status === 'excused') return status;
+  return isOverridden ? 'override' : late;
+}
+
 /** The median, and the rules that the most students violated. */
 export function overviewLines(results: readonly Result[], style: Style): string[] {
   const scores = results.flatMap(({ score }) => score ?? []);
   const points = results.flatMap(({ grade }) => grade.points ?? []).sort((a, b) => a - b);
-  const median = rounded(((points[(points.length - 1) >> 1] ?? 0) + (points[points.length >> 1] ?? 0)) / 2);
-  const whole = points.filter((it) => it === 100).length;
+  const median = rounded(medianOfSorted(points));
+  const withFullMarks = points.filter((it) => it === 100).length;
   const violated = new Map<string, number>();
   for (const part of scores.flatMap(({ parts }) => parts.filter(({ bonus }) => !bonus)))
     for (const { id, verdict } of [...part.properties, ...part.charges])
@@ -86,7 +92,7 @@ export function overviewLines(results: readonly Result[], style: Style): string[
   });
   const sentences = [
     `Graded: ${points.length} of ${results.length}${others.length === 0 ? '' : ` (${others.join(', ')})`}.`,
-    ...(points.length === 0 ? [] : [`Median: ${median} points. Full marks: ${plural(whole, 'student')}.`]),
+    ...(points.length === 0 ? [] : [`Median: ${median} points. Full marks: ${plural(withFullMarks, 'student')}.`]),
     ...(most.length === 0
       ? []
       : [`Most often violated: ${most.map(([rule, times]) => `${rule} (${times})`).join(', ')}.`]),
@@ -96,7 +102,7 @@ export function overviewLines(results: readonly Result[], style: Style): string[
 
 /** `kinds`: only these concerns. */
 export function reviewLines(results: readonly Result[], style: Style, kinds = Object.keys(concerns)): string[] {
-  const nameOf = namesOf(results);
+  const displayName = displayNamesAmong(results);
   return Object.entries(concerns).flatMap(([kind, [, heading]]) => {
     const lines = results.flatMap((result) => {
       const own = result.concerns.filter((it) => it.kind === kind && kinds.includes(kind));
@@ -104,7 +110,7 @@ export function reviewLines(results: readonly Result[], style: Style, kinds = Ob
         ...hang('    ', sanitised(text, style.unicode), style.width),
         ...(line === undefined ? [] : [`      ${sanitised(line, style.unicode)}`]),
       ]);
-      return own.length === 0 ? [] : [`  ${sanitised(nameOf(result), style.unicode)}`, ...texts];
+      return own.length === 0 ? [] : [`  ${sanitised(displayName(result), style.unicode)}`, ...texts];
     });
     return lines.length === 0 ? [] : [...hang('', `${heading}:`, style.width).map(style.ink.bold), ...lines, ''];
   });
@@ -124,26 +130,38 @@ export const pointsOf = (results: readonly Result[]): Points =>
     return { name, id, rules: Object.fromEntries([...rules, ['scaling and adjustments', rest]]) };
   });
 
+/** Undefined if the student was not in that run. */
+type PointsByRule = Points[number]['rules'] | undefined;
+
+const totalPoints = (rules: PointsByRule): number => rounded(Object.values(rules ?? {}).reduce((a, b) => a + b, 0));
+
+function totalText(rules: PointsByRule): string {
+  if (rules === undefined) return 'no upload';
+  return rules === null ? 'no grade' : String(totalPoints(rules));
+}
+
 /** Who gains and who loses points, including the bonus. The biggest loss comes first. */
 export function diffLines(before: Points, now: Points, style: Style): string[] {
   const everybody = [...now, ...before.filter(({ id }) => !now.some((it) => it.id === id))];
-  const nameOf = namesOf(everybody);
+  const displayName = displayNamesAmong(everybody);
   const signed = (n: number) => `${n > 0 ? '+' : ''}${n}`;
   const changes = everybody.flatMap((student) => {
-    const [old, fresh] = [before, now].map((points) => points.find(({ id }) => id === student.id)?.rules);
-    const sumOf = (rules: typeof old) => rounded(Object.values(rules ?? {}).reduce((a, b) => a + b, 0));
-    const wordsOf = (rules: typeof old) => (rules ? sumOf(rules) : rules === null ? 'no grade' : 'no upload');
+    const old = before.find(({ id }) => id === student.id)?.rules;
+    const fresh = now.find(({ id }) => id === student.id)?.rules;
     const rules = Object.keys({ ...old, ...fresh }).flatMap((rule) => {
       const change = rounded((fresh?.[rule] ?? 0) - (old?.[rule] ?? 0));
       return change === 0 || !old || !fresh ? [] : `${rule} ${signed(change)}`;
     });
-    if (rules.length === 0 && wordsOf(old) === wordsOf(fresh)) return [];
+    if (rules.length === 0 && totalText(old) === totalText(fresh)) return [];
     const text =
-      `${nameOf(student)}: ${wordsOf(old)} ${style.arrow} ` +
-      `${wordsOf(fresh)}${rules.length === 0 ? '' : ` (${rules.join(', ')})`}`;
-    return [{ change: fresh === null ? 0 : rounded(sumOf(fresh) - sumOf(old)), isNew: !old || !fresh, text }];
+      `${displayName(student)}: ${totalText(old)} ${style.arrow} ` +
+      `${totalText(fresh)}${rules.length === 0 ? '' : ` (${rules.join(', ')})`}`;
+    return [
+      { change: fresh === null ? 0 : rounded(totalPoints(fresh) - totalPoints(old)), isNew: !old || !fresh, text },
+    ];
   });
-  const [gain, lose] = [1, -1].map((sign) => changes.filter(({ change }) => Math.sign(change) === sign).length);
+  const gained = changes.filter(({ change }) => change > 0).length;
+  const lost = changes.filter(({ change }) => change < 0).length;
   const lines = changes
     .filter(({ change, isNew }) => change !== 0 || isNew)
     .sort((a, b) => a.change - b.change)
@@ -151,7 +169,7 @@ export function diffLines(before: Points, now: Points, style: Style): string[] {
       hang(`${padStart(change === 0 ? '' : signed(change), 7)}  `, sanitised(text, style.unicode), style.width),
     );
   const others = changes.filter(({ change, isNew }) => change === 0 && isNew).length;
-  const unchanged = everybody.length - (gain ?? 0) - (lose ?? 0) - others;
+  const unchanged = everybody.length - gained - lost - others;
   const rest = others === 0 ? '' : ` Other changes: ${others}.`;
-  return [style.ink.bold(`Gained: ${gain}. Lost: ${lose}. Unchanged: ${unchanged}.${rest}`), ...lines];
+  return [style.ink.bold(`Gained: ${gained}. Lost: ${lost}. Unchanged: ${unchanged}.${rest}`), ...lines];
 }

@@ -22,7 +22,7 @@ export function canvasRoster(table: Table, assignment: Assignment): Roster | und
   const [bonusTitle] = columnsOf(true);
   if (other !== undefined)
     throw new UsageError(`In ${shown}, both "${title}" and "${other}" could be this lab. Delete the other column.`);
-  const column = head.indexOf(title ?? '\0');
+  const column = title === undefined ? -1 : head.indexOf(title);
   const isStudent = ({ cells }: (typeof rows)[number]) => /^\d+$/.test(cells[id] ?? '');
   // The rows without an id hold the posting policy and the points possible.
   const maximum = rows.filter((it) => !isStudent(it)).flatMap(({ cells }) => numberIn(cells[column]) || []);

@@ -14,22 +14,25 @@ export function moodleTime(cell = ''): Time | undefined {
   const others = numbers.filter((it) => it !== year).map((it) => it.padStart(2, '0'));
   // A spreadsheet may have rewritten the date in digits, in an order that we cannot know.
   if (hour === undefined || year === undefined || (numbers[0] !== year && !/\p{L}/u.test(date))) return undefined;
+  const monthAndDay = numbers[0] === year ? others : others.toReversed();
   const day =
     others.length === 1
-      ? namedIn(date, (month) => `${year}-${month}-${others[0]}`)
-      : [year, ...(numbers[0] === year ? others : others.toReversed())].join('-');
-  const half = /(?<![a-z])p\.?\s?m\.?$|下午|午後|오후/i.test(cell)
-    ? 12
-    : /(?<![a-z])a\.?\s?m\.?$|上午|午前|오전/i.test(cell)
-      ? 0
-      : undefined;
-  return day === undefined
-    ? undefined
-    : parseTime(`${day} ${half === undefined ? hour : (Number(hour) % 12) + half}:${minute}`);
+      ? dayWithNamedMonth(date, (month) => `${year}-${month}-${others[0]}`)
+      : [year, ...monthAndDay].join('-');
+  return day === undefined ? undefined : parseTime(`${day} ${on24HourClock(hour, cell)}:${minute}`);
+}
+
+const AM = /(?<![a-z])a\.?\s?m\.?$|上午|午前|오전/i;
+const PM = /(?<![a-z])p\.?\s?m\.?$|下午|午後|오후/i;
+
+function on24HourClock(hour: string, cell: string): string {
+  if (PM.test(cell)) return String((Number(hour) % 12) + 12);
+  if (AM.test(cell)) return String(Number(hour) % 12);
+  return hour;
 }
 
 /** The weekday must agree too, because one word can name different months: "listopada" in Polish and in Croatian. */
-function namedIn(date: string, dayOf: (month: string) => string): string | undefined {
+function dayWithNamedMonth(date: string, dayOf: (month: string) => string): string | undefined {
   const options = { weekday: 'long', day: 'numeric', month: 'long', calendar: 'gregory', timeZone: 'UTC' } as const;
   formats ??= LANGUAGES.split(' ').map((language) => new Intl.DateTimeFormat(language, options));
   const days = Array.from({ length: 12 }, (_, n) => dayOf(String(n + 1).padStart(2, '0'))).filter(parseTime);

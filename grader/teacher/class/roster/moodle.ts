@@ -40,38 +40,44 @@ const isTime = (cell: string): boolean => /^'?-$|^.{0,40}\d{4}.{0,40}\d[:.h]\d\d
 export function moodleRoster({ shown, head, rows }: Table): Roster | undefined {
   const cellsOf = (column: number) => rows.map(({ cells }) => cells[column] ?? '');
   const columns = head.map((_, column) => column);
-  const all = (column: number, holds: (cell: string) => unknown) =>
+  const everyCell = (column: number, holds: (cell: string) => unknown) =>
     column < head.length && cellsOf(column).every(holds);
-  if (rows.length === 0 || !all(0, (it) => /^\D+\d+$/.test(it))) return undefined;
-  const graded = columns.findLast((it) => it >= 6 && all(it, isTime));
-  const handedIn = columns.findLast((it) => it >= 5 && it < (graded ?? 0) && all(it, isTime));
-  if (graded === undefined || handedIn === undefined) return undefined;
+  if (rows.length === 0 || !everyCell(0, (it) => /^\D+\d+$/.test(it))) return undefined;
+  const gradedColumn = columns.findLast((it) => it >= 6 && everyCell(it, isTime));
+  const handedInColumn = columns.findLast((it) => it >= 5 && it < (gradedColumn ?? 0) && everyCell(it, isTime));
+  if (gradedColumn === undefined || handedInColumn === undefined) return undefined;
   // With a marking workflow, its state comes after the maximum.
-  const grade = handedIn - (all(handedIn - 2, numberIn) ? 3 : 4);
-  const maximum = all(grade + 1, numberIn) && numberIn(rows[0]?.cells[grade + 1]);
+  const gradeColumn = handedInColumn - (everyCell(handedInColumn - 2, numberIn) ? 3 : 4);
+  const maximum = everyCell(gradeColumn + 1, numberIn) && numberIn(rows[0]?.cells[gradeColumn + 1]);
   if (!maximum)
     throw new UsageError(
       `The assignment in ${shown} has no maximum grade. In its settings, choose the grade type "Point", and ` +
         'download the worksheet again.',
     );
-  const before = columns.slice(1, grade);
+  const before = columns.slice(1, gradeColumn);
   const status =
     before.find((it) => /^(stat(us|ut|o)|estado?|状态|狀態)$/i.test(head[it] ?? '')) ??
-    before.find((it) => all(it, (cell) => cell.includes(' -'))) ??
-    grade - 1;
+    before.find((it) => everyCell(it, (cell) => cell.includes(' -'))) ??
+    gradeColumn - 1;
   // Fields such as the department are not ids, because students share them.
-  const identity = columns.slice(2, status).filter((column) => {
+  const identityColumns = columns.slice(2, status).filter((column) => {
     const filled = cellsOf(column).filter((it) => it !== '');
     return new Set(filled).size === filled.length;
   });
-  const id = identity.find((it) => all(it, (cell) => cell.includes('@'))) ?? identity.find((it) => all(it, Boolean));
+  const id =
+    identityColumns.find((it) => everyCell(it, (cell) => cell.includes('@'))) ??
+    identityColumns.find((it) => everyCell(it, Boolean));
   // It could also be the marker. Only the export tells, by the names of its folders.
-  const group = columns.slice(status + 1, grade).find((it) => all(it, Boolean) && !all(it, isTime));
+  const groupColumn = columns
+    .slice(status + 1, gradeColumn)
+    .find((it) => everyCell(it, Boolean) && !everyCell(it, isTime));
   // These three appear if anybody's dates are overridden: when submissions open, are due, and close.
-  const hasDates = [1, 2, 3].every((n) => status + n < grade && all(status + n, (it) => it === '' || isTime(it)));
+  const hasDates = [1, 2, 3].every(
+    (n) => status + n < gradeColumn && everyCell(status + n, (it) => it === '' || isTime(it)),
+  );
   const dues = hasDates ? cellsOf(status + 2) : [];
   const countOf = (due: string) => dues.filter((it) => it === due).length;
-  const usual = dues.toSorted((a, b) => countOf(b) - countOf(a))[0];
+  const usualDue = dues.toSorted((a, b) => countOf(b) - countOf(a))[0];
   const members = rows.map(({ cells }): Member => {
     const identifier = cells[0] ?? '';
     const name = cells[status > 1 ? 1 : 0] ?? ''; // blind marking hides the names
@@ -79,31 +85,41 @@ export function moodleRoster({ shown, head, rows }: Table): Roster | undefined {
     return {
       id: cells[id ?? -1] ?? platformId,
       name,
-      aliases: identity.flatMap((it) => (it !== id && cells[it]) || []),
+      aliases: identityColumns.flatMap((it) => (it !== id && cells[it]) || []),
       platformId,
-      group: cells[group ?? -1] || undefined,
-      ...timingOf(
+      group: cells[groupColumn ?? -1] || undefined,
+      ...timingFromStatus(
         cells[status] ?? '',
-        cells[handedIn] ?? '',
-        hasDates && cells[status + 2] !== usual ? cells[status + 2] : '',
+        cells[handedInColumn] ?? '',
+        hasDates && cells[status + 2] !== usualDue ? cells[status + 2] : '',
       ),
-      entry: { keys: [identifier, name], grade: cells[grade] || undefined, comment: asText(cells[graded + 1]) },
+      entry: {
+        keys: [identifier, name],
+        grade: cells[gradeColumn] || undefined,
+        comment: asText(cells[gradedColumn + 1]),
+      },
     };
   });
-  const own = [head[0], status > 1 ? head[1] : HEAD[1], head[grade], head[graded], head[graded + 1]];
+  const exportedHead = [
+    head[0],
+    status > 1 ? head[1] : HEAD[1],
+    head[gradeColumn],
+    head[gradedColumn],
+    head[gradedColumn + 1],
+  ];
   return {
     shown,
     members,
     hasTermIds: id !== undefined,
     sheet: moodleSheet(
-      own.filter((it) => it !== undefined),
+      exportedHead.filter((it) => it !== undefined),
       maximum,
     ),
   };
 }
 
 /** A status: "Draft (not submitted)", "Submitted for grading - 2 days late", "… - Extension granted until: DATE". */
-function timingOf(status: string, time: string, ownDue = ''): Timing {
+function timingFromStatus(status: string, time: string, ownDue = ''): Timing {
   const [state = '', ...remarks] = status.split(' - ');
   const isDraft = /[(（]/.test(state);
   const isHandedIn = /\d/.test(time);

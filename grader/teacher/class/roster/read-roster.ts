@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { UsageError } from '../../../grading/course/errors.ts';
 import type { Assignment } from '../../course/assignments.ts';
 import { parseTime } from '../../course/time.ts';
-import { columnOf, readRows, readTable, spaced, type Table } from '../csv.ts';
-import { mistakeIn, type Terms } from '../gradebook/lateness.ts';
+import { columnOf, normalText, readRows, readTable, type Table } from '../csv.ts';
+import { mistakeInTime, type Terms } from '../gradebook/lateness.ts';
 import { canvasRoster } from './canvas.ts';
 import { moodleRoster } from './moodle.ts';
 import { idsOf, labColumnOf, type Member, type Roster } from './roster.ts';
@@ -17,7 +17,7 @@ export function readRoster(path: string, shown: string, assignment: Assignment, 
   if (roster.members.length === 0) throw new UsageError(`${shown} lists no students.`);
   const owners = new Map<string, Member>();
   for (const member of roster.members) {
-    const typed = spaced(member.id).toLowerCase();
+    const typed = normalText(member.id).toLowerCase();
     const other = owners.get(typed);
     if (other !== undefined)
       throw new UsageError(`In ${shown}, ${other.name} and ${member.name} have the same id, ${member.id}.`);
@@ -66,7 +66,7 @@ function plainRoster(table: Table, terms: Terms): Roster {
     const submitted = given ? parseTime(given) : undefined;
     if (!own) throw new UsageError(`This student has no ${head[id]}.`);
     if (given && submitted === undefined) throw new UsageError(`"${given}" is not a time such as 2027-03-01 23:59.`);
-    const mistake = submitted && mistakeIn('submitted', submitted, terms);
+    const mistake = submitted && mistakeInTime('submitted', submitted, terms);
     if (mistake !== undefined) throw new UsageError(mistake);
     const aliases = email === id ? [] : [cells[email] || []].flat();
     return { id: own, name: cells[name] || own, aliases, group: cells[group] || undefined, submitted };

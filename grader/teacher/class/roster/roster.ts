@@ -1,6 +1,8 @@
 /** Who is in the class, and what their learning platform knows about each student's work on one lab. */
+
+import { addTo } from '../../../engine/base/groups.ts';
 import type { Time } from '../../course/time.ts';
-import { spaced, type Table } from '../csv.ts';
+import { normalText, type Table } from '../csv.ts';
 
 export interface Student {
   readonly name: string;
@@ -77,28 +79,35 @@ export interface Roster {
 /** What is left of a name after a platform has made a file name of it. */
 export const lettersOf = (name: string): string => name.toLowerCase().replace(/[^\p{L}\p{M}\p{N}]/gu, '');
 
+/** An order that does not depend on the locale. */
+export function byNameAndId(a: Student, b: Student): number {
+  const sortKey = ({ name, id }: Student) => `${name.toLowerCase()}\0${id}`;
+  return sortKey(a) < sortKey(b) ? -1 : 1;
+}
+
 /** The student's ids, in lower case. */
 export const idsOf = ({ id, aliases }: Pick<Member, 'id' | 'aliases'>): string[] =>
   [id, ...aliases].map((it) => it.toLowerCase());
 
 /** Returns a function that finds the students whom a person could mean by an id, or else by a name. */
-export function finderOf<T extends Pick<Member, 'name' | 'id' | 'aliases'>>(all: readonly T[]): (word: string) => T[] {
-  const spellings = [spaced, (it: string) => spaced(it).toLowerCase()];
-  const byId = indexOf(all, ({ id, aliases }) => [id, ...aliases], spellings);
-  const byName = indexOf(all, ({ name }) => [name], spellings.slice(1));
+export function studentFinder<T extends Pick<Member, 'name' | 'id' | 'aliases'>>(
+  all: readonly T[],
+): (word: string) => T[] {
+  const spellings = [normalText, (it: string) => normalText(it).toLowerCase()];
+  const byId = lookupBy(all, ({ id, aliases }) => [id, ...aliases], spellings);
+  const byName = lookupBy(all, ({ name }) => [name], spellings.slice(1));
   return (word) => (byId(word).length > 0 ? byId(word) : byName(word));
 }
 
 /** Returns a function that finds the members who have a word among these names, in the first form that fits. */
-export function indexOf<T>(
+export function lookupBy<T>(
   members: readonly T[],
   namesOf: (member: T) => string[],
   forms: readonly ((name: string) => string)[],
 ) {
   const indexes = forms.map((form) => {
     const index = new Map<string, T[]>();
-    for (const member of members)
-      for (const key of new Set(namesOf(member).map(form))) index.set(key, [...(index.get(key) ?? []), member]);
+    for (const member of members) for (const key of new Set(namesOf(member).map(form))) addTo(index, key, member);
     index.delete('');
     return (word: string) => index.get(form(word));
   });

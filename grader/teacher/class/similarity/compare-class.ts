@@ -8,7 +8,7 @@ import { isWithin } from '../../../student/hand-in/files.ts';
 import { type CourseFile, releasedOn } from '../../course/course-file.ts';
 import { formatTime } from '../../course/time.ts';
 import type { Result } from '../results/result.ts';
-import { namesOf } from '../results/tables.ts';
+import { displayNamesAmong } from '../results/tables.ts';
 import type { Submission } from '../submissions/submission.ts';
 import { type Similarity, similarityOf } from './compare.ts';
 import { earlierLabsOf, handedOut, publicPrograms } from './course-code.ts';
@@ -89,9 +89,9 @@ export async function compareClass(
   results: readonly Result[],
 ): Promise<Compared> {
   const { lab, submissions, comparison } = request;
-  const nameOf = namesOf(submissions);
+  const displayName = displayNamesAmong(submissions);
   const authors = submissions.flatMap(({ found, team, name, id }) =>
-    found.kind === 'found' ? { id, name: nameOf({ name, id }), team, files: found.handIn.files } : [],
+    found.kind === 'found' ? { id, name: displayName({ name, id }), team, files: found.handIn.files } : [],
   );
   const similarity = await similarityOf(authors, {
     handedOut: handedOut(lab, comparison.released),

@@ -2,6 +2,8 @@
  * Finds programs with a similar structure, for a person to review. It measures how much of a program, or of one of its
  * files, another program contains, so padding a copy or moving its code to other files does not hide it.
  */
+
+import { addTo } from '../../../engine/base/groups.ts';
 import { type Passage, type Program, passagesOf, type Sources } from './fingerprints.ts';
 
 export interface Author extends Program {
@@ -71,10 +73,10 @@ export async function similarityOf(authors: readonly Author[], background: Backg
   const index = new Map<number, number[]>();
   for (const author of authors) {
     const [own, ...files] = await unitsOf(author);
-    for (const it of own.fingerprints) if (!index.get(it)?.push(students.length)) index.set(it, [students.length]);
+    for (const fingerprint of own.fingerprints) addTo(index, fingerprint, students.length);
     students.push({ author, own, units: [own, ...files] });
   }
-  const usual: number[] = [];
+  const allShares: number[] = [];
   const hitsOn = (unit: Unit, team?: string): Hit[] => {
     const { size } = unit.fingerprints;
     if (size < SIZE_MIN) return [];
@@ -84,7 +86,7 @@ export async function similarityOf(authors: readonly Author[], background: Backg
     const all = students.flatMap(({ author, own }, place) =>
       author.team === team ? [] : { author, own, unit, share: (common[place] ?? 0) / size },
     );
-    if (team !== undefined && unit.file === undefined) for (const { share } of all) usual.push(share);
+    if (team !== undefined && unit.file === undefined) for (const { share } of all) allShares.push(share);
     const isLarge = size >= LARGE;
     const hits = all.filter(
       ({ share }) => share >= (isLarge && unit.file === undefined ? shares.program : shares.file),
@@ -104,7 +106,7 @@ export async function similarityOf(authors: readonly Author[], background: Backg
     pairs: bestOf(inClass, ({ author, unit }) => [author.id, ids.get(unit.source)].sort().join('\0')),
     published: await against(background.published),
     earlier: await against(background.earlier),
-    median: usual.sort((a, b) => a - b)[usual.length >> 1] ?? 0,
+    median: allShares.sort((a, b) => a - b)[allShares.length >> 1] ?? 0,
   };
 }
 
@@ -133,13 +135,8 @@ async function unitReader(handedOut: Sources): Promise<(program: Program) => Pro
       known.set(`${name}\0${text}`, passages);
       files.push(unitOf(name, passages));
     }
-    return [
-      unitOf(
-        undefined,
-        files.flatMap((it) => it.passages),
-      ),
-      ...files,
-    ];
+    const allPassages = files.flatMap((it) => it.passages);
+    return [unitOf(undefined, allPassages), ...files];
   };
 }
 

@@ -24,14 +24,14 @@ function familyOf(lab: Manifest): Manifest[] {
 
 export const earlierLabsOf = (lab: Manifest): Manifest[] => familyOf(lab).filter(({ id }) => id < lab.id);
 
-export const filesOf = ({ id, handIn }: Manifest, source: ProgramSource): (readonly [string, string])[] =>
+export const handInFilesOf = ({ id, handIn }: Manifest, source: ProgramSource): (readonly [string, string])[] =>
   [...readProgram(id, source).files].filter(([name]) => handIn.includes(name));
 
 /** Skeletons, given files, the code in lessons, and the solutions to the labs whose ids are in `released`. */
 export function handedOut(lab: Manifest, released: readonly string[]): Sources {
   const soFar = [...earlierLabsOf(lab), lab];
   const solved = soFar.filter(({ id }) => released.includes(id));
-  const textOf = (path: string) => {
+  const readCourseFile = (path: string) => {
     const file = readText(join(rootFor(path, courseRoot), path));
     return file.kind === 'text' ? file.text : '';
   };
@@ -46,15 +46,15 @@ export function handedOut(lab: Manifest, released: readonly string[]): Sources {
   });
   const lessons = ['labs/README.md', 'labs/typescript.md', ...paths.filter((path) => path.endsWith('.md'))];
   return [
-    ...soFar.flatMap((it) => filesOf(it, { kind: 'skeleton' })),
-    ...solved.flatMap((it) => filesOf(it, { kind: 'solution' })),
-    ...paths.filter((path) => path.endsWith('.ts')).map((path) => [path, textOf(path)] as const),
-    ...lessons.flatMap((path) => codeIn(textOf(path)).map((code) => ['lesson.ts', code] as const)),
+    ...soFar.flatMap((it) => handInFilesOf(it, { kind: 'skeleton' })),
+    ...solved.flatMap((it) => handInFilesOf(it, { kind: 'solution' })),
+    ...paths.filter((path) => path.endsWith('.ts')).map((path) => [path, readCourseFile(path)] as const),
+    ...lessons.flatMap((path) => codeBlocksIn(readCourseFile(path)).map((code) => ['lesson.ts', code] as const)),
   ];
 }
 
 /** Each block of code in a page, also as the body of a class and of a method, since it may be a fragment. */
-export const codeIn = (markdown: string): string[] =>
+export const codeBlocksIn = (markdown: string): string[] =>
   [...markdown.matchAll(/^\s*(`{3,}|~{3,})(?:[jt]s|(?:java|type)script)\b.*\n([\s\S]*?)^\s*\1/gm)].flatMap(
     ([, , code = '']) => [code, `class A {\n${code}}`, `export class A { a() {\n${code}} }`],
   );
@@ -70,19 +70,22 @@ export function publicPrograms(lab: Manifest): Program[] {
   const family = familyOf(lab).map((it) => ({ lab: it, number: shortLab(it.id), ...loadVariants(it.id) }));
   const solutions = family.map(({ lab, number }) => ({
     name: `the solution to lab ${number}`,
-    files: filesOf(lab, { kind: 'solution' }),
+    files: handInFilesOf(lab, { kind: 'solution' }),
   }));
   const alternatives = family.flatMap(({ lab, number, alternatives }) =>
     alternatives.map(({ id }) => ({
       name: `the alternative ${id} of lab ${number}`,
-      files: filesOf(lab, { kind: 'alternative', id }),
+      files: handInFilesOf(lab, { kind: 'alternative', id }),
     })),
   );
   const variants = family.flatMap(({ lab, number, variants }, place) => {
     const size = solutions[place]?.files.reduce((sum, [, text]) => sum + text.length, 0) ?? 0;
     return variants
       .filter((it) => sizeOf(it) >= EDIT_MIN * size)
-      .map(({ id }) => ({ name: `the variant ${id} of lab ${number}`, files: filesOf(lab, { kind: 'variant', id }) }));
+      .map(({ id }) => ({
+        name: `the variant ${id} of lab ${number}`,
+        files: handInFilesOf(lab, { kind: 'variant', id }),
+      }));
   });
   return [...solutions, ...alternatives, ...variants];
 }

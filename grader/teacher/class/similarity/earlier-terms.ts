@@ -1,5 +1,6 @@
 /** Reads the programs of earlier terms. Nobody is graded, so every version counts, wherever it is. */
 
+import { addTo } from '../../../engine/base/groups.ts';
 import type { Manifest } from '../../../grading/course/manifest.ts';
 import { decodeText } from '../../../grading/loader/text-file.ts';
 import { type Entry, inNaturalOrder, linked } from '../../../grading/work/entries.ts';
@@ -33,7 +34,7 @@ export async function readEarlier(path: string, shown: string, lab: Manifest): P
       ?.slice(0, given.length - name.length)
       .replace(/(_\d+)?_$/, '');
     const owner = [shown.replace(/[/\\]+$/, ''), ...path.slice(0, -1), ...(student ? [student] : [])].join('/');
-    byOwner.set(owner, [...(byOwner.get(owner) ?? []), { name, entry }]);
+    addTo(byOwner, owner, { name, entry });
   }
   const programs = [...byOwner].map(([owner, versions]) => {
     const handIn = versions.map(({ name, entry }) => [name, entry.bytes && decodeText(entry.bytes)] as const);

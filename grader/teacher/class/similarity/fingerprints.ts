@@ -45,7 +45,7 @@ export async function passagesOf(name: string, text: string): Promise<Passage[]>
   if (first.kind !== 'read') return [];
   const second = await readSource(name, first.source.js, { minifySyntax: true });
   if (second.kind !== 'read') return [];
-  const lineOf = ({ start }: AnyNode) => {
+  const originalLine = ({ start }: AnyNode) => {
     const { line, column } = placeOf(second.source, start);
     return placeOf(first.source, (first.source.lineStarts[line - 1] ?? 0) + column - 1).line;
   };
@@ -64,6 +64,6 @@ export async function passagesOf(name: string, text: string): Promise<Passage[]>
   }
   return found.flatMap(({ root, tokens }) => {
     const fingerprints = filter.fingerprints(tokens).map(({ hash }) => hash);
-    return fingerprints.length === 0 ? [] : { place: `${name}:${lineOf(root)}`, fingerprints };
+    return fingerprints.length === 0 ? [] : { place: `${name}:${originalLine(root)}`, fingerprints };
   });
 }

@@ -1,4 +1,6 @@
 /** What the teacher reads about similar programs. None of it may reach a student. */
+
+import { addTo } from '../../../engine/base/groups.ts';
 import { harmless } from '../../../engine/trace/text.ts';
 import { shortLab } from '../../../views/reports/commands.ts';
 import { hang } from '../../../views/reports/layout.ts';
@@ -10,16 +12,17 @@ const PAIRS_MAX = 50;
 const SENTENCES_MAX = 3;
 
 const percent = (share: number): string => `${Math.round(100 * share)} %`;
-const sourceOf = ({ source, file }: Match): string => (file === undefined ? source.name : `${source.name} (${file})`);
+const describeSource = ({ source, file }: Match): string =>
+  file === undefined ? source.name : `${source.name} (${file})`;
 
 /** Sentences for review.txt, for each author with a near-copy. */
 export function nearCopies({ pairs, published, earlier }: Similarity): Map<Program, string[]> {
   const all = new Map<Program, string[]>();
-  const add = (author: Program, sentence: string) => all.get(author)?.push(sentence) ?? all.set(author, [sentence]);
+  const add = (author: Program, sentence: string) => addTo(all, author, sentence);
   for (const it of [...published, ...earlier].filter(({ isNearCopy }) => isNearCopy))
-    add(it.author, `Contains ${percent(it.share)} of ${sourceOf(it)}.`);
+    add(it.author, `Contains ${percent(it.share)} of ${describeSource(it)}.`);
   for (const it of pairs.filter(({ isNearCopy }) => isNearCopy)) {
-    add(it.author, `Contains ${percent(it.share)} of the program by ${sourceOf(it)}.`);
+    add(it.author, `Contains ${percent(it.share)} of the program by ${describeSource(it)}.`);
     add(it.source, `${percent(it.share)} of ${it.file ?? 'it'} is in the program by ${it.author.name}.`);
   }
   for (const sentences of all.values()) {
@@ -43,7 +46,7 @@ export function similarityText({ pairs, published, earlier, median }: Similarity
   const entry = (it: Match) => [
     ...hang(
       `${percent(it.share).padStart(7)}  `,
-      harmless(`${it.author.name} and ${sourceOf(it)}${it.isNearCopy ? ': near-copy' : ''}`),
+      harmless(`${it.author.name} and ${describeSource(it)}${it.isNearCopy ? ': near-copy' : ''}`),
       80,
     ),
     ...it.places.map((both) => `           ${both.join(' and ')}`),

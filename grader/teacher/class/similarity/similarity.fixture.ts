@@ -3,12 +3,12 @@ import { buildSync, transformSync } from 'esbuild';
 import { type Manifest, solutionPath } from '../../../grading/course/manifest.ts';
 import { courseRoot } from '../../../grading/loader/root.ts';
 import { type Background, similarityOf } from './compare.ts';
-import { filesOf, handedOut } from './course-code.ts';
+import { handedOut, handInFilesOf } from './course-code.ts';
 
 export type Files = readonly (readonly [string, string])[];
 
-export const design = (lab: Manifest, id: string) => filesOf(lab, { kind: 'alternative', id });
-export const solutionOf = (lab: Manifest) => filesOf(lab, { kind: 'solution' });
+export const design = (lab: Manifest, id: string) => handInFilesOf(lab, { kind: 'alternative', id });
+export const solutionOf = (lab: Manifest) => handInFilesOf(lab, { kind: 'solution' });
 
 /** Other names for everything, other syntax, no types, no comments, no layout, and the files in another order. */
 export const minified = (files: Files): Files =>

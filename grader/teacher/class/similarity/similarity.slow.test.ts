@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { listLabs } from '../../../grading/loader/labs.ts';
 import { loadVariants } from '../../../grading/loader/load-variants.ts';
-import { filesOf, publicPrograms } from './course-code.ts';
+import { handInFilesOf, publicPrograms } from './course-code.ts';
 import { bundled, compare, design, minified, solutionOf } from './similarity.fixture.ts';
 
 describe.each(listLabs())('$id', (lab) => {
@@ -11,7 +11,7 @@ describe.each(listLabs())('$id', (lab) => {
     const all = Object.fromEntries([
       ['bundle', bundled(lab)],
       ...alternatives.map(({ id }) => [`alternative ${id}.`, minified(design(lab, id))]),
-      ...variants.map(({ id }) => [`variant ${id}.`, minified(filesOf(lab, { kind: 'variant', id }))]),
+      ...variants.map(({ id }) => [`variant ${id}.`, minified(handInFilesOf(lab, { kind: 'variant', id }))]),
     ]);
     const { published } = await compare(lab, all, { published: publicPrograms(lab) });
     const caught = published.filter(({ isNearCopy }) => isNearCopy).map(({ author }) => author.name);

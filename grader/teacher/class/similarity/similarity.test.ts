@@ -7,7 +7,7 @@ import { parseTime } from '../../course/time.ts';
 import { zipOf } from '../../handout/zip.ts';
 import type { Match } from './compare.ts';
 import { openComparison } from './compare-class.ts';
-import { codeIn, filesOf, handedOut, publicPrograms } from './course-code.ts';
+import { codeBlocksIn, handedOut, handInFilesOf, publicPrograms } from './course-code.ts';
 import { noteReleases } from './released.ts';
 import { nearCopies, similarityText } from './report.ts';
 import { bundled, compare, design, type Files, minified, solutionOf } from './similarity.fixture.ts';
@@ -30,7 +30,7 @@ test('disguised copies of public programs are near-copies, even in the smallest 
       ada: minified(solutionOf(warmUp)),
       bob: bundled(warmUp),
       cy: minified(only('client.ts', design(warmUp, 'answered-set'))),
-      idle: filesOf(warmUp, { kind: 'skeleton' }),
+      idle: handInFilesOf(warmUp, { kind: 'skeleton' }),
       broken: [['server.ts', 'export class {']],
     },
     { published: publicPrograms(warmUp) },
@@ -91,7 +91,7 @@ test('a released solution counts as little as the skeleton', async () => {
 test('so does a fragment of code in a lesson', async () => {
   const server = only('server.ts', solutionOf(warmUp));
   const members = /^export class .*\n([\s\S]*)^\}/m.exec(server[0]?.[1] ?? '')?.[1];
-  const lesson = codeIn(`Like this:\n\n\`\`\`ts\n${members}\`\`\`\n`).map((code) => ['lesson.ts', code] as const);
+  const lesson = codeBlocksIn(`Like this:\n\n\`\`\`ts\n${members}\`\`\`\n`).map((code) => ['lesson.ts', code] as const);
   const pairsBeside = async (handedOut: Files) =>
     (await compare(warmUp, { ada: server, bob: server }, { handedOut })).pairs.length;
   expect([await pairsBeside([]), await pairsBeside(lesson)]).toEqual([1, 0]);

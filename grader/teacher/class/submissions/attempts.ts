@@ -4,7 +4,7 @@ import type { Manifest } from '../../../grading/course/manifest.ts';
 import { ARCHIVE, type Entry } from '../../../grading/work/entries.ts';
 import { type Found, isSameProgram, versionsIn } from '../../../grading/work/versions.ts';
 import { soughtLab } from '../../../student/hand-in/hand-in.ts';
-import { spaced } from '../csv.ts';
+import { normalText } from '../csv.ts';
 import type { Member } from '../roster/roster.ts';
 import type { Attempt, Upload } from './layouts.ts';
 
@@ -32,7 +32,7 @@ export interface OwnedAttempt extends ReadAttempt {
 
 /** Whether `path` is `folder` or is inside it. Either may have been typed. */
 export function isBelow(folder: string, path: string): boolean {
-  const normal = (text: string) => spaced(harmless(text)).replaceAll('\\', '/').replace(/\/*$/, '/');
+  const normal = (text: string) => normalText(harmless(text)).replaceAll('\\', '/').replace(/\/*$/, '/');
   return normal(path).startsWith(normal(folder));
 }
 
@@ -85,7 +85,7 @@ const foundOf = ({ versions }: ReadAttempt): Found => versions[0].found;
 const hasWork = ({ versions: [{ found }] }: ReadAttempt): boolean => found.kind !== 'found' || !found.isSkeleton;
 
 /** The last attempt, unless it is the untouched skeleton or a later batch merely repeats an earlier one. */
-export function choose(own: readonly OwnedAttempt[], group: string | undefined): Choice | undefined {
+export function chooseAttempt(own: readonly OwnedAttempt[], group: string | undefined): Choice | undefined {
   const all = own.toSorted(byAge);
   const isSame = (a: ReadAttempt, b: ReadAttempt) =>
     a.versions.length === b.versions.length &&

@@ -1,13 +1,14 @@
 /** Reads one folder or export, and sorts its entries into attempts and the rest. */
 import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { groupBy } from '../../../engine/base/groups.ts';
 import { UsageError } from '../../../grading/course/errors.ts';
 import type { Manifest } from '../../../grading/course/manifest.ts';
 import { ARCHIVE, type Entry, inNaturalOrder, limits, normalized } from '../../../grading/work/entries.ts';
 import { isHandInName, UNOPENED, wantsOf } from '../../../grading/work/versions.ts';
 import { readRawTree } from '../../../student/hand-in/tree.ts';
 import { quoted } from '../../../views/reports/commands.ts';
-import { spaced } from '../csv.ts';
+import { normalText } from '../csv.ts';
 import type { Roster } from '../roster/roster.ts';
 import {
   type Attempt,
@@ -64,7 +65,7 @@ export async function readBatch(source: Source, batch: number, setting: Setting)
   const wrappers = wrappersIn(all, [], source, setting);
   const strays: Stray[] = [];
   const labelOf = (top: string) => (batch === 0 ? top : `batch ${batch + 1}/${top}`);
-  const setAside = (top: string) => strays.push({ label: labelOf(top), kind: kindOf(top) });
+  const setAside = (top: string) => strays.push({ label: labelOf(top), kind: strayKindOf(top) });
   let entries = all;
   for (const wrapper of wrappers) {
     for (const top of byTop(entries).keys()) if (top !== wrapper) setAside(top);
@@ -104,17 +105,17 @@ export async function readBatch(source: Source, batch: number, setting: Setting)
 
 /** Twins are entries whose names a teacher would type in the same way. All but the first get " #2", " #3" and so on. */
 function suffixesOf(tops: readonly string[]): Map<string, string> {
-  const taken = new Set(tops.map(spaced));
+  const taken = new Set(tops.map(normalText));
   const seen = new Set<string>();
   const suffixes = new Map<string, string>();
   for (const top of tops) {
-    if (seen.has(spaced(top))) {
+    if (seen.has(normalText(top))) {
       let nth = 2;
-      while (taken.has(`${spaced(top)} #${nth}`)) nth++;
-      taken.add(`${spaced(top)} #${nth}`);
+      while (taken.has(`${normalText(top)} #${nth}`)) nth++;
+      taken.add(`${normalText(top)} #${nth}`);
       suffixes.set(top, ` #${nth}`);
     }
-    seen.add(spaced(top));
+    seen.add(normalText(top));
   }
   return suffixes;
 }
@@ -126,7 +127,7 @@ function usersIn({ roster }: Setting): IsUser {
   };
 }
 
-function kindOf(top: string): Stray['kind'] {
+function strayKindOf(top: string): Stray['kind'] {
   if (top.endsWith('.ts') || UNOPENED.test(top)) return 'work';
   return top === METADATA || /^\.[^.]/.test(top) ? 'routine' : 'other';
 }
@@ -141,13 +142,7 @@ function isFolder(top: string, own: readonly Entry[], lab: Manifest): boolean {
 }
 
 function byTop(entries: readonly Entry[]): Map<string, Entry[]> {
-  const groups = new Map<string, Entry[]>();
-  for (const entry of inNaturalOrder(entries)) {
-    const [top = ''] = entry.path;
-    if (!groups.has(top)) groups.set(top, []);
-    groups.get(top)?.push(entry);
-  }
-  return groups;
+  return groupBy(inNaturalOrder(entries), ({ path }) => path[0] ?? '');
 }
 
 const below = (top: string, entries: readonly Entry[]): Entry[] =>
@@ -182,9 +177,8 @@ function wrappersIn(entries: readonly Entry[], above: readonly string[], source:
   const isPacked = statSync(source.path).isFile();
   if (owners.length < 2) {
     const deeper = wrappersIn(inner, wrappers, source, setting);
-    return deeper.length === 0 && isPacked && spaced(basename(source.path).replace(ARCHIVE, '')) === spaced(only)
-      ? wrappers
-      : deeper;
+    const isNamedAfterIt = normalText(basename(source.path).replace(ARCHIVE, '')) === normalText(only);
+    return deeper.length === 0 && isPacked && isNamedAfterIt ? wrappers : deeper;
   }
   if (isPacked) return wrappers;
   const folder = join(source.shown, ...wrappers);

@@ -85,10 +85,10 @@ export function platformOf(entries: readonly Entry[], isUser: IsUser): Platform 
   const otherwise = readings.some(({ isLate }) => isLate) ? undefined : 'folders';
   if (2 * packed.length <= folders.size) return otherwise;
   // ada_2027_10_01.zip and bob_2027_10_01.zip only look like Canvas's, and so do lab_1_7_ada.zip and lab_1_8_bob.zip.
-  const nameOf = new Map(packed.map(({ id, name }) => [id, name]));
-  if (packed.some(({ id, name }) => nameOf.get(id) !== name)) return otherwise;
-  if (nameOf.size === packed.length) return 'canvas';
-  return nameOf.size === 1 ? otherwise : undefined;
+  const namesById = new Map(packed.map(({ id, name }) => [id, name]));
+  if (packed.some(({ id, name }) => namesById.get(id) !== name)) return otherwise;
+  if (namesById.size === packed.length) return 'canvas';
+  return namesById.size === 1 ? otherwise : undefined;
 }
 
 /** Throws a UsageError. */
@@ -171,7 +171,7 @@ const canvas = (isUser: IsUser): Layout => ({
 });
 
 const Text = Type.Optional(Type.String());
-const Known = Type.Object({
+const SubmissionMetadata = Type.Object({
   ':submitters': Type.Array(Type.Object({ ':name': Text, ':email': Text, ':sid': Text }), { minItems: 1 }),
   ':created_at': Text,
 });
@@ -199,9 +199,9 @@ function gradescope(metadata: string): Layout {
       const number = /^submission_(\d+)$/.exec(top)?.[1];
       if (number === undefined) return undefined;
       const entry = known[top];
-      const { ':submitters': submitters, ':created_at': at = '' }: Static<typeof Known> = Value.Check(Known, entry)
-        ? entry
-        : { ':submitters': [{}] };
+      const nameless: Static<typeof SubmissionMetadata> = { ':submitters': [{}] };
+      const details = Value.Check(SubmissionMetadata, entry) ? entry : nameless;
+      const { ':submitters': submitters, ':created_at': at = '' } = details;
       const students = submitters.map((it, nth) => ({
         name: it[':name'] || top,
         id: it[':email'] || (nth === 0 ? top : `${top} #${nth + 1}`),

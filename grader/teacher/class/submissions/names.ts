@@ -10,10 +10,10 @@ export const folded = (name: string): string =>
   lettersOf(caseless(name.normalize('NFKD').replace(/[\u0300-\u036f]/g, ''))) || name;
 
 /** In lower case, with a space before and after each word, so that `includes` finds only whole words. */
-export const wordsOf = (text: string): string => ` ${caseless(text)} `.replace(/[^\p{L}\p{M}\p{N}]+/gu, ' ');
+export const paddedWords = (text: string): string => ` ${caseless(text)} `.replace(/[^\p{L}\p{M}\p{N}]+/gu, ' ');
 
 export const mentions = (text: string, name: string): boolean =>
-  wordsOf(name) !== ' ' && wordsOf(text).includes(wordsOf(name));
+  paddedWords(name) !== ' ' && paddedWords(text).includes(paddedWords(name));
 
 /** Platforms order the parts of a name by language, and Canvas runs them together. */
 export function hasSameLetters(one: string, other: string): boolean {
@@ -23,7 +23,7 @@ export function hasSameLetters(one: string, other: string): boolean {
 
 /** Moodle may also leave out a middle name. */
 export function resembles(one: string, other: string): boolean {
-  const words = wordsOf(one).split(' ');
+  const words = paddedWords(one).split(' ');
   return hasSameLetters(one, other) || words.some((it) => it.length > 1 && mentions(other, it));
 }
 
@@ -45,7 +45,8 @@ export function namesBoth(text: string, one: Member, other: Member): boolean {
     allNamesOf(member)
       .filter((it) => mentions(text, it))
       .sort((a, b) => b.length - a.length)[0];
-  const [first, second] = [one, other].map(longestOf);
+  const first = longestOf(one);
+  const second = longestOf(other);
   return first !== undefined && second !== undefined && !mentions(first, second) && !mentions(second, first);
 }
 

@@ -3,7 +3,7 @@
  * that grades a student's work or returns it needs to know about guesses.
  */
 import { UsageError } from '../../../grading/course/errors.ts';
-import { idsOf, indexOf, type Member, type Roster } from '../roster/roster.ts';
+import { idsOf, lookupBy, type Member, type Roster } from '../roster/roster.ts';
 import type { Attempt, Platform, Upload, Uploader } from './layouts.ts';
 import {
   allNamesOf,
@@ -13,10 +13,10 @@ import {
   hasSameLetters,
   loginOf,
   mentions,
+  paddedWords,
   type Reading,
   readingsOf,
   resembles,
-  wordsOf,
 } from './names.ts';
 
 export type Ownership =
@@ -39,17 +39,19 @@ export function ownersOn(roster: Roster, attempts: readonly Attempt[]): Owners {
   const owners: Owners = (uploader, platform) => matchers.get(platform)?.(uploader) ?? NOBODY;
   const unknown = all.filter((it) => owners(it, it.platform).kind === 'unknown');
   if (unknown.length <= all.length / 2) return owners;
-  const advice =
-    unknown[0]?.platform === 'moodle'
-      ? "Each assignment has its own grading worksheet. Download this one's, and pass it with --roster."
-      : unknown.every(({ name }) => name === 'anon')
-        ? 'The export is anonymous. Post the grades in Canvas to reveal the names, and download it again.'
-        : "An upload's name must contain a student's id, or be their name or their group's.";
   const layout = unknown[0]?.platform === 'canvas' ? ' If they are not from Canvas, add --layout folders.' : '';
   throw new UsageError(
     `${unknown.length} of the ${all.length} uploads belong to nobody in ${roster.shown}, such as ` +
-      `"${unknown[0]?.name}". ${advice}${layout}`,
+      `"${unknown[0]?.name}". ${adviceOnUnknown(unknown)}${layout}`,
   );
+}
+
+function adviceOnUnknown(uploaders: readonly (Uploader & { readonly platform: Platform })[]): string {
+  if (uploaders[0]?.platform === 'moodle')
+    return "Each assignment has its own grading worksheet. Download this one's, and pass it with --roster.";
+  if (uploaders.every(({ name }) => name === 'anon'))
+    return 'The export is anonymous. Post the grades in Canvas to reveal the names, and download it again.';
+  return "An upload's name must contain a student's id, or be their name or their group's.";
 }
 
 /**
@@ -79,7 +81,7 @@ const asMoodleWrites = (name: string): string =>
     .trim();
 
 const groupIndexOf = (members: readonly Member[]) =>
-  indexOf(members, ({ group }) => (group === undefined ? [] : [group]), [
+  lookupBy(members, ({ group }) => (group === undefined ? [] : [group]), [
     asMoodleWrites,
     (it) => folded(asMoodleWrites(it)),
   ]);
@@ -120,12 +122,12 @@ export function ownershipOn(
   uploaders: readonly Uploader[],
 ): (it: Uploader) => Ownership {
   const search = searchFor(roster, platform, uploaders);
-  const teamOf = (it: Member) => it.group ?? it;
+  const groupOrSelf = (it: Member) => it.group ?? it;
   return (uploader) => {
     const { found, doubt, reading, isConclusive = false } = search(uploader);
     if (found.length === 0) return { kind: 'unknown', isUnlisted: isConclusive };
-    const teams = new Set(found.map(teamOf));
-    const members = roster.members.filter((it) => teams.has(teamOf(it)));
+    const teams = new Set(found.map(groupOrSelf));
+    const members = roster.members.filter((it) => teams.has(groupOrSelf(it)));
     const why = teams.size > 1 ? doubts.several : doubt;
     return why === undefined ? { kind: 'certain', members, reading } : { kind: 'guessed', candidates: members, why };
   };
@@ -158,8 +160,8 @@ function byAccount(
   platform: Exclude<Platform, 'folders'>,
   uploaders: readonly Uploader[],
 ): Search {
-  const byId = indexOf(members, idsOf, [(it) => it.toLowerCase()]);
-  const byName = indexOf(members, allNamesOf, [(it) => folded(asMoodleWrites(it))]);
+  const byId = lookupBy(members, idsOf, [(it) => it.toLowerCase()]);
+  const byName = lookupBy(members, allNamesOf, [(it) => folded(asMoodleWrites(it))]);
   const hasNamesake = namesakesAmong(uploaders, folded);
   const hasEmail = (it: Member) => idsOf(it).some((id) => id.includes('@'));
   return (uploader) => {
@@ -179,12 +181,12 @@ function byAccount(
 /** A folder has no identity but its name. */
 function byFolderName(members: readonly Member[], uploaders: readonly Uploader[]): Search {
   const exactly = exactIndexOf(members, uploaders);
-  const byHandle = indexOf(members, handlesOf, [(it) => it.normalize('NFC').toLowerCase()]);
-  const byFullName = indexOf(members, fullNamesOf, [asFileName]);
-  const byWordOfName = indexOf(members, ({ name }) => wordsOf(name).split(' '), [folded]);
-  const roughly = indexOf(members, allNamesOf, [folded]);
+  const byHandle = lookupBy(members, handlesOf, [(it) => it.normalize('NFC').toLowerCase()]);
+  const byFullName = lookupBy(members, fullNamesOf, [asFileName]);
+  const byWordOfName = lookupBy(members, ({ name }) => paddedWords(name).split(' '), [folded]);
+  const roughly = lookupBy(members, allNamesOf, [folded]);
   const stems = new Set(uploaders.flatMap(({ name }) => readingsOf(name).map(({ stem }) => stem)));
-  const spellingsOf = indexOf([...stems], (it) => [it], [folded]);
+  const spellingsOf = lookupBy([...stems], (it) => [it], [folded]);
   const hasNamesake = namesakesAmong(uploaders, (it) => it);
   const byPart = byIdInName(members, uploaders);
 
@@ -225,7 +227,7 @@ const CONVENTION_MIN = 3;
 /** "2" can be one student's id and another's group. If all folders are named in one of these ways, that settles it. */
 function exactIndexOf(members: readonly Member[], uploaders: readonly Uploader[]): (stem: string) => Member[] {
   const kinds = [handlesOf, ({ name }: Member) => [name], ({ group = '' }: Member) => [group]];
-  const ways = kinds.map((namesOf) => indexOf(members, namesOf, [(it) => it.normalize('NFC')]));
+  const ways = kinds.map((namesOf) => lookupBy(members, namesOf, [(it) => it.normalize('NFC')]));
   const fitting = uploaders
     .map(({ name }) => ways.filter((way) => readingsOf(name).some(({ stem }) => way(stem).length > 0)))
     .filter((it) => it.length > 0);
@@ -236,18 +238,18 @@ function exactIndexOf(members: readonly Member[], uploaders: readonly Uploader[]
 
 /** An id that is only part of a folder's name needs support: "martin" is also in "Martin Field". */
 function byIdInName(members: readonly Member[], uploaders: readonly Uploader[]): Search {
-  const ids = members.flatMap((member) => idsOf(member).map((id) => ({ member, words: wordsOf(id) })));
+  const ids = members.flatMap((member) => idsOf(member).map((id) => ({ member, words: paddedWords(id) })));
   // A short id could be part of anything: "lab 1", "try 2".
   const long = ids.filter(({ words }) => words.trim().length > 3);
-  const names = members.map((member) => ({ member, words: wordsOf(member.name) })).filter((it) => it.words !== ' ');
+  const names = members.map((member) => ({ member, words: paddedWords(member.name) })).filter((it) => it.words !== ' ');
   const hitsIn = (name: string, among: typeof ids) => {
-    const whole = wordsOf(name);
-    const stem = wordsOf(readingsOf(name).at(-1)?.stem ?? name);
+    const whole = paddedWords(name);
+    const stem = paddedWords(readingsOf(name).at(-1)?.stem ?? name);
     return among
       .filter(({ words }) => whole.includes(words))
       .map((it) => ({ ...it, pattern: stem.replace(it.words, '*') }));
   };
-  const byPattern = indexOf(
+  const byPattern = lookupBy(
     uploaders.flatMap(({ name }) => hitsIn(name, ids)),
     ({ pattern }) => [pattern],
     [(it) => it],
@@ -265,7 +267,7 @@ function byIdInName(members: readonly Member[], uploaders: readonly Uploader[]):
     };
     if (!hits.some(isSupported)) return { found: [...hits, ...named].map(({ member }) => member), doubt: doubts.part };
     // A namesake is no rival, but somebody else's name next to the id is.
-    const rivals = named.filter(({ words }) => !hits.some(({ member }) => wordsOf(member.name).includes(words)));
+    const rivals = named.filter(({ words }) => !hits.some(({ member }) => paddedWords(member.name).includes(words)));
     const found = [...hits, ...rivals].map(({ member }) => member);
     const own = found.flatMap(allNamesOf).filter((it) => mentions(name, it));
     return { found, reading: readingsOf(name).findLast(({ stem }) => own.every((it) => mentions(stem, it))) };
@@ -274,6 +276,6 @@ function byIdInName(members: readonly Member[], uploaders: readonly Uploader[]):
 
 /** The roster may list only one of two uploaders whose names are the same in this form. */
 function namesakesAmong(uploaders: readonly Uploader[], form: (name: string) => string): (it: Uploader) => boolean {
-  const byName = indexOf(uploaders, ({ name }) => [name], [form]);
+  const byName = lookupBy(uploaders, ({ name }) => [name], [form]);
   return ({ name, id }) => byName(name).some((it) => it.id !== id);
 }

@@ -4,11 +4,11 @@ import { harmless } from '../../../engine/trace/text.ts';
 import { UsageError } from '../../../grading/course/errors.ts';
 import type { Found } from '../../../grading/work/versions.ts';
 import type { Work } from '../gradebook/grade.ts';
-import type { Member, Student, Timing } from '../roster/roster.ts';
+import { byNameAndId, type Member, type Student, type Timing } from '../roster/roster.ts';
 import {
   byAge,
   type Choice,
-  choose,
+  chooseAttempt,
   chooseClaimed,
   isBelow,
   type NamedVersion,
@@ -72,8 +72,7 @@ interface Owner {
 
 /** Sorted by name. Throws a UsageError if a claim names no upload. */
 export function submissionsOf(attempts: readonly ReadAttempt[], options: Options): Submission[] {
-  const keyOf = ({ member }: Owner) => `${member.name.toLowerCase()}\0${member.id}`;
-  const all = withClaims(ownersOf(attempts, options), options).sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
+  const all = withClaims(ownersOf(attempts, options), options).sort((a, b) => byNameAndId(a.member, b.member));
   const unclaimed = [
     ...all.flatMap(({ enrolment, own }) => (enrolment === 'maybe' ? own : [])),
     ...options.strays.filter(({ kind }) => kind === 'work'),
@@ -83,7 +82,7 @@ export function submissionsOf(attempts: readonly ReadAttempt[], options: Options
   const taken = new Set<string>();
   // The folder that has a student's name must not go to a stranger with a similar one.
   const enrolledOwners = all.filter(({ enrolment }) => enrolment === 'roster');
-  const folders = new Map(enrolledOwners.map((it) => [it, folderOf(it.member, taken)]));
+  const folders = new Map(enrolledOwners.map((it) => [it, takeFileName(it.member, taken)]));
   const answered = new Set<string>();
   return all.map((owner, place): Submission => {
     const { member, own, claimed } = owner;
@@ -96,11 +95,11 @@ export function submissionsOf(attempts: readonly ReadAttempt[], options: Options
       group: member.group && harmless(member.group),
       isEnrolled,
       lookalikes: options.owners ? [] : alike.map((it) => harmless(it.own[0]?.label ?? '')),
-      folder: folders.get(owner) ?? folderOf(member, taken),
+      folder: folders.get(owner) ?? takeFileName(member, taken),
       guesses: guessesOf(owner),
       unconfirmed: owner.unconfirmed,
     };
-    const chosen = claimed ? chooseClaimed(claimed, own) : choose(own, member.group);
+    const chosen = claimed ? chooseClaimed(claimed, own) : chooseAttempt(own, member.group);
     if (chosen === undefined) {
       const paths = student.guesses?.map(({ path }) => path).join(' or ');
       const why = paths
@@ -118,10 +117,11 @@ export function submissionsOf(attempts: readonly ReadAttempt[], options: Options
     const { upload } = (owner.isBorrowed ? own : [attempt, ...own]).find((it) => it.platform !== 'folders') ?? {};
     const name = upload?.feedbackName;
     const group = students.length > 1 ? member.group : undefined;
-    const returned =
-      name && isEnrolled && !answered.has(name)
-        ? { name, folder: group === undefined ? student.folder : folderOf({ name: 'group', id: group }, taken) }
-        : undefined;
+    let returned: Submission['returned'];
+    if (name && isEnrolled && !answered.has(name)) {
+      const folder = group === undefined ? student.folder : takeFileName({ name: 'group', id: group }, taken);
+      returned = { name, folder };
+    }
     answered.add(name ?? '');
     const keys = students.length === 1 && isEnrolled ? upload?.students[0]?.keys : undefined;
     const used = labelsOf(contenders);
@@ -289,7 +289,7 @@ function openGuessesOf({ member, own, claimed, guessed = [] }: Owner, all: reado
 }
 
 /** A file name for the student that is safe on every system, and is then added to `taken`. */
-export function folderOf({ name, id }: Student, taken: Set<string>): string {
+export function takeFileName({ name, id }: Student, taken: Set<string>): string {
   const safe = (text: string) =>
     [...text.normalize('NFC').replace(/[^\p{L}\p{M}\p{N}@._-]+/gu, '-')]
       .slice(0, 30)
