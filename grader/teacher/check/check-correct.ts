@@ -41,9 +41,9 @@ async function skeletonRun({ grade, say }: LabCheck, run: 'quick' | 'full'): Pro
 
 /** Gives it a quick run and a full one. Returns its line of verdicts.txt. */
 export async function checkSolution(check: LabCheck): Promise<string[]> {
-  const quick = await accepted(check, { kind: 'solution' }, undefined, 'quick');
+  const quick = await reportIfAccepted(check, { kind: 'solution' }, undefined, 'quick');
   if (quick === undefined) return [];
-  const full = await accepted(check, { kind: 'solution' }, undefined, 'full');
+  const full = await reportIfAccepted(check, { kind: 'solution' }, undefined, 'full');
   for (const test of full?.tests ?? []) {
     if (test.kind === 'storm') await checkIntensity(check, test);
     if (test.kind === 'storm' && check.isFull) await checkExtraRuns(check, test);
@@ -62,14 +62,14 @@ export async function checkAlternative(check: LabCheck, { id, files }: Alternati
   // In all other tests it is identical to the solution.
   const tests = affectedTests(check.tests, readProgram(check.manifest.id, source).files, files).map((it) => it.id);
   if (tests.length === 0) check.say(false, `alternative ${id}: no test uses the files that it changes`);
-  const quick = await accepted(check, source, tests, 'quick');
+  const quick = await reportIfAccepted(check, source, tests, 'quick');
   if (quick === undefined) return [];
-  if (check.isFull) await accepted(check, source, tests, 'full');
+  if (check.isFull) await reportIfAccepted(check, source, tests, 'full');
   return [correctLine(quick)];
 }
 
 /** The report, if these tests (default: all) give the program full points for the rules that they test. */
-async function accepted(
+async function reportIfAccepted(
   { manifest, grade, say }: LabCheck,
   source: ProgramSource,
   tests: readonly string[] | undefined,
@@ -117,11 +117,11 @@ async function checkExtraRuns({ grade, say }: LabCheck, { id, runs }: TestResult
   say(problem === undefined, `storm ${id}, with the solution and ${seeds} seeds: ${problem ?? 'no false alarm'}`);
 }
 
-const workOf = ({ intensity: { deliveries, events } }: TestResult) =>
+const activityOf = ({ intensity: { deliveries, events } }: TestResult) =>
   deliveries === 0 ? { amount: events, unit: 'events' } : { amount: deliveries, unit: 'deliveries' };
 
 const isIntense = (storm: TestResult): boolean =>
-  workOf(storm).amount >= intensityMin.deliveries && storm.intensity.faults >= intensityMin.faults;
+  activityOf(storm).amount >= intensityMin.deliveries && storm.intensity.faults >= intensityMin.faults;
 
 async function checkIntensity({ grade, isFull, say }: LabCheck, graded: TestResult): Promise<void> {
   let storm = graded;
@@ -131,7 +131,7 @@ async function checkIntensity({ grade, isFull, say }: LabCheck, graded: TestResu
     if (typeof more === 'string') return say(false, `storm ${storm.id}: ${more}`);
     storm = more.tests[0] ?? storm;
   }
-  const { amount, unit } = workOf(storm);
+  const { amount, unit } = activityOf(storm);
   say(
     isIntense(storm),
     `storm ${storm.id}: median over ${storm.runs.tried} runs: ${amount} ${unit} (needs ${intensityMin.deliveries}), ` +

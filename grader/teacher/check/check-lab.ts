@@ -60,7 +60,7 @@ export async function* checkLabs(request: CheckRequest): AsyncGenerator<CheckedL
     for (const check of checks) {
       const checked = await check;
       // Read the pages again: they may have been edited in the meantime, and `--update` must not undo that.
-      const pages = checked.isUnreadable ? [] : (await pagesOf(checked.lab)).pages;
+      const pages = checked.isUnreadable ? [] : (await refreshedPages(checked.lab)).pages;
       yield { ...checked, generated: new Map([...pages, ...checked.generated]) };
     }
   } finally {
@@ -72,7 +72,7 @@ export async function* checkLabs(request: CheckRequest): AsyncGenerator<CheckedL
 async function checkLab(lab: string, request: ProgramsRequest): Promise<CheckedLab> {
   const generated = new Map<string, string>();
   try {
-    const problems = [...(await lintLab(lab)), ...(await pagesOf(lab)).problems];
+    const problems = [...(await lintLab(lab)), ...(await refreshedPages(lab)).problems];
     if (problems.length > 0) return { lines: failed(problems), generated }; // an incomplete lab cannot be graded
 
     const { lines, verdicts, example, isCached } = await checkPrograms(loadManifest(lab), request);
@@ -96,7 +96,7 @@ async function checkLab(lab: string, request: ProgramsRequest): Promise<CheckedL
 }
 
 /** The files that are partly written by hand, brought up to date, and the problems that their author must fix. */
-async function pagesOf(lab: string): Promise<{ pages: Generated; problems: string[] }> {
+async function refreshedPages(lab: string): Promise<{ pages: Generated; problems: string[] }> {
   const pages = new Map<string, string>();
   const problems: string[] = [];
   const specPath = `labs/${lab}/spec.md`;

@@ -80,8 +80,12 @@ export async function checkEscapes(
   const escaped = variants.filter(({ hasEscaped }) => hasEscaped);
   const missed: string[] = [];
   for (const variant of escaped) {
-    const home = tests.find(({ id }) => id === variant.caughtBy);
-    const distance = (test: Test) => (test === home ? 0 : test.part === home?.part ? 1 : 2);
+    const catchingTest = tests.find(({ id }) => id === variant.caughtBy);
+    // The storms that are likeliest to catch it run first.
+    const distance = (test: Test) => {
+      if (test === catchingTest) return 0;
+      return test.part === catchingTest?.part ? 1 : 2;
+    };
     const storms = tests.filter(({ kind }) => kind === 'storm').sort((a, b) => distance(a) - distance(b));
     let isCaught = false;
     for (const { id } of storms) {

@@ -69,23 +69,23 @@ export async function checkVariant(
   say(true, `variant ${id}: caught by ${caughtBy} (${breaks})`);
 
   const failure = own.failures.find(({ counterexample }) => counterexample?.events.length);
-  const shown = failure?.counterexample ?? undefined;
+  const counterexample = failure?.counterexample ?? undefined;
   const isOfOneRun = !['property-test', 'statistical-test'].includes(result.kind);
-  if (shown === undefined && isOfOneRun && !isRemark(breaks, manifest))
+  if (counterexample === undefined && isOfOneRun && !isRemark(breaks, manifest))
     return fail(`${caughtBy} shows no counterexample`);
-  if (failure !== undefined && shown !== undefined) {
+  if (failure !== undefined && counterexample !== undefined) {
     // Render it as `grade --test` does, without marking parts as not started.
     const asNamed = { ...own, asked: { part: null, test: caughtBy }, unstarted: [] };
     const text = renderText(asNamed, { ...plainPage, show: failure.id, showsRun: false });
     for (const problem of [
-      ...reportProblems(text, shown),
-      ...untruthsIn(shown),
-      ...(await runProblems(shown, check, correct)),
+      ...reportProblems(text, counterexample),
+      ...untruthsIn(counterexample),
+      ...(await runProblems(counterexample, check, correct)),
     ])
       fail(problem);
   }
   const caught = { variant, report: quick };
-  return { ...caught, line: variantLine(caught, result, shown) };
+  return { ...caught, line: variantLine(caught, result, counterexample) };
 }
 
 function reportProblems(text: string, { because }: Counterexample): string[] {
@@ -103,17 +103,17 @@ function reportProblems(text: string, { because }: Counterexample): string[] {
 }
 
 /** The saved run must replay. If it was shrunk, it must still be a run in which no correct program fails. */
-async function runProblems(shown: Counterexample, { manifest, tests }: LabCheck, correct: CorrectPrograms) {
-  if (shown.transcript === null) return []; // an endless run is not saved
-  const saved = decodeTranscript(fromBase64(shown.transcript.base64) ?? new Uint8Array());
+async function runProblems(counterexample: Counterexample, { manifest, tests }: LabCheck, correct: CorrectPrograms) {
+  if (counterexample.transcript === null) return []; // an endless run is not saved
+  const saved = decodeTranscript(fromBase64(counterexample.transcript.base64) ?? new Uint8Array());
   if (saved.kind !== 'transcript') return ['its saved counterexample cannot be read'];
   const { transcript } = saved;
   const replayed = await replayTranscript(transcript, [manifest.id]);
-  const expected = JSON.stringify({ ...shown, shrunk: null, transcript: null });
+  const expected = JSON.stringify({ ...counterexample, shrunk: null, transcript: null });
   if (replayed.kind !== 'fails' || JSON.stringify(replayed.counterexample) !== expected)
     return [`its counterexample from ${transcript.test} replays differently. Does that test keep state between runs?`];
   const test = tests.find(({ id }) => id === transcript.test);
-  if (shown.shrunk === null || test === undefined || test.kind === 'property-test') return [];
+  if (counterexample.shrunk === null || test === undefined || test.kind === 'property-test') return [];
   return accused(correct, test, transcript).map(
     (accusation) => `its shrunk counterexample from ${test.id} also accuses the correct ${accusation}`,
   );

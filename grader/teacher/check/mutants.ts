@@ -148,7 +148,7 @@ async function loadStryker() {
   }
 }
 
-/** The part of Babel's path that is used here. The instrumenter passes one for each node of the syntax tree. */
+/** The part of Babel's path that is used here. An ignorer gets one for each node, but Stryker's type is empty. */
 interface Path {
   readonly node: Node;
 }
@@ -174,8 +174,8 @@ function noteReason(path: unknown): string | undefined {
 const collectStatements = (statements: Change[]) => (path: unknown) => {
   const { type, loc } = (path as Path).node;
   if (type !== 'ExpressionStatement' || !loc) return undefined;
-  // A pair.
-  const [start, end] = [loc.start, loc.end].map(({ line, column }) => ({ line: line - 1, column })) as [Place, Place];
+  const start = { line: loc.start.line - 1, column: loc.start.column };
+  const end = { line: loc.end.line - 1, column: loc.end.column };
   const statusReason = noteReason(path);
   statements.push({ location: { start, end }, mutatorName: 'StatementRemoval', replacement: ';', statusReason });
   return undefined;

@@ -72,22 +72,23 @@ function quoteOf(id: string, manifest: Manifest, tests: readonly Test[]): string
   const versions = tests.flatMap(rulesOf).filter((rule) => rule.id === id);
   const [rule] = versions;
   if (rule === undefined) return undefined;
-  const points = partsWith(id, manifest).map(({ id: part, bonus, points: { [id]: of } }) =>
-    of === 0
-      ? `no points in part ${part}`
-      : `${of} ${bonus ? 'bonus ' : ''}point${of === 1 ? '' : 's'} in part ${part}`,
-  );
+  const points = partsWith(id, manifest).map((part) => {
+    const amount = part.points[id];
+    if (amount === 0) return `no points in part ${part.id}`;
+    return `${amount} ${part.bonus ? 'bonus ' : ''}point${amount === 1 ? '' : 's'} in part ${part.id}`;
+  });
   const sources = new Set(versions.map(({ source }) => source).filter((source) => source !== 'the handout'));
   const about = [`**${rule.class}**`, points.join(', '), ...sources].filter((it) => it !== '').join(' · ');
-  const paragraphs = [rule.rule, ...inheritedLists(versions, manifest.id)].map(quoted);
-  return [...paragraphs, ...libertyList(id, tests), quoted(about)].join('\n>\n');
+  const paragraphs = [rule.rule, ...inheritedLists(versions, manifest.id)].map(blockquote);
+  return [...paragraphs, ...libertyList(id, tests), blockquote(about)].join('\n>\n');
 }
 
 /** One sentence for each lab that states some of the inherited rules, with links to their sections. */
 function inheritedLists(versions: readonly (Rule & Pick<AnyProperty, 'inherits'>)[], lab: string): string[] {
   const inherited = versions.flatMap(({ inherits }) => inherits ?? []);
   return [...new Set(inherited.map(({ notes }) => notes))].sort().map((from) => {
-    const [name, page] = from === lab ? ['this lab', ''] : [`lab ${shortLab(from)}`, `../${from}/spec.md`];
+    const name = from === lab ? 'this lab' : `lab ${shortLab(from)}`;
+    const page = from === lab ? '' : `../${from}/spec.md`;
     const rules = inherited.flatMap(({ notes, properties }) => (notes === from ? properties : []));
     return `From ${name}: ${[...new Set(rules.map(({ id }) => `[\`${id}\`](${page}#${id})`))].join(', ')}.`;
   });
@@ -100,10 +101,10 @@ function libertyList(id: string, tests: readonly Test[]): string[] {
   const introduction =
     'A failure violates only this rule if it needs a [liberty](../points.md#liberties) that your own nodes ' +
     'never take. Here, that means a peer that:';
-  return [quoted(introduction), [...all].map((does) => quoted(`- ${does}`)).join('\n')];
+  return [blockquote(introduction), [...all].map((does) => blockquote(`- ${does}`)).join('\n')];
 }
 
-function quoted(paragraph: string): string {
+function blockquote(paragraph: string): string {
   const lines = ['>'];
   for (const word of paragraph.split(' ')) {
     // At the start of a line, these would begin a list, a heading or a nested quote, so they take a word along.

@@ -23,11 +23,16 @@ ${lines.join('\n')}
 `;
 
 /** The width is fixed, so that a new program with a long name does not change every line. */
-const lineOf = (program: string, ...cells: readonly string[]): string => [program.padEnd(44), ...cells].join('   ');
+const verdictLine = (program: string, ...cells: readonly string[]): string =>
+  [program.padEnd(44), ...cells].join('   ');
 
 export function skeletonLine({ points, tests }: GradeReport): string {
   const todos = tests.filter(({ verdict }) => verdict === 'todo').length;
-  return lineOf('skeleton', plural(points, 'point'), `${todos} of ${plural(tests.length, 'test')} name the next step`);
+  return verdictLine(
+    'skeleton',
+    plural(points, 'point'),
+    `${todos} of ${plural(tests.length, 'test')} name the next step`,
+  );
 }
 
 export function correctLine({ program, tests }: GradeReport): string {
@@ -36,7 +41,7 @@ export function correctLine({ program, tests }: GradeReport): string {
   const events = sum((test) => test.intensity.events);
   const states = sum((test) => test.explored?.states ?? 0);
   const sizes = [plural(runs, 'run'), plural(events, 'event'), plural(states, 'state')];
-  return lineOf(program, `accepted by ${plural(tests.length, 'test')}`, ...sizes);
+  return verdictLine(program, `accepted by ${plural(tests.length, 'test')}`, ...sizes);
 }
 
 function effortOf({ runs, explored }: TestResult): string {
@@ -46,9 +51,13 @@ function effortOf({ runs, explored }: TestResult): string {
 }
 
 /** `test`: the result of the test that the variant names. */
-export function variantLine({ variant, report }: Caught, test: TestResult, shown: Counterexample | undefined): string {
-  const length = shown === undefined ? 'no run to show' : plural(shown.events.length, 'event');
-  return lineOf(
+export function variantLine(
+  { variant, report }: Caught,
+  test: TestResult,
+  counterexample: Counterexample | undefined,
+): string {
+  const length = counterexample === undefined ? 'no run to show' : plural(counterexample.events.length, 'event');
+  return verdictLine(
     report.program,
     `at most ${plural(bestCase(report), 'point')}`,
     variant.breaks,

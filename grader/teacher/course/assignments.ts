@@ -101,10 +101,10 @@ export function assignmentsOf(
     const parts = entry.parts?.map((it) => it.toUpperCase()) ?? lab.parts.map(({ id }) => id);
     // The schema has checked the format.
     const due = entry.due === undefined ? undefined : localTime(parseTime(entry.due) as Time, given.timeZone);
-    const it = { entry, lab, parts, due, refuse };
-    checkParts(it, listed);
-    checkDates(it, listed);
-    listed.push(it);
+    const current = { entry, lab, parts, due, refuse };
+    checkParts(current, listed);
+    checkDates(current, listed);
+    listed.push(current);
   }
   const assignments = listed.map(({ entry, lab, parts: chosen, due }, nth): Assignment => {
     const entries = listed.flatMap((it) => (it.lab.id === lab.id ? it.entry : []));

@@ -63,7 +63,8 @@ export function readCourseFile(root: string, refuse: Refuse): CourseFile | undef
   try {
     localTime({ clock: 0, offset: 0 }, timeZone);
   } catch {
-    return void at('timeZone')(`There is no time zone "${timeZone}". Use a name such as Europe/Berlin.`);
+    at('timeZone')(`There is no time zone "${timeZone}". Use a name such as Europe/Berlin.`);
+    return undefined;
   }
   const period = periodOf(entries);
   const late = latePolicyOf(entries);
@@ -79,7 +80,7 @@ export function readCourseFile(root: string, refuse: Refuse): CourseFile | undef
     assignments: assignments.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
     marks: marksOf(entries, root),
     contents: contentsOf(entries, root),
-    chapters: chaptersOf(entries, assignments, root),
+    chapters: chapterDatesOf(entries, assignments, root),
   };
 }
 
@@ -111,7 +112,11 @@ function contentsOf({ given, at }: Entries, root: string): string[] | undefined 
   return contents;
 }
 
-function chaptersOf({ given, at }: Entries, assignments: readonly Assignment[], root: string): CourseFile['chapters'] {
+function chapterDatesOf(
+  { given, at }: Entries,
+  assignments: readonly Assignment[],
+  root: string,
+): CourseFile['chapters'] {
   const chapters = new Map<string, { release?: string; answers?: string }>();
   for (const [nth, { lab, release }] of assignments.entries()) {
     for (const chapter of chaptersOfLab(lab)) {
@@ -130,11 +135,11 @@ function chaptersOf({ given, at }: Entries, assignments: readonly Assignment[], 
 
 /** The ids of the labs and solutions that students have on that day. */
 export function releasedOn(day: string, course: CourseFile): { readonly labs: string[]; readonly solutions: string[] } {
-  const idsOf = (assignments: readonly Assignment[]) => [...new Set(assignments.map(({ lab }) => lab.id))];
+  const labIds = (assignments: readonly Assignment[]) => [...new Set(assignments.map(({ lab }) => lab.id))];
   const released = course.assignments.filter(({ release = day }) => release <= day);
   return {
-    labs: idsOf(released),
-    solutions: idsOf(released.filter(({ solution }) => solution !== undefined && solution <= day)),
+    labs: labIds(released),
+    solutions: labIds(released.filter(({ solution }) => solution !== undefined && solution <= day)),
   };
 }
 

@@ -6,14 +6,14 @@ import { UsageError } from '../../grading/course/errors.ts';
 import { record } from '../../grading/course/schemas.ts';
 import { readText } from '../../grading/loader/read-text.ts';
 import { reasonOf } from '../../grading/loader/text-file.ts';
-import { Day, lineOf, readYaml, Text } from './yaml.ts';
+import { Day, lineAtPath, readYaml, Text } from './yaml.ts';
 
 /** In the course's root folder. */
 export const COURSE_FILE = 'course.yaml';
 
 const Amount = Type.String({ pattern: '^\\d{1,4}(\\.\\d+)?$', description: 'a number such as 10 or 7.5' });
 const Whole = Type.String({ pattern: '^\\d{1,4}$', description: 'a whole number' });
-/** Part → rule → points. `teacher/course/` applies them when it installs the lab. */
+/** Part → rule → points. `plan.ts` applies them when the lab is installed. */
 const Points = Type.Record(
   Type.String(),
   Type.Record(Type.String(), Whole, { description: 'a part with the points of its rules, such as A: { rule-id: 10 }' }),
@@ -83,10 +83,10 @@ export function readEntries(root: string, refuse: Refuse): Entries | undefined {
   if (file.kind !== 'text' || given === undefined) return undefined;
   return {
     given,
-    lineAt: (...path) => lineOf(file.text, path),
+    lineAt: (...path) => lineAtPath(file.text, path),
     at:
       (...path) =>
       (text) =>
-        refuse(lineOf(file.text, path), text),
+        refuse(lineAtPath(file.text, path), text),
   };
 }

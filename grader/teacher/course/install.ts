@@ -71,13 +71,13 @@ export async function installCourse(root: string, options: InstallOptions): Prom
   for (const [folder, plan] of outdated) {
     const files = new Map(plan.files);
     if (plan.hasOtherPoints) files.delete(SPEC);
-    update(root, folder, plan, files, '');
+    updateFolder(root, folder, plan, files, '');
   }
   // A specification comes last, because it is generated from the tests, which import other folders.
   for (const [folder, plan] of outdated) {
     const files = new Map<string, string>();
     if (plan.hasOtherPoints) files.set(SPEC, await refreshSpec(basename(folder), String(plan.files.get(SPEC))));
-    update(root, folder, plan, files, sourceOf(plan));
+    updateFolder(root, folder, plan, files, planHash(plan));
   }
 
   if (isAdopting) return;
@@ -138,14 +138,15 @@ const adviceFor = (folder: string): string =>
 const installedFolders = (root: string): string[] =>
   foldersOf(root).filter((folder) => readInstallRecord(join(root, folder)) !== undefined);
 
-const hashOf = (content: string | Buffer): string => createHash('sha256').update(content).digest('hex').slice(0, 16);
-const hashAt = (path: string): string | undefined => (existsSync(path) ? hashOf(readFileSync(path)) : undefined);
+const contentHash = (content: string | Buffer): string =>
+  createHash('sha256').update(content).digest('hex').slice(0, 16);
+const hashAt = (path: string): string | undefined => (existsSync(path) ? contentHash(readFileSync(path)) : undefined);
 
-const sourceOf = ({ files }: PlannedFolder): string =>
-  hashOf(JSON.stringify([...files].map(([path, content]) => [path, hashOf(content)])));
+const planHash = ({ files }: PlannedFolder): string =>
+  contentHash(JSON.stringify([...files].map(([path, content]) => [path, contentHash(content)])));
 
 const isCurrent = (folder: string, plan: PlannedFolder): boolean =>
-  readInstallRecord(folder)?.source === sourceOf(plan) &&
+  readInstallRecord(folder)?.source === planHash(plan) &&
   [...plan.files.keys()].every((path) => existsSync(join(folder, path)));
 
 /** Includes the files that the teacher has added. */
@@ -160,20 +161,20 @@ function editedFiles(folder: string): string[] {
  */
 function conflictIn(folder: string, plan: PlannedFolder): string | undefined {
   const record = readInstallRecord(folder);
-  if (record?.source === sourceOf(plan)) return undefined; // only deleted files are being restored
+  if (record?.source === planHash(plan)) return undefined; // only deleted files are being restored
   if (ownIgnoreRules(folder) !== '') return INSTALL_RECORD;
   // This goes by the plan's names, because on some systems a stray NOTES.md is the same file as notes.md.
   for (const [path, content] of plan.files) {
     const found = hashAt(join(folder, path));
     if (found === undefined || found === record?.files[path] || plan.lab?.handIn.includes(path)) continue;
     if (path === SPEC && plan.hasOtherPoints) return path;
-    if (hashOf(content) !== record?.files[path] && hashOf(content) !== found) return path;
+    if (contentHash(content) !== record?.files[path] && contentHash(content) !== found) return path;
   }
   return undefined;
 }
 
 /** Writes these files and removes those that the plan no longer has. `source`: empty while more files are to come. */
-function update(
+function updateFolder(
   root: string,
   folder: string,
   plan: PlannedFolder,
@@ -190,7 +191,7 @@ function update(
     delete hashes[path];
   }
   for (const [path, content] of files) {
-    hashes[path] = hashOf(content);
+    hashes[path] = contentHash(content);
     if (!edited.includes(path) && hashAt(join(target, path)) !== hashes[path]) saveOrThrow(join(target, path), content);
   }
   saveOrThrow(join(target, INSTALL_RECORD), installRecordText({ source, files: hashes }));

@@ -54,7 +54,8 @@ export function planFolders({ given, at }: Entries, root: string, kit: string): 
       return labAmong(lab, labs);
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      return void at('labs', index)(error.message);
+      at('labs', index)(error.message);
+      return undefined;
     }
   });
 

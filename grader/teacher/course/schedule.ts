@@ -20,25 +20,23 @@ export function scheduleOf({ assignments, marks, late, timeZone }: CourseFile): 
     ];
     return `| ${cells.join(' | ')} |\n`;
   });
-  const policy =
-    late &&
-    (late.days === 0
-      ? 'Late work earns no points.'
-      : `Late work loses ${late.percentPerDay} % of its points for each day or part of a day, and earns none after ` +
-        `${plural(late.days, 'day')}.`);
-  const sentences = [
-    ...(assignments.some(({ parts }) => parts)
-      ? ['Only the parts listed here count, and their points are scaled to 100.']
-      : []),
-    policy ?? [],
-    late?.freeDays
-      ? `You have ${plural(late.freeDays, 'free late day')} for the term. They are used automatically, in the order ` +
-        'of the deadlines, and do not extend that limit.'
-      : [],
-    timeZone === undefined ? [] : `Times are in ${timeZone} time.`,
-  ];
+  const sentences: string[] = [];
+  if (assignments.some(({ parts }) => parts))
+    sentences.push('Only the parts listed here count, and their points are scaled to 100.');
+  if (late?.days === 0) sentences.push('Late work earns no points.');
+  else if (late !== undefined)
+    sentences.push(
+      `Late work loses ${late.percentPerDay} % of its points for each day or part of a day, and earns none after ` +
+        `${plural(late.days, 'day')}.`,
+    );
+  if (late?.freeDays)
+    sentences.push(
+      `You have ${plural(late.freeDays, 'free late day')} for the term. They are used automatically, in the order ` +
+        'of the deadlines, and do not extend that limit.',
+    );
+  if (timeZone !== undefined) sentences.push(`Times are in ${timeZone} time.`);
   const head = '## Schedule\n\n| lab | parts | weight | released | due |\n| --- | --- | --- | --- | --- |\n';
-  const labs = `${head}${rows.join('')}\n${sentences.flat().join('\n')}\n`;
+  const labs = `${head}${rows.join('')}\n${sentences.join('\n')}\n`;
   if (marks.length === 0) return labs;
   // These have no dates here, and the late policy does not apply to them.
   const others = marks.map(({ name, weight }) => `| ${name} | ${percentOf(weight)} |\n`);

@@ -25,7 +25,7 @@ export function parseTime(text: string): Time | undefined {
   if (!isDay(day)) return undefined;
   const clock = Date.parse(day) + (60 * Number(hour) + Number(minute)) * MINUTE;
   if (sign === undefined) return utc === undefined ? { clock } : { clock, offset: 0 };
-  return { clock, offset: Number(`${sign}1`) * (60 * Number(hours) + Number(minutes)) * MINUTE };
+  return { clock, offset: (sign === '-' ? -1 : 1) * (60 * Number(hours) + Number(minutes)) * MINUTE };
 }
 
 /** "2027-03-01 23:59" */

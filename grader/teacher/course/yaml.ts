@@ -43,13 +43,13 @@ export function readYaml<S extends TSchema>(
       ? node.items.find(({ key }) => String(key) === problem.params.additionalProperty)
       : undefined;
     const place = extra?.key ?? node;
-    refuse(lineAt(isNode(place) ? place.range?.[0] : 0), wordsFor(problem));
+    refuse(lineAt(isNode(place) ? place.range?.[0] : 0), describeSchemaError(problem));
   }
   return undefined;
 }
 
 /** The line of the key or list item at this path in valid YAML, from 1. */
-export function lineOf(text: string, path: readonly (string | number)[]): number {
+export function lineAtPath(text: string, path: readonly (string | number)[]): number {
   const lineCounter = new LineCounter();
   const document = parseDocument(text, { schema: 'failsafe', lineCounter });
   const parent = document.getIn(path.slice(0, -1), true);
@@ -59,7 +59,7 @@ export function lineOf(text: string, path: readonly (string | number)[]): number
   return isNode(node) && node.range ? lineCounter.linePos(node.range[0]).line : 1;
 }
 
-function wordsFor({ keyword, params, instancePath, parentSchema }: ErrorObject): string {
+function describeSchemaError({ keyword, params, instancePath, parentSchema }: ErrorObject): string {
   const fields = Object.keys(parentSchema?.properties ?? {});
   if (keyword === 'required') return `The field "${params.missingProperty}" is missing.`;
   if (keyword === 'additionalProperties')

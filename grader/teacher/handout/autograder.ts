@@ -10,7 +10,7 @@ import { courseRoot } from '../../grading/loader/root.ts';
 import { type Content, type Files, underFolder } from '../../student/hand-in/files.ts';
 import { json, ourNodes, type Platform } from '../../student/hand-in/hosted.ts';
 import { withRecord } from '../../student/update/record.ts';
-import { scan } from './canaries.ts';
+import { scanForLeaks } from './canaries.ts';
 import { courseFiles } from './contents.ts';
 import { zipOf } from './zip.ts';
 
@@ -40,7 +40,7 @@ const derivedKey = (key: string): string =>
 export async function autograderFiles(platform: Platform, lab: Manifest, key: () => string): Promise<Files> {
   const selection = { labs: [lab.id], solutions: [], parts: { [lab.id]: lab.parts.map(({ id }) => id) } };
   const gathered = await courseFiles(selection, courseRoot);
-  const { leaks } = scan(gathered, selection, readCourseKey(courseRoot, {}), courseRoot);
+  const { leaks } = scanForLeaks(gathered, selection, readCourseKey(courseRoot, {}), courseRoot);
   if (leaks.length > 0) throw new CourseError(`The autograder would leak secret material:\n  ${leaks.join('\n  ')}`);
   const secret = ourNodes(lab).map((path) => [path, readFileSync(join(courseRoot, path))] as const);
   const withKey = () => {

@@ -40,19 +40,24 @@ const withoutTags = (html: string): string =>
 const isTestCode = (place: string): boolean => /^solutions\/[^/]+\/tests\/|\.test\.ts:/.test(place);
 
 /** Some alternatives are stored as edits: their code is the added lines. */
-function codeIn(path: string, root: string): string {
+function readCode(path: string, root: string): string {
   const text = readFileSync(join(root, path), 'utf8');
   return path.endsWith('.diff') ? text.replace(/^(?:\+|.*)/gm, '') : text;
 }
 
 /** Returns how many `canaries` were searched for, and in `leaks` a sentence for each file that contains one. */
-export function scan(files: Files, { solutions }: Pick<Selection, 'solutions'>, key: string | undefined, root: string) {
+export function scanForLeaks(
+  files: Files,
+  { solutions }: Pick<Selection, 'solutions'>,
+  key: string | undefined,
+  root: string,
+) {
   const course = filesOfCourse(root);
   const passagesIn = (isMeant: (path: string) => boolean) =>
     course
       .filter(isMeant)
       .flatMap((path) =>
-        passagesOf(codeIn(path, root)).map(([passage, line]) => [passage, `${path}:${line}`] as const),
+        passagesOf(readCode(path, root)).map(([passage, line]) => [passage, `${path}:${line}`] as const),
       );
   const canaries = new Map(
     passagesIn((path) => /^(solutions|grader\/dev\/support\/models)\/.*(\.ts|alternatives\.diff)$/.test(path)),

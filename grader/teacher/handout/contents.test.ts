@@ -10,7 +10,7 @@ import type { Selection } from '../../grading/loader/student-copy.ts';
 import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
 import { writeFiles } from '../../student/hand-in/files.ts';
 import { autograderFiles } from './autograder.ts';
-import { scan } from './canaries.ts';
+import { scanForLeaks } from './canaries.ts';
 import { builtSuite, courseFiles, leftOut } from './contents.ts';
 
 const whole: Selection = { labs: labFolders(), solutions: [] };
@@ -22,7 +22,7 @@ test('it contains no solution, no hidden test source, and nothing that gives awa
   const secret =
     /^(solutions|lectures|findings|\.git)\/|^grader\/(dev\/|(cli\/)?teacher\/|.*\.(test|fixture)\.ts$)|STRENGTH|rules\.txt/;
   expect([...files.keys()].filter((path) => secret.test(path))).toEqual([]);
-  expect(scan(files, whole, 'the-course-key', courseRoot).leaks).toEqual([]);
+  expect(scanForLeaks(files, whole, 'the-course-key', courseRoot).leaks).toEqual([]);
   expect([...leftOut(files, whole.labs, courseRoot).values()].flat()).toContain('grader/dev/support/models/paxos.ts');
 });
 
@@ -81,7 +81,7 @@ test.each([
   ['README.md', 'key: the-course-key', 'contains the course key'],
   ['labs/exam.md', '<!-- NOT-FOR-STUDENTS -->', 'is marked NOT-FOR-STUDENTS'],
 ])('a leak in %s is found', (path, text, words) => {
-  expect(scan(new Map([[path, text]]), whole, 'the-course-key', courseRoot).leaks).toEqual([
+  expect(scanForLeaks(new Map([[path, text]]), whole, 'the-course-key', courseRoot).leaks).toEqual([
     expect.stringContaining(words),
   ]);
 });

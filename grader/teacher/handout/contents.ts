@@ -6,6 +6,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { build } from 'esbuild';
+import { addTo } from '../../engine/base/groups.ts';
 import { CourseError } from '../../grading/course/errors.ts';
 import { givenPath, type Manifest, solutionPath } from '../../grading/course/manifest.ts';
 import { listFolder } from '../../grading/loader/clutter.ts';
@@ -164,7 +165,7 @@ export function leftOut(
     const isOwn = labs.includes(path.split('/')[1] ?? '');
     const otherwise = isOwn ? `${path}, which nothing imports` : 'labs that are not handed out yet';
     const words = kinds.find(([pattern]) => pattern.test(path))?.[1] ?? otherwise;
-    left.set(words, [...(left.get(words) ?? []), path]);
+    addTo(left, words, path);
   }
   return left;
 }

@@ -8,7 +8,7 @@ import { courseRoot } from '../../grading/loader/root.ts';
 import { type Content, type Files, underFolder } from '../../student/hand-in/files.ts';
 import { type Copy, readCopy, withRecord } from '../../student/update/record.ts';
 import { graphFiles } from '../../web/playground/load-lab.ts';
-import { scan } from './canaries.ts';
+import { scanForLeaks } from './canaries.ts';
 import { leftOut } from './contents.ts';
 import { assertUntouched, attemptsAt, type Destination, isZip, writeCopy, ZIP_FOLDER } from './destination.ts';
 import { type TrialOptions, tryCopy } from './trial.ts';
@@ -56,7 +56,7 @@ export async function makeStudentCopy(request: StudentCopyRequest): Promise<Stud
     ...underFolder('lectures', withPointers(request.site)),
   ]);
   if (request.schedule) gathered.set('README.md', `${gathered.get('README.md')}\n${request.schedule}`);
-  const { canaries, leaks } = scan(gathered, selection, request.key, courseRoot);
+  const { canaries, leaks } = scanForLeaks(gathered, selection, request.key, courseRoot);
   if (leaks.length > 0)
     throw new CourseError(
       `The student copy was not written, because it would leak secret material:\n  ${leaks.join('\n  ')}`,

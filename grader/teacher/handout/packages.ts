@@ -103,7 +103,10 @@ function pruned(packages: Packages): Packages {
   const notPeer = without('peer');
   const entries = Object.entries(packages).flatMap(([folder, entry]) => {
     if (!all.has(folder)) return [];
-    const [dev, optional, peer] = [notDev, notOptional, notPeer].map((it) => !it.has(folder) || undefined);
+    // The lock file leaves out a flag that is false.
+    const dev = !notDev.has(folder) || undefined;
+    const optional = !notOptional.has(folder) || undefined;
+    const peer = !notPeer.has(folder) || undefined;
     const devOptional = (!neither.has(folder) && !dev && !optional) || undefined;
     return [[folder, entry.link ? entry : { ...entry, dev, optional, devOptional, peer }] as const];
   });
@@ -113,22 +116,25 @@ function pruned(packages: Packages): Packages {
 function reachable(packages: Packages, omitted: readonly Edge[]): Set<string> {
   const found = new Set(['']);
   for (const folder of found) {
-    const it = packages[folder] ?? {};
-    if (it.link && it.resolved !== undefined) found.add(it.resolved);
-    const edges: Record<Edge, string[]> = {
-      prod: Object.keys(it.dependencies ?? {}),
-      dev: Object.keys(it.devDependencies ?? {}),
-      optional: Object.keys(it.optionalDependencies ?? {}),
-      peer: Object.keys(it.peerDependencies ?? {}).filter((name) => !it.peerDependenciesMeta?.[name]?.optional),
-    };
-    for (const [edge, names] of Object.entries(edges))
-      for (const name of omitted.includes(edge as Edge) ? [] : names) found.add(folderOf(name, folder, packages));
+    const entry = packages[folder] ?? {};
+    if (entry.link && entry.resolved !== undefined) found.add(entry.resolved);
+    const peers = Object.keys(entry.peerDependencies ?? {});
+    const edges: [Edge, string[]][] = [
+      ['prod', Object.keys(entry.dependencies ?? {})],
+      ['dev', Object.keys(entry.devDependencies ?? {})],
+      ['optional', Object.keys(entry.optionalDependencies ?? {})],
+      ['peer', peers.filter((name) => !entry.peerDependenciesMeta?.[name]?.optional)],
+    ];
+    for (const [edge, names] of edges) {
+      if (omitted.includes(edge)) continue;
+      for (const name of names) found.add(resolvePackage(name, folder, packages));
+    }
   }
   return found;
 }
 
 /** As Node resolves it: in the nearest node_modules that has it. */
-function folderOf(name: string, from: string, packages: Packages): string {
+function resolvePackage(name: string, from: string, packages: Packages): string {
   const parts = from.split('/').filter((it) => it !== '');
   for (let length = parts.length; length >= 0; length--) {
     const folder = [...parts.slice(0, length), 'node_modules', name].join('/');

@@ -21,16 +21,16 @@ type Asset = readonly [path: string, make: () => Promise<string | Uint8Array>];
 /** Path in the site → a function that returns the file. None builds its file more than once per process. */
 export type Assets = ReadonlyMap<Asset[0], Asset[1]>;
 
-const own = ([name, entry]: [string, string]): Asset => [
+const bundledAsset = ([name, entry]: [string, string]): Asset => [
   `assets/${name}`,
   // The style sheet of reveal.js embeds a spinner for link previews, which our slides never show.
   async () => (await bundle(new URL(entry, import.meta.url))).replace(/url\(data:image\/gif[^)]*\)/, 'none'),
 ];
 
-export const siteAssets: Assets = new Map([...Object.entries(entries).map(own), ...ofKatex()]);
+export const siteAssets: Assets = new Map([...Object.entries(entries).map(bundledAsset), ...katexAssets()]);
 
 /** Each font comes in three formats, but every current browser uses the first. */
-function ofKatex(): Asset[] {
+function katexAssets(): Asset[] {
   const file = createRequire(import.meta.url).resolve('katex/dist/katex.min.css');
   const css = readFileSync(file, 'utf8').replace(/,url\([^)]*\.(woff|ttf)\) format\([^)]*\)/g, '');
   const fonts = css.match(/fonts\/[\w-]+\.woff2/g) ?? [];

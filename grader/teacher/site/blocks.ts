@@ -16,13 +16,13 @@ import type { SimulatedFigure } from './figures/simulate.ts';
 import { pseudocode } from './pseudocode.ts';
 import { quotable } from './quotable.ts';
 import { labNumbered } from './references.ts';
-import { emptyYield, hrefOf, type Rendering } from './rendering.ts';
+import { emptyOutput, hrefOf, type Rendering } from './rendering.ts';
 import { include, slideContainers } from './slide-blocks.ts';
 import { incorrectLabel } from './slide-figures.ts';
 import { Facts, inLanguage, readSource } from './sources.ts';
 import { type Directive, tokensIn } from './syntax.ts';
 
-type Render = (token: Directive, it: Rendering) => string;
+type Render = (token: Directive, context: Rendering) => string;
 
 const containers: { readonly [name: string]: Render } = {
   figure,
@@ -31,56 +31,60 @@ const containers: { readonly [name: string]: Render } = {
   theorem: numbered,
   exercise: numbered,
   facts,
-  proof: ({ tokens }, it) => `<div class="proof">${headed(`<i>${it.words.proof}</i>`, it.blocks(tokens))}</div>`,
-  slide: ({ tokens }, it) => `<div class="points">${it.blocks(tokens)}</div>`,
-  answer: (token, it) =>
+  proof: ({ tokens }, context) =>
+    `<div class="proof">${headed(`<i>${context.words.proof}</i>`, context.blocks(tokens))}</div>`,
+  slide: ({ tokens }, context) => `<div class="points">${context.blocks(tokens)}</div>`,
+  answer: (token, context) =>
     withheld(
       token,
-      !it.showsAnswers,
-      it,
-      () => `<details><summary>${it.words.answer}</summary>${it.blocks(token.tokens)}</details>`,
+      !context.showsAnswers,
+      context,
+      () => `<details><summary>${context.words.answer}</summary>${context.blocks(token.tokens)}</details>`,
     ),
-  instructor: (token, it) =>
-    withheld(token, !it.isForInstructors, it, () => {
-      const { isPrivate } = it;
-      it.isPrivate = true;
-      const html = headed(`<b>${it.words.instructor}</b>`, it.blocks(token.tokens));
-      it.isPrivate = isPrivate;
+  instructor: (token, context) =>
+    withheld(token, !context.isForInstructors, context, () => {
+      const { isPrivate } = context;
+      context.isPrivate = true;
+      const html = headed(`<b>${context.words.instructor}</b>`, context.blocks(token.tokens));
+      context.isPrivate = isPrivate;
       return `<div class="box instructor">${html}</div>`;
     }),
 };
 
-export function directive(token: Directive, it: Rendering): string {
+export function directive(token: Directive, context: Rendering): string {
   const { name, body, isClosed } = token;
-  if (name === '') return it.refuse(token, 'This line closes a directive, but none is open.');
-  if (name === 'snippet' && body === undefined) return snippet(token, it);
-  if (name === 'challenge' && body === undefined) return challenge(token, it);
-  if (name === 'include' && body === undefined && it.notes !== undefined) return include(token, it, it.notes);
+  if (name === '') return context.refuse(token, 'This line closes a directive, but none is open.');
+  if (name === 'snippet' && body === undefined) return snippet(token, context);
+  if (name === 'challenge' && body === undefined) return challenge(token, context);
+  if (name === 'include' && body === undefined && context.notes !== undefined)
+    return include(token, context, context.notes);
   const available: typeof containers =
-    it.notes === undefined ? containers : { ...containers, ...slideContainers(it.notes) };
+    context.notes === undefined ? containers : { ...containers, ...slideContainers(context.notes) };
   const render = Object.hasOwn(available, name) ? available[name] : undefined;
   const names = Object.keys(available);
   if (render === undefined)
-    return it.refuse(
+    return context.refuse(
       token,
       `There is no directive "${name}".${didYouMean(name, names)} ` +
-        `Available: :::${names.join(', :::')}, ${it.notes ? '::include, ' : ''}::challenge and ::snippet.`,
+        `Available: :::${names.join(', :::')}, ${context.notes ? '::include, ' : ''}::challenge and ::snippet.`,
     );
   if (body === undefined)
-    return it.refuse(token, `Write :::${name} with three colons, and close it with a line ":::".`);
-  return isClosed ? render(token, it) : it.refuse(token, `This :::${name} is never closed. End it with a line ":::".`);
+    return context.refuse(token, `Write :::${name} with three colons, and close it with a line ":::".`);
+  return isClosed
+    ? render(token, context)
+    : context.refuse(token, `This :::${name} is never closed. End it with a line ":::".`);
 }
 
 /** Content that an edition withholds is still rendered, so that its problems are found. */
-function withheld(token: Directive, isWithheld: boolean, it: Rendering, render: () => string): string {
+function withheld(token: Directive, isWithheld: boolean, context: Rendering, render: () => string): string {
   const footnote = tokensIn(token).find(({ type }) => type === 'footnote' || type === 'footnoteRef');
   if (footnote !== undefined)
-    it.refuse(footnote, `Footnotes are visible to every reader, so they are not allowed in :::${token.name}.`);
+    context.refuse(footnote, `Footnotes are visible to every reader, so they are not allowed in :::${token.name}.`);
   if (!isWithheld) return render();
-  const { out } = it;
-  it.out = { ...emptyYield(), problems: out.problems, quoted: out.quoted, figures: out.figures };
+  const { out } = context;
+  context.out = { ...emptyOutput(), problems: out.problems, quoted: out.quoted, figures: out.figures };
   render();
-  it.out = out;
+  context.out = out;
   return '';
 }
 
@@ -88,45 +92,49 @@ function withheld(token: Directive, isWithheld: boolean, it: Rendering, render: 
 const headed = (head: string, html: string): string =>
   html.startsWith('<p>') ? `<p>${head} ${html.slice(3)}` : `<p>${head}</p>${html}`;
 
-function numbered(token: Directive, it: Rendering): string {
+function numbered(token: Directive, context: Rendering): string {
   const { name, argument, tokens } = token;
-  const { id, label } = it.numbered.get(`${name} ${argument}`) ?? { id: '', label: '' };
-  if (argument === '') return it.refuse(token, `The ${name} has no title. Write it after :::${name}.`);
-  if (it.notes !== undefined)
-    return it.refuse(token, `Put this ${name} in the notes, and show it here with "::include ${name} ${argument}".`);
-  const term = it.inline(argument, it.lineOf(token));
-  const html = it.blocks(tokens);
-  if (name === 'definition') it.out.terms.push({ term, id, html });
+  const { id, label } = context.numbered.get(`${name} ${argument}`) ?? { id: '', label: '' };
+  if (argument === '') return context.refuse(token, `The ${name} has no title. Write it after :::${name}.`);
+  if (context.notes !== undefined)
+    return context.refuse(
+      token,
+      `Put this ${name} in the notes, and show it here with "::include ${name} ${argument}".`,
+    );
+  const term = context.inline(argument, context.lineOf(token));
+  const html = context.blocks(tokens);
+  if (name === 'definition') context.out.terms.push({ term, id, html });
   const title = `${label} · ${term}`;
-  it.out.boxes.set(`${name} ${argument}`, { kind: name, id, title, html });
+  context.out.boxes.set(`${name} ${argument}`, { kind: name, id, title, html });
   return `<div class="box ${name}" id="${id}">${headed(`<b>${title}</b><br>`, html)}</div>`;
 }
 
 const circled = '①②③④⑤⑥⑦⑧⑨';
 
-function figure(token: Directive, it: Rendering): string {
+function figure(token: Directive, context: Rendering): string {
   const { argument: name, tokens } = token;
-  const { simulated, problem } = it.figures;
+  const { simulated, problem } = context.figures;
   const found = simulated.get(name);
-  it.out.figures.push(name);
+  context.out.figures.push(name);
   const paragraphs = tokens.filter(({ type }) => type !== 'space');
   const alt = /^alt:\s*(\S[\s\S]*)/i.exec(paragraphs.at(-1)?.raw ?? '')?.[1];
-  const caption = it.blocks(alt === undefined ? paragraphs : paragraphs.slice(0, -1));
+  const caption = context.blocks(alt === undefined ? paragraphs : paragraphs.slice(0, -1));
   if (alt === undefined)
-    it.refuse(
+    context.refuse(
       token,
       `The figure has no text alternative. End it with a paragraph "Alt: …" that describes what happens.`,
     );
-  if (caption === '') it.refuse(token, 'The figure has no caption.');
+  if (caption === '') context.refuse(token, 'The figure has no caption.');
   if (problem !== undefined) return ''; // already reported for the file
-  const file = `${posix.dirname(it.source.file)}/figures.ts`;
+  const file = `${posix.dirname(context.source.file)}/figures.ts`;
   if (found === undefined)
-    return it.refuse(token, `${file} exports no figure "${name}".${didYouMean(name, simulated.keys())}`);
-  if (typeof found === 'string') return it.refuse(token, `The figure ${name} of ${file} cannot be simulated. ${found}`);
-  checkClaims(token, found, caption, it);
+    return context.refuse(token, `${file} exports no figure "${name}".${didYouMean(name, simulated.keys())}`);
+  if (typeof found === 'string')
+    return context.refuse(token, `The figure ${name} of ${file} cannot be simulated. ${found}`);
+  checkClaims(token, found, caption, context);
 
-  const { source, words } = it;
-  const { id, label } = it.numbered.get(`figure ${name}`) ?? { id: '', label: '' };
+  const { source, words } = context;
+  const { id, label } = context.numbered.get(`figure ${name}`) ?? { id: '', label: '' };
   const { lab, variant, test, seed } = found.origin;
   const program = lab && (variant ? words.variant(shortLab(lab), variant) : words.solution(shortLab(lab)));
   const origin = [program ?? words.model, test && words.test(test), seed !== undefined && words.seed(seed)];
@@ -139,14 +147,14 @@ function figure(token: Directive, it: Rendering): string {
   const run = found.rows[source.language];
   const data = `${posix.dirname(source.page)}/runs/${inLanguage(name, source.language, 'js')}`;
   // A script, because a page opened from disk cannot use `fetch`. A separate file, because most readers never need it.
-  it.out.files.set(data, `document.currentScript.data=${JSON.stringify(panels ?? run)}\n`);
+  context.out.files.set(data, `document.currentScript.data=${JSON.stringify(panels ?? run)}\n`);
   const url = hrefOf(source.page, data);
   const marks =
     panels?.map((panel, place) => ({ place, sign: panel.caption })) ??
     run.rows.flatMap(({ mark }, place) => (mark === undefined ? [] : { place, sign: circled.charAt(mark - 1) }));
   const kind = panels === undefined ? 'run' : 'panels';
   const { length } = panels ?? run.rows;
-  it.out.published.set(name, { kind, id, label, caption, alt: described, isIncorrect, data: url, length, marks });
+  context.out.published.set(name, { kind, id, label, caption, alt: described, isIncorrect, data: url, length, marks });
   if (panels !== undefined)
     return `<figure class="run panels" id="${id}" data-panels="${url}">
 ${content(panelsSvg(panels, described), '')}</figure>`;
@@ -156,35 +164,35 @@ ${content(panelsSvg(panels, described), '')}</figure>`;
 ${content(svgOf(run, described), button, words.drawn(run.rows.length, found.run.events.length))}</figure>`;
 }
 
-function checkClaims(token: Directive, figure: SimulatedFigure, caption: string, it: Rendering): void {
+function checkClaims(token: Directive, figure: SimulatedFigure, caption: string, context: Rendering): void {
   const { run, panels, problems } = figure;
-  const chapter = chapterNumber(posix.dirname(it.source.page));
+  const chapter = chapterNumber(posix.dirname(context.source.page));
   const look = `To list its events: npx lockstep lectures run ${chapter} ${token.argument}`;
   for (const problem of problems)
-    it.refuse(token, `The run no longer shows what the caption claims: ${problem.replace(/\.$/, '')}. ${look}`);
+    context.refuse(token, `The run no longer shows what the caption claims: ${problem.replace(/\.$/, '')}. ${look}`);
   if (problems.length > 0) return;
   if (panels !== undefined) {
     const missing = panels.find((panel) => !caption.includes(panel.caption));
-    if (missing !== undefined) it.refuse(token, `The caption does not mention the panel ${missing.caption}.`);
+    if (missing !== undefined) context.refuse(token, `The caption does not mention the panel ${missing.caption}.`);
     return;
   }
   const told = [...circled].filter((sign) => caption.includes(sign)).join('');
   const marked = circled.slice(0, run.marks.length);
   if (told !== marked || marked === '' || run.marks.length > circled.length)
-    it.refuse(
+    context.refuse(
       token,
       `The caption mentions ${told || 'no mark'}, but the figure has ${run.marks.length} in \`marks\`. ` +
         `It needs 1 to 9, and the caption must mention each: ${circled}.`,
     );
 }
 
-function facts(token: Directive, it: Rendering): string {
-  const first = it.lineOf(token);
+function facts(token: Directive, context: Rendering): string {
+  const first = context.lineOf(token);
   const body = token.body ?? '';
   const starts = body.split('\n').flatMap((line, i) => (line.startsWith('-') ? first + 1 + i : []));
-  const rows = (readYaml(body, Facts, (line, text) => it.refuse(first + line, text)) ?? []).map((fact, i) => {
-    const cell = (text: string) => it.inline(text, starts[i] ?? first);
-    const [, ...heads] = it.words.facts;
+  const rows = (readYaml(body, Facts, (line, text) => context.refuse(first + line, text)) ?? []).map((fact, i) => {
+    const cell = (text: string) => context.inline(text, starts[i] ?? first);
+    const [, ...heads] = context.words.facts;
     const cells = [fact.does, fact.textbook, fact.follows].map(
       (text, j) => `<td data-head="${heads[j]}">${cell(text)}</td>`,
     );
@@ -193,42 +201,51 @@ function facts(token: Directive, it: Rendering): string {
       `<small>${cell(fact.source)}</small></th>${cells.join('')}</tr>`
     );
   });
-  const heads = it.words.facts.map((head) => `<th scope="col">${head}</th>`);
+  const heads = context.words.facts.map((head) => `<th scope="col">${head}</th>`);
   return `<table class="facts"><thead><tr>${heads.join('')}</tr></thead><tbody>${rows.join('\n')}</tbody></table>`;
 }
 
 /** `::challenge 05 two-leaders`. The number is that of a lab, of this chapter, or of both. */
-function challenge(token: Directive, it: Rendering): string {
+function challenge(token: Directive, context: Rendering): string {
   const [, number = '', id] = /^(\S+) +(\S+)$/.exec(token.argument) ?? [];
   if (id === undefined)
-    return it.refuse(token, 'Write ::challenge, the number of a lab or of this chapter, and the id of its challenge.');
-  const chapter = posix.basename(posix.dirname(it.source.file));
-  const own = number === chapterNumber(chapter) ? it.ownChallenges : [];
+    return context.refuse(
+      token,
+      'Write ::challenge, the number of a lab or of this chapter, and the id of its challenge.',
+    );
+  const chapter = posix.basename(posix.dirname(context.source.file));
+  const own = number === chapterNumber(chapter) ? context.ownChallenges : [];
   if (own === undefined) return ''; // if their file has an error, that is reported instead
   const ofChapter = own.find((each) => each.id === id);
-  if (ofChapter !== undefined && it.isPrivate)
-    return it.refuse(token, "Students get all of a chapter's challenges.ts, so :::instructor cannot hide a challenge.");
-  if (ofChapter !== undefined) return challengeBox({ ...ofChapter, origin: chapterOrigin(chapter) }, it);
+  if (ofChapter !== undefined && context.isPrivate)
+    return context.refuse(
+      token,
+      "Students get all of a chapter's challenges.ts, so :::instructor cannot hide a challenge.",
+    );
+  if (ofChapter !== undefined) return challengeBox({ ...ofChapter, origin: chapterOrigin(chapter) }, context);
 
   const refuse = (owner: string, available: readonly Pick<Challenge, 'id'>[]) => {
     const ids = available.map((each) => each.id);
-    return it.refuse(token, `${owner} ${number} has no challenge "${id}". Available: ${ids.join(', ') || 'none'}.`);
+    return context.refuse(
+      token,
+      `${owner} ${number} has no challenge "${id}". Available: ${ids.join(', ') || 'none'}.`,
+    );
   };
   // A lab that the course leaves out counts too, because the kit's chapter still names its challenges.
-  const labs = [...it.labs.map((lab) => lab.id), ...labFolders(kitOf(it.root))];
+  const labs = [...context.labs.map((lab) => lab.id), ...labFolders(kitOf(context.root))];
   if (own.length > 0 && !labs.some((lab) => shortLab(lab) === number)) return refuse('Chapter', own);
-  const lab = labNumbered(number, token, it)?.id;
+  const lab = labNumbered(number, token, context)?.id;
   if (lab === undefined) return '';
-  const all = it.playgrounds.get(lab)?.challenges ?? [];
+  const all = context.playgrounds.get(lab)?.challenges ?? [];
   const ofLab = all.find((each) => each.id === id);
   if (ofLab === undefined) return refuse('Lab', [...all, ...own]);
-  if (!it.pages.get(`labs/${lab}/README.md`)?.isReleased) return '';
-  return challengeBox({ ...ofLab, origin: labOrigin(lab, it.runsChallenges) }, it);
+  if (!context.pages.get(`labs/${lab}/README.md`)?.isReleased) return '';
+  return challengeBox({ ...ofLab, origin: labOrigin(lab, context.runsChallenges) }, context);
 }
 
-function challengeBox(challenge: SiteChallenge, it: Rendering): string {
-  it.out.challenges.set(challenge.id, challenge.title);
-  return embeddedChallenge(challenge, it.source);
+function challengeBox(challenge: SiteChallenge, context: Rendering): string {
+  context.out.challenges.set(challenge.id, challenge.title);
+  return embeddedChallenge(challenge, context.source);
 }
 
 hljs.registerLanguage('pseudocode', pseudocode);
@@ -237,20 +254,20 @@ export const highlighted = (code: string, language: string): string =>
   hljs.highlight(code, { language: hljs.getLanguage(language) ? language : 'plaintext' }).value;
 
 /** `::snippet FILE "text"`: the declaration whose first line contains the text, with the comment above it. */
-function snippet(token: Directive, it: Rendering): string {
+function snippet(token: Directive, context: Rendering): string {
   const [, path, wanted = ''] = /^(\S+) +"(.+)"$/.exec(token.argument) ?? [];
-  if (path === undefined) return it.refuse(token, 'Write ::snippet FILE "a part of its first line".');
-  const found = quotable(/^\.[/\\]/.test(path) ? posix.dirname(it.source.file) : '.', path, token, it);
+  if (path === undefined) return context.refuse(token, 'Write ::snippet FILE "a part of its first line".');
+  const found = quotable(/^\.[/\\]/.test(path) ? posix.dirname(context.source.file) : '.', path, token, context);
   if (found === undefined) return '';
   const { file, isInCourse } = found;
-  it.out.quoted.push(file);
-  const lines = isInCourse ? readSource(it.root, file)?.split('\n') : undefined;
-  if (lines === undefined) return it.refuse(token, `Snippet not found: the course has no file ${file}.`);
+  context.out.quoted.push(file);
+  const lines = isInCourse ? readSource(context.root, file)?.split('\n') : undefined;
+  if (lines === undefined) return context.refuse(token, `Snippet not found: the course has no file ${file}.`);
   const places = lines.flatMap((line, place) => (line.includes(wanted) ? place : []));
   const [at] = places;
-  if (at === undefined) return it.refuse(token, `Snippet not found: no line of ${file} contains "${wanted}".`);
+  if (at === undefined) return context.refuse(token, `Snippet not found: no line of ${file} contains "${wanted}".`);
   if (places.length > 1)
-    return it.refuse(
+    return context.refuse(
       token,
       `"${wanted}" appears on lines ${places.map((place) => place + 1).join(', ')} of ${file}. ` +
         'Quote more of the line you mean.',

@@ -41,17 +41,17 @@ export function embeddedChallenge(challenge: SiteChallenge, { file, page, langua
   const anchor = escaped(challengeAnchor(origin.number, id));
   const startsOpen = file === homeFile ? ' data-starts-open' : '';
   const link = `<a href="${hrefOf(page, challengePath(id))}" lang="en">${escaped(title)}</a>`;
-  return `<div class="box challenge" id="${anchor}"${startsOpen}${dataOf(challenge, page, words)}>
-<p><b>${words.challenge.name} · ${link}</b></p>${contentOf(challenge, words)}</div>`;
+  return `<div class="box challenge" id="${anchor}"${startsOpen}${dataAttributes(challenge, page, words)}>
+<p><b>${words.challenge.name} · ${link}</b></p>${challengeBody(challenge, words)}</div>`;
 }
 
 /** For the challenge's own page, which has the title. */
 export function standaloneChallenge(challenge: SiteChallenge): string {
-  const data = dataOf(challenge, challengePath(challenge.id), wordsIn.en);
-  return `<div class="challenge" data-starts-open data-own-page${data}>${contentOf(challenge, wordsIn.en)}</div>`;
+  const data = dataAttributes(challenge, challengePath(challenge.id), wordsIn.en);
+  return `<div class="challenge" data-starts-open data-own-page${data}>${challengeBody(challenge, wordsIn.en)}</div>`;
 }
 
-function dataOf({ id, origin: { kind, folder } }: SiteChallenge, page: string, words: Words): string {
+function dataAttributes({ id, origin: { kind, folder } }: SiteChallenge, page: string, words: Words): string {
   if (folder === undefined) return '';
   const data = {
     id,
@@ -70,7 +70,7 @@ function dataOf({ id, origin: { kind, folder } }: SiteChallenge, page: string, w
 export const withCode = (text: string): string => escaped(text).replace(/`([^`]+)`/g, '<code>$1</code>');
 
 /** The script shows the button, and hides the command. */
-function contentOf({ id, objective, task, origin }: SiteChallenge, { challenge: words }: Words): string {
+function challengeBody({ id, objective, task, origin }: SiteChallenge, { challenge: words }: Words): string {
   const statement = `<div class="statement" lang="en"><p data-summary><b>${withCode(objective)}</b></p>
 <p>${withCode(task)}</p></div>`;
   const command = `npx lockstep play ${origin.number} --challenge ${id}`;

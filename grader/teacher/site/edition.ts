@@ -59,7 +59,7 @@ export function readEdition(root: string, edition: Edition, labs: readonly Manif
     const deck = readDeck(root, note);
     return deck === undefined ? [] : { ...deck, isReleased: note.isReleased };
   });
-  const sourceOf = (file: string, page: string, otherwise: string) => {
+  const englishSource = (file: string, page: string, otherwise: string) => {
     const text = readSource(root, file) ?? otherwise;
     return { file, page, language: 'en' as const, text };
   };
@@ -71,8 +71,12 @@ export function readEdition(root: string, edition: Edition, labs: readonly Manif
     const parts = partsIn(course).parts?.[id];
     const common = { lab: id, chapters: chaptersOfLab(lab), parts, isReleased };
     return [
-      { ...sourceOf(`labs/${id}/README.md`, `labs/${id}.html`, `# ${title}`), ...common, kind: 'lesson' },
-      { ...sourceOf(`labs/${id}/spec.md`, `labs/${id}-spec.html`, `# ${title}`), ...common, kind: 'specification' },
+      { ...englishSource(`labs/${id}/README.md`, `labs/${id}.html`, `# ${title}`), ...common, kind: 'lesson' },
+      {
+        ...englishSource(`labs/${id}/spec.md`, `labs/${id}-spec.html`, `# ${title}`),
+        ...common,
+        kind: 'specification',
+      },
     ] as const;
   });
   const releasedLabs = labs.filter(({ id }) => handouts.some(({ lab, isReleased }) => lab === id && isReleased));

@@ -39,7 +39,7 @@ export async function simulateFigures(root: string, chapter: string, known?: Fig
       if (isFigure(value)) simulated.set(name, await simulateAndDraw(value));
     return { simulated, code };
   } catch (error) {
-    const problem = error instanceof CompileError ? error.problem : { file, line: 1, text: messageOf(error) };
+    const problem = error instanceof CompileError ? error.problem : { file, line: 1, text: explainError(error) };
     return { ...noFigures, problem };
   }
 }
@@ -53,12 +53,12 @@ async function simulateAndDraw(figure: Figure): Promise<DrawnFigure | string> {
     const rows = Object.fromEntries(languages.map((language) => [language, spaceTimeOf(runIn(language), language)]));
     return { ...simulated, rows: rows as DrawnFigure['rows'] }; // one for each language
   } catch (error) {
-    return messageOf(error);
+    return explainError(error);
   }
 }
 
 /** Anything other than a UsageError usually comes from a mistake that the compiler would find. */
-const messageOf = (error: unknown): string =>
+const explainError = (error: unknown): string =>
   error instanceof UsageError
     ? error.message
     : `${String(error).replace(/\.$/, '')}. \`npx tsc\` may point to the line.`;

@@ -69,7 +69,7 @@ function programOf(files: ReadonlyMap<string, string>): TS.Program {
   return ts.createProgram([...texts.keys()], options, host);
 }
 
-const partsOf = (type: TS.Type): readonly TS.Type[] => (type.isUnion() ? type.types : [type]);
+const unionMembers = (type: TS.Type): readonly TS.Type[] => (type.isUnion() ? type.types : [type]);
 const indented = (text: string): string => text.replace(/^/gm, '  ');
 const isShort = (text: string): boolean => text.length <= WIDTH_MAX && !text.includes('\n');
 
@@ -140,7 +140,7 @@ class Finder {
 
   /** The members of a union, each named after its field `type`. */
   private taggedIn(union: TS.Type): Declaration[] {
-    return partsOf(union).flatMap((type) => {
+    return unionMembers(union).flatMap((type) => {
       const tag = this.typeOfField(type, 'type');
       if (!tag?.isStringLiteral()) return [];
       const signature = this.definitionOf(type);
@@ -173,17 +173,17 @@ class Finder {
       const { typeParameters, parameters, type: result } = call.getDeclaration();
       const list = (nodes: readonly TS.Node[]) => nodes.map((it) => it.getText().replace(/^_/, '')).join(', ');
       const generics = typeParameters === undefined ? '' : `<${list(typeParameters)}>`;
-      return `${name}${generics}(${list(parameters)}): ${result?.getText() ?? this.textOf(call.getReturnType())}`;
+      return `${name}${generics}(${list(parameters)}): ${result?.getText() ?? this.typeText(call.getReturnType())}`;
     });
     if (overloads.length > 0) return overloads.join('\n');
     const isOptional = member.flags & ts.SymbolFlags.Optional;
     return isOptional
-      ? `${name}?: ${this.textOf(type).replace(/\s+\| undefined$/, '')}`
-      : `${name}: ${this.textOf(type)}`;
+      ? `${name}?: ${this.typeText(type).replace(/\s+\| undefined$/, '')}`
+      : `${name}: ${this.typeText(type)}`;
   }
 
   /** The type's name if it has one, or else its definition. */
-  private textOf(type: TS.Type): string {
+  private typeText(type: TS.Type): string {
     const isComposite = type.isUnion() || this.hasFields(type) || this.checker.isTupleType(type);
     const named = isComposite ? this.exported.find((it) => this.isSame(it.type, type)) : undefined;
     if (named !== undefined) return named.name;
@@ -199,7 +199,8 @@ class Finder {
     const { checker } = this;
     if (type.isUnion()) return this.unionText(type);
     if (checker.isTupleType(type) || checker.isArrayType(type)) {
-      const elements = checker.getTypeArguments(type as TS.TypeReference).map((it) => this.textOf(it));
+      // TypeScript represents both as references to generic types.
+      const elements = checker.getTypeArguments(type as TS.TypeReference).map((it) => this.typeText(it));
       if (checker.isTupleType(type)) return `[${elements.join(', ')}]`;
       const [element = ''] = elements;
       const array = /^[^{]*\||\} \||^readonly /.test(element) ? `(${element})[]` : `${element}[]`;
@@ -215,7 +216,7 @@ class Finder {
   }
 
   private unionText(union: TS.UnionType): string {
-    let parts = union.types.map((it) => this.textOf(it));
+    let parts = union.types.map((it) => this.typeText(it));
     if (parts.includes('true') && parts.includes('false'))
       parts = parts.filter((it) => it !== 'false').map((it) => (it === 'true' ? 'boolean' : it));
     const last = ['null', 'undefined'];
@@ -227,8 +228,8 @@ class Finder {
 
   /** `type` first, then in the order of the source, which TypeBox's types do not keep. */
   private fieldsOf(type: TS.Type): TS.Symbol[] {
-    const placeOf = (field: TS.Symbol) => (field.name === 'type' ? -1 : (field.declarations?.[0]?.pos ?? 0));
-    return type.getProperties().toSorted((a, b) => placeOf(a) - placeOf(b));
+    const sortPosition = (field: TS.Symbol) => (field.name === 'type' ? -1 : (field.declarations?.[0]?.pos ?? 0));
+    return type.getProperties().toSorted((a, b) => sortPosition(a) - sortPosition(b));
   }
 
   /** Whether it is an object with fields or methods of the course's own, unlike a string, an array or a Map. */

@@ -1,5 +1,5 @@
 /** Shows on the home page how far the visitor has got in each lab, and where to continue. */
-import { html, nothing, render } from 'lit-html';
+import { html, render } from 'lit-html';
 import { labName } from '../../web/editor/notices.ts';
 import { Store } from '../../web/editor/store.ts';
 import { labToContinue, type Summary, summaryOf } from '../../web/editor/summary.ts';
@@ -14,7 +14,7 @@ interface ListedLab {
   readonly summary: Summary | undefined;
 }
 
-const hrefOf = ({ id, summary }: ListedLab): string =>
+const labHref = ({ id, summary }: ListedLab): string =>
   `labs/${id}.html${summary?.next === undefined || summary.isFinished ? '' : `#step=${summary.next}`}`;
 
 /** Fills the section that `home.ts` has left hidden, and points the first button at the lab to continue. */
@@ -34,7 +34,7 @@ export function showProgress(): void {
   if (current === undefined || button === null) return;
   const step = current.summary?.next === undefined ? '' : ` at step ${current.summary.next}`;
   button.textContent = `${current.summary ? 'Continue' : 'Start'} ${labName(current.id)}${step}`;
-  button.setAttribute('href', hrefOf(current));
+  button.setAttribute('href', labHref(current));
 }
 
 function progressOf(lab: ListedLab) {
@@ -42,7 +42,8 @@ function progressOf(lab: ListedLab) {
   const { done, of, isFinished, next } = lab.summary;
   if (isFinished) return html`<b>Finished</b>`;
   if (of === 0) return 'Not finished yet'; // its lesson has no steps
-  const link = html` · <a href=${hrefOf(lab)} aria-label="Next: ${next} of ${labName(lab.id)}">Next: ${next}</a>`;
-  const rest = done === of ? ', but not all tests pass' : next === undefined ? nothing : link;
-  return html`<progress aria-hidden="true" value=${done} max=${of}></progress> ${done} of ${of} steps${rest}`;
+  const bar = html`<progress aria-hidden="true" value=${done} max=${of}></progress> ${done} of ${of} steps`;
+  if (done === of) return html`${bar}, but not all tests pass`;
+  if (next === undefined) return bar;
+  return html`${bar} · <a href=${labHref(lab)} aria-label="Next: ${next} of ${labName(lab.id)}">Next: ${next}</a>`;
 }

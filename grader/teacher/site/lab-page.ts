@@ -9,8 +9,6 @@ import { labShell } from '../../web/lab/page.ts';
 import { dataScript, headOf } from '../../web/page/document.ts';
 import type { BuiltLab } from './lab-assets.ts';
 
-export { type BuiltLab, buildLab } from './lab-assets.ts';
-
 export interface LabPlace {
   /** HTML. */
   readonly title: string;

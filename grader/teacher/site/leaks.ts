@@ -2,7 +2,7 @@
  * Searches a built site for the text that its edition withholds. It reads the sources line by line and does not use the
  * Markdown parser, so it still works where the parser or a renderer is wrong.
  */
-import { scan } from '../handout/canaries.ts';
+import { scanForLeaks } from '../handout/canaries.ts';
 import type { Problem, Source } from './sources.ts';
 
 export interface Guarded extends Pick<Source, 'file' | 'text'> {
@@ -32,7 +32,7 @@ const markup = new RegExp(
 const lettersOf = (text: string): string => text.toLowerCase().replace(/[^\p{L}\p{N}]+/gu, '');
 const piecesOf = (markdown: string): string[] => markdown.split(markup).map(lettersOf);
 /** A Chinese character says about as much as three letters. */
-const lengthOf = (letters: string): number => letters.replace(/\p{Script=Han}/gu, '...').length;
+const weightedLength = (letters: string): number => letters.replace(/\p{Script=Han}/gu, '...').length;
 
 interface Secret {
   readonly file: string;
@@ -41,7 +41,7 @@ interface Secret {
   readonly lines: string[];
 }
 
-function split({ file, text, withheld }: Guarded): { readonly secrets: Secret[]; readonly rest: string } {
+function splitOffSecrets({ file, text, withheld }: Guarded): { readonly secrets: Secret[]; readonly rest: string } {
   const secrets: Secret[] = [];
   const rest: string[] = [];
   let depth = 0;
@@ -93,7 +93,7 @@ export function leaksIn(
   sources: readonly Guarded[],
   quoted: readonly string[],
 ): Problem[] {
-  const parts = sources.map(split);
+  const parts = sources.map(splitOffSecrets);
   const known = [...parts.map(({ rest }) => rest), ...quoted]
     .flatMap((text) => [piecesOf(text).join(''), lettersOf(text)])
     .join(' ');
@@ -103,11 +103,11 @@ export function leaksIn(
     .flatMap(({ secrets }) => secrets)
     .flatMap(({ file, line, name, lines }) => {
       const whole = piecesOf(lines.join('\n')).sort((a, b) => b.length - a.length);
-      const isTelling = lengthOf(whole.join('')) >= WHOLE_MIN && lengthOf(whole[0] ?? '') >= LINE_MIN;
+      const isTelling = weightedLength(whole.join('')) >= WHOLE_MIN && weightedLength(whole[0] ?? '') >= LINE_MIN;
       const mayBeWhole = isTelling && whole.every(mayOccur);
       const own = lines
         .flatMap(piecesOf)
-        .filter((it) => lengthOf(it) >= LINE_MIN && mayOccur(it) && !known.includes(it));
+        .filter((it) => weightedLength(it) >= LINE_MIN && mayOccur(it) && !known.includes(it));
       const paths = texts.flatMap(([path, text]) => {
         const has = (piece: string) => text.includes(piece);
         return (mayBeWhole && whole.every(has)) || own.some(has) ? path : [];
@@ -129,5 +129,5 @@ export function canariesIn(
   root: string,
 ): string[] {
   const texts = [...files, ...code].flatMap(([path, it]) => (typeof it === 'string' ? [[path, it] as const] : []));
-  return scan(new Map(texts), { solutions: [] }, key, root).leaks;
+  return scanForLeaks(new Map(texts), { solutions: [] }, key, root).leaks;
 }

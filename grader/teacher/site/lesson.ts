@@ -3,9 +3,9 @@ import { lessonFor, parseLesson, type Reader, type StepHint, type StepText } fro
 import { type StepTodo, stepTodosIn } from '../../grading/course/lesson-steps.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { shippedSkeleton } from '../../grading/loader/skeletons.ts';
-import { escaped } from '../../views/picture/svg-text.ts';
 import type { LessonData, StepData } from '../../web/lab/lesson-data.ts';
 import { highlighted } from './blocks.ts';
+import { withCode } from './challenge-box.ts';
 import { type Declaration, declarationsOf } from './declarations.ts';
 import { render } from './markdown.ts';
 import { bodyOf, type Handout, handoutText, type LabMention, notesOnPart } from './pages.ts';
@@ -78,7 +78,7 @@ function skeletonTodos(lab: string, root: string): StepTodo[] {
 
 function declarationList(declarations: readonly Declaration[]): string {
   const items = declarations.map(({ name, signature, description }) => {
-    const words = escaped(description).replace(/`([^`]+)`/g, '<code>$1</code>');
+    const words = withCode(description);
     return `<li><pre><code>${highlighted(signature || name, 'ts')}</code></pre>${words}</li>`;
   });
   return items.length === 0 ? '' : `<ul class="uses">${items.join('')}</ul>`;

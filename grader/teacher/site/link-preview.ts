@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { escaped } from '../../views/picture/svg-text.ts';
 import { HOME_PAGE } from './pages.ts';
-import { textOf } from './rendering.ts';
+import { stripTags } from './rendering.ts';
 
 export const PREVIEW_IMAGE = 'assets/preview.png';
 
@@ -21,8 +21,8 @@ interface PreviewedSite {
   readonly description: string;
 }
 
-/** `textOf` keeps character references, so only quotation marks are left to escape. */
-const attributeOf = (html: string): string => textOf(html).replaceAll('"', '&quot;');
+/** `stripTags` keeps character references, so only quotation marks are left to escape. */
+const attributeOf = (html: string): string => stripTags(html).replaceAll('"', '&quot;');
 
 /** Cuts neither a word nor a character reference in two. */
 const shortened = (text: string): string =>

@@ -132,7 +132,10 @@ export class LiveSite {
     if (build !== this.latest) return;
     const needsScan = this.isForStudents && built.problems.length === 0;
     const leaks = needsScan ? canariesIn(built, this.options.courseKey, this.publisher.root) : [];
-    const problems = [...built.problems, ...leaks.map((it) => problemOf(`The site would leak secret material: ${it}`))];
+    const problems = [
+      ...built.problems,
+      ...leaks.map((it) => generalProblem(`The site would leak secret material: ${it}`)),
+    ];
     // Pages that were built on demand without a problem are up to date, and reloading would interrupt their readers.
     const isUpToDate = this.isOnDemand() && this.status.problems.length === 0;
     const hasChanged = problems.length === 0 && !isUpToDate;
@@ -162,21 +165,21 @@ export class LiveSite {
   }
 
   private fail(error: unknown): void {
-    const problems = [...(this.latest?.problems ?? []), problemOf(errorMessage(error))];
+    const problems = [...(this.latest?.problems ?? []), generalProblem(errorMessage(error))];
     this.announce(problems, { hasChanged: false });
     this.options.onBuilt?.({ problems, remarks: [] });
   }
 
   private announce(problems: readonly Problem[], { hasChanged }: { readonly hasChanged: boolean }): void {
     // A problem may quote an answer.
-    const shown = this.isForStudents ? { text: 'See the terminal.' } : {};
+    const redaction = this.isForStudents ? { text: 'See the terminal.' } : {};
     this.status = {
       version: this.status.version + (hasChanged ? 1 : 0),
-      problems: problems.map((problem) => describeProblem({ ...problem, ...shown })),
+      problems: problems.map((problem) => describeProblem({ ...problem, ...redaction })),
     };
     this.options.onStatus(this.status);
   }
 }
 
 /** A problem that belongs to no particular file. */
-export const problemOf = (text: string): Problem => ({ file: 'lectures', line: 1, text });
+export const generalProblem = (text: string): Problem => ({ file: 'lectures', line: 1, text });

@@ -1,7 +1,7 @@
 /**
  * Used only while the site is being served. Updates a changed page in place, and shows the problems of a failed build.
  */
-let shown = Number(document.querySelector<HTMLMetaElement>('meta[name=version]')?.content);
+let shownVersion = Number(document.querySelector<HTMLMetaElement>('meta[name=version]')?.content);
 const events = new URL('live', (document.currentScript as HTMLScriptElement).src); // it is a classic script
 let source: EventSource | undefined;
 
@@ -40,11 +40,11 @@ function patch(old: Element, fresh: Element): void {
 async function update({ data }: MessageEvent<string>): Promise<void> {
   const { version, problems } = JSON.parse(data) as { version: number; problems: string[] }; // a `Status`
   showProblems(problems); // before the fetch, during which a newer status may arrive
-  if (version === shown) return;
-  shown = version;
+  if (version === shownVersion) return;
+  shownVersion = version;
   if (document.querySelector('#text') === null) return location.reload(); // slides keep their position in the URL
   const page = new DOMParser().parseFromString(await (await fetch(location.href)).text(), 'text/html');
-  if (version !== shown) return;
+  if (version !== shownVersion) return;
   if (page.querySelector('#text') === null || needsOf(page) !== needs) return location.reload();
   const top = scrollY;
   // The frame has both.
@@ -60,8 +60,8 @@ function showProblems(problems: readonly string[]): void {
   const banner = Object.assign(document.createElement('pre'), { className: 'problems', role: 'alert' });
   banner.textContent = ['The site is not up to date. Fix this and save:', ...problems].join('\n');
   banner.style.cssText =
-    'position:fixed;inset:auto 0 ' +
-    '0;z-index:99;max-height:40vh;overflow:auto;margin:0;padding:1em;border-radius:0;background:#8f1d14;color:#fff;white-space:pre-wrap';
+    'position:fixed;inset:auto 0 0;z-index:99;max-height:40vh;overflow:auto;margin:0;padding:1em;' +
+    'border-radius:0;background:#8f1d14;color:#fff;white-space:pre-wrap';
   document.body.append(banner);
 }
 

@@ -9,16 +9,16 @@ import { getHeadingList, gfmHeadingId } from 'marked-gfm-heading-id';
 import { markedHighlight } from 'marked-highlight';
 import markedKatex from 'marked-katex-extension';
 import { directive, highlighted } from './blocks.ts';
-import { refuseSlips } from './markers.ts';
+import { refuseLeakyMarkup } from './markers.ts';
 import { image, link, mention, numberedKinds } from './references.ts';
 import {
   type Block,
-  emptyYield,
+  emptyOutput,
   type Heading,
   type Rendering,
+  type RenderOutput,
   type Surroundings,
-  textOf,
-  type Yield,
+  stripTags,
 } from './rendering.ts';
 import { checkDeck } from './slide-blocks.ts';
 import { homeFile, type Source } from './sources.ts';
@@ -26,14 +26,14 @@ import {
   challengeSyntax,
   type Directive,
   directiveSyntax,
-  linesOf,
   type Mention,
   mentionSyntax,
+  tokenLines,
   tokensIn,
 } from './syntax.ts';
 import { wordsIn } from './words.ts';
 
-export interface Rendered extends Yield, Pick<Rendering, 'numbered'> {
+export interface Rendered extends RenderOutput, Pick<Rendering, 'numbered'> {
   /** The first heading, without tags, but escaped. */
   readonly title: string;
   readonly blocks: readonly Block[];
@@ -43,12 +43,12 @@ export interface Rendered extends Yield, Pick<Rendering, 'numbered'> {
 export function render(source: Source, surroundings: Surroundings): Rendered {
   const lines = new Map<object, number>();
   let options: MarkedOptions = {};
-  const headings = () => getHeadingList().map(({ level, id, text }) => ({ level, id, text: textOf(text) }));
-  const it: Rendering = {
+  const headings = () => getHeadingList().map(({ level, id, text }) => ({ level, id, text: stripTags(text) }));
+  const context: Rendering = {
     ...surroundings,
     source,
     words: wordsIn[source.language],
-    out: emptyYield(),
+    out: emptyOutput(),
     isPrivate: false,
     numbered: new Map(surroundings.notes?.numbered),
     section: () => headings().at(-1),
@@ -56,52 +56,57 @@ export function render(source: Source, surroundings: Surroundings): Rendered {
     blocks: (tokens) => Parser.parse(tokens, options),
     inline(text, line) {
       const tokens = new marked.Lexer(options).inlineTokens(text);
-      for (const [token, at] of linesOf(tokens, text, line)) lines.set(token, at);
+      for (const [token, at] of tokenLines(tokens, text, line)) lines.set(token, at);
       return Parser.parseInline(tokens, options);
     },
     refuse(place, text) {
-      it.out.problems.push({ file: source.file, line: typeof place === 'number' ? place : it.lineOf(place), text });
+      context.out.problems.push({
+        file: source.file,
+        line: typeof place === 'number' ? place : context.lineOf(place),
+        text,
+      });
       return '';
     },
   };
   let blocks: Block[] = [];
-  const marked = new Marked(...extensionsOf(it), {
+  const marked = new Marked(...extensionsOf(context), {
     hooks: {
       processAllTokens(tokens) {
-        for (const [token, line] of linesOf(tokens, source.text)) lines.set(token, line);
+        for (const [token, line] of tokenLines(tokens, source.text)) lines.set(token, line);
         const all = tokens.filter(({ type }) => type !== 'footnotes').flatMap(tokensIn);
-        if (it.notes === undefined) number(all, it);
-        else checkDeck(tokens, it);
-        for (const token of all) refuseOpenFormula(token, it);
-        refuseSlips(all, it);
+        if (context.notes === undefined) assignNumbers(all, context);
+        else checkDeck(tokens, context);
+        for (const token of all) refuseOpenFormula(token, context);
+        refuseLeakyMarkup(all, context);
         return tokens;
       },
       provideParser: () => (tokens, given) => {
         options = given ?? {};
         const kindOf = (token: Token) => (token.type === 'directive' ? token.name : token.type);
-        blocks = tokens.map((token) => ({ kind: kindOf(token), html: tidied(it.blocks([token]), it) }));
+        blocks = tokens.map((token) => ({ kind: kindOf(token), html: tidied(context.blocks([token]), context) }));
         return '';
       },
     },
   });
   marked.parse(source.text);
   const whole = blocks.map(({ html }) => html).join('');
-  const shown = headings().filter(({ id }) => whole.includes(` id="${id}"`));
-  if (shown[0]?.level !== 1 && it.notes === undefined) it.refuse(1, 'The text does not start with a title: "# …".');
+  const visibleHeadings = headings().filter(({ id }) => whole.includes(` id="${id}"`));
+  if (visibleHeadings[0]?.level !== 1 && context.notes === undefined)
+    context.refuse(1, 'The text does not start with a title: "# …".');
   // A withheld heading must not become the title of a link from a handout.
-  const placeOf = ({ id }: Heading) => headings().findIndex((heading) => heading.id === id);
-  const labParts = it.out.labParts.flatMap((part) => {
-    const section = shown.findLast((heading) => placeOf(heading) <= placeOf(part.section));
+  const headingIndex = ({ id }: Heading) => headings().findIndex((heading) => heading.id === id);
+  const labParts = context.out.labParts.flatMap((part) => {
+    const section = visibleHeadings.findLast((heading) => headingIndex(heading) <= headingIndex(part.section));
     return section === undefined ? [] : { ...part, section };
   });
-  const title = shown[0]?.text ?? '';
+  const title = visibleHeadings[0]?.text ?? '';
   return {
-    ...it.out,
-    numbered: it.numbered,
+    ...context.out,
+    numbered: context.numbered,
     labParts,
     title,
     blocks: blocks.filter(({ html }) => html !== ''),
-    headings: shown,
+    headings: visibleHeadings,
   };
 }
 
@@ -111,8 +116,8 @@ export function titleOf(source: Source, surroundings: Surroundings): string {
   return render({ ...source, text }, surroundings).title;
 }
 
-function extensionsOf(it: Rendering): MarkedExtension[] {
-  const { alerts, footnotes, back } = it.words;
+function extensionsOf(context: Rendering): MarkedExtension[] {
+  const { alerts, footnotes, back } = context.words;
   const common = [
     gfmHeadingId(),
     markedHighlight({ highlight: highlighted }),
@@ -121,35 +126,40 @@ function extensionsOf(it: Rendering): MarkedExtension[] {
     {
       renderer: {
         link(token) {
-          return link(token, this.parser.parseInline(token.tokens), it);
+          return link(token, this.parser.parseInline(token.tokens), context);
         },
         checkbox: ({ checked }) => `<span class="tick">${checked ? '☑' : '☐'}</span> `, // an input would need a label
-        image: (token) => image(token, it),
+        image: (token) => image(token, context),
         html: (token) =>
           /<(a\b[^>]*href|img\b)/i.test(token.raw) && !token.raw.startsWith('<!--')
-            ? it.refuse(token, 'Write links and images in Markdown, [text](url), so that they are checked.')
+            ? context.refuse(token, 'Write links and images in Markdown, [text](url), so that they are checked.')
             : token.raw.replace(/<!--[\s\S]*?-->/g, ''), // an author's comments are not meant for readers
       },
     } satisfies MarkedExtension,
   ];
   // Marked distinguishes tokens by their type.
-  const renderer = (token: Token) => directive(token as Directive, it);
-  if (it.source.file === homeFile) return [...common, { extensions: [{ ...challengeSyntax, renderer }] }];
-  if (it.number === undefined) return common;
+  const renderer = (token: Token) => directive(token as Directive, context);
+  if (context.source.file === homeFile) return [...common, { extensions: [{ ...challengeSyntax, renderer }] }];
+  if (context.number === undefined) return common;
   const own: MarkedExtension = {
     extensions: [
       { ...directiveSyntax, renderer },
-      { ...mentionSyntax, renderer: (token) => mention(token as Mention, it) },
+      { ...mentionSyntax, renderer: (token) => mention(token as Mention, context) },
     ],
   };
-  return [...common, markedFootnote({ description: footnotes, backRefLabel: back, headingClass: '' }), math(it), own];
+  return [
+    ...common,
+    markedFootnote({ description: footnotes, backRefLabel: back, headingClass: '' }),
+    math(context),
+    own,
+  ];
 }
 
 /**
- * KaTeX writes MathML for screen readers and HTML for display. We mark the end of the HTML for `textOf`. A formula that
- * does not parse is reported at its line.
+ * KaTeX writes MathML for screen readers and HTML for display. We mark the end of the HTML for `stripTags`. A formula
+ * that does not parse is reported at its line.
  */
-function math(it: Rendering): MarkedExtension {
+function math(context: Rendering): MarkedExtension {
   const { extensions } = markedKatex({ nonStandard: true, strict: 'ignore' });
   const guarded = (extension: RendererExtension): RendererExtension => ({
     ...extension,
@@ -158,20 +168,23 @@ function math(it: Rendering): MarkedExtension {
         return `${String(extension.renderer.call(this, token)).trim()}<!--/math-->`;
       } catch (error) {
         const why = (error as { readonly rawMessage?: string }).rawMessage ?? String(error); // KaTeX's errors have one
-        return it.refuse(token, `The formula "${token.text}" does not parse: ${why}. Write \\$ for a dollar sign.`);
+        return context.refuse(
+          token,
+          `The formula "${token.text}" does not parse: ${why}. Write \\$ for a dollar sign.`,
+        );
       }
     },
   });
   return { extensions: (extensions as RendererExtension[]).map(guarded) }; // both have a renderer
 }
 
-function refuseOpenFormula(token: Token, it: Rendering): void {
-  if (it.number !== undefined && token.type === 'text' && !('tokens' in token) && token.raw.includes('$$'))
-    it.refuse(token, 'This formula is never closed. Put it between two "$$" lines, after a blank line.');
+function refuseOpenFormula(token: Token, context: Rendering): void {
+  if (context.number !== undefined && token.type === 'text' && !('tokens' in token) && token.raw.includes('$$'))
+    context.refuse(token, 'This formula is never closed. Put it between two "$$" lines, after a blank line.');
 }
 
 /** Runs before anything is rendered, because a sentence may mention a figure that comes later. */
-function number(tokens: readonly Token[], it: Rendering): void {
+function assignNumbers(tokens: readonly Token[], context: Rendering): void {
   const counts = new Map<string, number>();
   for (const token of tokens) {
     const kind = numberedKinds.find((name) => token.type === 'directive' && token.name === name);
@@ -179,12 +192,12 @@ function number(tokens: readonly Token[], it: Rendering): void {
     const { argument } = token as Directive; // checked above
     const count = (counts.get(kind) ?? 0) + 1;
     counts.set(kind, count);
-    if (it.numbered.has(`${kind} ${argument}`))
-      it.refuse(token, `The ${kind} "${argument}" appears twice in this chapter.`);
+    if (context.numbered.has(`${kind} ${argument}`))
+      context.refuse(token, `The ${kind} "${argument}" appears twice in this chapter.`);
     const id = `${kind}-${argument.replace(/[^\p{L}\p{N}]+/gu, '-').replace(/^-|-$/g, '')}`;
-    it.numbered.set(`${kind} ${argument}`, {
+    context.numbered.set(`${kind} ${argument}`, {
       id: kind === 'figure' ? id : id.toLowerCase(),
-      label: `${it.words[kind]}\u00a0${it.number}.${count}`,
+      label: `${context.words[kind]}\u00a0${context.number}.${count}`,
     });
   }
 }

@@ -42,7 +42,8 @@ function strayDirective(token: Token): number {
 }
 
 /** Lines keep their numbers. */
-const withoutComments = (html: string): string => html.replace(closedComments, (it) => it.replace(/[^\n]/g, ''));
+const withoutComments = (html: string): string =>
+  html.replace(closedComments, (comment) => comment.replace(/[^\n]/g, ''));
 
 function isOpenFence(token: Token): boolean {
   const [, fence] = (token.type === 'code' && /^ {0,3}(```+|~~~+)/.exec(token.raw)) || [];
@@ -50,16 +51,19 @@ function isOpenFence(token: Token): boolean {
 }
 
 /** `tokens`: all tokens of the source, including nested ones. */
-export function refuseSlips(tokens: readonly Token[], it: Rendering): void {
-  const lines = it.source.text.split('\n');
+export function refuseLeakyMarkup(tokens: readonly Token[], context: Rendering): void {
+  const lines = context.source.text.split('\n');
   const strays = new Set<number>();
   for (const token of tokens) {
-    const line = it.lineOf(token);
+    const line = context.lineOf(token);
     const stray = strayDirective(token);
     if (stray >= 0) strays.add(line + stray);
-    if (isOpenFence(token)) it.refuse(line, 'This code block is never closed. End it with a line like its first.');
+    if (isOpenFence(token)) context.refuse(line, 'This code block is never closed. End it with a line like its first.');
     if (isLeaf(token) && withoutComments(token.raw).includes('<!--'))
-      it.refuse(line, 'This comment is never closed. End it with "-->", and start a long one on a line of its own.');
+      context.refuse(
+        line,
+        'This comment is never closed. End it with "-->", and start a long one on a line of its own.',
+      );
     // The markers that are accounted for: those that are commented out, and those that were parsed.
     if (token.type === 'html' && token.block) {
       const rest = withoutComments(token.raw.trim()).split('\n');
@@ -69,9 +73,9 @@ export function refuseSlips(tokens: readonly Token[], it: Rendering): void {
   }
   for (const [place, line] of lines.entries()) if (hasMarker(line)) strays.add(place + 1);
   const why =
-    it.number === undefined
+    context.number === undefined
       ? 'Only chapters have directives, apart from ::challenge on the home page.'
       : 'Start it at the left margin, after a blank line, with three ASCII colons and no invisible characters. ' +
         'Close any code block, formula or HTML above it.';
-  for (const line of strays) it.refuse(line, `This directive would be published as text. ${why}`);
+  for (const line of strays) context.refuse(line, `This directive would be published as text. ${why}`);
 }

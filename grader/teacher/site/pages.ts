@@ -5,7 +5,7 @@ import type { Language } from '../../views/viewer/words.ts';
 import { headOf, type Policy } from '../../web/page/document.ts';
 import { CHALLENGE_LIST, challengePath } from './challenge-paths.ts';
 import type { Rendered } from './markdown.ts';
-import { type Heading, hrefOf, textOf } from './rendering.ts';
+import { type Heading, hrefOf, stripTags } from './rendering.ts';
 import { hasSlides, type Note, type References, type Source, slidesPath } from './sources.ts';
 import { wordsIn } from './words.ts';
 
@@ -129,7 +129,7 @@ ${site.hasChallenges ? `<a href="${hrefOf(page, CHALLENGE_LIST)}">${words.challe
 export const bodyOf = ({ blocks }: Rendered): string[] =>
   blocks.flatMap(({ kind, html }) => (kind === 'slide' ? [] : html));
 
-function worksOf(keys: Iterable<string>, references: References): string {
+function bibliography(keys: Iterable<string>, references: References): string {
   const works = [...new Set(keys)].flatMap((key) => (references[key] ? [{ key, ...references[key] }] : []));
   const items = works
     .sort((a, b) => (a.label < b.label ? -1 : 1))
@@ -166,22 +166,20 @@ export function chapterPage(site: Site, note: Page<Note>): string {
     ...(isLater(front.answers) ? [words.answersFrom(front.answers)] : []),
   ].map((text) => `<p class="notice">${text}</p>`);
   const chapters = chaptersOf(site, language);
-  const turns = ([-1, 1] as const).flatMap((by) => {
+  const neighbourLinks = ([-1, 1] as const).flatMap((by) => {
     const other = chapters[chapters.findIndex(({ file }) => file === note.file) + by];
-    const title = other && `<span${langOf(other.language, language)}>${other.title}</span>`;
-    return other
-      ? to(
-          other.page,
-          `<small>${by < 0 ? words.previous : words.next}</small> ${title}`,
-          ` rel="${by < 0 ? 'prev' : 'next'}"`,
-        )
-      : [];
+    if (other === undefined) return [];
+    const direction = by < 0 ? words.previous : words.next;
+    const title = `<span${langOf(other.language, language)}>${other.title}</span>`;
+    return to(other.page, `<small>${direction}</small> ${title}`, ` rel="${by < 0 ? 'prev' : 'next'}"`);
   });
   const [title, ...rest] = bodyOf(note);
   const cited = note.cited.length === 0 ? [] : [{ level: 2, id: 'works-cited', text: words.references }];
-  const works = cited.map(({ id, text }) => `<h2 id="${id}">${text}</h2>${worksOf(note.cited, site.references())}`);
+  const works = cited.map(
+    ({ id, text }) => `<h2 id="${id}">${text}</h2>${bibliography(note.cited, site.references())}`,
+  );
   const main = `<p class="forms">${forms.join(' · ')}</p>${title}<p class="summary">${escaped(front.summary ?? '')}</p>
-${[...challengeLinks(note), ...notices, ...rest, ...works].join('\n')}<p class="turns">${turns.join('')}</p>`;
+${[...challengeLinks(note), ...notices, ...rest, ...works].join('\n')}<p class="turns">${neighbourLinks.join('')}</p>`;
   return frame(site, note, note.title, main, [...note.headings, ...cited]);
 }
 
@@ -236,7 +234,8 @@ export function glossaryPage(site: Site, notes: readonly Page<Note>[]): string {
       note.language === language ? note.terms.map((it) => ({ ...it, note })) : [],
     );
     // Code points do not give a useful order for Chinese, so its terms stay in chapter order.
-    if (language === 'en') terms.sort((a, b) => (textOf(a.term).toLowerCase() < textOf(b.term).toLowerCase() ? -1 : 1));
+    if (language === 'en')
+      terms.sort((a, b) => (stripTags(a.term).toLowerCase() < stripTags(b.term).toLowerCase() ? -1 : 1));
     const items = terms.map(({ term, id, html, note }) => {
       const words = wordsIn[language];
       const chapter = isAppendix(note.chapter) ? words.appendix : words.chapter(chapterNumber(note.chapter));
@@ -254,6 +253,6 @@ export function glossaryPage(site: Site, notes: readonly Page<Note>[]): string {
 
 export function referencesPage(site: Site, notes: readonly Page<Note>[]): string {
   const cited = notes.flatMap((note) => (note.isReleased ? note.cited : []));
-  const main = `<h1>References</h1>${worksOf(cited, site.references())}`;
+  const main = `<h1>References</h1>${bibliography(cited, site.references())}`;
   return frame(site, { page: 'references.html', language: 'en' }, 'References', main);
 }

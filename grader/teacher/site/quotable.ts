@@ -47,11 +47,13 @@ export interface Quotable {
  * `path` is relative to `folder`, and may have backslashes on every system. If students must not see the file here,
  * reports that at `token` and returns undefined.
  */
-export function quotable(folder: string, path: string, token: object, it: Rendering): Quotable | undefined {
+export function quotable(folder: string, path: string, token: object, context: Rendering): Quotable | undefined {
   const file = posix.join(folder, path.replaceAll('\\', '/'));
-  const own = canonical(rootFor(file, it.root), file);
-  const shown = it.isPrivate ? undefined : [own, file].find((name) => name !== undefined && secret.test(name));
-  if (shown === undefined) return { file, isInCourse: own !== undefined && !file.startsWith('../') };
-  it.refuse(token, `Students must not see ${shown}. Put this between ":::instructor" and ":::".`);
+  const own = canonical(rootFor(file, context.root), file);
+  const secretPath = context.isPrivate
+    ? undefined
+    : [own, file].find((name) => name !== undefined && secret.test(name));
+  if (secretPath === undefined) return { file, isInCourse: own !== undefined && !file.startsWith('../') };
+  context.refuse(token, `Students must not see ${secretPath}. Put this between ":::instructor" and ":::".`);
   return undefined;
 }

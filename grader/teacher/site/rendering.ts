@@ -30,7 +30,9 @@ export interface Surroundings {
   readonly notes?: RenderedNotes;
 }
 
-export type RenderedNotes = Pick<Source, 'file'> & Pick<Yield, 'boxes' | 'published'> & Pick<Rendering, 'numbered'>;
+export type RenderedNotes = Pick<Source, 'file'> &
+  Pick<RenderOutput, 'boxes' | 'published'> &
+  Pick<Rendering, 'numbered'>;
 
 /** An algorithm, a definition, a theorem or an exercise. `title` is HTML, and includes its number. */
 export interface Box {
@@ -71,8 +73,8 @@ export interface Block {
   readonly html: string;
 }
 
-/** What a file produces besides HTML. Withheld content produces only problems and links. */
-export interface Yield {
+/** What a file produces besides HTML. Withheld content adds only to `problems`, `quoted` and `figures`. */
+export interface RenderOutput {
   readonly problems: Problem[];
   /** Checked once all pages have been rendered. */
   readonly links: { readonly line: number; readonly file: string; readonly anchor: string }[];
@@ -91,7 +93,7 @@ export interface Yield {
   readonly labParts: { readonly lab: string; readonly part: string; readonly section: Heading }[];
 }
 
-export const emptyYield = (): Yield => ({
+export const emptyOutput = (): RenderOutput => ({
   problems: [],
   links: [],
   files: new Map(),
@@ -108,7 +110,7 @@ export const emptyYield = (): Yield => ({
 export interface Rendering extends Surroundings {
   readonly source: Source;
   readonly words: Words;
-  out: Yield;
+  out: RenderOutput;
   /** Whether the current content is for instructors only. */
   isPrivate: boolean;
   /** "figure splitVote" → its number and anchor. */
@@ -128,7 +130,7 @@ export const hrefOf = (from: string, to: string): string =>
   encodeURI(posix.relative(posix.dirname(`/${from}`), `/${to}`));
 
 /** The text of HTML that we generated: without tags, but escaped. */
-export const textOf = (html: string): string =>
+export const stripTags = (html: string): string =>
   html
     .replace(/<span class="katex-html"[\s\S]*?<!--\/math-->/g, '')
     .replace(/<(svg|annotation|button)\b[\s\S]*?<\/\1>/g, '')

@@ -11,12 +11,13 @@ interface Section {
   readonly text: string;
 }
 
-const runsOf = (text: string): string[] => text.match(/\p{Script=Han}+|(?:(?!\p{Script=Han})[\p{L}\p{N}])+/gu) ?? [];
+const letterSequences = (text: string): string[] =>
+  text.match(/\p{Script=Han}+|(?:(?!\p{Script=Han})[\p{L}\p{N}])+/gu) ?? [];
 const isHan = (run: string) => /^\p{Script=Han}/u.test(run);
 
 /** Chinese has no spaces: each pair of adjacent characters counts as a word, and so does the last character. */
-const wordsOf = (text: string, isQuery: boolean): string[] =>
-  runsOf(text).flatMap((run) => {
+const searchTerms = (text: string, isQuery: boolean): string[] =>
+  letterSequences(text).flatMap((run) => {
     if (!isHan(run)) return run;
     const pairs = [...run].map((sign, i, signs) => sign + (signs[i + 1] ?? ''));
     return isQuery && pairs.length > 1 ? pairs.slice(0, -1) : pairs;
@@ -28,7 +29,7 @@ const unescaped = (markup: string): string =>
     (entity) => new DOMParser().parseFromString(entity, 'text/html').body.textContent,
   );
 
-async function indexOf(root: string) {
+async function loadIndex(root: string) {
   const decoded = ({ id, page, title, text }: Section) => ({
     id,
     page: unescaped(page),
@@ -38,8 +39,13 @@ async function indexOf(root: string) {
   const index = new MiniSearch<Section>({
     fields: ['title', 'text'],
     storeFields: ['page', 'title', 'text'],
-    tokenize: (text) => wordsOf(text, false),
-    searchOptions: { tokenize: (text) => wordsOf(text, true), prefix: true, combineWith: 'AND', boost: { title: 4 } },
+    tokenize: (text) => searchTerms(text, false),
+    searchOptions: {
+      tokenize: (text) => searchTerms(text, true),
+      prefix: true,
+      combineWith: 'AND',
+      boost: { title: 4 },
+    },
   });
   index.addAll((await load<Section[]>(`${root}assets/search.js`)).map(decoded));
   return index;
@@ -62,7 +68,7 @@ export function offerSearch(button: HTMLElement, dialog: HTMLDialogElement): voi
   const list = part('ul');
   let index: Promise<MiniSearch<Section>> | undefined;
   const open = () => {
-    index ??= indexOf(root);
+    index ??= loadIndex(root);
     dialog.showModal();
   };
   button.hidden = false;

@@ -7,7 +7,7 @@ import { isClutter } from '../../grading/loader/clutter.ts';
 import { escaped } from '../../views/picture/svg-text.ts';
 import { bundle } from '../../web/page/bundle.ts';
 import { contentTypeOf, EventStream, listenOnLoopback } from '../../web/page/loopback.ts';
-import { type LiveOptions, LiveSite, problemOf, type Status } from './live-site.ts';
+import { generalProblem, type LiveOptions, LiveSite, type Status } from './live-site.ts';
 import type { Publisher } from './publisher.ts';
 import type { Problem } from './sources.ts';
 
@@ -95,7 +95,7 @@ export async function serve(publisher: Publisher, options: ServeOptions): Promis
     clearTimeout(timer);
     timer = setTimeout(() => site.rebuild(), QUIET_MS);
   });
-  watcher.on('error', (error) => options.onRemark?.(problemOf(`Changes may go unnoticed: ${error}`)));
+  watcher.on('error', (error) => options.onRemark?.(generalProblem(`Changes may go unnoticed: ${error}`)));
   await new Promise<void>((resolve) => watcher.once('ready', resolve));
   site.rebuild();
   return {

@@ -31,7 +31,7 @@ import { Once } from './once.ts';
 import { brokenAnchors, lagOf, mistranslations } from './page-checks.ts';
 import * as pages from './pages.ts';
 import { labAssets, type Playgrounds } from './playgrounds.ts';
-import { type Surroundings, textOf } from './rendering.ts';
+import { type Surroundings, stripTags } from './rendering.ts';
 import { derivedSlides, slidesPage, writtenSlides } from './slides.ts';
 import {
   type Deck,
@@ -144,7 +144,7 @@ export class SiteBuild {
   get problems(): Problem[] {
     return [...new Map(this.found.map((it) => [describeProblem(it), it])).values()]
       .filter((it) => this.isAsked(it))
-      .sort((a, b) => (a.file === b.file ? a.line - b.line : a.file < b.file ? -1 : 1));
+      .sort(byFileAndLine);
   }
 
   /** The sources outside `lectures/` that have been read so far. */
@@ -491,6 +491,11 @@ export class SiteBuild {
   }
 }
 
+function byFileAndLine(a: Problem, b: Problem): number {
+  if (a.file === b.file) return a.line - b.line;
+  return a.file < b.file ? -1 : 1;
+}
+
 const isNote = (source: Source): source is Note => 'front' in source;
 const isLesson = (source: Source): boolean => 'kind' in source && source.kind === 'lesson';
 const isDeck = (source: Source): source is Deck => 'note' in source;
@@ -522,7 +527,7 @@ const sectionsOf = perPage((page: pages.Page) =>
     .split(/(?=<h[1-3] id=")/)
     .map((html) => {
       const [heading = '', id = ''] = /^<h[1-3] id="(.*?)">.*?<\/h\d>/.exec(html) ?? [];
-      const text = textOf(html.slice(heading.length));
-      return JSON.stringify({ id: `${page.page}#${id}`, page: page.title, title: textOf(heading), text });
+      const text = stripTags(html.slice(heading.length));
+      return JSON.stringify({ id: `${page.page}#${id}`, page: page.title, title: stripTags(heading), text });
     }),
 );

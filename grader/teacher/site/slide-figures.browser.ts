@@ -85,7 +85,7 @@ export function splitForPrint(figure: HTMLElement): void {
   const frames = framesOf(figure);
   const pages = frames.flatMap((frame, index) => {
     if (frame.dataset.text === frames[index - 1]?.dataset.text && frame !== frames.at(-1)) return [];
-    const page = slide.cloneNode(true) as HTMLElement;
+    const page = slide.cloneNode(true) as HTMLElement; // a clone has the type of its original
     for (const [other, copy] of page.querySelectorAll('.unfolding > i').entries()) {
       if (other === index) copy.classList.remove('fragment');
       else copy.remove();

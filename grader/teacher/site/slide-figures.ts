@@ -3,7 +3,7 @@
  * the texts and the list of frames. `slide-figures.browser.ts` draws the run.
  */
 import { escaped } from '../../views/picture/svg-text.ts';
-import { type PublishedFigure, textOf } from './rendering.ts';
+import { type PublishedFigure, stripTags } from './rendering.ts';
 import type { Words } from './words.ts';
 
 /** What a slide says about a run. Every string is inline HTML. */
@@ -55,7 +55,7 @@ export function unfoldingFigure(figure: PublishedFigure, narration: Narration, w
 
 /** For a chapter without slides.md: each mark gets the sentence of the caption that mentions it. */
 export function narrationFromCaption({ caption, marks }: PublishedFigure, words: Words): Narration {
-  const sentences = textOf(caption).split(/(?<=[.?!] |[。？！])/);
+  const sentences = stripTags(caption).split(/(?<=[.?!] |[。？！])/);
   const texts = marks.map(({ sign }) => sentences.find((sentence) => sentence.includes(escaped(sign))) ?? '');
   return {
     setUp: sentences.slice(0, sentences.indexOf(texts[0] ?? '')).join('') || words.runStarts,

@@ -3,7 +3,7 @@
 import { chapterNumber, isAppendix } from '../../grading/loader/chapters.ts';
 import { escaped } from '../../views/picture/svg-text.ts';
 import { documentOf, type Page } from './pages.ts';
-import { type Block, hrefOf, textOf } from './rendering.ts';
+import { type Block, hrefOf, stripTags } from './rendering.ts';
 import { narrationFromCaption, unfoldingFigure } from './slide-figures.ts';
 import { type Note, slidesPath } from './sources.ts';
 import { type Words, wordsIn } from './words.ts';
@@ -62,12 +62,12 @@ export function derivedSlides(note: Page<Note>): Slide[] {
     if (block.kind !== 'footnotes') sections.at(-1)?.push(block);
   }
   return sections.flatMap(([heading, ...blocks]) => {
-    const title = textOf(heading?.html ?? '');
+    const title = stripTags(heading?.html ?? '');
     const slides: Slide[] = [];
     const prose: string[] = [];
     for (const block of blocks) {
       const pieces = piecesOf(block, note);
-      if (pieces.length === 0) prose.push(`<p>${textOf(block.html)}</p>`);
+      if (pieces.length === 0) prose.push(`<p>${stripTags(block.html)}</p>`);
       for (const content of pieces) slides.push({ title, content, notes: prose.splice(0).join('') });
     }
     const last = slides.at(-1);

@@ -117,9 +117,8 @@ export function chaptersIn(root: string, problems: Problem[] = []): string[] {
   const folder = join(root, 'lectures');
   const entries = existsSync(folder) ? readdirSync(folder, { withFileTypes: true }) : [];
   const chapters: string[] = [];
-  for (const name of entries
-    .flatMap((entry) => (entry.isDirectory() && !isClutter(entry.name) ? entry.name : []))
-    .sort()) {
+  const names = entries.flatMap((entry) => (entry.isDirectory() && !isClutter(entry.name) ? entry.name : []));
+  for (const name of names.sort()) {
     const refuse = (text: string) => problems.push({ file: `lectures/${name}/notes.md`, line: 1, text });
     const previous = chapters.at(-1) ?? '';
     if (chapterNumber(previous) === chapterNumber(name)) refuse(`${previous} has the same number.`);
@@ -153,7 +152,7 @@ export function readNotes(root: string, chapter: string, problems: Problem[]): N
     const schema = original === undefined ? Original : Translation;
     const own: Note['front'] =
       (yaml !== undefined && readYaml(yaml, schema, (line, text) => refuse(line + 1, text))) || {};
-    const hash = original && hashOf(root, original);
+    const hash = original && hashOfOriginal(root, original);
     notes.push({
       file,
       page: `${chapter}/${inLanguage('index', language, 'html')}`,
@@ -168,7 +167,7 @@ export function readNotes(root: string, chapter: string, problems: Problem[]): N
 }
 
 /** It covers the slides too, so that neither half of a translation falls behind unnoticed. */
-function hashOf(root: string, original: Note): string {
+function hashOfOriginal(root: string, original: Note): string {
   const slides = readDeck(root, original)?.text ?? '';
   return createHash('sha256').update(original.text.trim()).update(slides.trim()).digest('hex').slice(0, 10);
 }

@@ -73,6 +73,7 @@ export const mentionSyntax: TokenizerExtension = {
 };
 
 function childrenOf(token: Token): Token[] {
+  // Marked and its extensions keep children under these names, but no one type of token has them all.
   const { tokens, items, header, rows, content } = token as { readonly [key: string]: Token[] | undefined };
   const cells = token.type === 'table' ? [header ?? [], rows ?? []].flat(2) : [];
   return [...(tokens ?? []), ...(items ?? []), ...(content ?? []), ...cells.flatMap(childrenOf)];
@@ -86,7 +87,7 @@ export const tokensIn = (token: Token): Token[] => [token, ...childrenOf(token).
  * previous one. We search only for its first line, because the other lines of a list or a quotation have lost their
  * indentation.
  */
-export function linesOf(tokens: readonly Token[], text: string, firstLine = 1): Map<object, number> {
+export function tokenLines(tokens: readonly Token[], text: string, firstLine = 1): Map<object, number> {
   const lines = new Map<object, number>();
   let counted = 0;
   let line = firstLine;
@@ -103,6 +104,7 @@ export function linesOf(tokens: readonly Token[], text: string, firstLine = 1): 
     return isWhole ? last : Math.max(afterChildren, at + (isFound ? start.length : 0));
   };
   // The list of footnotes repeats those that appear in the text.
-  tokens.filter(({ type }) => type !== 'footnotes').reduce((next, token) => walk(token, next, text.length), 0);
+  let position = 0;
+  for (const token of tokens) if (token.type !== 'footnotes') position = walk(token, position, text.length);
   return lines;
 }

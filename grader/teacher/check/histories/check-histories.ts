@@ -1,5 +1,5 @@
 /**
- * Hand-written histories for the rules of every lab: `rules.txt` next to its hidden tests. Each case has a name, the
+ * Hand-written histories for the rules of every lab: `solutions/LAB/evidence/rules.txt`. Each case has a name, the
  * steps, and the expected outcome: `=> holds`, `=> holds, not exercised`, `=> violated` or `=> undecided`.
  *
  * The outcome is always written by hand, and a rule that disagrees with it fails `check`. With `--update`,
@@ -19,14 +19,14 @@
  *
  *     a1 asked propose x                         the workload makes a request
  *     a1 > s1 promise 5 -                        a message leaves
- *     s1 < a1 the last message of that link arrives; or one written out, `s1 < a1 promise 5 -`
+ *     s1 < a1                                    the link's last message arrives; or this one: `s1 < a1 promise 5 -`
  *     a1 wakes                                   a timer fires: a new handler begins
  *     a1 says learned x                          output
  *     a1 shows 5 [3 x]                           its status changes; `a1 observed …` when the world reads it
- *     a1 ends 5 [3 x] its handler ends with this status; without one, with the same as before
+ *     a1 ends 5 [3 x]                            its handler ends with this status (default: the same as before)
  *     a1 resumes                                 a pause ends
- *     a1 sets key 1; a1 appends log 2 lazily storage; also `deletes KEY`, `truncates log FROM`, `discards log BEFORE`
- *     (default: all)
+ *     a1 sets key 1; a1 appends log 2 lazily     storage; also `deletes KEY`, `truncates log FROM` and
+ *                                                `discards log BEFORE` (default: all)
  *     a1 puts 0/3 x bad; a1 page 0/3 decays      its disk: copy/page, data, fate; decays, revives, or torn DATA
  *     a1 crashes; a1 boots; healed; @700         `@700`: from here on, the time is 700 ms
  *
@@ -46,63 +46,72 @@ interface Judgement {
   readonly because?: string;
 }
 
-/** A `rules.txt` with up-to-date explanations. Throws if any history does not have the outcome that it expects. */
-export function judgedText(text: string, suite: Suite): string {
-  const names = new Map<string, string>();
-  const world = {
-    nodes: [] as string[],
-    options: {} as Json,
-    optionsOf: new Map<string, Json>(),
-    healAt: null as number | null,
-    until: 1000,
+/** What the lines without steps have set so far. */
+interface Settings {
+  rule: RuleInTest | undefined;
+  /** "$asks" → its steps. */
+  readonly names: Map<string, string>;
+  readonly world: {
+    nodes: string[];
+    options: Json;
+    readonly optionsOf: Map<string, Json>;
+    healAt: number | null;
+    until: number;
   };
-  let rule: RuleInTest | undefined;
-  const surprises: string[] = [];
-  const blocks = text.trimEnd().split(/\n{2,}/);
-  const judged = `${blocks
-    .map((block) => {
-      const lines = block.split('\n');
-      const [first = ''] = lines;
-      if (!lines.some((line) => line.startsWith(' '))) {
-        for (const line of lines) {
-          const [word = '', ...rest] = line.split(' ');
-          if (word === '==') rule = ruleIn(suite, rest);
-          else if (word === 'nodes') world.nodes = rest;
-          else if (word === 'options') {
-            const [node = ''] = rest;
-            if (node.startsWith('{')) world.options = JSON.parse(rest.join(' '));
-            else world.optionsOf.set(node, JSON.parse(rest.slice(1).join(' ')));
-          } else if (word === 'heals') world.healAt = rest[0] === '-' ? null : Number(rest[0]);
-          else if (word === 'until') world.until = Number(rest[0]);
-          else if (word.startsWith('$')) names.set(word, expanded(rest.slice(1).join(' '), names));
-          else if (word !== '#') throw new Error(`"${line}" has no steps below it, and sets nothing.`);
-        }
-        return block;
-      }
-      if (rule === undefined) throw new Error(`"${first}" comes before any rule.`);
-      const end = lines.findIndex((line) => line.startsWith('  => '));
-      const steps = lines.slice(1, end < 0 ? undefined : end);
-      const { outcome, because } = judgementOf(
-        rule,
-        expanded(steps.map((line) => line.trim()).join(' '), names),
-        contextOf(nodesOf(world), world),
-      );
-      const verdict = because === undefined ? outcome : `${outcome}: ${because}`;
-      const expected = lines[end]?.slice('  => '.length).split(':')[0] ?? 'nothing';
-      if (expected !== outcome) surprises.push(`${rule.property.id}, "${first}": expected ${expected}, got ${verdict}`);
-      return [first, ...steps, ...wrap(`=> ${verdict}`, 118, 99).map((line) => `  ${line}`)].join('\n');
-    })
-    .join('\n\n')}\n`;
-  if (surprises.length > 0) throw new Error(`Fix the rule, or edit the outcome by hand:\n${surprises.join('\n')}`);
-  return judged;
 }
 
-interface Nodes {
-  readonly nodes: readonly string[];
-  readonly options: Json;
-  readonly optionsOf: ReadonlyMap<string, Json>;
+/** A `rules.txt` with up-to-date explanations. Throws if any history does not have the outcome that it expects. */
+export function judgedText(text: string, suite: Suite): string {
+  const settings: Settings = {
+    rule: undefined,
+    names: new Map(),
+    world: { nodes: [], options: {}, optionsOf: new Map(), healAt: null, until: 1000 },
+  };
+  const surprises: string[] = [];
+  const blocks: string[] = [];
+  for (const block of text.trimEnd().split(/\n{2,}/)) {
+    const lines = block.split('\n');
+    if (lines.some((line) => line.startsWith(' '))) {
+      blocks.push(judgedCase(lines, settings, surprises));
+    } else {
+      for (const line of lines) applySetting(line, settings, suite);
+      blocks.push(block);
+    }
+  }
+  if (surprises.length > 0) throw new Error(`Fix the rule, or edit the outcome by hand:\n${surprises.join('\n')}`);
+  return `${blocks.join('\n\n')}\n`;
 }
-const nodesOf = ({ nodes, options, optionsOf }: Nodes) =>
+
+function applySetting(line: string, settings: Settings, suite: Suite): void {
+  const { names, world } = settings;
+  const [word = '', ...rest] = line.split(' ');
+  if (word === '==') settings.rule = ruleIn(suite, rest);
+  else if (word === 'nodes') world.nodes = rest;
+  else if (word === 'options') {
+    const [node = ''] = rest;
+    if (node.startsWith('{')) world.options = JSON.parse(rest.join(' '));
+    else world.optionsOf.set(node, JSON.parse(rest.slice(1).join(' ')));
+  } else if (word === 'heals') world.healAt = rest[0] === '-' ? null : Number(rest[0]);
+  else if (word === 'until') world.until = Number(rest[0]);
+  else if (word.startsWith('$')) names.set(word, expanded(rest.slice(1).join(' '), names));
+  else if (word !== '#') throw new Error(`"${line}" has no steps below it, and sets nothing.`);
+}
+
+/** The case with the rule's verdict at its end. Adds a sentence to `surprises` if it expects another outcome. */
+function judgedCase(lines: readonly string[], { rule, names, world }: Settings, surprises: string[]): string {
+  const [title = ''] = lines;
+  if (rule === undefined) throw new Error(`"${title}" comes before any rule.`);
+  const end = lines.findIndex((line) => line.startsWith('  => '));
+  const steps = lines.slice(1, end < 0 ? undefined : end);
+  const history = expanded(steps.map((line) => line.trim()).join(' '), names);
+  const { outcome, because } = judgementOf(rule, history, contextOf(nodesOf(world), world));
+  const verdict = because === undefined ? outcome : `${outcome}: ${because}`;
+  const expected = lines[end]?.slice('  => '.length).split(':')[0] ?? 'nothing';
+  if (expected !== outcome) surprises.push(`${rule.property.id}, "${title}": expected ${expected}, got ${verdict}`);
+  return [title, ...steps, ...wrap(`=> ${verdict}`, 118, 99).map((line) => `  ${line}`)].join('\n');
+}
+
+const nodesOf = ({ nodes, options, optionsOf }: Settings['world']) =>
   nodes.map((id) => ({ id, role: '', options: optionsOf.get(id) ?? options }));
 
 interface RuleInTest {

@@ -4,7 +4,7 @@ import { micros, toMicros } from '../../../engine/base/time.ts';
 import { refOf } from '../../../engine/trace/events.ts';
 import type { FactKind, Facts } from '../../../engine/trace/facts.ts';
 import type { Protocol } from '../../../grading/course/suite.ts';
-import { read, readUntyped, wordsOf } from './values.ts';
+import { read, readUntyped, tokenise } from './values.ts';
 
 /** A fact, and the number of its step from 1. */
 interface Step {
@@ -39,7 +39,7 @@ export class StepReader {
 
   factsOf(steps: string): Step[] {
     return steps.split(/;\s*/).flatMap((text, i) => {
-      const [node = '', verb = '', ...words] = wordsOf(text);
+      const [node = '', verb = '', ...words] = tokenise(text);
       if (node === '') return [];
       if (node.startsWith('@')) {
         this.at = toMicros(Number(node.slice(1)));
@@ -147,7 +147,7 @@ export class StepReader {
         const [place = '', data = '-', fate = 'good'] = words.splice(0);
         if (fate !== 'good' && fate !== 'null' && fate !== 'bad')
           throw new Error(`A put is good, null or bad, not "${fate}".`);
-        return { kind: 'put', fact: { ...here, ...pageOf(place), data: data === '-' ? null : data, fate } };
+        return { kind: 'put', fact: { ...here, ...parsePageAddress(place), data: data === '-' ? null : data, fate } };
       }
       default:
         throw new Error(`"${verb}" is not a known step.`);
@@ -158,7 +158,7 @@ export class StepReader {
     const [place = '', change = '', data] = words.splice(0);
     if (change !== 'decays' && change !== 'revives' && change !== 'torn')
       throw new Error(`A page decays, revives or is torn, not "${change}".`);
-    const fact = { ...this.begin(node), ...pageOf(place), change };
+    const fact = { ...this.begin(node), ...parsePageAddress(place), change };
     return { kind: 'disk', fact: data === undefined ? fact : { ...fact, data } };
   }
 
@@ -184,7 +184,7 @@ export class StepReader {
   }
 }
 
-const pageOf = (text: string): { readonly copy: 0 | 1; readonly page: number } => {
+const parsePageAddress = (text: string): { readonly copy: 0 | 1; readonly page: number } => {
   const [copy, page] = text.split('/').map(Number);
   return { copy: copy === 1 ? 1 : 0, page: page ?? 0 };
 };

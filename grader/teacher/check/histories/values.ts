@@ -4,7 +4,8 @@ import { Value } from '@sinclair/typebox/value';
 import type { Json } from '#contract';
 
 /** Splits a string into words. Each bracket is a word, and so is the `k:` of a map; "two words" in quotes are one. */
-export const wordsOf = (text: string): string[] => text.match(/"[^"]*"|[[\]{}]|[^\s[\]{}:]+:(?=\S)|[^\s[\]{}]+/g) ?? [];
+export const tokenise = (text: string): string[] =>
+  text.match(/"[^"]*"|[[\]{}]|[^\s[\]{}:]+:(?=\S)|[^\s[\]{}]+/g) ?? [];
 
 /** Takes one value of this schema from the front of the words. */
 export function read(schema: TSchema, words: string[]): Json {
@@ -16,10 +17,10 @@ export function read(schema: TSchema, words: string[]): Json {
 }
 
 function readValue(schema: TSchema, words: string[]): Json | undefined {
-  if (schema.anyOf !== undefined) return unionOf(schema.anyOf as TSchema[], words);
-  if (schema.type === 'object' && schema.properties !== undefined) return recordOf(schema, words);
-  if (schema.type === 'object') return mapOf(schema, words);
-  if (schema.type === 'array') return listOf(schema, words);
+  if (schema.anyOf !== undefined) return readUnion(schema.anyOf, words);
+  if (schema.type === 'object' && schema.properties !== undefined) return readRecord(schema, words);
+  if (schema.type === 'object') return readMap(schema, words);
+  if (schema.type === 'array') return readList(schema, words);
   if (schema.type === 'null') {
     if (words[0] === '-') words.shift();
     return null;
@@ -31,7 +32,7 @@ function readValue(schema: TSchema, words: string[]): Json | undefined {
   return schema.type === 'string' ? word.replaceAll('"', '') : Number(word);
 }
 
-function unionOf(members: readonly TSchema[], words: string[]): Json | undefined {
+function readUnion(members: readonly TSchema[], words: string[]): Json | undefined {
   const [first] = words;
   const none = members.find(({ type }) => type === 'null');
   if (none !== undefined && (first === undefined || first === '-')) return readValue(none, words);
@@ -42,12 +43,12 @@ function unionOf(members: readonly TSchema[], words: string[]): Json | undefined
 }
 
 /** Removes this bracket from the front. False if it is not there. */
-const takes = (words: string[], bracket: string): boolean => words[0] === bracket && words.shift() === bracket;
+const takeBracket = (words: string[], bracket: string): boolean => words[0] === bracket && words.shift() === bracket;
 
 /** The brackets around a record are optional: they only help people to read it. */
-function recordOf(schema: TSchema, words: string[]): Json {
-  const marked = takes(words, '[');
-  const fields = Object.entries(schema.properties as { readonly [name: string]: TSchema });
+function readRecord(schema: TSchema, words: string[]): Json {
+  const marked = takeBracket(words, '[');
+  const fields = Object.entries<TSchema>(schema.properties);
   const found = fields.flatMap(([name, field]) => {
     const value = readValue(field, words);
     return value === undefined ? [] : [[name, value] as const];
@@ -56,9 +57,9 @@ function recordOf(schema: TSchema, words: string[]): Json {
   return Object.fromEntries(found);
 }
 
-function mapOf(schema: TSchema, words: string[]): Json | undefined {
-  if (!takes(words, '{')) return undefined;
-  const [value] = Object.values(schema.patternProperties as { readonly [pattern: string]: TSchema });
+function readMap(schema: TSchema, words: string[]): Json | undefined {
+  if (!takeBracket(words, '{')) return undefined;
+  const [value] = Object.values<TSchema>(schema.patternProperties);
   const entries: [string, Json][] = [];
   while (words[0] !== '}' && value !== undefined) {
     const key = (words.shift() ?? '').replace(/:$/, '');
@@ -68,10 +69,10 @@ function mapOf(schema: TSchema, words: string[]): Json | undefined {
   return Object.fromEntries(entries);
 }
 
-function listOf(schema: TSchema, words: string[]): Json | undefined {
-  if (!takes(words, '[')) return undefined;
+function readList(schema: TSchema, words: string[]): Json | undefined {
+  if (!takeBracket(words, '[')) return undefined;
   const items: Json[] = [];
-  while (words[0] !== ']') items.push(read(schema.items as TSchema, words));
+  while (words[0] !== ']') items.push(read(schema.items, words));
   words.shift();
   return items;
 }
@@ -94,5 +95,6 @@ export function readUntyped(words: string[]): Json {
     words.shift();
     return Object.fromEntries(entries);
   }
-  return word === '-' ? null : /^-?\d+(\.\d+)?$/.test(word) ? Number(word) : word;
+  if (word === '-') return null;
+  return /^-?\d+(\.\d+)?$/.test(word) ? Number(word) : word;
 }

@@ -32,7 +32,7 @@ function canMatch(pattern: Pattern, nodes: readonly string[]): boolean {
   return !verb || /^(receives|is|timer|starts|restarts|crashes|pauses|resumes|clock|the|\d)\b/.test(verb);
 }
 
-export function select(figure: Figure, nodes: readonly string[], events: readonly TraceEvent[]): Selection {
+export function selectEvents(figure: Figure, nodes: readonly string[], events: readonly TraceEvent[]): Selection {
   const lines = events.map(describeInFull);
   const problems: string[] = [];
   const find = (pattern: Pattern, from: number) => {

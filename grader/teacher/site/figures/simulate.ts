@@ -20,13 +20,13 @@ import { loadVariants } from '../../../grading/loader/load-variants.ts';
 import type { Panel } from '../../../views/picture/panels.ts';
 import type { ShownRun } from '../../../views/viewer/space-time.ts';
 import type { PlayedRun } from '../../../web/playground/frame.ts';
-import { select } from './claims.ts';
+import { selectEvents } from './claims.ts';
 import type { Figure } from './figure.ts';
 import { assertFields, assertWorld, guarded } from './mistakes.ts';
 import { ownProgram } from './own-program.ts';
 import { type LabProgram, labProgram } from './programs.ts';
 import { fieldsAfter } from './states.ts';
-import { guided, named, runUntil } from './until.ts';
+import { findOrThrow, guided, runUntil } from './until.ts';
 
 export interface SimulatedFigure {
   readonly run: ShownRun;
@@ -60,7 +60,7 @@ export async function simulate(figure: Figure): Promise<SimulatedFigure> {
   const { test, nodes, events, seed, choices = [], violated } = simulated;
   // Shrinking may have left some of these out.
   const plans = test.kind === 'model-check' ? test.nodes : worldOf(test, seed ?? 0, substitutesOf(choices)).plan.nodes;
-  const { marks, shown, problems } = select(
+  const { marks, shown, problems } = selectEvents(
     figure,
     plans.map(({ id }) => id),
     events,
@@ -123,7 +123,7 @@ async function simulateLab(figure: Figure, lab: string): Promise<Simulated> {
   if (figure.played !== undefined) return simulatePlayed(figure.played, lab, program);
   const id = figure.test ?? loadVariants(lab).variants.find((it) => it.id === variant)?.caughtBy;
   if (id === undefined) throw new UsageError(`It needs a \`test\` of lab ${lab}, or a \`variant\`.`);
-  const given = named(program.tests, id, `Lab ${lab} has no simulated test called`);
+  const given = findOrThrow(program.tests, id, `Lab ${lab} has no simulated test called`);
   const rules = figure.properties ?? propertiesOf(given);
   const own = given.kind === 'statistical-test' ? given : { ...given, properties: rules };
   const test = figure.world === undefined ? own : scenarioOf(figure, given.protocol, rules);
@@ -134,7 +134,7 @@ async function simulateLab(figure: Figure, lab: string): Promise<Simulated> {
   const whole = () => simulateToEnd(test, seed, program.live(test), program.bounds);
   if (breaks === undefined || test.kind === 'scenario' || test.kind === 'statistical-test') return whole();
   if (test.kind === 'storm' && figure.unshrunk) return whole();
-  const rule = named(rules, breaks, `${id} has no rule`);
+  const rule = findOrThrow(rules, breaks, `${id} has no rule`);
   const properties = rules.filter((it) => it.id === rule.id); // a rule may have several
   const judged = test.kind === 'model-check' ? guided(test, ...properties) : { ...test, properties };
   const last = figure.seed ?? runsOf(test);

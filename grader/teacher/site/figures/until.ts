@@ -36,13 +36,13 @@ const VALUES_MAX = 6;
 export async function runUntil(lab: string, until: string, only?: string): Promise<Found> {
   const program = await labProgram(lab);
   const all = program.tests.filter((test) => test.kind !== 'statistical-test');
-  const tests = only === undefined ? all : [named(all, only, `Lab ${lab} has no scenario, storm or model check`)];
+  const tests = only === undefined ? all : [findOrThrow(all, only, `Lab ${lab} has no scenario, storm or model check`)];
   // An unscored rule has no goal.
   const rulesOf = (test: WorldTest) => propertiesOf(test).filter(({ isUnscored }) => !isUnscored);
   const seen = new Map<string, Set<string>>();
   const ofState = until.includes('=') ? stateTarget(until, seen) : undefined;
   const ruleIn = (some: readonly WorldTest[]) =>
-    named(some.flatMap(rulesOf), until, `${only ?? `Lab ${lab}`} has no rule`);
+    findOrThrow(some.flatMap(rulesOf), until, `${only ?? `Lab ${lab}`} has no rule`);
   const target = (test: WorldTest) => ofState ?? ruleTarget(ruleIn([test]));
   const wanted = ofState ?? ruleIn(tests);
   const fitting = tests.filter((test) => ofState || rulesOf(test).some(({ id }) => id === wanted.id));
@@ -58,7 +58,7 @@ export async function runUntil(lab: string, until: string, only?: string): Promi
       { tests: some.map((test) => guided(test, target(test))), seeds: [0], isShortest: false },
     ]),
     ...[3, 2, 1, 0].map((nodes) => ({
-      tests: others.map((test) => ({ ...test, properties: [among(nodes, target(test))] })),
+      tests: others.map((test) => ({ ...test, properties: [withNodesAtLeast(nodes, target(test))] })),
       seeds: Array.from({ length: nodes === 0 ? SEEDS_MAX : 3 }, (_, i) => i + 1),
       isShortest: false,
     })),
@@ -84,7 +84,7 @@ export async function runUntil(lab: string, until: string, only?: string): Promi
 }
 
 /** The item with this id. `missing` is the start of the error message. */
-export function named<T extends { readonly id: string }>(among: readonly T[], id: string, missing: string): T {
+export function findOrThrow<T extends { readonly id: string }>(among: readonly T[], id: string, missing: string): T {
   const found = among.find((it) => it.id === id);
   if (found !== undefined) return found;
   const ids = [...new Set(among.map((it) => it.id))];
@@ -119,7 +119,7 @@ const targetOf = (fold: Pick<AnyProperty, 'initial' | 'on' | 'watches'>): AnyPro
  * Restricts the target to worlds with at least this many nodes. Otherwise the shrinker would leave one site gossiping
  * with itself.
  */
-function among(nodes: number, target: AnyProperty): AnyProperty {
+function withNodesAtLeast(nodes: number, target: AnyProperty): AnyProperty {
   const tooFew = Symbol();
   const watching = (step: Step) => (state: unknown, fact: never) => (state === tooFew ? state : step(state, fact));
   return targetOf({
@@ -161,9 +161,10 @@ function stateTarget(text: string, seen: Map<string, Set<string>>): AnyProperty 
   if (fields.some((field) => field.length !== 2 || field.includes('')))
     throw new UsageError(`"${text}" is not a state. Write role=leader, or "role=leader,term=2", or s2:role=leader.`);
   const judge = (fact: Facts['status' | 'output'], value: Json) => {
-    for (const [field, it] of [['nodes', fact.node], ...Object.entries(Object(value))] as [string, Json][]) {
+    const entries: [string, Json][] = [['nodes', fact.node], ...Object.entries<Json>(Object(value))];
+    for (const [field, content] of entries) {
       const all = seen.get(field) ?? new Set();
-      if (all.size <= VALUES_MAX) seen.set(field, all.add(short(it, 20)));
+      if (all.size <= VALUES_MAX) seen.set(field, all.add(short(content, 20)));
     }
     const fits =
       (node ?? fact.node) === fact.node && fields.every(([path = '', wanted]) => textAt(value, path) === wanted);
