@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import type { Manifest } from '../grading/course/manifest.ts';
 import { failedBefore } from '../grading/loader/logbook.ts';
 import type { ProgramSource } from '../grading/loader/read-program.ts';
-import { pageAssets, type Served, type Serving, serve } from '../web/lab/serve.ts';
+import { pageAssets, type ServeOptions, type Serving, serve } from '../web/lab/serve.ts';
 import { type LoadedLab, loadLab } from '../web/playground/load-lab.ts';
 import type { Context } from './context.ts';
 import { readLogbook } from './logbook-file.ts';
@@ -18,7 +18,7 @@ export async function loadLabForPage(manifest: Manifest): Promise<LoadedLab> {
 
 /** Throws a UsageError. */
 export async function serveLabPage(
-  { lab, grade, ...rest }: Pick<Served, 'lab' | 'grade' | 'run' | 'port'>,
+  { lab, grade, ...rest }: Pick<ServeOptions, 'lab' | 'grade' | 'run' | 'port'>,
   source: ProgramSource,
   context: Context,
 ): Promise<Serving> {

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { basename, join } from 'node:path';
 import type { SideEffect } from '../student/watch/events.ts';
 import { fragmentText } from '../web/lab/local-data.ts';
-import type { Served, Serving } from '../web/lab/serve.ts';
+import type { ServeOptions, Serving } from '../web/lab/serve.ts';
 import { resetFiles } from './commands/reset.ts';
 import type { Context } from './context.ts';
 import { writeLogbook } from './logbook-file.ts';
@@ -15,10 +15,10 @@ type Page = Extract<SideEffect, { kind: 'page' }>;
 /** Serves each lab's page from the first time that it is opened until `watch` ends. */
 export class LabPages {
   private readonly context: Context;
-  private readonly grade: Served['grade'];
+  private readonly grade: ServeOptions['grade'];
   private readonly served = new Map<string, Promise<Serving>>();
 
-  constructor(context: Context, grade: Served['grade']) {
+  constructor(context: Context, grade: ServeOptions['grade']) {
     this.context = context;
     this.grade = grade;
   }

@@ -40,7 +40,7 @@ export async function runBatch(cluster: Cluster, job: BatchJob, say: (text: stri
   let heardAt = performance.now();
   let paused = 0;
   const lastOutputs = new Map<NodeId, string>();
-  const strike = (node: NodeId, nth: number, task: string) => {
+  const injectFault = (node: NodeId, nth: number, task: string) => {
     if (nth === 2) {
       say(`Killing ${node} during ${task}.`);
       void cluster.kill([node]).then(() => later(DOWN_MS, () => void cluster.restart([node])));
@@ -65,7 +65,7 @@ export async function runBatch(cluster: Cluster, job: BatchJob, say: (text: stri
     if (task === undefined) return;
     const nth = (started.get(task.phase) ?? 0) + 1;
     started.set(task.phase, nth);
-    strike(node, nth, `${task.phase} task ${task.index}`);
+    injectFault(node, nth, `${task.phase} task ${task.index}`);
   });
   await cluster.start();
   // The outputs of different nodes may overtake each other, and a paused worker may still commit. So the result is

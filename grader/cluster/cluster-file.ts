@@ -35,9 +35,9 @@ const example = `{ "name": "our-class", "lab": "07", "servers": 3,
 const isLoopback = (host: string): boolean => /^(localhost|::1|127(\.\d{1,3}){3})$/.test(host);
 
 /** `label`: its name in messages. `listen`: the host to listen on, if not the node's own. Throws a UsageError. */
-export function readClusterFile(path: string, shown: string, listen: string | undefined): ClusterFile {
+export function readClusterFile(path: string, label: string, listen: string | undefined): ClusterFile {
   const refuse = (why: string): never => {
-    throw new UsageError(`The cluster file ${shown} ${why}. It should look like this:\n${example}`);
+    throw new UsageError(`The cluster file ${label} ${why}. It should look like this:\n${example}`);
   };
   const file = readText(path);
   if (file.kind !== 'text') return refuse(file.kind === 'missing' ? 'does not exist' : reasonOf(file));
@@ -67,7 +67,7 @@ export function readClusterFile(path: string, shown: string, listen: string | un
   const hasShortSecret = fields.secret !== undefined && fields.secret.length < SECRET_MIN;
   if (lacksSecret || hasShortSecret)
     throw new UsageError(
-      `${outside === undefined ? '' : `Other machines can reach ${outside}. `}The cluster file ${shown} needs a ` +
+      `${outside === undefined ? '' : `Other machines can reach ${outside}. `}The cluster file ${label} needs a ` +
         `secret of at least ${SECRET_MIN} characters. Use this line, and share the file only within your group:\n` +
         `  "secret": "${randomBytes(16).toString('hex')}",`,
     );

@@ -42,9 +42,9 @@ export interface Network {
 }
 
 /** `pause` freezes the process until a byte arrives on its standard input. Windows has no SIGSTOP. */
-export type Order = Network | { readonly kind: 'pause' };
+export type NodeCommand = Network | { readonly kind: 'pause' };
 
-export type News =
+export type NodeEvent =
   | { readonly kind: 'listening'; readonly port: number }
   /** Sent every second, even during a backlog, so that the launcher notices a node that hangs. */
   | { readonly kind: 'alive' }

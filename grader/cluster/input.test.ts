@@ -13,7 +13,7 @@ import { claimFolder } from './data-folder.ts';
 import { readInput } from './input.ts';
 import { replay } from './node/wal.ts';
 import { NodeProcess } from './node-process.ts';
-import { type ClusterPlan, loadDeployments, planCluster, type Wanted } from './plan.ts';
+import { type ClusterPlan, type ClusterRequest, loadDeployments, planCluster } from './plan.ts';
 import { Connection, FRAME_MAX, listen } from './wire.ts';
 
 const file = { name: 'a', lab: '07', servers: 1, addresses: { s1: '[::1]:7401' } };
@@ -34,12 +34,12 @@ test.for([
   expect(() => readClusterFile(path, 'c.json', host)).toThrow(why);
 });
 
-const plan = (lab: string, wanted: Partial<Wanted>) => {
+const plan = (lab: string, wanted: Partial<ClusterRequest>) => {
   const { id } = listLabs().find((it) => it.id.startsWith(lab)) ?? { id: lab };
   return planCluster({ lab: id, servers: 3, ...wanted }, readProgram(id, { kind: 'solution' }));
 };
 
-test.for<[string, Partial<Wanted>, RegExp]>([
+test.for<[string, Partial<ClusterRequest>, RegExp]>([
   ['05', { options: { preVot: true } }, /no option "preVot". Did you mean "preVote"/],
   ['05', { options: { heartbeatInterval: 'fast' } }, /a whole number from 20 to 15000 \(ms\).*, but is "fast"/],
   ['05', { options: { heartbeatInterval: 150 } }, /at most half of electionTimeoutMin, but is 150/],

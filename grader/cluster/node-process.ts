@@ -3,9 +3,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { kitRoot } from '../grading/loader/root.ts';
 import { bundleEntry, specifierOf } from '../grading/sandbox/process/bundle.ts';
 import { guardOrphan } from '../grading/sandbox/process/orphan-guard.ts';
-import type { News, NodeSetup, Order } from './control.ts';
+import type { NodeCommand, NodeEvent, NodeSetup } from './control.ts';
 
-export type Failure = Omit<Extract<News, { kind: 'failed' }>, 'kind'>;
+export type Failure = Omit<Extract<NodeEvent, { kind: 'failed' }>, 'kind'>;
 
 /** How many seconds a node may be silent before it counts as hung. */
 const SILENCE_MAX = 15;
@@ -56,11 +56,11 @@ export class NodeProcess {
     );
     this.listening = new Promise((resolve) => {
       void this.ended.then(() => resolve(undefined));
-      child.on('message', (news: News) => {
+      child.on('message', (event: NodeEvent) => {
         this.silence = 0;
-        if (news.kind === 'listening') resolve(news.port);
-        if (news.kind === 'notice') notice(news.text);
-        if (news.kind === 'failed') this.failure = news;
+        if (event.kind === 'listening') resolve(event.port);
+        if (event.kind === 'notice') notice(event.text);
+        if (event.kind === 'failed') this.failure = event;
       });
     });
     this.send(setup);
@@ -70,7 +70,7 @@ export class NodeProcess {
     return this.child.pid;
   }
 
-  send(message: NodeSetup | Order): void {
+  send(message: NodeSetup | NodeCommand): void {
     if (this.child.connected) this.child.send(message, () => {}); // as for stdin
   }
 

@@ -19,7 +19,7 @@ export const SERVERS_MAX = 15;
 
 export type Options = { readonly [name: string]: Json };
 
-export interface Wanted {
+export interface ClusterRequest {
   /** A folder in labs/. */
   readonly lab: string;
   readonly part?: string | undefined;
@@ -45,7 +45,7 @@ export interface ClusterPlan {
 }
 
 /** Resolves to the program's problems if it cannot run. Throws a UsageError or a CourseError. */
-export async function planCluster(wanted: Wanted, program: Program): Promise<ClusterPlan | readonly Problem[]> {
+export async function planCluster(wanted: ClusterRequest, program: Program): Promise<ClusterPlan | readonly Problem[]> {
   const { lab, servers, underNemesis } = wanted;
   const bundle = await bundleOf(lab);
   const deployment = deploymentOf(deploymentsIn(bundle), wanted);
@@ -58,12 +58,12 @@ export async function planCluster(wanted: Wanted, program: Program): Promise<Clu
     throw new UsageError(`For this part, --servers must be from ${range.from} to ${range.to}.`);
   const texts = job && (wanted.input ?? readInput(join(courseRoot, 'labs', lab), job.input));
   const nodes = withOptions(deployment, servers, { ...(underNemesis && store?.stress), ...wanted.options });
-  const built = await buildFor({ deployment, nodes }, program);
+  const built = await buildForNodes({ deployment, nodes }, program);
   return 'code' in built ? { lab, servers, deployment, file: { bundle, parts }, nodes, texts, program: built } : built;
 }
 
 /** Resolves to the program's problems if these nodes cannot run it. */
-export async function buildFor(
+export async function buildForNodes(
   { deployment, nodes }: Pick<ClusterPlan, 'deployment' | 'nodes'>,
   program: Program,
 ): Promise<BuiltProgram | readonly Problem[]> {
@@ -77,16 +77,16 @@ export async function buildFor(
 }
 
 async function bundleOf(lab: string): Promise<string> {
-  const shown = `labs/${lab}/tests/cluster.ts`;
-  if (!existsSync(join(courseRoot, shown)))
-    throw new UsageError(`Lab ${lab} cannot run as a real cluster, because it has no ${shown}.`);
+  const path = `labs/${lab}/tests/cluster.ts`;
+  if (!existsSync(join(courseRoot, path)))
+    throw new UsageError(`Lab ${lab} cannot run as a real cluster, because it has no ${path}.`);
   // A cached bundle loads a second faster than the lab's sources.
   const { file } = await bundleEntry({
-    entry: `export { deployments } from './${shown}';`,
+    entry: `export { deployments } from './${path}';`,
     resolveDir: courseRoot,
     outFile: 'deployments.cjs',
   }).catch((error: Error) => {
-    throw new CourseError(`${shown} cannot be loaded: ${error.message}`);
+    throw new CourseError(`${path} cannot be loaded: ${error.message}`);
   });
   return file;
 }
@@ -94,7 +94,7 @@ async function bundleOf(lab: string): Promise<string> {
 export const loadDeployments = async (lab: string): Promise<readonly Deployment[]> =>
   deploymentsIn(await bundleOf(lab));
 
-function deploymentOf(all: readonly Deployment[], { lab, part, isExperiment }: Wanted): Deployment {
+function deploymentOf(all: readonly Deployment[], { lab, part, isExperiment }: ClusterRequest): Deployment {
   const deployments = isExperiment ? all.filter(({ redis }) => redis?.experiment) : all;
   const found = deployments.find(({ parts }) => parts.includes(part ?? ''));
   if (found !== undefined) return found;

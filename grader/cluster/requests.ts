@@ -8,7 +8,7 @@ type Fields = { readonly [field: string]: TSchema };
 const unquoted = (word: string): string => /^(["'])(.*)\1$/s.exec(word)?.[2] ?? word;
 
 /** Splits at spaces outside quotes. Quotes inside a word are kept, because it may be JSON. */
-export const wordsOf = (line: string): string[] => (line.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []).map(unquoted);
+export const splitWords = (line: string): string[] => (line.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []).map(unquoted);
 
 /** JSON if it parses as JSON, and otherwise the string itself. */
 export function jsonOrString(text: string): Json {
@@ -30,7 +30,7 @@ export const requestForms = (schema: TSchema | undefined): string[] =>
   );
 
 /** The result has not been validated. A missing `id` is generated. */
-export function requestOf(schema: TSchema | undefined, [type = '', ...pairs]: readonly string[]): Json {
+export function parseRequest(schema: TSchema | undefined, [type = '', ...pairs]: readonly string[]): Json {
   const fields = typesOf(schema).find((it) => it.type?.const === type) ?? {};
   const given = pairs.map((pair) => {
     const [, name = pair, text = ''] = /^(\w+)=(.*)$/s.exec(pair) ?? [];

@@ -11,7 +11,7 @@ import { operate } from './operator.ts';
 import { callRedis } from './redis/call.ts';
 import { COMMAND_MAX } from './redis/resp.ts';
 import { replaceLogs } from './replace.ts';
-import { requestForms, requestOf, wordsOf } from './requests.ts';
+import { parseRequest, requestForms, splitWords } from './requests.ts';
 import type { Clients } from './sharded/clients.ts';
 import { runCalls } from './sharded/redis-commands.ts';
 import { retryUntil } from './sharded/retry.ts';
@@ -68,7 +68,7 @@ export class Shell {
     // The terminal's decoder leaves this character in place of bytes that it does not understand.
     if (line.includes('\uFFFD')) return 'Not run: the line is not valid UTF-8. Check the encoding of your input.';
     if (Buffer.byteLength(line) > COMMAND_MAX) return `Not run: commands are limited to ${COMMAND_MAX >> 10} KiB.`;
-    const [name = '', ...args] = wordsOf(line);
+    const [name = '', ...args] = splitWords(line);
     try {
       if (Object.hasOwn(this.cluster.redisPorts, name)) return await this.redisCommand(name, args);
       if (this.cluster.links.ids.includes(name)) return this.request(name, args);
@@ -93,7 +93,7 @@ export class Shell {
     const forms = requestForms(schema);
     const codec = links.codecs.get(node)?.request;
     if (forms.length === 0 || codec === undefined) return `${node} takes no requests.`;
-    const request = requestOf(schema, words);
+    const request = parseRequest(schema, words);
     const checked = codec.copy(request);
     if (checked === REFUSED) return `Not sent: ${codec.refusal(request)}. The requests are: ${forms.join('; ')}`;
     return links.request(node, checked) ? '' : `${node} is ${this.cluster.stateOf(node)}.`;

@@ -177,7 +177,8 @@ const tls = () => process.getBuiltinModule('node:tls');
 
 /** TLS 1.3 would also accept a certificate in place of the key. */
 const pskOnly = { ciphers: 'ECDHE-PSK-CHACHA20-POLY1305', maxVersion: 'TLSv1.2' } as const;
-const keyOf = (secret: string) => process.getBuiltinModule('node:crypto').createHash('sha256').update(secret).digest();
+const preSharedKey = (secret: string) =>
+  process.getBuiltinModule('node:crypto').createHash('sha256').update(secret).digest();
 
 interface Listeners {
   /** Returns whether to go on. Default: true. */
@@ -199,7 +200,7 @@ export function dial(
       ? connect(port, host)
       : tls().connect(port, host, {
           ...pskOnly,
-          pskCallback: () => ({ psk: keyOf(secret), identity: 'lockstep' }),
+          pskCallback: () => ({ psk: preSharedKey(secret), identity: 'lockstep' }),
           checkServerIdentity: () => undefined, // there is no certificate: knowing the key is the proof
         });
   let isInHandshake = false;
@@ -227,7 +228,7 @@ export function dial(
 export function serverFor({ secret }: Credentials, onSocket: (socket: Socket) => void, onStranger: () => void): Server {
   if (secret === undefined) return createServer(onSocket);
   return tls()
-    .createServer({ ...pskOnly, pskCallback: () => keyOf(secret), handshakeTimeout: SILENCE_MS }, onSocket)
+    .createServer({ ...pskOnly, pskCallback: () => preSharedKey(secret), handshakeTimeout: SILENCE_MS }, onSocket)
     .on('tlsClientError', ({ code }: NodeJS.ErrnoException, socket) => {
       socket.destroy();
       if (code?.startsWith('ERR_SSL')) onStranger();

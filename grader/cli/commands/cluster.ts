@@ -10,7 +10,7 @@ import { keyValueWorkload } from '../../cluster/nemesis/key-value.ts';
 import { ListAppendWorkload } from '../../cluster/nemesis/list-append.ts';
 import { runNemesis } from '../../cluster/nemesis/nemesis.ts';
 import { renderNemesis, renderNemesisPage } from '../../cluster/nemesis/report.ts';
-import { buildFor, type ClusterPlan, planCluster, SERVERS_MAX, type Wanted } from '../../cluster/plan.ts';
+import { buildForNodes, type ClusterPlan, type ClusterRequest, planCluster, SERVERS_MAX } from '../../cluster/plan.ts';
 import { jsonOrString } from '../../cluster/requests.ts';
 import { Clients } from '../../cluster/sharded/clients.ts';
 import type { BuiltProgram } from '../../grading/compiler/program.ts';
@@ -140,7 +140,7 @@ interface Planned {
 }
 
 /** Prints the program's problems, and resolves to undefined, if it cannot run. */
-async function prepare(wanted: Wanted, source: ProgramSource, context: Context): Promise<Planned | undefined> {
+async function prepare(wanted: ClusterRequest, source: ProgramSource, context: Context): Promise<Planned | undefined> {
   const { terminal, cwd } = context;
   const course = await context.course();
   const read = async () => course.program(await course.lab(wanted.lab), source);
@@ -159,7 +159,7 @@ async function prepare(wanted: Wanted, source: ProgramSource, context: Context):
   const rebuild = async () => {
     const files = await read();
     if (!('code' in last.built && isDeepStrictEqual(files, last.files)))
-      last = { files, built: await buildFor(plan, files) };
+      last = { files, built: await buildForNodes(plan, files) };
     return last.built;
   };
   return { plan, program: program.label, identity, rebuild };

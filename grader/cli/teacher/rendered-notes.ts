@@ -1,10 +1,10 @@
 /** The lecture notes for a lab's page, where no built site exists. */
 import type { Publisher } from '../../teacher/site/publisher.ts';
 import type { SiteBuild } from '../../teacher/site/site-build.ts';
-import type { Served } from '../../web/lab/serve.ts';
+import type { ServeOptions } from '../../web/lab/serve.ts';
 
 /** Builds each file when it is requested. Nothing watches the sources, so they are read again for each page. */
-export function renderedFiles(root: string): Served['siteFile'] {
+export function renderedFiles(root: string): ServeOptions['siteFile'] {
   let publisher: Publisher | undefined;
   let build: SiteBuild | undefined;
   return async (path) => {

@@ -5,7 +5,7 @@ import type { Cluster } from '../cluster.ts';
 import { openGateway } from '../gateway/gateway-process.ts';
 import type { Failure } from '../node-process.ts';
 import { callRedis } from '../redis/call.ts';
-import { agreesOnMaster, clientOf, isMonitored, replicates, waitUntil } from './sentinel-subject.ts';
+import { agreesOnMaster, isMonitored, replicates, sentinelClientOptions, waitUntil } from './sentinel-subject.ts';
 import { NotWorking, type Subject } from './trial.ts';
 
 /** A cluster that has not started yet, and how to tell the user that one of its nodes has failed. */
@@ -41,7 +41,7 @@ export async function startLabRedis(lab: LabCluster, { masterName, sentinelRole 
     const isReady = unlessFailed(lab, async () => (await replicates(ports)) && isMonitored(ports));
     await waitUntil(isReady, 'WAIT never confirmed that a write had reached all replicas.');
     return {
-      client: clientOf(ports),
+      client: sentinelClientOptions(ports),
       hasWait: true,
       ...faultsOf(cluster, servers[0]?.id ?? ''),
       isSettled: unlessFailed(lab, () => agreesOnMaster(ports)),

@@ -8,7 +8,7 @@ import { guardOrphan } from '../../grading/sandbox/process/orphan-guard.ts';
 import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
 import { freePorts } from '../redis/ports.ts';
 import { listen } from '../wire.ts';
-import { agreesOnMaster, clientOf, isMonitored, replicates, waitUntil } from './sentinel-subject.ts';
+import { agreesOnMaster, isMonitored, replicates, sentinelClientOptions, waitUntil } from './sentinel-subject.ts';
 import { NotWorking, type Subject } from './trial.ts';
 
 const HOST = '127.0.0.1';
@@ -68,7 +68,7 @@ export async function startRealRedis(
   };
   const checked = (holds: () => Promise<boolean>) => () => (failure ? Promise.reject(failure) : holds());
   const subject: Subject = {
-    client: { ...clientOf(ports), natMap: { [`${HOST}:${proxied}`]: { host: HOST, port: master } } },
+    client: { ...sentinelClientOptions(ports), natMap: { [`${HOST}:${proxied}`]: { host: HOST, port: master } } },
     hasWait: true,
     kill: () => kill(master),
     cutOff: async () => proxy.cut(true),

@@ -5,7 +5,7 @@ import { shortLab } from '../../views/reports/commands.ts';
 import { hang, padEnd, padStart } from '../../views/reports/layout.ts';
 import { count, sanitised, styleOf, type TextOptions } from '../../views/reports/style.ts';
 import { percentile } from '../../views/reports/timeline.ts';
-import { pageOf } from '../../web/page/pages.ts';
+import { staticPage } from '../../web/page/pages.ts';
 
 /** Times are ms since the start of the trial. `lost`: it was acknowledged, but is not there at the end. */
 export interface TrialWrite {
@@ -57,7 +57,8 @@ interface Row {
   readonly cells: readonly string[];
 }
 
-const titleOf = ({ lab }: ExperimentReport): string => `Lab ${shortLab(lab)} · the same client and the same faults`;
+const experimentTitle = ({ lab }: ExperimentReport): string =>
+  `Lab ${shortLab(lab)} · the same client and the same faults`;
 
 function rowsOf({ stores }: ExperimentReport, fault: string): Row[] {
   return stores.flatMap(({ name, trials }) => {
@@ -143,7 +144,7 @@ function sectionOf(report: ExperimentReport, fault: keyof typeof faults): string
 export function renderExperimentPage(report: ExperimentReport): Promise<string> {
   const { wait, downAfter } = report;
   const key = ['kept', 'lost', 'unacknowledged', 'fault'].map((kind) => `<span class="${kind}">${kind}</span>`);
-  const body = `<main class="experiment"><h1>${escaped(titleOf(report))}</h1>
+  const body = `<main class="experiment"><h1>${escaped(experimentTitle(report))}</h1>
 <p>A client (ioredis, with its default options) sets one new key after another. A second client follows each write with
 <code>WAIT ${wait.join(' ')}</code>, and counts it as acknowledged only if a replica has confirmed it. Every store has
 the same number of servers, and suspects its master after about ${count(downAfter)} ms. At the end, all keys are read
@@ -168,5 +169,5 @@ again, so the number of writes differs between stores.</p>
 <li><code>WAIT</code> cannot confirm a write while the master is alone. Which partition would make it confirm one that
 is lost later?</li></ol>
 <p>This is one run on one machine, and the next will differ. It earns no points.</p></main>`;
-  return pageOf(titleOf(report), body);
+  return staticPage(experimentTitle(report), body);
 }

@@ -12,7 +12,7 @@ export interface SentinelPorts {
   readonly sentinels: readonly number[];
 }
 
-export const clientOf = ({ name, sentinels }: SentinelPorts): ClientOptions => ({
+export const sentinelClientOptions = ({ name, sentinels }: SentinelPorts): ClientOptions => ({
   name,
   sentinels: sentinels.map((port) => ({ host: '127.0.0.1', port })),
 });
@@ -50,10 +50,10 @@ export async function isMonitored({ name, servers, sentinels }: SentinelPorts): 
  * name, the one in `servers`.
  */
 export async function agreesOnMaster(ports: SentinelPorts, directPort = (port: number) => port): Promise<boolean> {
-  const itemOf = async (port: number, words: string[], place: number) => Object(await callRedis(port, words))[place];
-  const roles = await Promise.all(ports.servers.map((port) => itemOf(port, ['ROLE'], 0)));
+  const replyItem = async (port: number, words: string[], place: number) => Object(await callRedis(port, words))[place];
+  const roles = await Promise.all(ports.servers.map((port) => replyItem(port, ['ROLE'], 0)));
   const masters = ports.servers.filter((_, place) => roles[place] === 'master');
   const question = ['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', ports.name];
-  const named = await Promise.all(ports.sentinels.map((port) => itemOf(port, question, 1)));
+  const named = await Promise.all(ports.sentinels.map((port) => replyItem(port, question, 1)));
   return masters.length === 1 && named.every((port) => directPort(Number(port)) === masters[0]);
 }

@@ -19,12 +19,12 @@ export interface GatewaySetup {
   readonly recordsHistory: boolean;
 }
 
-export type GatewayOrder =
+export type GatewayCommand =
   | { readonly kind: 'point'; readonly node: NodeId; readonly address: Address | undefined }
   | { readonly kind: 'load'; readonly program: BuiltProgram }
   | { readonly kind: 'close' };
 
-export type GatewayNews =
+export type GatewayEvent =
   | { readonly kind: 'listening'; readonly port: number }
   | { readonly kind: 'failed'; readonly problem: string }
   | { readonly kind: 'notice'; readonly text: string }

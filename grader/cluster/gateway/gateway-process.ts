@@ -5,7 +5,7 @@ import { UsageError } from '../../grading/course/errors.ts';
 import { kitRoot } from '../../grading/loader/root.ts';
 import { bundleEntry, specifierOf } from '../../grading/sandbox/process/bundle.ts';
 import type { Cluster } from '../cluster.ts';
-import type { GatewayNews, GatewayOrder, GatewaySetup } from './control.ts';
+import type { GatewayCommand, GatewayEvent, GatewaySetup } from './control.ts';
 import type { Input } from './sessions.ts';
 
 export interface Gateway {
@@ -29,7 +29,7 @@ export async function openGateway(cluster: Cluster, port: number, recordsHistory
     detached: process.platform !== 'win32', // out of the reach of Ctrl-Z
     windowsHide: true,
   });
-  const send = (message: GatewaySetup | GatewayOrder) => {
+  const send = (message: GatewaySetup | GatewayCommand) => {
     if (child.connected) child.send(message, () => {}); // if it has just died, 'close' reports that
   };
   let answered = 0;
@@ -37,15 +37,15 @@ export async function openGateway(cluster: Cluster, port: number, recordsHistory
   const ended = new Promise<void>((resolve) => child.on('close', resolve).on('error', () => resolve()));
   const listening = new Promise<number>((resolve, reject) => {
     void ended.then(() => reject(new UsageError('The gateway could not start. Is this machine out of memory?')));
-    child.on('message', (news: GatewayNews) => {
-      if (news.kind === 'listening') resolve(news.port);
-      if (news.kind === 'notice') cluster.notice(news.text);
-      if (news.kind === 'client-failed') cluster.reportFailure(news.client, news.failure);
-      if (news.kind === 'answered') answered = news.count;
-      if (news.kind === 'closed') history = news.history;
-      if (news.kind === 'failed')
+    child.on('message', (event: GatewayEvent) => {
+      if (event.kind === 'listening') resolve(event.port);
+      if (event.kind === 'notice') cluster.notice(event.text);
+      if (event.kind === 'client-failed') cluster.reportFailure(event.client, event.failure);
+      if (event.kind === 'answered') answered = event.count;
+      if (event.kind === 'closed') history = event.history;
+      if (event.kind === 'failed')
         reject(
-          new UsageError(`The gateway ${news.problem} Is another cluster running? Choose another port with --port.`),
+          new UsageError(`The gateway ${event.problem} Is another cluster running? Choose another port with --port.`),
         );
     });
   });

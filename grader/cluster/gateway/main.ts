@@ -9,22 +9,22 @@ import { Links } from '../links.ts';
 import { Clients } from '../sharded/clients.ts';
 import { connectToShards } from '../sharded/redis-commands.ts';
 import { Transactions } from '../sharded/transactions.ts';
-import type { GatewayNews, GatewayOrder, GatewaySetup } from './control.ts';
+import type { GatewayCommand, GatewayEvent, GatewaySetup } from './control.ts';
 import { type Deadlines, gatewayFor, StoreClient } from './gateway.ts';
 import { Sessions } from './sessions.ts';
 
 const COUNT_MS = 100;
 
 const die = () => process.kill(process.pid, 'SIGKILL');
-const tell = (news: GatewayNews, then = () => {}) => process.send?.(news, then);
-const notice = (text: string) => void tell({ kind: 'notice', text });
+const tellLauncher = (event: GatewayEvent, then = () => {}) => process.send?.(event, then);
+const notice = (text: string) => void tellLauncher({ kind: 'notice', text });
 
 function storeOf({ store, sharded, protocol }: Deployment, links: Links, setup: GatewaySetup): Sessions | Clients {
   if (sharded !== undefined)
     return new Clients(sharded, protocol, setup.program, {
       links,
       notice,
-      reportFailure: (client, failure) => tell({ kind: 'client-failed', client, failure }),
+      reportFailure: (client, failure) => tellLauncher({ kind: 'client-failed', client, failure }),
     });
   const sessions = new Sessions(links, store as KeyValueStore); // only a store gets a gateway
   if (setup.recordsHistory) sessions.history = [];
@@ -45,23 +45,23 @@ async function run(setup: GatewaySetup): Promise<void> {
   const server = gatewayFor(connectorFor(store), notice);
   const close = async () => {
     await server.close();
-    tell({ kind: 'closed', history: store instanceof Sessions ? (store.history ?? []) : [] }, die);
+    tellLauncher({ kind: 'closed', history: store instanceof Sessions ? (store.history ?? []) : [] }, die);
   };
-  process.on('message', (order: GatewayOrder) => {
-    if (order.kind === 'point') links.point(order.node, order.address);
-    if (order.kind === 'load' && store instanceof Clients) store.load(order.program);
-    if (order.kind === 'close') void close();
+  process.on('message', (command: GatewayCommand) => {
+    if (command.kind === 'point') links.point(command.node, command.address);
+    if (command.kind === 'load' && store instanceof Clients) store.load(command.program);
+    if (command.kind === 'close') void close();
   });
   // Even if the launcher is killed, the commands in flight get an answer.
   process.off('disconnect', die).on('disconnect', close);
   let count = 0;
   setInterval(() => {
-    if (count !== store.answered) tell({ kind: 'answered', count: store.answered });
+    if (count !== store.answered) tellLauncher({ kind: 'answered', count: store.answered });
     count = store.answered;
   }, COUNT_MS);
   await server.listen(setup.port).then(
-    (port) => tell({ kind: 'listening', port }),
-    (error) => tell({ kind: 'failed', problem: error.message }, die),
+    (port) => tellLauncher({ kind: 'listening', port }),
+    (error) => tellLauncher({ kind: 'failed', problem: error.message }, die),
   );
 }
 

@@ -30,8 +30,8 @@ export function keyValueWorkload(cluster: Cluster, sessions: Sessions, gateway: 
       const clients = Array.from({ length: CLIENTS }, () => runClient(sessions, inputs, isOver));
       await Promise.all([...clients, injectFaults(cluster, faults, isOver), changeMembers(cluster, faults, isOver)]);
     },
-    async recover(isCut) {
-      if (await readAll(sessions, inputs.keys(), isCut)) return undefined;
+    async recover(isAborted) {
+      if (await readAll(sessions, inputs.keys(), isAborted)) return undefined;
       return {
         because: `After the last fault was repaired, an operation got no answer for ${RECOVERY_MS / 1000} s.`,
         cause: 'No server can win an election, or the leader never repairs a follower. Or this machine is overloaded.',
@@ -95,12 +95,12 @@ async function runClient(sessions: Sessions, inputs: Inputs, isOver: () => boole
 }
 
 /** A write that was lost long ago shows only now. Resolves to false if the cluster stops answering. */
-async function readAll(sessions: Sessions, keys: readonly string[], isCut: () => boolean): Promise<boolean> {
+async function readAll(sessions: Sessions, keys: readonly string[], isAborted: () => boolean): Promise<boolean> {
   const session = sessions.take();
   const reads = ['end', ...keys].map((key): Input => ({ kind: 'get', key }));
   for (const input of [{ kind: 'put', key: 'end', value: 'end' } as const, ...reads]) {
     const deadline = machineTime() + RECOVERY_MS;
-    while (!isCut() && (await session.execute(input)) === undefined) {
+    while (!isAborted() && (await session.execute(input)) === undefined) {
       if (machineTime() > deadline) return false;
     }
   }

@@ -52,10 +52,10 @@ export class ListAppendWorkload implements Workload {
   }
 
   /** A store may abort and refuse everything during the faults, so only this shows that it commits and moves. */
-  async recover(isCut: () => boolean): Promise<Stall | undefined> {
+  async recover(isAborted: () => boolean): Promise<Stall | undefined> {
     const { recoveryMs } = this.clients.store;
     for (const [what, attempt] of this.finalSteps()) {
-      if (await this.succeedsInTime(attempt, isCut)) continue;
+      if (await this.succeedsInTime(attempt, isAborted)) continue;
       return {
         because: `After the last fault was repaired, the store did not ${what} within ${recoveryMs / 1000} s.`,
         cause:
@@ -181,17 +181,17 @@ export class ListAppendWorkload implements Workload {
     }
   }
 
-  private async succeedsInTime(attempt: () => boolean | Promise<boolean>, isCut: () => boolean): Promise<boolean> {
+  private async succeedsInTime(attempt: () => boolean | Promise<boolean>, isAborted: () => boolean): Promise<boolean> {
     let hasSucceeded = false;
     let isWaiting = true;
     const keepTrying = async () => {
-      while (isWaiting && !hasSucceeded && !isCut()) {
+      while (isWaiting && !hasSucceeded && !isAborted()) {
         hasSucceeded = await attempt();
         await sleep(RETRY_MS);
       }
     };
     void keepTrying(); // an attempt may never end
-    await this.cluster.until(() => hasSucceeded || isCut(), this.clients.store.recoveryMs);
+    await this.cluster.until(() => hasSucceeded || isAborted(), this.clients.store.recoveryMs);
     isWaiting = false;
     return hasSucceeded;
   }

@@ -32,7 +32,7 @@ export interface Workload extends Pick<NemesisReport, 'guarantee'> {
   /** Runs clients and faults until `isOver`. */
   run(faults: FaultSpan[], isOver: () => boolean): Promise<void>;
   /** Checks that the store still works, and reads every key. */
-  recover(isCut: () => boolean): Promise<Stall | undefined>;
+  recover(isAborted: () => boolean): Promise<Stall | undefined>;
   /** `start` is from `machineTime()`. Times in the result are ms since then. */
   check(start: number): Promise<Pick<NemesisReport, 'history' | 'aborted'> & { readonly finding: Finding }>;
 }
@@ -48,10 +48,10 @@ export async function runNemesis(
 ): Promise<NemesisRun> {
   const faults: FaultSpan[] = [];
   const start = machineTime();
-  const isCut = () => signal.aborted || cluster.firstFailure !== undefined;
-  const isOver = () => isCut() || machineTime() > start + 1000 * seconds;
+  const isAborted = () => signal.aborted || cluster.firstFailure !== undefined;
+  const isOver = () => isAborted() || machineTime() > start + 1000 * seconds;
   await workload.run(faults, isOver);
-  const stall = await workload.recover(isCut);
+  const stall = await workload.recover(isAborted);
   const { finding, ...recorded } = await workload.check(start);
   return {
     ...judge(finding, faults, workload.rule, cluster.firstFailure, stall),

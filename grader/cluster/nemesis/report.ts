@@ -8,7 +8,7 @@ import { preOf } from '../../views/reports/figures.ts';
 import { hang } from '../../views/reports/layout.ts';
 import { count, plainPage, plural, sanitised, styleOf, type TextOptions } from '../../views/reports/style.ts';
 import { type FaultSpan, percentile, timelineOf } from '../../views/reports/timeline.ts';
-import { pageOf } from '../../web/page/pages.ts';
+import { staticPage } from '../../web/page/pages.ts';
 
 export interface NemesisReport {
   readonly lab: string;
@@ -27,17 +27,17 @@ export interface NemesisReport {
   readonly aborted?: number;
 }
 
-const titleOf = ({ lab, program, servers, seconds }: NemesisReport): string =>
+const nemesisTitle = ({ lab, program, servers, seconds }: NemesisReport): string =>
   `Lab ${shortLab(lab)} · ${programName(program)} · ${plural(servers, 'server')} · ${seconds} s under the nemesis`;
 
-function headlineOf({ verdict, counterexample, guarantee }: NemesisReport): string {
+function nemesisHeadline({ verdict, counterexample, guarantee }: NemesisReport): string {
   if (verdict === 'passed') return `The history is ${guarantee}, and the cluster recovered.`;
   if (verdict === 'not-established') return 'The run was inconclusive.';
   if (verdict !== 'violated') return 'A node stopped.';
   return counterexample?.property === 'recovers' ? 'The cluster did not recover.' : `The history is not ${guarantee}.`;
 }
 
-function factsOf({ history, faults, aborted }: NemesisReport): [term: string, text: string][] {
+function statisticsOf({ history, faults, aborted }: NemesisReport): [term: string, text: string][] {
   const latencies = history.flatMap(({ asked, answer }) => (answer ? answer.at - asked : [])).sort((a, b) => a - b);
   const p50 = percentile(latencies, 50)?.toFixed(1);
   const p99 = percentile(latencies, 99)?.toFixed(1);
@@ -77,10 +77,10 @@ export function renderNemesis(report: NemesisReport, options: TextOptions): stri
   const [advice, command] = adviceOf(report);
   const violation = violationLines(report, options);
   const lines = [
-    ...say('', titleOf(report)).map(style.ink.bold),
+    ...say('', nemesisTitle(report)).map(style.ink.bold),
     '',
-    style.paint(report.verdict, `${style.mark(report.verdict)} ${headlineOf(report)}`),
-    ...factsOf(report).flatMap(([term, text]) => say(`  ${term.padEnd(12)}  `, text)),
+    style.paint(report.verdict, `${style.mark(report.verdict)} ${nemesisHeadline(report)}`),
+    ...statisticsOf(report).flatMap(([term, text]) => say(`  ${term.padEnd(12)}  `, text)),
     ...(violation.length === 0 ? [] : ['', ...violation]),
     '',
     ...say('', advice),
@@ -91,17 +91,18 @@ export function renderNemesis(report: NemesisReport, options: TextOptions): stri
 
 export function renderNemesisPage(report: NemesisReport): Promise<string> {
   const { verdict, counterexample, history, faults, seconds } = report;
-  const title = sanitised(titleOf(report), true);
+  const title = sanitised(nemesisTitle(report), true);
   const [advice, command] = adviceOf(report);
-  const facts = factsOf(report).map(([term, text]) => `<dt>${term}</dt><dd>${escaped(text)}</dd>`);
+  const facts = statisticsOf(report).map(([term, text]) => `<dt>${term}</dt><dd>${escaped(text)}</dd>`);
   const violatedAt = counterexample?.facts.at(-1)?.atMicros;
+  const tone = verdict === 'passed' ? 'passed' : 'missing';
   const body = `<main><h1>${escaped(title)}</h1>
-<p class="${verdict === 'passed' ? 'passed' : 'missing'}"><b>${headlineOf(report)}</b></p><dl>${facts.join('')}</dl>
+<p class="${tone}"><b>${nemesisHeadline(report)}</b></p><dl>${facts.join('')}</dl>
 ${preOf(violationLines(report, { ...plainPage, width: 110 }).join('\n'))}
 ${timelineOf(history, faults, seconds, violatedAt === undefined ? undefined : violatedAt / 1000)}
 <p><b>What <code>kill -9</code> cannot show.</b> The operating system's page cache outlives a process, so even writes
 that were never synced survive a <code>kill</code>. A power failure loses them. The fault <code>poweroff</code> simulates
 that: it kills the process, and drops everything after the last <code>fsync</code> from its log.</p>
 <p>${escaped(advice)} <code>${escaped(command)}</code></p></main>`;
-  return pageOf(title, body);
+  return staticPage(title, body);
 }

@@ -11,7 +11,7 @@ import { codecsOf } from '../../grading/course/compile-protocol.ts';
 import { describeFileError } from '../../grading/loader/save.ts';
 import { loadUnsandboxed } from '../../grading/sandbox/guest/load-unsandboxed.ts';
 import { whereIn } from '../../grading/sandbox/guest/where.ts';
-import { bounds, type News, type NodeSetup, type Order, SIZE_MAX } from '../control.ts';
+import { bounds, type NodeCommand, type NodeEvent, type NodeSetup, SIZE_MAX } from '../control.ts';
 import { loadDeployment } from '../deployment-file.ts';
 import { listen } from '../wire.ts';
 import { startHeartbeat } from './heartbeat.ts';
@@ -26,12 +26,12 @@ import { workerFor } from './work.ts';
 const VERIFY_MS = 500;
 
 const die = () => process.kill(process.pid, 'SIGKILL');
-const tell = (news: News, then = () => {}) => process.send?.(news, then);
-const notice = (text: string) => tell({ kind: 'notice', text });
-const noteProgress = startHeartbeat(tell);
+const tellLauncher = (event: NodeEvent, then = () => {}) => process.send?.(event, then);
+const notice = (text: string) => tellLauncher({ kind: 'notice', text });
+const noteProgress = startHeartbeat(tellLauncher);
 
 let engineNote: string | undefined;
-const stop = (problem: string | NodeError) => tell({ kind: 'failed', problem, engineNote }, die);
+const stop = (problem: string | NodeError) => tellLauncher({ kind: 'failed', problem, engineNote }, die);
 
 /** Freezes the whole process until the launcher writes a byte. If the input ends instead, the launcher has gone. */
 function blockUntilResumed(): void {
@@ -148,9 +148,9 @@ async function run(setup: NodeSetup): Promise<void> {
     early = undefined;
   };
   let isJoining = false;
-  process.on('message', (order: Order) => {
-    if (order.kind === 'network') {
-      sockets.reconfigure(order);
+  process.on('message', (command: NodeCommand) => {
+    if (command.kind === 'network') {
+      sockets.reconfigure(command);
       if (!isJoining) void boot();
       isJoining = true;
     } else blockUntilResumed();
@@ -169,7 +169,7 @@ async function run(setup: NodeSetup): Promise<void> {
     return void stop(`${message} Is another cluster running? Choose other ports with --port.`);
   }
   await listen(sockets.server, setup.listen).then(
-    (port) => tell({ kind: 'listening', port }),
+    (port) => tellLauncher({ kind: 'listening', port }),
     (error) => stop(`${error.message} Check its address in the cluster file, and that it is not running already.`),
   );
 }

@@ -178,10 +178,10 @@ export class Sockets {
   }
 
   /** Whether the log contains what this peer remembers. If not, it calls `tellPeer`, and the node stops. */
-  private isIntact(peer: NodeId, { remembers }: Welcome, confess: () => void): boolean {
+  private isIntact(peer: NodeId, { remembers }: Welcome, tellPeer: () => void): boolean {
     const position = positionIn(remembers);
     if (position !== undefined && !this.handlers.wal.contains(position)) {
-      confess();
+      tellPeer();
       this.state = 'refused';
       this.handlers.onAmnesia(peer, position);
     }

@@ -40,7 +40,7 @@ interface Client {
   pending?: { readonly id: string; readonly finish: (answer: Answer) => void } | undefined;
 }
 
-interface Surroundings {
+interface Environment {
   readonly links: Pick<Links, 'groups' | 'request' | 'on'>;
   notice(text: string): void;
   reportFailure(client: NodeId, failure: Failure): void;
@@ -62,7 +62,7 @@ export class Clients {
   answered = 0;
   /** The shards whose move has not been answered. */
   readonly moving = new Set<string>();
-  private readonly surroundings: Surroundings;
+  private readonly environment: Environment;
   private readonly protocol: Protocol;
   private readonly codecs: ProtocolCodecs;
   private readonly groups: readonly string[];
@@ -76,17 +76,17 @@ export class Clients {
   private requestCount = 0;
   private isClosed = false;
 
-  constructor(store: ShardedStore, protocol: Protocol, program: BuiltProgram, surroundings: Surroundings) {
+  constructor(store: ShardedStore, protocol: Protocol, program: BuiltProgram, environment: Environment) {
     this.store = store;
     this.protocol = protocol;
     this.codecs = codecsOf(protocol, SIZE_MAX);
     this.program = loaded(program);
-    this.surroundings = surroundings;
-    this.groups = [...surroundings.links.groups.keys()];
-    surroundings.links.on('output', (server, output) => {
+    this.environment = environment;
+    this.groups = [...environment.links.groups.keys()];
+    environment.links.on('output', (server, output) => {
       const { client, json } = output as { client: NodeId; json: string }; // see `ShardedStore`
       const message = this.messageIn(json);
-      if (message === REFUSED) return surroundings.notice(`${server} sent ${client} an invalid message.`);
+      if (message === REFUSED) return environment.notice(`${server} sent ${client} an invalid message.`);
       this.running.get(client)?.runtime.handle(MESSAGE, message, this.groups.indexOf(store.groupOf(server)));
     });
   }
@@ -149,7 +149,7 @@ export class Clients {
   }
 
   private start(name: NodeId): Client {
-    const { program, surroundings } = this;
+    const { program, environment } = this;
     let engineNote: string | undefined;
     const keepNote = (text: string) => {
       engineNote = text;
@@ -163,7 +163,7 @@ export class Clients {
       seed: Math.floor(Math.random() * 2 ** 32),
       program: { ...program, classes: this.protocol.roles, engineNote: keepNote },
     });
-    const say = (text: string) => surroundings.notice(`${name} ${text}`);
+    const say = (text: string) => environment.notice(`${name} ${text}`);
     const runtime = new Runtime(printing(node, say), {
       wal: noLog,
       release: (effects) => {
@@ -171,7 +171,7 @@ export class Clients {
       },
       fail: (problem) => {
         this.stop(client);
-        surroundings.reportFailure(name, { problem: problem instanceof Error ? problem.message : problem, engineNote });
+        environment.reportFailure(name, { problem: problem instanceof Error ? problem.message : problem, engineNote });
       },
     });
     const client: Client = { name, runtime, program };
@@ -186,7 +186,7 @@ export class Clients {
       if (answer.id === pending?.id) pending.finish(answer);
     }
     if (effect.kind !== 'send') return;
-    const { links } = this.surroundings;
+    const { links } = this.environment;
     const { to, message } = effect;
     const group = this.groups[to];
     if (group === undefined) return void setImmediate(() => runtime.handle(MESSAGE, message, to)); // to itself

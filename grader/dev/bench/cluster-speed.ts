@@ -12,7 +12,7 @@ import { courseRoot } from '../../grading/loader/root.ts';
 import { count } from '../../views/reports/style.ts';
 import { eventually, startCluster } from '../support/real-cluster.ts';
 import { freePort } from '../support/redis.ts';
-import { type Benchmark, fixed, median, wall } from './timing.ts';
+import { type Benchmark, fixed, median, wallTimeMs } from './timing.ts';
 
 const ROUNDS = 3;
 const WRITES = 50_000;
@@ -24,7 +24,7 @@ const FAILOVERS = 21;
  */
 const AS_ETCD = '--option electionTimeoutMin=160 --option electionTimeoutMax=360';
 
-type Figures = { readonly [name in 'rate' | 'p50' | 'p99' | 'failed' | 'failover']: number };
+type Metrics = { readonly [name in 'rate' | 'p50' | 'p99' | 'failed' | 'failover']: number };
 
 interface Store {
   /** The load generator's arguments for reaching the leader, and for surviving its death. */
@@ -35,7 +35,7 @@ interface Store {
 }
 
 /** Works in a folder of the project, because the temporary folder may be in memory, where fsync is free. */
-async function inFolder(work: (folder: string, load: (...args: string[]) => Promise<Figures>) => Promise<void>) {
+async function inFolder(work: (folder: string, load: (...args: string[]) => Promise<Metrics>) => Promise<void>) {
   mkdirSync(join(courseRoot, '.lockstep'), { recursive: true });
   const folder = mkdtempSync(join(courseRoot, '.lockstep/bench-'));
   const cwd = fileURLToPath(new URL('etcd', import.meta.url));
@@ -117,7 +117,7 @@ export const besideEtcd: Benchmark = {
       const sides = Object.entries(starters).map(([name, start]) => ({
         name,
         start,
-        runs: [] as Figures[],
+        runs: [] as Metrics[],
         gaps: [] as number[],
       }));
       for (let round = 0; round < ROUNDS; round++) {
@@ -160,7 +160,7 @@ export const besideEtcd: Benchmark = {
           store = await startOurs(folder);
           await load('-writes=1', ...(await store.find()).leader);
         };
-        starts.push(await wall(first).finally(() => store?.stop()));
+        starts.push(await wallTimeMs(first).finally(() => store?.stop()));
       }
       say(`from the command to the first write, without npx: ${fixed(median(starts) / 1000)} s`);
     }),

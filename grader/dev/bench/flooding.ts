@@ -2,7 +2,7 @@ import type { GradeRequest } from '../../grading/judge/api.ts';
 import { openJudge } from '../../grading/judge/workers/open-judge.ts';
 import { readProgram } from '../../grading/loader/read-program.ts';
 import { floodingProgram, floods } from '../support/floods.ts';
-import { type Benchmark, fixed, wall } from './timing.ts';
+import { type Benchmark, fixed, wallTimeMs } from './timing.ts';
 
 export const flooding: Benchmark = {
   what: 'the time to grade a program that floods the network, relative to the solution (aims: quick ≤ 1, full ≤ 3)',
@@ -23,7 +23,7 @@ export const flooding: Benchmark = {
 async function secondsFor(request: GradeRequest): Promise<number> {
   const judge = openJudge();
   await judge.tests(request.lab);
-  const ms = await wall(() => judge.grade(request));
+  const ms = await wallTimeMs(() => judge.grade(request));
   await judge.close();
   return ms / 1000;
 }

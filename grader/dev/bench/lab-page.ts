@@ -5,7 +5,7 @@ import { loadVariants } from '../../grading/loader/load-variants.ts';
 import { launchChromium } from '../support/chromium.ts';
 import { started } from '../support/commands.ts';
 import { handInFiles, labFiles, openFiles, serveFiles, studentCopy } from '../support/lab-site.ts';
-import { type Benchmark, fixed, median, wall } from './timing.ts';
+import { type Benchmark, fixed, median, wallTimeMs } from './timing.ts';
 
 /** The places in a lab's list of the variants that are timed. */
 const VARIANTS = [1, 7, 13];
@@ -41,15 +41,15 @@ export const labPage: Benchmark = {
       const page = await browser.newPage();
       const command = () => started(copy.folder, ['grade', lab]).ended;
       await page.goto(`${site.address}labs/${lab}.html`);
-      const first = await wall(() => grade(page));
+      const first = await wallTimeMs(() => grade(page));
       await command(); // fills the bundle cache
       const pairs: string[] = [];
       for (const { id } of VARIANTS.flatMap((place) => loadVariants(lab).variants[place] ?? [])) {
         const program = handInFiles(lab, { kind: 'variant', id });
         await openFiles(page, program);
-        const inPage = await wall(() => grade(page));
+        const inPage = await wallTimeMs(() => grade(page));
         copy.write(lab, program);
-        const inTerminal = await wall(command);
+        const inTerminal = await wallTimeMs(command);
         ratios.push(inPage / inTerminal);
         pairs.push(`${fixed(inPage / 1000, 1)} / ${fixed(inTerminal / 1000, 1)}`);
       }

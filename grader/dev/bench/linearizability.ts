@@ -8,7 +8,7 @@ import type { CheckResult, Operation } from '../../engine/checkers/consistency/h
 import { keyValue } from '../../engine/checkers/consistency/models.ts';
 import { type HistoryPlan, type KeyedInput, legalHistory, withOneValueMoved } from '../support/random-histories.ts';
 import { referenceSearch } from '../support/reference-wing-gong.ts';
-import { type Benchmark, fixed, inTurn, type Say } from './timing.ts';
+import { type Benchmark, fixed, medianTimesMs, type Say } from './timing.ts';
 
 const large = { clients: 50, operations: 10_000, ticksMax: 10 };
 const plans: readonly (readonly [name: string, plan: HistoryPlan])[] = [
@@ -26,10 +26,10 @@ export const linearizability: Benchmark = {
   async run(say) {
     for (const [name, plan] of plans) {
       const legal = legalHistory(1, plan);
-      const [legalMs = 0] = await inTurn(3, () => demand(legal, 'ok'));
+      const [legalMs = 0] = await medianTimesMs(3, () => assertVerdict(legal, 'ok'));
       for (const share of [0.1, 0.9]) {
         const wrong = moved(legal, share);
-        const [illegalMs = 0] = await inTurn(1, () => demand(wrong, 'illegal'));
+        const [illegalMs = 0] = await medianTimesMs(1, () => assertVerdict(wrong, 'illegal'));
         say(`${name}: legal ${fixed(legalMs, 0)} ms, moved after ${share * 100} % ${fixed(illegalMs, 0)} ms`);
       }
     }
@@ -41,9 +41,9 @@ export const linearizability: Benchmark = {
 async function againstReference(say: Say): Promise<void> {
   const wrong = moved(legalHistory(3, small), 0.5);
   let steps = 0;
-  const [ours = 0, reference = 0] = await inTurn(
+  const [ours = 0, reference = 0] = await medianTimesMs(
     3,
-    () => demand(wrong, 'illegal'),
+    () => assertVerdict(wrong, 'illegal'),
     () => {
       steps = referenceSearch(wrong, keyValue()).steps;
     },
@@ -60,7 +60,7 @@ function moved(history: readonly Operation<KeyedInput>[], share: number): readon
   return wrong.history;
 }
 
-function demand(history: readonly Operation<KeyedInput>[], kind: CheckResult['kind']): void {
+function assertVerdict(history: readonly Operation<KeyedInput>[], kind: CheckResult['kind']): void {
   const verdict = checkLinearizable(history, keyValue());
   if (verdict.kind !== kind) throw new Error(`the benchmark's history is ${verdict.kind}, not ${kind}`);
 }

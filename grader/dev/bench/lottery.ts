@@ -51,7 +51,7 @@ async function lossesOf(judge: Judge, { lab, id }: RareVariant, cached: CachedRe
   return losses;
 }
 
-function summaryOf(all: readonly (readonly number[])[]): string {
+function describeSpread(all: readonly (readonly number[])[]): string {
   const steady = all.filter((losses) => Math.max(...losses) - Math.min(...losses) <= SPREAD_MAX).length;
   const escaped = all.filter((losses) => losses.includes(0)).length;
   return `${steady} of ${all.length} stay within ${SPREAD_MAX} points, and ${escaped} can get full points`;
@@ -77,7 +77,7 @@ export const lottery = (every = 1): Benchmark => ({
     } finally {
       await judge.close();
     }
-    say(summaryOf(rows.map(({ graded }) => graded)));
-    say(`without extra runs, ${summaryOf(rows.map(({ without }) => without))}`);
+    say(describeSpread(rows.map(({ graded }) => graded)));
+    say(`without extra runs, ${describeSpread(rows.map(({ without }) => without))}`);
   },
 });

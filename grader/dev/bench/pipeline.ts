@@ -18,7 +18,7 @@ import { readProgram } from '../../grading/loader/read-program.ts';
 import { loadUnsandboxed } from '../../grading/sandbox/guest/load-unsandboxed.ts';
 import { whereIn } from '../../grading/sandbox/guest/where.ts';
 import { LAB } from './mutex-world.ts';
-import { type Benchmark, fixed, inTurn } from './timing.ts';
+import { type Benchmark, fixed, medianTimesMs } from './timing.ts';
 
 export const pipeline: Benchmark = {
   what: 'lab 01 graded by guest and judge against the in-process runner, wall time (aim: ≤ 2×; ≤ 16 bytes per event)',
@@ -26,7 +26,7 @@ export const pipeline: Benchmark = {
     const program = readProgram(LAB, { kind: 'solution' });
     const judge = openJudge({ warm: true });
     const request = { lab: LAB, program, part: 'B', seeds: 3000 };
-    const [guest = 0, local = 0] = await inTurn(
+    const [guest = 0, local = 0] = await medianTimesMs(
       3,
       () => judge.grade(request),
       () => gradeLocally(request),

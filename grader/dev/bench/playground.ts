@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { launchChromium } from '#dev/chromium';
 import { copyCourse, solve } from '#dev/course-copy';
-import { type Benchmark, fixed, median, wall } from './timing.ts';
+import { type Benchmark, fixed, median, wallTimeMs } from './timing.ts';
 
 const LAB = '06-raft-replication';
 const ROUNDS = 5;
@@ -68,7 +68,7 @@ export const playground: Benchmark = {
     };
     say(`start, with an empty cache: ${fixed(await start(), 0)} ms`);
     say(`start: ${await medianOf(start)}`);
-    const help = () => wall(async () => spawnSync('npx', ['lockstep', '--help'], { cwd: root }));
+    const help = () => wallTimeMs(async () => spawnSync('npx', ['lockstep', '--help'], { cwd: root }));
     say(`for comparison, npx lockstep --help: ${await medianOf(help)}`);
 
     const { page, close } = await open(root, browser);
@@ -80,7 +80,7 @@ export const playground: Benchmark = {
       await page.getByRole('button', { name: 'Back' }).click(); // clears the last notice
       await page.locator('.notice:not(:has(p))').waitFor({ state: 'attached' });
       appendFileSync(join(root, 'labs', LAB, 'server.ts'), `// ${round}\n`);
-      return wall(() => shows(page, 'Replayed with your new code'));
+      return wallTimeMs(() => shows(page, 'Replayed with your new code'));
     };
     say(`save, with ${await page.evaluate(lastEvent)} events: ${await medianOf(save)}`);
 

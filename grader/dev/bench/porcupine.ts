@@ -25,7 +25,7 @@ const module = 'github.com/anishathalye/porcupine';
 const rounds = 20;
 const enough = 200;
 
-interface Judged {
+interface TimedVerdict {
   readonly verdict: string;
   readonly ms: number;
 }
@@ -45,7 +45,7 @@ export const porcupine: Benchmark = {
 
 const go = (...args: readonly string[]): string => execFileSync('go', args, { cwd: source, encoding: 'utf8' });
 
-type Porcupine = (histories: readonly History<KeyedInput>[], rounds: number) => Promise<readonly Judged[]>;
+type Porcupine = (histories: readonly History<KeyedInput>[], rounds: number) => Promise<readonly TimedVerdict[]>;
 
 /** Needs Go. Its verdicts are "Ok", "Illegal", and "Unknown" after a minute. */
 export function buildPorcupine(): Porcupine {
@@ -53,7 +53,7 @@ export function buildPorcupine(): Porcupine {
   go('build', '-o', program, '.');
   return async (histories, rounds) => {
     const running = promisify(execFile)(program);
-    running.child.stdin?.end(JSON.stringify({ rounds, enough, histories: histories.map(eventsOf) }));
+    running.child.stdin?.end(JSON.stringify({ rounds, enough, histories: histories.map(porcupineEvents) }));
     return JSON.parse((await running).stdout);
   };
 }
@@ -63,8 +63,8 @@ async function compare(porcupine: Porcupine, dir: string, say: Say): Promise<voi
   const theirs = await porcupine([...histories.values()], rounds);
   const pairs = [...histories].map(([name, history], i) => ({
     name,
-    theirs: theirs[i] as Judged, // Porcupine gives one result for each history
-    ours: judged(history),
+    theirs: theirs[i] as TimedVerdict, // Porcupine gives one result for each history
+    ours: timeOurChecker(history),
   }));
   const differ = pairs.filter(({ theirs, ours }) => theirs.verdict.toLowerCase() !== ours.verdict);
   say(`${pairs.length} histories, ${differ.length} verdicts differ${differ.map(({ name }) => ` ${name}`).join()}`);
@@ -80,7 +80,7 @@ async function compare(porcupine: Porcupine, dir: string, say: Say): Promise<voi
   }
 }
 
-function judged(history: readonly Operation<KeyedInput>[]): Judged {
+function timeOurChecker(history: readonly Operation<KeyedInput>[]): TimedVerdict {
   let verdict = '';
   let best = Number.POSITIVE_INFINITY;
   let spent = 0;
@@ -98,7 +98,7 @@ function historiesIn(folder: string): ReadonlyMap<string, Operation<KeyedInput>[
   const found = new Map<string, Operation<KeyedInput>[]>();
   for (const part of ['jepsen', 'kv'])
     for (const file of readdirSync(join(folder, part)).sort())
-      found.set(file, historyOf(readFileSync(join(folder, part, file), 'utf8')));
+      found.set(file, parseHistory(readFileSync(join(folder, part, file), 'utf8')));
   found.delete('etcd_095.log'); // empty: that cluster never started
   return found;
 }
@@ -114,7 +114,7 @@ const logged = [
  * Line numbers serve as times. An answer that does not say what happened (`:info`, a read that timed out) counts as
  * missing.
  */
-function historyOf(log: string): Operation<KeyedInput>[] {
+function parseHistory(log: string): Operation<KeyedInput>[] {
   const history: Operation<KeyedInput>[] = [];
   const latest = new Map<string, number>();
   for (const [at, line] of log.split('\n').entries()) {
@@ -147,7 +147,7 @@ function loggedInput(kind: string | undefined, key: string, value: string): Keye
 const porcupineKinds: { readonly [kind: string]: string } = { get: 'read', put: 'write' };
 
 /** Porcupine needs an answer to every call, so unknown answers are placed at the end. */
-function eventsOf(history: readonly Operation<KeyedInput>[]): readonly unknown[] {
+function porcupineEvents(history: readonly Operation<KeyedInput>[]): readonly unknown[] {
   const events = history.flatMap(({ input, asked, answer }, id) => {
     const kind = porcupineKinds[input.kind] ?? input.kind;
     const call = { at: asked, event: { id, input: { ...input, kind } } };

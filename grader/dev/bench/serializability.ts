@@ -2,7 +2,7 @@
 import { checkStrictlySerializable } from '../../engine/checkers/serializability/check.ts';
 import type { Transaction } from '../../engine/checkers/serializability/history.ts';
 import { generatedHistory } from '../support/transactions.ts';
-import { type Benchmark, fixed, inTurn } from './timing.ts';
+import { type Benchmark, fixed, medianTimesMs } from './timing.ts';
 
 /** The worst case for an explanation: the cycle runs through the whole history, and only its last answer shows it. */
 const staleRead: Transaction[] = [
@@ -10,7 +10,7 @@ const staleRead: Transaction[] = [
   { name: 'last', ops: [{ type: 'get', key: 'x' }], asked: 1e9, answer: { at: 1e9, results: [[]] } },
 ];
 
-function demand(history: readonly Transaction[], kind: 'ok' | 'anomaly'): void {
+function assertVerdict(history: readonly Transaction[], kind: 'ok' | 'anomaly'): void {
   const result = checkStrictlySerializable(history);
   if (result.kind !== kind) throw new Error(`the checker says "${result.kind}" instead of "${kind}"`);
 }
@@ -20,8 +20,8 @@ export const serializability: Benchmark = {
   async run(say) {
     for (const transactions of [1000, 10_000, 100_000]) {
       const valid = generatedHistory(1, { transactions, keys: 8, overlap: 10 });
-      const [validMs = 0] = await inTurn(5, () => demand(valid, 'ok'));
-      const [wrongMs = 0] = await inTurn(1, () => demand([...valid, ...staleRead], 'anomaly'));
+      const [validMs = 0] = await medianTimesMs(5, () => assertVerdict(valid, 'ok'));
+      const [wrongMs = 0] = await medianTimesMs(1, () => assertVerdict([...valid, ...staleRead], 'anomaly'));
       const each = (ms: number) => `${fixed(ms, 0)} ms (${fixed((1000 * ms) / transactions, 1)} µs each)`;
       say(`${transactions} transactions: valid ${each(validMs)}, with a stale read at the end ${each(wrongMs)}`);
     }

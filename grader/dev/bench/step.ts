@@ -13,7 +13,7 @@ import { World } from '../../engine/simulator/world.ts';
 import { compileProtocol } from '../../grading/course/compile-protocol.ts';
 import { loadUnsandboxed } from '../../grading/sandbox/guest/load-unsandboxed.ts';
 import { builtSolution, CLASS, FILE, NODES, plan, workload } from './mutex-world.ts';
-import { type Benchmark, fixed, inTurn } from './timing.ts';
+import { type Benchmark, fixed, medianTimesMs } from './timing.ts';
 
 const UNTIL = 300_000;
 /** Enough for the whole run, and still a small integer to the engine, as real budgets are. */
@@ -26,7 +26,7 @@ export const step: Benchmark = {
     const start = loadUnsandboxed(program.code, program.stateless);
     let events = 0;
     let calls = 0;
-    const [full = 0, bare = 0] = await inTurn(
+    const [full = 0, bare = 0] = await medianTimesMs(
       5,
       () => {
         events = fullRun(start);

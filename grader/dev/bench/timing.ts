@@ -13,7 +13,7 @@ export const median = (values: readonly number[]): number =>
   [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN;
 
 /** The duration of one call, in milliseconds of real time. */
-export async function wall(work: () => unknown): Promise<number> {
+export async function wallTimeMs(work: () => unknown): Promise<number> {
   const from = process.hrtime.bigint();
   await work();
   return Number(process.hrtime.bigint() - from) / 1e6;
@@ -23,11 +23,11 @@ export async function wall(work: () => unknown): Promise<number> {
  * The median duration of each function, in milliseconds. They run in turn, `rounds` times after a warm-up, so that a
  * change in the machine's speed affects all of them.
  */
-export async function inTurn(rounds: number, ...works: readonly (() => unknown)[]): Promise<number[]> {
+export async function medianTimesMs(rounds: number, ...works: readonly (() => unknown)[]): Promise<number[]> {
   const times = works.map((): number[] => []);
   for (let round = -1; round < rounds; round++) {
     for (const [place, work] of works.entries()) {
-      const ms = await wall(work);
+      const ms = await wallTimeMs(work);
       if (round >= 0) times[place]?.push(ms);
     }
   }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
-import { barriers } from '#dev/axe';
+import { accessibilityViolations } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
 import { testKey } from '#dev/commands';
 import { winningHandIn } from '#dev/hand-in';
@@ -99,7 +99,7 @@ test('an exam is set, sat offline, marked and counted', async () => {
   expect(await page.locator('main').textContent()).not.toMatch(/\b[a-z]\d\b/i);
   await first.getByRole('button', { name: 'Undo' }).click();
   await first.locator('.choices').waitFor();
-  expect(await barriers(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
 
   // A public challenge would say that this position is lost.
   const flaw = flaws.find(({ variant }) => variant === flawsAt(ada.seat, record)[0]?.variant) as ProvenFlaw; // was set

@@ -19,7 +19,7 @@ import { GuestStates } from '../../grading/judge/workers/guest-states.ts';
 import { Explore } from '../../grading/sandbox/guest/explore.ts';
 import type { Command } from '../../grading/sandbox/guest/messages.ts';
 import type { GuestChannel } from '../../grading/sandbox/process/guest-channel.ts';
-import { liveOf } from '../../web/playground/lab.ts';
+import { liveProgramOf } from '../../web/playground/lab.ts';
 
 const bounds = boundsOf({});
 
@@ -69,7 +69,7 @@ describe('what a node is given', () => {
       self,
       protocol: codecs,
       bounds,
-      program: liveOf(built.program, protocol),
+      program: liveProgramOf(built.program, protocol),
       seed: 1,
     });
   }

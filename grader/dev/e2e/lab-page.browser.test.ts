@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { barriers } from '#dev/axe';
+import { accessibilityViolations } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
 import { started } from '#dev/commands';
 import { chooseInMenu, downloadFromMenu, handInFiles, openFiles, serveFiles } from '#dev/lab-site';
@@ -82,7 +82,7 @@ test('a student finishes lab 00, reloading midway, and `class` gives the zip the
   await result(page).getByText('Not tried yet').waitFor();
   expect(await page.locator('.cm-activeLine').textContent()).toContain('todo("A1');
   expect(await page.locator('.uses').textContent()).toContain('ticket: number');
-  expect(await barriers(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
   await typeOver(page, 'todo("A1', 'this.outp');
   await page.getByRole('option', { name: 'output' }).waitFor();
   await page.locator('.cm-completionInfo', { hasText: 'up to the application' }).waitFor();
@@ -135,10 +135,10 @@ test('a student finishes lab 00, reloading midway, and `class` gives the zip the
   await page.getByRole('separator', { name: 'Width of the middle pane' }).press('ArrowRight');
   expect(await codeWidth()).toBeGreaterThan(before);
   await page.locator('#pane-run').getByText('override on').first().waitFor();
-  expect(await barriers(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
   await page.getByRole('button', { name: 'Continue in the playground' }).click();
   await page.locator('.playground').getByText('This is the schedule of the test').waitFor();
-  expect(await barriers(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
 
   await page.getByRole('tab', { name: 'Code' }).click();
   await page.getByRole('button', { name: 'Add a file' }).click();
@@ -192,7 +192,7 @@ test('progress is kept, a share shows the same event and touches nothing, and a 
 
   await press(page, 'Share');
   await page.getByText('Both contain your code').waitFor();
-  expect(await barriers(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
   const link = await page.getByRole('textbox', { name: 'Link' }).inputValue();
   await page.keyboard.press('Escape');
   await press(page, 'Continue in the playground');
@@ -217,7 +217,7 @@ test('progress is kept, a share shows the same event and touches nothing, and a 
   expect([await status(reader).textContent(), await eventIn(reader)]).toEqual([verdict, event]);
   expect(await reader.locator('#pane-results').textContent()).toContain('<i>asking</i>');
   expect(await reader.locator('.shared-banner').textContent()).not.toContain('other tests');
-  expect(await barriers(reader)).toEqual([]);
+  expect(await accessibilityViolations(reader)).toEqual([]);
   await reader.locator('.cm-content').press('x');
   expect(await labKeysUsed()).toEqual([]);
   await reader.goBack();
@@ -256,7 +256,7 @@ test('progress is kept, a share shows the same event and touches nothing, and a 
   await reader.goto(`${site.address}index.html`);
   await reader.getByRole('link', { name: 'Start lab 05' }).waitFor();
   expect(await reader.locator(`[data-lab="${LAB}"]`).innerText()).toBe('Finished');
-  expect(await barriers(reader)).toEqual([]);
+  expect(await accessibilityViolations(reader)).toEqual([]);
 });
 
 test('work survives a second tab, a reset and full storage, and goes on to the next lab', async () => {
@@ -284,7 +284,7 @@ test('work survives a second tab, a reset and full storage, and goes on to the n
   });
   await typeOver(page, 'both tabs', `// ${'no room '.repeat(8)}`);
   await page.getByText('will be lost when you close this tab').waitFor();
-  expect(await barriers(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
   page.on('dialog', (dialog) => dialog.accept());
   await page.reload();
   await shows(page, 'no room');
@@ -295,7 +295,7 @@ test('the page asks which version in a zip to open, and explains why a program i
   const versions = { 'old/server.ts': '// first try', 'final/server.ts': "import './log.ts';", 'final/log.ts': '' };
   const choose = async (name: string) => {
     await openFiles(page, { 'work.zip': Buffer.from(zipOf('05-raft', versions)) });
-    expect(await barriers(page)).toEqual([]);
+    expect(await accessibilityViolations(page)).toEqual([]);
     await page.locator('.versions').getByRole('button', { name }).click();
   };
   await choose('Cancel');

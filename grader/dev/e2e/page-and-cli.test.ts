@@ -14,7 +14,7 @@ import { readTree } from '../../student/hand-in/tree.ts';
 import { withRecord } from '../../student/update/record.ts';
 import { planUpdate } from '../../student/update/update.ts';
 import { versionsInZip, zipOf } from '../../web/editor/archive.ts';
-import { labOf } from '../../web/editor/lab-data.ts';
+import { soughtLabOf } from '../../web/editor/lab-data.ts';
 import { FakeArea, tabOf } from '../../web/editor/storage.fixture.ts';
 import type { Lab } from '../../web/editor/work.ts';
 
@@ -32,7 +32,7 @@ const labWith = (id: string, skeleton: Texts): Lab => ({
 test('the page offers the programs that `class` finds in a zip', async () => {
   const warmUp = loadManifest('00-warm-up');
   const onDisk = soughtLab(warmUp);
-  const onPage = labOf({ manifest: warmUp, skeleton: onDisk.skeleton, labs: onDisk.labs, readOnly: {} });
+  const onPage = soughtLabOf({ manifest: warmUp, skeleton: onDisk.skeleton, labs: onDisk.labs, readOnly: {} });
   const folder = fc.constantFrom(
     '',
     'old/',

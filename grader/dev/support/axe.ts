@@ -7,7 +7,7 @@ import type { Page } from 'playwright-core';
 const source = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
 /** The violations that axe finds of WCAG 2.1 AA. A theme changes only colours. */
-export async function barriers(page: Page): Promise<string[]> {
+export async function accessibilityViolations(page: Page): Promise<string[]> {
   const found: string[] = [];
   // Loading axe takes about as long as checking a small page.
   if (await page.evaluate("typeof axe === 'undefined'")) await page.evaluate(source);

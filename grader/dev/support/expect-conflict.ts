@@ -23,10 +23,10 @@ export function expectConflict(
     return answer && (answer.at < now || (answer.at === now && place <= second)) ? at(place) : open;
   }
   const isLegal = (places: readonly number[]) => referenceSearch(places.map(known), model).legal;
-  const nameOf = ({ client, input, answer }: Operation<unknown>) =>
+  const describeOperation = ({ client, input, answer }: Operation<unknown>) =>
     `${client}'s \`${model.describe(input, answer?.output)}\``;
-  expect(because).toContain(nameOf(at(second)));
-  expect([at(first), known(first)].some((it) => because.includes(nameOf(it)))).toBe(true);
+  expect(because).toContain(describeOperation(at(second)));
+  expect([at(first), known(first)].some((it) => because.includes(describeOperation(it)))).toBe(true);
 
   const order = prefixes[0]?.order ?? [];
   expect(order).not.toContain(second);

@@ -21,11 +21,11 @@ const thisSystem = `node-${process.platform === 'win32' ? 'win' : process.platfo
 
 const folderOf = (major: Major, name: string): string =>
   join(cache, otherVersions[major] + (name === thisSystem ? '' : `-${name}`));
-const programOf = (major: Major, name = thisSystem): string =>
+const executableOf = (major: Major, name = thisSystem): string =>
   join(folderOf(major, name), 'node_modules', name, 'bin', name.startsWith('node-win') ? 'node.exe' : 'node');
 
 /** `name`: the package, which may be for another system. */
-export const hasNode = (major: Major, name = thisSystem): boolean => existsSync(programOf(major, name));
+export const hasNode = (major: Major, name = thisSystem): boolean => existsSync(executableOf(major, name));
 
 /** Without --force, npm refuses a package for another system. */
 export const installCommand = (major: Major, name = thisSystem): string =>
@@ -34,7 +34,7 @@ export const installCommand = (major: Major, name = thisSystem): string =>
 
 /** The path of the executable. Throws if it is not installed. */
 export function otherNode(major: Major, name = thisSystem): string {
-  if (hasNode(major, name)) return programOf(major, name);
+  if (hasNode(major, name)) return executableOf(major, name);
   const isUsual = major === secondMajor && name === thisSystem;
   throw notInstalled(`Node.js ${otherVersions[major]}`, isUsual ? 'test:all' : 'test:slow');
 }

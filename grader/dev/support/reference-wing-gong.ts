@@ -10,20 +10,20 @@ import type { AnyModel } from '../../engine/checkers/consistency/model.ts';
 export function referenceSearch(
   history: History<unknown>,
   model: AnyModel,
-  keeps: (a: Operation<unknown>, b: Operation<unknown>) => boolean = (a, b) => answeredAt(a) < b.asked,
+  precedes: (a: Operation<unknown>, b: Operation<unknown>) => boolean = (a, b) => answeredAt(a) < b.asked,
 ): { readonly legal: boolean; readonly steps: number } {
   let steps = 0;
-  const place = (left: History<unknown>, state: unknown): boolean => {
+  const canLinearize = (left: History<unknown>, state: unknown): boolean => {
     steps++;
     if (left.every(({ answer }) => answer === undefined)) return true;
     return left.some((next) => {
-      if (left.some((other) => other !== next && keeps(other, next))) return false;
+      if (left.some((other) => other !== next && precedes(other, next))) return false;
       const after = model.step(state, next.input, next.answer?.output);
       if (after === undefined) return false;
       const others = left.filter((other) => other !== next);
-      return place(others, after);
+      return canLinearize(others, after);
     });
   };
-  const legal = place(history, model.init);
+  const legal = canLinearize(history, model.init);
   return { legal, steps };
 }

@@ -36,11 +36,11 @@ export async function failureOfVariant(
   const test = allTests(await loadSuite(lab)).find((it) => it.id === caughtBy);
   if (test === undefined || test.kind === 'property-test' || test.kind === 'statistical-test') return undefined;
   const request = { lab, program: readProgram(lab, { kind: 'variant', id }), tests: [caughtBy], show: { id: breaks } };
-  const shown = async (quick: boolean) => {
+  const findCounterexample = async (quick: boolean) => {
     const outcome = await gradeLocally({ ...request, quick }, { cache });
     return outcome.kind === 'graded' ? outcome.report.failures.find((it) => it.counterexample)?.counterexample : null;
   };
-  const counterexample = (await shown(true)) ?? (await shown(false));
+  const counterexample = (await findCounterexample(true)) ?? (await findCounterexample(false));
   const run = counterexample && runOf(counterexample);
   if (!counterexample || !run) return undefined;
   const { property, events, played = [] } = counterexample;

@@ -1,7 +1,7 @@
 /** Small worlds that the model checker once judged wrongly. */
 import { describe, expect, test } from 'vitest';
 import { about } from '#dev/model-checking/about';
-import { exploreModel, exploreReference, saidBy, saidByReference } from '#dev/model-checking/explored';
+import { exploreModel, exploreReference, summariseReference, summariseSearch } from '#dev/model-checking/explored';
 import { before, nodes, program } from '#dev/model-checking/parts';
 import type { SmallProgram } from '#dev/model-checking/small-worlds';
 import { type RegisterInput, register } from '../checkers/consistency/models.ts';
@@ -11,8 +11,8 @@ import { modelErrors, type WorldModel } from './model.ts';
 
 /** Both searches agree on the rules that can be violated. */
 function agree(model: WorldModel, it: SmallProgram): readonly string[] {
-  const said = saidBy(exploreModel(model, it));
-  expect(Object.keys(said.violated)).toEqual(Object.keys(saidByReference(exploreReference(model, it)).violated));
+  const said = summariseSearch(exploreModel(model, it));
+  expect(Object.keys(said.violated)).toEqual(Object.keys(summariseReference(exploreReference(model, it)).violated));
   return Object.keys(said.violated);
 }
 
@@ -124,7 +124,7 @@ test('reading the clock hides no schedule', () => {
   };
   for (const order of ['any', 'ordered'] as const) {
     const [still, read] = [false, true].map((reads) =>
-      Object.keys(saidBy(exploreModel({ ...model, timers: order }, timers(reads))).violated),
+      Object.keys(summariseSearch(exploreModel({ ...model, timers: order }, timers(reads))).violated),
     );
     expect(still).toEqual(['a-before-b', 'b-before-a']);
     expect(read).toEqual(still);

@@ -11,7 +11,7 @@ import { loadSuite } from '../../grading/loader/load-suite.ts';
 import type { Program } from '../../grading/loader/program.ts';
 import { renderProblems } from '../../views/reports/problems.ts';
 import type { PlayedRun } from '../../web/playground/frame.ts';
-import { liveOf } from '../../web/playground/lab.ts';
+import { liveProgramOf } from '../../web/playground/lab.ts';
 import { TestCluster } from './cluster.ts';
 import { type AnyNode, type NodeClass, SingleNode } from './node.ts';
 import { Simulation, type SimulationSetup } from './simulation.ts';
@@ -113,7 +113,7 @@ export class TestedLab {
     setup: Omit<SimulationSetup, 'manifest' | 'program' | 'files' | 'print'>,
   ): Promise<Simulation> {
     const built = await this.build(setup.test, setup.only);
-    const program = liveOf(built, setup.test.protocol);
+    const program = liveProgramOf(built, setup.test.protocol);
     return new Simulation({ ...setup, program, files: built.own, manifest: this.manifest, print: this.print });
   }
 

@@ -1,7 +1,7 @@
 /** The site's challenges in Chromium, under a sub-path. `site.browser.test.ts` opens them from disk. */
 import type { Page } from 'playwright-core';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { barriers } from '#dev/axe';
+import { accessibilityViolations } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
 import { serveFiles } from '#dev/lab-site';
 import { fragmentOf } from './challenge-link.ts';
@@ -59,7 +59,7 @@ test('a game survives a reload, and a win can be shared, leads on, and stays in 
   await play(page, win.slice(1));
   await press('Share your solution');
   expect(await page.getByLabel('Link to your solution').inputValue()).toBe(page.url() + fragmentOf(win));
-  expect(await barriers(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
   const next = await page.getByRole('link', { name: 'Next challenge' }).getAttribute('href');
   await open(OWN_PAGE + fragmentOf(win));
   await page.reload();
@@ -129,7 +129,7 @@ test('a chapter loads one graph when asked, even after a failure, and the home p
   await page.keyboard.press('Enter');
   await play(page, ['request p1']);
   expect(new Set(loaded.join().match(/graphs\/[\w.-]+/g))).toEqual(new Set(['graphs/two-values.js']));
-  expect(await barriers(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
   await press('Close');
   expect(await page.locator('.challenge-view').isVisible()).toBe(false);
   await press('Try it');

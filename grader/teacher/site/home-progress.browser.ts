@@ -2,7 +2,7 @@
 import { html, render } from 'lit-html';
 import { labName } from '../../web/editor/notices.ts';
 import { Store } from '../../web/editor/store.ts';
-import { labToContinue, type Summary, summaryOf } from '../../web/editor/summary.ts';
+import { type LabSummary, labToContinue, readSummary } from '../../web/editor/summary.ts';
 
 const store = new Store(
   () => localStorage,
@@ -11,7 +11,7 @@ const store = new Store(
 
 interface ListedLab {
   readonly id: string;
-  readonly summary: Summary | undefined;
+  readonly summary: LabSummary | undefined;
 }
 
 const labHref = ({ id, summary }: ListedLab): string =>
@@ -24,7 +24,7 @@ export function showProgress(): void {
   const course = new URL('.', location.href).pathname;
   const labs = [...section.querySelectorAll<HTMLElement>('[data-lab]')].map((element) => {
     const id = element.dataset.lab ?? '';
-    return { id, element, summary: summaryOf(store, course, id) };
+    return { id, element, summary: readSummary(store, course, id) };
   });
   section.hidden = labs.every(({ summary }) => summary === undefined);
   for (const lab of labs) render(progressOf(lab), lab.element);

@@ -1,7 +1,7 @@
 /** The home page's cluster, in Chromium. */
 import type { BrowserContextOptions } from 'playwright-core';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { barriers } from '#dev/axe';
+import { accessibilityViolations } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
 import { courseWithCluster } from './course.fixture.ts';
 import { Publisher } from './publisher.ts';
@@ -32,7 +32,7 @@ test('it fits a phone, and stands still while it is paused or off screen', async
   const patiently = { timeout: 30_000 };
   await page.getByRole('button', { name: 'Pause' }).click();
   expect(await isMoving()).toBe(false);
-  expect(await barriers(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(320);
   await page.getByRole('button', { name: 'Resume' }).click();
   await expect.poll(isMoving, patiently).toBe(true);

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Browser, BrowserContext, BrowserContextOptions, Page, ViewportSize } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { barriers } from '#dev/axe';
+import { accessibilityViolations } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
 import { slideFaults } from '#dev/slide-faults.browser';
 import { courseRoot } from '../../grading/loader/root.ts';
@@ -136,7 +136,7 @@ describe.each(paths)('%s', (path) => {
       ),
     );
     expect(cutOff).toEqual([]);
-    if (isAudited) expect(await barriers(page)).toEqual([]);
+    if (isAudited) expect(await accessibilityViolations(page)).toEqual([]);
     if (isSlides) {
       await openPrintView(page);
       expect(await page.evaluate(slideFaults)).toEqual([]);
@@ -171,7 +171,7 @@ test('a reader steps through a figure with keys, slider and mouse', async () => 
     ['pauses', 'resumes', 'timer beat'],
     ['heartbeat ⇒ suspects=false'],
   ]);
-  expect(await barriers(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
   await page.getByRole('slider').fill('6');
   expect(await event()).toContain('monitor receives heartbeat');
   await page.locator('svg').getByText('pauses').click();
@@ -187,7 +187,7 @@ test.each([
   await page.keyboard.press('/');
   await page.keyboard.insertText(query);
   expect(await page.locator('dialog li').first().textContent()).toContain(found);
-  expect(await barriers(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
   await page.keyboard.press('Enter');
   await page.waitForURL(({ href }) => href.includes(address));
   expect(await page.locator(':target').count()).toBe(1);
@@ -250,7 +250,7 @@ describe('slides', () => {
       '4: ① It suspects the wor',
     ]);
     expect(await after('ArrowLeft')).toBe(seen.at(-2));
-    expect(await barriers(page)).toEqual([]);
+    expect(await accessibilityViolations(page)).toEqual([]);
   });
 
   test('print a white page for the cover, each reveal, the legend and each text of a figure', async () => {

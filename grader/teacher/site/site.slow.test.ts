@@ -1,6 +1,6 @@
 /** Checks the accessibility of every page. `site.browser.test.ts` checks a page for each kind of markup. */
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { barriers } from '#dev/axe';
+import { accessibilityViolations } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
 import { serveFiles } from '#dev/lab-site';
 import { courseRoot } from '../../grading/loader/root.ts';
@@ -20,5 +20,5 @@ test.each([...files.keys()].filter((path) => path.endsWith('.html')))('%s is acc
   page.setDefaultTimeout(0); // the test's own timeout is enough
   await page.goto(site.address + path);
   if (path.includes('/slides')) await page.waitForSelector('.reveal.ready');
-  expect(await barriers(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
 });

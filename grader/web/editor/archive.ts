@@ -33,25 +33,28 @@ export interface ZippedVersion {
  */
 export async function versionsInZip(zip: Uint8Array, lab: SoughtLab): Promise<ZippedVersion[]> {
   const needs = needing(wantsOf(lab));
-  const entries = (await entriesOf(inZip(zip, needs), (inner) => inZip(inner, needs))).map(normalized);
+  const entries = (await entriesOf(zipMembers(zip, needs), (inner) => zipMembers(inner, needs))).map(normalized);
   const versions = versionsIn(entries, lab, { listsUnstarted: true });
-  return versions.map((version) => ({ label: labelOf(version, versions), open: () => opened(version, entries, lab) }));
+  return versions.map((version) => ({
+    label: distinguishingPath(version, versions),
+    open: () => openVersion(version, entries, lab),
+  }));
 }
 
-function labelOf({ entries, program }: Version, all: readonly Version[]): string {
+function distinguishingPath({ entries, program }: Version, all: readonly Version[]): string {
   const isShared = (entry: Entry) => all.every((it) => it.program.entries.includes(entry));
   const entry = entries.find((it) => !isShared(it)) ?? entries[0] ?? program.entries[0];
   return entry?.path.join('/') ?? '';
 }
 
-function opened({ found, program }: Version, entries: readonly Entry[], lab: SoughtLab) {
+function openVersion({ found, program }: Version, entries: readonly Entry[], lab: SoughtLab) {
   if (found.kind === 'refused') {
     const other = program.entries.length === 0 ? otherLabIn(entries, lab) : undefined;
     throw new Error(other === undefined ? found.why : `It contains lab ${other}. Open it on that lab's page.`);
   }
   const texts = [...draftsBeside(program.entries, entries, lab), ...program.files]
     .filter(([, file]) => file.kind !== 'missing')
-    .map(([name, file]) => [name, textOf(name, file)] as const);
+    .map(([name, file]) => [name, usableText(name, file)] as const);
   if (texts.reduce((sum, [, text]) => sum + text.length, 0) > SIZE_MAX)
     throw new Error(`Its TypeScript files add up to more than ${SIZE_MAX / 1_000_000} MB. Zip only the lab's folder.`);
   return { files: Object.fromEntries(texts), notes: [...found.choices, ...found.remarks] };
@@ -75,13 +78,13 @@ const otherLabIn = (entries: readonly Entry[], { id, labs }: SoughtLab): string 
   labs.find((other) => other !== id && entries.some(({ path }) => path.includes(other)));
 
 /** Throws an Error whose message is for the student. */
-export function textOf(name: string, file: TextFile): string {
+export function usableText(name: string, file: TextFile): string {
   if (file.kind === 'unusable') throw new Error(`${name} ${reasonOf(file)}.`);
   return file.kind === 'text' ? file.text : '';
 }
 
 /** Unpacks only what is needed, and never enough to exhaust the tab's memory. */
-function inZip(zip: Uint8Array, needs: Needs): Member[] {
+function zipMembers(zip: Uint8Array, needs: Needs): Member[] {
   const members: Member[] = [];
   let unpacked = 0;
   const filter = ({ name, originalSize: size }: { name: string; originalSize: number }) => {

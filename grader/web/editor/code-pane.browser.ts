@@ -5,9 +5,9 @@ import type { SoughtLab } from '../../grading/work/lab.ts';
 import type { Place } from '../lab/lab-page.browser.ts';
 import type { Files } from '../lab/page-data.ts';
 import { download } from '../page/download.browser.ts';
-import { textOf, versionsInZip, type ZippedVersion, zipOf } from './archive.ts';
+import { usableText, versionsInZip, type ZippedVersion, zipOf } from './archive.ts';
 import { Editor, type Types } from './editor.browser.ts';
-import { earlierLabOf, isOwnPath, labOf, type SiteLabData } from './lab-data.ts';
+import { earlierLabOf, isOwnPath, type SiteLabData, soughtLabOf } from './lab-data.ts';
 import { labName, RESTORE_NOTICE } from './notices.ts';
 import type { Passed } from './records.ts';
 import type { Backup, Work } from './work.ts';
@@ -18,7 +18,7 @@ const storageWarnings = {
 };
 
 /** Which of the programs in an archive to open. Undefined cancels. */
-interface Question {
+interface VersionQuestion {
   readonly archive: string;
   readonly versions: readonly ZippedVersion[];
   readonly answer: (version: ZippedVersion | undefined) => void;
@@ -42,7 +42,7 @@ export class CodePane {
   private readonly picker = document.createElement('input');
   private readonly editor: Editor;
   private notices: readonly string[];
-  private question: Question | undefined;
+  private question: VersionQuestion | undefined;
   private isAdding = false;
 
   constructor(pane: HTMLElement, data: SiteLabData, work: Work, types: Types, host: CodeHost) {
@@ -202,7 +202,7 @@ export class CodePane {
   }
 
   /** Undefined if the student cancels. Throws an Error whose message is for the student. */
-  private async read(file: File, lab = labOf(this.data)) {
+  private async read(file: File, lab = soughtLabOf(this.data)) {
     const { name } = file;
     const bytes = new Uint8Array(await file.arrayBuffer());
     if (!name.endsWith('.ts')) {
@@ -212,7 +212,7 @@ export class CodePane {
     }
     if (!lab.handIn.includes(name) && !lab.isOwnPath(name))
       throw new Error(`Rename it to one of this lab's files: ${lab.handIn.join(', ')}.`);
-    return { files: { [name]: textOf('It', decodeText(bytes)) }, notes: [] };
+    return { files: { [name]: usableText('It', decodeText(bytes)) }, notes: [] };
   }
 
   private async ask(archive: string, versions: readonly ZippedVersion[]): Promise<ZippedVersion | undefined> {
@@ -318,7 +318,7 @@ export class CodePane {
   }
 }
 
-function questionCard({ archive, versions, answer }: Question) {
+function questionCard({ archive, versions, answer }: VersionQuestion) {
   const button = (label: string, version?: ZippedVersion) =>
     html`<button type="button" @click=${() => answer(version)}>${label}</button>`;
   return html`<p class="card warning versions" tabindex="-1">

@@ -2,16 +2,16 @@
 import { type Static, Type } from '@sinclair/typebox';
 import { mayBeOwnPath } from '../../grading/loader/program-files.ts';
 import { Passed, Progress, Records } from './records.ts';
-import { Id, parsed } from './schemas.ts';
+import { Id, parseAs } from './schemas.ts';
 import { labKey, type Store } from './store.ts';
 import { isSummary } from './summary.ts';
-import { type Lab, loadOtherLab, Saved, type Work } from './work.ts';
+import { type Lab, loadOtherLab, StoredWork, type Work } from './work.ts';
 
 export const BACKUP_FORMAT = 'lockstep-backup';
 
 const LabBackup = Type.Object({
   id: Id,
-  work: Saved,
+  work: StoredWork,
   progress: Progress,
   summary: Type.Optional(Type.Unknown()),
   passed: Type.Optional(Passed),
@@ -35,7 +35,7 @@ export function backUpCourse(store: Store, course: string): { readonly text: str
     .sort()
     .flatMap((key): LabBackup[] => {
       const id = key.slice(prefix.length);
-      const work = key.startsWith(prefix) && !id.includes(' ') ? parsed(Saved, store.get(key)) : undefined;
+      const work = key.startsWith(prefix) && !id.includes(' ') ? parseAs(StoredWork, store.get(key)) : undefined;
       if (work === undefined) return [];
       const { progress, summary, passed } = new Records(store, course, id);
       return [{ id, work, progress, summary, ...(passed && { passed }) }];
@@ -53,7 +53,7 @@ const REASON = 'you restored all labs';
 
 /** `lab` and `work`: those of this page. Throws an Error whose message is for the student, before changing anything. */
 export function restoreCourse(text: string, store: Store, lab: Pick<Lab, 'id' | 'course'>, work: Work): Restored {
-  const labs = parsed(CourseBackup, text)?.labs;
+  const labs = parseAs(CourseBackup, text)?.labs;
   // A lab that is listed many times would push the student's own code out of its backups.
   if (labs === undefined || !labs.every(hasValidPaths) || new Set(labs.map(({ id }) => id)).size < labs.length)
     throw new Error('It is not a backup of all labs, or it is damaged.');

@@ -12,14 +12,14 @@ export function describeName(service: ts.LanguageService, path: string, at: numb
   if (info === undefined || source === undefined) return null;
   const { start, length } = info.textSpan;
   const symbol = program?.getTypeChecker().getSymbolAtLocation(nodeAt(source, start));
-  return { from: start, to: start + length, ...wordsOf(info, symbol) };
+  return { from: start, to: start + length, ...signatureAndText(info, symbol) };
 }
 
 /** The completion with this name, for the word that starts at this offset. */
 export function describeCompletion(service: ts.LanguageService, path: string, at: number, name: string): Description {
   const info = service.getCompletionEntryDetails(path, at, name, undefined, undefined, undefined, undefined);
   if (info === undefined || info.kind === 'keyword' || info.kind === 'string') return null;
-  return { from: at, to: at, ...wordsOf(info, service.getCompletionEntrySymbol(path, at, name, undefined)) };
+  return { from: at, to: at, ...signatureAndText(info, service.getCompletionEntrySymbol(path, at, name, undefined)) };
 }
 
 /** The innermost one. */
@@ -27,7 +27,7 @@ function nodeAt(node: ts.Node, at: number): ts.Node {
   return node.forEachChild((child) => (child.pos <= at && at < child.end ? nodeAt(child, at) : undefined)) ?? node;
 }
 
-const wordsOf = ({ displayParts = [], documentation }: Info, symbol: ts.Symbol | undefined) => ({
+const signatureAndText = ({ displayParts = [], documentation }: Info, symbol: ts.Symbol | undefined) => ({
   signature: declaredSignature(symbol) ?? ts.displayPartsToString(withoutOwner(displayParts)),
   text: ts.displayPartsToString(documentation),
 });

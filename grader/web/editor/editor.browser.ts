@@ -10,11 +10,11 @@ import { tags } from '@lezer/highlight';
 import { basicSetup } from 'codemirror';
 import { html, nothing, render } from 'lit-html';
 import { prose } from '../report/words.browser.ts';
-import type { Completions, Description, Found } from './lab-data.ts';
+import type { Completions, Description, EditorDiagnostics } from './lab-data.ts';
 
 /** What the type checker knows about the files as they are now. `at`: an offset. */
 export interface Types {
-  diagnose(): Promise<Found>;
+  diagnose(): Promise<EditorDiagnostics>;
   completions(file: string, at: number): Promise<Completions>;
   /** The name that is there, or the `completion` that could be. */
   describe(file: string, at: number, completion?: string): Promise<Description>;
@@ -34,7 +34,7 @@ const colours = HighlightStyle.define([
 ]);
 
 /** The line with this number, or the nearest one. */
-const lineOf = (doc: Text, number: number) => doc.line(Math.max(1, Math.min(doc.lines, number)));
+const nearestLine = (doc: Text, number: number) => doc.line(Math.max(1, Math.min(doc.lines, number)));
 
 export class Editor {
   /** The file that is shown. */
@@ -57,7 +57,7 @@ export class Editor {
     this.states.set(this.file, this.view.state);
     const known = this.states.get(file);
     this.file = file;
-    this.view.setState(known?.doc.toString() === text ? known : this.stateOf(file, text, isReadOnly));
+    this.view.setState(known?.doc.toString() === text ? known : this.createState(file, text, isReadOnly));
     this.view.dispatch({ effects: EditorView.scrollIntoView(this.view.state.selection.main, { y: 'center' }) });
   }
 
@@ -69,7 +69,7 @@ export class Editor {
 
   /** Puts the cursor on this line, counted from 1. */
   reveal(number: number): void {
-    const line = lineOf(this.view.state.doc, number);
+    const line = nearestLine(this.view.state.doc, number);
     const anchor = line.from + Math.max(0, line.text.search(/\S/));
     this.view.dispatch({ selection: { anchor }, effects: EditorView.scrollIntoView(anchor, { y: 'center' }) });
   }
@@ -78,7 +78,7 @@ export class Editor {
     this.view.focus();
   }
 
-  private stateOf(file: string, doc: string, isReadOnly: boolean): EditorState {
+  private createState(file: string, doc: string, isReadOnly: boolean): EditorState {
     return EditorState.create({
       doc,
       extensions: [
@@ -115,10 +115,10 @@ export class Editor {
   private async diagnosticsIn(name: string, { doc }: EditorState): Promise<Diagnostic[]> {
     const { typeErrors, warnings } = await this.types.diagnose();
     /** Without a length, it reaches to the end of the line. */
-    const rangeOf = (it: { readonly line: number; readonly column: number; readonly length?: number }) => {
-      const line = lineOf(doc, it.line);
-      const from = Math.min(line.from + it.column - 1, line.to);
-      return { from, to: it.length === undefined ? line.to : Math.min(from + it.length, doc.length) };
+    const rangeOf = (finding: { readonly line: number; readonly column: number; readonly length?: number }) => {
+      const line = nearestLine(doc, finding.line);
+      const from = Math.min(line.from + finding.column - 1, line.to);
+      return { from, to: finding.length === undefined ? line.to : Math.min(from + finding.length, doc.length) };
     };
     const isHere = ({ file }: { readonly file: string }) => file === name;
     return [
@@ -135,7 +135,7 @@ export class Editor {
     if (word === null || (word.text === '' && !isAfterDot && !context.explicit)) return null;
     const info = async ({ label }: Completion) => {
       const description = await this.types.describe(file, word.from, label);
-      return description && elementOf(description);
+      return description && descriptionElement(description);
     };
     const options = (await this.types.completions(file, context.pos)).map((it) => ({ ...it, info }));
     return { from: word.from, options, validFor: /^[\w$]*$/ };
@@ -144,13 +144,13 @@ export class Editor {
   private async tooltipAt(file: string, at: number): Promise<Tooltip | null> {
     const description = await this.types.describe(file, at);
     if (description === null) return null;
-    const dom = elementOf(description);
+    const dom = descriptionElement(description);
     dom.role = 'alert'; // the focus stays in the code, so a screen reader would not notice it otherwise
     return { pos: description.from, end: description.to, above: true, create: () => ({ dom }) };
   }
 }
 
-function elementOf({ signature, text }: NonNullable<Description>): HTMLElement {
+function descriptionElement({ signature, text }: NonNullable<Description>): HTMLElement {
   const element = Object.assign(document.createElement('div'), { className: 'type-info' });
   render(html`<code>${signature}</code>${text === '' ? nothing : html`<p>${prose(text)}</p>`}`, element);
   return element;

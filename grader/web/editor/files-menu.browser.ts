@@ -12,7 +12,7 @@ export interface MenuGroup {
 }
 
 /** `at`: ms since 1970. */
-export const timeOf = (at: number): string =>
+export const formatDateTime = (at: number): string =>
   new Date(at).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'short' });
 
 /** A button and its menu. `groups` is called whenever the menu opens, and groups without items are left out. */

@@ -10,7 +10,7 @@ import type { LessonData } from '../lab/lesson-data.ts';
 import type { Files, LabPageData } from '../lab/page-data.ts';
 
 /** A class or function that the program must export. */
-export interface Entry {
+export interface EntryPoint {
   readonly file: string;
   readonly export: string;
 }
@@ -28,7 +28,7 @@ export interface SiteLabData extends LabPageData {
   readonly given: Files;
   /** The lab's other files, such as messages.ts, which a program may import types from. */
   readonly readOnly: Files;
-  readonly entries: { readonly judge: readonly Entry[]; readonly playground: readonly Entry[] };
+  readonly entries: { readonly judge: readonly EntryPoint[]; readonly playground: readonly EntryPoint[] };
   /** Changes with the page's assets, so that a browser's cache cannot mix two versions of the site. */
   readonly version: string;
 }
@@ -37,7 +37,7 @@ export interface SiteLabData extends LabPageData {
 export const isOwnPath = ({ manifest, readOnly }: Pick<SiteLabData, 'manifest' | 'readOnly'>, path: string): boolean =>
   mayBeOwnPath(path) && ![...manifest.handIn, ...givenFiles(manifest), ...Object.keys(readOnly)].includes(path);
 
-export function labOf(data: Pick<SiteLabData, 'manifest' | 'readOnly' | 'skeleton' | 'labs'>): SoughtLab {
+export function soughtLabOf(data: Pick<SiteLabData, 'manifest' | 'readOnly' | 'skeleton' | 'labs'>): SoughtLab {
   const { manifest, skeleton, labs } = data;
   return { ...manifest, skeleton, labs, isOwnPath: (path) => isOwnPath(data, path), verb: 'opened' };
 }
@@ -53,7 +53,7 @@ export const testsIdOf = ({ suiteHash, version, parts }: SiteLabData): string =>
   `${suiteHash.slice(0, 12)} ${version} ${parts.join('')}`;
 
 /** The program that a student copy would read if these files were in the lab's folder. */
-export function programOf(data: Pick<SiteLabData, 'manifest' | 'readOnly' | 'given'>, files: Files): Program {
+export function programFromFiles(data: Pick<SiteLabData, 'manifest' | 'readOnly' | 'given'>, files: Files): Program {
   const { manifest } = data;
   const found = programFiles(manifest, readerOf(files), (path) => isOwnPath(data, path));
   const own = { label: 'handed in', ...handInOf(found, () => undefined) };
@@ -65,7 +65,7 @@ export function programOf(data: Pick<SiteLabData, 'manifest' | 'readOnly' | 'giv
 
 export type CompilerCommand =
   | { readonly kind: 'load'; readonly wasm: WebAssembly.Module }
-  | { readonly kind: 'build'; readonly program: Program; readonly entries: readonly Entry[] };
+  | { readonly kind: 'build'; readonly program: Program; readonly entries: readonly EntryPoint[] };
 
 export interface JudgeCommand {
   readonly manifest: Manifest;
@@ -77,7 +77,7 @@ export interface JudgeCommand {
 }
 
 /** The judge's reply. */
-export const Judged = Type.Object({
+export const JudgeReply = Type.Object({
   report: checked.GradeReport,
   engineNotes: Type.Unsafe<readonly EngineNote[]>(
     Type.Array(Type.Object({ failure: Type.String(), text: Type.String() })),
@@ -138,11 +138,11 @@ export type TypesQuestion =
 const place = { file: Type.String(), line: Type.Integer(), column: Type.Integer() };
 
 /** `Diagnostics`, with the number of characters that each type error is about. */
-export const Found = Type.Object({
+export const EditorDiagnostics = Type.Object({
   typeErrors: Type.Array(Type.Object({ ...place, length: Type.Integer(), text: Type.String() })),
   warnings: Type.Array(Type.Object({ ...place, message: Type.String() })),
 });
-export type Found = Static<typeof Found>;
+export type EditorDiagnostics = Static<typeof EditorDiagnostics>;
 
 /** What TypeScript says about the name between two offsets of a file, if anything. `text`: its doc comment. */
 export const Description = Type.Union([

@@ -18,20 +18,20 @@ import { pageData } from '../page/panes.browser.ts';
 import { runIn } from '../playground/inputs.ts';
 import { CodePane } from './code-pane.browser.ts';
 import { backUpCourse, restoreCourse } from './course-backup.ts';
-import { filesMenu, type MenuGroup, type MenuItem, timeOf } from './files-menu.browser.ts';
+import { filesMenu, formatDateTime, type MenuGroup, type MenuItem } from './files-menu.browser.ts';
 import {
   Completions,
   Description,
-  Found,
-  labOf,
-  programOf,
+  EditorDiagnostics,
+  programFromFiles,
   type SiteLabData,
+  soughtLabOf,
   type TypesQuestion,
   testsIdOf,
 } from './lab-data.ts';
 import { backedUpNotice, carryOverLabel, labName, restoredNotice } from './notices.ts';
-import { isStep, type Passed, Records, type Results, summarise } from './records.ts';
-import { areEqual } from './schemas.ts';
+import { isStep, type Passed, Records, type SavedResults, summarise } from './records.ts';
+import { areSameFiles } from './schemas.ts';
 import { SHARE_FORMAT, type Share, shareInFile } from './share.ts';
 import { offerShare } from './share-dialog.browser.ts';
 import { announceShare, followPastedLinks, goToShare, isShared, keepShareInAddress } from './shared-page.browser.ts';
@@ -50,7 +50,7 @@ const store = isShared
       () => sessionStorage,
     );
 const course = new URL(data.site, location.href).pathname;
-const work = new Work({ ...labOf(data), course }, store);
+const work = new Work({ ...soughtLabOf(data), course }, store);
 const records = new Records(store, course, manifest.id);
 const share = isShared ? announceShare(data) : undefined;
 if (share !== undefined) work.replace(share.files, 'you opened a share');
@@ -64,14 +64,14 @@ let results = records.results;
 /** The lesson's screen. */
 let step: string | undefined;
 /** The files that the playground has. */
-let played: Files | undefined;
-const diagnosed = new WeakMap<Files, Promise<Found>>();
+let playgroundFiles: Files | undefined;
+const diagnosed = new WeakMap<Files, Promise<EditorDiagnostics>>();
 
 const page = new LabPage(data, {
   hasFiles: false,
   welcome: records.progress.done.length === 0 ? 'Not graded yet.' : 'The ticks are from your last grading.',
-  code: async () => (await workers.own('playground.js')).text(),
-  graphOf: (challenge) => workers.own(`graphs/${challenge}.json.gz`),
+  code: async () => (await workers.labAsset('playground.js')).text(),
+  graphOf: (challenge) => workers.labAsset(`graphs/${challenge}.json.gz`),
   async grade(request, signal, onProgress) {
     const files = request.show === undefined ? work.files : (results ?? work).files;
     if (page.panes.isVisible('playground')) updatePlayground();
@@ -84,13 +84,13 @@ const page = new LabPage(data, {
   turnTo: (file, line) => code.turnTo(file, line),
   onPlayground: updatePlayground,
   onResults: ({ report, engineNotes, files }, request, progress) =>
-    keep({ report, engineNotes, files, request, tests }, progress),
-  onStep(shown) {
-    step = shown;
+    saveResults({ report, engineNotes, files, request, tests }, progress),
+  onStep(screen) {
+    step = screen;
     keepShareInAddress(step);
   },
   shareReport,
-  shareRun: (run, position) => shareView({ kind: 'playground', run, position }, played ?? work.files),
+  shareRun: (run, position) => shareView({ kind: 'playground', run, position }, playgroundFiles ?? work.files),
   linkOnwards(progress) {
     if (isShared || !summaryAfter(progress).isFinished) return undefined;
     const { nextLab, site } = data;
@@ -125,8 +125,9 @@ async function askTypes<Schema extends TSchema>(
   return workers.askTypes(files, question, schema).catch(() => otherwise);
 }
 
-function diagnose(files: Files): Promise<Found> {
-  const found = diagnosed.get(files) ?? askTypes(files, { kind: 'diagnose' }, Found, { typeErrors: [], warnings: [] });
+function diagnose(files: Files): Promise<EditorDiagnostics> {
+  const found =
+    diagnosed.get(files) ?? askTypes(files, { kind: 'diagnose' }, EditorDiagnostics, { typeErrors: [], warnings: [] });
   diagnosed.set(files, found);
   return found;
 }
@@ -134,37 +135,37 @@ function diagnose(files: Files): Promise<Found> {
 /** Leaves out the files that nothing imports. */
 async function diagnoseProgram(files: Files): Promise<Diagnostics> {
   const { typeErrors, warnings } = await diagnose(files);
-  const program = programOf(data, files);
+  const program = programFromFiles(data, files);
   const isUsed = ({ file }: { readonly file: string }) => program.files.has(file);
   return { typeErrors: typeErrors.filter(isUsed), warnings: warnings.filter(isUsed) };
 }
 
 /** Set while a program runs. If it is set when the page loads, and no other tab has the lab open, a tab has crashed. */
-const running = `${labKey(course, manifest.id)} running`;
-const setRunning = (isRunning: boolean) => store.set(running, isRunning ? 'yes' : '');
+const runningKey = `${labKey(course, manifest.id)} running`;
+const setRunning = (isRunning: boolean) => store.set(runningKey, isRunning ? 'yes' : '');
 /** A new grading starts before the one that it replaces has ended. */
-let gradings = 0;
+let gradingsInProgress = 0;
 
 async function judge(files: Files, asked: Asked, signal: AbortSignal, onProgress: (tests: TestsDone) => void) {
-  gradings++;
+  gradingsInProgress++;
   setRunning(true);
   try {
     return await workers.grade(files, asked, signal, onProgress);
   } finally {
-    gradings--;
-    setRunning(gradings > 0);
+    gradingsInProgress--;
+    setRunning(gradingsInProgress > 0);
   }
 }
 
 function updatePlayground(): void {
   const { files } = work;
-  if (files === played) return;
-  played = files;
+  if (files === playgroundFiles) return;
+  playgroundFiles = files;
   workers.build(files, data.entries.playground).then(
     ({ program, problems, sourceHash }) =>
       page.playground?.setProgram({ label: 'handed in', folder: '', sourceHash, built: program, problems }),
     (error: Error) => {
-      played = undefined;
+      playgroundFiles = undefined;
       page.fail(error.message);
     },
   );
@@ -194,12 +195,12 @@ function summaryAfter(progress: LessonProgress) {
   return summarise(progress, steps, required.length > 0 ? required : data.parts, Date.now());
 }
 
-function keep(latest: Results, progress: LessonProgress): void {
+function saveResults(latest: SavedResults, progress: LessonProgress): void {
   results = latest;
   records.keep(latest, progress, summaryAfter(progress), work.skeleton);
 }
 
-function keepPosition(): void {
+function savePosition(): void {
   records.position = { step, panes: page.panes.selected, cursor: code.cursor, report: page.reportView.position };
 }
 
@@ -210,7 +211,7 @@ function resume(): void {
   if (results !== undefined) {
     page.reportView.waitForReader();
     page.restore({ kind: 'graded', ...results }, results.request, results.tests !== tests);
-    if (!areEqual(results.files, work.files)) page.markStale();
+    if (!areSameFiles(results.files, work.files)) page.markStale();
   }
   if (position === undefined || position.step !== step) return;
   // Not the playground, which would run the program.
@@ -223,7 +224,7 @@ function resume(): void {
 function shareView(view: Share['view'], files: Files, testsId = tests): void {
   offerShare(
     { format: SHARE_FORMAT, lab: manifest.id, tests: testsId, step, view, files },
-    !areEqual(files, work.files),
+    !areSameFiles(files, work.files),
   );
 }
 
@@ -234,7 +235,7 @@ function shareReport(): void {
 
 /** Shares the files as they are now, even if they have no report because they hang. */
 function shareCode(): void {
-  if (results !== undefined && areEqual(results.files, work.files)) shareReport();
+  if (results !== undefined && areSameFiles(results.files, work.files)) shareReport();
   else shareView({ kind: 'report', request: {}, position: {} }, work.files);
 }
 
@@ -293,7 +294,7 @@ const item = (label: string, act: () => unknown): MenuItem => ({
 function passedItem(passed: Passed): MenuItem {
   const steps = passed.done.filter(isStep).length;
   const what = steps > 0 ? plural(steps, 'step') : plural(passed.done.length, 'part');
-  return item(`Go back to the last version that passed ${what} (${timeOf(passed.at)})`, () => {
+  return item(`Go back to the last version that passed ${what} (${formatDateTime(passed.at)})`, () => {
     code.goBackTo(passed);
     void page.gradeAndShow();
   });
@@ -313,7 +314,7 @@ function menuGroups(): MenuGroup[] {
         item('Download a zip to hand in', () => code.downloadZip()),
         item('Open a zip or a file …', () => code.chooseFiles()),
         item(code.resetLabel, () => code.reset()),
-        ...(passed === undefined || areEqual(passed.files, work.files) ? [] : [passedItem(passed)]),
+        ...(passed === undefined || areSameFiles(passed.files, work.files) ? [] : [passedItem(passed)]),
         ...(continues === undefined ? [] : [item(carryOverLabel(continues.lab), () => code.carryOver())]),
         ...forAnyCode,
       ],
@@ -327,7 +328,9 @@ function menuGroups(): MenuGroup[] {
     },
     {
       heading: 'Restore a backup of this lab',
-      items: work.backups.map((it) => item(`From before ${it.reason} (${timeOf(it.at)})`, () => code.restore(it))),
+      items: work.backups.map((it) =>
+        item(`From before ${it.reason} (${formatDateTime(it.at)})`, () => code.restore(it)),
+      ),
     },
   ];
 }
@@ -347,16 +350,16 @@ addEventListener('keydown', (event) => {
   void page.gradeAndShow();
 });
 addEventListener('pagehide', () => setRunning(false));
-addEventListener('pagehide', keepPosition);
-document.addEventListener('visibilitychange', keepPosition); // a phone may discard a hidden tab without `pagehide`
+addEventListener('pagehide', savePosition);
+document.addEventListener('visibilitychange', savePosition); // a phone may discard a hidden tab without `pagehide`
 
 /** Every open tab holds a lock, which the browser releases when the tab crashes. Only secure origins have locks. */
 async function noticeCrash(): Promise<void> {
-  const wasRunning = store.get(running);
+  const wasRunning = store.get(runningKey);
   const { held = [] } = (await navigator.locks?.query()) ?? {};
-  void navigator.locks?.request(running, { mode: 'shared' }, () => new Promise(() => {}));
-  if (!wasRunning || held.some(({ name }) => name === running)) return;
-  setRunning(gradings > 0);
+  void navigator.locks?.request(runningKey, { mode: 'shared' }, () => new Promise(() => {}));
+  if (!wasRunning || held.some(({ name }) => name === runningKey)) return;
+  setRunning(gradingsInProgress > 0);
   code.say(
     ...work.notices,
     'The last grading did not finish. If the tab crashed, your program probably used up its memory: ' +

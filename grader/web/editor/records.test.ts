@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { gradeLocally } from '../../grading/judge/workers/grade-locally.ts';
 import { readProgram } from '../../grading/loader/read-program.ts';
-import { Records, type Results, summarise } from './records.ts';
+import { Records, type SavedResults, summarise } from './records.ts';
 import { FakeArea, storeOf } from './storage.fixture.ts';
 import { Store } from './store.ts';
 import { labToContinue, summaryKey } from './summary.ts';
@@ -68,7 +68,7 @@ test('every grading is kept, but a narrow one replaces neither the ticks nor the
   const outcome = await gradeLocally({ lab, program, quick: true, failFast: true });
   if (outcome.kind !== 'graded') throw new Error(outcome.kind);
   const records = new Records(storeOf(new FakeArea()), '/', lab);
-  const keptAfter = (text: string, request: Results['request'], done: string[]) => {
+  const keptAfter = (text: string, request: SavedResults['request'], done: string[]) => {
     const results = { report: outcome.report, engineNotes: [], files: { 'a.ts': text }, request, tests: 't' };
     records.keep(results, { done }, summarise({ done }, ['A1'], ['A'], 0), {});
     expect(records.results).toEqual(results);

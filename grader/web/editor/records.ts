@@ -6,30 +6,30 @@ import { headlineOf } from '../../views/reports/headline.ts';
 import type { Files } from '../lab/page-data.ts';
 import { type LessonProgress, progressAfter } from '../lab/progress.ts';
 import { optional } from '../playground/frame.ts';
-import { Judged } from './lab-data.ts';
+import { JudgeReply } from './lab-data.ts';
 import { pack, unpack } from './packed.ts';
-import { Count, Id, Name, parsed, ReportPosition, Request, Texts } from './schemas.ts';
+import { Count, Id, Name, parseAs, ReportPosition, Request, Texts } from './schemas.ts';
 import { labKey, type Store } from './store.ts';
-import { type Summary, summaryKey, summaryOf } from './summary.ts';
+import { type LabSummary, readSummary, summaryKey } from './summary.ts';
 
 export const Progress = Type.Unsafe<LessonProgress>(Type.Object({ done: Type.Array(Id), next: Type.Optional(Id) }));
 
 /** A grading: its report, the files that were graded, and `testsIdOf` at the time. */
-const Results = Type.Object({ ...Judged.properties, files: Texts, request: Request, tests: Name });
-export type Results = Static<typeof Results>;
+const SavedResults = Type.Object({ ...JudgeReply.properties, files: Texts, request: Request, tests: Name });
+export type SavedResults = Static<typeof SavedResults>;
 
 /** `done`: the steps and parts that these very files passed. `tests`: as above. `at`: ms since 1970. */
 export const Passed = Type.Object({ files: Texts, skeleton: Texts, done: Type.Array(Id), tests: Name, at: Count });
 export type Passed = Static<typeof Passed>;
 
 /** What was on screen. `step`: a screen of the lesson. `cursor.line` counts from 1. */
-const Position = Type.Object({
+const PagePosition = Type.Object({
   step: optional(Id),
   panes: Type.Array(Id),
   cursor: Type.Object({ file: Name, line: Count }),
   report: optional(ReportPosition),
 });
-export type Position = Static<typeof Position>;
+export type PagePosition = Static<typeof PagePosition>;
 
 /** Packing larger results would hold up the page. In bytes of JSON. */
 const RESULTS_MAX = 20_000_000;
@@ -48,47 +48,47 @@ export class Records {
   }
 
   get progress(): LessonProgress {
-    return parsed(Progress, this.store.get(`${this.key} progress`)) ?? { done: [] };
+    return parseAs(Progress, this.store.get(`${this.key} progress`)) ?? { done: [] };
   }
 
   set progress(progress: LessonProgress) {
     this.store.set(`${this.key} progress`, JSON.stringify(progress));
   }
 
-  get summary(): Summary | undefined {
-    return summaryOf(this.store, this.course, this.lab);
+  get summary(): LabSummary | undefined {
+    return readSummary(this.store, this.course, this.lab);
   }
 
-  set summary(summary: Summary | undefined) {
+  set summary(summary: LabSummary | undefined) {
     this.store.set(summaryKey(this.course, this.lab), JSON.stringify(summary ?? null));
   }
 
   /** They are only cached, because grading again brings them back. */
-  get results(): Results | undefined {
+  get results(): SavedResults | undefined {
     const unpacked = unpack(this.store.cached(`${this.key} results`) ?? '', RESULTS_MAX);
-    return unpacked.kind === 'text' ? parsed(Results, unpacked.text) : undefined;
+    return unpacked.kind === 'text' ? parseAs(SavedResults, unpacked.text) : undefined;
   }
 
-  set results(results: Results | undefined) {
+  set results(results: SavedResults | undefined) {
     const json = results && JSON.stringify(results);
     this.store.cache(`${this.key} results`, json !== undefined && json.length <= RESULTS_MAX ? pack(json) : undefined);
   }
 
-  get position(): Position | undefined {
-    return parsed(Position, this.store.cached(`${this.key} position`));
+  get position(): PagePosition | undefined {
+    return parseAs(PagePosition, this.store.cached(`${this.key} position`));
   }
 
-  set position(position: Position) {
+  set position(position: PagePosition) {
     this.store.cache(`${this.key} position`, JSON.stringify(position));
   }
 
   /** The last version that passed. */
   get passed(): Passed | undefined {
-    return parsed(Passed, this.store.get(`${this.key} passed`));
+    return parseAs(Passed, this.store.get(`${this.key} passed`));
   }
 
   /** Records a grading, with the tab's `progress` after it. `skeleton`: the one that the tab's files are based on. */
-  keep(results: Results, progress: LessonProgress, summary: Summary, skeleton: Files): void {
+  keep(results: SavedResults, progress: LessonProgress, summary: LabSummary, skeleton: Files): void {
     const { report, files, request, tests } = results;
     // Any other grading only repeats this tab's ticks, and another tab may have saved newer ones.
     if (request.show === undefined && request.test === undefined) {
@@ -116,7 +116,7 @@ export class Records {
 export const isStep = (id: string): boolean => id !== partOfStep(id);
 
 /** The steps and parts that the graded files pass. None if the grading left out a file, a part or a seed. */
-function passedIn({ report, request }: Results, progress: LessonProgress): string[] {
+function passedIn({ report, request }: SavedResults, progress: LessonProgress): string[] {
   if (request.part !== undefined || request.seed !== undefined) return [];
   if (report.problems.length > 0 || report.tests.some(({ verdict }) => verdict === 'stopped')) return [];
   // While a later part is half written, a report does not say whether an earlier one is complete.
@@ -134,7 +134,7 @@ export function summarise(
   steps: readonly string[],
   required: readonly string[],
   at: number,
-): Summary {
+): LabSummary {
   const counted = steps.filter((id) => required.includes(partOfStep(id)));
   const isFinished = required.every((id) => done.includes(id));
   const ticked = counted.filter((id) => done.includes(id));

@@ -6,7 +6,7 @@ import type { Files } from '../lab/page-data.ts';
 import { object, optional } from '../playground/frame.ts';
 
 /** Undefined unless `json` is JSON that fits the schema. */
-export function parsed<Schema extends TSchema>(schema: Schema, json = 'null'): Static<Schema> | undefined {
+export function parseAs<Schema extends TSchema>(schema: Schema, json = 'null'): Static<Schema> | undefined {
   try {
     const value: unknown = JSON.parse(json);
     return matches(schema, value) ? value : undefined;
@@ -18,7 +18,7 @@ export function parsed<Schema extends TSchema>(schema: Schema, json = 'null'): S
 /** `Type.Record` would skip the keys that contain a line break. */
 export const Texts = Type.Unsafe<Files>(Type.Object({}, { additionalProperties: Type.String() }));
 
-export const areEqual = (a: Files, b: Files): boolean =>
+export const areSameFiles = (a: Files, b: Files): boolean =>
   Object.keys({ ...a, ...b }).every((name) => a[name] === b[name]);
 
 /** Of a lab, part, step, test or rule. It is safe in a URL, and cannot smuggle a sentence into one of ours. */

@@ -9,14 +9,14 @@ const LONG_LINK = 2000;
 /** `isOutdated`: the student has edited the code since this run. */
 export function offerShare(share: Share, isOutdated: boolean): void {
   const dialog = Object.assign(document.createElement('dialog'), { className: 'share', ariaLabel: 'Share this run' });
-  render(html`<h2>Share this run</h2><form method="dialog">${contentOf(share, isOutdated)}</form>`, dialog);
+  render(html`<h2>Share this run</h2><form method="dialog">${dialogContent(share, isOutdated)}</form>`, dialog);
   dialog.addEventListener('close', () => dialog.remove());
   dialog.addEventListener('keydown', (event) => event.stopPropagation()); // the playground's shortcuts must wait
   document.body.append(dialog);
   dialog.showModal();
 }
 
-function contentOf(share: Share, isOutdated: boolean) {
+function dialogContent(share: Share, isOutdated: boolean) {
   let link: string;
   try {
     link = location.href.replace(/[?#].*/, '') + shareFragment(share);

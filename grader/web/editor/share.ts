@@ -11,7 +11,7 @@ import type { LabLayout } from '../../grading/work/lab.ts';
 import { object, optional, type PlayedRun } from '../playground/frame.ts';
 import { BACKUP_FORMAT } from './course-backup.ts';
 import { pack, unpack } from './packed.ts';
-import { Count, Id, Name, parsed, ReportPosition, Request, Texts } from './schemas.ts';
+import { Count, Id, Name, parseAs, ReportPosition, Request, Texts } from './schemas.ts';
 
 export const SHARE_FORMAT = 'lockstep-share';
 
@@ -66,7 +66,7 @@ export const packedShareIn = (fragment: string): string | undefined =>
 /** Throws an Error whose message is for the reader. */
 function shareInText(text: string): Share {
   if (strToU8(text).length > SIZE_MAX) throw new Error(TOO_LARGE);
-  const share = parsed(Share, text);
+  const share = parseAs(Share, text);
   if (share === undefined) throw new Error('It is damaged, or it comes from another version of this site.');
   if (Object.keys(share.files).length > FILES_MAX) throw new Error(`It holds more than ${FILES_MAX} files.`);
   return share;
@@ -77,7 +77,7 @@ function shareInText(text: string): Share {
  * share would replace the reader's work in every lab.
  */
 export function shareInFile(text: string): Share {
-  const format = parsed(Type.Object({ format: Type.String() }), text)?.format;
+  const format = parseAs(Type.Object({ format: Type.String() }), text)?.format;
   if (format === BACKUP_FORMAT)
     throw new Error('It is a backup. To replace your own work with it, choose "Restore all labs" in the Files menu.');
   if (format !== SHARE_FORMAT) throw new Error('It is neither a share nor a saved run, or it is damaged.');

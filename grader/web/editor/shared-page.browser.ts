@@ -3,7 +3,7 @@
  * reader's own work always loads a new document, even with Back. No document ever holds both.
  */
 import { html, nothing, render } from 'lit-html';
-import { labOf, type SiteLabData, testsIdOf } from './lab-data.ts';
+import { type SiteLabData, soughtLabOf, testsIdOf } from './lab-data.ts';
 import { packedShareIn, type Share, shareFragment, unpackShare } from './share.ts';
 
 const QUERY = '?shared';
@@ -39,7 +39,7 @@ export function announceShare(data: SiteLabData): Share | undefined {
   document.title = `Shared code · ${document.title}`;
   const leave = html`<a href="./${data.manifest.id}.html">Go to your own work</a>`;
   try {
-    const share = unpackShare(packed ?? '', labOf(data));
+    const share = unpackShare(packed ?? '', soughtLabOf(data));
     const differs = html`<b>The sender had other tests or another version of the grader, so the run may differ.</b>`;
     render(
       html`<b>This is shared code.</b> Your browser runs it again, in the sandbox. You can edit it, but nothing here is

@@ -1,7 +1,7 @@
 /** What a lab's page leaves in storage for the home page. That page must stay small, so this uses no schemas. */
 import { labKey, type Store } from './store.ts';
 
-export interface Summary {
+export interface LabSummary {
   /** How many of the required steps worked when the lab was last graded, and how many there are. */
   readonly done: number;
   readonly of: number;
@@ -15,14 +15,14 @@ export interface Summary {
 
 export const summaryKey = (course: string, lab: string): string => `${labKey(course, lab)} summary`;
 
-export function isSummary(value: unknown): value is Summary {
+export function isSummary(value: unknown): value is LabSummary {
   const { done, of, isFinished, next, at } = Object(value);
   const isNextValid = next === undefined || (typeof next === 'string' && /^[A-Z]\d+$/.test(next));
   return [done, of, at].every(Number.isSafeInteger) && typeof isFinished === 'boolean' && isNextValid;
 }
 
 /** Undefined if the lab has never been graded in this browser. */
-export function summaryOf(store: Store, course: string, lab: string): Summary | undefined {
+export function readSummary(store: Store, course: string, lab: string): LabSummary | undefined {
   try {
     const value: unknown = JSON.parse(store.get(summaryKey(course, lab)) ?? 'null');
     return isSummary(value) ? value : undefined;
@@ -35,7 +35,7 @@ export function summaryOf(store: Store, course: string, lab: string): Summary | 
  * The lab that was graded last or, if that is finished, the first unfinished one after it, and failing that before it.
  * `labs` are in the course's order. Undefined if none has been graded, or all are finished.
  */
-export function labToContinue<Lab extends { readonly summary: Summary | undefined }>(
+export function labToContinue<Lab extends { readonly summary: LabSummary | undefined }>(
   labs: readonly Lab[],
 ): Lab | undefined {
   const latest = Math.max(...labs.flatMap(({ summary }) => summary?.at ?? []));

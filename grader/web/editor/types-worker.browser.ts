@@ -9,7 +9,7 @@ import { Types } from '../../grading/diagnostics/types.ts';
 import type { Files } from '../lab/page-data.ts';
 import { answerCommands } from './answer.browser.ts';
 import { describeCompletion, describeName } from './descriptions.browser.ts';
-import type { Completions, Found, TypesCommand } from './lab-data.ts';
+import type { Completions, EditorDiagnostics, TypesCommand } from './lab-data.ts';
 
 /** By absolute path. A file's text also serves as its version. */
 let declarations = new Map<string, string>();
@@ -50,7 +50,7 @@ const typescript6 = {
 const asVersion7 = <T>(value: unknown) => value as T;
 
 /** `names`: the student's files in `folder`. */
-function diagnose(folder: string, names: readonly string[]): Found {
+function diagnose(folder: string, names: readonly string[]): EditorDiagnostics {
   const whole = service.getProgram() as ts.Program; // it is missing only in a service that checks just syntax
   const files = names.toSorted().flatMap((file) => {
     const source = whole.getSourceFile(`/${folder}${file}`);

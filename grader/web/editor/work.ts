@@ -21,15 +21,15 @@ import {
   obstacleNotice,
   RESTORE_NOTICE,
 } from './notices.ts';
-import { areEqual, parsed, Texts } from './schemas.ts';
+import { areSameFiles, parseAs, Texts } from './schemas.ts';
 import { type Lifetime, labKey, type Store } from './store.ts';
 
 /**
  * `skeleton`: the one that the files are based on. `copies`: what was last carried over, if the lab uses that program
  * unchanged. Visitors have values from earlier versions of this page, so a new field must be optional.
  */
-export const Saved = Type.Object({ files: Texts, skeleton: Texts, copies: Type.Optional(Texts) });
-export type Saved = Static<typeof Saved>;
+export const StoredWork = Type.Object({ files: Texts, skeleton: Texts, copies: Type.Optional(Texts) });
+export type StoredWork = Static<typeof StoredWork>;
 /** `at`: ms since 1970. `reason` completes "The files from before …". */
 const Backups = Type.Array(
   Type.Object({ at: Type.Number(), reason: Type.String(), files: Texts, skeleton: Type.Optional(Texts) }),
@@ -39,10 +39,10 @@ export type Backup = Static<typeof Backups>[number];
 const BACKUPS_MAX = 20;
 const NEW_SKELETON = 'the skeleton changed';
 
-const textsOf = ({ files }: Carried): Files => Object.fromEntries(files.map(({ name, text }) => [name, text]));
+const carriedFiles = ({ files }: Carried): Files => Object.fromEntries(files.map(({ name, text }) => [name, text]));
 
 /** The files, apart from `copies` that the student has left alone. */
-const withoutCopies = ({ files, copies }: Saved): Files =>
+const withoutCopies = ({ files, copies }: StoredWork): Files =>
   Object.fromEntries(Object.entries(files).filter(([name, text]) => text !== copies?.[name]));
 
 export interface Lab extends LabLayout {
@@ -63,8 +63,8 @@ export class Work {
   private readonly store: Store;
   private readonly key: string;
   /** What this tab last read or wrote. Until the first edit, it is the skeleton. */
-  private saved: Saved;
-  private shown: Saved;
+  private saved: StoredWork;
+  private current: StoredWork;
   /** The shared value that `saved` comes from. If it has changed unnoticed, another tab has written it. */
   private seen: string | undefined;
   /** Each page announces its skeleton when it loads. If this shared value changes, a later page has another one. */
@@ -78,24 +78,25 @@ export class Work {
     store.set(`${this.key} skeleton`, JSON.stringify(skeleton));
     this.announced = store.shared(`${this.key} skeleton`);
     this.seen = store.lifetimeOf(this.key) === 'browser' ? store.shared(this.key) : undefined;
-    const saved = parsed(Saved, store.get(this.key));
+    const saved = parseAs(StoredWork, store.get(this.key));
     this.saved = saved ?? { files: skeleton, skeleton };
-    this.shown = this.saved;
-    this.show(this.saved);
+    this.current = this.saved;
+    this.bringUpToDate(this.saved);
     if (saved === undefined) return;
-    if (!areEqual(saved.skeleton, skeleton) || !areEqual(saved.copies ?? {}, this.shown.copies ?? {})) this.save();
+    if (!areSameFiles(saved.skeleton, skeleton) || !areSameFiles(saved.copies ?? {}, this.current.copies ?? {}))
+      this.save();
   }
 
   /** The same object for as long as no file changes. */
   get files(): Files {
-    return this.shown.files;
+    return this.current.files;
   }
 
   /** What the lab starts with: the skeleton, combined with the program of the lab that it continues. */
   get start(): Files {
-    const { skeleton } = this.shown;
+    const { skeleton } = this.current;
     const plan = this.carryPlan({ files: skeleton, skeleton });
-    return plan?.kind === 'carried' ? { ...skeleton, ...textsOf(plan) } : skeleton;
+    return plan?.kind === 'carried' ? { ...skeleton, ...carriedFiles(plan) } : skeleton;
   }
 
   /** How long the files and their backups will last. */
@@ -112,7 +113,7 @@ export class Work {
 
   /** The skeleton that `files` are based on. */
   get skeleton(): Files {
-    return this.shown.skeleton;
+    return this.current.skeleton;
   }
 
   /** Whether the lab still waits for the program of the lab that it continues, of which this browser has nothing. */
@@ -123,19 +124,19 @@ export class Work {
   }
 
   edit(name: string, text: string): void {
-    this.shown = { ...this.shown, files: { ...this.files, [name]: text } };
+    this.current = { ...this.current, files: { ...this.files, [name]: text } };
     this.save();
   }
 
   /** `reason` completes "The files from before …". `skeleton`: the one that `files` are based on, if it is known. */
-  replace(files: Files, reason: string, skeleton = this.shown.skeleton): void {
-    this.load({ ...this.shown, files, skeleton }, reason);
+  replace(files: Files, reason: string, skeleton = this.current.skeleton): void {
+    this.load({ ...this.current, files, skeleton }, reason);
   }
 
   /** Like `replace`, for what another browser has saved. */
-  load(saved: Saved, reason: string): void {
-    const before = this.shown;
-    this.show(saved);
+  load(saved: StoredWork, reason: string): void {
+    const before = this.current;
+    this.bringUpToDate(saved);
     if (this.files !== before.files) this.backUp(before, reason);
     this.save();
   }
@@ -151,50 +152,50 @@ export class Work {
    */
   carryOver(from = this.earlierWork): string {
     const earlier = this.lab.continues?.lab ?? '';
-    const { skeleton } = this.shown;
+    const { skeleton } = this.current;
     const plan = this.carryPlan({ files: skeleton, skeleton }, from);
     if (plan === undefined) return nothingToCarryNotice(earlier);
     if (plan.kind !== 'carried') return obstacleNotice(plan, earlier);
-    this.replace({ ...this.files, ...textsOf(plan) }, 'you carried over your code');
+    this.replace({ ...this.files, ...carriedFiles(plan) }, 'you carried over your code');
     return `Carried over ${plan.files.map(({ name }) => name).join(', ')}. ${RESTORE_NOTICE}`;
   }
 
   /** Loads what other tabs have saved. Returns whether the files have changed. */
   refresh(): boolean {
     const shared = this.store.shared(this.key);
-    const saved = parsed(Saved, shared);
+    const saved = parseAs(StoredWork, shared);
     // Unless this tab's files were shared, the other tab has not seen them. `save` then keeps both.
     if (saved !== undefined && this.store.lifetimeOf(this.key) === 'browser') {
       this.seen = shared;
       this.saved = saved;
     }
     const before = this.files;
-    this.show(this.saved);
+    this.bringUpToDate(this.saved);
     return this.files !== before;
   }
 
   private get earlierWork(): EarlierWork | undefined {
     const { course, continues } = this.lab;
-    const saved = continues && parsed(Saved, this.store.get(labKey(course, continues.lab)));
+    const saved = continues && parseAs(StoredWork, this.store.get(labKey(course, continues.lab)));
     return saved && { files: saved.files, handIn: Object.keys(saved.skeleton) };
   }
 
   private get newestSkeleton(): Files {
     const announced = this.store.shared(`${this.key} skeleton`);
-    return (announced === this.announced ? undefined : parsed(Texts, announced)) ?? this.lab.skeleton;
+    return (announced === this.announced ? undefined : parseAs(Texts, announced)) ?? this.lab.skeleton;
   }
 
   /** Brings the files up to date, as `lockstep update` and `lockstep start` do, without saving them. */
-  private show(saved: Saved): void {
+  private bringUpToDate(saved: StoredWork): void {
     const skeleton = this.newestSkeleton;
     // Merging into a copy would make it look edited, and it would stop following the earlier lab.
     const own = withoutCopies(saved);
     const copies = Object.fromEntries(Object.entries(saved.files).filter(([name]) => !(name in own)));
     const { files, merged, conflicts } = mergeSkeleton({ ...saved, files: own }, skeleton);
     const { work, notice } = this.withEarlierLab({ ...saved, files: { ...files, ...copies }, skeleton });
-    this.shown = areEqual(work.files, this.files) ? { ...work, files: this.files } : work;
+    this.current = areSameFiles(work.files, this.files) ? { ...work, files: this.files } : work;
     this.notices = [
-      ...(areEqual(skeleton, this.lab.skeleton) ? [] : [OUTDATED_NOTICE]),
+      ...(areSameFiles(skeleton, this.lab.skeleton) ? [] : [OUTDATED_NOTICE]),
       ...merged.map(mergedNotice),
       ...conflicts.map(conflictNotice),
       ...(notice === undefined ? [] : [notice]),
@@ -202,7 +203,7 @@ export class Work {
   }
 
   /** Nobody has asked for this, so it replaces only skeletons, and `copies` that the student has left alone. */
-  private withEarlierLab(work: Saved): { readonly work: Saved; readonly notice?: string } {
+  private withEarlierLab(work: StoredWork): { readonly work: StoredWork; readonly notice?: string } {
     const { continues } = this.lab;
     const plan = this.carryPlan({ ...work, files: withoutCopies(work) });
     if (continues === undefined || plan === undefined) return { work };
@@ -212,9 +213,9 @@ export class Work {
     if (plan.kind !== 'carried') return { work, notice: obstacleNotice(plan, continues.lab) };
     const name = plan.files.find((it) => it.replacesWork)?.name;
     if (name !== undefined) return { work, notice: obstacleNotice({ kind: 'differs', name }, continues.lab) };
-    const copies = textsOf(plan);
+    const copies = carriedFiles(plan);
     const next = { ...work, files: { ...work.files, ...copies }, ...(continues.unchanged && { copies }) };
-    return areEqual(next.files, work.files) ? { work: next } : { work: next, notice: carriedNotice(continues.lab) };
+    return areSameFiles(next.files, work.files) ? { work: next } : { work: next, notice: carriedNotice(continues.lab) };
   }
 
   /** Undefined if there is no earlier work in this browser. */
@@ -228,11 +229,11 @@ export class Work {
 
   private save(): void {
     const shared = this.store.shared(this.key);
-    const unseen = shared === this.seen ? undefined : parsed(Saved, shared);
-    if (unseen !== undefined && !areEqual(unseen.files, this.files)) this.backUp(unseen, 'an edit in another tab');
-    if (!areEqual(this.saved.skeleton, this.shown.skeleton) && !areEqual(this.saved.files, this.files))
+    const unseen = shared === this.seen ? undefined : parseAs(StoredWork, shared);
+    if (unseen !== undefined && !areSameFiles(unseen.files, this.files)) this.backUp(unseen, 'an edit in another tab');
+    if (!areSameFiles(this.saved.skeleton, this.current.skeleton) && !areSameFiles(this.saved.files, this.files))
       this.backUp(this.saved, NEW_SKELETON);
-    this.saved = this.shown;
+    this.saved = this.current;
     if (this.shareBackups()) this.store.set(this.key, JSON.stringify(this.saved));
     else this.store.setUnshared(this.key, JSON.stringify(this.saved));
     this.seen = this.store.shared(this.key);
@@ -254,26 +255,26 @@ export class Work {
  * Like `Work.load`, for the lab of another page. No warning about full storage would be seen there, so it returns
  * false, and leaves the files as they are, unless both versions can be kept for good.
  */
-export function loadOtherLab(store: Store, key: string, saved: Saved, reason: string): boolean {
+export function loadOtherLab(store: Store, key: string, saved: StoredWork, reason: string): boolean {
   const replaced = [store.shared(key), store.get(key)]
-    .flatMap((json) => parsed(Saved, json) ?? [])
-    .filter((it) => !isUntouched(it) && !areEqual(it.files, saved.files));
+    .flatMap((json) => parseAs(StoredWork, json) ?? [])
+    .filter((it) => !isUntouched(it) && !areSameFiles(it.files, saved.files));
   const backups = replaced.reduce((all, it) => withBackup(all, it, reason), backupsIn(store, key));
   if (replaced.length > 0 && !store.setShared(`${key} backups`, JSON.stringify(backups))) return false;
   return store.setShared(key, JSON.stringify(saved));
 }
 
-const isUntouched = ({ files, skeleton }: BasedFiles): boolean => areEqual(files, skeleton);
+const isUntouched = ({ files, skeleton }: BasedFiles): boolean => areSameFiles(files, skeleton);
 
 /** Newest first. If storage was full, this tab has backups that the others lack, and the other way round. */
 function backupsIn(store: Store, labKey: string): readonly Backup[] {
   const key = `${labKey} backups`;
-  const all = [store.get(key), store.shared(key)].flatMap((json) => parsed(Backups, json) ?? []);
+  const all = [store.get(key), store.shared(key)].flatMap((json) => parseAs(Backups, json) ?? []);
   all.sort((a, b) => b.at - a.at);
-  return all.filter(({ files }, place) => all.findIndex((it) => areEqual(it.files, files)) === place);
+  return all.filter(({ files }, place) => all.findIndex((it) => areSameFiles(it.files, files)) === place);
 }
 
 function withBackup(backups: readonly Backup[], { files, skeleton }: BasedFiles, reason: string): readonly Backup[] {
-  const others = backups.filter((it) => !areEqual(it.files, files));
+  const others = backups.filter((it) => !areSameFiles(it.files, files));
   return [{ at: Date.now(), reason, files, skeleton }, ...others].slice(0, BACKUPS_MAX);
 }

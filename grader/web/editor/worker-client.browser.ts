@@ -17,7 +17,7 @@ const SILENT_SECONDS_MAX = 20;
 /** The worker stopped answering. */
 export class Hung extends Error {}
 
-export interface Question<Reply> {
+export interface AskOptions<Reply> {
   /** A worker that has run a program is no more trustworthy than the program. */
   readonly isReply: (reply: unknown) => reply is Reply;
   readonly onWorking?: (working: Working) => void;
@@ -51,7 +51,7 @@ export class WorkerClient<Command> {
     this.queue = warming;
   }
 
-  ask<Reply>(command: Command, question: Question<Reply>): Promise<Reply> {
+  ask<Reply>(command: Command, question: AskOptions<Reply>): Promise<Reply> {
     const reply = this.queue.then(async () => {
       const worker = await this.started();
       question.signal?.throwIfAborted();
@@ -74,7 +74,7 @@ export class WorkerClient<Command> {
   private send<Reply>(
     worker: Worker,
     command: Command,
-    { isReply, onWorking, signal }: Question<Reply>,
+    { isReply, onWorking, signal }: AskOptions<Reply>,
   ): Promise<Reply> {
     return new Promise((resolve, reject) => {
       let silentSeconds = 0;

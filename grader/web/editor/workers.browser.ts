@@ -7,10 +7,10 @@ import type { Files, TestsDone } from '../lab/page-data.ts';
 import {
   Built,
   type CompilerCommand,
-  type Entry,
+  type EntryPoint,
   type JudgeCommand,
-  Judged,
-  programOf,
+  JudgeReply,
+  programFromFiles,
   type SiteLabData,
   type TypesCommand,
   type TypesQuestion,
@@ -30,13 +30,13 @@ export class Workers {
   private readonly data: SiteLabData;
   private readonly downloads = new Map<string, Promise<Blob>>();
   private readonly compiler = new WorkerClient<CompilerCommand>(async () => {
-    const [script, wasm] = await Promise.all([this.shared('compiler.js'), this.shared('esbuild.wasm.gz')]);
+    const [script, wasm] = await Promise.all([this.editorAsset('compiler.js'), this.editorAsset('esbuild.wasm.gz')]);
     return { script, first: { kind: 'load', wasm: await WebAssembly.compile(await wasm.arrayBuffer()) } };
   });
-  private readonly judge = new WorkerClient<JudgeCommand>(async () => ({ script: await this.own('judge.js') }));
+  private readonly judge = new WorkerClient<JudgeCommand>(async () => ({ script: await this.labAsset('judge.js') }));
   private readonly types = new WorkerClient<TypesCommand>(async () => {
     await this.download('editor/esbuild.wasm.gz'); // a verdict matters more
-    const [script, json] = await Promise.all([this.shared('types.js.gz'), this.shared('types.json.gz')]);
+    const [script, json] = await Promise.all([this.editorAsset('types.js.gz'), this.editorAsset('types.json.gz')]);
     return { script, first: { kind: 'load', ...JSON.parse(await json.text()) } };
   });
 
@@ -50,17 +50,17 @@ export class Workers {
    */
   warmUp(): void {
     const { skeleton, entries } = this.data;
-    this.compiler.warmUp({ kind: 'build', program: programOf(this.data, skeleton), entries: entries.judge });
+    this.compiler.warmUp({ kind: 'build', program: programFromFiles(this.data, skeleton), entries: entries.judge });
     this.judge.warmUp();
   }
 
   /** One of this lab's assets, as it is stored. */
-  own(name: string): Promise<Blob> {
+  labAsset(name: string): Promise<Blob> {
     return this.download(`labs/${this.data.manifest.id}/${name}`);
   }
 
-  build(files: Files, entries: readonly Entry[]): Promise<Built> {
-    return this.compiler.ask({ kind: 'build', program: programOf(this.data, files), entries }, matching(Built));
+  build(files: Files, entries: readonly EntryPoint[]): Promise<Built> {
+    return this.compiler.ask({ kind: 'build', program: programFromFiles(this.data, files), entries }, matching(Built));
   }
 
   async grade(files: Files, given: Asked, signal: AbortSignal, onProgress: (tests: TestsDone) => void) {
@@ -69,13 +69,13 @@ export class Workers {
     signal.throwIfAborted();
     const asked = { ...given, parts };
     const edited = manifest.handIn.filter((name) => isEdited(skeleton[name] ?? '', files[name]));
-    const command = { manifest, suiteHash, asked, program: programOf(this.data, files), edited, built };
+    const command = { manifest, suiteHash, asked, program: programFromFiles(this.data, files), edited, built };
     let running = '';
     const onWorking = ({ test, done, of }: Working) => {
       running = test;
       onProgress({ done, of });
     };
-    return this.judge.ask(command, { ...matching(Judged), onWorking, signal }).catch((error) => {
+    return this.judge.ask(command, { ...matching(JudgeReply), onWorking, signal }).catch((error) => {
       throw error instanceof Hung ? new Error(hungText(running)) : error;
     });
   }
@@ -86,7 +86,7 @@ export class Workers {
   }
 
   /** An asset of all labs, unpacked. A server may already have done that, by labelling a .gz file as compressed. */
-  private async shared(name: string): Promise<Blob> {
+  private async editorAsset(name: string): Promise<Blob> {
     const blob = await this.download(`editor/${name}`);
     const [first, second] = new Uint8Array(await blob.slice(0, 2).arrayBuffer());
     const isPacked = first === 0x1f && second === 0x8b;

@@ -18,7 +18,7 @@ const data = pageData<ExamData>();
 const work = new SavedWork(data.heading.code);
 /** For each flaw, once its challenge has loaded. */
 const rules: Pick<Position, 'limits' | 'network'>[] = [];
-const elementOf = (id: string) => document.getElementById(id) as HTMLElement; // `examPage` or `show` has made it
+const elementById = (id: string) => document.getElementById(id) as HTMLElement; // `examPage` or `show` has made it
 
 show();
 data.challenges.forEach(startChallenge);
@@ -30,7 +30,7 @@ addEventListener('beforeunload', (event) => {
 function startChallenge({ world, nodes, situation, guarantee, graph }: ExamChallenge, nth: number): void {
   const rename = renaming(nodes, data.numbers);
   const positionAfter = positionsFrom(data.workerCode, world, new Blob([decodeBase64(graph)]));
-  new ChallengeView(elementOf(`challenge-${nth}`), {
+  new ChallengeView(elementById(`challenge-${nth}`), {
     text: rename({ objective: `Break the guarantee “${guarantee}”`, task: situation }),
     positionAfter: async (moves) => rename(await positionAfter(rename(moves))),
     moves: work.readMoves(`moves ${nth}`),
@@ -41,7 +41,7 @@ function startChallenge({ world, nodes, situation, guarantee, graph }: ExamChall
       show();
     },
     afterWin: () => html`<p>Your hand-in keeps your latest win, even if you play on.</p>
-      <button type="button" @click=${() => elementOf(`cause-${nth}`).focus()}>Explain the cause</button>`,
+      <button type="button" @click=${() => elementById(`cause-${nth}`).focus()}>Explain the cause</button>`,
   });
 }
 
@@ -55,8 +55,8 @@ function handInText(): string {
 }
 
 function show(): void {
-  render(data.challenges.map(flawSection), elementOf('flaws'));
-  render(handInBar(), elementOf('hand-in'));
+  render(data.challenges.map(flawSection), elementById('flaws'));
+  render(handInBar(), elementById('hand-in'));
 }
 
 function flawSection({ flaw, nodes }: ExamChallenge, nth: number) {
@@ -69,7 +69,7 @@ function flawSection({ flaw, nodes }: ExamChallenge, nth: number) {
     <div class="question">
       <h2>Flaw ${nth + 1}</h2>
       <p class="card failed">${renaming(nodes, data.numbers)(flaw)}</p>
-      ${rulesOf(nth)}
+      ${rulesParagraphs(nth)}
       <label class="cause">
         <b>The cause, in two sentences.</b> What does the flaw let happen that the correct program prevents? Why does
         that break the guarantee?
@@ -81,7 +81,7 @@ function flawSection({ flaw, nodes }: ExamChallenge, nth: number) {
   </section>`;
 }
 
-function rulesOf(nth: number) {
+function rulesParagraphs(nth: number) {
   if (rules[nth] === undefined) return nothing;
   const { limits, network } = rules[nth];
   return html`<p><b>Limits:</b> This challenge allows ${limits}.</p>
@@ -98,12 +98,12 @@ function handInBar() {
     This browser cannot save your work. Do not reload or close the page before you have downloaded your hand-in.
   </p>`;
   return html`${work.isBlocked ? warning : nothing}
-    <ul>${answers().map(progressOf)}</ul>
+    <ul>${answers().map(progressItem)}</ul>
     <button type="button" class="primary" @click=${save}>Download hand-in</button>
     <p role="status">${downloadStatus()}</p>`;
 }
 
-function progressOf({ moves, cause }: Answer, nth: number) {
+function progressItem({ moves, cause }: Answer, nth: number) {
   const run = moves.length > 0 ? 'won' : 'not won';
   const sentences = cause.trim() === '' ? 'not explained' : 'explained';
   return html`<li><a href="#flaw-${nth + 1}">Flaw ${nth + 1}</a>: ${run}, ${sentences}</li>`;

@@ -17,7 +17,7 @@ export class SavedWork {
 
   read(field: string): string {
     try {
-      return this.unsaved.get(field) ?? localStorage.getItem(this.keyOf(field)) ?? '';
+      return this.unsaved.get(field) ?? localStorage.getItem(this.storageKey(field)) ?? '';
     } catch {
       return '';
     }
@@ -25,7 +25,7 @@ export class SavedWork {
 
   write(field: string, text: string): void {
     try {
-      localStorage.setItem(this.keyOf(field), text);
+      localStorage.setItem(this.storageKey(field), text);
       this.unsaved.delete(field);
     } catch {
       this.unsaved.set(field, text);
@@ -40,7 +40,7 @@ export class SavedWork {
     this.write(field, moves.join('\n'));
   }
 
-  private keyOf(field: string): string {
+  private storageKey(field: string): string {
     return `lockstep exam ${this.code} ${field}`;
   }
 }

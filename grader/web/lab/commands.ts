@@ -25,7 +25,7 @@ export function commandIn(line: string, lab: string): LessonCommand | undefined 
 }
 
 /** What the command's button says to a reader who has no terminal. */
-export function labelOf(command: LessonCommand, { challenges }: Pick<Menu, 'challenges'>): string {
+export function commandLabel(command: LessonCommand, { challenges }: Pick<Menu, 'challenges'>): string {
   if (command.kind === 'play') {
     const challenge = challenges.find(({ id }) => id === command.challenge);
     return challenge === undefined ? 'Open the playground' : `Play “${challenge.title}”`;

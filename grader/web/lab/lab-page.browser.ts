@@ -22,7 +22,7 @@ import { type LessonData, OVERVIEW, WHOLE } from './lesson-data.ts';
 import { LessonText } from './lesson-text.browser.ts';
 import type { Files, LabPageData, Outcome, Request, TestsDone } from './page-data.ts';
 import { failedBeforeIn, type LessonProgress, progressAfter } from './progress.ts';
-import type { Results } from './step-result.browser.ts';
+import type { GradingState } from './step-result.browser.ts';
 
 export interface Place {
   readonly file: string;
@@ -77,7 +77,7 @@ export class LabPage {
   /** The failure or test to show once the grading in progress has ended. */
   private queued: string | undefined;
   private request: Request = {};
-  private askedByLesson: Results['asked'];
+  private askedByLesson: GradingState['asked'];
   private failedBefore: Request['failedBefore'];
   private report: GradeReport | undefined;
   /** Why the last grading gave no report. */
@@ -126,7 +126,7 @@ export class LabPage {
   openLesson(data: LessonData, progress = this.progress, step?: string): void {
     this.lesson = new Lesson(this.panes.element('lesson'), data, {
       reportView: this.reportView,
-      text: new LessonText(this.data, data.reader, (command) => void this.obey(command)),
+      text: new LessonText(this.data, data.reader, (command) => void this.runCommand(command)),
       results: () => ({
         progress: this.progress,
         report: this.report,
@@ -271,7 +271,7 @@ export class LabPage {
     });
   }
 
-  private async obey(command: LessonCommand): Promise<void> {
+  private async runCommand(command: LessonCommand): Promise<void> {
     if (command.kind === 'play') return this.play((playground) => playground.start(command));
     const { request } = command;
     if (request.test === undefined) {
@@ -353,8 +353,8 @@ export class LabPage {
   }
 
   private draw(): void {
-    render(this.leadOf(), this.lead);
-    render(this.statusOf(), this.footer);
+    render(this.leadCards(), this.lead);
+    render(this.statusBar(), this.footer);
     this.lesson?.draw();
   }
 
@@ -378,7 +378,7 @@ export class LabPage {
   }
 
   /** What the Results pane says above the report. */
-  private leadOf() {
+  private leadCards() {
     const { report, failure, request } = this;
     // Opening a zip can finish several parts at once. The scores list them all.
     const achieved = this.data.manifest.parts.filter(({ id }) => this.finished.includes(id)).slice(-1);
@@ -408,7 +408,7 @@ export class LabPage {
     return headlineOf(report);
   }
 
-  private statusOf() {
+  private statusBar() {
     const { grading, report } = this;
     const { standing, text } = this.statusHeadline();
     const stop = () => {

@@ -1,7 +1,7 @@
 /** Brings a lesson's HTML to life: buttons for its commands, working links, and figures that stay legible. */
 import { guard } from 'lit-html/directives/guard.js';
 import type { Reader } from '../../grading/course/lesson.ts';
-import { commandIn, type LessonCommand, labelOf } from './commands.ts';
+import { commandIn, commandLabel, type LessonCommand } from './commands.ts';
 import type { LabPageData } from './page-data.ts';
 
 /** A figure scrolls sideways rather than shrink below this share of its size. Its smallest text has about 11 px. */
@@ -20,10 +20,10 @@ export class LessonText {
 
   /** A value for a template. `html` must come from the site's build, because it is not sanitised. */
   of(html: string): unknown {
-    return guard([html], () => this.elementOf(html));
+    return guard([html], () => this.proseElement(html));
   }
 
-  private elementOf(html: string): HTMLElement {
+  private proseElement(html: string): HTMLElement {
     // Nothing in a parsed document is fetched, so its URLs can be corrected first.
     const content = new DOMParser().parseFromString(`<!doctype html><body>${html}`, 'text/html').body;
     const base = new URL(`${this.data.site}labs/`, location.href);
@@ -49,7 +49,7 @@ export class LessonText {
     const first = commands.find((it) => it !== undefined);
     if (first === undefined) return;
     if (this.reader === 'page' && lines.length === 1) {
-      const button = this.buttonFor(first, labelOf(first, this.data.menu));
+      const button = this.buttonFor(first, commandLabel(first, this.data.menu));
       button.className = 'command-button';
       (block ?? code).replaceWith(button);
       return;

@@ -6,7 +6,7 @@ import { partOfStep } from '../../grading/course/lesson-steps.ts';
 import type { Topic } from '../../views/reports/topics.ts';
 import type { Hints } from '../report/report-host.ts';
 import type { Card, ReportView } from '../report/report-view.browser.ts';
-import { prose, Surface } from '../report/words.browser.ts';
+import { ErrorBoundary, prose } from '../report/words.browser.ts';
 import {
   anchorIn,
   ENDING,
@@ -22,13 +22,13 @@ import {
   WHOLE,
 } from './lesson-data.ts';
 import type { LessonText } from './lesson-text.browser.ts';
-import { cardFor, type Results, stateOf, stepResult, tickOf } from './step-result.browser.ts';
+import { cardFor, type GradingState, stepResult, stepStateOf, tickOf } from './step-result.browser.ts';
 
 /** What the pane needs from the page around it. */
 interface LessonHost {
   readonly reportView: ReportView;
   readonly text: LessonText;
-  results(): Results;
+  results(): GradingState;
   hintsFor(topic: Topic): Hints;
   /** What the student has achieved, if this part is done. */
   achievementOf(part: string): string | undefined;
@@ -50,7 +50,7 @@ export class Lesson {
   private readonly screens: readonly string[];
   private readonly nav = Object.assign(document.createElement('nav'), { className: 'step-nav', ariaLabel: 'Steps' });
   private readonly article = Object.assign(document.createElement('article'), { className: 'lesson', tabIndex: 0 });
-  private readonly result: Surface;
+  private readonly result: ErrorBoundary;
 
   /** Takes over the children of `pane`. It shows nothing until `open` is called. */
   constructor(pane: HTMLElement, data: LessonData, host: LessonHost) {
@@ -58,7 +58,7 @@ export class Lesson {
     this.host = host;
     this.screens = screensOf(data);
     const result = document.createElement('div');
-    this.result = new Surface(result, 'report-view');
+    this.result = new ErrorBoundary(result, 'report-view');
     this.nav.hidden = this.screens.length === 0;
     pane.replaceChildren(this.nav, this.article, result);
     pane.removeAttribute('tabindex'); // the article scrolls, not the pane
@@ -123,7 +123,7 @@ export class Lesson {
     this.article.dataset.screen = screen;
     render(this.navigation(), this.nav);
     render(keyed(screen, html`${this.content()}${hints && reportView.hints.cards(hints)}`), this.article);
-    this.result.attempt(() => this.result.draw(step && keyed(screen, this.resultOf(step, card, hints))));
+    this.result.attempt(() => this.result.draw(step && keyed(screen, this.resultBox(step, card, hints))));
   }
 
   /** The hints about the failure that is shown, unless the student is more likely to want those of the step. */
@@ -154,7 +154,7 @@ export class Lesson {
     return this.screen === WHOLE ? undefined : this.screens[this.screens.indexOf(this.screen) + by];
   }
 
-  private nameOf(screen: string) {
+  private screenTitle(screen: string) {
     const step = this.data.steps.find(({ id }) => id === screen);
     if (step !== undefined) return html`${this.tick(screen)}${screen} · ${prose(step.title)}`;
     const names: Record<string, string> = { [OVERVIEW]: 'Overview', [ENDING]: 'Finish', [WHOLE]: 'Whole lesson' };
@@ -162,7 +162,7 @@ export class Lesson {
   }
 
   private tick(id: string) {
-    return tickOf(stateOf(id, this.host.results()));
+    return tickOf(stepStateOf(id, this.host.results()));
   }
 
   private navigation() {
@@ -171,15 +171,16 @@ export class Lesson {
         aria-label=${label} title=${label}>${sign}</a>`;
     const link = (screen: string) =>
       html`<a href=${addressOf(screen)} aria-current=${screen === this.screen ? 'step' : nothing}
-        ?autofocus=${screen === this.screen}>${this.nameOf(screen)}</a>`;
+        ?autofocus=${screen === this.screen}>${this.screenTitle(screen)}</a>`;
     const parts = this.data.parts.map((part) => {
       const steps = stepsIn(this.data, part.id);
       if (steps.length === 0) return link(part.id);
       const note = part.isAssigned ? nothing : ' (not assigned)';
       return html`<p>${prose(part.title)}${note}</p>${steps.map(({ id }) => link(id))}`;
     });
+    const title = this.screenTitle(this.screen);
     return html`${arrow(this.neighbour(-1), 'Previous step', '←')}
-      <button type="button" popovertarget="step-list" title="All steps"><span>${this.nameOf(this.screen)}</span></button>
+      <button type="button" popovertarget="step-list" title="All steps"><span>${title}</span></button>
       <div id="step-list" popover>${link(OVERVIEW)}${parts}<hr>${link(ENDING)}${link(WHOLE)}</div>
       ${arrow(this.neighbour(1), 'Next step', '→')}`;
   }
@@ -188,15 +189,16 @@ export class Lesson {
     const { data, screen, step } = this;
     const { text } = this.host;
     const ending = html`${text.of(data.ending)}${this.host.nextLab()}`;
-    if (screen === WHOLE) return html`${text.of(data.introduction)}${data.parts.map((it) => this.whole(it))}${ending}`;
+    if (screen === WHOLE)
+      return html`${text.of(data.introduction)}${data.parts.map((it) => this.wholePart(it))}${ending}`;
     if (screen === ENDING) return html`${this.workLeft()}${ending}`;
     if (screen === OVERVIEW) return html`${text.of(data.introduction)}<p>${this.nextLink('Start')}</p>`;
     const part = data.parts.find(({ id }) => id === partOfStep(screen)) as PartData; // each step is in a part
-    if (step === undefined) return html`${this.whole(part)}<p>${this.nextLink('Next')}</p>`;
+    if (step === undefined) return html`${this.wholePart(part)}<p>${this.nextLink('Next')}</p>`;
     const isFirst = stepsIn(data, part.id)[0] === step;
     return html`${isFirst ? this.introductionOf(part) : nothing}
       <h3 id=${step.anchor}>${step.id} · ${prose(step.title)}</h3>
-      ${this.bodyOf(step)}${part.notes && html`<details><summary>Notes</summary>${text.of(part.notes)}</details>`}`;
+      ${this.stepBody(step)}${part.notes && html`<details><summary>Notes</summary>${text.of(part.notes)}</details>`}`;
   }
 
   private workLeft() {
@@ -213,7 +215,7 @@ export class Lesson {
       ${this.host.text.of(part.html)}`;
   }
 
-  private bodyOf(step: StepData) {
+  private stepBody(step: StepData) {
     const { text } = this.host;
     const mistakes = step.mistakes.map(
       (it) => html`<div class="hint"><b>${prose(it.title)}</b>${text.of(it.html)}</div>`,
@@ -224,11 +226,11 @@ export class Lesson {
   }
 
   /** A part with all of its steps. */
-  private whole(part: PartData) {
+  private wholePart(part: PartData) {
     const { text } = this.host;
     const steps = stepsIn(this.data, part.id).map(
-      (step) => html`<h3 id=${step.anchor}><a href=${addressOf(step.id)}>${this.nameOf(step.id)}</a></h3>
-        ${this.bodyOf(step)}
+      (step) => html`<h3 id=${step.anchor}><a href=${addressOf(step.id)}>${this.screenTitle(step.id)}</a></h3>
+        ${this.stepBody(step)}
         ${step.hints.map((it) => html`<details><summary>Hint: ${it.title}</summary>${text.of(it.html)}</details>`)}`,
     );
     return html`${this.introductionOf(part)}${text.of(part.notes)}${steps}`;
@@ -240,7 +242,7 @@ export class Lesson {
     return html`<a class="button primary" href=${addressOf(next ?? ENDING)}>${label}</a>`;
   }
 
-  private resultOf(step: StepData, card: Card | undefined, hints: Hints | undefined) {
+  private resultBox(step: StepData, card: Card | undefined, hints: Hints | undefined) {
     const { reportView } = this.host;
     const showHint = () => this.article.querySelector('.hints > :last-child')?.scrollIntoView();
     const part = partOfStep(step.id);

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Asked } from '../../grading/judge/api.ts';
 import { gradeLocally } from '../../grading/judge/workers/grade-locally.ts';
 import { type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
-import { commandIn, labelOf } from './commands.ts';
+import { commandIn, commandLabel } from './commands.ts';
 import { isAssigned, type LessonData, screenAt, stepsLeft } from './lesson-data.ts';
 import { failedBeforeIn, type LessonProgress, progressAfter } from './progress.ts';
 
@@ -68,7 +68,7 @@ test.each([
   ['play 00 --part B', 'Open the playground'],
 ])('the button for %j says %j', (words, label) => {
   const command = commandIn(`npx lockstep ${words}`, lab);
-  expect(command && labelOf(command, { challenges: [] })).toBe(label);
+  expect(command && commandLabel(command, { challenges: [] })).toBe(label);
 });
 
 const piece = (id: string) => ({ id, title: '', anchor: `${id.toLowerCase()}--title`, html: '' });

@@ -9,14 +9,14 @@ export interface LocalData extends LabPageData {
 }
 
 /** The program as it is on disk now. */
-export interface Saved {
+export interface SavedProgram {
   readonly kind: 'saved';
   readonly files: Files;
   readonly program: PageProgram;
 }
 
 export type ServerEvent =
-  | Saved
+  | SavedProgram
   | { readonly kind: 'unreadable'; readonly text: string }
   | ({ readonly kind: 'progress' } & TestsDone);
 

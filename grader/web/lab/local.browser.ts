@@ -10,10 +10,10 @@ import type { Files, TestsDone } from './page-data.ts';
 const data = pageData<LocalData>();
 const wanted: Fragment = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
 let files: Files = {};
-let shown: Partial<Place> = {};
+let openPlace: Partial<Place> = {};
 let onProgress = (_tests: TestsDone) => {};
 
-async function ask(path: string, options?: RequestInit): Promise<Response> {
+async function fetchFromServer(path: string, options?: RequestInit): Promise<Response> {
   const response = await fetch(path, options).catch(() => {
     throw new Error('The command that serves this page has exited. Run it again, and use the page that it opens.');
   });
@@ -24,11 +24,11 @@ async function ask(path: string, options?: RequestInit): Promise<Response> {
 const page = new LabPage(data, {
   hasFiles: true,
   welcome: 'Whenever you save a file, this page grades it.',
-  code: async () => (await ask('playground.js')).text(),
-  graphOf: async (challenge) => (await ask(`graphs/${challenge}.json.gz`)).blob(),
+  code: async () => (await fetchFromServer('playground.js')).text(),
+  graphOf: async (challenge) => (await fetchFromServer(`graphs/${challenge}.json.gz`)).blob(),
   async grade(request, signal, listener) {
     onProgress = listener;
-    return (await ask('grade', { method: 'POST', body: JSON.stringify(request), signal })).json();
+    return (await fetchFromServer('grade', { method: 'POST', body: JSON.stringify(request), signal })).json();
   },
   files: () => files,
   reveal: ({ file, line }) => turnTo(file, line),
@@ -41,7 +41,7 @@ function turnTo(file: string, line?: number): void {
 }
 
 function showCode(place: Partial<Place>): void {
-  shown = place;
+  openPlace = place;
   const names = Object.keys(files);
   const file = names.find((name) => name === place.file) ?? names[0] ?? '';
   const button = (name: string) =>
@@ -61,7 +61,7 @@ function showCode(place: Partial<Place>): void {
 async function loadLesson(): Promise<void> {
   const { id } = data.manifest;
   try {
-    page.openLesson(await (await ask(data.site + lessonDataPath(id))).json());
+    page.openLesson(await (await fetchFromServer(data.site + lessonDataPath(id))).json());
   } catch (error) {
     const text = `The lesson cannot be shown here, so read it in labs/${id}/README.md. ${(error as Error).message}`;
     page.panes.element('lesson').querySelector('article')?.replaceChildren(text);
@@ -78,7 +78,7 @@ async function onEvent(event: ServerEvent): Promise<void> {
   const isEdit = Object.keys(files).length > 0; // the first event only delivers the files
   if (isEdit) page.markStale();
   files = event.files;
-  showCode(shown.file === undefined ? {} : { file: shown.file });
+  showCode(openPlace.file === undefined ? {} : { file: openPlace.file });
   if (!isEdit) page.turnToCode(); // the lesson may have arrived first
   page.playground?.setProgram(event.program);
   const show = topic;
@@ -92,7 +92,7 @@ async function onEvent(event: ServerEvent): Promise<void> {
 
 let server: EventSource | undefined;
 /** The last event that was about the files. */
-let state = '';
+let lastFilesEvent = '';
 
 /** A browser allows only six connections to a server, so a hidden tab gives up its own. */
 function followWhileVisible(): void {
@@ -103,9 +103,9 @@ function followWhileVisible(): void {
   server.addEventListener('message', ({ data }) => {
     const event: ServerEvent = JSON.parse(data);
     // A connection starts with the files as they are now, which this page may have graded already.
-    const isKnown = isFirst && data === state;
+    const isKnown = isFirst && data === lastFilesEvent;
     isFirst = false;
-    if (event.kind !== 'progress') state = data;
+    if (event.kind !== 'progress') lastFilesEvent = data;
     if (!isKnown) void onEvent(event);
   });
   server.addEventListener('error', () => {

@@ -17,7 +17,7 @@ import { contentTypeOf, EventStream, listenOnLoopback } from '../page/loopback.t
 import type { PlayedRun } from '../playground/frame.ts';
 import { graphFile, type LoadedLab, workerCode } from '../playground/load-lab.ts';
 import { pageProgram } from '../playground/page.ts';
-import type { LocalData, Saved, ServerEvent } from './local-data.ts';
+import type { LocalData, SavedProgram, ServerEvent } from './local-data.ts';
 import { labPageData, labShell } from './page.ts';
 import { askedOf, type Files, type Outcome, type Request } from './page-data.ts';
 
@@ -27,7 +27,7 @@ export interface Serving {
   close(): Promise<void>;
 }
 
-export interface Served {
+export interface ServeOptions {
   readonly lab: LoadedLab;
   /** Reads the program from `folder`. */
   readonly read: () => Promise<Program>;
@@ -54,17 +54,17 @@ export const pageAssets = () =>
   ]);
 
 /** Throws a UsageError if the port cannot be used, or if the program cannot be read at first. */
-export async function serve(served: Served): Promise<Serving> {
-  const { lab, read, folder, siteFile, port } = served;
+export async function serve(options: ServeOptions): Promise<Serving> {
+  const { lab, read, folder, siteFile, port } = options;
   const cache: BuildCache = new Map();
   const first = await read();
   const events = new EventStream<ServerEvent>();
-  const grader = new Grader(served, events);
+  const grader = new Grader(options, events);
 
   const contentAt = async (path: string): Promise<string | Uint8Array | undefined> => {
     const challenge = lab.playground.menu.challenges.find(({ id }) => path === `graphs/${id}.json.gz`);
     if (challenge !== undefined) return graphFile(lab, challenge.id);
-    if (path === 'index.html') return pageOf(served);
+    if (path === 'index.html') return localPage(options);
     if (path === 'playground.js') return workerCode(lab.manifest, 'all');
     return path.startsWith(SITE) ? siteFile(path.slice(SITE.length)) : undefined;
   };
@@ -82,17 +82,17 @@ export async function serve(served: Served): Promise<Serving> {
     }
   });
 
-  const savedOf = async (program: Program): Promise<Saved> => ({
+  const savedEvent = async (program: Program): Promise<SavedProgram> => ({
     kind: 'saved',
     files: ownFilesOf(program),
     program: await pageProgram(lab, program, cache),
   });
   // The build starts once the caller has opened the browser, so that the two overlap.
-  let latest: Promise<ServerEvent> = setImmediate().then(() => savedOf(first));
+  let latest: Promise<ServerEvent> = setImmediate().then(() => savedEvent(first));
   const watcher = watchFiles(folder, lab.manifest, () => {
     latest = latest.then(async () => {
       const next = await read()
-        .then(savedOf)
+        .then(savedEvent)
         .catch((error): ServerEvent => ({ kind: 'unreadable', text: errorMessage(error) }));
       events.send(next);
       return next;
@@ -107,7 +107,7 @@ export async function serve(served: Served): Promise<Serving> {
   };
 }
 
-async function pageOf({ lab, chapters, run }: Served): Promise<string> {
+async function localPage({ lab, chapters, run }: ServeOptions): Promise<string> {
   const [style, script] = await pageAssets();
   const data: LocalData = { ...labPageData(lab), site: SITE, chapters, run };
   const title = `Lab ${shortLab(lab.manifest.id)} · ${lab.manifest.title}`;
@@ -122,11 +122,11 @@ const ownFilesOf = ({ files, given = [] }: Program): Files =>
 class Grader {
   /** Resolves when the requests so far have been answered. */
   idle: Promise<unknown> = Promise.resolve();
-  private readonly served: Served;
+  private readonly options: ServeOptions;
   private readonly events: EventStream<ServerEvent>;
 
-  constructor(served: Served, events: EventStream<ServerEvent>) {
-    this.served = served;
+  constructor(options: ServeOptions, events: EventStream<ServerEvent>) {
+    this.options = options;
     this.events = events;
   }
 
@@ -143,13 +143,13 @@ class Grader {
   private async outcomeOf(request: Request, signal: AbortSignal): Promise<Outcome> {
     const interrupted = { kind: 'failed', text: 'Grading was interrupted.' } as const;
     if (signal.aborted) return interrupted;
-    const { id: lab } = this.served.lab.manifest;
-    const program = await this.served.read();
+    const { id: lab } = this.options.lab.manifest;
+    const program = await this.options.read();
     const onProgress: GradeRequest['onProgress'] = ({ testsDone, tests, ended }) => {
       if (ended !== undefined) this.events.send({ kind: 'progress', done: testsDone, of: tests });
     };
     const [outcome, { typeErrors, warnings }] = await Promise.all([
-      this.served.grade({ ...askedOf(request), lab, program, signal, onProgress }),
+      this.options.grade({ ...askedOf(request), lab, program, signal, onProgress }),
       diagnose(lab, program, courseRoot, signal),
     ]);
     if (outcome.kind === 'interrupted') return interrupted;

@@ -8,7 +8,7 @@ import { prose } from '../report/words.browser.ts';
 import type { LessonProgress } from './progress.ts';
 
 /** What the page knows about the program. */
-export interface Results {
+export interface GradingState {
   readonly progress: LessonProgress;
   readonly report: GradeReport | undefined;
   /** Why the last grading gave no report. */
@@ -23,7 +23,7 @@ export interface Results {
 type StepState = 'done' | 'failed' | 'next' | 'to do';
 
 /** `id`: of a step or a part. */
-export function stateOf(id: string, { progress, report }: Results): StepState {
+export function stepStateOf(id: string, { progress, report }: GradingState): StepState {
   if (progress.done.includes(id)) return 'done';
   const step = report?.nextSteps?.find((it) => it.id === id);
   if (step?.isAttempted && !report?.unstarted.includes(step.part)) return 'failed';
@@ -34,7 +34,7 @@ export const tickOf = (state: StepState) =>
   html`<span class="step-tick" role="img" data-state=${state} aria-label="${state}:"></span>`;
 
 /** The item of the report that the reader of this step must see, if any. */
-export function cardFor(step: string, { report, asked }: Results, cards: readonly Card[]): Card | undefined {
+export function cardFor(step: string, { report, asked }: GradingState, cards: readonly Card[]): Card | undefined {
   const [first] = cards;
   if (report === undefined) return undefined;
   if (first?.topic?.kind === 'problems') return first;
@@ -63,10 +63,10 @@ interface Parts {
   readonly linkTo: (step: string) => unknown;
 }
 
-export function stepResult(id: string, results: Results, parts: Parts) {
+export function stepResult(id: string, results: GradingState, parts: Parts) {
   const { card, achievement, hintButton, nextLink, linkTo } = parts;
   const { failure, report } = results;
-  const state = stateOf(id, results);
+  const state = stepStateOf(id, results);
   const onlyTest = report?.asked.test;
   // What a single test printed belongs to its card.
   const printed = onlyTest ? nothing : parts.printed;
@@ -87,7 +87,7 @@ export function stepResult(id: string, results: Results, parts: Parts) {
     const run =
       card.showRun && html`<button type="button" class="primary" @click=${card.showRun}>Show the run</button>`;
     const actions = onlyTest ? [run, gradeButton, state === 'done' ? nextLink : nothing] : run;
-    return box(mark, titleOf(card, id, results, linkTo), actions, card.details());
+    return box(mark, cardTitle(card, id, results, linkTo), actions, card.details());
   }
   if (state === 'done') {
     const won = html`<p><b>Part ${partOfStep(id)} is done.</b> ${achievement}</p>${printed}`;
@@ -105,17 +105,17 @@ export function stepResult(id: string, results: Results, parts: Parts) {
 }
 
 /** Why the result that is shown may no longer hold. */
-function caveatOf({ report, failure, isStale, isGrading }: Results): string | undefined {
+function caveatOf({ report, failure, isStale, isGrading }: GradingState): string | undefined {
   if (isGrading) return '(being graded)';
   return isStale && report !== undefined && failure === undefined ? '(out of date: grade again)' : undefined;
 }
 
-function titleOf({ id, topic, title }: Card, step: string, results: Results, linkTo: Parts['linkTo']) {
+function cardTitle({ id, topic, title }: Card, step: string, results: GradingState, linkTo: Parts['linkTo']) {
   const test = results.report?.asked.test;
   if (topic?.kind === 'next-step') return html`${id === step ? id : linkTo(id)} does not work yet`;
   if (topic?.kind === 'open') return `Part ${topic.part.id}: ${title}`;
   if (topic?.kind !== 'failure') return title;
   if (test) return `The test ${test} fails`;
   const fails = `test of part ${topic.part.id} fails`;
-  return stateOf(step, results) === 'done' ? `${step} passes its check, but a ${fails}` : `A ${fails}`;
+  return stepStateOf(step, results) === 'done' ? `${step} passes its check, but a ${fails}` : `A ${fails}`;
 }

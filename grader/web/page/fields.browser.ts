@@ -15,37 +15,38 @@ function element<K extends keyof HTMLElementTagNameMap>(tag: K, ...children: rea
  * when the tree is drawn again.
  */
 export function fieldTree(fields: Composite, before: Composite, expanded: Set<string>): HTMLElement {
-  const tree = listOf(fields, before, '', expanded);
+  const tree = fieldList(fields, before, '', expanded);
   tree.className = 'fields';
   return tree;
 }
 
-function listOf(parent: Composite, before: Value | undefined, path: string, expanded: Set<string>): HTMLElement {
+function fieldList(parent: Composite, before: Value | undefined, path: string, expanded: Set<string>): HTMLElement {
   const old = new Map(typeof before === 'object' ? before.entries : []);
   const labelOf = (key: string) => (parent.kind === 'set' ? '' : `${key}: `);
   const items = parent.entries.map(([key, value]) =>
-    itemOf(labelOf(key), value, old.get(key), `${path}\n${key}`, expanded),
+    fieldItem(labelOf(key), value, old.get(key), `${path}\n${key}`, expanded),
   );
   for (const [key] of parent.entries) old.delete(key);
   const removed = [...old].map(([key, value]) => element('li', element('del', labelOf(key), valueText(value, BRIEF))));
   return element('ul', ...items, ...removed);
 }
 
-function itemOf(label: string, value: Value, before: Value | undefined, path: string, expanded: Set<string>) {
-  const textOf = (it: Value) => (typeof it === 'string' ? it : valueText(it, BRIEF));
+function fieldItem(label: string, value: Value, before: Value | undefined, path: string, expanded: Set<string>) {
+  const briefText = (it: Value) => (typeof it === 'string' ? it : valueText(it, BRIEF));
   const line = element('span', label);
-  if (JSON.stringify(value) === JSON.stringify(before)) line.append(textOf(value));
+  if (JSON.stringify(value) === JSON.stringify(before)) line.append(briefText(value));
   else {
     line.className = 'changed';
-    if (before !== undefined && textOf(before) !== textOf(value)) line.append(element('del', textOf(before)), ' → ');
-    line.append(element('ins', textOf(value)));
+    if (before !== undefined && briefText(before) !== briefText(value))
+      line.append(element('del', briefText(before)), ' → ');
+    line.append(element('ins', briefText(value)));
   }
   if (typeof value === 'string' || value.entries.length === 0) return element('li', line);
 
   const summary = element('summary', line);
   const branch = element('details', summary);
   const fill = () => {
-    if (branch.children.length === 1) branch.append(listOf(value, before, path, expanded));
+    if (branch.children.length === 1) branch.append(fieldList(value, before, path, expanded));
   };
   branch.open = expanded.has(path);
   if (branch.open) fill();

@@ -34,7 +34,7 @@ export async function listenOnLoopback(
     response.setHeader('cross-origin-resource-policy', 'same-origin');
     response.setHeader('referrer-policy', 'same-origin');
     if (isForeign(request)) refuse(403, 'Other sites may not load anything from this server.');
-    else if (url.startsWith(base)) answer(pathOf(url.slice(base.length - 1)), response, request);
+    else if (url.startsWith(base)) answer(requestedPath(url.slice(base.length - 1)), response, request);
     else refuse(404, `There is no such page. Use the whole address that \`${command}\` printed.`);
   }).listen(port, '127.0.0.1');
   await once(server, 'listening').catch(({ code }: NodeJS.ErrnoException) => {
@@ -62,7 +62,7 @@ function isForeign({ headers, method }: IncomingMessage): boolean {
   return !isLink && ['cross-site', 'same-site'].includes(String(headers['sec-fetch-site']));
 }
 
-function pathOf(url: string): string {
+function requestedPath(url: string): string {
   const path = url
     .replace(/[?#].*/, '')
     .replace(/\/$/, '/index.html')
@@ -94,12 +94,12 @@ export class EventStream<Event> {
   add(page: ServerResponse, first: Event): void {
     this.pages.add(page);
     page.on('close', () => this.pages.delete(page));
-    page.writeHead(200, { 'content-type': 'text/event-stream' }).write(eventOf(first));
+    page.writeHead(200, { 'content-type': 'text/event-stream' }).write(encodeEvent(first));
   }
 
   send(value: Event): void {
-    for (const page of this.pages) page.write(eventOf(value));
+    for (const page of this.pages) page.write(encodeEvent(value));
   }
 }
 
-const eventOf = (value: unknown): string => `data: ${JSON.stringify(value)}\n\n`;
+const encodeEvent = (value: unknown): string => `data: ${JSON.stringify(value)}\n\n`;

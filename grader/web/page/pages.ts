@@ -6,7 +6,7 @@ import { svgOf } from '../../views/viewer/svg.ts';
 import { bundle } from './bundle.ts';
 
 /** `title`: plain text. `body`: HTML. */
-export const pageOf = async (title: string, body: string): Promise<string> => `<!doctype html>
+export const staticPage = async (title: string, body: string): Promise<string> => `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">

@@ -4,13 +4,13 @@ import { addSplitter } from './splitter.browser.ts';
 /** What `dataScript` wrote into the page. */
 export const pageData = <Data>(): Data => JSON.parse(document.getElementById('data')?.textContent ?? '');
 
-const elementOf = (id: string) => document.getElementById(id) as HTMLElement; // `shellOf` writes it
+const elementById = (id: string) => document.getElementById(id) as HTMLElement; // `shellOf` writes it
 const tabsIn = (list: Element) => [...list.querySelectorAll<HTMLElement>('[role=tab]')];
 const paneIdOf = (tab: Element): string => tab.id.slice('tab-'.length);
 
 export class Panes {
   /** Where a page puts its own buttons. */
-  readonly tools = elementOf('tools');
+  readonly tools = elementById('tools');
   private readonly main = document.querySelector('.panes') as HTMLElement; // `shellOf` writes it
   private readonly onChange: () => void;
   /** See `offerBeside`. `beside`: the panes that it stays beside. */
@@ -21,7 +21,7 @@ export class Panes {
   /** `onChange` is called whenever a pane may have appeared or disappeared, but never from the constructor. */
   constructor(onChange = () => {}) {
     this.onChange = onChange;
-    offerTheme(elementOf('theme'));
+    offerTheme(elementById('theme'));
     const lists = [...this.main.querySelectorAll<HTMLElement>(':scope > .tabs')];
     this.main.classList.toggle('split', lists.length > 1);
     for (const list of lists.toReversed()) {
@@ -51,19 +51,19 @@ export class Panes {
   }
 
   element(id: string): HTMLElement {
-    return elementOf(`pane-${id}`);
+    return elementById(`pane-${id}`);
   }
 
   /** Brings a pane to the front of its side, and in a narrow window to the front of the page. */
   show(id: string): void {
-    this.select(elementOf(`tab-${id}`));
+    this.select(elementById(`tab-${id}`));
     this.onChange();
   }
 
   /** Like `show`, but a narrow window stays on the side that it shows. */
   prepare(id: string): void {
     const { front = '' } = this.main.dataset;
-    this.select(elementOf(`tab-${id}`));
+    this.select(elementById(`tab-${id}`));
     this.main.dataset.front = front;
     this.onChange();
   }

@@ -33,7 +33,7 @@ export function stepThrough(diagram: DiagramView, holder: HTMLElement): (row: nu
     now = Math.max(0, Math.min(rows.length - 1, row));
     slider.value = String(now);
     slider.setAttribute('aria-valuetext', `#${rows[now]?.n}, ${now + 1} / ${rows.length}`);
-    render(eventOf(run, now), part('.event'));
+    render(eventDescription(run, now), part('.event'));
     const shown = run.pictures?.findLast(({ event }) => event <= (rows[now]?.n ?? 0));
     part('.state').replaceChildren(shown ? pictureElement(shown.picture, part('.account').clientWidth) : '');
     render(statusRows(run, now), part('table'));
@@ -86,7 +86,7 @@ function reveal(diagram: DiagramView, row: number, panel: HTMLElement): void {
   scrollBy({ top: isFar ? y - bottom / 2 : by, behavior: 'instant' });
 }
 
-function eventOf({ rows }: SpaceTime, now: number) {
+function eventDescription({ rows }: SpaceTime, now: number) {
   const { n, ms, lines: [cause = '', ...effects] = [] } = rows[now] ?? {};
   const list = effects.map((effect) => html`<li>${effect}</li>`);
   return html`<b>#${n} · ${ms} ms · ${cause}</b>${list.length === 0 ? nothing : html`<ul>${list}</ul>`}`;

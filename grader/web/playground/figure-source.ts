@@ -18,7 +18,7 @@ function runLiteral({ actions, choices, ...rest }: PlayedRun, indent: string): s
 }
 
 /** A figure starts out with the last few events of the run. */
-const SHOWN = 16;
+const EVENTS_SHOWN = 16;
 
 export interface FigureParts {
   readonly lab: string;
@@ -37,7 +37,7 @@ ${importOf('figure', '#figure')}
 
 export const played = figure({
 ${fields.map(([name, value]) => `  ${name}: ${literalOf(value)},\n`).join('')}  played: ${runLiteral(run, '  ')},
-  from: '#${Math.max(0, last - SHOWN + 1)}',
+  from: '#${Math.max(0, last - EVENTS_SHOWN + 1)}',
   marks: ['#${last}'],
 });
 `;

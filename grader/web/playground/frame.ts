@@ -153,10 +153,10 @@ export const Frame = object({
 export type Frame = Static<typeof Frame>;
 
 /** The run so far. It has no source code, because the user will run what the page saves. */
-export const Saved = object({
+export const SavedRun = object({
   actions: list(checked.Action),
   /** `status` is null if the node is down or has none. */
   nodes: list(object({ id: Type.String(), status: checked.Json, outputs: list(checked.Json) })),
   transcript: Type.Unsafe<Uint8Array<ArrayBuffer>>(Type.Uint8Array()),
 });
-export type Saved = Static<typeof Saved>;
+export type SavedRun = Static<typeof SavedRun>;

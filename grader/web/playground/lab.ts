@@ -131,7 +131,7 @@ export class PlaygroundLab {
   /** Searches every state of a challenge's world. Undefined if no moves win. Throws a CourseError. */
   findWin(id: string, program: BuiltProgram | LiveProgram, bounds?: SearchBounds): SearchedChallenge | undefined {
     const world = this.challengeWorld(id);
-    const live = 'start' in program ? program : liveOf(program, world.protocol, this.load);
+    const live = 'start' in program ? program : liveProgramOf(program, world.protocol, this.load);
     return findWin(world, live, this.lab, bounds);
   }
 
@@ -193,7 +193,11 @@ function borrowedButtons({ buttons, plan }: PlaygroundWorld, nodes: readonly Nod
   });
 }
 
-export const liveOf = (program: BuiltProgram, protocol: Protocol, load: Loader = loadUnsandboxed): LiveProgram => ({
+export const liveProgramOf = (
+  program: BuiltProgram,
+  protocol: Protocol,
+  load: Loader = loadUnsandboxed,
+): LiveProgram => ({
   start: load(program.code, program.stateless),
   ...(program.stateless && { fresh: load(program.code) }),
   where: whereIn(program),
@@ -207,15 +211,18 @@ function backendsFor(
   bounds: Bounds,
   load: Loader,
 ): Pick<SessionSetup, 'backend' | 'tracer' | 'engineNote'> {
-  let said: string | undefined;
-  const live = { ...liveOf(program, test.protocol, load), engineNote: (text: string) => (said = text) };
+  let lastEngineNote: string | undefined;
+  const live = {
+    ...liveProgramOf(program, test.protocol, load),
+    engineNote: (text: string) => (lastEngineNote = text),
+  };
   const backend = (it: LiveProgram = live) => {
-    said = undefined; // a new simulation has not thrown yet
+    lastEngineNote = undefined; // a new simulation has not thrown yet
     return backendOf(test, it, bounds);
   };
   return {
     backend,
-    engineNote: () => said,
+    engineNote: () => lastEngineNote,
     tracer: (tracing) => new Tracer(live, backend, { ...tracing, files: program.own }),
   };
 }

@@ -95,7 +95,7 @@ function definitionsSource(manifest: Manifest, tests: IncludedTests): string {
     stepChecks: tests !== 'none' ? stepsEntry(id, courseRoot) : undefined,
     hiddenTests: tests === 'all' ? hiddenEntry(id, courseRoot) : undefined,
   };
-  const lines = Object.entries(imports).map(([name, path]) => importOf(name, path));
+  const lines = Object.entries(imports).map(([name, path]) => optionalImport(name, path));
   return `${lines.join('\n')}
 const tests = [...(publicTests ?? []), ...(hiddenTests ?? []), ...(stepChecks ?? [])];
 ${labSettings(manifest)}
@@ -108,11 +108,11 @@ export function labSettings(manifest: Manifest): string {
   // Only what a report needs: a page may be published, and hints are for those who ask.
   const parts = manifest.parts.map(({ points }) => ({ points }));
   const data = JSON.stringify({ bounds: boundsOf(manifest), manifest: { id, lecture, parts } });
-  return `${importOf('picture', pictureEntry(id, courseRoot))}
+  return `${optionalImport('picture', pictureEntry(id, courseRoot))}
 const settings = { picture, ...${data} };`;
 }
 
-const importOf = (name: string, path: string | undefined): string =>
+const optionalImport = (name: string, path: string | undefined): string =>
   path === undefined ? `const ${name} = undefined;` : `import { ${name} } from './${path}';`;
 
 /** With problems, `built` is the part of the program that still runs. */

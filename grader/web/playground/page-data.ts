@@ -6,7 +6,7 @@ import type { BuiltProgram } from '../../grading/compiler/program.ts';
 import { decodeBase64 } from '../page/base64.ts';
 import type { Position } from './challenge/position.ts';
 import type { EventFilter } from './event-log.ts';
-import { Frame, type Moment, object, optional, type PlayedRun, Saved } from './frame.ts';
+import { Frame, type Moment, object, optional, type PlayedRun, SavedRun } from './frame.ts';
 import type { PageProgram } from './inputs.ts';
 import type { Menu } from './lab.ts';
 import type { Press } from './move-names.ts';
@@ -22,7 +22,7 @@ export interface PlayableChallenges {
 export const graphBlob = ({ graphs }: PlayableChallenges, challenge: string): Blob =>
   new Blob([decodeBase64(graphs[challenge] ?? '')]);
 
-export interface PageData extends PlayableChallenges {
+export interface PlaygroundPageData extends PlayableChallenges {
   readonly lab: { readonly id: string; readonly suiteHash: string };
   readonly program: PageProgram;
   /** The run from a file, if the page was opened with one. */
@@ -49,13 +49,13 @@ export type Command =
   | { readonly kind: 'save'; readonly origin: Pick<Transcript, 'lab' | 'suiteHash' | 'sourceHash' | 'program'> };
 
 /** What the page posts. The filter applies to the frame of the reply. */
-export interface Order {
+export interface FrameRequest {
   readonly command: Command;
   readonly filter: EventFilter;
 }
 
 /** What the view of a challenge posts, together with a port for the reply. */
-export interface PositionOrder {
+export interface PositionRequest {
   readonly challenge: string;
   /** Its state graph, gzipped. */
   readonly graph: Blob;
@@ -71,7 +71,7 @@ export const WORKING_EVERY_MS = 500;
 
 export const Reply = Type.Union([
   object({ kind: Type.Literal('working') }),
-  object({ kind: Type.Literal('done'), frame: Frame, saved: optional(Saved) }),
+  object({ kind: Type.Literal('done'), frame: Frame, saved: optional(SavedRun) }),
   object({ kind: Type.Literal('error'), text: Type.String() }),
 ]);
 export type Reply = Static<typeof Reply>;

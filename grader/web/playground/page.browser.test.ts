@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { barriers } from '#dev/axe';
+import { accessibilityViolations } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
 import { started } from '#dev/commands';
 import { copyCourse, solve } from '#dev/course-copy';
@@ -117,7 +117,7 @@ test("the playground and the viewer show a node's fields as a tree, and what it 
   expect(await page.locator('.event').textContent()).toContain('prints no answer yet');
   await page.locator('svg').getByText('outputs answered').first().click({ force: true });
   await expect.poll(() => page.locator('.fields .changed').textContent()).toBe('waiting: Set{"q1"} → Set{}');
-  expect(await barriers(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
 });
 
 test.for(labFolders())('%s: every world and challenge opens offline, and is accessible in both themes', async (id) => {
@@ -129,7 +129,7 @@ test.for(labFolders())('%s: every world and challenge opens offline, and is acce
     .first()
     .waitFor();
   await page.getByRole('button', { name: 'Pause', exact: true }).click();
-  expect(await barriers(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
   const menu = page.getByLabel('World or challenge');
   for (let index = 1; index < (await menu.locator('option').count()); index++) {
     await menu.selectOption({ index });
@@ -137,7 +137,7 @@ test.for(labFolders())('%s: every world and challenge opens offline, and is acce
     expect(await page.locator('.card.failed').allTextContents()).toEqual([]);
   }
   await page.getByText('fewest possible').waitFor();
-  expect(await barriers(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
 });
 
 test('a student finds a bug by keyboard, saves the run, and fixes the bug', async () => {
@@ -167,7 +167,7 @@ test('a student finds a bug by keyboard, saves the run, and fixes the bug', asyn
   const card = page.locator('.playground .card.failed');
   await card.getByText(/c1 reported the answer to \w+ twice/).waitFor();
   expect(await card.textContent()).toContain(`labs/${lab}/spec.md#`);
-  expect(await barriers(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
 
   const course = copyCourse();
   onTestFinished(() => rmSync(course, { recursive: true, force: true }));

@@ -10,12 +10,12 @@ import { singleFilePage } from '../page/document.ts';
 import { shellOf } from '../page/shell.ts';
 import type { PageProgram } from './inputs.ts';
 import { buildFor, encodedGraphs, type LoadedLab, workerCode } from './load-lab.ts';
-import type { PageData } from './page-data.ts';
+import type { PlaygroundPageData } from './page-data.ts';
 
 /** The page includes the state graphs of the challenges. Throws a CourseError. */
 export async function standalonePage(
   lab: LoadedLab,
-  content: Pick<PageData, 'program' | 'saved' | 'start'>,
+  content: Pick<PlaygroundPageData, 'program' | 'saved' | 'start'>,
 ): Promise<string> {
   const { manifest } = lab;
   const [style, script, code, graphs] = await Promise.all([
@@ -26,7 +26,7 @@ export async function standalonePage(
   ]);
   const { id } = manifest;
   const title = `Lab ${shortLab(id)} · ${manifest.title}`;
-  const data: PageData = {
+  const data: PlaygroundPageData = {
     ...content,
     menu: lab.playground.menu,
     workerCode: code,

@@ -2,12 +2,12 @@
 import type { NodeId } from '#contract';
 import type { Action } from '../../engine/simulator/actions.ts';
 import { FOREVER_MS } from '../../engine/simulator/manual-world.ts';
-import type { Ending, PlayedRun, Saved } from './frame.ts';
+import type { Ending, PlayedRun, SavedRun } from './frame.ts';
 
 /** How a run stood when it was saved. */
 interface RunResult {
   readonly ending: Ending | undefined;
-  readonly nodes: Saved['nodes'];
+  readonly nodes: SavedRun['nodes'];
 }
 
 /** More would be too much to read. */
@@ -19,7 +19,7 @@ const LITERAL_MAX = 70;
 export function scenarioSource(lab: string, { actions, ...run }: PlayedRun, result: RunResult): string {
   const body = [
     `const cluster = await openScenario(${literalOf({ lab, ...run })});`,
-    ...actions.flatMap((action, place) => [...waitFor(action, actions[place - 1]), ...callOf(action)]),
+    ...actions.flatMap((action, place) => [...waitFor(action, actions[place - 1]), ...actionSource(action)]),
     '',
     ...assertionsOf(result),
   ];
@@ -43,17 +43,17 @@ function waitFor({ at, after }: Action, previous: Action | undefined): string[] 
   return [`cluster.advanceTo(${at}${after === undefined ? '' : `, { steps: ${after} }`});`];
 }
 
-function callOf(action: Action): string[] {
+function actionSource(action: Action): string[] {
   switch (action.kind) {
     case 'crash':
     case 'restart':
     case 'pause':
     case 'resume':
-      return [`${nodeOf(action.node)}.${action.kind}();`];
+      return [`${nodeSource(action.node)}.${action.kind}();`];
     case 'request':
-      return [`${nodeOf(action.node)}.request(${literalOf(action.request)});`];
+      return [`${nodeSource(action.node)}.request(${literalOf(action.request)});`];
     case 'fire':
-      return [`${nodeOf(action.node)}.fire(${literalOf(action.timer)});`];
+      return [`${nodeSource(action.node)}.fire(${literalOf(action.timer)});`];
     case 'cut':
     case 'heal': {
       const { from, to, oneWay } = action;
@@ -87,14 +87,14 @@ function assertionsOf({ ending, nodes }: RunResult): string[] {
   ];
   for (const { id, status, outputs } of nodes.slice(0, NODES_MAX)) {
     const last = outputs.length > OUTPUTS_MAX ? `.slice(-${OUTPUTS_MAX})` : '';
-    if (status !== null) lines.push(`expect(${nodeOf(id)}.status).toEqual(${literalOf(status)});`);
+    if (status !== null) lines.push(`expect(${nodeSource(id)}.status).toEqual(${literalOf(status)});`);
     if (outputs.length > 0 || status === null)
-      lines.push(`expect(${nodeOf(id)}.outputs${last}).toEqual(${literalOf(outputs.slice(-OUTPUTS_MAX))});`);
+      lines.push(`expect(${nodeSource(id)}.outputs${last}).toEqual(${literalOf(outputs.slice(-OUTPUTS_MAX))});`);
   }
   return lines;
 }
 
-const nodeOf = (id: NodeId): string => `cluster.node(${literalOf(id)})`;
+const nodeSource = (id: NodeId): string => `cluster.node(${literalOf(id)})`;
 const indented = (text: string): string => text.replace(/(?<=^|\n)(?=[^\n])/g, '  ');
 
 /** JSON data as a person would write it in TypeScript. Fields that are undefined are left out. */
@@ -103,14 +103,16 @@ export function literalOf(value: unknown): string {
   const isList = Array.isArray(value);
   const items = isList
     ? value.map(literalOf)
-    : Object.entries(value).flatMap(([key, it]) => (it === undefined ? [] : `${keyOf(key)}: ${literalOf(it)}`));
+    : Object.entries(value).flatMap(([key, it]) =>
+        it === undefined ? [] : `${propertyKeySource(key)}: ${literalOf(it)}`,
+      );
   const [open, close] = isList ? '[]' : '{}';
   const line = items.join(', ');
   if (line.length > LITERAL_MAX) return `${open}\n${indented(items.join(',\n'))},\n${close}`;
   return isList || line === '' ? `${open}${line}${close}` : `{ ${line} }`;
 }
 
-function keyOf(key: string): string {
+function propertyKeySource(key: string): string {
   if (key === '__proto__') return "['__proto__']"; // otherwise it would set the prototype
   return /^[a-z_]\w*$/i.test(key) ? key : literalOf(key);
 }

@@ -22,10 +22,10 @@ import type { Counterexample } from '../../grading/judge/report.ts';
 import { counterexampleOf } from '../../grading/judge/runs/counterexample.ts';
 import { propertiesOf, watchRun } from '../../grading/judge/runs/judge-run.ts';
 import { ALL_EVENTS, type EventFilter, EventLog, type TracerOf } from './event-log.ts';
-import type { Ending, Frame, Moment, PlayedRun, Saved } from './frame.ts';
+import type { Ending, Frame, Moment, PlayedRun, SavedRun } from './frame.ts';
 import type { Press } from './move-names.ts';
 import { busyRestriction, worldRestrictions } from './restrictions.ts';
-import { Marks, viewOf } from './view.ts';
+import { Marks, worldView } from './view.ts';
 
 export type LabManifest = Parameters<typeof counterexampleOf>[3];
 
@@ -124,7 +124,7 @@ export class Session {
   /** Makes these moves at time `at`, and discards the actions that came later. */
   act(wanted: readonly (Move | Press)[], at: number): void {
     const moves = wanted.map((it) => (it.kind === 'press' ? this.requestOf(it.node, it.label) : it));
-    this.refusal = this.ending === undefined ? this.invalid(moves) : 'The run has ended. Go back a step first.';
+    this.refusal = this.ending === undefined ? this.requestRefusal(moves) : 'The run has ended. Go back a step first.';
     if (this.refusal !== undefined) return;
     this.addRules();
     const { world } = this;
@@ -151,7 +151,7 @@ export class Session {
     const { world, setup, log, refusal } = this;
     this.refusal = undefined;
     const buttonsOf = (node: NodeId) => this.buttonsOf(node);
-    const view = viewOf(world, log, buttonsOf, this.marks);
+    const view = worldView(world, log, buttonsOf, this.marks);
     return {
       ...view,
       layout: setup.layout,
@@ -187,7 +187,7 @@ export class Session {
   }
 
   /** What the nodes have reported so far. */
-  results(): Saved['nodes'] {
+  results(): SavedRun['nodes'] {
     const views = this.state.nodes;
     return this.world.states.map(({ id, index, up, status }) => ({
       id,
@@ -290,7 +290,7 @@ export class Session {
   }
 
   /** Why the protocol does not allow one of these requests. */
-  private invalid(moves: readonly Move[]): string | undefined {
+  private requestRefusal(moves: readonly Move[]): string | undefined {
     for (const move of moves) {
       if (move.kind !== 'request') continue;
       const { node, request } = move;

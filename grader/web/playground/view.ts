@@ -41,19 +41,19 @@ export class Marks {
   }
 }
 
-export function viewOf(
+export function worldView(
   world: ManualWorld,
   log: EventLog,
   buttonsOf: (node: NodeId) => readonly RequestButton[],
   marks: Marks,
 ) {
   const { events } = log;
-  const shown = world.states.slice(0, NODES_MAX);
-  const isShown = (node: NodeId) => (world.placeOf.get(node) ?? NODES_MAX) < NODES_MAX;
+  const drawnNodes = world.states.slice(0, NODES_MAX);
+  const isDrawn = (node: NodeId) => (world.placeOf.get(node) ?? NODES_MAX) < NODES_MAX;
   const inFlight = world.inFlight();
   const recent = events.slice(-RECENT).reverse();
   const copies = new Map<number, number>();
-  const messageOf = ({ message, sent, ...rest }: (typeof inFlight)[number]): FrameMessage => {
+  const frameMessage = ({ message, sent, ...rest }: (typeof inFlight)[number]): FrameMessage => {
     const copy = (copies.get(sent) ?? 0) + 1;
     copies.set(sent, copy);
     const left = events[eventOf(sent)]?.at ?? 0;
@@ -68,18 +68,18 @@ export function viewOf(
     skipped: world.skipped,
     isIdle: world.isIdle,
     hasManualTimers: !world.firesTimers,
-    nodes: shown.map((node) => ({
-      ...nodeOf(node, world.firesTimers, buttonsOf(node.id)),
+    nodes: drawnNodes.map((node) => ({
+      ...frameNode(node, world.firesTimers, buttonsOf(node.id)),
       outputs: outputsOf(node.id, recent),
       fields: node.up ? log.fieldsOf(node.id) : undefined,
     })),
     messages: inFlight
-      .filter(({ from, to }) => isShown(from) && isShown(to))
+      .filter(({ from, to }) => isDrawn(from) && isDrawn(to))
       .slice(0, MESSAGES_MAX)
-      .map(messageOf),
+      .map(frameMessage),
     messageCount: inFlight.length,
-    cuts: shown.flatMap((from) =>
-      shown.filter((to) => world.network.isCut(from.index, to.index)).map((to) => [from.id, to.id] as const),
+    cuts: drawnNodes.flatMap((from) =>
+      drawnNodes.filter((to) => world.network.isCut(from.index, to.index)).map((to) => [from.id, to.id] as const),
     ),
   };
 }
@@ -98,7 +98,7 @@ function outputsOf(node: NodeId, recent: readonly TraceEvent[]): FrameNode['outp
   return [...latest.values()];
 }
 
-function nodeOf(
+function frameNode(
   node: ManualWorld['states'][number],
   firesTimers: boolean,
   buttons: readonly RequestButton[],

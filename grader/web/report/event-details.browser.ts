@@ -21,7 +21,7 @@ import { fieldTree } from '../page/fields.browser.ts';
 import { pictureElement } from '../page/markup.browser.ts';
 import { statusRows } from '../page/stepper.browser.ts';
 import { excerptListing } from './listing.browser.ts';
-import { clickable, placeLink, prose, type Surroundings, sourceOf } from './words.browser.ts';
+import { clickable, type LinkContext, placeLink, prose, sourceOf } from './words.browser.ts';
 
 /** A handler can do thousands of things. */
 const EFFECTS_MAX = 140;
@@ -32,20 +32,20 @@ export const marksOf = (run: Run): number[] => [...new Set(factsOf(run).map(({ e
 export const markBadge = (run: Run, event: number) =>
   html`<span class="badge">${marksOf(run).indexOf(event) + 1}</span>`;
 
-export function eventAccount(run: Run, event: TraceEvent, ms: string, around: Surroundings) {
+export function eventAccount(run: Run, event: TraceEvent, ms: string, context: LinkContext) {
   const isMarked = marksOf(run).includes(event.n);
   return html`<div class="event" aria-live="polite">
     <h2>${isMarked ? markBadge(run, event.n) : nothing}<span class="when">#${event.n}${ms === '' ? '' : ` · ${ms} ms`}</span>
       ${describeFact(event, 0)}</h2>
-    ${event.kind === 'handler' ? effectList(run, event, around) : nothing}
+    ${event.kind === 'handler' ? effectList(run, event, context) : nothing}
   </div>`;
 }
 
-function effectList(run: Run, event: HandlerEvent, around: Surroundings) {
+function effectList(run: Run, event: HandlerEvent, context: LinkContext) {
   const { effects, notes = [], nodeError, cut } = event;
   const items = effects.map((effect) => html`<li>${describeEffect(effect, FACT_WIDTH, run.isUntimed)}</li>`);
   for (const note of notes.toReversed())
-    items.splice(Math.min(note.after, effects.length), 0, html`<li>${printedLine(note, around)}</li>`);
+    items.splice(Math.min(note.after, effects.length), 0, html`<li>${printedLine(note, context)}</li>`);
   const all = [...changeItems(run, event), ...items];
   const more = all.length - EFFECTS_MAX;
   // A restart that lists nothing may still have recovered its fields.
@@ -76,9 +76,9 @@ function changeItems(run: Run, event: HandlerEvent) {
   return changes.map(({ text }) => html`<li>${lead} <code class="changed">${text}</code></li>`);
 }
 
-function printedLine({ at, text }: Note, around: Surroundings) {
+function printedLine({ at, text }: Note, context: LinkContext) {
   if (at === undefined) return html`<i>${text}</i>`;
-  return html`${placeLink(at, { ...around, folder: '' })} prints <samp>${text}</samp>`;
+  return html`${placeLink(at, { ...context, folder: '' })} prints <samp>${text}</samp>`;
 }
 
 /** Only the last events of a run have pictures. An earlier one gets each node's status, or else the last picture. */
@@ -130,16 +130,16 @@ export interface HandlerSource {
  * handler, the method to which it passes this kind of event, and any other in which it threw or printed.
  * Undefined if the page has no source, or if the run does not say which file belongs to which node.
  */
-export function handlerSource(run: Run, event: TraceEvent, around: Surroundings): HandlerSource | undefined {
+export function handlerSource(run: Run, event: TraceEvent, context: LinkContext): HandlerSource | undefined {
   const files = filesOfNodes(run.events);
   const threwIn = nodeErrorOf(run)?.at?.file;
-  if (around.files === undefined || (files.size === 0 && threwIn === undefined)) return undefined;
+  if (context.files === undefined || (files.size === 0 && threwIn === undefined)) return undefined;
   const remark = (text: string) => ({ content: html`<p class="quiet">${prose(text)}</p>` });
   if (event.kind !== 'handler') return remark('No handler runs in this event.');
   const file = files.get(event.node) ?? event.nodeError?.at?.file;
   if (file === undefined && (run.played?.includes(event.node) || (files.size > 0 && run.events[0]?.n === 0)))
     return remark(`${event.node} is part of the test, so none of your code runs in this event.`);
-  const source = file && sourceOf(file, around);
+  const source = file && sourceOf(file, context);
   if (file === undefined || source === undefined) return remark(`The source of ${event.node} is not available.`);
 
   const has = (wanted: string) => methodsOf(source).some((method) => method.name === wanted);
@@ -147,23 +147,23 @@ export function handlerSource(run: Run, event: TraceEvent, around: Surroundings)
   const isTick = event.cause.kind === 'timer' && !has('onTimer') && has('onTick');
   const name = isTick ? 'onTick' : handlerNames[event.cause.kind];
   const places = [event.nodeError?.at, ...(event.notes ?? []).map(({ at }) => at)].filter((it) => it !== undefined);
-  const contentOf = (it: Method & { file: string }, ran?: readonly number[]) => {
-    const marked = places.filter((place) => place.file === it.file).map(({ line }) => line);
-    const code = excerptListing(sourceOf(it.file, around) ?? '', it.first, it.last, marked, ran);
-    const link = placeLink({ file: it.file, line: it.first }, { ...around, folder: '' });
-    return html`<div><h3><code>${it.name}</code> ${link}</h3>${clickable(code, it.file, around)}</div>`;
+  const excerptSection = (excerpt: Method & { file: string }, ran?: readonly number[]) => {
+    const marked = places.filter((place) => place.file === excerpt.file).map(({ line }) => line);
+    const code = excerptListing(sourceOf(excerpt.file, context) ?? '', excerpt.first, excerpt.last, marked, ran);
+    const link = placeLink({ file: excerpt.file, line: excerpt.first }, { ...context, folder: '' });
+    return html`<div><h3><code>${excerpt.name}</code> ${link}</h3>${clickable(code, excerpt.file, context)}</div>`;
   };
   const main = mainFunctionOf(event);
   if (main !== undefined) {
     const functions = [main, ...(event.ran ?? []).filter((it) => it !== main)];
     const content = functions.map(({ from, to, lines, ...it }) =>
-      contentOf({ ...it, first: from, last: to }, isCutShort(event) ? undefined : lines),
+      excerptSection({ ...it, first: from, last: to }, isCutShort(event) ? undefined : lines),
     );
     if (isCutShort(event)) {
       const why = remark(`${event.node} crashes partway through this handler, so some of this code may not have run.`);
       return { content: [why.content, content] };
     }
-    const branch = branchOf(sourceOf(main.file, around) ?? '', { ...main, first: main.from, last: main.to }, event);
+    const branch = branchOf(sourceOf(main.file, context) ?? '', { ...main, first: main.from, last: main.to }, event);
     return { content, line: places[0]?.line ?? branch?.line ?? main.from };
   }
   const excerpts: (Method & { file: string })[] = [];
@@ -174,13 +174,13 @@ export function handlerSource(run: Run, event: TraceEvent, around: Surroundings)
   const branch = handler && branchOf(source, handler, event);
   if (branch?.callee) excerpts.push({ ...branch.callee, file });
   for (const place of places) {
-    const text = isShown(place) ? undefined : sourceOf(place.file, around);
+    const text = isShown(place) ? undefined : sourceOf(place.file, context);
     if (text === undefined) continue;
     const method = methodsOf(text).find(({ first, last }) => first <= place.line && place.line <= last);
     excerpts.push({ name: '', first: place.line, last: place.line, ...method, file: place.file });
   }
   if (excerpts.length === 0) return remark(`${file} has no \`${name}\` of its own.`);
 
-  const content = excerpts.map((it) => contentOf(it));
+  const content = excerpts.map((it) => excerptSection(it));
   return { content, line: places[0]?.line ?? branch?.callee?.first ?? branch?.line };
 }

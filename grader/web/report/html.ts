@@ -15,10 +15,15 @@ import { failureOf, topicsOf } from '../../views/reports/topics.ts';
 import { bundle } from '../page/bundle.ts';
 import { singleFilePage } from '../page/document.ts';
 import { shellOf } from '../page/shell.ts';
-import type { PageData } from './page-data.ts';
+import type { ReportPageData } from './page-data.ts';
 
 /** `text`: what a reader without JavaScript gets. `lead`: paragraphs to put above the results. All are plain text. */
-async function pageOf(title: string, text: string, data: PageData, lead: readonly string[] = []): Promise<string> {
+async function reportPage(
+  title: string,
+  text: string,
+  data: ReportPageData,
+  lead: readonly string[] = [],
+): Promise<string> {
   const paragraphs = lead.map((it) => `<p>${escaped(it)}</p>`).join('');
   const content =
     `${paragraphs && `<div class="report-view"><div class="card lead">${paragraphs}</div></div>`}` +
@@ -35,7 +40,7 @@ async function pageOf(title: string, text: string, data: PageData, lead: readonl
 }
 
 /** These pages have no playground, and a transcript can be the largest part of a report. */
-const withoutTranscripts = (data: PageData): PageData =>
+const withoutTranscripts = (data: ReportPageData): ReportPageData =>
   JSON.parse(
     JSON.stringify(data, (key, value) =>
       key === 'transcript' && typeof value?.base64 === 'string' ? { ...value, base64: '' } : value,
@@ -81,7 +86,7 @@ export function renderHtml(report: GradeReport, options: HtmlOptions = {}): Prom
   const chosen = topics.find((it) => it.id === show && failureOf(it) !== undefined)?.id;
   const smaller = runsFolder === undefined ? report : withoutHugeRuns(report, chosen ?? topics[0]?.id);
   const data = { report: smaller, engineNotes, typeErrors, runsFolder, files: ownFiles(program) };
-  return pageOf(sanitised(title, true), text, { kind: 'report', shown: data, chosen }, lead);
+  return reportPage(sanitised(title, true), text, { kind: 'report', shown: data, chosen }, lead);
 }
 
 /** The context of a run, such as the header of its transcript. */
@@ -105,12 +110,12 @@ export function renderCounterexamplePage(given: Counterexample, context: RunCont
     about: [...readEntries(run), ...rerunEntries(context)],
   };
   const data = { kind: 'run', run, entries, files: ownFiles(context.program) } as const;
-  return pageOf(sanitised(context.title, true), renderCounterexample(run), data);
+  return reportPage(sanitised(context.title, true), renderCounterexample(run), data);
 }
 
 export function renderOpenedRunPage(given: OpenedRun, context: RunContext): Promise<string> {
   const run = sanitised(given, true);
   const entries = { ...openedEntries(run), about: rerunEntries(context) };
   const data = { kind: 'run', run, entries, files: ownFiles(context.program) } as const;
-  return pageOf(sanitised(context.title, true), renderOpenedRun(run, plainPage), data);
+  return reportPage(sanitised(context.title, true), renderOpenedRun(run, plainPage), data);
 }

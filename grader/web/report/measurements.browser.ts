@@ -9,9 +9,9 @@ import type { GradeReport } from '../../grading/judge/report.ts';
 import { gradeCommand } from '../../views/reports/commands.ts';
 import { type Bar, type Comparison, comparisonsOf, type Plot } from '../../views/reports/plots.ts';
 import { plural } from '../../views/reports/style.ts';
-import { prose, type Surroundings, showsCommands } from './words.browser.ts';
+import { type LinkContext, prose, showsCommands } from './words.browser.ts';
 
-export function measurements(report: GradeReport, around: Surroundings) {
+export function measurements(report: GradeReport, context: LinkContext) {
   const tables = report.tests
     .flatMap(({ table }) => table ?? [])
     .map(
@@ -20,15 +20,15 @@ export function measurements(report: GradeReport, around: Surroundings) {
           <summary>${title}</summary>${tableOf(title, caption, rows)}
         </details>`,
     );
-  return [...comparisonsOf(report).map((it) => comparisonSection(it, report, around)), ...tables];
+  return [...comparisonsOf(report).map((it) => comparisonSection(it, report, context)), ...tables];
 }
 
-function comparisonSection(comparison: Comparison, report: GradeReport, around: Surroundings) {
+function comparisonSection(comparison: Comparison, report: GradeReport, context: LinkContext) {
   const { title, part, plots, percentiles, missing } = comparison;
   const reasons = [...groupBy(missing, ({ because }) => because ?? '')].map(
     ([because, tests]) => html`<p>Not measured: ${listOf(tests.map(({ id }) => id))}. ${prose(because)}</p>`,
   );
-  const fullRun = showsCommands(around)
+  const fullRun = showsCommands(context)
     ? html`run <code class="command">${gradeCommand(report, `--part ${part} --full`)}</code>`
     : html`press <b>Full run</b>`;
   const isShortened = report.seeds.kind === 'quick' && missing.length > 0;

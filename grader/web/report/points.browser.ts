@@ -19,7 +19,7 @@ import { type Standing, standingOf } from '../../views/reports/style.ts';
 import { exploredWords, testRunWords } from '../../views/reports/summary.ts';
 import { requestSentences, scoreSentence } from '../../views/reports/text.ts';
 import { isUnstarted, testsOfPart } from '../../views/reports/unstarted.ts';
-import { markOf, prose, type Surroundings, showsCommands, toneOf } from './words.browser.ts';
+import { type LinkContext, markOf, prose, showsCommands, toneOf } from './words.browser.ts';
 
 const partName = ({ id, bonus }: PartResult): string => `Part ${id}${bonus ? ' ★' : ''}`;
 
@@ -41,8 +41,8 @@ export function scoreBoard(report: GradeReport) {
 }
 
 /** How this grading differs from the one that counts. */
-export function scoreNotes(report: GradeReport, around: Surroundings) {
-  const sentences = requestSentences(report, showsCommands(around));
+export function scoreNotes(report: GradeReport, context: LinkContext) {
+  const sentences = requestSentences(report, showsCommands(context));
   return sentences.length === 0 ? nothing : html`<p class="quiet">${sentences.join(' ')}</p>`;
 }
 

@@ -20,7 +20,7 @@ import type { ReportHost, ShownReport } from './report-host.ts';
 import { printedList } from './run-summary.browser.ts';
 import { RunView } from './run-view.browser.ts';
 import { briefDetails, explanation, topicDetails } from './topic-details.browser.ts';
-import { entryList, markOf, prose, Surface, type Surroundings, toneOf } from './words.browser.ts';
+import { ErrorBoundary, entryList, type LinkContext, markOf, prose, toneOf } from './words.browser.ts';
 
 /** Something that the reader can choose: a topic, the run that was asked for, or a demonstration. */
 interface Item extends TopicSummary {
@@ -52,7 +52,7 @@ export class ReportView {
   readonly hints = new HintLog(() => this.redraw());
   /** The items of the report, most important first. */
   cards: readonly Card[] = [];
-  private readonly surface: Surface;
+  private readonly boundary: ErrorBoundary;
   private readonly runView: RunView;
   private readonly host: ReportHost;
   private shown: ShownReport | undefined;
@@ -74,8 +74,8 @@ export class ReportView {
   /** Takes over the children of both elements. */
   constructor(results: HTMLElement, run: HTMLElement, host: ReportHost) {
     this.host = host;
-    this.surface = new Surface(results, 'report-view');
-    this.runView = new RunView(run, this.surroundings());
+    this.boundary = new ErrorBoundary(results, 'report-view');
+    this.runView = new RunView(run, this.linkContext());
     this.runView.clear('There is no run yet. Once your program has been graded, you can step through one here.');
   }
 
@@ -163,11 +163,11 @@ export class ReportView {
   }
 
   private attempt(work: () => void): void {
-    if (!this.surface.attempt(work)) this.runView.clear('There is no run, because the result cannot be shown.');
+    if (!this.boundary.attempt(work)) this.runView.clear('There is no run, because the result cannot be shown.');
     this.host.onChange?.();
   }
 
-  private surroundings(): Surroundings {
+  private linkContext(): LinkContext {
     const { host, shown } = this;
     const hasPaths = shown !== undefined && host.openSource === undefined && host.showFailure === undefined;
     return {
@@ -178,14 +178,14 @@ export class ReportView {
   }
 
   private revealChosen(): void {
-    this.surface.element.querySelector('.item.chosen > h3')?.scrollIntoView({ block: 'nearest' });
+    this.boundary.element.querySelector('.item.chosen > h3')?.scrollIntoView({ block: 'nearest' });
   }
 
   private draw(): void {
     const { shown, chosen: id } = this;
     if (shown === undefined) return;
     const { report } = shown;
-    const around = this.surroundings();
+    const context = this.linkContext();
     const items = itemsOf(report, id);
     const demonstrations = items.filter((it) => it.topic === undefined && it.id !== OPENED);
     const topics = items.filter((it) => !demonstrations.includes(it));
@@ -200,22 +200,22 @@ export class ReportView {
       repeat(
         some,
         (it) => it.id,
-        (it) => this.itemOf(it, it === chosen ? this.bodyOf(shown, it, isLooking) : undefined),
+        (it) => this.itemSection(it, it === chosen ? this.itemBody(shown, it, isLooking) : undefined),
       );
     const openTest = (test: string) => {
       this.opening = test;
       this.attempt(() => this.draw());
       this.host.openTest?.(test);
     };
-    this.surface.draw(html`${scoreBoard(report)}${greeting(report)}
+    this.boundary.draw(html`${scoreBoard(report)}${greeting(report)}
       ${other && printedList(other, `Printed in the test ${other.test}`, (event) => this.goTo(event))}
       ${listOf(topics)}
-      ${isUntouched(report) ? nothing : scoreNotes(report, around)}
+      ${isUntouched(report) ? nothing : scoreNotes(report, context)}
       ${demonstrations.length === 0 ? nothing : html`<h2>${DEMONSTRATIONS}</h2>${listOf(demonstrations)}`}
-      ${diagnosticList(shown, chosen === undefined, around)}
-      ${measurements(report, around)}${ruleList(report)}${testList(report, this.host.openTest && openTest)}
+      ${diagnosticList(shown, chosen === undefined, context)}
+      ${measurements(report, context)}${ruleList(report)}${testList(report, this.host.openTest && openTest)}
       <p class="opening" role="status">${this.opening === undefined ? nothing : `Running ${this.opening} …`}</p>`);
-    if (run?.events.length) this.runView.show(run, around);
+    if (run?.events.length) this.runView.show(run, context);
     else this.runView.clear(isLooking ? LOOKING : whyNoRun(report, chosen, this.host, this.isWaiting));
   }
 
@@ -237,7 +237,7 @@ export class ReportView {
     this.runView.goTo(event);
   }
 
-  private itemOf({ id, standing, title, text, topic }: Item, body: unknown) {
+  private itemSection({ id, standing, title, text, topic }: Item, body: unknown) {
     const isChosen = body !== undefined;
     // The body of a failure starts by saying the same.
     const isRepeated = isChosen && topic !== undefined && (topic.kind !== 'next-step' || topic.step.isAttempted);
@@ -252,7 +252,7 @@ export class ReportView {
 
   private cardOf(shown: ShownReport, { run, entries, ...item }: Item): Card {
     const { id, topic } = item;
-    const around = this.surroundings();
+    const context = this.linkContext();
     const goTo = (event?: number) => {
       this.choose(id);
       this.goTo(event);
@@ -261,13 +261,15 @@ export class ReportView {
     return {
       ...item,
       details: () =>
-        topic ? briefDetails(shown, topic, goTo, around) : entries && explanation(entries, run, nothing, goTo, around),
+        topic
+          ? briefDetails(shown, topic, goTo, context)
+          : entries && explanation(entries, run, nothing, goTo, context),
       showRun: hasRun ? () => goTo() : undefined,
     };
   }
 
-  private bodyOf(shown: ShownReport, { run, topic, entries }: Item, isLooking: boolean) {
-    const around = { ...this.surroundings(), topic };
+  private itemBody(shown: ShownReport, { run, topic, entries }: Item, isLooking: boolean) {
+    const context = { ...this.linkContext(), topic };
     const goTo = (event: number) => this.goTo(event);
     const hints = topic && this.host.hintsFor?.(topic);
     const runButton = html`<button type="button" class="primary" @click=${() => this.goTo()}>
@@ -278,8 +280,8 @@ export class ReportView {
         ${run?.events.length ? runButton : nothing}${hints && this.hints.button(hints)}
         ${isLooking ? html`<span class="quiet" role="status">${LOOKING}</span>` : nothing}
       </div>`;
-    if (topic !== undefined) return topicDetails(shown, topic, actions, goTo, around);
-    return entries ? explanation(entries, run, actions, goTo, around) : nothing;
+    if (topic !== undefined) return topicDetails(shown, topic, actions, goTo, context);
+    return entries ? explanation(entries, run, actions, goTo, context) : nothing;
   }
 }
 
@@ -327,14 +329,14 @@ function greeting(report: GradeReport) {
 }
 
 /** Every warning and type error. A topic has only the most relevant ones. */
-function diagnosticList({ report, typeErrors = [] }: ShownReport, isOpen: boolean, around: Surroundings) {
+function diagnosticList({ report, typeErrors = [] }: ShownReport, isOpen: boolean, context: LinkContext) {
   const entries = [
     ...(report.warnings ?? []).flatMap((it) => entry.source('Warning', it, it.message)),
     ...typeErrors.flatMap((it) => entry.source('Type error', it, it.text)),
   ];
   if (entries.length === 0) return nothing;
   return html`<details class="section" ?open=${isOpen}>
-    <summary>${WARNINGS} <small>${plural(entries.length, 'place')}</small></summary>${entryList(entries, around)}
+    <summary>${WARNINGS} <small>${plural(entries.length, 'place')}</small></summary>${entryList(entries, context)}
   </details>`;
 }
 

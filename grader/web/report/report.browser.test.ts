@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { barriers } from '#dev/axe';
+import { accessibilityViolations } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
 import { gradingOf } from '#dev/edited-solution';
 import { longRun } from '#dev/long-run';
@@ -115,7 +115,7 @@ test('a report is one file, opens at the contradiction, and works by keyboard', 
     '',
   ]);
   for (const summary of await page.locator('.section > summary').all()) await summary.click();
-  expect(await barriers(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
 
   await page.setViewportSize({ width: 390, height: 800 });
   await page.getByRole('tab', { name: 'Run' }).click();
@@ -223,7 +223,7 @@ test('a mean is plotted next to the published one, with its number of runs', asy
   const ratio = (await widthOf('.measured')) / (await widthOf('.published'));
   expect(ratio).toBeCloseTo((measured.measured?.[0]?.mean ?? 0) / 0.011);
   expect(await page.locator('.comparison').innerText()).toMatch(/Not measured: table-1-k5\..*--part C --full/s);
-  expect(await barriers(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
 });
 
 test('runs that were cut off are plotted as beyond the axis, and not as a time', async () => {

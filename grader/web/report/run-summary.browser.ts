@@ -9,7 +9,7 @@ import { factsOf, type Run } from '../../views/reports/event-filter.ts';
 import { plainPage, plural, styleOf } from '../../views/reports/style.ts';
 import { endRows, roundCaption, waitCaptions } from '../../views/reports/wait-words.ts';
 import { markBadge } from './event-details.browser.ts';
-import { entryList, prose, type Surroundings } from './words.browser.ts';
+import { entryList, type LinkContext, prose } from './words.browser.ts';
 
 /** Goes to an event of the run, in the Run pane. */
 export type GoTo = (event: number) => void;
@@ -39,7 +39,7 @@ export function drawingOf(run: Counterexample) {
 }
 
 /** What a stuck run keeps doing, and its final state. */
-export function waitSummary(run: Counterexample, goTo: GoTo, around: Surroundings) {
+export function waitSummary(run: Counterexample, goTo: GoTo, context: LinkContext) {
   if (run.wait === undefined || run.events.length === 0) return nothing;
   const drawn = waitEvents(run, run.wait);
   const round = [...drawn.round].sort((a, b) => a - b);
@@ -48,20 +48,21 @@ export function waitSummary(run: Counterexample, goTo: GoTo, around: Surrounding
     sentences.flatMap((text, i) => entry.sentence(i === 0 ? term : '', text)),
   );
   return html`${round.length === 0 ? nothing : html`<p>${roundCaption(drawn.isWholeRound)}:${buttons}</p>`}
-    <details><summary>${waitCaptions.end}</summary>${entryList(end, around)}</details>`;
+    <details><summary>${waitCaptions.end}</summary>${entryList(end, context)}</details>`;
 }
 
 /** Of more printed lines than this, only the first and the last are listed. The Run pane has them all. */
 const PRINTED_MAX = 60;
 
 export function printedList(run: Run, title: string, goTo: GoTo) {
-  const lineOf = ({ at, text }: Note) => html`<samp title=${at ? `${at.file}:${at.line}` : nothing}>${text}</samp>`;
-  const lines = (run.call?.notes ?? []).map((note) => html`<li>${lineOf(note)}</li>`);
+  const printedLine = ({ at, text }: Note) =>
+    html`<samp title=${at ? `${at.file}:${at.line}` : nothing}>${text}</samp>`;
+  const lines = (run.call?.notes ?? []).map((note) => html`<li>${printedLine(note)}</li>`);
   for (const event of run.events) {
     if (event.kind !== 'handler') continue;
     const { n, node } = event;
     const button = html`<button type="button" class="link" @click=${() => goTo(n)}>#${n} ${node}</button>`;
-    for (const note of event.notes ?? []) lines.push(html`<li>${button}${lineOf(note)}</li>`);
+    for (const note of event.notes ?? []) lines.push(html`<li>${button}${printedLine(note)}</li>`);
   }
   if (lines.length === 0) return nothing;
   const hidden = lines.length - PRINTED_MAX;

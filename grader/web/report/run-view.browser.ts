@@ -10,7 +10,7 @@ import { spaceTimeOf } from '../../views/viewer/space-time.ts';
 import { DiagramView } from '../page/diagram.browser.ts';
 import { arrowSteps, legendOf } from '../page/stepper.browser.ts';
 import { eventAccount, fieldsAfter, handlerSource, marksOf, stateAfter } from './event-details.browser.ts';
-import { Surface, type Surroundings } from './words.browser.ts';
+import { ErrorBoundary, type LinkContext } from './words.browser.ts';
 
 const scopeWords: Record<Scope, readonly [name: string, meaning: string]> = {
   key: ['Key events', 'The events that explain the failure, and the faults'],
@@ -36,30 +36,30 @@ interface Reading {
 }
 
 export class RunView {
-  private readonly surface: Surface;
+  private readonly boundary: ErrorBoundary;
   private readonly sizes = new ResizeObserver(() => this.attempt(() => this.fit()));
   /** The branches of the tree of fields that the reader has opened. */
   private readonly expanded = new Set<string>();
-  private around: Surroundings;
+  private context: LinkContext;
   private reading: Reading | undefined;
   /** The line of the handler to scroll to. */
   private line: number | undefined;
 
-  constructor(pane: HTMLElement, around: Surroundings) {
-    this.surface = new Surface(pane, 'run-view');
-    this.around = around;
+  constructor(pane: HTMLElement, context: LinkContext) {
+    this.boundary = new ErrorBoundary(pane, 'run-view');
+    this.context = context;
     this.sizes.observe(pane);
   }
 
   /** `why`: the reason that there is no run. */
   clear(why: string): void {
     this.reading = undefined;
-    this.attempt(() => this.surface.draw(html`<p class="empty">${why}</p>`));
+    this.attempt(() => this.boundary.draw(html`<p class="empty">${why}</p>`));
   }
 
   /** The run must have events. If it is the same as before, the reader keeps their place. */
-  show(run: Run, around: Surroundings): void {
-    this.around = around;
+  show(run: Run, context: LinkContext): void {
+    this.context = context;
     this.attempt(() => {
       if (this.reading && isSame(this.reading.run, run)) return this.draw(this.reading);
       const filters = new EventFilter(run);
@@ -90,11 +90,11 @@ export class RunView {
   }
 
   private attempt(work: () => void): void {
-    if (!this.surface.attempt(work)) this.reading = undefined;
+    if (!this.boundary.attempt(work)) this.reading = undefined;
   }
 
   private part<T extends Element = HTMLElement>(selector: string): T {
-    return this.surface.element.querySelector(selector) as T; // `draw` has made it
+    return this.boundary.element.querySelector(selector) as T; // `draw` has made it
   }
 
   /** `event`: the number of the event to choose, or to get close to. */
@@ -108,7 +108,7 @@ export class RunView {
     const marks = marksOf(run);
     // The diagram needs its element, and the details need the diagram's rows.
     delete reading.diagram;
-    if (!this.surface.element.querySelector('.scroller')) this.draw(reading);
+    if (!this.boundary.element.querySelector('.scroller')) this.draw(reading);
     const textMax = this.textMax();
     const spaceTime = spaceTimeOf({
       nodes,
@@ -144,7 +144,7 @@ export class RunView {
 
   /** The room for a picture. It is not known until the details have been drawn. */
   private accountWidth(): number {
-    return this.surface.element.querySelector('.states')?.clientWidth || Number.POSITIVE_INFINITY;
+    return this.boundary.element.querySelector('.states')?.clientWidth || Number.POSITIVE_INFINITY;
   }
 
   /** About three lines of text. It changes in steps, because every change builds the rows again. */
@@ -154,7 +154,7 @@ export class RunView {
 
   private fit(): void {
     const { reading } = this;
-    if (reading?.diagram === undefined || this.surface.element.offsetWidth === 0) return;
+    if (reading?.diagram === undefined || this.boundary.element.offsetWidth === 0) return;
     if (reading.textMax !== this.textMax()) return this.refilter(reading, {});
     this.draw(reading);
     reading.diagram.fit(this.room());
@@ -177,7 +177,7 @@ export class RunView {
     scroller.scrollTop += Math.min(most, Math.max(least, above < 0 ? above : Math.max(0, below)));
 
     for (const selector of ['.details', '.account']) this.part(selector).scrollTop = 0;
-    const code = this.surface.element.querySelector('.handler');
+    const code = this.boundary.element.querySelector('.handler');
     if (code === null) return;
     code.scrollTop = 0;
     const line = code.querySelector('.line.marked') ?? code.querySelector(`[data-line="${Number(this.line)}"]`);
@@ -197,7 +197,7 @@ export class RunView {
       this.attempt(() => this.go(reading, reading.row + step));
     };
     const onClick = ({ clientY }: MouseEvent) => this.attempt(() => this.go(reading, diagram?.rowAt(clientY) ?? 0));
-    this.surface.draw(html`${this.filterBar(reading)}
+    this.boundary.draw(html`${this.filterBar(reading)}
       <div class="scroller" tabindex="0" role="group" aria-label="Diagram. The arrow keys choose an event."
         @keydown=${onKey} @scroll=${() => this.attempt(() => reading.diagram?.draw())}>
         <svg class="space-time names" aria-hidden="true"></svg>
@@ -239,17 +239,17 @@ export class RunView {
     const { run, diagram, events, row } = reading;
     const event = events[row];
     if (diagram === undefined || event === undefined) return nothing;
-    const { around } = this;
+    const { context } = this;
     const go = (to: number) => this.attempt(() => this.go(reading, to));
-    const handler = handlerSource(run, event, around);
+    const handler = handlerSource(run, event, context);
     this.line = handler?.line;
     const { transcript } = run;
     const play = () =>
-      around.host.continueFrom?.(
+      context.host.continueFrom?.(
         { name: String(transcript?.name), base64: String(transcript?.base64) },
         Number(event.n),
       );
-    const canPlay = around.host.continueFrom !== undefined && Boolean(transcript?.base64);
+    const canPlay = context.host.continueFrom !== undefined && Boolean(transcript?.base64);
     return html`<div class="steps" @keydown=${onKey}>
         <button type="button" aria-label="Previous event" aria-disabled=${row === 0}
           @click=${() => go(row - 1)}>←</button>
@@ -260,11 +260,11 @@ export class RunView {
           @click=${() => go(row + 1)}>→</button>
         ${legendOf(diagram.run)}
         ${canPlay ? html`<button type="button" @click=${play}>Continue in the playground</button>` : nothing}
-        ${around.host.share && html`<button type="button" @click=${around.host.share}>Share</button>`}
+        ${context.host.share && html`<button type="button" @click=${context.host.share}>Share</button>`}
       </div>
       <div class="details">
         <section class="account" tabindex="0" aria-label="The chosen event">
-          ${eventAccount(run, event, diagram.run.rows[row]?.ms ?? '', around)}
+          ${eventAccount(run, event, diagram.run.rows[row]?.ms ?? '', context)}
           <div class="states">
             <div>${stateAfter(run, event, diagram.run, row, this.accountWidth())}</div>
             <div>${fieldsAfter(run, event, this.expanded)}</div>

@@ -14,15 +14,15 @@ import type { Topic } from '../../views/reports/topics.ts';
 import { listing } from './listing.browser.ts';
 import type { ShownReport } from './report-host.ts';
 import { drawingOf, factList, type GoTo, printedList, waitSummary } from './run-summary.browser.ts';
-import { clickable, entryList, placeLink, prose, type Surroundings } from './words.browser.ts';
+import { clickable, entryList, type LinkContext, placeLink, prose } from './words.browser.ts';
 
 /** Later problems are often caused by the first ones. */
 const PROBLEMS_MAX = 10;
 
 /** `actions`: the buttons, which go between the advice and the small print. */
-export function topicDetails(shown: ShownReport, topic: Topic, actions: unknown, goTo: GoTo, around: Surroundings) {
+export function topicDetails(shown: ShownReport, topic: Topic, actions: unknown, goTo: GoTo, context: LinkContext) {
   const { report } = shown;
-  if (topic.kind === 'problems') return problemList(report.problems, around);
+  if (topic.kind === 'problems') return problemList(report.problems, context);
   const entries = topicEntries(report, topic, shown, styleOf(plainPage), 'JavaScript');
   const commands = topic.kind === 'failure' ? commandEntries(shown, topic.failure) : [];
   const all = { ...entries, about: [...entries.about, ...commands] };
@@ -31,18 +31,18 @@ export function topicDetails(shown: ShownReport, topic: Topic, actions: unknown,
     runOfTopic(report, topic) ?? (topic.kind === 'failure' ? topic.failure.counterexample : null) ?? undefined;
   // A step's check that stops at a todo contradicts nothing.
   const hasFacts = topic.kind === 'failure';
-  return explanation(all, run, actions, goTo, around, hasFacts);
+  return explanation(all, run, actions, goTo, context, hasFacts);
 }
 
 /** For the little room below a step: the reason and the program's prints come first, and there is no small print. */
-export function briefDetails(shown: ShownReport, topic: Topic, goTo: GoTo, around: Surroundings) {
+export function briefDetails(shown: ShownReport, topic: Topic, goTo: GoTo, context: LinkContext) {
   const { report } = shown;
-  if (topic.kind === 'problems') return problemList(report.problems, around);
+  if (topic.kind === 'problems') return problemList(report.problems, context);
   const { typeError, claim, advice } = topicEntries(report, topic, shown, styleOf(plainPage), 'JavaScript');
   const isReason = (it: Entry) => it.kind === 'sentence' && (it.verdict !== undefined || it.label === 'Instead');
   const others = claim.filter((it) => !isReason(it) && it.kind !== 'document');
   const entries = { typeError, claim: claim.filter(isReason), advice: [...others, ...advice], about: [] };
-  return explanation(entries, runOfTopic(report, topic), nothing, goTo, around, false);
+  return explanation(entries, runOfTopic(report, topic), nothing, goTo, context, false);
 }
 
 export function explanation(
@@ -50,20 +50,21 @@ export function explanation(
   run: Run | undefined,
   actions: unknown,
   goTo: GoTo,
-  around: Surroundings,
+  context: LinkContext,
   hasFacts = true,
 ) {
   const failed = run && 'facts' in run ? run : undefined;
-  const first = html`<div class="card failed"><b>Fix this type error first</b>${entryList(typeError, around)}</div>`;
+  const first = html`<div class="card failed"><b>Fix this type error first</b>${entryList(typeError, context)}</div>`;
+  const smallPrint = [...entry.sentence('Setup', run && setupWords(run)), ...about];
   return html`${typeError.length === 0 ? nothing : first}
-    ${entryList(claim, around, typeError.length === 0)}
+    ${entryList(claim, context, typeError.length === 0)}
     ${failed && hasFacts ? factList(failed, goTo) : nothing}
     ${failed && drawingOf(failed)}
     ${run && printedList(run, 'Printed', goTo)}
-    ${entryList(advice, around)}
-    ${failed && waitSummary(failed, goTo, around)}
+    ${entryList(advice, context)}
+    ${failed && waitSummary(failed, goTo, context)}
     ${actions}
-    <div class="small-print">${entryList([...entry.sentence('Setup', run && setupWords(run)), ...about], around)}</div>`;
+    <div class="small-print">${entryList(smallPrint, context)}</div>`;
 }
 
 function commandEntries({ report, runsFolder }: ShownReport, failure: Failure): Entry[] {
@@ -75,14 +76,14 @@ function commandEntries({ report, runsFolder }: ShownReport, failure: Failure): 
   return [...(replay ? entry.command('Replay', replay) : []), ...entry.command('Rerun', rerunCommand(report, test))];
 }
 
-function problemList(problems: readonly Problem[], around: Surroundings) {
+function problemList(problems: readonly Problem[], context: LinkContext) {
   const items = inSourceOrder(problems)
     .slice(0, PROBLEMS_MAX)
     .map((it) => {
       const code = listing(it.source.trim(), { firstLine: it.line });
       return html`<div class="problem">
-        <div>${placeLink(it, around)}<p class="verdict is-failed">${prose(it.text)}</p></div>
-        ${it.source === '' ? nothing : clickable(code, it.file, around)}
+        <div>${placeLink(it, context)}<p class="verdict is-failed">${prose(it.text)}</p></div>
+        ${it.source === '' ? nothing : clickable(code, it.file, context)}
         <p><b>Fix:</b> ${prose(it.fix)}</p>
       </div>`;
     });

@@ -10,7 +10,7 @@ import { excerptListing } from './listing.browser.ts';
 import type { ReportHost, ShownReport } from './report-host.ts';
 
 /** What a template needs to link to the program and to the course. */
-export interface Surroundings {
+export interface LinkContext {
   readonly host: ReportHost;
   readonly files: ShownReport['files'];
   /** The prefix for the program's files; '' for none. */
@@ -19,7 +19,7 @@ export interface Surroundings {
   readonly topic?: Topic | undefined;
 }
 
-export const showsCommands = ({ host }: Surroundings): boolean => host.showFailure === undefined;
+export const showsCommands = ({ host }: LinkContext): boolean => host.showFailure === undefined;
 
 /** A sentence, in which `backticks` mark code. */
 export function prose(text: string): (TemplateResult | string)[] {
@@ -42,10 +42,10 @@ export const markOf = (standing: Standing) =>
   html`<span class="standing ${toneOf(standing)}" role="img" aria-label=${markWords[standing]}
     title=${markWords[standing]}>${styleOf(plainPage).mark(standing)}</span>`;
 
-export const sourceOf = (file: string, { files = {} }: Surroundings): string | undefined =>
+export const sourceOf = (file: string, { files = {} }: LinkContext): string | undefined =>
   Object.hasOwn(files, file) ? files[file] : undefined;
 
-export function placeLink(place: Place, { host, folder }: Surroundings) {
+export function placeLink(place: Place, { host, folder }: LinkContext) {
   if (host.openSource === undefined) return html`<code>${placeText(place, folder)}</code>`;
   const open = () => openSource(host, place.file, place.line);
   const text = placeText({ file: place.file, line: place.line ?? 0 }, '');
@@ -57,7 +57,7 @@ const openSource = (host: ReportHost, file: string, line: number | undefined) =>
   host.openSource?.({ file: String(file), line: Math.max(1, Math.trunc(Number(line)) || 1) });
 
 /** Makes a click on a line of a listing open it. The keyboard has the `placeLink` that goes with it. */
-export function clickable(code: TemplateResult, file: string, { host }: Surroundings) {
+export function clickable(code: TemplateResult, file: string, { host }: LinkContext) {
   if (host.openSource === undefined) return code;
   const open = ({ target }: Event) => {
     const line = target instanceof Element ? target.closest('[data-line]')?.getAttribute('data-line') : undefined;
@@ -71,7 +71,7 @@ function documentTitle(file: string): string {
   return file.endsWith('/spec.md') ? 'Specification' : 'Open the lesson';
 }
 
-function documentLink(path: string, { host, topic }: Surroundings) {
+function documentLink(path: string, { host, topic }: LinkContext) {
   const isInCourse = /^(labs|lectures)(\/\w[\w.-]*)+(#[^\s/]*)?$/.test(path);
   const href = isInCourse ? host.hrefOf?.(path, topic) : undefined;
   if (href === undefined) return html`<code>${path}</code>`;
@@ -82,31 +82,33 @@ function documentLink(path: string, { host, topic }: Surroundings) {
 }
 
 /** `hasSource`: a place comes with its line of the program. */
-export function entryList(entries: readonly Entry[], around: Surroundings, hasSource = true) {
+export function entryList(entries: readonly Entry[], context: LinkContext, hasSource = true) {
   const items = entries
-    .filter(({ kind }) => kind !== 'command' || showsCommands(around))
-    .map((it) => html`${it.label === '' ? nothing : html`<dt>${it.label}</dt>`}${valueOfEntry(it, around, hasSource)}`);
+    .filter(({ kind }) => kind !== 'command' || showsCommands(context))
+    .map(
+      (it) => html`${it.label === '' ? nothing : html`<dt>${it.label}</dt>`}${valueOfEntry(it, context, hasSource)}`,
+    );
   return items.length === 0 ? nothing : html`<dl class="entries">${items}</dl>`;
 }
 
-function valueOfEntry(it: Entry, around: Surroundings, hasSource: boolean) {
-  switch (it.kind) {
+function valueOfEntry(entry: Entry, context: LinkContext, hasSource: boolean) {
+  switch (entry.kind) {
     case 'sentence':
-      return html`<dd class=${it.verdict ? `verdict ${toneOf(it.verdict)}` : nothing}>${prose(it.text)}</dd>`;
+      return html`<dd class=${entry.verdict ? `verdict ${toneOf(entry.verdict)}` : nothing}>${prose(entry.text)}</dd>`;
     case 'source': {
-      const { file, line } = it.place;
-      const source = hasSource ? sourceOf(file, around) : undefined;
+      const { file, line } = entry.place;
+      const source = hasSource ? sourceOf(file, context) : undefined;
       // A todo's line says the same as its text.
-      const code = source && line && it.label !== 'Write' ? quotation(source, line, it.ran) : undefined;
-      return html`<dd>${placeLink(it.place, around)}<p>${prose(it.text ?? '')}</p></dd>
-        ${code ? html`<dd class="wide">${clickable(code, file, around)}</dd>` : nothing}`;
+      const code = source && line && entry.label !== 'Write' ? quotation(source, line, entry.ran) : undefined;
+      return html`<dd>${placeLink(entry.place, context)}<p>${prose(entry.text ?? '')}</p></dd>
+        ${code ? html`<dd class="wide">${clickable(code, file, context)}</dd>` : nothing}`;
     }
     case 'document':
-      return html`<dd>${documentLink(it.path, around)}</dd>`;
+      return html`<dd>${documentLink(entry.path, context)}</dd>`;
     case 'command':
-      return html`<dd><code class="command">${it.text}</code></dd>`;
+      return html`<dd><code class="command">${entry.text}</code></dd>`;
     default:
-      return it satisfies never;
+      return entry satisfies never;
   }
 }
 
@@ -124,7 +126,7 @@ function quotation(source: string, line: number, ran: RanFunction | undefined): 
 }
 
 /** An element whose content is drawn from data that may be forged. An exception spoils only this element. */
-export class Surface {
+export class ErrorBoundary {
   private readonly parent: HTMLElement;
   private readonly kind: string;
   element: HTMLElement;

@@ -18,9 +18,14 @@ function protocolFor({ roles }: SmallProgram): Protocol {
   return { id: 'small', message: {} as Protocol['message'], roles: Object.fromEntries(names) };
 }
 
-export function ending(it: ModelCheck, program: SmallProgram, steps: readonly PathStep[]) {
+export function ending(check: ModelCheck, program: SmallProgram, steps: readonly PathStep[]) {
   const run: Run = { seed: 0, choices: choicesOf(steps) };
-  const { judged, events } = replayRecorded(it, run, answersOn(it, steps, nodeRunnerOf(it, program), bounds), bounds);
+  const { judged, events } = replayRecorded(
+    check,
+    run,
+    answersOn(check, steps, nodeRunnerOf(check, program), bounds),
+    bounds,
+  );
   const { ending: end } = judged;
   if (end.kind === 'violated')
     return { kind: end.kind, what: end.violation.property?.id, because: end.violation.because, events };

@@ -48,7 +48,7 @@ const lengths = (violated: Iterable<readonly [AnyProperty, number]>) =>
 const ids = (properties: Iterable<AnyProperty>) => [...properties].map(({ id }) => id).sort();
 
 /** The result of either search, in a form that can be compared. */
-export interface Said {
+export interface SearchSummary {
   readonly states: number;
   readonly depth: number;
   readonly resting: number;
@@ -59,7 +59,16 @@ export interface Said {
   readonly threw: number | undefined;
 }
 
-export const saidBy = ({ states, depth, resting, crashes, violated, reached, missed, end }: ModelCheck): Said => ({
+export const summariseSearch = ({
+  states,
+  depth,
+  resting,
+  crashes,
+  violated,
+  reached,
+  missed,
+  end,
+}: ModelCheck): SearchSummary => ({
   states,
   depth,
   resting,
@@ -72,7 +81,7 @@ export const saidBy = ({ states, depth, resting, crashes, violated, reached, mis
   threw: end.kind === 'threw' ? end.steps.length : undefined,
 });
 
-export const saidByReference = ({ violated, reached, missed, ...rest }: ReferenceResult): Said => ({
+export const summariseReference = ({ violated, reached, missed, ...rest }: ReferenceResult): SearchSummary => ({
   ...rest,
   violated: lengths(violated),
   reached: ids(reached),

@@ -59,8 +59,8 @@ export const message = (from: number, text: string): Event => ({ kind: MESSAGE, 
 export const timerEvent = (name: string): Event => ({ kind: TIMER, subject: name, from: -1 });
 export const start: Event = { kind: START, subject: null, from: -1 };
 
-export function ask(of: LocalStates, state: number, event: Event, node = 0): Answer {
-  const [answer] = of.answer([{ node, state, ...event }]);
+export function ask(runner: LocalStates, state: number, event: Event, node = 0): Answer {
+  const [answer] = runner.answer([{ node, state, ...event }]);
   if (answer === undefined) throw new Error('no answer');
   return answer;
 }
@@ -68,9 +68,9 @@ export function ask(of: LocalStates, state: number, event: Event, node = 0): Ans
 /**
  * Starts a node and sends it the events one by one. Returns all answers, the last one, and the history for an audit.
  */
-export function walk(of: LocalStates, events: readonly Event[], node = 0, left = 0) {
-  const answers = [ask(of, left, start, node)];
-  for (const event of events) answers.push(ask(of, answers.at(-1)?.state ?? -1, event, node));
+export function walk(runner: LocalStates, events: readonly Event[], node = 0, left = 0) {
+  const answers = [ask(runner, left, start, node)];
+  for (const event of events) answers.push(ask(runner, answers.at(-1)?.state ?? -1, event, node));
   const history = { node, left, events, states: answers.map(({ state }) => state) };
   return { answers, last: answers.at(-1) as Answer, history }; // the start has an answer
 }

@@ -92,7 +92,7 @@ export class ReferenceHandlers {
     outcomes: readonly number[],
   ): ReferenceRun {
     const { role } = this.plans[place] as NodePlan; // an index of `nodes`
-    const made = this.classes[role] as unknown as new () => object; // classes of the model's own roles
+    const NodeClass = this.classes[role] as unknown as new () => object; // classes of the model's own roles
     this.effects = [];
     this.outcomes = [...outcomes];
     this.lacksOutcome = false;
@@ -102,7 +102,7 @@ export class ReferenceHandlers {
     let instance: object = {};
     let threw = false;
     try {
-      instance = kind === START || before.instance === null ? new made() : copyOf(before.instance, made);
+      instance = kind === START || before.instance === null ? new NodeClass() : copyOf(before.instance, NodeClass);
       call(instance as Instance, kind, subject, this.ids[from] ?? '');
     } catch {
       threw = true;
@@ -112,7 +112,7 @@ export class ReferenceHandlers {
     return { instance, effects, durable, content: canonical(content), status, threw, lacksOutcome: this.lacksOutcome };
   }
 
-  private did(effect: Effect): void {
+  private recordEffect(effect: Effect): void {
     this.effects.push(effect);
     this.durable.push(this.durable[this.durable.length - 1] as string); // `run` starts the list with one
   }
@@ -120,7 +120,7 @@ export class ReferenceHandlers {
   private write(op: WriteOp, options: WriteOptions | undefined, perform: (content: Content) => void): void {
     perform(this.content);
     const lazy = options?.lazy === true;
-    this.did({ kind: 'write', op, lazy });
+    this.recordEffect({ kind: 'write', op, lazy });
     if (!lazy) this.durable[this.durable.length - 1] = canonical(this.content);
   }
 
@@ -129,7 +129,7 @@ export class ReferenceHandlers {
     const peers = ids.filter((other) => other !== id);
     const asJson = (value: unknown) => valueIn(canonical(value));
     const send = (to: NodeId, message: unknown) =>
-      this.did({ kind: 'send', to: ids.indexOf(to), message: asJson(message) });
+      this.recordEffect({ kind: 'send', to: ids.indexOf(to), message: asJson(message) });
     return {
       self: id,
       peers,
@@ -143,8 +143,8 @@ export class ReferenceHandlers {
       broadcast: (message) => {
         for (const peer of peers) send(peer, message);
       },
-      setTimer: (name, ms) => this.did({ kind: 'set-timer', name, ms }),
-      cancelTimer: (name) => this.did({ kind: 'cancel-timer', name }),
+      setTimer: (name, ms) => this.recordEffect({ kind: 'set-timer', name, ms }),
+      cancelTimer: (name) => this.recordEffect({ kind: 'cancel-timer', name }),
       now: () => 0,
       random: () => {
         const outcome = this.outcomes.shift();
@@ -152,7 +152,7 @@ export class ReferenceHandlers {
         this.lacksOutcome = true;
         throw new Error('no outcome');
       },
-      output: (value) => this.did({ kind: 'output', value: asJson(value) }),
+      output: (value) => this.recordEffect({ kind: 'output', value: asJson(value) }),
       note: () => {},
     };
   }
@@ -206,8 +206,8 @@ function call(node: Instance, kind: CallKind, subject: Json, from: NodeId): void
 }
 
 /** A new instance with copies of the fields. Only the constructor of `SharedNode` runs. */
-function copyOf(instance: object, made: new () => object): object {
-  const copy = Reflect.construct(SharedNode as NodeConstructor & (new () => object), [], made);
+function copyOf(instance: object, NodeClass: new () => object): object {
+  const copy = Reflect.construct(SharedNode as NodeConstructor & (new () => object), [], NodeClass);
   for (const key of Object.keys(instance)) {
     const value = copied((instance as { readonly [key: string]: unknown })[key]);
     Object.defineProperty(copy, key, { value, writable: true, enumerable: true, configurable: true });

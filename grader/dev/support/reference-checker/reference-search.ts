@@ -58,17 +58,17 @@ class ReferenceSearch {
   run(statesMax: number): ReferenceResult {
     let threw = this.boot();
     const { depth: depthMax = Number.POSITIVE_INFINITY } = this.model.bounds ?? {};
-    const taken = (state: State): number | undefined => {
+    const visit = (state: State): number | undefined => {
       this.most.depth = Math.max(this.most.depth, state.depth);
       return this.observers.isPruned(state.observed) || state.depth >= depthMax ? undefined : this.expand(state);
     };
     for (let head = 0; head < this.queue.length && threw === undefined && this.visited.size < statesMax; head++) {
       const state = this.queue[head] as State; // head < length, and only the next line empties it
       this.queue[head] = undefined;
-      threw = taken(state);
+      threw = visit(state);
     }
     if (threw === undefined)
-      for (let depth = 0; depth < this.later.length; depth++) for (const state of this.later[depth] ?? []) taken(state);
+      for (let depth = 0; depth < this.later.length; depth++) for (const state of this.later[depth] ?? []) visit(state);
     if (threw === undefined && judgesCycles(this.model)) this.judgeCycles();
     const { violated, reached } = this;
     const missed = (this.model.prunes ?? []).flatMap(({ goal }) => (goal && !this.goals.has(goal) ? [goal] : []));
@@ -116,12 +116,12 @@ class ReferenceSearch {
     let rests = true;
     const steps: ReferenceStep[] = [];
     if (judgesCycles(this.model)) {
-      this.explored.set(keyOf(state), state);
-      this.graph.set(keyOf(state), steps);
+      this.explored.set(stateKey(state), state);
+      this.graph.set(stateKey(state), steps);
     }
     for (const change of this.steps.changes(state)) {
       const next = this.after(state, change);
-      if (change.crashes === 0) steps.push({ event: change.event, to: change.threw ? undefined : keyOf(next) });
+      if (change.crashes === 0) steps.push({ event: change.event, to: change.threw ? undefined : stateKey(next) });
       const violated = this.observers.violated(next.observed);
       for (const property of violated) if (!this.violated.has(property)) this.violated.set(property, state.depth + 1);
       if (change.threw === true && violated.length > 0) {
@@ -130,7 +130,7 @@ class ReferenceSearch {
       }
       if (change.threw === true) return state.depth + 1;
       const isNew = this.add(next);
-      if (change.crashes === 0 && (isNew || keyOf(next) !== keyOf(state))) rests = false;
+      if (change.crashes === 0 && (isNew || stateKey(next) !== stateKey(state))) rests = false;
     }
     if (!rests) return undefined;
     this.most.resting++;
@@ -140,7 +140,7 @@ class ReferenceSearch {
   }
 
   private add(state: State): boolean {
-    const key = keyOf(state);
+    const key = stateKey(state);
     if (this.visited.has(key)) return false;
     for (const property of this.observers.reached(state.observed)) this.reached.add(property);
     for (const goal of this.observers.goals(state.observed)) this.goals.add(goal);
@@ -170,5 +170,5 @@ class ReferenceSearch {
   }
 }
 
-const keyOf = ({ nodes, sent, observed, crashes }: State): string =>
+const stateKey = ({ nodes, sent, observed, crashes }: State): string =>
   `${nodes.map(({ text }) => text).join('\n')}\n${sent.join('\n')}\n${observed.text} ${crashes}`;

@@ -135,15 +135,15 @@ export class ReferenceSteps {
       return;
     }
     const boot = kind === START && this.wants.has('boot') ? before.boot + 1 : before.boot;
-    const was = kind === START ? null : before.status;
-    const tells = this.wants.has('status') && canonical(was) !== canonical(run.status);
-    const many = run.durable.length - 1;
-    const cuts = Array.from({ length: many + 1 }, (_, keep) =>
-      keep === 0 ? seen.some((observation) => 'fact' in observation) : keep < many || tells,
+    const statusBefore = kind === START ? null : before.status;
+    const reportsStatus = this.wants.has('status') && canonical(statusBefore) !== canonical(run.status);
+    const effectCount = run.durable.length - 1;
+    const isCrashPoint = Array.from({ length: effectCount + 1 }, (_, keep) =>
+      keep === 0 ? seen.some((observation) => 'fact' in observation) : keep < effectCount || reportsStatus,
     );
     let counted = 0;
     for (const effect of [...run.effects, null]) {
-      if (cuts[counted] && !run.threw && !this.model.crashes?.betweenHandlers && this.mayCrash(state, place)) {
+      if (isCrashPoint[counted] && !run.threw && !this.model.crashes?.betweenHandlers && this.mayCrash(state, place)) {
         const durable = run.durable[counted] as string; // there is one for each number of effects
         yield { ...this.crashed(state, place, durable, outbox, seen, boot), taken };
       }
@@ -155,14 +155,14 @@ export class ReferenceSteps {
       if (!isCut(this.model, place, effect.to))
         outbox = this.posted(outbox, place, effect.to, canonical(effect.message));
     }
-    if (tells) see({ kind: 'status', fact: { ...here, before: was, after: run.status } });
+    if (reportsStatus) see({ kind: 'status', fact: { ...here, before: statusBefore, after: run.status } });
     const timers = timersLeft(
       before.timers,
       kind === TIMER ? subject : null,
       run.effects,
       this.model.timers === 'ordered',
     );
-    const durable = run.durable[many] as string; // its last element
+    const durable = run.durable[effectCount] as string; // its last element
     const node = this.node(place, { ...run, durable, timers, boot });
     yield { place, node, outbox, taken, seen, crashes: 0, threw: run.threw, event };
   }

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Json } from '#contract';
-import { exploreModel, exploreReference, nodeRunnerOf, saidBy } from '#dev/model-checking/explored';
+import { exploreModel, exploreReference, nodeRunnerOf, summariseSearch } from '#dev/model-checking/explored';
 import * as odd from '#dev/model-checking/odd-models';
 import { before, nodes, type Part, program } from '#dev/model-checking/parts';
 import * as small from '#dev/model-checking/small-models';
@@ -203,7 +203,7 @@ test('a repeated message that changes nothing does not keep a state from being a
     missing: () => new Overdue('everything', { nodes: [], duty: 'do it', since: 'start' }),
   } as WorldModel['properties'][number];
   const found = exploreModel({ ...model, network: 'set', properties: [never, odd.unbroken] }, program);
-  expect([found.resting, saidBy(found).violated]).toEqual([3, { 'reported-in-the-end': 2 }]);
+  expect([found.resting, summariseSearch(found).violated]).toEqual([3, { 'reported-in-the-end': 2 }]);
 });
 
 test('an exception comes with a shortest path to it', () => {

@@ -1,7 +1,7 @@
 /** Replays one student's runs on our graphs. It is pure. */
 import { type Answer, MARKS } from '../../../web/exam/page-data.ts';
 import { type Rename, renaming } from '../../../web/exam/renaming.ts';
-import type { Summary } from '../../../web/playground/challenge/position.ts';
+import type { MoveSummary } from '../../../web/playground/challenge/position.ts';
 import type { ProvenFlaw } from '../../check/flaws.ts';
 import { hashOf } from '../grading/version.ts';
 import type { ExamRecord, RecordedFlaw, StudentExam } from '../records/records.ts';
@@ -39,7 +39,7 @@ export interface ReplayedRun {
   /** Sentences: what it violates, or why it does not win. */
   readonly outcome: string;
   /** One for each listed move that could be made. */
-  readonly summaries: readonly (Summary | undefined)[];
+  readonly summaries: readonly (MoveSummary | undefined)[];
   /** Move 0 is what happened before the first. */
   readonly log: readonly { readonly move: number; readonly text: string }[];
 }

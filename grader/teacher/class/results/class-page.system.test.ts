@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { barriers } from '#dev/axe';
+import { accessibilityViolations } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
 import { halfWay } from '#dev/sample-endings';
 import { sampleReport } from '#dev/sample-reports';
@@ -15,7 +15,7 @@ test('in a browser, the page is accessible, fits a phone, and opens the viewer',
     { id: 'b', name: 'Bob', team: 'b', score: sampleReport({}) },
   ];
   await page.setContent(await classPage(loadManifest('00-warm-up'), students, ({ score }) => score));
-  expect(await barriers(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
   expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(375);
   const [viewer] = await Promise.all([
     page.waitForEvent('popup'),

@@ -10,7 +10,7 @@ import { isListed } from '../../../views/reports/deductions.ts';
 import { counterexampleFigures } from '../../../views/reports/figures.ts';
 import { plural } from '../../../views/reports/style.ts';
 import { bundle } from '../../../web/page/bundle.ts';
-import { pageOf } from '../../../web/page/pages.ts';
+import { staticPage } from '../../../web/page/pages.ts';
 import { renderCounterexamplePage } from '../../../web/report/html.ts';
 import { anonymous, canStandAlone, vocabularyOf } from './anonymous.ts';
 import { medianOfSorted } from './median.ts';
@@ -75,7 +75,7 @@ export async function classPage<S extends Student>(
           rulesSection(programs, mistakes, programs.length < graded.length),
           ...(await Promise.all(mistakes.map((it, place) => mistakeSection(it, place + 1, programs.length)))),
         ];
-  return pageOf(
+  return staticPage(
     title,
     `<style>${await bundle(new URL('./class-page.css', import.meta.url))}</style>\n` +
       `<main class="class"><h1>${escaped(title)}</h1>${NOTICE}\n${sections.join('\n')}</main>\n` +

@@ -12,7 +12,7 @@ import { renderJson } from '../../../views/reports/json.ts';
 import { hang } from '../../../views/reports/layout.ts';
 import { plainPage } from '../../../views/reports/style.ts';
 import { renderText } from '../../../views/reports/text.ts';
-import { pageOf } from '../../../web/page/pages.ts';
+import { staticPage } from '../../../web/page/pages.ts';
 import { renderHtml } from '../../../web/report/html.ts';
 import { type ZipEntry, zipOf } from '../../handout/zip.ts';
 import type { Grade } from '../gradebook/grade.ts';
@@ -80,7 +80,7 @@ export async function feedbackOf(
     const words = [...grade, ...remarks, ...(result.score === undefined ? [] : [withheldWords(lab)])];
     return new Map([
       ['feedback.txt', asPlainText([title, ...words])],
-      ['feedback.html', await pageOf(title, `<main><h1>${escaped(title)}</h1>${asHtml(words)}</main>`)],
+      ['feedback.html', await staticPage(title, `<main><h1>${escaped(title)}</h1>${asHtml(words)}</main>`)],
     ]);
   }
   const transcripts = report.failures.flatMap(({ counterexample }) => counterexample?.transcript ?? []);

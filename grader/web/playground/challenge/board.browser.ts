@@ -7,7 +7,7 @@ import { heightFor, type Size } from '../geometry.ts';
 import { clusterDrawing } from '../page/cluster.browser.ts';
 import type { Controller } from './controller.browser.ts';
 import { type Display, deadEndOf, movesFollowed, sceneOf, tutorialStep } from './display.ts';
-import type { Position, Summary } from './position.ts';
+import type { MoveSummary, Position } from './position.ts';
 import { withCode } from './texts.browser.ts';
 
 /** A picture shrinks to fit, but only this far. Then it wraps. */
@@ -62,7 +62,7 @@ function lastMove({ notice, solution }: Controller, position: Position) {
   </div>`;
 }
 
-function summary({ node, cause, changes, effects }: Summary) {
+function summary({ node, cause, changes, effects }: MoveSummary) {
   return html`<p><b>${cause}.</b> ${changes.map((it) => html`<span class="change">${it}</span> `)}</p>
     ${effects.length === 0 ? nothing : html`<p>${node} ${effects.join(', and ')}.</p>`}`;
 }

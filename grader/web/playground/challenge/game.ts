@@ -27,8 +27,8 @@ import { judgeRun } from '../../../grading/judge/runs/judge-run.ts';
 import { defaultLayout } from '../layout.ts';
 import type { LabManifest } from '../session.ts';
 import { Marks } from '../view.ts';
-import type { MoveOption, Position, Summary } from './position.ts';
-import { summaryOf, TEXT_MAX } from './summary.ts';
+import type { MoveOption, MoveSummary, Position } from './position.ts';
+import { summariseMove, TEXT_MAX } from './summary.ts';
 
 export interface ChallengeGraph extends StateGraph {
   readonly fewestMoves: number;
@@ -116,7 +116,7 @@ export class Game {
         outputs: it.outputs.map(({ value }) => short(value, TEXT_MAX)),
       })),
       log: events.map((event) => ({ move: moveOf(event), text: describeUntimedInFull(event) })),
-      lastMove: last && summaryOf(last, events.slice(0, last.n)),
+      lastMove: last && summariseMove(last, events.slice(0, last.n)),
       options: listed.map((move) => this.optionOf(move, waiting, marks)),
     };
   }
@@ -145,12 +145,12 @@ export class Game {
   }
 
   /** What each of the moves did, as far as they can be made. */
-  summaries(moves: readonly string[]): (Summary | undefined)[] {
+  summaries(moves: readonly string[]): (MoveSummary | undefined)[] {
     const { walk, made } = this.play(moves);
     const { events } = this.simulate(walk);
     return Array.from({ length: made }, (_, nth) => {
       const event = events.find(({ at }) => Math.floor(at / STEP_DURATION) === this.start.steps.length + nth + 1);
-      return event && summaryOf(event, events.slice(0, event.n));
+      return event && summariseMove(event, events.slice(0, event.n));
     });
   }
 

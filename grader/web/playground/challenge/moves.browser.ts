@@ -62,12 +62,12 @@ function buttons(controller: Controller, display: Display, options: readonly Mov
     return html`<button type="button" class=${classMap({ suggested })} data-move=${move} title=${refusal ?? nothing}
       aria-disabled=${refusal !== undefined} aria-current=${suggested ? 'step' : nothing}
       @click=${(event: MouseEvent) => controller.choose(option, event)}
-      >${isDelivery(option) ? messageLabel(option, display.added.includes(option)) : labelOf(option)}</button>`;
+      >${isDelivery(option) ? messageLabel(option, display.added.includes(option)) : moveLabel(option)}</button>`;
   };
   return repeat(options, ({ move }) => move, button);
 }
 
-function labelOf({ kind, label }: MoveOption) {
+function moveLabel({ kind, label }: MoveOption) {
   const labels = {
     deliver: html`Deliver <b>${label}</b>`,
     fire: html`Fire <b>${label}</b> timer`,

@@ -26,7 +26,7 @@ export interface Position extends Pick<Frame, 'layout' | 'cuts' | 'picture'> {
   /** Oldest first. `move` counts from 1; the boots and the opening have 0. */
   readonly log: readonly { readonly move: number; readonly text: string }[];
   /** Absent until the player has moved. */
-  readonly lastMove?: Summary | undefined;
+  readonly lastMove?: MoveSummary | undefined;
   /** In the order of their buttons. Empty once the challenge is won. */
   readonly options: readonly MoveOption[];
 }
@@ -53,7 +53,7 @@ export interface MoveOption {
 }
 
 /** What one move did. */
-export interface Summary {
+export interface MoveSummary {
   readonly node: NodeId;
   /** "s2 receives requestVote from s1" */
   readonly cause: string;

@@ -1,6 +1,6 @@
 /** Asks a worker for the positions of a challenge. `worker.browser.ts` answers. */
 import { startWorker } from '../page/start-worker.browser.ts';
-import type { PositionOrder, PositionReply } from '../page-data.ts';
+import type { PositionReply, PositionRequest } from '../page-data.ts';
 import type { Position } from './position.ts';
 
 export type PositionAfter = (moves: readonly string[]) => Promise<Position>;
@@ -15,10 +15,10 @@ export function positionsFrom(workerCode: string, challenge: string, gzippedGrap
     started ??= startWorker(workerCode);
     const worker = await started;
     const { port1, port2 } = new MessageChannel();
-    const order: PositionOrder = { challenge, graph: gzippedGraph, moves };
+    const request: PositionRequest = { challenge, graph: gzippedGraph, moves };
     const reply = await new Promise<PositionReply>((resolve) => {
       port1.onmessage = ({ data }) => resolve(data);
-      worker.postMessage(order, [port2]);
+      worker.postMessage(request, [port2]);
     });
     port1.close();
     if (reply.kind === 'error') throw new Error(reply.text);

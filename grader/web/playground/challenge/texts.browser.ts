@@ -54,7 +54,7 @@ export function hintList(controller: Controller) {
 }
 
 /** What a move did. Move 0 is all that happened before the player's first. */
-function eventsOf({ log }: Position, move: number) {
+function moveLog({ log }: Position, move: number) {
   const paragraph = ({ text }: Position['log'][number]) => {
     const [cause, ...effects] = text.split(/(?=; )/);
     return html`<p><b>${cause}</b>${effects.join('')}</p>`;
@@ -67,12 +67,12 @@ export function reference(position: Position) {
   const status = ({ id, isUp, status, outputs }: Position['nodes'][number]) =>
     html`<dt>${id}</dt>
       <dd><p>${isUp ? status || 'up' : 'down'}</p>${outputs.map((it) => html`<p>Output: ${it}</p>`)}</dd>`;
-  const entry = (_: string, i: number) => html`<dt>Move ${i + 1}</dt><dd>${eventsOf(position, i + 1)}</dd>`;
+  const entry = (_: string, i: number) => html`<dt>Move ${i + 1}</dt><dd>${moveLog(position, i + 1)}</dd>`;
   return html`<div class="look-up">
     <details><summary>How to play</summary>${rules(position)}</details>
     <details><summary>Each node’s status</summary><dl>${position.nodes.map(status)}</dl></details>
     <details><summary>Everything that has happened</summary>
-      <dl class="move-log"><dt>Start</dt><dd>${eventsOf(position, 0)}</dd>${position.moves.map(entry)}</dl>
+      <dl class="move-log"><dt>Start</dt><dd>${moveLog(position, 0)}</dd>${position.moves.map(entry)}</dl>
     </details>
   </div>`;
 }

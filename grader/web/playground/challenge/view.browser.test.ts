@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { barriers } from '#dev/axe';
+import { accessibilityViolations } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
 import { loadManifest } from '../../../grading/loader/load-manifest.ts';
 import { readProgram } from '../../../grading/loader/read-program.ts';
@@ -87,7 +87,7 @@ test('a visitor elects two leaders, with a double tap, a refused move and a deto
   await page.getByRole('button', { name: 'Show a hint' }).click();
   expect(await page.locator('.hint').allInnerTexts()).toEqual([expect.stringContaining('Hint 1 of')]);
   for (const summary of await page.locator('.challenge-view summary').all()) await summary.click();
-  expect(await barriers(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
 
   await page.getByLabel('World or challenge').selectOption({ index: 0 });
   await page.locator('.stage[aria-busy=false]').waitFor();
@@ -98,7 +98,7 @@ test('a visitor elects two leaders, with a double tap, a refused move and a deto
   expect(victory).toMatch(/8 moves.*cannot be done in fewer.*s1 and s3 .*leader/s);
   expect(victory).toContain(challenge?.fix);
   expect(await page.locator('svg.cluster text', { hasText: 'leader' }).count()).toBe(2);
-  expect(await barriers(page)).toEqual([]);
+  expect(await accessibilityViolations(page)).toEqual([]);
 });
 
 test('the tutorial leads to a win, and takes back a player who strays', async () => {

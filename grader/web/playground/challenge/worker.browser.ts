@@ -5,14 +5,14 @@
 
 import { errorMessage } from '../../../grading/course/errors.ts';
 import type { LabDefinitions } from '../lab.ts';
-import type { PositionOrder, PositionReply } from '../page-data.ts';
+import type { PositionReply, PositionRequest } from '../page-data.ts';
 import { type ChallengeGraph, Game } from './game.ts';
 import { challengeWorld } from './worlds.ts';
 
 export function serveChallenges(definitions: LabDefinitions): void {
   let game: Game | undefined; // each challenge has a worker of its own
 
-  async function replyTo({ challenge, graph, moves }: PositionOrder): Promise<PositionReply> {
+  async function replyTo({ challenge, graph, moves }: PositionRequest): Promise<PositionReply> {
     try {
       game ??= new Game(challengeWorld(definitions, challenge), await graphIn(graph), definitions);
       // In an exam, this would let a student find the way by trial and error.

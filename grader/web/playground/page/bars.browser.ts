@@ -4,7 +4,7 @@ import { live } from 'lit-html/directives/live.js';
 import type { Frame } from '../frame.ts';
 import { OPENED_RUN, type Player, speeds } from './player.browser.ts';
 import { saveControl } from './saving.browser.ts';
-import { button, dropDown, inputOf, msOf } from './widgets.browser.ts';
+import { button, dropDown, formatTime, inputOf } from './widgets.browser.ts';
 
 export function toolbar(player: Player) {
   return html`<div class="toolbar">${menu(player)} ${player.challenge ? nothing : runControls(player)}</div>`;
@@ -53,13 +53,13 @@ export function timeline(player: Player, frame: Frame) {
       @click=${() => player.setPlaying(!isPlaying)}>${isPlaying ? 'Pause' : 'Play'}<kbd aria-hidden="true">Space</kbd></button>
     ${button('Back', () => player.go({ kind: 'back' }), 'ArrowLeft', frame.step === 0)}
     ${button('Step', () => player.go({ kind: 'forward' }), 'ArrowRight', isOver)}
-    <input type="range" aria-label="Timeline" aria-valuetext=${positionOf(frame, frame.at)} min="0" max=${frame.steps}
+    <input type="range" aria-label="Timeline" aria-valuetext=${clockText(frame, frame.at)} min="0" max=${frame.steps}
       .value=${live(String(frame.step))} @input=${seek}>
-    <span class="clock">${positionOf(frame, player.now)}</span>
+    <span class="clock">${clockText(frame, player.now)}</span>
     <select aria-label="Speed" title="Speed" @change=${(event: Event) => player.setSpeed(Number(inputOf(event).value))}>
       ${speeds.map(option)}
     </select>
   </div>`;
 }
 
-const positionOf = ({ isUntimed, step }: Frame, at: number): string => (isUntimed ? `step ${step}` : msOf(at));
+const clockText = ({ isUntimed, step }: Frame, at: number): string => (isUntimed ? `step ${step}` : formatTime(at));

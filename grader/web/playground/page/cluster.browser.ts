@@ -46,18 +46,18 @@ export function clusterDrawing(
 function messageDots({ messages }: Scene, now: number, arrangement: Arrangement, selection: Selection | undefined) {
   const route = ({ from, to }: SceneMessage) => routeOf(arrangement, from, to, LANE);
   const progress = progressOf(messages, now, (it) => route(it).length);
-  const dot = (it: SceneMessage) => {
-    const { at } = route(it);
-    const share = progress.get(it) ?? 0;
+  const dot = (message: SceneMessage) => {
+    const { at } = route(message);
+    const share = progress.get(message) ?? 0;
     const { x, y } = at(share);
     const next = at(share + 0.01);
     const degrees = (Math.atan2(next.y - y, next.x - x) * 180) / Math.PI;
-    const states = { selected: it === selection?.selected, held: it.arrives === undefined };
-    return svg`<g class=${classMap({ message: true, [colourClass(it.mark.colour)]: true, ...states })}
-      transform="translate(${x} ${y})" data-message=${it.key}
-      @pointerdown=${() => selection?.select(undefined, it.key)}>
-      <title>${it.text}</title><path d="M${DOT - 2} -5L${DOT + 5} 0L${DOT - 2} 5Z" transform="rotate(${degrees})"/>
-      <circle r=${DOT}/><text y="3.3">${it.mark.label}</text></g>`;
+    const states = { selected: message === selection?.selected, held: message.arrives === undefined };
+    return svg`<g class=${classMap({ message: true, [colourClass(message.mark.colour)]: true, ...states })}
+      transform="translate(${x} ${y})" data-message=${message.key}
+      @pointerdown=${() => selection?.select(undefined, message.key)}>
+      <title>${message.text}</title><path d="M${DOT - 2} -5L${DOT + 5} 0L${DOT - 2} 5Z" transform="rotate(${degrees})"/>
+      <circle r=${DOT}/><text y="3.3">${message.mark.label}</text></g>`;
   };
   return repeat(messages, ({ key }) => key, dot);
 }

@@ -6,7 +6,7 @@ import type { Frame, FrameMessage, FrameNode } from '../frame.ts';
 import type { Press } from '../move-names.ts';
 import { conditionOf } from './cluster.browser.ts';
 import type { Player } from './player.browser.ts';
-import { chip, keyHint, msOf } from './widgets.browser.ts';
+import { chip, formatTime, keyHint } from './widgets.browser.ts';
 
 /** A button whose moves are ruled out only looks disabled, so that it can be reached and pressed to find out why. */
 function moveButton(player: Player, label: string, moves: readonly (Move | Press)[], key?: string) {
@@ -21,40 +21,41 @@ const row = (label: string, items: readonly unknown[]) =>
 
 const isCut = ({ cuts }: Frame, from: string, to: string) => cuts.some(([a, b]) => a === from && b === to);
 
-export function nodeControls(player: Player, frame: Frame, it: FrameNode) {
-  const node = it.id;
+export function nodeControls(player: Player, frame: Frame, selected: FrameNode) {
+  const node = selected.id;
   const peers = frame.nodes.map(({ id }) => id).filter((id) => id !== node);
   const links = (kind: 'cut' | 'heal', others: readonly string[]) =>
     others.map((to): Move => ({ kind, from: node, to }));
   const cutPeers = peers.filter((peer) => isCut(frame, node, peer) || isCut(frame, peer, node));
   const linkedPeers = peers.filter((peer) => !isCut(frame, node, peer) || !isCut(frame, peer, node));
   const faults = [
-    moveButton(player, it.isUp ? 'Crash' : 'Restart', [{ kind: it.isUp ? 'crash' : 'restart', node }], 'C'),
+    moveButton(player, selected.isUp ? 'Crash' : 'Restart', [{ kind: selected.isUp ? 'crash' : 'restart', node }], 'C'),
     moveButton(
       player,
-      it.isPaused ? 'Resume node' : 'Pause node',
-      [{ kind: it.isPaused ? 'resume' : 'pause', node }],
+      selected.isPaused ? 'Resume node' : 'Pause node',
+      [{ kind: selected.isPaused ? 'resume' : 'pause', node }],
       'P',
     ),
     moveButton(player, 'Isolate', links('cut', linkedPeers), 'I'),
     moveButton(player, 'Heal', links('heal', cutPeers), 'H'),
   ];
-  const requests = it.buttons.map((label, i) =>
-    moveButton(player, label, it.isUp ? [{ kind: 'press', node, label }] : [], i === 0 ? 'R' : undefined),
+  const requests = selected.buttons.map((label, i) =>
+    moveButton(player, label, selected.isUp ? [{ kind: 'press', node, label }] : [], i === 0 ? 'R' : undefined),
   );
-  const timers = it.timers.map(({ name }, i) =>
+  const timers = selected.timers.map(({ name }, i) =>
     moveButton(player, name, [{ kind: 'fire', node, timer: name }], i === 0 ? 'T' : undefined),
   );
-  const outputs = it.outputs.map(
-    ({ at, text }) => html`<span class="line" title=${text}><i>${frame.isUntimed ? '' : msOf(at)}</i> ${text}</span>`,
+  const outputs = selected.outputs.map(
+    ({ at, text }) =>
+      html`<span class="line" title=${text}><i>${frame.isUntimed ? '' : formatTime(at)}</i> ${text}</span>`,
   );
-  const status = conditionOf(it) || it.status;
+  const status = conditionOf(selected) || selected.status;
   return html`<h2 class="line" title=${status}>Node ${node} <small>${status}</small></h2>
     <div class="row"><div>${faults}</div></div>
     ${row('Request', requests)} ${row('Fire', timers)} ${row('Output', outputs)}
     <div class="more">
       ${peers.length === 0 ? nothing : linkControls(player, frame, node, peers)}
-      ${customRequest(player, it)}
+      ${customRequest(player, selected)}
     </div>`;
 }
 

@@ -1,9 +1,9 @@
 /** The script of a page that has only the playground. */
 import { Panes, pageData } from '../../page/panes.browser.ts';
-import { graphBlob, type PageData } from '../page-data.ts';
+import { graphBlob, type PlaygroundPageData } from '../page-data.ts';
 import { PlaygroundView } from './playground.browser.ts';
 
-const data = pageData<PageData>();
+const data = pageData<PlaygroundPageData>();
 
 const panes = new Panes();
 const view = new PlaygroundView(panes.element('playground'), {

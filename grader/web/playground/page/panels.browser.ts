@@ -90,8 +90,9 @@ function eventList(player: Player, { events, latest }: Frame) {
   const { isClockRunning, filter } = player;
   // Someone who steps through the run must see each step, even an idle one.
   const addsLatest = latest && !isClockRunning && filter.text === '' && filter.node === '' && events[0]?.n !== latest.n;
-  const shown = (addsLatest ? [latest, ...events] : events).toReversed(); // time flows down, as in a diagram
-  if (shown.length === 0) return html`<p class="key">${latest ? 'No event matches.' : 'Nothing has happened yet.'}</p>`;
+  const listed = (addsLatest ? [latest, ...events] : events).toReversed(); // time flows down, as in a diagram
+  if (listed.length === 0)
+    return html`<p class="key">${latest ? 'No event matches.' : 'Nothing has happened yet.'}</p>`;
   const item = ({ n, step, text }: FrameEvent) => {
     const [, label = '', rest = text] = /^(#\d+(?: [\d.]+ ms)?)(.*)$/s.exec(text) ?? [];
     const current = n === latest?.n && !isClockRunning;
@@ -105,6 +106,6 @@ function eventList(player: Player, { events, latest }: Frame) {
       title=${text} @click=${rewind}><i>${label}</i>${rest}</button></li>`;
   };
   return html`<div class=${classMap({ log: true, paused: !isClockRunning })}>
-    <ul class="events">${repeat(shown, ({ n }) => n, item)}</ul>
+    <ul class="events">${repeat(listed, ({ n }) => n, item)}</ul>
   </div>`;
 }

@@ -2,7 +2,7 @@
 import type { NodeId } from '#contract';
 import type { Move } from '../../../engine/simulator/actions.ts';
 import type { EventFilter } from '../event-log.ts';
-import type { Frame, Mark, Moment, PlayedRun, Restriction, RunPosition, Saved } from '../frame.ts';
+import type { Frame, Mark, Moment, PlayedRun, Restriction, RunPosition, SavedRun } from '../frame.ts';
 import type { PageProgram } from '../inputs.ts';
 import type { Menu } from '../lab.ts';
 import { type Press, restrictionOn } from '../move-names.ts';
@@ -241,7 +241,7 @@ export class Player {
     this.redraw();
   }
 
-  save(): Promise<Saved | undefined> {
+  save(): Promise<SavedRun | undefined> {
     const { id: lab, suiteHash } = this.options.lab;
     const { label: program = '', sourceHash = '' } = this.program ?? {};
     return this.command({ kind: 'save', origin: { lab, suiteHash, sourceHash, program } });
@@ -261,7 +261,7 @@ export class Player {
     this.redraw();
   }
 
-  private command(command: Command): Promise<Saved | undefined> {
+  private command(command: Command): Promise<SavedRun | undefined> {
     this.latest = command;
     return this.enqueue(async () => {
       if (command.kind === 'seek' && this.latest?.kind === 'seek' && this.latest !== command) return undefined;

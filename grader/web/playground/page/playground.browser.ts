@@ -7,7 +7,7 @@ import { toolbar } from './bars.browser.ts';
 import { ChallengeBoxes } from './challenges.browser.ts';
 import { Player, type PlaygroundOptions } from './player.browser.ts';
 import { listenForShortcuts } from './shortcuts.browser.ts';
-import { contentOf } from './stage.browser.ts';
+import { playgroundContent } from './stage.browser.ts';
 
 export type { PlaygroundOptions };
 
@@ -84,7 +84,7 @@ export class PlaygroundView {
   private update(): void {
     const { player } = this;
     if (player.chosen === undefined) return;
-    const content = player.challenge ? this.challenges.of(player.challenge) : contentOf(player, this.size);
+    const content = player.challenge ? this.challenges.of(player.challenge) : playgroundContent(player, this.size);
     render(html`${toolbar(player)}${content}`, this.root);
     this.observe(this.root.querySelector('.drawing'));
   }

@@ -3,7 +3,7 @@
  * from there is trusted, and a worker that misbehaves is replaced.
  */
 import { matches } from '../../../grading/judge/checked.ts';
-import { type Order, Reply, WORKING_EVERY_MS } from '../page-data.ts';
+import { type FrameRequest, Reply, WORKING_EVERY_MS } from '../page-data.ts';
 import { startWorker } from './start-worker.browser.ts';
 
 /** The step counter stops a program's own loops, but not a built-in function that takes forever. */
@@ -24,16 +24,16 @@ export class Simulator {
   }
 
   /** Wait for each result before the next call. Unless it is `done`, the next command must be `open`. */
-  async execute(order: Order): Promise<Result> {
-    if (this.worker === undefined && order.command.kind !== 'open') return failure('Its worker was stopped.');
+  async execute(request: FrameRequest): Promise<Result> {
+    if (this.worker === undefined && request.command.kind !== 'open') return failure('Its worker was stopped.');
     this.worker ??= await startWorker(await this.code());
-    return this.send(this.worker, order);
+    return this.send(this.worker, request);
   }
 
-  private send(worker: Worker, order: Order): Promise<Result> {
+  private send(worker: Worker, request: FrameRequest): Promise<Result> {
     return new Promise((resolve) => {
       const deadline = performance.now() + COMMAND_MAX_MS;
-      let signsLeft = COMMAND_MAX_MS / WORKING_EVERY_MS;
+      let heartbeatsLeft = COMMAND_MAX_MS / WORKING_EVERY_MS;
       const stop = (result: Result) => {
         clearTimeout(watchdog);
         worker.onmessage = null;
@@ -44,24 +44,24 @@ export class Simulator {
         resolve(result);
       };
       const onSilence = () => stop({ kind: 'hung' });
-      const onNonsense = () => stop(failure('Its worker sent something unexpected.'));
+      const onInvalidReply = () => stop(failure('Its worker sent something unexpected.'));
       let watchdog = setTimeout(onSilence, SILENCE_MAX_MS);
       worker.onerror = (event) => {
         event.preventDefault(); // it is not an error of the page
         stop(failure('Its worker crashed.'));
       };
-      worker.onmessageerror = onNonsense;
+      worker.onmessageerror = onInvalidReply;
       worker.onmessage = ({ data }: MessageEvent<unknown>) => {
         clearTimeout(watchdog);
-        if (!matches(Reply, data)) return onNonsense();
+        if (!matches(Reply, data)) return onInvalidReply();
         if (data.kind !== 'working') {
-          worker.onmessage = onNonsense; // until the next command, it has nothing to say
+          worker.onmessage = onInvalidReply; // until the next command, it has nothing to say
           return resolve(data);
         }
-        if (--signsLeft < 0 || performance.now() > deadline) return onSilence();
+        if (--heartbeatsLeft < 0 || performance.now() > deadline) return onSilence();
         watchdog = setTimeout(onSilence, SILENCE_MAX_MS);
       };
-      worker.postMessage(order);
+      worker.postMessage(request);
     });
   }
 }

@@ -12,7 +12,7 @@ import { verdict } from './verdict.browser.ts';
 import { button, chip } from './widgets.browser.ts';
 
 /** All that is below the toolbar. `size`: that of the element `.drawing`, once it is known. */
-export function contentOf(player: Player, size: Size | undefined) {
+export function playgroundContent(player: Player, size: Size | undefined) {
   const { frame, notice } = player;
   if (frame === undefined)
     return html`<div class="waiting">${verdict(player, frame)}<p role="status">${notice}</p></div>`;

@@ -33,6 +33,6 @@ export function dropDown(label: string, content: unknown) {
     <summary>${label}</summary><div tabindex="-1">${content}</div></details>`;
 }
 
-export const msOf = (micros: number): string => `${(micros / 1000).toFixed(1)} ms`;
+export const formatTime = (micros: number): string => `${(micros / 1000).toFixed(1)} ms`;
 
 export const inputOf = ({ target }: Event) => target as HTMLInputElement; // only inputs and menus call this
