@@ -125,8 +125,8 @@ export interface NodeMembers<Message, Request, Output, Options> {
   /** Also survives crashes, but can fail. Available only in labs whose handout says so. */
   readonly disk: Disk;
   /**
-   * Sends a copy of `message` over the network. Messages to `self` are never lost or reordered, and each arrives as a
-   * separate event, so other events may come first.
+   * Sends a copy of `message` over the network. Messages to `self` are never reordered, and only a crash can lose one.
+   * Each arrives as a separate event, so other events may come first.
    */
   send(to: NodeId, message: Message): void;
   /** Sends `message` to every peer, in the order of `nodes`. */
@@ -220,6 +220,7 @@ export function nodeClass(current: () => Port): NodeConstructor {
     }
   }
   const { prototype } = Node;
+  // Make the methods replaceable, add the empty handlers, and then freeze everything that boots share.
   for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(prototype)))
     if (value !== undefined && name !== 'constructor') Object.defineProperty(prototype, name, overridable(name, value));
   for (const name of ['onStart', 'onRequest', 'onMessage', 'onTimer'])

@@ -20,7 +20,7 @@ export function toBase64(bytes: Uint8Array): string {
 /** Returns undefined for any string that `toBase64` would not produce. */
 export function fromBase64(text: string): Uint8Array | undefined {
   if (text.length % 4 !== 0) return undefined;
-  const padding = text.endsWith('==') ? 2 : text.endsWith('=') ? 1 : 0;
+  const padding = paddingLength(text);
   const digits = text.length - padding;
   const bytes = new Uint8Array((text.length / 4) * 3 - padding);
   let bits = 0;
@@ -33,6 +33,11 @@ export function fromBase64(text: string): Uint8Array | undefined {
     for (const shift of [16, 8, 0]) if (at < bytes.length) bytes[at++] = (bits >> shift) & 255;
   }
   // Unused bits before the padding must be zero, so that each value has exactly one encoding.
-  const spare = padding === 2 ? 0xffff : padding === 1 ? 0xff : 0;
-  return (bits & spare) === 0 ? bytes : undefined;
+  const unusedBits = (1 << (8 * padding)) - 1;
+  return (bits & unusedBits) === 0 ? bytes : undefined;
+}
+
+function paddingLength(text: string): number {
+  if (text.endsWith('==')) return 2;
+  return text.endsWith('=') ? 1 : 0;
 }

@@ -13,8 +13,11 @@ export interface HeapItem {
   place: number;
 }
 
-const before = (a: HeapItem, b: HeapItem): boolean =>
-  a.time !== b.time ? a.time < b.time : a.tie !== b.tie ? a.tie < b.tie : a.order < b.order;
+function comesBefore(a: HeapItem, b: HeapItem): boolean {
+  if (a.time !== b.time) return a.time < b.time;
+  if (a.tie !== b.tie) return a.tie < b.tie;
+  return a.order < b.order;
+}
 
 export class Heap<T extends HeapItem> {
   private readonly items: T[] = [];
@@ -32,7 +35,7 @@ export class Heap<T extends HeapItem> {
   push(item: T): void {
     item.order = this.inserted++;
     this.items.push(item);
-    this.up(item, this.items.length - 1);
+    this.siftUp(item, this.items.length - 1);
   }
 
   peek(): T | undefined {
@@ -51,17 +54,17 @@ export class Heap<T extends HeapItem> {
     item.place = -1;
     const last = this.items.pop() as T; // `item` is in the heap, so the array is not empty
     if (last === item) return;
-    if (place > 0 && before(last, this.items[(place - 1) >> 1] as T)) this.up(last, place);
-    else this.down(last, place);
+    if (place > 0 && comesBefore(last, this.items[(place - 1) >> 1] as T)) this.siftUp(last, place);
+    else this.siftDown(last, place);
   }
 
-  private up(item: T, from: number): void {
+  private siftUp(item: T, from: number): void {
     const items = this.items;
     let at = from;
     while (at > 0) {
       const parentAt = (at - 1) >> 1;
       const parent = items[parentAt] as T; // parentAt < at ≤ length
-      if (!before(item, parent)) break;
+      if (!comesBefore(item, parent)) break;
       items[at] = parent;
       parent.place = at;
       at = parentAt;
@@ -70,7 +73,7 @@ export class Heap<T extends HeapItem> {
     item.place = at;
   }
 
-  private down(item: T, from: number): void {
+  private siftDown(item: T, from: number): void {
     const items = this.items;
     const size = items.length;
     let at = from;
@@ -78,11 +81,11 @@ export class Heap<T extends HeapItem> {
       let childAt = 2 * at + 1;
       if (childAt >= size) break;
       let child = items[childAt] as T; // childAt < size
-      if (childAt + 1 < size && before(items[childAt + 1] as T, child)) {
+      if (childAt + 1 < size && comesBefore(items[childAt + 1] as T, child)) {
         childAt++;
         child = items[childAt] as T;
       }
-      if (!before(child, item)) break;
+      if (!comesBefore(child, item)) break;
       items[at] = child;
       child.place = at;
       at = childAt;

@@ -7,7 +7,14 @@ import type { Ref } from '../trace/events.ts';
 import type { Facts } from '../trace/facts.ts';
 import { checkLinearizable, checkSequential } from './consistency/check.ts';
 import { drawingOf } from './consistency/drawing.ts';
-import { answeredAt, type CheckResult, type History, type Limits, type Operation } from './consistency/history.ts';
+import {
+  answeredAt,
+  type CheckResult,
+  type History,
+  type Limits,
+  type Operation,
+  operationAt,
+} from './consistency/history.ts';
 import type { AnyModel, Model } from './consistency/model.ts';
 import { checkSessions, type Guarantee } from './consistency/sessions.ts';
 import { type Property, property, type RanOut, type Rule, Violation } from './property.ts';
@@ -82,16 +89,17 @@ function consistent<S, I>(
       request: (state, fact) => {
         const asked = definition.invoke(fact);
         if (asked === undefined) return state;
-        const name = nameOf(asked);
-        if (Object.hasOwn(state.places, name)) return state;
-        state.places[name] =
-          state.operations.push({ client: asked.client, input: asked.input, asked: state.refs.push(fact.ref) - 1 }) - 1;
+        const key = operationKey(asked);
+        if (Object.hasOwn(state.places, key)) return state;
+        state.places[key] = state.operations.length;
+        state.operations.push({ client: asked.client, input: asked.input, asked: state.refs.length });
+        state.refs.push(fact.ref);
         return state;
       },
       output: (state, fact) => {
         const answered = definition.answer(fact);
         if (answered === undefined) return state;
-        const wrong = record(state, answered, fact.ref);
+        const wrong = recordAnswer(state, answered, fact.ref);
         if (wrong !== undefined) return wrong;
         const { length } = state.operations;
         if (definition.judged === 'doubling' && length >= 2 * state.judged) state.judged = length;
@@ -103,26 +111,26 @@ function consistent<S, I>(
     atEnd: (state) => violationOf(state, model, judge(state.operations)),
     judgesStuckRuns: true,
     goal: 'two operations overlapped and both were answered',
-    exercised: ({ operations }) => overlap(operations),
+    exercised: ({ operations }) => hasOverlap(operations),
   });
 }
 
 /**
  * Ids come from programs, so the space prevents clashes with names that every object inherits, such as `constructor`.
  */
-const nameOf = ({ client, id }: { readonly client: string; readonly id: string }): string => `${client} ${id}`;
+const operationKey = ({ client, id }: { readonly client: string; readonly id: string }): string => `${client} ${id}`;
 
 /**
  * Records an answer. Returns a violation if the client never made the request or already got a different answer, since
  * there is then no history to judge.
  */
-function record<I>(
+function recordAnswer<I>(
   { operations, places, refs }: Recorded<I>,
   answered: { readonly client: string; readonly id: string; readonly output: Json },
   ref: Ref,
 ): Violation | undefined {
   const { client, id, output } = answered;
-  const place = places[nameOf(answered)];
+  const place = places[operationKey(answered)];
   const operation = place === undefined ? undefined : operations[place];
   if (place === undefined || operation === undefined)
     return new Violation(`${client} received an answer to ${id}, a request that it never made.`, ref, ref);
@@ -140,8 +148,8 @@ function violationOf(
 ): Violation | RanOut | undefined {
   if (verdict.kind === 'ok') return undefined;
   if (verdict.kind === 'not-established') return { kind: 'ran-out', because: verdict.because };
-  // Timestamps within this history.
-  const [first, second] = refsOf(history, verdict).map((moment) => refs[moment] as Ref) as [Ref, Ref];
+  // The times in this history are indices into `refs`.
+  const [first, second] = momentsToCite(history, verdict).map((moment) => refs[moment] as Ref) as [Ref, Ref];
   if (first <= second) return new Violation(verdict.because, first, second, drawingOf(history, model, verdict));
   // Orders are drawn as "without the second". The operation they lack is now the first, so none are drawn.
   const turned = { ...verdict, first: verdict.second, second: verdict.first };
@@ -149,18 +157,17 @@ function violationOf(
 }
 
 /** When the two operations were answered; if the first was not answered before the second, when the first was asked. */
-function refsOf(
+function momentsToCite(
   history: History<unknown>,
   { first, second }: { readonly first: number; readonly second: number },
 ): readonly [number, number] {
-  // Indices into this history.
-  const a = history[first] as Operation<unknown>;
-  const b = history[second] as Operation<unknown>;
+  const a = operationAt(history, first);
+  const b = operationAt(history, second);
   const end = answeredAt(b);
   return [first !== second && answeredAt(a) < end ? answeredAt(a) : a.asked, end];
 }
 
-function overlap(operations: History<unknown>): boolean {
+function hasOverlap(operations: History<unknown>): boolean {
   let latest = Number.NEGATIVE_INFINITY;
   for (const { asked, answer } of operations) {
     if (answer === undefined) continue;

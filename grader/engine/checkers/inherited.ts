@@ -46,9 +46,14 @@ interface State {
   isOver: boolean;
 }
 
+function goalPredicate(rule: AnyProperty): (state: unknown) => boolean {
+  if ('exercised' in rule) return rule.exercised;
+  return 'reached' in rule ? rule.reached : () => true;
+}
+
 /** The property's own fold only follows the goal, until it is reached or its rule is violated. */
 function combined(own: Rule, { goalOf, ...inherits }: Omit<Inheritance, 'kept'>): AnyProperty {
-  const isReached = 'exercised' in goalOf ? goalOf.exercised : 'reached' in goalOf ? goalOf.reached : () => true;
+  const isReached = goalPredicate(goalOf);
   const following = (step: (state: unknown, fact: never) => unknown) => (state: State, fact: unknown) => {
     if (state.isOver) return state;
     const next = step(state.goal, fact as never); // `on` pairs each step with its kind of fact

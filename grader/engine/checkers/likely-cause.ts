@@ -64,10 +64,10 @@ export function likelyCause(
   const all = listOfCauses(causes);
   const specific = all.filter(({ saying }) => saying?.some((phrase) => because.includes(phrase)));
   const candidates = specific.length > 0 ? specific : all.filter(({ saying }) => saying === undefined);
-  const fitting = candidates.filter((it) => fits(it, circumstances) && (it.if === undefined || askOf(run, it.if)));
+  const fitting = candidates.filter((it) => fits(it, circumstances) && (it.if === undefined || askSafely(run, it.if)));
   const guesses: string[] = [];
   for (const { text } of fitting) {
-    const finding = typeof text === 'string' ? undefined : askOf(run, text);
+    const finding = typeof text === 'string' ? undefined : askSafely(run, text);
     if (finding !== undefined) return finding;
     if (typeof text === 'string') guesses.push(guesses.length === 0 ? text : asAlternative(text));
   }
@@ -81,7 +81,7 @@ function fits({ when, unless }: LikelyCause, circumstances: ReadonlySet<Circumst
 }
 
 /** A wrong program may do what the question's author never expected. That must not cost the student the report. */
-function askOf<Answer>(run: FailingRun | undefined, question: (run: FailingRun) => Answer): Answer | undefined {
+function askSafely<Answer>(run: FailingRun | undefined, question: (run: FailingRun) => Answer): Answer | undefined {
   try {
     return run && question(run);
   } catch {
@@ -97,7 +97,7 @@ export function circumstancesOf(
   events: readonly TraceEvent[],
   nodes: readonly { readonly clock?: { readonly rate?: number } }[],
 ): Set<Circumstance> {
-  const found = new Set(ofDeliveries(events));
+  const found = new Set(deliveryCircumstances(events));
   if (nodes.some(({ clock }) => (clock?.rate ?? 1) !== 1)) found.add('clock drift');
   for (const event of events) {
     const fault = faults[event.kind];
@@ -128,7 +128,7 @@ function addEffect(found: Set<Circumstance>, effect: TraceEffect): void {
   if (effect.fate === 'dropped' || effect.fate === 'cut') found.add('loss');
 }
 
-function* ofDeliveries(events: readonly TraceEvent[]): Iterable<Circumstance> {
+function* deliveryCircumstances(events: readonly TraceEvent[]): Iterable<Circumstance> {
   const received = new Set<string>();
   const lastOnLink = new Map<string, Ref>();
   for (const event of events) {

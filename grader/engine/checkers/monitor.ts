@@ -52,8 +52,8 @@ const newHandler = () => ({ request: null, from: '', message: null, sends: [], o
 type Draft = { -readonly [K in keyof Handler]: Handler[K] } & { sends: Facts['send'][]; outputs: Facts['output'][] };
 
 /** One rule's progress through a run. */
-interface Reader {
-  readonly run: Run;
+interface RuleProgress {
+  readonly run: MonitoredRun;
   facts: number;
   /** How many facts the monitor had seen when it found `violation`. */
   violatedAt: number;
@@ -61,10 +61,10 @@ interface Reader {
   isExercised: boolean;
 }
 
-class Run implements Findings {
+class MonitoredRun implements Findings {
   facts = 0;
   isViolated = false;
-  readonly readers = new Map<string, Reader>();
+  readonly progressByRule = new Map<string, RuleProgress>();
   readonly monitor: Monitor;
   /** A handler that waits for a write overlaps with those of other nodes. */
   private readonly drafts = new Map<NodeId, Draft>();
@@ -74,15 +74,16 @@ class Run implements Findings {
   }
 
   violated(rule: string, violation: Violation): void {
-    const reader = this.readers.get(rule);
-    if (reader === undefined || reader.violation) return;
-    Object.assign(reader, { violation, violatedAt: this.facts });
+    const progress = this.progressByRule.get(rule);
+    if (progress === undefined || progress.violation) return;
+    progress.violation = violation;
+    progress.violatedAt = this.facts;
     this.isViolated = true;
   }
 
   exercised(rule: string): void {
-    const reader = this.readers.get(rule);
-    if (reader !== undefined) reader.isExercised = true;
+    const progress = this.progressByRule.get(rule);
+    if (progress !== undefined) progress.isExercised = true;
   }
 
   draftOf(node: NodeId): Draft {
@@ -103,19 +104,19 @@ class Run implements Findings {
 
 /** `Folds` may pass many facts to one rule before the next, so whichever rule gets to a fact first passes it on. */
 const once =
-  <K extends FactKind>(pass: (run: Run, fact: Facts[K]) => void) =>
-  (reader: Reader, fact: Facts[K]): Reader | Violation => {
-    if (++reader.facts > reader.run.facts) {
-      reader.run.facts++;
-      pass(reader.run, fact);
+  <K extends FactKind>(pass: (run: MonitoredRun, fact: Facts[K]) => void) =>
+  (progress: RuleProgress, fact: Facts[K]): RuleProgress | Violation => {
+    if (++progress.facts > progress.run.facts) {
+      progress.run.facts++;
+      pass(progress.run, fact);
     }
-    return reader.facts === reader.violatedAt ? (reader.violation ?? reader) : reader;
+    return progress.facts === progress.violatedAt ? (progress.violation ?? progress) : progress;
   };
 
 /** Without a violation, the first rule has been through the whole batch, and there is nothing in it for the others. */
-function skipsBatch(reader: Reader): boolean {
-  if (reader.run.isViolated || reader.facts === reader.run.facts) return false;
-  reader.facts = reader.run.facts;
+function skipsBatch(progress: RuleProgress): boolean {
+  if (progress.run.isViolated || progress.facts === progress.run.facts) return false;
+  progress.facts = progress.run.facts;
   return true;
 }
 
@@ -141,21 +142,21 @@ export function monitored<T extends ProtocolTypes, Id extends string, M extends 
   rules: { readonly [id in Id]: MonitoredRule<NoInfer<M>> },
 ): { readonly [id in Id]: AnyProperty } {
   // All properties of a run get the same context.
-  const runs = new WeakMap<PropertyContext, Run>();
+  const runs = new WeakMap<PropertyContext, MonitoredRun>();
   const properties = Object.entries<MonitoredRule<M>>(rules).map(([id, rule]): [string, AnyProperty] => {
-    const initial = (context: PropertyContext): Reader => {
+    const initial = (context: PropertyContext): RuleProgress => {
       // Every value is checked against its schema before a monitor sees it.
       const untyped = create as unknown as (context: PropertyContext, findings: Findings) => Monitor;
-      const run = runs.get(context) ?? new Run((findings) => untyped(context, findings));
-      const reader = { run, facts: 0, violatedAt: -1, isExercised: false };
+      const run = runs.get(context) ?? new MonitoredRun((findings) => untyped(context, findings));
+      const progress = { run, facts: 0, violatedAt: -1, isExercised: false };
       runs.set(context, run);
-      run.readers.set(id, reader);
-      return reader;
+      run.progressByRule.set(id, progress);
+      return progress;
     };
     const ending =
       'goal' in rule
-        ? ({ ...rule, kind: 'always', exercised: (it: Reader) => it.isExercised } as const)
-        : ({ ...rule, kind: 'eventually', missing: (it: Reader) => rule.missing(it.run.monitor as M) } as const);
+        ? ({ ...rule, kind: 'always', exercised: (it: RuleProgress) => it.isExercised } as const)
+        : ({ ...rule, kind: 'eventually', missing: (it: RuleProgress) => rule.missing(it.run.monitor as M) } as const);
     return [id, { ...ending, id, initial, on, skipsBatch }];
   });
   return Object.fromEntries(properties) as { [id in Id]: AnyProperty };

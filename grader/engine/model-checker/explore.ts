@@ -86,7 +86,9 @@ export function explore(
   const errors = modelErrors(model);
   if (errors.length > 0)
     throw new Error(`This model check cannot run:\n${errors.map((error) => `  ${error}`).join('\n')}`);
-  for (let clocked = false; ; ) {
+  // The search starts again if the program turns out to read its clock, or to depend on which objects are shared.
+  let clocked = false;
+  for (;;) {
     try {
       return new ModelChecker(model, protocol, nodeRunner, hooks, clocked).run();
     } catch (error) {
@@ -125,13 +127,13 @@ class ModelChecker {
   run(): ModelCheck {
     const first = boot(this.machine);
     this.violated.push(...first.violated);
-    if ('failure' in first) return this.result(this.stuck(first.failure, first.steps));
+    if ('failure' in first) return this.result(this.bootFailure(first.failure, first.steps));
     let roots = first.booted;
     const { opening } = this.hooks;
     if (opening !== undefined) roots = roots.map((root) => new Stepper(this.machine, this.model).begin(root, opening));
     const stages: readonly (Stage | undefined)[] = [...(this.model.stages ?? []), undefined];
     for (const [i, stage] of stages.entries()) {
-      const found = this.stage(roots, stage);
+      const found = this.runStage(roots, stage);
       if ('end' in found) return this.result(found.end);
       if (stage !== undefined && found.next.length === 0) {
         const because = `No state of stage ${i + 1} reached its goal: ${this.property(stage.goal).rule}`;
@@ -142,21 +144,22 @@ class ModelChecker {
     return this.result({ kind: 'exhausted' });
   }
 
-  private stuck(failure: number, steps: readonly PathStep[]): ModelCheck['end'] {
+  private bootFailure(failure: number, steps: readonly PathStep[]): ModelCheck['end'] {
     const { answer } = this.machine.transitions.failures[failure] as Failure; // a known failure
     if (answer.nodeError !== undefined) return { kind: 'threw', nodeError: answer.nodeError, steps };
     return notEstablished('hidden-state', answer.unreadable ?? 'A node has no state.');
   }
 
-  private stage(
+  private runStage(
     roots: readonly ReachedState[],
     stage: Stage | undefined,
   ): { readonly next: readonly ReachedState[] } | { readonly end: ModelCheck['end'] } {
-    for (let cycles: SearchOptions['cycles'] = judgesCycles(this.model) ? 'noticed' : 'ignored'; ; ) {
+    let cycles: SearchOptions['cycles'] = judgesCycles(this.model) ? 'noticed' : 'ignored';
+    for (;;) {
       const options = { ...this.options(stage), cycles };
       const search = new Search(this.machine, options);
       const end = search.run(roots.map((root) => root.state));
-      if (end.kind !== 'cycles-noticed') return this.ended(search, options, end, roots, stage === undefined);
+      if (end.kind !== 'cycles-noticed') return this.finishStage(search, options, end, roots, stage === undefined);
       cycles = 'judged';
     }
   }
@@ -189,7 +192,7 @@ class ModelChecker {
     return this.model.properties.find((property) => property.id === id) as AnyProperty; // `modelErrors` has checked it
   }
 
-  private ended(
+  private finishStage(
     search: Search,
     options: SearchOptions,
     end: Exclude<SearchEnd, { kind: 'cycles-noticed' }>,
@@ -211,11 +214,9 @@ class ModelChecker {
       if (this.violated.some((known) => known.property === property)) continue;
       const reached = reach(path);
       const round = reach({ ...path, steps: [...path.steps, ...cycle] }).steps.slice(reached.steps.length);
-      const idle: readonly PathStep[] = isAtRest
-        ? idleAt(this.machine, reached)
-        : round.length === 0
-          ? []
-          : [...round, { kind: 'again', steps: round.length }];
+      let idle: readonly PathStep[] = [];
+      if (isAtRest) idle = idleAt(this.machine, reached);
+      else if (round.length > 0) idle = [...round, { kind: 'again', steps: round.length }];
       this.violated.push({ property, because, steps: reached.steps, idle });
     }
     const sampled = sample(search).map(reach);
@@ -286,7 +287,7 @@ class ModelChecker {
 /** The paths to audit: every counterexample, and paths to states spread evenly over the search. */
 function sample(search: Search): Path[] {
   const paths = search.violations.all.map(({ path }) => path);
-  const many = Math.min(AUDITED, search.states);
-  for (let i = 1; i <= many; i++) paths.push(search.pathTo(Math.floor((i * search.states) / many) - 1));
+  const count = Math.min(AUDITED, search.states);
+  for (let i = 1; i <= count; i++) paths.push(search.pathTo(Math.floor((i * search.states) / count) - 1));
   return paths;
 }

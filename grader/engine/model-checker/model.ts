@@ -33,7 +33,7 @@ export interface Goal {
   readonly reached: (state: any) => boolean;
 }
 
-export interface Bounds {
+export interface SearchBounds {
   /** Distinct states. Default 5,000,000. */
   readonly states?: number;
   /** Steps from the states where the search began. Default: no bound. */
@@ -48,7 +48,7 @@ export interface Stage {
   readonly goal: string;
   /** How many such states. Default 1. */
   readonly keep?: number;
-  readonly bounds?: Bounds;
+  readonly bounds?: SearchBounds;
   /**
    * The maximum number of crashes up to the end of this stage, including those of earlier stages. Default: the model
    * check's `crashes.most`.
@@ -83,7 +83,7 @@ export interface WorldModel {
   readonly prunes?: readonly Prune[];
   /** A step that a prune ends violates nothing. Default: it is judged like any other. */
   readonly ignoresPrunedSteps?: boolean;
-  readonly bounds?: Bounds;
+  readonly bounds?: SearchBounds;
   /** The searches to run before the final one. Default: none. */
   readonly stages?: readonly Stage[];
   /**
@@ -95,8 +95,10 @@ export interface WorldModel {
 
 /** Whether the model's partition separates the nodes at these indexes. */
 export function isCut({ nodes, partition }: WorldModel, from: number, to: number): boolean {
-  const [one, other] = [from, to].map((place) => partition?.findIndex((side) => side.includes(nodes[place]?.id ?? '')));
-  return (one === 0 && other === 1) || (one === 1 && other === 0);
+  const sideOf = (place: number) => partition?.findIndex((side) => side.includes(nodes[place]?.id ?? ''));
+  const fromSide = sideOf(from);
+  const toSide = sideOf(to);
+  return (fromSide === 0 && toSide === 1) || (fromSide === 1 && toSide === 0);
 }
 
 export const defaults = { states: 5_000_000, keep: 1 } as const;
@@ -109,16 +111,16 @@ export const judgesCycles = ({ properties }: WorldModel): boolean =>
 export function modelErrors(model: WorldModel): string[] {
   const errors = limitErrors(model);
   const ids = model.nodes.map((node) => node.id);
-  const known = (what: string, named: readonly NodeId[]) => {
+  const checkNodes = (what: string, named: readonly NodeId[]) => {
     for (const id of named) if (!ids.includes(id)) errors.push(`${what} names ${id}, which is not among the nodes.`);
   };
   if (ids.length === 0) errors.push('nodes is empty: there is nothing to explore.');
   if (new Set(ids).size < ids.length) errors.push('nodes lists the same node twice.');
-  known('requests', [...new Set((model.requests ?? []).map((request) => request.node))]);
-  known('partition', model.partition?.flat() ?? []);
+  checkNodes('requests', [...new Set((model.requests ?? []).map((request) => request.node))]);
+  checkNodes('partition', model.partition?.flat() ?? []);
   if (model.crashes !== undefined) {
     const { most, nodes } = model.crashes;
-    known('crashes.nodes', nodes ?? []);
+    checkNodes('crashes.nodes', nodes ?? []);
     if (!isCount(most))
       errors.push(
         `crashes.most must be a whole number ≥ 1, but it is ${most}. To disable crashes, omit the crashes field.`,
@@ -127,7 +129,7 @@ export function modelErrors(model: WorldModel): string[] {
   }
   if (model.randoms !== undefined) {
     const { outcomes, nodes } = model.randoms;
-    known('randoms.nodes', nodes ?? []);
+    checkNodes('randoms.nodes', nodes ?? []);
     if (outcomes.length === 0 || outcomes.some((outcome) => !(outcome >= 0 && outcome < 1)))
       errors.push(
         'randoms.outcomes must be numbers that are at least 0 and less than 1, but they are ' +
@@ -142,8 +144,8 @@ export function modelErrors(model: WorldModel): string[] {
 /** The search stores nodes and properties as bits of a number, and has hashes for up to 255 crashes. */
 function limitErrors({ nodes, properties, prunes = [], crashes }: WorldModel): string[] {
   const errors: string[] = [];
-  const limit = (what: string, many: number, most: number) => {
-    if (many > most) errors.push(`${what}: ${many} is more than the model checker's limit of ${most}.`);
+  const limit = (what: string, count: number, most: number) => {
+    if (count > most) errors.push(`${what}: ${count} is more than the model checker's limit of ${most}.`);
   };
   limit('nodes', nodes.length, 30);
   limit('properties and prunes', properties.length + prunes.length, 30);
@@ -174,7 +176,7 @@ function stageErrors(
   return errors;
 }
 
-function boundErrors(place: string, bounds: Bounds | undefined): string[] {
+function boundErrors(place: string, bounds: SearchBounds | undefined): string[] {
   return Object.entries(bounds ?? {}).flatMap(([name, value]) =>
     isCount(value) && value < 2_000_000_000
       ? []

@@ -97,7 +97,7 @@ export function renumbered(
   const chosen = messagesIn(trial).filter(({ identity }) => choices.has(identity));
   if (gone.length === 0 || chosen.length === 0) return [];
   const sentAt = ({ node, at }: Planned, message: MessageChoice) =>
-    message.from === node && whole(message.sent) === whole(at);
+    message.from === node && wholeMillis(message.sent) === wholeMillis(at);
   const all = messagesIn(trial).filter((message) => gone.some((request) => sentAt(request, message)));
   const dropped = new Set(all);
   return [true, false].map((answered) => {
@@ -106,21 +106,21 @@ export function renumbered(
     for (const message of chosen) {
       if (dropped.has(message)) continue;
       const own = all.filter(
-        ({ identity, nth }) => nth < message.nth && linkOf(identity) === linkOf(message.identity),
+        ({ identity, nth }) => nth < message.nth && withoutNumber(identity) === withoutNumber(message.identity),
       ).length;
       const others = gone.filter(({ node, at }) => node === message.to && at <= message.sent).length;
       const fewer = own > 0 || !answered ? own : others;
-      map.set(`${linkOf(message.identity)}${message.nth - fewer}`, choices.get(message.identity) ?? null);
+      map.set(`${withoutNumber(message.identity)}${message.nth - fewer}`, choices.get(message.identity) ?? null);
     }
     return map;
   });
 }
 
 /** `message c1/1>s ask 12` without its number. */
-const linkOf = (identity: string): string => identity.slice(0, identity.lastIndexOf(' ') + 1);
+const withoutNumber = (identity: string): string => identity.slice(0, identity.lastIndexOf(' ') + 1);
 
 /** Whole milliseconds: the shrinker may have rounded requests down to them. */
-const whole = (micros: number): number => Math.floor(micros / 1000);
+const wholeMillis = (micros: number): number => Math.floor(micros / 1000);
 
 /** Each unusual value replaced by the test's ordinary one. */
 export const ordinaryValues = ({ offers = [] }: Trial): readonly Choice[] =>
@@ -170,19 +170,18 @@ const DRAWS = 20;
  */
 export function redrawn({ choicePoints }: Trial, choices: Choices): readonly Choices[] {
   const asked = choicePoints.flatMap((item) => (item.kind === 'asked' ? [item.identity] : []));
-  const firsts = [1, 2].map((most) => asked.filter((identity) => Number(identity.split(' ').at(-1)) > most));
+  const surpluses = [1, 2].map((most) => asked.filter((identity) => Number(identity.split(' ').at(-1)) > most));
   const retained = [...choices].filter(
     ([identity]) => !identity.startsWith('message') || isAboutFilter(choices.get(identity)),
   );
   const before = choices.get('draws');
   const from = typeof before === 'number' ? before : 0;
-  return [...firsts, []].flatMap((left, i) =>
-    i < 2 && left.length === 0
-      ? []
-      : Array.from({ length: DRAWS }, (_, salt) => {
-          const map = new Map([...retained, ...left.map((identity): [string, Json] => [identity, 'out'])]);
-          return map.set('draws', from + salt + 1);
-        }),
+  const omissions = [...surpluses.filter((surplus) => surplus.length > 0), []];
+  return omissions.flatMap((omitted) =>
+    Array.from({ length: DRAWS }, (_, salt) => {
+      const map = new Map([...retained, ...omitted.map((identity): [string, Json] => [identity, 'out'])]);
+      return map.set('draws', from + salt + 1);
+    }),
   );
 }
 
@@ -211,13 +210,12 @@ export const clocks = (plan: WorldPlan): readonly Choice[] =>
 
 /** One delay for all messages, or at least whole milliseconds. */
 export function delays({ network: { delay } }: WorldPlan): readonly (readonly Choice[])[] {
-  const round =
-    typeof delay === 'number'
-      ? delay
-      : 'mean' in delay
-        ? Math.round(delay.mean)
-        : Math.round((delay[0] + delay[1]) / 2);
-  return [round, 'whole'].map((wanted) => [{ identity: 'messages', deviation: { delay: wanted } }]);
+  return [typicalDelay(delay), 'whole'].map((wanted) => [{ identity: 'messages', deviation: { delay: wanted } }]);
+}
+
+function typicalDelay(delay: WorldPlan['network']['delay']): number {
+  if (typeof delay === 'number') return delay;
+  return Math.round('mean' in delay ? delay.mean : (delay[0] + delay[1]) / 2);
 }
 
 /** Drops choices about messages that are not sent, and about requests after the end of the run. */

@@ -3,7 +3,7 @@
  * recorded schedule. The run itself stays as it is: the result only says which of its events to draw.
  */
 import { groupBy } from '../base/groups.ts';
-import { typeOf } from '../simulator/messages.ts';
+import { messageType } from '../simulator/messages.ts';
 import type { TraceEvent } from '../trace/events.ts';
 
 export interface NeededSearch {
@@ -46,8 +46,8 @@ export function neededEvents({ events, isFixed, replay, budget }: NeededSearch):
   const removable = () => kept.filter((event) => !isFixed(event)).reverse();
 
   if (!tryOnly(events)) return undefined;
-  for (const keyOf of groupings) {
-    const groups = [...groupBy(removable(), keyOf).values()].sort((a, b) => b.length - a.length);
+  for (const grouping of groupings) {
+    const groups = [...groupBy(removable(), grouping).values()].sort((a, b) => b.length - a.length);
     for (const group of groups) if (group.length > Math.max(2, kept.length / GROUPS_MAX)) tryWithout(group);
   }
   for (let size = Math.ceil(removable().length / 4); size > 1; size = Math.floor(size / 2)) {
@@ -83,8 +83,8 @@ function senderOf(event: TraceEvent): string {
 function triggerOf(event: TraceEvent): string {
   if (event.kind !== 'handler') return event.kind;
   const { cause } = event;
-  if (cause.kind === 'deliver') return `deliver ${typeOf(cause.message)}`;
-  if (cause.kind === 'request') return `request ${typeOf(cause.request)}`;
+  if (cause.kind === 'deliver') return `deliver ${messageType(cause.message)}`;
+  if (cause.kind === 'request') return `request ${messageType(cause.request)}`;
   return cause.kind === 'timer' ? `timer ${cause.name.replace(/\d+/g, '')}` : 'start';
 }
 

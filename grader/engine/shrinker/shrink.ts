@@ -54,7 +54,7 @@ export function shrink({ planOf, trial, scripted, isFixed }: Shrinkable, replay:
   const shrinker = new Shrinker(trial, replay, budget);
   shrinker.withShare(isFixed ? 1 : SUBSTITUTES_SHARE, () => substitute(shrinker));
   const plan = planOf(asList(shrinker.choices));
-  if (isFixed) return shrinker.ended(plan);
+  if (isFixed) return shrinker.result(plan);
   const chances = simplify.filterDecisions(shrinker.trial);
   if (chances.length > 0) shrinker.step([shrinker.with(chances)], shrinker.trial.events);
   const mayBeLate = simplify.delaysVary(plan);
@@ -67,24 +67,26 @@ export function shrink({ planOf, trial, scripted, isFixed }: Shrinkable, replay:
       }),
     () => !scripted && shrinker.leaveOut(() => simplify.nodes(plan)),
     () => shrinker.leaveOut(() => simplify.ordinaryValues(shrinker.trial)),
-    () => !scripted && shrinker.either(simplify.healing(plan)),
+    () => !scripted && shrinker.tryAlternatives(simplify.healing(plan)),
     () => shrinker.leaveOut(() => simplify.unfiltered(shrinker.trial)),
     () => shrinker.leaveOut(() => simplify.disks(plan, shrinker.trial)),
     () => mayBeLate && shrinker.leaveOut(() => simplify.kindsLate(shrinker.trial), { fewer: true }),
     () => mayBeLate && shrinker.leaveOut(() => simplify.messagesLate(shrinker.trial), { fewer: true }),
     () =>
       !scripted &&
-      simplify.earlierRequests(plan, shrinker.choices, shrinker.trial).some((moves) => shrinker.either(moves, true)),
+      simplify
+        .earlierRequests(plan, shrinker.choices, shrinker.trial)
+        .some((moves) => shrinker.tryAlternatives(moves, true)),
     () => !scripted && shrinker.jump(simplify.redrawn(shrinker.trial, shrinker.choices)),
     () => shrinker.leaveOut(() => simplify.clocks(plan)),
-    () => !scripted && shrinker.either([[{ identity: 'times', deviation: 'whole' }]]),
-    () => shrinker.either(simplify.delays(plan)),
+    () => !scripted && shrinker.tryAlternatives([[{ identity: 'times', deviation: 'whole' }]]),
+    () => shrinker.tryAlternatives(simplify.delays(plan)),
   ];
   for (let progress = true; progress; ) {
     progress = false;
     for (const pass of passes) if (pass()) progress = true;
   }
-  return shrinker.ended(plan);
+  return shrinker.result(plan);
 }
 
 /**
@@ -93,9 +95,9 @@ export function shrink({ planOf, trial, scripted, isFixed }: Shrinkable, replay:
  */
 function substitute(shrinker: Shrinker): void {
   const values = () => simplify.ordinaryValues(shrinker.trial);
-  shrinker.either([values()]);
+  shrinker.tryAlternatives([values()]);
   const { trial } = shrinker;
-  for (const sizes of simplify.smallerSizes(trial)) shrinker.either(sizes);
+  for (const sizes of simplify.smallerSizes(trial)) shrinker.tryAlternatives(sizes);
   // Finding out which values are needed takes many replays, and those are cheaper in a smaller world.
   shrinker.leaveOut(values, { hasTriedAll: shrinker.trial === trial });
 }
@@ -124,7 +126,7 @@ class Shrinker {
   }
 
   /** How many more replays the budget allows. */
-  private get left(): number {
+  private get replaysLeft(): number {
     const affordable = Math.floor((this.budget.events - this.events) / this.trial.events);
     return Math.max(0, Math.min(this.budget.replays - this.replays, affordable));
   }
@@ -143,10 +145,10 @@ class Shrinker {
    */
   leaveOut(list: () => readonly Choice[], how: LeavingOut = {}): boolean {
     let progress = false;
-    const largest = Math.ceil(this.open(list()).length / (how.hasTriedAll ? 2 : 1));
+    const largest = Math.ceil(this.notYetChosen(list()).length / (how.hasTriedAll ? 2 : 1));
     for (let size = largest; size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-      let rest = this.open(list());
-      while (rest.length > 0 && this.left > 0) {
+      let rest = this.notYetChosen(list());
+      while (rest.length > 0 && this.replaysLeft > 0) {
         const chunks = chunked(rest, size).slice(0, BATCH);
         const tries = chunks.flatMap((chunk, place) => this.ways(chunk, how).map((choices) => ({ choices, place })));
         const taken = this.step(
@@ -164,8 +166,8 @@ class Shrinker {
   }
 
   /** Uses the first of these candidates that works. */
-  either(ways: readonly (readonly Choice[])[], fewer = false): boolean {
-    if (!fewer && ways.some((way) => this.open(way).length === 0)) return false;
+  tryAlternatives(ways: readonly (readonly Choice[])[], fewer = false): boolean {
+    if (!fewer && ways.some((way) => this.notYetChosen(way).length === 0)) return false;
     const candidates = ways.map((way) => this.with(way));
     return this.step(candidates, this.trial.events - (fewer ? 1 : 0)) !== undefined;
   }
@@ -180,7 +182,7 @@ class Shrinker {
 
   /** Continues from the first candidate that makes the run simpler, and returns its index. */
   step(wanted: readonly Choices[], eventsMax: number): number | undefined {
-    const candidates = wanted.slice(0, this.left);
+    const candidates = wanted.slice(0, this.replaysLeft);
     if (candidates.length === 0) return undefined;
     const simpler = this.replay(candidates.map(asList), this.trial.failure, eventsMax);
     const replays = simpler === undefined ? candidates.length : simpler.place + 1;
@@ -199,7 +201,7 @@ class Shrinker {
   }
 
   /** The result, without choices that turned out to have no effect. */
-  ended(plan: WorldPlan): Shrunk {
+  result(plan: WorldPlan): Shrunk {
     const needed = simplify.needed(plan, this.trial, this.choices);
     const { trial, replays, choices } = this;
     const enough =
@@ -212,7 +214,7 @@ class Shrinker {
     return [direct, ...(also?.(direct, chunk) ?? [])];
   }
 
-  private open(list: readonly Choice[]): readonly Choice[] {
+  private notYetChosen(list: readonly Choice[]): readonly Choice[] {
     return list.filter(({ identity, deviation }) => {
       const had = this.choices.get(identity);
       return had === undefined || JSON.stringify(merged(had, deviation)) !== JSON.stringify(had);

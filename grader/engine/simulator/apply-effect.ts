@@ -17,14 +17,14 @@ export function applyEffect(world: WorldState, node: NodeState, effect: Effect, 
   const { draft } = world;
   switch (effect.kind) {
     case 'send': {
-      const fate = send(world, node, effect, ref);
+      const { fate, copies } = send(world, node, effect, ref);
       if (draft !== undefined)
         draft.effects.push({
           kind: 'send',
-          to: world.nodes[effect.to] as NodeId,
+          to: world.nodes[effect.to] as NodeId, // an index into `nodes`
           message: effect.message,
-          fate: fate.fate,
-          copies: fate.copies,
+          fate,
+          copies,
         });
       return;
     }
@@ -47,9 +47,10 @@ export function applyEffect(world: WorldState, node: NodeState, effect: Effect, 
       return put(world, node, effect, ref);
     case 'get': {
       const { copy, page, soft, nth } = effect;
-      if (soft) world.faults++;
-      if (soft)
+      if (soft) {
+        world.faults++;
         world.setup.observer.choicePoint?.({ kind: 'disk', identity: diskIdentity(node.id, 'get', copy, page, nth) });
+      }
       if (draft !== undefined) draft.effects.push({ kind: 'get', copy, page, soft });
       return;
     }

@@ -1,5 +1,5 @@
 /** Describes what a program threw, in the same words on every JavaScript engine. */
-const LONGEST = 300;
+const MESSAGE_MAX = 300;
 
 /** An engine quotes the expression that failed, which may include a call or a variable that the build has added. */
 const GENERATED = /\$lockstep(?:_closures\.)?\w*(?:\(\.\.\.\))?/g;
@@ -23,22 +23,22 @@ export function describeThrown(
   engineNote: (text: string) => void,
   writtenNames: { readonly [name: string]: string } = {},
 ): string {
-  if (typeof error === 'string') return `threw "${error.slice(0, LONGEST)}"`;
-  if (!(error instanceof Error))
-    return `threw ${error === null ? 'null' : typeof error === 'object' ? 'an object' : `a ${typeof error}`}`;
+  if (typeof error === 'string') return `threw "${error.slice(0, MESSAGE_MAX)}"`;
+  if (error === null) return 'threw null';
+  if (!(error instanceof Error)) return typeof error === 'object' ? 'threw an object' : `threw a ${typeof error}`;
   const name = String(error.name);
-  const message = String(error.message).replace(GENERATED, '(...)').slice(0, LONGEST);
+  const message = String(error.message).replace(GENERATED, '(...)').slice(0, MESSAGE_MAX);
   if (name === 'InternalError' && message === 'allocation size overflow') {
     // Firefox's error for a string that is too long.
     engineNote(`${name}: ${message}`);
     return 'threw a RangeError';
   }
-  const engines =
+  const isFromEngine =
     error instanceof TypeError ||
     error instanceof RangeError ||
     error instanceof ReferenceError ||
     error instanceof SyntaxError;
-  if (engines || name === 'URIError' || name === 'EvalError') {
+  if (isFromEngine || name === 'URIError' || name === 'EvalError') {
     const written = new Map(Object.entries(writtenNames));
     const asWritten = (code: string) => code.replace(VARIABLE, (word) => written.get(word) ?? word);
     const note = `${name}: ${message.replace(QUOTED_CODE, asWritten)}`;

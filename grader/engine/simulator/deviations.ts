@@ -5,7 +5,7 @@
  *     node p3                'out'      the node does not exist, unless another node's options name it
  *     fault 2                'out'      the 2nd of the plan's faults does not happen
  *     filter 1               'out'      the 1st of the network's filters does nothing, if it is a fault
- *     request 7 'out', ms the 7th of the plan's requests; a number: its time, no later than the plan's last
+ *     request 7              'out', ms  the 7th of the plan's requests; a number: its time, at most that of the last
  *     asked p1 3             'out'      the workload's 3rd optional request to p1
  *     clock p1               'plain'    the clock starts at 0 and runs at rate 1
  *     times                  'whole'    requests and faults come at whole milliseconds
@@ -48,9 +48,9 @@ export class Deviations {
   readonly aboutMessages: boolean;
   /** Salt for the draws about messages; 0: none. */
   readonly draws: number;
-  private readonly whole: boolean;
+  private readonly roundsTimes: boolean;
   /** When the last of the plan's requests comes, ms. */
-  private readonly last: number;
+  private readonly lastRequestAt: number;
 
   constructor(choices: readonly Choice[], plan: WorldPlan) {
     this.map = new Map(choices.map(({ identity, deviation }) => [identity, deviation]));
@@ -60,8 +60,8 @@ export class Deviations {
     this.aboutMessages = choices.some(({ identity }) => identity.startsWith('message'));
     const draws = this.map.get('draws');
     this.draws = typeof draws === 'number' && Number.isSafeInteger(draws) ? draws : 0;
-    this.whole = this.map.get('times') === 'whole';
-    this.last = lastOf(plan.requests ?? []);
+    this.roundsTimes = this.map.get('times') === 'whole';
+    this.lastRequestAt = latestTime(plan.requests ?? []);
   }
 
   out(kind: 'fault' | 'filter' | 'request', nth: number): boolean {
@@ -71,7 +71,7 @@ export class Deviations {
   /** When the plan's nth request comes, in ms. */
   requestAt(nth: number, at: number): number {
     const moved = this.map.get(`request ${nth}`);
-    return typeof moved === 'number' ? Math.min(Math.max(moved, 0), this.last) : at;
+    return typeof moved === 'number' ? Math.min(Math.max(moved, 0), this.lastRequestAt) : at;
   }
 
   /** The workload's nth optional request to a node. */
@@ -98,7 +98,7 @@ export class Deviations {
 
   /** The request names a node that is left out, so no program could carry it out. */
   namesAbsent(request: Json): boolean {
-    return this.absent.size > 0 && textsIn(request).some((text) => this.absent.has(text));
+    return this.absent.size > 0 && stringsIn(request).some((text) => this.absent.has(text));
   }
 
   /** The node's index in the full plan, which draws depend on. */
@@ -111,7 +111,7 @@ export class Deviations {
    * one is rounded `up`.
    */
   moment(micros: number, up = false): number {
-    if (!this.whole) return micros;
+    if (!this.roundsTimes) return micros;
     return 1000 * (up ? Math.ceil(micros / 1000) : Math.floor(micros / 1000));
   }
 
@@ -136,27 +136,27 @@ export class Deviations {
     if (this.map.size === 0) return plan;
     const nodes = plan.nodes.filter((node) => !this.isAbsent(node.id));
     const ids = nodes.map((node) => node.id);
-    const faults = plan.faults?.flatMap((fault, i) => (this.out('fault', i + 1) ? [] : among(fault, ids)));
+    const faults = plan.faults?.flatMap((fault, i) => (this.out('fault', i + 1) ? [] : restrictedTo(fault, ids)));
     const { network } = plan;
     const filters = network.filters?.map((filter, i) =>
       this.out('filter', i + 1) && mayBeLeftOut(filter) ? { ...filter, chance: 0 } : filter,
     );
     return {
       ...plan,
-      nodes: nodes.map((node) => this.clocked(node)),
+      nodes: nodes.map((node) => this.withChosenClock(node)),
       network: filters === undefined ? network : { ...network, filters },
-      ...(faults === undefined ? {} : { faults: faults.map((fault) => this.timed(fault)) }),
-      ...(workload === undefined ? this.healed(plan, faults ?? []) : {}),
+      ...(faults === undefined ? {} : { faults: faults.map((fault) => this.withRoundedTimes(fault)) }),
+      ...(workload === undefined ? this.earlierHealing(plan, faults ?? []) : {}),
     };
   }
 
-  private timed(fault: Fault): Fault {
-    if (!this.whole) return fault;
+  private withRoundedTimes(fault: Fault): Fault {
+    if (!this.roundsTimes) return fault;
     const at = Math.floor(fault.at);
     return 'for' in fault ? { ...fault, at, for: Math.floor(fault.at + fault.for) - at } : { ...fault, at };
   }
 
-  private clocked(node: NodePlan): NodePlan {
+  private withChosenClock(node: NodePlan): NodePlan {
     if (this.map.get(`clock ${node.id}`) !== 'plain') return node;
     const { clock: _, ...withoutClock } = node;
     return withoutClock;
@@ -167,7 +167,10 @@ export class Deviations {
    * and the time from healing to the end is unchanged. Healing does not move if there is a workload, which may make a
    * request at any time.
    */
-  private healed(plan: WorldPlan, faults: readonly Fault[]): { readonly healAt?: number; readonly until?: number } {
+  private earlierHealing(
+    plan: WorldPlan,
+    faults: readonly Fault[],
+  ): { readonly healAt?: number; readonly until?: number } {
     const { healAt, until, requests = [] } = plan;
     const wanted = this.map.get('healing');
     if (healAt === undefined || typeof wanted !== 'number' || !(wanted > 0)) return {};
@@ -193,10 +196,10 @@ export const messageIdentity = ({ from, to, type, nth }: Sent): string =>
 
 /** How much earlier the last item in `left` is than the last item overall. */
 function earlier(all: readonly { readonly at: number }[], left: readonly { readonly at: number }[]): number {
-  return left.length === 0 ? Number.POSITIVE_INFINITY : lastOf(all) - lastOf(left);
+  return left.length === 0 ? Number.POSITIVE_INFINITY : latestTime(all) - latestTime(left);
 }
 
-const lastOf = (list: readonly { readonly at: number }[]): number =>
+const latestTime = (list: readonly { readonly at: number }[]): number =>
   list.reduce((latest, { at }) => Math.max(latest, at), 0);
 
 /** The requested delay in microseconds, clamped to the range of the distribution `from`. */
@@ -214,18 +217,18 @@ export const mayBeLeftOut = (filter: MessageFilter): boolean => filter.then.kind
 
 /** The nodes that may be left out: no other node's options name them. */
 export function unnamed(nodes: readonly NodePlan[]): readonly NodePlan[] {
-  const named = new Set(nodes.flatMap(({ id, options = null }) => textsIn(options).filter((text) => text !== id)));
+  const named = new Set(nodes.flatMap(({ id, options = null }) => stringsIn(options).filter((text) => text !== id)));
   return nodes.filter(({ id }) => !named.has(id));
 }
 
 /** All strings in the value, including keys. */
-function textsIn(value: Json): readonly string[] {
+function stringsIn(value: Json): readonly string[] {
   if (typeof value !== 'object' || value === null) return typeof value === 'string' ? [value] : [];
-  return Object.entries(value).flatMap(([key, item]) => [key, ...textsIn(item)]);
+  return Object.entries(value).flatMap(([key, item]) => [key, ...stringsIn(item)]);
 }
 
 /** Restricts the fault to these nodes; empty if it affects none of them. */
-function among(fault: Fault, ids: readonly NodeId[]): readonly Fault[] {
+function restrictedTo(fault: Fault, ids: readonly NodeId[]): readonly Fault[] {
   switch (fault.kind) {
     case 'crash':
     case 'pause':
@@ -236,8 +239,8 @@ function among(fault: Fault, ids: readonly NodeId[]): readonly Fault[] {
     case 'triggered':
       return [fault]; // it finds its victim among the nodes that exist
     case 'partition': {
-      // Two sides.
-      const [left, right] = fault.sides.map((side) => side.filter((id) => ids.includes(id))) as [NodeId[], NodeId[]];
+      const left = fault.sides[0].filter((id) => ids.includes(id));
+      const right = fault.sides[1].filter((id) => ids.includes(id));
       return left.length > 0 && right.length > 0 ? [{ ...fault, sides: [left, right] }] : [];
     }
     default:

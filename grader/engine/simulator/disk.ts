@@ -11,6 +11,7 @@ import { toMicros } from '../base/time.ts';
 import type { Copy, PutFate } from '../trace/events.ts';
 import type { DiskPlan } from './plan.ts';
 
+// Salts, which keep the three kinds of draws independent.
 const PUT = 0x50555420;
 const GET = 0x47455420;
 const TORN = 0x544f524e;
@@ -22,14 +23,14 @@ interface Page {
   /** Bad for a reason that the program could not prevent: decay, a torn write, or a bad write just before a crash. */
   readonly hurt: boolean;
   /** Until then the other copy is spared. Virtual µs; infinite while the node is down. */
-  readonly spared: number;
+  readonly sparedUntil: number;
   /** Null and bad writes since the last good one. */
   readonly badWrites: number;
   /** Puts so far. */
   readonly puts: number;
 }
 
-const blank: Page = { data: null, bad: false, hurt: false, spared: 0, badWrites: 0, puts: 0 };
+const blank: Page = { data: null, bad: false, hurt: false, sparedUntil: 0, badWrites: 0, puts: 0 };
 
 /** What the run's choices change: true for the puts and gets that succeed whatever the seed says. */
 export interface DiskDeviations {
@@ -138,7 +139,7 @@ export class Disk {
       const before = this.at(cut.copy, cut.page);
       this.pages[cut.copy][cut.page] = { ...before, data: cut.data, bad: true };
     }
-    this.changeAll((page) => (page.bad ? { ...page, hurt: true, spared: Number.POSITIVE_INFINITY } : page));
+    this.changeAll((page) => (page.bad ? { ...page, hurt: true, sparedUntil: Number.POSITIVE_INFINITY } : page));
     return torn;
   }
 
@@ -146,7 +147,7 @@ export class Disk {
    * The node is up again and has `cleanedWithin` ms to clean up: until then the other copies of bad pages are spared.
    */
   boot(now: number): void {
-    this.changeAll((page) => (page.hurt ? { ...page, spared: this.sparedFrom(now) } : page));
+    this.changeAll((page) => (page.hurt ? { ...page, sparedUntil: this.sparedFrom(now) } : page));
   }
 
   /** The page becomes bad, unless it is spared; returns true if it changed. `disaster`: spares nothing. */
@@ -157,8 +158,8 @@ export class Disk {
   ): boolean {
     const before = this.at(copy, page);
     if (before.bad || (!how.disaster && this.isSpared(copy, page, how.now))) return false;
-    const spared = how.up ? this.sparedFrom(how.now) : Number.POSITIVE_INFINITY;
-    this.pages[copy][page] = { ...before, bad: true, hurt: true, spared };
+    const sparedUntil = how.up ? this.sparedFrom(how.now) : Number.POSITIVE_INFINITY;
+    this.pages[copy][page] = { ...before, bad: true, hurt: true, sparedUntil };
     return true;
   }
 
@@ -187,7 +188,9 @@ export class Disk {
     const { nullWrite = 0, badWrite = 0, badWrites = 1 } = this.plan;
     const nth = before.puts + 1;
     const u = this.draw(PUT, copy, page, nth);
-    const drawn: PutFate = u < badWrite ? 'bad' : u < badWrite + nullWrite ? 'null' : 'good';
+    let drawn: PutFate = 'good';
+    if (u < badWrite) drawn = 'bad';
+    else if (u < badWrite + nullWrite) drawn = 'null';
     const wanted = this.next.puts.shift() ?? (this.deviations?.puts(copy, page, nth) ? 'good' : drawn);
     if (wanted === 'good' || before.badWrites + 1 >= badWrites) return 'good';
     return wanted === 'bad' && this.isSpared(copy, page, now) ? 'null' : wanted;
@@ -208,8 +211,8 @@ export class Disk {
    * Faults damage one copy of a pair at a time: the other is spared until the program has had time to repair the first.
    */
   private isSpared(copy: Copy, page: number, now: number): boolean {
-    const { hurt, spared } = this.at(copy === 0 ? 1 : 0, page);
-    return hurt && now < spared;
+    const { hurt, sparedUntil } = this.at(copy === 0 ? 1 : 0, page);
+    return hurt && now < sparedUntil;
   }
 
   private changeAll(change: (page: Page) => Page): void {

@@ -21,8 +21,8 @@ export function scheduleFaults(world: WorldState, plan: WorldPlan): void {
   if (plan.healAt !== undefined) world.queue.push(controlEntry(toMicros(plan.healAt), () => heal(world, plan)));
 }
 
-const stateOf = (world: WorldState, id: NodeId): NodeState => {
-  const node = world.states[world.placeOf.get(id) ?? -1];
+const requireNode = (world: WorldState, id: NodeId): NodeState => {
+  const node = world.findNode(id);
   if (node === undefined) throw new Error(`A fault names ${id}, which is not in the world's plan.`);
   return node;
 };
@@ -34,15 +34,15 @@ function strike(world: WorldState, fault: Fault, plan: WorldPlan): void {
     case 'crash':
       return crash(world, fault);
     case 'pause':
-      pause(world, stateOf(world, fault.node), fault);
+      pause(world, requireNode(world, fault.node), fault);
       world.queue.push(
         controlEntry(toMicros(minimum(fault.at + fault.for, plan.healAt)), () =>
-          endPause(world, stateOf(world, fault.node), fault),
+          endPause(world, requireNode(world, fault.node), fault),
         ),
       );
       return;
     case 'clock':
-      return changeClock(world, stateOf(world, fault.node), fault);
+      return changeClock(world, requireNode(world, fault.node), fault);
     case 'decay':
     case 'revive':
       return changePage(world, fault);
@@ -121,7 +121,7 @@ function faultFor(world: WorldState, triggered: TriggeredFault, node: NodeId): F
 type Crash = Extract<Fault, { kind: 'crash' }>;
 
 function crash(world: WorldState, fault: Crash): void {
-  const node = stateOf(world, fault.node);
+  const node = requireNode(world, fault.node);
   if (!node.up || (node.armed !== undefined && !node.armed.isAimed)) return;
   if (node.armed?.deadline !== undefined) world.queue.remove(node.armed.deadline);
   node.armed = undefined;
@@ -172,7 +172,7 @@ export function changeClock(
 type PageFault = Omit<Extract<Fault, { kind: 'decay' }>, 'at'> | Omit<Extract<Fault, { kind: 'revive' }>, 'at'>;
 
 export function changePage(world: WorldState, fault: PageFault): void {
-  const node = stateOf(world, fault.node);
+  const node = requireNode(world, fault.node);
   const { disk } = node;
   const { copy, page } = fault;
   if (disk === undefined || page >= disk.pairs)
@@ -214,8 +214,8 @@ function cutLinks(world: WorldState, fault: Extract<Fault, { kind: 'partition' }
   const [left, right] = fault.sides;
   for (const a of left) {
     for (const b of right) {
-      const from = stateOf(world, a).index;
-      const to = stateOf(world, b).index;
+      const from = requireNode(world, a).index;
+      const to = requireNode(world, b).index;
       world.network.cut(from, to, by);
       if (fault.oneWay !== true) world.network.cut(to, from, by);
     }

@@ -12,7 +12,7 @@ import { Entry } from './queue.ts';
 import { emptyChain, extended, type ReplyChain } from './reply-chain.ts';
 import type { Interceptor, WorldState } from './world-state.ts';
 
-const WRITE = 0x57524954;
+const WRITE_SALT = 0x57524954;
 
 export function start(world: WorldState, node: NodeState): void {
   node.beginBoot();
@@ -149,11 +149,11 @@ function finishHandler(world: WorldState, node: NodeState, before: Json): void {
     world.outcome ??= { kind: 'node-error', node: node.id, event: world.event, nodeError };
     return;
   }
-  if (node.status !== before) showStatus(world, node, before);
-  if (world.wants.handled) showHandled(world, node, before);
+  if (node.status !== before) emitStatus(world, node, before);
+  if (world.wants.handled) emitHandled(world, node, before);
 }
 
-function showHandled(world: WorldState, node: NodeState, before: Json): void {
+function emitHandled(world: WorldState, node: NodeState, before: Json): void {
   const { nodes, event, now: at } = world;
   const sends = [];
   // An index into `nodes`.
@@ -164,7 +164,7 @@ function showHandled(world: WorldState, node: NodeState, before: Json): void {
   world.emit('handled', { ref: refOf(event, 0), at, node: id, place, began, from, message, sends, before, after });
 }
 
-function showStatus(world: WorldState, node: NodeState, before: Json): void {
+function emitStatus(world: WorldState, node: NodeState, before: Json): void {
   const after = node.status;
   world.statusChanged = true;
   if (world.draft !== undefined) world.draft.status = after;
@@ -182,7 +182,7 @@ function waitForWrite(
   next: number,
   before: Json,
 ): void {
-  const latency = delayFrom(node.plan.writeLatency ?? 0, finish(mix(mix(node.handlerIdentity, WRITE), next)));
+  const latency = delayFrom(node.plan.writeLatency ?? 0, finish(mix(mix(node.handlerIdentity, WRITE_SALT), next)));
   const { event, draft } = world;
   world.draft = undefined;
   node.busy = true;

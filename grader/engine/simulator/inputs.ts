@@ -11,7 +11,7 @@ import type { Codec, Layout } from '../base/codec.ts';
 import { inOriginalOrder, type JsonObject, reordered } from '../base/key-order.ts';
 import type { StoreContent } from '../trace/events.ts';
 import type { ProtocolCodecs } from './effects.ts';
-import { typeOf } from './messages.ts';
+import { messageType } from './messages.ts';
 import { frozen, type NodeState } from './node-state.ts';
 
 /** For each file whose nodes are the student's: the object literals in it and in what it imports. */
@@ -89,7 +89,7 @@ export class Inputs {
   }
 
   private readonly keysOf = (object: JsonObject): readonly string[] => {
-    const layout = { type: typeOf(object), keys: Object.keys(object) };
+    const layout = { type: messageType(object), keys: Object.keys(object) };
     const name = JSON.stringify(layout);
     let keys = this.orders.get(name);
     if (keys === undefined) {

@@ -131,7 +131,7 @@ export class LiveBackend implements NodeBackend {
       Node: SharedNode,
       todo: (what) => this.actions.nodeError('todo', String(what)),
       overrun: (kind) => {
-        const name = this.name(this.node);
+        const name = this.describeHandler(this.node);
         return this.actions.nodeError('overrun', kind === 'depth' ? tooDeep(name) : this.steps.explain(name));
       },
       steps: stepsMax,
@@ -161,7 +161,7 @@ export class LiveBackend implements NodeBackend {
       if (isThenable(result)) {
         boot.actions.nodeError(
           'thenable',
-          `${this.name(node)} returned a promise. Handlers must be synchronous: no async, no await. ` +
+          `${this.describeHandler(node)} returned a promise. Handlers must be synchronous: no async, no await. ` +
             'Use this.setTimer to do something later.',
         );
       }
@@ -169,7 +169,7 @@ export class LiveBackend implements NodeBackend {
       const { nodeError } = node.run;
       if (nodeError?.kind === 'todo' && boot.instance !== undefined && this.program.skipsTodo?.(nodeError.text))
         node.run.nodeError = undefined;
-      else this.note(node, boot, error);
+      else this.recordError(node, boot, error);
     }
     this.steps.takeBack(boot.program);
     boot.actions.mode = 'outside';
@@ -195,7 +195,7 @@ export class LiveBackend implements NodeBackend {
       }
       return copy;
     } catch (error) {
-      this.note(node, boot, error);
+      this.recordError(node, boot, error);
       return undefined;
     } finally {
       this.steps.takeBack(boot.program);
@@ -249,7 +249,7 @@ export class LiveBackend implements NodeBackend {
 
   private newBoot(node: NodeState): Boot {
     const old = this.modelChecking ? this.boots[node.index] : undefined;
-    const actions = old?.actions ?? new NodeActions(this.world, node, () => this.name(node));
+    const actions = old?.actions ?? new NodeActions(this.world, node, () => this.describeHandler(node));
     const { storage } = node.plan;
     // A model check loads the storage itself, before every handler.
     if (storage !== undefined && node.store.settled === 0 && !this.modelChecking)
@@ -298,16 +298,16 @@ export class LiveBackend implements NodeBackend {
     boot.instance = instance;
   }
 
-  private name(node: NodeState): string {
+  private describeHandler(node: NodeState): string {
     return `${handlerNames[this.current]} of ${node.id}`;
   }
 
   /** Turns whatever was thrown into the run's node error. A hostile value may throw again when it is read. */
-  private note(node: NodeState, boot: Boot, error: unknown): void {
+  private recordError(node: NodeState, boot: Boot, error: unknown): void {
     const { run } = node;
     const at = this.program.where(boot.program?.position() ?? -1);
     if (run.nodeError === undefined && isStackOverflow(error))
-      run.nodeError = { kind: 'overrun', text: tooDeep(this.name(node)) };
+      run.nodeError = { kind: 'overrun', text: tooDeep(this.describeHandler(node)) };
     if (run.nodeError === undefined) {
       let text = 'threw something that cannot be shown';
       try {
@@ -315,7 +315,7 @@ export class LiveBackend implements NodeBackend {
       } catch {
         // the value threw when it was read: keep the text above
       }
-      run.nodeError = { kind: 'threw', text: `${this.name(node)} ${text}` };
+      run.nodeError = { kind: 'threw', text: `${this.describeHandler(node)} ${text}` };
     }
     if (at !== undefined && run.nodeError.at === undefined) run.nodeError = { ...run.nodeError, at };
   }

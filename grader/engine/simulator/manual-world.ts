@@ -9,7 +9,7 @@ import type { Action, MessageName, Move } from './actions.ts';
 import { release } from './apply-effect.ts';
 import { crash, restart } from './crashes.ts';
 import { changeClock, pause, resume } from './faults.ts';
-import { typeOf } from './messages.ts';
+import { messageType } from './messages.ts';
 import type { NodeState } from './node-state.ts';
 import { Entry } from './queue.ts';
 import { requestEntry } from './workload.ts';
@@ -59,7 +59,9 @@ export class ManualWorld extends World {
     if (action === undefined) return false;
     const at = toMicros(action.at);
     const next = this.queue.peek()?.time ?? Number.POSITIVE_INFINITY;
-    return at <= this.end && (at < next || (at === next && this.processedAt(at) >= (action.after ?? Number.NaN)));
+    if (at > this.end) return false;
+    if (at !== next) return at < next;
+    return action.after !== undefined && this.processedAt(at) >= action.after;
   }
 
   /** A node's message to itself is next. It never crosses the network, so nobody can interfere with it. */
@@ -102,7 +104,7 @@ export class ManualWorld extends World {
     return [...held, ...this.queued()]
       .sort((a, b) => a.ref - b.ref)
       .map(({ from, node, subject, ref, time }) => {
-        const type = typeOf(subject);
+        const type = messageType(subject);
         const link = `${from} ${node} ${type}`;
         const nth = (counts.get(link) ?? 0) + 1;
         counts.set(link, nth);
@@ -119,10 +121,6 @@ export class ManualWorld extends World {
     return this.queue.all.filter(({ kind }) => kind === 'message').sort((a, b) => a.ref - b.ref || a.time - b.time);
   }
 
-  private stateOf(id: NodeId): NodeState | undefined {
-    return this.states[this.placeOf.get(id) ?? -1];
-  }
-
   /** Returns false if the move's node, message or timer does not exist. */
   private make(move: Move): boolean {
     if ('type' in move) return this.moveMessage(move);
@@ -134,16 +132,20 @@ export class ManualWorld extends World {
   }
 
   private moveNode(move: Extract<Move, { node: NodeId }>): boolean {
-    const node = this.stateOf(move.node);
+    const node = this.findNode(move.node);
     if (node === undefined) return false;
     switch (move.kind) {
       case 'crash':
         crash(this, node, undefined, false);
         return true;
       case 'restart':
+        restart(this, node);
+        return true;
       case 'pause':
+        pause(this, node);
+        return true;
       case 'resume':
-        ({ restart, pause, resume })[move.kind](this, node);
+        resume(this, node);
         return true;
       case 'request':
         this.step(requestEntry(this, node.id, this.now, move.request));
@@ -191,7 +193,7 @@ export class ManualWorld extends World {
     const from = this.placeOf.get(move.from);
     const to = this.placeOf.get(move.to);
     const link = this.queued().filter((it) => it.from === from && it.node === to);
-    const entry = link.filter(({ subject }) => typeOf(subject) === move.type)[(move.nth ?? 1) - 1];
+    const entry = link.filter(({ subject }) => messageType(subject) === move.type)[(move.nth ?? 1) - 1];
     if (entry === undefined || (from === to && move.kind !== 'deliver')) return false;
     const isOrdered = this.setup.plan.network.fifo === true;
     const place = link.indexOf(entry);

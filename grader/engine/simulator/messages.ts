@@ -25,7 +25,8 @@ export interface HeldMessage {
   readonly ref: Ref;
 }
 
-export const typeOf = (message: Json): string => {
+/** '' if it has none. It may be any string, so use `typeOf` in `trace/short.ts` for text that is shown. */
+export const messageType = (message: Json): string => {
   const type = (message as { readonly type?: Json } | null)?.type;
   return typeof type === 'string' ? type : '';
 };
@@ -33,20 +34,23 @@ export const typeOf = (message: Json): string => {
 /** `now`: virtual µs. */
 export type Matcher = (sent: Sent, now: number) => boolean;
 
-const listed = <T>(want: T | readonly T[] | undefined): ReadonlySet<T> | undefined =>
-  want === undefined ? undefined : new Set<T>(Array.isArray(want) ? want : [want as T]);
+function asSet<T>(wanted: T | readonly T[] | undefined): ReadonlySet<T> | undefined {
+  if (wanted === undefined) return undefined;
+  return new Set<T>(Array.isArray(wanted) ? wanted : [wanted as T]); // not an array, so a single value
+}
 
 /** Compiles a match to a predicate, once per world: lists become sets, and milliseconds become microseconds. */
 export function matcher(match: MessageMatch): Matcher {
-  const from = listed<NodeId>(match.from);
-  const to = listed<NodeId>(match.to);
-  const types = listed(match.type);
-  const nths = listed(match.nth);
-  const [begin, end] = match.window === undefined ? [0, Number.POSITIVE_INFINITY] : match.window.map(toMicros);
+  const from = asSet<NodeId>(match.from);
+  const to = asSet<NodeId>(match.to);
+  const types = asSet(match.type);
+  const nths = asSet(match.nth);
+  const begin = toMicros(match.window?.[0] ?? 0);
+  const end = toMicros(match.window?.[1] ?? Number.POSITIVE_INFINITY);
   const { where } = match;
   return (sent, now) =>
-    now >= (begin as number) &&
-    now < (end as number) &&
+    now >= begin &&
+    now < end &&
     (from === undefined || from.has(sent.from.id)) &&
     (to === undefined || to.has(sent.to.id)) &&
     (types === undefined || types.has(sent.type)) &&

@@ -8,10 +8,11 @@ import { toMicros } from '../base/time.ts';
 import type { Fate } from '../trace/events.ts';
 import { delayFrom, delayMax } from './delay.ts';
 import { type Deviations, deviated, type MessageDeviation } from './deviations.ts';
-import { type Matcher, matcher, type Sent, typeOf } from './messages.ts';
+import { type Matcher, matcher, messageType, type Sent } from './messages.ts';
 import type { NodeState } from './node-state.ts';
 import type { MessageFilter, NetworkPlan } from './plan.ts';
 
+// Salts, which keep the draws about one message independent.
 const TIE = 1;
 const DELAY = 2;
 const FILTER = 3;
@@ -36,7 +37,7 @@ export class Network {
   private readonly lastToSelf: Float64Array;
   /** How many partitions cut each link. Allocated at the first partition, because it has n² entries. */
   private cuts: Uint8Array | undefined;
-  private anyCut = 0;
+  private cutCount = 0;
   /** Arrival times (µs) of the copies of the most recently routed message. */
   readonly arrivals: number[] = [];
   /** How many copies there are: `arrivals` may be longer. */
@@ -61,7 +62,7 @@ export class Network {
 
   /** Identifies the message: the nth of its type on this link in this boot. */
   identify(from: NodeState, to: NodeState, message: Json): Sent {
-    const name = typeOf(message);
+    const name = messageType(message);
     const type = this.type(name);
     const nth =
       this.size > ARRAY_NODES_MAX
@@ -74,7 +75,10 @@ export class Network {
   private countInArray(from: NodeState, type: number, to: number): number {
     const slots = this.size * this.typeSlots;
     let counts = from.sentCounts as Uint32Array | undefined; // in small worlds
-    if (counts === undefined || counts.length < slots) counts = from.sentCounts = this.grow(counts, slots);
+    if (counts === undefined || counts.length < slots) {
+      counts = this.grow(counts, slots);
+      from.sentCounts = counts;
+    }
     const slot = type * this.size + to;
     const nth = (counts[slot] as number) + 1; // slot < slots
     counts[slot] = nth;
@@ -156,7 +160,7 @@ export class Network {
 
   isCut(from: number, to: number): boolean {
     // Both are indices into `nodes`.
-    return this.anyCut > 0 && ((this.cuts as Uint8Array)[from * this.size + to] as number) > 0;
+    return this.cutCount > 0 && ((this.cuts as Uint8Array)[from * this.size + to] as number) > 0;
   }
 
   /** by: +1 cuts, −1 heals; partitions may overlap. */
@@ -164,7 +168,7 @@ export class Network {
     this.cuts ??= new Uint8Array(this.size * this.size);
     // Both are indices into `nodes`.
     this.cuts[from * this.size + to] = (this.cuts[from * this.size + to] as number) + by;
-    this.anyCut += by;
+    this.cutCount += by;
   }
 
   private apply({ then }: MessageFilter, sent: Sent, now: number, wanted: MessageDeviation['delay']): Fate {

@@ -13,16 +13,16 @@ import type { Effect } from './effects.ts';
 import { type NodeState, OUTCOMES_MAX } from './node-state.ts';
 import { isPrinting } from './printing.ts';
 
-const RANDOM = 0x52414e44;
+const RANDOM_SALT = 0x52414e44;
 /** The longest timer, in ms: about 31 years, so that times in µs stay exact integers. */
 const TIMER_MAX_MS = 1e12;
 
 /** What the nth call of `random()` returns in a handler, from 1. */
 export const randomIn = (handlerIdentity: number, nth: number): number =>
-  unit(finish(mix(mix(handlerIdentity, RANDOM), nth)));
+  unit(finish(mix(mix(handlerIdentity, RANDOM_SALT), nth)));
 
 /** A refusal may end with a question of its own ("did you mean …?"). */
-const ended = (text: string): string => (text.endsWith('?') ? text : `${text}.`);
+const withFullStop = (text: string): string => (text.endsWith('?') ? text : `${text}.`);
 
 export class NodeActions {
   readonly world: WorldView;
@@ -57,12 +57,12 @@ export class NodeActions {
   perform(effect: Effect): void {
     const run = this.node.run;
     if (run.nodeError !== undefined) throw new Error(run.nodeError.text);
-    if (this.mode !== 'handler') this.notHere();
+    if (this.mode !== 'handler') this.refuseOutsideHandler();
     if (run.effects.length >= this.world.bounds.effectsMax) {
       this.nodeError(
         'overrun',
         `${this.handlerName()} produced more than ${this.world.bounds.effectsMax} effects, and ` +
-          `${mostOf(run.effects)}. Look for a loop that never ends.`,
+          `${describeCommonest(run.effects)}. Look for a loop that never ends.`,
       );
     }
     run.effects.push(effect);
@@ -75,7 +75,7 @@ export class NodeActions {
   }
 
   put(disk: Disk, copy: Copy, page: number, data: Json): void {
-    if (this.mode !== 'handler') this.notHere();
+    if (this.mode !== 'handler') this.refuseOutsideHandler();
     const { fate, nth } = disk.put(copy, page, data, this.world.now);
     this.perform({ kind: 'put', copy, page, data, fate, nth });
   }
@@ -86,7 +86,7 @@ export class NodeActions {
       const { data, bad } = disk.at(copy, page);
       return bad ? { status: 'looksBad' } : { status: 'good', data: this.copyOut(data) };
     }
-    if (this.mode !== 'handler') this.notHere();
+    if (this.mode !== 'handler') this.refuseOutsideHandler();
     const read = disk.get(copy, page);
     if (!read.looksBad) return { status: 'good', data: this.copyOut(read.data) };
     this.perform({ kind: 'get', copy, page, soft: read.soft, nth: read.nth });
@@ -99,7 +99,7 @@ export class NodeActions {
     if (copy === REFUSED) {
       this.nodeError(
         'refused',
-        `${this.handlerName()}: ${what} takes JSON data, but ${ended(this.world.protocol.json.refusal(value))}`,
+        `${this.handlerName()}: ${what} takes JSON data, but ${withFullStop(this.world.protocol.json.refusal(value))}`,
       );
     }
     return copy;
@@ -112,11 +112,11 @@ export class NodeActions {
 
   text(what: string, value: unknown): string {
     if (typeof value !== 'string')
-      this.nodeError('refused', `${this.handlerName()}: ${what} must be a string, not ${kindOf(value)}.`);
+      this.nodeError('refused', `${this.handlerName()}: ${what} must be a string, not ${describeType(value)}.`);
     return value;
   }
 
-  private notHere(): never {
+  private refuseOutsideHandler(): never {
     const what =
       this.mode === 'status'
         ? '`status` must be read-only: it may not send, set timers, call random() or change anything'
@@ -131,7 +131,7 @@ export class NodeActions {
       this.nodeError(
         'refused',
         `${this.handlerName()}: send() is addressed to ` +
-          `${typeof to === 'string' ? `"${to.slice(0, 40)}"` : kindOf(to)}, which is not one of this.nodes ` +
+          `${typeof to === 'string' ? `"${to.slice(0, 40)}"` : describeType(to)}, which is not one of this.nodes ` +
           `(${this.world.nodes.slice(0, 5).join(', ')}${this.world.nodes.length > 5 ? ', …' : ''}).` +
           `${to === undefined ? ' This usually means that the id was read from an empty array.' : ''}`,
       );
@@ -143,7 +143,10 @@ export class NodeActions {
     const codec = this.world.protocol.message;
     const copy = codec.copyWithOrder(message);
     if (copy === REFUSED)
-      this.nodeError('refused', `${this.handlerName()} sent an invalid message: ${ended(codec.refusal(message))}`);
+      this.nodeError(
+        'refused',
+        `${this.handlerName()} sent an invalid message: ${withFullStop(codec.refusal(message))}`,
+      );
     return copy;
   }
 
@@ -151,7 +154,7 @@ export class NodeActions {
     const codec = this.node.codecs.output;
     const copy = codec.copy(value);
     if (copy === REFUSED)
-      this.nodeError('refused', `${this.handlerName()} output an invalid value: ${ended(codec.refusal(value))}`);
+      this.nodeError('refused', `${this.handlerName()} output an invalid value: ${withFullStop(codec.refusal(value))}`);
     this.perform({ kind: 'output', value: copy });
   }
 
@@ -160,14 +163,14 @@ export class NodeActions {
       this.nodeError(
         'refused',
         `${this.handlerName()}: setTimer("${name}", …) takes milliseconds from 0 to 10¹², not ` +
-          `${typeof ms === 'number' ? String(ms) : kindOf(ms)}.`,
+          `${typeof ms === 'number' ? String(ms) : describeType(ms)}.`,
       );
     }
     this.perform({ kind: 'set-timer', name, ms });
   }
 
   random(): number {
-    if (this.mode !== 'handler') this.notHere();
+    if (this.mode !== 'handler') this.refuseOutsideHandler();
     const { outcomes, handlerIdentity } = this.node;
     if (outcomes === undefined || this.draws >= OUTCOMES_MAX) return randomIn(handlerIdentity, ++this.draws);
     const outcome = outcomes[this.draws++];
@@ -177,7 +180,7 @@ export class NodeActions {
   }
 }
 
-function kindOf(value: unknown): string {
+function describeType(value: unknown): string {
   if (value === null) return 'null';
   if (Array.isArray(value)) return 'a list';
   if (typeof value === 'object') return 'an object';
@@ -195,7 +198,7 @@ const plurals: { readonly [kind in Effect['kind']]: string } = {
 };
 
 /** "9000 of them are messages". */
-function mostOf(effects: readonly Effect[]): string {
+function describeCommonest(effects: readonly Effect[]): string {
   const counts = new Map<Effect['kind'], number>();
   for (const { kind } of effects) counts.set(kind, (counts.get(kind) ?? 0) + 1);
   const [[kind, many]] = [...counts].sort(([, a], [, b]) => b - a) as [[Effect['kind'], number]]; // there is one

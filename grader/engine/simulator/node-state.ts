@@ -124,10 +124,10 @@ export class NodeState {
    * length n.
    */
   get peers(): readonly NodeId[] {
-    let lists = peersOf.get(this.nodes);
+    let lists = peersCache.get(this.nodes);
     if (lists === undefined) {
       lists = [];
-      peersOf.set(this.nodes, lists);
+      peersCache.set(this.nodes, lists);
     }
     lists[this.index] ??= Object.freeze(this.nodes.filter((id) => id !== this.id));
     return lists[this.index] as readonly NodeId[]; // just created
@@ -154,26 +154,26 @@ export class NodeState {
 /** A count for each receiver and type. In a large world most counts are 0, so a map stores only the others. */
 export type SentCounts = Uint32Array | Map<number, number>;
 
-const peersOf = new WeakMap<readonly NodeId[], (readonly NodeId[] | undefined)[]>();
-const namesOf = new WeakMap<readonly NodePlan[], readonly NodeId[]>();
-const optionsOf = new WeakMap<object, Json>();
+const peersCache = new WeakMap<readonly NodeId[], (readonly NodeId[] | undefined)[]>();
+const namesCache = new WeakMap<readonly NodePlan[], readonly NodeId[]>();
+const optionsCache = new WeakMap<object, Json>();
 
 /** `this.nodes`, frozen: one list for all worlds of a plan. */
 export function namesIn(plans: readonly NodePlan[]): readonly NodeId[] {
-  const known = namesOf.get(plans);
+  const known = namesCache.get(plans);
   if (known !== undefined) return known;
   const names = Object.freeze(plans.map(({ id }) => id));
-  namesOf.set(plans, names);
+  namesCache.set(plans, names);
   return names;
 }
 
 /** A frozen copy, made once: a thousand nodes often share one options object. */
 function frozenOnce(options: Json): Json {
   if (typeof options !== 'object' || options === null) return options;
-  const known = optionsOf.get(options);
+  const known = optionsCache.get(options);
   if (known !== undefined) return known;
   const copy = frozen(options);
-  optionsOf.set(options, copy);
+  optionsCache.set(options, copy);
   return copy;
 }
 

@@ -9,7 +9,7 @@ import { eventOf, type HandlerEvent, type Ref, refOf, type TraceEvent } from '..
 import { crash } from './crashes.ts';
 import { changeClock, changePage, pause, resume } from './faults.ts';
 import { deliverMessage, deliverRequest, fire, start } from './handlers.ts';
-import { typeOf } from './messages.ts';
+import { messageType } from './messages.ts';
 import type { NodeState } from './node-state.ts';
 import { Entry } from './queue.ts';
 import { World } from './world.ts';
@@ -51,7 +51,7 @@ export class RecordedSchedule {
   }
 }
 
-const stateOf = (world: World, id: NodeId) => world.states[world.placeOf.get(id) ?? -1] as NodeState; // it has events
+const stateOf = (world: World, id: NodeId) => world.findNode(id) as NodeState; // ids come from the run's events
 
 const outputsOf = (event: TraceEvent | undefined): string =>
   JSON.stringify(event?.kind === 'handler' ? event.effects.filter(({ kind }) => kind === 'output') : []);
@@ -61,7 +61,7 @@ function sendsLike(message: Json, to: NodeId, sender: TraceEvent | undefined): {
   if (sender?.kind !== 'handler') return [];
   const sends = [];
   for (const [i, effect] of sender.effects.entries())
-    if (effect.kind === 'send' && effect.to === to && typeOf(effect.message) === typeOf(message))
+    if (effect.kind === 'send' && effect.to === to && messageType(effect.message) === messageType(message))
       sends.push({ ref: refOf(sender.n, i + 1), message: effect.message });
   return sends;
 }

@@ -27,7 +27,7 @@ export class ScriptRunner implements Director {
   readonly finalFates = new Map<Ref, 'sent' | 'dropped'>();
   private readonly steps: readonly Step[];
   private world!: WorldState; // set by `begin`, before anything happens
-  private at = 0;
+  private stepIndex = 0;
   /** Facts since the last action that no step has consumed. */
   private seen: Seen[] = [];
   /** By node: its outputs and statuses that have left `seen` unconsumed, since the last action on that node. */
@@ -60,7 +60,7 @@ export class ScriptRunner implements Director {
   settle(): void {
     const { world } = this;
     while (world.outcome === undefined) {
-      const step = this.steps[this.at];
+      const step = this.steps[this.stepIndex];
       if (step === undefined || world.now === 0) return;
       if (step.kind === 'wait') {
         return this.after(step.ms, () => this.next());
@@ -83,7 +83,7 @@ export class ScriptRunner implements Director {
   requested(node: string): void {
     this.lastRequests.set(node, refOf(this.world.event, 0));
     const isWaiting = this.looked >= 0 && this.world.now > this.waitsSince;
-    const step = this.steps[this.at];
+    const step = this.steps[this.stepIndex];
     const watched = step?.kind === 'expect' && 'node' in step.what ? (step.what.node ?? node) : node;
     if (!isWaiting || (this.lastRef === 0 && watched === node)) this.lastRef = refOf(this.world.event, 0);
   }
@@ -115,7 +115,7 @@ export class ScriptRunner implements Director {
   }
 
   unfinished(): ReturnType<Director['unfinished']> {
-    const left = this.steps.length - this.at;
+    const left = this.steps.length - this.stepIndex;
     return left === 0
       ? undefined
       : {
@@ -147,7 +147,7 @@ export class ScriptRunner implements Director {
   }
 
   private next(): void {
-    this.at++;
+    this.stepIndex++;
     this.showsProgress = undefined;
     this.progressAt = -Infinity;
     this.looked = -1;
@@ -158,9 +158,9 @@ export class ScriptRunner implements Director {
   /** Calls `then` `ms` after the step started, if the step is still the current one. */
   private after(ms: number, then: () => void): void {
     if (this.deadline !== undefined) return;
-    const at = this.at;
+    const { stepIndex } = this;
     this.deadline = controlEntry(this.world.now + toMicros(ms), () => {
-      if (this.at === at) then();
+      if (this.stepIndex === stepIndex) then();
     });
     this.world.queue.push(this.deadline);
   }
@@ -170,7 +170,7 @@ export class ScriptRunner implements Director {
     if (this.looked < 0) {
       this.looked = 0;
       this.waitsSince = this.world.now;
-      this.fits = fitting(step.what);
+      this.fits = predicateFor(step.what);
       if (step.kind === 'expect') this.showsProgress = step.progress?.();
       if (step.kind === 'expect' && step.mayBeEarly && this.takeEarly()) {
         this.next();
@@ -218,23 +218,21 @@ export class ScriptRunner implements Director {
 
   private act(action: Exclude<ScriptAction, { kind: 'wait' }>): void {
     const { world } = this;
-    const node =
-      'node' in action ? (world.states[world.placeOf.get(action.node) ?? -1] as NodeState | undefined) : undefined;
-    if ('node' in action && node === undefined)
-      throw new Error(`The script names ${action.node}, which is not in its world.`);
+
     switch (action.kind) {
       case 'request':
+        this.requireNode(action.node);
         return request(world, action.node, world.now, action.request);
       case 'crash':
-        return crash(world, node as NodeState, undefined, false);
+        return crash(world, this.requireNode(action.node), undefined, false);
       case 'restart':
-        return restart(world, node as NodeState);
+        return restart(world, this.requireNode(action.node));
       case 'pause':
-        return pause(world, node as NodeState);
+        return pause(world, this.requireNode(action.node));
       case 'resume':
-        return resume(world, node as NodeState);
+        return resume(world, this.requireNode(action.node));
       case 'crash-inside':
-        (node as NodeState).armed = {
+        this.requireNode(action.node).armed = {
           keep: () => action.keep,
           restartAfter: undefined,
           deadline: undefined,
@@ -243,9 +241,10 @@ export class ScriptRunner implements Director {
         return;
       case 'decay':
       case 'revive':
+        this.requireNode(action.node);
         return changePage(world, action.kind === 'decay' ? { ...action, kind: 'decay', disaster: true } : action);
       case 'disk-outcomes':
-        return (node as NodeState).disk?.setNext(action.puts ?? [], action.softGets ?? []);
+        return this.requireNode(action.node).disk?.setNext(action.puts ?? [], action.softGets ?? []);
       case 'end':
         world.outcome = { kind: 'finished' };
         return;
@@ -259,6 +258,12 @@ export class ScriptRunner implements Director {
       default:
         return action satisfies never;
     }
+  }
+
+  private requireNode(id: string): NodeState {
+    const node = this.world.findNode(id);
+    if (node === undefined) throw new Error(`The script names ${id}, which is not in its world.`);
+    return node;
   }
 
   private release(action: Extract<ScriptAction, { kind: 'release' | 'discard' | 'release-all' }>): void {
@@ -319,7 +324,7 @@ function outputDuty(fields: Json = null): string {
     : `output the expected ${short(fields, 80)}`;
 }
 
-function fitting(what: Watch): (seen: Seen) => boolean {
+function predicateFor(what: Watch): (seen: Seen) => boolean {
   switch (what.kind) {
     case 'sent':
     case 'delivered': {

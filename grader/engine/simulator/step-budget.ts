@@ -28,7 +28,8 @@ export class StepBudget {
   constructor(stepsMax: number, modelChecking: boolean) {
     this.stepsMax = stepsMax;
     this.modelChecking = modelChecking;
-    this.left = this.given = stepsMax;
+    this.left = stepsMax;
+    this.given = stepsMax;
   }
 
   /**

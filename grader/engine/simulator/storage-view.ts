@@ -25,10 +25,10 @@ class LogBounds {
   get length(): number {
     return this.#store.length(this.#name);
   }
-  static nameOf(log: object): string | undefined {
+  static nameOfLog(log: object): string | undefined {
     return #name in log ? log.#name : undefined;
   }
-  static contentsOf(log: object) {
+  static contentsOfLog(log: object) {
     const store = (log as LogBounds).#store;
     const name = (log as LogBounds).#name;
     function* entries() {
@@ -43,9 +43,9 @@ for (const { get } of Object.values(Object.getOwnPropertyDescriptors(LogBounds.p
 Object.freeze(LogBounds.prototype);
 
 /** The name of a log that `storage.log` returned; undefined for anything else. */
-export const nameOfLog = LogBounds.nameOf;
+export const nameOfLog = LogBounds.nameOfLog;
 /** The entries of such a log, each with its index. Throws a TypeError for anything else. */
-export const contentsOfLog = LogBounds.contentsOf;
+export const contentsOfLog = LogBounds.contentsOfLog;
 
 const copyOut = (actions: NodeActions, value: Json | undefined) =>
   value === undefined ? undefined : actions.copyOut(value);
@@ -65,7 +65,7 @@ export function watchingReads<T>(listener: (key: string) => void, work: () => T)
 export function storageFor(actions: NodeActions, store: Store): Storage {
   const key = (value: unknown) => actions.text('a storage key', value);
   const logs = new Map<string, Log>();
-  return deepFreeze({
+  return freezeWithMethods({
     get: (name: unknown) => {
       const text = key(name);
       onRead?.(text);
@@ -113,11 +113,11 @@ function logFor(actions: NodeActions, store: Store, log: string): Log {
     discardBefore: (before: unknown, options?: WriteOptions) =>
       actions.write({ kind: 'discard', log, before: index('discardBefore', before) }, isLazy(options)),
   };
-  return deepFreeze(Object.assign(new LogBounds(store, log), methods));
+  return freezeWithMethods(Object.assign(new LogBounds(store, log), methods));
 }
 
 /** Freezes an object and the functions in it. */
-function deepFreeze<T extends object>(target: T): T {
+function freezeWithMethods<T extends object>(target: T): T {
   for (const name in target) Object.freeze(target[name]);
   return Object.freeze(target);
 }

@@ -51,7 +51,7 @@ export class Store {
 
   read(log: string, index: number): Json | undefined {
     const entries = this.logs.get(log);
-    // The engine treats a negative index as a property name, which is so slow that a runaway loop would seem to hang.
+    // JavaScript treats a negative index as a property name, which is so slow that a runaway loop would seem to hang.
     return entries === undefined || index < entries.first ? undefined : entries.values[index - entries.first];
   }
 

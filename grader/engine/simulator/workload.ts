@@ -4,7 +4,6 @@ import { REFUSED } from '../base/codec.ts';
 import { mix, mixText } from '../base/draw.ts';
 import { toMicros } from '../base/time.ts';
 import { askedIdentity } from './deviations.ts';
-import type { NodeState } from './node-state.ts';
 import type { RequestPlan, WorkloadRequest, WorkloadStep } from './plan.ts';
 import { controlEntry, Entry } from './queue.ts';
 import type { WorldState } from './world-state.ts';
@@ -30,7 +29,7 @@ export function planRequest(world: WorldState, { node, at, request: content }: R
   const { deviations } = world.setup;
   if (deviations?.isAbsent(node)) return;
   if (deviations?.out('request', nth) || deviations?.namesAbsent(content)) {
-    const state = stateOf(world, node);
+    const state = world.findNode(node);
     if (state !== undefined) state.requests++; // those after it keep their numbers
   } else {
     const micros = deviations?.moment(toMicros(deviations.requestAt(nth, at))) ?? toMicros(at);
@@ -43,7 +42,7 @@ function ask(world: WorldState, asked: WorkloadRequest): void {
   const { node, after, request: content, optional = false } = asked;
   const { deviations, observer, workload } = world.setup;
   if (deviations?.isAbsent(node) || deviations?.namesAbsent(content)) return;
-  const state = stateOf(world, node);
+  const state = world.findNode(node);
   const nth = optional && state !== undefined ? ++state.asked : 0;
   if (optional && deviations?.leavesOutAsked(node, nth)) {
     if (workload?.onLeftOut !== undefined) applyStep(world, workload.onLeftOut(world.workload, asked));
@@ -66,7 +65,7 @@ export function request(world: WorldState, node: NodeId, at: number, content: Js
 }
 
 export function requestEntry(world: WorldState, id: NodeId, at: number, content: Json): Entry {
-  const node = stateOf(world, id);
+  const node = world.findNode(id);
   if (node === undefined) throw new Error(`A request is addressed to ${id}, which is not in the world's plan.`);
   const copy = node.codecs.request.copy(content);
   if (copy === REFUSED)
@@ -76,5 +75,3 @@ export function requestEntry(world: WorldState, id: NodeId, at: number, content:
   const identity = mix(mixText(node.identity, 'request'), ++node.requests);
   return new Entry(at, world.tie(identity, 2), 'request', node.index, copy, -1, 0);
 }
-
-const stateOf = (world: WorldState, id: NodeId): NodeState | undefined => world.states[world.placeOf.get(id) ?? -1];

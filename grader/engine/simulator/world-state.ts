@@ -7,7 +7,7 @@ import { finish, mix, unit } from '../base/draw.ts';
 import { Heap } from '../base/heap.ts';
 import { type Micros, micros, toMicros } from '../base/time.ts';
 import type { Awaited } from '../trace/awaited.ts';
-import type { NodeError, Ref, TraceEffect, TraceEvent } from '../trace/events.ts';
+import type { HandlerEvent, NodeError, Ref, TraceEffect, TraceEvent } from '../trace/events.ts';
 import type { FactKind, Facts } from '../trace/facts.ts';
 import type { NodeBackend, WorldView } from './backend.ts';
 import type { Deviations } from './deviations.ts';
@@ -116,7 +116,6 @@ export interface Director {
   };
 }
 
-type HandlerEvent = Extract<TraceEvent, { kind: 'handler' }>;
 /**
  * The current handler's event. The observer receives it immediately, to keep events in order, and effects are added as
  * they are applied.
@@ -140,7 +139,7 @@ export abstract class WorldState implements WorldView {
   now = micros(0);
   /** Number of the current event. */
   event = -1;
-  /** How many have been sent, whatever became of them. They include the `shortTimers`. */
+  /** How many messages have been sent, whatever became of them. They include the `shortTimers`. */
   messages = 0;
   /** The timers that were set for less than 1 ms. Each keeps its node as busy as a message to itself would. */
   shortTimers = 0;
@@ -199,6 +198,10 @@ export abstract class WorldState implements WorldView {
       deviations,
     );
     setup.backend.begin(this);
+  }
+
+  findNode(id: NodeId): NodeState | undefined {
+    return this.states[this.placeOf.get(id) ?? -1];
   }
 
   /** Processes one entry now, or defers it if its node is paused or busy. */

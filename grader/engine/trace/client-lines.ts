@@ -35,17 +35,24 @@ interface Pen {
   readonly line: string;
   readonly close: string;
   /** Shows that an unanswered operation is still pending. */
-  readonly on: string;
+  readonly pending: string;
   readonly marks: readonly string[];
   readonly ellipsis: string;
 }
 
-const unicodePen: Pen = { open: '├', line: '─', close: '┤', on: '┄', marks: ['', '① ', '② ', '①② '], ellipsis: '…' };
+const unicodePen: Pen = {
+  open: '├',
+  line: '─',
+  close: '┤',
+  pending: '┄',
+  marks: ['', '① ', '② ', '①② '],
+  ellipsis: '…',
+};
 const asciiPen: Pen = {
   open: '|',
   line: '-',
   close: '|',
-  on: '.',
+  pending: '.',
   marks: ['', '(1) ', '(2) ', '(1)(2) '],
   ellipsis: '...',
 };
@@ -53,28 +60,28 @@ const asciiPen: Pen = {
 export function clientLines(drawing: ClientLines, { width, unicode }: ClientLinesOptions): string[] {
   const pen = unicode ? unicodePen : asciiPen;
   const columns = Math.max(40, width);
-  const shown = (text: string) => (unicode ? harmless(text) : asciiOf(harmless(text)));
+  const printable = (text: string) => (unicode ? harmless(text) : asciiOf(harmless(text)));
   const nameMax = 10;
   const textMax = Math.floor((columns - nameMax - 2) / 2) - 9;
-  let visible = drawing.operations.map((it) => ({
-    ...it,
-    client: shortenMiddle(shown(it.client), nameMax, pen.ellipsis),
-    text: pen.marks[it.mark] + shorten(shown(it.text), textMax, pen.ellipsis),
+  let visible = drawing.operations.map((operation) => ({
+    ...operation,
+    client: shortenMiddle(printable(operation.client), nameMax, pen.ellipsis),
+    text: pen.marks[operation.mark] + shorten(printable(operation.text), textMax, pen.ellipsis),
   }));
-  const names = Math.max(0, ...visible.map((it) => widthOf(it.client))) + 2;
+  const names = Math.max(0, ...visible.map((operation) => widthOf(operation.client))) + 2;
   let hidden = drawing.hidden;
   let rows = rowsOf(visible, pen);
   while (rows.width > columns - names) {
-    const earliest = visible.filter((it) => it.mark === 0).sort((a, b) => a.asked - b.asked)[0];
+    const earliest = visible.filter((operation) => operation.mark === 0).sort((a, b) => a.asked - b.asked)[0];
     if (earliest === undefined) break;
-    visible = visible.filter((it) => it !== earliest);
+    visible = visible.filter((operation) => operation !== earliest);
     hidden++;
     rows = rowsOf(visible, pen);
   }
   return [
     ...(hidden === 0 ? [] : [`(${hidden} more ${hidden === 1 ? 'operation' : 'operations'} before)`]),
     ...rows.lines.map(([client, line]) => (client + ' '.repeat(names - widthOf(client)) + line).trimEnd()),
-    ...ordersOf(drawing, columns, pen, shown),
+    ...ordersOf(drawing, columns, pen, printable),
   ];
 }
 
@@ -82,7 +89,7 @@ function ordersOf(
   { orders }: ClientLines,
   columns: number,
   pen: Pen,
-  shown: (text: string) => string,
+  printable: (text: string) => string,
 ): readonly string[] {
   if (orders.length === 0) return [];
   const many = orders.length > 1;
@@ -92,9 +99,12 @@ function ordersOf(
   return [
     lead,
     ...orders.flatMap(({ texts, state }) =>
-      wrap(shown(`${texts.length === 0 ? 'nothing' : texts.join(', ')} → ${state}`), columns - 2, 2, pen.ellipsis).map(
-        (line) => `  ${line}`,
-      ),
+      wrap(
+        printable(`${texts.length === 0 ? 'nothing' : texts.join(', ')} → ${state}`),
+        columns - 2,
+        2,
+        pen.ellipsis,
+      ).map((line) => `  ${line}`),
     ),
   ];
 }
@@ -106,28 +116,32 @@ interface Rows {
 
 /** Columns reflect the order of events, not the time between them: each operation is as wide as its text needs. */
 function rowsOf(operations: readonly DrawnOperation[], pen: Pen): Rows {
-  const moments = [...new Set(operations.flatMap((it) => [it.asked, it.answered ?? it.asked]))].sort((a, b) => a - b);
+  const moments = [
+    ...new Set(operations.flatMap((operation) => [operation.asked, operation.answered ?? operation.asked])),
+  ].sort((a, b) => a - b);
   const place = new Map(moments.map((moment, i) => [moment, i]));
   const at: number[] = [];
   for (const [i, moment] of moments.entries()) {
     at[i] = i === 0 ? 0 : (at[i - 1] ?? 0) + 2;
-    for (const it of operations) {
-      if (it.answered !== moment) continue;
-      const from = at[place.get(it.asked) ?? 0] ?? 0; // invoked earlier, so it already has a column
-      at[i] = Math.max(at[i] ?? 0, from + widthOf(it.text) + 3);
+    for (const operation of operations) {
+      if (operation.answered !== moment) continue;
+      const from = at[place.get(operation.asked) ?? 0] ?? 0; // invoked earlier, so it already has a column
+      at[i] = Math.max(at[i] ?? 0, from + widthOf(operation.text) + 3);
     }
   }
   const column = (moment: number) => at[place.get(moment) ?? 0] ?? 0; // every moment is in the map
-  const openEnds = operations.filter((it) => it.answered === null).map((it) => column(it.asked) + widthOf(it.text) + 4);
+  const openEnds = operations
+    .filter((operation) => operation.answered === null)
+    .map((operation) => column(operation.asked) + widthOf(operation.text) + 4);
   const width = Math.max(0, (at.at(-1) ?? -1) + 1, ...openEnds);
-  const clients = [...new Set(operations.map((it) => it.client))];
+  const clients = [...new Set(operations.map((operation) => operation.client))];
   const lines = clients.flatMap((client) =>
-    tracksOf(operations.filter((it) => it.client === client)).map((track) => {
+    tracksOf(operations.filter((operation) => operation.client === client)).map((track) => {
       let line = '';
-      for (const it of track) {
-        const from = column(it.asked);
-        const space = (it.answered === null ? width : column(it.answered) + 1) - from;
-        line += ' '.repeat(from - widthOf(line)) + span(it, space, pen);
+      for (const operation of track) {
+        const from = column(operation.asked);
+        const space = (operation.answered === null ? width : column(operation.answered) + 1) - from;
+        line += ' '.repeat(from - widthOf(line)) + span(operation, space, pen);
       }
       return [client, line] as const;
     }),
@@ -138,18 +152,18 @@ function rowsOf(operations: readonly DrawnOperation[], pen: Pen): Rows {
 function span({ text, answered }: DrawnOperation, space: number, pen: Pen): string {
   const fill = space - widthOf(text) - 4;
   const left = Math.max(0, fill >> 1);
-  const end = answered === null ? pen.on : pen.close;
-  const line = answered === null ? pen.on : pen.line;
+  const end = answered === null ? pen.pending : pen.close;
+  const line = answered === null ? pen.pending : pen.line;
   return `${pen.open}${pen.line.repeat(left)} ${text} ${line.repeat(Math.max(0, fill - left))}${end}`;
 }
 
 /** A client that invokes an operation while another is pending needs a second line. */
 function tracksOf(operations: readonly DrawnOperation[]): readonly (readonly DrawnOperation[])[] {
   const tracks: DrawnOperation[][] = [];
-  for (const it of [...operations].sort((a, b) => a.asked - b.asked)) {
-    const free = tracks.find((track) => (track.at(-1)?.answered ?? Number.POSITIVE_INFINITY) < it.asked);
-    if (free === undefined) tracks.push([it]);
-    else free.push(it);
+  for (const operation of [...operations].sort((a, b) => a.asked - b.asked)) {
+    const free = tracks.find((track) => (track.at(-1)?.answered ?? Number.POSITIVE_INFINITY) < operation.asked);
+    if (free === undefined) tracks.push([operation]);
+    else free.push(operation);
   }
   return tracks;
 }

@@ -33,7 +33,7 @@ const isString: Check = (value) => typeof value === 'string';
 const isList = (value: unknown, check: Check): boolean => Array.isArray(value) && value.every((it) => check(it));
 
 /** `optional`: the fields that may be absent. Any other field is an error. */
-function isRecord(value: unknown, required: Record<string, Check>, optional: Record<string, Check> = {}): boolean {
+function hasShape(value: unknown, required: Record<string, Check>, optional: Record<string, Check> = {}): boolean {
   if (typeof value !== 'object' || value === null) return false;
   const checks = new Map(Object.entries({ ...required, ...optional }));
   return (
@@ -49,13 +49,13 @@ function isValue(value: unknown, depth = 0): boolean {
   if (typeof value === 'string') return true;
   const isEntry: Check = (it) => Array.isArray(it) && it.length === 2 && isString(it[0]) && isValue(it[1], depth + 1);
   const fields = { kind: isString, type: isString, entries: (it: unknown) => isList(it, isEntry) };
-  return depth < DEPTH_MAX && isRecord(value, fields);
+  return depth < DEPTH_MAX && hasShape(value, fields);
 }
 
-const isPlace: Check = (value) => isRecord(value, { file: isString, line: Number.isSafeInteger });
-const isNote: Check = (value) => isRecord(value, { text: isString, after: Number.isSafeInteger }, { at: isPlace });
+const isPlace: Check = (value) => hasShape(value, { file: isString, line: Number.isSafeInteger });
+const isNote: Check = (value) => hasShape(value, { text: isString, after: Number.isSafeInteger }, { at: isPlace });
 const isPath: Check = (value) => isList(value, isString) && (value as unknown[]).length <= DEPTH_MAX + 1;
-const isChange: Check = (value) => isRecord(value, { path: isPath }, { value: isValue, text: isString });
+const isChange: Check = (value) => hasShape(value, { path: isPath }, { value: isValue, text: isString });
 
 const isListOf =
   (check: Check): Check =>
@@ -63,17 +63,17 @@ const isListOf =
     isList(value, check);
 const rangeFields = { file: isString, from: Number.isSafeInteger, to: Number.isSafeInteger };
 const isRanFunction: Check = (it) =>
-  isRecord(it, { ...rangeFields, name: isString, lines: isListOf(Number.isSafeInteger) });
-const isUnread: Check = (it) => isRecord(it, { keys: isListOf(isString), readers: isListOf(isString) });
+  hasShape(it, { ...rangeFields, name: isString, lines: isListOf(Number.isSafeInteger) });
+const isUnread: Check = (it) => hasShape(it, { keys: isListOf(isString), readers: isListOf(isString) });
 const isUnreached: Check = (it) =>
-  isRecord(it, { ranges: isListOf((range) => isRecord(range, rangeFields)), prints: isListOf(isPlace) });
+  hasShape(it, { ranges: isListOf((range) => hasShape(range, rangeFields)), prints: isListOf(isPlace) });
 
 /** Notes and details come from guests and from files, and neither is trusted. */
 export const areNotes = (value: unknown): value is readonly Note[] => isList(value, isNote);
 
 export const areDetails = (value: unknown): value is RunDetails =>
   isList(value, (event) =>
-    isRecord(
+    hasShape(
       event,
       { n: Number.isSafeInteger },
       {

@@ -15,7 +15,8 @@ export function pictureOf(nodes: readonly NodeView[], draw: DrawPicture | undefi
     return bounded(draw?.(nodes, violation) ?? defaultPicture(nodes), nodes, violation);
   } catch (error) {
     // A picture is part of a report, and the messages of built-in errors depend on the version of Node.js.
-    const reason = error instanceof Error ? (error.name === 'Error' ? error.message : error.name) : 'it threw';
+    let reason = 'it threw';
+    if (error instanceof Error) reason = error.name === 'Error' ? error.message : error.name;
     return bounded({ ...defaultPicture(nodes), legend: `The lab's own picture failed: ${reason}` }, nodes);
   }
 }
@@ -23,7 +24,7 @@ export function pictureOf(nodes: readonly NodeView[], draw: DrawPicture | undefi
 /** One column for each field of the statuses, if there are any. Equal values in a column get the same colour. */
 function defaultPicture(nodes: readonly NodeView[]): Picture {
   const hasStatus = nodes.some(({ status }) => status !== null);
-  const statuses = nodes.map((it) => (hasStatus ? fieldsOf(it.status) : latestOf(it)));
+  const statuses = nodes.map((it) => (hasStatus ? statusFields(it.status) : latestActivity(it)));
   const columns = [...new Set(statuses.flatMap((fields) => [...fields.keys()]))].slice(0, 8);
   const seen = columns.map(() => new Map<string, number>());
   const hasRoles = nodes.some(({ role }) => role !== nodes[0]?.role);
@@ -45,12 +46,12 @@ function defaultPicture(nodes: readonly NodeView[]): Picture {
 }
 
 /** For a protocol without a status. */
-function latestOf({ received, sent, outputs }: NodeView): ReadonlyMap<string, Json> {
+function latestActivity({ received, sent, outputs }: NodeView): ReadonlyMap<string, Json> {
   const latest = { received: received.at(-1)?.message, sent: sent.at(-1)?.message, output: outputs.at(-1)?.value };
   return new Map(Object.entries(latest).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])));
 }
 
-function fieldsOf(status: Json): ReadonlyMap<string, Json> {
+function statusFields(status: Json): ReadonlyMap<string, Json> {
   if (status === null) return new Map();
   return new Map(typeof status === 'object' && !Array.isArray(status) ? Object.entries(status) : [['status', status]]);
 }
@@ -62,14 +63,15 @@ function fieldsOf(status: Json): ReadonlyMap<string, Json> {
 export function someRows(rows: readonly PictureRow[], max: number, wanted: (node: string) => boolean): PictureRow[] {
   const rankOf = ({ node, isHighlighted, boxes }: PictureRow) => {
     if (wanted(node)) return 0;
-    return isHighlighted ? 1 : boxes.length > 0 ? 2 : 3;
+    if (isHighlighted) return 1;
+    return boxes.length > 0 ? 2 : 3;
   };
   if (rows.length <= max) return [...rows];
-  const kindOf = ({ node }: PictureRow) => node.replace(/\d+$/, '');
+  const namePrefix = ({ node }: PictureRow) => node.replace(/\d+$/, '');
   const counts = new Map<string, number>();
   const ranked = rows.map((row) => {
-    const place = counts.get(kindOf(row)) ?? 0;
-    counts.set(kindOf(row), place + 1);
+    const place = counts.get(namePrefix(row)) ?? 0;
+    counts.set(namePrefix(row), place + 1);
     return { row, rank: rankOf(row), place };
   });
   ranked.sort((a, b) => a.rank - b.rank || a.place - b.place);

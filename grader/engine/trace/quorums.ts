@@ -29,12 +29,12 @@ export function quorumLines(
   { width, unicode }: { readonly width: number; readonly unicode: boolean },
 ): string[] {
   const pen = unicode ? unicodePen : asciiPen;
-  const shown = (text: string, max: number) =>
+  const printable = (text: string, max: number) =>
     shorten(unicode ? harmless(text) : asciiOf(harmless(text)), max, pen.ellipsis);
-  const names = servers.map((id) => shown(id, 8));
+  const names = servers.map((id) => printable(id, 8));
   const cells = (texts: readonly string[]) => texts.map((it, i) => padEnd(it, widthOf(names[i] ?? '') + 2)).join('');
   const space = Math.max(12, width - widthOf(cells(names)) - '  0 of 0'.length);
-  const labels = decisions.map(({ text }, i) => shown(`${pen.marks[i]} ${text}`, space));
+  const labels = decisions.map(({ text }, i) => printable(`${pen.marks[i]} ${text}`, space));
   const line = (label: string, rest: string) => (padEnd(label, Math.max(...labels.map(widthOf)) + 2) + rest).trimEnd();
   let hasOthers = false;
   const rows = decisions.flatMap(({ carriers, voters }, i) =>

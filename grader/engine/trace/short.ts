@@ -32,7 +32,7 @@ export const short = (value: Json, max = 60): string => whole(value, max) ?? cut
 export function allFieldsWidth(value: Json): number {
   if (!isRecord(value)) return 0;
   const widthOfField = (field: Field) =>
-    widthOf(keyOf(field[0], '=')) + 2 + Math.min(nestedMin, widthOf(short(field[1])));
+    widthOf(fieldLabel(field[0], '=')) + 2 + Math.min(nestedMin, widthOf(short(field[1])));
   return Math.min(
     allFieldsMax,
     Object.entries(value).reduce((sum, field) => sum + widthOfField(field), 0),
@@ -52,14 +52,15 @@ function whole(value: Json, max: number): string | undefined {
   if (max < 1) return undefined;
   if (typeof value !== 'object' || value === null) {
     // A message may carry a megabyte.
-    const text = typeof value !== 'string' ? String(value) : value.length > 4 * max ? undefined : word(value);
-    return text === undefined || widthOf(text) > max ? undefined : text;
+    if (typeof value === 'string' && value.length > 4 * max) return undefined;
+    const text = typeof value === 'string' ? word(value) : String(value);
+    return widthOf(text) > max ? undefined : text;
   }
   if (!isRecord(value)) return wholeList(value, max, ['[', ',', ']'], whole);
   const { type } = value;
   if (typeof type !== 'string') return wholeList(Object.entries(value), max, ['{', ',', '}'], wholeField(inRecord));
   const name = whole(type, max);
-  const fields = fieldsOf(value);
+  const fields = fieldsExceptType(value);
   if (name === undefined || fields.length === 0) return name;
   return wholeList(fields, max, [`${name}(`, inMessage.comma, ')'], wholeField(inMessage));
 }
@@ -67,7 +68,7 @@ function whole(value: Json, max: number): string | undefined {
 const wholeField =
   ({ is }: Signs) =>
   ([name, value]: Field, space: number): string | undefined => {
-    const key = keyOf(name, is);
+    const key = fieldLabel(name, is);
     const text = whole(value, space - widthOf(key));
     return text === undefined ? undefined : key + text;
   };
@@ -96,16 +97,16 @@ function cut(value: Json, max: number): string {
   if (!isRecord(value)) return `[${itemList(value, max - 2)}]`;
   if (typeof value.type !== 'string') return `{${fieldList(Object.entries(value), max - 2, inRecord)}}`;
   const type = shorten(word(value.type), max);
-  const fields = fieldsOf(value);
+  const fields = fieldsExceptType(value);
   if (fields.length === 0) return type;
   const space = max - widthOf(type) - 2;
   return space < 1 ? shorten(`${type}(…)`, max) : `${type}(${fieldList(fields, space, inMessage)})`;
 }
 
-const fieldsOf = (value: { readonly [key: string]: Json }): Field[] =>
+const fieldsExceptType = (value: { readonly [key: string]: Json }): Field[] =>
   Object.entries(value).filter(([name]) => name !== 'type');
 
-const keyOf = (name: string, is: string): string => `${shorten(word(name), 24)}${is}`;
+const fieldLabel = (name: string, is: string): string => `${shorten(word(name), 24)}${is}`;
 
 /**
  * All fields in full while they fit. Otherwise the longest values are cut first; if that is not enough, short values
@@ -117,24 +118,24 @@ function fieldList(fields: readonly Field[], max: number, signs: Signs): string 
   const isOfLists = lists.length > 0 && lists.length < fields.length && lists.every(([, it]) => Array.isArray(it));
   if (isOfLists && max > 12 && wholeList(fields, max, ['', signs.comma, ''], wholeField(signs)) === undefined)
     return `${fieldList(lists, max - signs.comma.length - 1, signs).replace(/, ?…$/, '')}${signs.comma}…`;
-  const all = fields.length > max ? undefined : sharing(fields, max, signs);
+  const all = fields.length > max ? undefined : fieldsSharingWidth(fields, max, signs);
   if (all !== undefined) return all;
   const ordered = [...fields.filter(isShort), ...fields.filter((field) => !isShort(field))];
   const write = ([name, value]: Field, space: number) => {
-    const key = keyOf(name, signs.is);
+    const key = fieldLabel(name, signs.is);
     return key + uncutIfShort(value, Math.max(3, space - widthOf(key)));
   };
   return listed(ordered, max, write, signs.comma);
 }
 
 /** All fields, each in its share of the space; undefined if they do not fit. */
-function sharing(fields: readonly Field[], max: number, { is, comma }: Signs): string | undefined {
+function fieldsSharingWidth(fields: readonly Field[], max: number, { is, comma }: Signs): string | undefined {
   const widths = fields.map((field) => widthOf(wholeField({ is, comma })(field, max) ?? ' '.repeat(max + 1)));
   const share = shareOf(widths, max, comma.length);
   if (fields.some((field, i) => isShort(field) && (widths[i] ?? 0) > share)) return undefined;
   let text = '';
   for (const [i, [name, value]] of fields.entries()) {
-    const key = keyOf(name, is);
+    const key = fieldLabel(name, is);
     text += (i === 0 ? '' : comma) + key;
     text += short(value, (widths[i] ?? 0) <= share ? max : Math.max(5, share - widthOf(key)));
     if (widthOf(text) > max) return undefined; // stop early: each remaining field may be just as wide

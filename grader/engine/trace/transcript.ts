@@ -60,49 +60,49 @@ const magic = [0x8c, 0x4c, 0x4f, 0x43, 0x4b, 0x0d, 0x0a, 0x1a];
  * first byte.
  */
 const asText = [magic.slice(0, 5), [0xef, 0xbf, 0xbd, 0x4c, 0x4f, 0x43, 0x4b]];
-const envelope = magic.length + 2 + 4 + 4;
-const checksumAt = envelope - 4;
+const envelopeLength = magic.length + 2 + 4 + 4;
+const checksumAt = envelopeLength - 4;
 
 export function encodeTranscript(transcript: Transcript): Uint8Array {
   const { answers, ...header } = transcript;
   const json = canonicalJson(headerFields(header));
-  const bytes = new Uint8Array(envelope + 4 + json.length + answers.length);
+  const bytes = new Uint8Array(envelopeLength + 4 + json.length + answers.length);
   const view = new DataView(bytes.buffer);
   bytes.set(magic);
   view.setUint16(magic.length, transcriptFormat, true);
-  view.setUint32(magic.length + 2, bytes.length - envelope, true);
-  view.setUint32(envelope, json.length, true);
-  for (let i = 0; i < json.length; i++) bytes[envelope + 4 + i] = json.charCodeAt(i);
-  bytes.set(answers, envelope + 4 + json.length);
+  view.setUint32(magic.length + 2, bytes.length - envelopeLength, true);
+  view.setUint32(envelopeLength, json.length, true);
+  for (let i = 0; i < json.length; i++) bytes[envelopeLength + 4 + i] = json.charCodeAt(i);
+  bytes.set(answers, envelopeLength + 4 + json.length);
   view.setUint32(checksumAt, checksum(bytes), true);
   return bytes;
 }
 
 /** Never throws, whatever the bytes. */
 export function decodeTranscript(bytes: Uint8Array): DecodedTranscript {
-  if (!begins(bytes, magic)) {
-    if (bytes.length < magic.length && begins(bytes, magic.slice(0, bytes.length))) return { kind: 'truncated' };
-    return { kind: asText.some((beginning) => begins(bytes, beginning)) ? 'damaged' : 'foreign' };
+  if (!startsWith(bytes, magic)) {
+    if (bytes.length < magic.length && startsWith(bytes, magic.slice(0, bytes.length))) return { kind: 'truncated' };
+    return { kind: asText.some((beginning) => startsWith(bytes, beginning)) ? 'damaged' : 'foreign' };
   }
-  if (bytes.length < envelope) return { kind: 'truncated' };
+  if (bytes.length < envelopeLength) return { kind: 'truncated' };
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const length = view.getUint32(magic.length + 2, true);
-  if (bytes.length < envelope + length) return { kind: 'truncated' };
-  if (bytes.length > envelope + length) return { kind: 'damaged' };
+  if (bytes.length < envelopeLength + length) return { kind: 'truncated' };
+  if (bytes.length > envelopeLength + length) return { kind: 'damaged' };
   if (view.getUint32(checksumAt, true) !== checksum(bytes)) return { kind: 'damaged' };
 
   const version = view.getUint16(magic.length, true);
   if (version !== transcriptFormat) return { kind: version < transcriptFormat ? 'older' : 'newer', version };
   if (length < 4) return { kind: 'damaged' };
-  const headerLength = view.getUint32(envelope, true);
+  const headerLength = view.getUint32(envelopeLength, true);
   if (headerLength > length - 4) return { kind: 'damaged' };
-  const answersAt = envelope + 4 + headerLength;
-  const header = headerOf(bytes.subarray(envelope + 4, answersAt));
+  const answersAt = envelopeLength + 4 + headerLength;
+  const header = headerOf(bytes.subarray(envelopeLength + 4, answersAt));
   if (header === undefined) return { kind: 'damaged' };
   return { kind: 'transcript', transcript: { ...header, answers: bytes.slice(answersAt) } };
 }
 
-const begins = (bytes: Uint8Array, beginning: readonly number[]): boolean =>
+const startsWith = (bytes: Uint8Array, beginning: readonly number[]): boolean =>
   beginning.every((byte, i) => bytes[i] === byte);
 
 /** Only the fields of the header: the object may carry others. */
@@ -123,6 +123,7 @@ function headerFields(header: TranscriptHeader): Json {
     bounds: { stepsMax, effectsMax },
     ...(header.diagnosis !== undefined && { diagnosis: header.diagnosis }),
   };
+  // The details are JSON data, but an interface is not assignable to `Json`.
   return header.details === undefined ? fields : { ...fields, details: header.details as unknown as Json };
 }
 
@@ -162,27 +163,27 @@ function headerOf(bytes: Uint8Array): TranscriptHeader | undefined {
 const isText = (value: Json | undefined): boolean => typeof value === 'string';
 const isCount = (value: Json | undefined): boolean => Number.isSafeInteger(value) && Number(value) >= 0;
 
-function isRecord(value: Json | undefined, ...keys: string[]): value is { readonly [key: string]: Json } {
+function hasExactKeys(value: Json | undefined, ...keys: string[]): value is { readonly [key: string]: Json } {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
   const own = Object.keys(value);
   return own.length === keys.length && keys.every((key) => own.includes(key));
 }
 
 const isChoice = (value: Json): value is Json & Choice =>
-  isRecord(value, 'identity', 'deviation') && isText(value.identity);
+  hasExactKeys(value, 'identity', 'deviation') && isText(value.identity);
 
-const texts = ['lab', 'test', 'suiteHash', 'sourceHash', 'program'];
+const stringFields = ['lab', 'test', 'suiteHash', 'sourceHash', 'program'];
 
 function isHeader(value: Json): value is Json & TranscriptHeader {
   const optional = areDetails(Object(value).details) ? ['details'] : [];
   const { needed } = Object(value);
   if (Array.isArray(needed) && needed.every(isCount)) optional.push('needed');
   if (isText(Object(value).diagnosis)) optional.push('diagnosis');
-  if (!isRecord(value, ...texts, 'seed', 'property', 'choices', 'bounds', ...optional)) return false;
+  if (!hasExactKeys(value, ...stringFields, 'seed', 'property', 'choices', 'bounds', ...optional)) return false;
   const { seed, property, choices, bounds } = value;
-  if (!texts.every((key) => isText(value[key])) || !(property === null || isText(property))) return false;
+  if (!stringFields.every((key) => isText(value[key])) || !(property === null || isText(property))) return false;
   if (!isCount(seed) || !Array.isArray(choices) || !choices.every(isChoice)) return false;
-  return isRecord(bounds, 'stepsMax', 'effectsMax') && isCount(bounds.stepsMax) && isCount(bounds.effectsMax);
+  return hasExactKeys(bounds, 'stepsMax', 'effectsMax') && isCount(bounds.stepsMax) && isCount(bounds.effectsMax);
 }
 
 const crcTable = Uint32Array.from({ length: 256 }, (_, byte) => {
@@ -198,7 +199,7 @@ const crcTable = Uint32Array.from({ length: 256 }, (_, byte) => {
 function checksum(bytes: Uint8Array): number {
   let crc = 0xffffffff;
   for (let i = 0; i < bytes.length; i++) {
-    if (i >= checksumAt && i < envelope) continue;
+    if (i >= checksumAt && i < envelopeLength) continue;
     crc = (crcTable[(crc ^ (bytes[i] ?? 0)) & 0xff] ?? 0) ^ (crc >>> 8);
   }
   return ~crc >>> 0;

@@ -52,16 +52,21 @@ const WHOLE_MAX = 30;
 const CHANGES_MAX = 4;
 
 /** What turns `before` into `after`; see `withChanges`. */
-export const changesBetween = (before: Composite, after: Composite): FieldChange[] => inEntries(before, after, [], '');
+export const changesBetween = (before: Composite, after: Composite): FieldChange[] =>
+  entryChanges(before, after, [], '');
 
 /** `name`: the path as a program would write it. */
-function inEntries(before: Composite, after: Composite, parent: readonly string[], name: string): FieldChange[] {
+function entryChanges(before: Composite, after: Composite, parent: readonly string[], name: string): FieldChange[] {
   const changes: FieldChange[] = [];
   const old = new Map(before.entries);
-  const nameOf = (key: string) => (name === '' ? key : after.kind === 'object' ? `${name}.${key}` : `${name}[${key}]`);
+  const pathTo = (key: string) => {
+    if (name === '') return key;
+    return after.kind === 'object' ? `${name}.${key}` : `${name}[${key}]`;
+  };
   const isSet = after.kind === 'set';
   // If some entries were left out, one that is missing may still be there, and one that appears may not be new.
-  const [wasWhole, isWhole] = [before, after].map(({ entries }) => entries.every(([key]) => key !== MORE));
+  const wasWhole = !old.has(MORE);
+  const isWhole = after.entries.every(([key]) => key !== MORE);
   const tooLarge = `${name} (too large to compare)`;
   for (const [key, value] of after.entries) {
     const was = old.get(key);
@@ -70,19 +75,19 @@ function inEntries(before: Composite, after: Composite, parent: readonly string[
       if (was !== value) changes.push({ path: [...parent, key], value, text: tooLarge });
     } else if (was === undefined) {
       const added = valueText(value, BRIEF);
-      const text = isSet ? `${name} (adds ${added})` : `${nameOf(key)} = ${added}`;
+      const text = isSet ? `${name} (adds ${added})` : `${pathTo(key)} = ${added}`;
       changes.push({ path: [...parent, key], value, ...(wasWhole && { text }) });
-    } else if (!isEqual(was, value)) changes.push(...inValue(was, value, [...parent, key], nameOf(key)));
+    } else if (!isEqual(was, value)) changes.push(...valueChanges(was, value, [...parent, key], pathTo(key)));
   }
   for (const [key, was] of old) {
-    const text = isSet ? `${name} (removes ${valueText(was, BRIEF)})` : `${nameOf(key)} (removed)`;
+    const text = isSet ? `${name} (removes ${valueText(was, BRIEF)})` : `${pathTo(key)} (removed)`;
     changes.push({ path: [...parent, key], ...(isWhole && { text: key === MORE ? tooLarge : text }) });
   }
   return changes;
 }
 
-function inValue(before: Value, after: Value, path: readonly string[], name: string): FieldChange[] {
-  // Storage sorts the keys of an object, which is not a change that the program made.
+function valueChanges(before: Value, after: Value, path: readonly string[], name: string): FieldChange[] {
+  // The same fields in another order are not worth listing.
   if (isReordered(before, after)) return [{ path, value: after }];
   const from = valueText(before, BRIEF);
   const to = valueText(after, BRIEF);
@@ -90,7 +95,7 @@ function inValue(before: Value, after: Value, path: readonly string[], name: str
   if (typeof before === 'string' || typeof after === 'string') return replaced;
   if (before.kind !== after.kind || before.type !== after.type || !keepsOrder(before, after)) return replaced;
   if (from.length + to.length <= WHOLE_MAX) return replaced;
-  const changes = inEntries(before, after, path, name);
+  const changes = entryChanges(before, after, path, name);
   const isCollection = after.kind !== 'object';
   return isCollection && changes.length > CHANGES_MAX && from !== to ? replaced : changes;
 }

@@ -54,7 +54,7 @@ export class Printer implements Listener {
       case 'warn':
         return this.write(formatted(values));
       case 'dir':
-        return this.write(textOf(first));
+        return this.write(printedText(first));
       case 'table':
         return this.table(first);
       case 'assert':
@@ -96,7 +96,7 @@ export class Printer implements Listener {
   private table(data: unknown): void {
     const value = snapshotOf(data);
     if (typeof value === 'string' || value.entries.length === 0 || value.kind === 'set')
-      return this.write(textOf(data));
+      return this.write(printedText(data));
     for (const [key, row] of value.entries) this.write(`${key}: ${valueText(row, TEXT_MAX)}`);
   }
 
@@ -113,19 +113,20 @@ export class Printer implements Listener {
   }
 }
 
-const textOf = (value: unknown): string => (typeof value === 'string' ? value : valueText(snapshotOf(value), TEXT_MAX));
+const printedText = (value: unknown): string =>
+  typeof value === 'string' ? value : valueText(snapshotOf(value), TEXT_MAX);
 
 /** The values with spaces between them. The first may be a format string, such as "%s has %d votes". */
 export function formatted(values: readonly unknown[]): string {
   const [first, ...rest] = values.slice(0, TEXT_MAX);
   if (values.length === 0) return '';
-  if (typeof first !== 'string' || rest.length === 0) return [first, ...rest].map(textOf).join(' ');
+  if (typeof first !== 'string' || rest.length === 0) return [first, ...rest].map(printedText).join(' ');
   const filled = first.replace(/%[sdifjoOc%]/g, (specifier) => {
     if (specifier === '%%') return '%';
     if (rest.length === 0) return specifier;
-    const text = textOf(rest.shift());
+    const text = printedText(rest.shift());
     if (specifier === '%c') return ''; // a style
     return specifier === '%i' ? String(Number.parseInt(text, 10)) : text;
   });
-  return [filled, ...rest.map(textOf)].join(' ');
+  return [filled, ...rest.map(printedText)].join(' ');
 }

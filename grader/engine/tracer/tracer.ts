@@ -11,7 +11,7 @@ import { Printer } from './printer.ts';
 import { fieldsOf } from './snapshot.ts';
 
 export interface Tracing {
-  /** The student's files. Nodes from other files belong to the test or to the solution, and stay closed. */
+  /** The student's files. Nodes from other files belong to the test or to the solution, and are not traced. */
   readonly files: readonly string[];
   /** Called before each handler of the student's nodes. Reading fields is slow, so a long run may skip some. */
   readonly wants: () => boolean;
@@ -62,7 +62,7 @@ export class Tracer implements NodeBackend {
     const known = this.nodes.get(node.id);
     this.details = undefined;
     this.places = undefined;
-    if (!this.isOpen(node)) return run();
+    if (!this.isTraced(node)) return run();
     if (!this.tracing.wants()) {
       if (known !== undefined) known.isStale = true;
       return this.tracing.wantsNotes?.() ? this.reportNotes(node, run) : run();
@@ -116,7 +116,7 @@ export class Tracer implements NodeBackend {
     return this.program.classes[role]?.file ?? '';
   }
 
-  private isOpen(node: NodeState): boolean {
+  private isTraced(node: NodeState): boolean {
     return this.tracing.files.includes(this.fileOf(node));
   }
 
@@ -128,7 +128,7 @@ export class Tracer implements NodeBackend {
   private onBoot(boot: Readonly<Boot>): void {
     this.program.onBoot?.(boot);
     const { node } = boot.actions;
-    if (!this.isOpen(node)) return;
+    if (!this.isTraced(node)) return;
     const place = () => ({ at: this.program.where(boot.program?.position() ?? -1), after: node.run.effects.length });
     const printer = new Printer(place, () => this.world.now);
     boot.actions.onEffect = () => this.places?.push(place().at ?? null);

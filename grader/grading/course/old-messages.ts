@@ -5,7 +5,7 @@
  */
 import type { NodeId } from '#contract';
 import type { Draw } from '../../engine/base/draw.ts';
-import { typeOf } from '../../engine/simulator/messages.ts';
+import { messageType } from '../../engine/simulator/messages.ts';
 import type { MessageFilter } from '../../engine/simulator/plan.ts';
 import { CourseError } from './errors.ts';
 import type { PlannedWorld } from './suite.ts';
@@ -36,7 +36,7 @@ export function drawOldMessages(draw: Draw, { sent, arrive, among }: Required<Ol
   const selections: Partial<MessageFilter>[] = [
     {},
     { chance: draw.between(0.1, 0.6, key, 'share') },
-    { where: (message) => draw.oneIn(2, key, 'type', typeOf(message)) },
+    { where: (message) => draw.oneIn(2, key, 'type', messageType(message)) },
     { to: draw.shuffle(among, key, 'receivers').slice(0, Math.ceil(among.length / 2)) },
   ];
   return {

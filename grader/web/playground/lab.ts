@@ -4,7 +4,7 @@
  */
 
 import { substitutesOf } from '../../engine/base/substitutes.ts';
-import type { Bounds as SearchBounds } from '../../engine/model-checker/model.ts';
+import type { SearchBounds } from '../../engine/model-checker/model.ts';
 import type { Bounds } from '../../engine/simulator/effects.ts';
 import type { LiveProgram } from '../../engine/simulator/live-backend.ts';
 import type { NodePlan } from '../../engine/simulator/plan.ts';

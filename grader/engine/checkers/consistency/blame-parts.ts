@@ -3,10 +3,10 @@
  * parts are ignored, so a conflict within a few parts is a real one, whatever happened to the others.
  */
 import { showName } from '../../trace/quote.ts';
-import { blameInTime, cutAfter, type Illegal, inOrderOfAnswers } from './blame.ts';
-import type { History, Operation } from './history.ts';
+import { blameInTime, cutAfter, inOrderOfAnswers } from './blame.ts';
+import { type History, type Illegal, operationAt } from './history.ts';
 import type { AnyModel } from './model.ts';
-import { type Keeping, search } from './search.ts';
+import { type OrderOptions, search } from './search.ts';
 
 /** For all searches together. If they run out, more parts are shown than necessary. */
 const stepsMax = 50_000;
@@ -18,7 +18,7 @@ export function blameParts(
   history: History<unknown>,
   places: readonly number[],
   model: AnyModel,
-  keeping: Keeping,
+  options: OrderOptions,
   whole: Illegal,
 ): Illegal {
   if (model.parts === undefined) return whole;
@@ -26,7 +26,7 @@ export function blameParts(
   const answered = inOrderOfAnswers(history, places);
   const cut = cutAfter(history, places, answered, answered.indexOf(whole.second) + 1);
   const operations = cut.places.map((place) => {
-    const { input, answer } = cut.history[place] as Operation<unknown>; // indices into this history
+    const { input, answer } = operationAt(cut.history, place);
     const touched = of(input, answer?.output);
     // A read also says which parts are absent.
     const isAboutAll = touched.length === 0 || (answer !== undefined && model.reads?.(input, answer.output));
@@ -38,9 +38,9 @@ export function blameParts(
     const relevant = operations
       .filter(({ touched, isAboutAll }) => isAboutAll || touched.some((it) => parts.includes(it)))
       .map(({ place }) => place);
-    const found = search(cut.history, relevant, only(parts), keeping, budget);
+    const found = search(cut.history, relevant, only(parts), options, budget);
     if (found.kind !== 'illegal') return undefined;
-    return { ...blameInTime(cut.history, relevant, only(parts), keeping, found), parts };
+    return { ...blameInTime(cut.history, relevant, only(parts), options, found), parts };
   }
 
   const all = [...new Set(operations.flatMap(({ touched }) => touched))];

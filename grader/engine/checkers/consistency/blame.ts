@@ -12,43 +12,41 @@
  * second itself.
  */
 import type { DeadEnd } from './dead-ends.ts';
-import { answeredAt, type CheckResult, type History, type LegalOrder, type Operation } from './history.ts';
+import { answeredAt, type History, type Illegal, type LegalOrder, type Operation, operationAt } from './history.ts';
 import type { Budget } from './memory.ts';
-import type { AnyModel } from './model.ts';
-import { culprit, type Found, type Keeping, search } from './search.ts';
+import { type AnyModel, describeOperation } from './model.ts';
+import { culprit, type OrderOptions, type SearchResult, search } from './search.ts';
 
 /**
  * How many operations before the second are searched for the first, so that a long history costs no more than a short
  * one.
  */
-const backMax = 48;
+const lookBackMax = 48;
 /** The step budget for that search. */
-const triesMax = 2_000;
+const culpritStepsMax = 2_000;
 /** Steps allowed in the search for the longest legal orders: if they run out, a single legal order is shown. */
-const thoroughMax = 5_000;
+const thoroughStepsMax = 5_000;
 /**
  * Steps allowed for searching all prefixes together, and the same again for the order that is shown: if they run out,
  * the second may be later than necessary.
  */
-const prefixesMax = 600_000;
-
-export type Illegal = Extract<CheckResult, { kind: 'illegal' }>;
+const prefixStepsMax = 600_000;
 
 /** `found`: the search's result for the whole history. */
 export function blameInTime(
   history: History<unknown>,
   places: readonly number[],
   model: AnyModel,
-  keeping: Keeping,
-  found: Extract<Found, { kind: 'illegal' }>,
+  options: OrderOptions,
+  found: Extract<SearchResult, { kind: 'illegal' }>,
 ): Illegal {
   const answered = inOrderOfAnswers(history, places);
-  const budget = { left: prefixesMax };
-  const judge = (length: number, how: Keeping, steps: Budget) => {
+  const budget = { left: prefixStepsMax };
+  const judge = (length: number, how: OrderOptions, steps: Budget) => {
     const cut = cutAfter(history, places, answered, length);
     return search(cut.history, cut.places, model, how, steps);
   };
-  const thorough = (length: number) => judge(length, { ...keeping, thorough: true }, { left: thoroughMax });
+  const thorough = (length: number) => judge(length, { ...options, thorough: true }, { left: thoroughStepsMax });
   const lengthTo = (place: number) => answered.indexOf(place) + 1;
   // The shortest illegal prefix has between `low` and `high` answers: usually `low`, otherwise about as many as `guess`
   // says.
@@ -60,7 +58,7 @@ export function blameInTime(
   if (ends.kind === 'ok') low++;
   for (let stride = 1; low < high; stride *= 2) {
     const middle = stride > high - low ? (low + high) >> 1 : Math.min(Math.max(guess, low), high - 1);
-    const prefix = judge(middle, { ...keeping, hard: ends.kind === 'ran-out' }, budget);
+    const prefix = judge(middle, { ...options, hard: ends.kind === 'ran-out' }, budget);
     if (prefix.kind === 'illegal') {
       low = Math.max(low, lengthTo(prefix.until));
       high = middle;
@@ -78,18 +76,18 @@ export function blameInTime(
   const deadEnds = (ends.kind === 'illegal' ? ends.deadEnds : []).filter(
     ({ order }) => order.filter((it) => earlier.has(it)).length === earlier.size,
   );
-  if (deadEnds.length > 0) return blame(history, cut.history, model, keeping, deadEnds, [second]);
+  if (deadEnds.length > 0) return blame(history, cut.history, model, options, deadEnds, [second]);
 
   const before = cutAfter(history, places, answered, high - 1).history;
   const others = cut.places.filter((it) => it !== second);
-  const withoutIt = search(before, others, model, keeping, { left: prefixesMax });
+  const withoutIt = search(before, others, model, options, { left: prefixStepsMax });
   if (withoutIt.kind === 'illegal') {
-    const withIt = search(before, cut.places, model, keeping, { left: prefixesMax });
+    const withIt = search(before, cut.places, model, options, { left: prefixStepsMax });
     if (withIt.kind === 'ok') return blameWitness(cut.history, model, withIt.order, second);
   }
   const order = withoutIt.kind === 'ok' ? withoutIt.order : [];
   const deadEnd = { order, state: stateAfter(before, model, order), blocked: [second] };
-  return blame(history, cut.history, model, keeping, [deadEnd], [second]);
+  return blame(history, cut.history, model, options, [deadEnd], [second]);
 }
 
 /**
@@ -100,12 +98,12 @@ function blameWitness(history: History<unknown>, model: AnyModel, legal: readonl
   const order: number[] = [];
   let state: unknown = model.init;
   for (const first of legal.filter((it) => it !== second)) {
-    const { input, answer } = history[first] as Operation<unknown>; // indices into this history
+    const { input, answer } = operationAt(history, first);
     const next = model.step(state, input, answer?.output);
     if (next === undefined) {
       const because =
-        `No order explains ${named(history, model, second)}: ` +
-        `${named(history, model, first)} has already seen it take effect.`;
+        `No order explains ${describeOperation(history, model, second)}: ` +
+        `${describeOperation(history, model, first)} has already seen it take effect.`;
       return { kind: 'illegal', because, first, second, prefixes: [{ order, state: model.describeState(state) }] };
     }
     order.push(first);
@@ -117,15 +115,15 @@ function blameWitness(history: History<unknown>, model: AnyModel, legal: readonl
 export function blameOrder(
   history: History<unknown>,
   model: AnyModel,
-  keeping: Keeping,
+  options: OrderOptions,
   deadEnds: readonly DeadEnd[],
 ): Illegal {
-  return blame(history, history, model, keeping, deadEnds, deadEnds[0]?.blocked ?? []);
+  return blame(history, history, model, options, deadEnds, deadEnds[0]?.blocked ?? []);
 }
 
 /** Leaves out the operations without an answer. */
 export function inOrderOfAnswers(history: History<unknown>, places: readonly number[]): number[] {
-  const at = (place: number) => answeredAt(history[place] as Operation<unknown>); // indices into this history
+  const at = (place: number) => answeredAt(operationAt(history, place));
   return places.filter((it) => Number.isFinite(at(it))).sort((a, b) => at(a) - at(b) || a - b);
 }
 
@@ -136,23 +134,23 @@ export function cutAfter(
   answered: readonly number[],
   length: number,
 ): { readonly history: History<unknown>; readonly places: readonly number[] } {
-  const now = answeredAt(history[answered[length - 1] ?? -1] ?? never);
+  const now = answeredAt(history[answered[length - 1] ?? -1] ?? unanswered);
   const cut = [...history];
   for (const later of answered.slice(length)) {
-    const { client, input, asked } = history[later] as Operation<unknown>; // indices into it
+    const { client, input, asked } = operationAt(history, later);
     cut[later] = { client, input, asked };
   }
   return { history: cut, places: places.filter((i) => (history[i]?.asked ?? 0) <= now) };
 }
 
-const never: Operation<unknown> = { client: '', input: null, asked: 0 };
+const unanswered: Operation<unknown> = { client: '', input: null, asked: 0 };
 
 /** `known`: the part of the history that may be used; `history`: all of it, for the explanation. */
 function blame(
   history: History<unknown>,
   known: History<unknown>,
   model: AnyModel,
-  keeping: Keeping,
+  options: OrderOptions,
   deadEnds: readonly DeadEnd[],
   seconds: readonly number[],
 ): Illegal {
@@ -161,70 +159,73 @@ function blame(
   if (earliest === undefined) throw new Error('a history is illegal, but it has no answer to blame');
   const prefixes: LegalOrder[] = deadEnds.map((it) => ({ order: it.order, state: model.describeState(it.state) }));
   for (const second of seconds) {
-    const first = partner(known, model, keeping, order, second);
+    const first = recentCulprit(known, model, options, order, second);
     if (first === undefined) continue;
-    const both = `No order explains both ${named(history, model, first)} and ${named(history, model, second)}.`;
+    const both =
+      `No order explains both ${describeOperation(history, model, first)} ` +
+      `and ${describeOperation(history, model, second)}.`;
     // A value that was cut short may hide the difference.
-    const because = both.includes('…') ? both + difference(known, model, order, second) : both;
+    const because = both.includes('…') ? both + describeDifference(known, model, order, second) : both;
     return { kind: 'illegal', because, first, second, prefixes };
   }
-  const wrong = named(history, model, earliest);
-  const { asked, input, answer } = history[earliest] as Operation<unknown>; // an index into this history
+  const wrong = describeOperation(history, model, earliest);
+  const { asked, input, answer } = operationAt(history, earliest);
   const changes = order.filter((place) => mayChange(known, model, place));
-  const over = changes.findLast((place) => answeredAt(history[place] as Operation<unknown>) < asked); // as above
-  const afterOver = stateAfter(known, model, order.slice(0, order.indexOf(over ?? -1) + 1));
-  const contradictsOver = over !== undefined && model.step(afterOver, input, answer?.output) === undefined;
-  const first = contradictsOver ? over : changes.at(-1);
+  const lastCompleted = changes.findLast((place) => answeredAt(operationAt(history, place)) < asked);
+  const stateAfterCompleted = stateAfter(known, model, order.slice(0, order.indexOf(lastCompleted ?? -1) + 1));
+  const contradictsCompleted =
+    lastCompleted !== undefined && model.step(stateAfterCompleted, input, answer?.output) === undefined;
+  const first = contradictsCompleted ? lastCompleted : changes.at(-1);
   if (first === undefined)
     return { kind: 'illegal', because: `No request explains ${wrong}.`, first: earliest, second: earliest, prefixes };
-  const how = contradictsOver ? 'completed before it started' : 'is the last change in the longest legal order';
+  const how = contradictsCompleted ? 'completed before it started' : 'is the last change in the longest legal order';
   const because =
     `No order explains ${wrong}: ` +
-    `${named(history, model, first)} ${how}.${difference(known, model, order, earliest)}`;
+    `${describeOperation(history, model, first)} ${how}.${describeDifference(known, model, order, earliest)}`;
   return { kind: 'illegal', because, first, second: earliest, prefixes };
 }
 
 /** A further sentence, if `second` is a read that does not fit after `order`; otherwise ''. */
-function difference(history: History<unknown>, model: AnyModel, order: readonly number[], second: number): string {
-  const { input, answer } = history[second] as Operation<unknown>; // an index into this history
+function describeDifference(
+  history: History<unknown>,
+  model: AnyModel,
+  order: readonly number[],
+  second: number,
+): string {
+  const { input, answer } = operationAt(history, second);
   const state = stateAfter(history, model, order);
   if (answer === undefined || model.step(state, input, answer.output) !== undefined) return '';
   const [returned, held] = model.contrast?.(state, input, answer.output) ?? [];
   return returned === held ? '' : ` The read returns ${returned} where the longest legal order has ${held}.`;
 }
 
-function named(history: History<unknown>, model: AnyModel, place: number): string {
-  const { client, input, answer } = history[place] as Operation<unknown>; // indices into this history
-  return `${client}'s \`${model.describe(input, answer?.output)}\``;
-}
-
 /**
  * The first operation to show, if a single one is to blame. Only the last operations of the order are reconsidered, so
  * a long history costs no more than a short one.
  */
-function partner(
+function recentCulprit(
   history: History<unknown>,
   model: AnyModel,
-  keeping: Keeping,
+  options: OrderOptions,
   order: readonly number[],
   second: number,
 ): number | undefined {
-  const from = Math.max(0, order.length - backMax);
+  const from = Math.max(0, order.length - lookBackMax);
   const init = stateAfter(history, model, order.slice(0, from));
   const judged = [...order.slice(from), second];
-  return culprit(history, judged, { ...model, init }, keeping, { left: triesMax }, second);
+  return culprit(history, judged, { ...model, init }, options, { left: culpritStepsMax }, second);
 }
 
 function stateAfter(history: History<unknown>, model: AnyModel, order: readonly number[]): unknown {
   let state: unknown = model.init;
   for (const place of order) {
-    const { input, answer } = history[place] as Operation<unknown>; // as above
+    const { input, answer } = operationAt(history, place);
     state = model.step(state, input, answer?.output);
   }
   return state;
 }
 
 function mayChange(history: History<unknown>, model: AnyModel, place: number): boolean {
-  const { input, answer } = history[place] as Operation<unknown>; // as above
+  const { input, answer } = operationAt(history, place);
   return answer === undefined || model.reads?.(input, answer.output) !== true;
 }

@@ -2,7 +2,16 @@
 import { addTo } from '../../base/groups.ts';
 import { blameInTime, blameOrder } from './blame.ts';
 import { blameParts } from './blame-parts.ts';
-import { answeredAt, type CheckResult, type History, type LegalOrder, type Limits, type Operation } from './history.ts';
+import {
+  answeredAt,
+  type CheckResult,
+  type History,
+  type Illegal,
+  type LegalOrder,
+  type Limits,
+  type Operation,
+  operationAt,
+} from './history.ts';
 import type { Budget } from './memory.ts';
 import type { AnyModel, Model } from './model.ts';
 import { search } from './search.ts';
@@ -17,12 +26,12 @@ const stepsMax = 10_000_000;
 export function checkLinearizable<S, I>(history: History<I>, model: Model<S, I>, limits: Limits = {}): CheckResult {
   const objects = objectsOf(history, model);
   const alone: AnyModel = objects === undefined ? model : (model.alone ?? model);
-  const keeping = { groupOf: () => '' };
-  return judge(history, objects ?? [all(history)], limits, (places, budget) => {
-    const found = search(history, places, alone, keeping, budget);
+  const options = { groupOf: () => '' };
+  return judgeParts(history, objects ?? [allPlaces(history)], limits, (places, budget) => {
+    const found = search(history, places, alone, options, budget);
     if (found.kind === 'illegal') {
-      const blameWhole = () => blameInTime(history, places, alone, keeping, found);
-      return { until: found.until, explain: () => blameParts(history, places, alone, keeping, blameWhole()) };
+      const blameWhole = () => blameInTime(history, places, alone, options, found);
+      return { until: found.until, explain: () => blameParts(history, places, alone, options, blameWhole()) };
     }
     return found.kind === 'ok' ? { order: found.order, state: alone.describeState(found.state) } : undefined;
   });
@@ -33,45 +42,45 @@ export function checkLinearizable<S, I>(history: History<I>, model: Model<S, I>,
  * is not local.
  */
 export function checkSequential<S, I>(history: History<I>, model: Model<S, I>, limits: Limits = {}): CheckResult {
-  const keeping = { groupOf: ({ client }: Operation<unknown>) => client, thorough: true };
-  return judge(history, [all(history)], limits, (places, budget) => {
-    const found = search(history, places, model, keeping, budget);
+  const options = { groupOf: ({ client }: Operation<unknown>) => client, thorough: true };
+  return judgeParts(history, [allPlaces(history)], limits, (places, budget) => {
+    const found = search(history, places, model, options, budget);
     if (found.kind === 'illegal')
-      return { until: found.until, explain: () => blameOrder(history, model, keeping, found.deadEnds) };
-    // The model's own state.
+      return { until: found.until, explain: () => blameOrder(history, model, options, found.deadEnds) };
+    // The search gets all its states from the model, so this one is an `S`.
     return found.kind === 'ok' ? { order: found.order, state: model.describeState(found.state as S) } : undefined;
   });
 }
 
-type Illegal = Extract<CheckResult, { kind: 'illegal' }>;
-
 /** A part that no order explains. It went wrong when `until` was answered, or later. */
-interface Wrong {
+interface IllegalPart {
   readonly until: number;
   readonly explain: () => Illegal;
 }
 
 /** `judgeOne` returns undefined when the budget ran out. */
-function judge(
+function judgeParts(
   history: History<unknown>,
   parts: readonly (readonly number[])[],
   limits: Limits,
-  judgeOne: (places: readonly number[], budget: Budget) => LegalOrder | Wrong | undefined,
+  judgeOne: (places: readonly number[], budget: Budget) => LegalOrder | IllegalPart | undefined,
 ): CheckResult {
   const max = limits.stepsMax ?? stepsMax;
   const budget = { left: max };
   const orders: LegalOrder[] = [];
-  const wrong: Wrong[] = [];
-  const open: number[] = [];
+  const wrong: IllegalPart[] = [];
+  const undecidedSizes: number[] = [];
   for (const places of parts) {
     const found = judgeOne(places, budget);
-    if (found === undefined) open.push(places.length);
+    if (found === undefined) undecidedSizes.push(places.length);
     else if ('explain' in found) wrong.push(found);
     else orders.push(found);
   }
-  if (wrong.length > 0) return firstOf(history, wrong);
-  if (open[0] === undefined) return { kind: 'ok', orders };
-  const because = `The search could not decide within ${max} steps whether any order explains the ${open[0]} operations.`;
+  if (wrong.length > 0) return explainEarliest(history, wrong);
+  if (undecidedSizes[0] === undefined) return { kind: 'ok', orders };
+  const because =
+    `The search could not decide within ${max} steps ` +
+    `whether any order explains the ${undecidedSizes[0]} operations.`;
   return { kind: 'not-established', because };
 }
 
@@ -79,9 +88,10 @@ function judge(
  * If several parts are illegal, the verdict shows the one that went wrong first. Those that went wrong later need no
  * explanation.
  */
-function firstOf(history: History<unknown>, wrong: readonly Wrong[]): Illegal {
-  const at = (place: number) => answeredAt(history[place] as Operation<unknown>); // indices into it
-  const [one, ...others] = [...wrong].sort((a, b) => at(a.until) - at(b.until)) as [Wrong, ...Wrong[]]; // not empty
+function explainEarliest(history: History<unknown>, wrong: readonly IllegalPart[]): Illegal {
+  const at = (place: number) => answeredAt(operationAt(history, place));
+  const byTime = [...wrong].sort((a, b) => at(a.until) - at(b.until));
+  const [one, ...others] = byTime as [IllegalPart, ...IllegalPart[]]; // not empty
   let first = one.explain();
   for (const { until, explain } of others) {
     if (at(until) >= at(first.second)) break;
@@ -91,7 +101,7 @@ function firstOf(history: History<unknown>, wrong: readonly Wrong[]): Illegal {
   return first;
 }
 
-const all = (history: History<unknown>): readonly number[] => history.map((_, i) => i);
+const allPlaces = (history: History<unknown>): readonly number[] => history.map((_, i) => i);
 
 /** The operations of each object, in order of first appearance; undefined if the model is a single object. */
 function objectsOf<S, I>(history: History<I>, model: Model<S, I>): readonly (readonly number[])[] | undefined {

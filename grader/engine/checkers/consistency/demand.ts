@@ -9,10 +9,10 @@ import { addTo } from '../../base/groups.ts';
 import type { Frontier } from './frontier.ts';
 import { answeredAt, type Operation } from './history.ts';
 import type { AnyModel } from './model.ts';
-import { Makers, type Provenance } from './provenance.ts';
+import { Producers, type Provenance } from './provenance.ts';
 
 /** An operation whose answer is correct in only one state. */
-interface Seer {
+interface Consumer {
   readonly operation: number;
   /** The key of that state. */
   readonly key: string;
@@ -25,16 +25,16 @@ interface Seer {
 
 export class Demand {
   private readonly frontier: Frontier;
-  private readonly makers: Makers;
+  private readonly producers: Producers;
   /** Sorted by key, so that keys with the same prefix are neighbours. */
-  private readonly seers: readonly Seer[];
-  private readonly isSeer = new Set<number>();
-  /** For each operation, the seers that need it. */
-  private readonly neededBy = new Map<number, Seer[]>();
+  private readonly consumers: readonly Consumer[];
+  private readonly isConsumer = new Set<number>();
+  /** For each operation, the consumers that need it. */
+  private readonly neededBy = new Map<number, Consumer[]>();
   /** Set if some answer only rules a state out, in which case nothing may be placed early. */
-  private readonly negative: boolean;
-  /** The provenance of every seer's state is known. */
-  private readonly clear: boolean;
+  private readonly hasExclusions: boolean;
+  /** The provenance of every consumer's state is known. */
+  private readonly knowsAllProvenances: boolean;
   /**
    * An answer whose required state was not produced in time, which makes searching unnecessary. The earliest, if
    * there are several.
@@ -43,60 +43,64 @@ export class Demand {
 
   constructor(operations: readonly Operation<unknown>[], model: AnyModel, frontier: Frontier) {
     this.frontier = frontier;
-    this.makers = new Makers(operations, model);
-    const known = new Map<string, Seer['from']>();
-    const seers: Seer[] = [];
-    let negative = false;
+    this.producers = new Producers(operations, model);
+    const known = new Map<string, Consumer['from']>();
+    const consumers: Consumer[] = [];
+    let hasExclusions = false;
     for (const [i, { input, answer }] of operations.entries()) {
       const key = model.sees?.(input, answer?.output);
       const reads = answer !== undefined && model.reads?.(input, answer.output) === true;
-      if (key === undefined) negative ||= reads;
+      if (key === undefined) hasExclusions ||= reads;
       else {
-        if (!known.has(key)) known.set(key, this.makers.of(key));
-        seers.push({ operation: i, key, open: answer === undefined, reads, from: known.get(key) });
+        if (!known.has(key)) known.set(key, this.producers.of(key));
+        consumers.push({ operation: i, key, open: answer === undefined, reads, from: known.get(key) });
       }
     }
-    this.negative = negative;
-    this.clear = [...known.values()].every((it) => it !== undefined);
-    this.seers = seers.sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : a.operation - b.operation));
-    for (const seer of seers) this.note(seer);
-    const ends = (it: Seer) => answeredAt(operations[it.operation] as Operation<unknown>); // a seer is one of them
-    const unexplained = seers.filter(
-      (it) => !it.open && !this.makers.inTime(it, (maker) => (operations[maker]?.asked ?? 0) <= ends(it)),
+    this.hasExclusions = hasExclusions;
+    this.knowsAllProvenances = [...known.values()].every((it) => it !== undefined);
+    this.consumers = consumers.sort((a, b) => {
+      if (a.key === b.key) return a.operation - b.operation;
+      return a.key < b.key ? -1 : 1;
+    });
+    for (const consumer of consumers) this.register(consumer);
+    const ends = (it: Consumer) => answeredAt(operations[it.operation] as Operation<unknown>); // one of them
+    const unexplained = consumers.filter(
+      (it) => !it.open && !this.producers.inTime(it, (producer) => (operations[producer]?.asked ?? 0) <= ends(it)),
     );
     this.unexplained = unexplained.sort((a, b) => ends(a) - ends(b) || a.operation - b.operation)[0]?.operation;
   }
 
-  private note(seer: Seer): void {
-    this.isSeer.add(seer.operation);
-    if (seer.from === undefined || seer.from === 'impossible') return;
-    for (const maker of seer.from.makers) {
-      addTo(this.neededBy, maker, seer);
+  private register(consumer: Consumer): void {
+    this.isConsumer.add(consumer.operation);
+    if (consumer.from === undefined || consumer.from === 'impossible') return;
+    for (const producer of consumer.from.producers) {
+      addTo(this.neededBy, producer, consumer);
     }
   }
 
   /** An answer that becomes impossible when `move` is placed, which changes the state `from` into `to`. */
-  loses(move: number, from: string, to: string): number | undefined {
-    for (const seer of this.neededBy.get(move) ?? []) if (this.isLost(seer, move, to)) return seer.operation;
-    // The seers that could still have been satisfied by appending to the state: their keys start with `from`, but not
-    // with `to`.
+  answerLostBy(move: number, from: string, to: string): number | undefined {
+    for (const consumer of this.neededBy.get(move) ?? [])
+      if (this.isLost(consumer, move, to)) return consumer.operation;
+    // The consumers that could still have been satisfied by appending to the state: their keys start with `from`, but
+    // not with `to`.
     const grows = to.startsWith(from);
-    for (let i = this.firstOf(from); i < this.seers.length; i++) {
-      const seer = this.seers[i] as Seer; // an index into the list
-      if (!seer.key.startsWith(from)) break;
-      if (grows && seer.key.startsWith(to)) i = this.afterLastOf(to, i) - 1;
-      else if (this.isLost(seer, move, to)) return seer.operation;
+    for (let i = this.lowerBound(from); i < this.consumers.length; i++) {
+      const consumer = this.consumers[i] as Consumer; // an index into the list
+      if (!consumer.key.startsWith(from)) break;
+      if (grows && consumer.key.startsWith(to)) i = this.endOfPrefix(to, i) - 1;
+      else if (this.isLost(consumer, move, to)) return consumer.operation;
     }
     return undefined;
   }
 
-  private isLost(seer: Seer, move: number, to: string): boolean {
+  private isLost(consumer: Consumer, move: number, to: string): boolean {
     return (
-      !seer.open &&
-      seer.operation !== move &&
-      !this.frontier.isPlaced(seer.operation) &&
-      !seer.key.startsWith(to) &&
-      !this.canBeMade(seer, move)
+      !consumer.open &&
+      consumer.operation !== move &&
+      !this.frontier.isPlaced(consumer.operation) &&
+      !consumer.key.startsWith(to) &&
+      !this.canBeMade(consumer, move)
     );
   }
 
@@ -106,60 +110,64 @@ export class Demand {
    * operation that was first overwrites the state (or is overwritten unseen), and still does so after `move`. Where
    * `move` used to be, the operation after it now overwrites the state that `move` would have overwritten.
    */
-  harmless(move: number, from: string, answered: readonly number[]): boolean {
-    if (this.negative || this.isSeer.has(move) || this.unplaced(from, () => true)) return false;
-    const key = this.makers.bringers.textOf.get(move);
-    if (key === undefined) return this.makers.adds(move) && this.clear && !this.neededBy.has(move);
-    return !this.unplaced(key, (seer) => seer.key !== key || !seer.reads || !answered.includes(seer.operation));
+  canPlaceNow(move: number, from: string, answered: readonly number[]): boolean {
+    if (this.hasExclusions || this.isConsumer.has(move) || this.someUnplaced(from, () => true)) return false;
+    const key = this.producers.bringers.byOperation.get(move);
+    if (key === undefined) return this.producers.adds(move) && this.knowsAllProvenances && !this.neededBy.has(move);
+    return !this.someUnplaced(
+      key,
+      (consumer) => consumer.key !== key || !consumer.reads || !answered.includes(consumer.operation),
+    );
   }
 
   /** Whether an earlier state can be rebuilt from scratch using only unplaced operations. */
-  private canBeMade({ key, from }: Seer, move: number): boolean {
+  private canBeMade({ key, from }: Consumer, move: number): boolean {
     if (from === 'impossible') return false;
-    if (from !== undefined) return !from.initial && this.free(from.makers, move) === from.makers.length;
-    return this.makers.bringers.at(key, 0).some(({ by }) => this.free(by, move) > 0);
+    if (from !== undefined) return !from.initial && this.countUnplaced(from.producers, move) === from.producers.length;
+    return this.producers.bringers.at(key, 0).some(({ by }) => this.countUnplaced(by, move) > 0);
   }
 
-  /** How many of `makers` are unplaced when `move` is placed. */
-  private free(makers: readonly number[], move: number): number {
+  /** How many of `producers` are unplaced when `move` is placed. */
+  private countUnplaced(producers: readonly number[], move: number): number {
     let free = 0;
-    for (const it of makers) if (it !== move && !this.frontier.isPlaced(it)) free++;
+    for (const it of producers) if (it !== move && !this.frontier.isPlaced(it)) free++;
     return free;
   }
 
-  /** Whether `test` holds for an unplaced seer whose key starts with `key`. */
-  private unplaced(key: string, test: (seer: Seer) => boolean): boolean {
-    for (let i = this.firstOf(key); i < this.seers.length; i++) {
-      const seer = this.seers[i] as Seer; // an index into the list
-      if (!seer.key.startsWith(key)) return false;
-      if (!this.frontier.isPlaced(seer.operation) && test(seer)) return true;
+  /** Whether `test` holds for an unplaced consumer whose key starts with `key`. */
+  private someUnplaced(key: string, test: (consumer: Consumer) => boolean): boolean {
+    for (let i = this.lowerBound(key); i < this.consumers.length; i++) {
+      const consumer = this.consumers[i] as Consumer; // an index into the list
+      if (!consumer.key.startsWith(key)) return false;
+      if (!this.frontier.isPlaced(consumer.operation) && test(consumer)) return true;
     }
     return false;
   }
 
-  /** The first index in `seers` whose key is `key` or comes after it. */
-  private firstOf(key: string): number {
+  /** The first index in `consumers` whose key is `key` or comes after it. */
+  private lowerBound(key: string): number {
     let from = 0;
-    let to = this.seers.length;
+    let to = this.consumers.length;
     while (from < to) {
       const middle = (from + to) >> 1;
-      if ((this.seers[middle] as Seer).key >= key)
-        to = middle; // as above
+      const consumer = this.consumers[middle] as Consumer; // middle < length
+      if (consumer.key >= key) to = middle;
       else from = middle + 1;
     }
     return from;
   }
 
   /**
-   * The first index in `seers` after `from` whose key does not start with `key`. The key at `from` must start with it.
+   * The first index in `consumers` after `from` whose key does not start with `key`. The key at `from` must start with
+   * it.
    */
-  private afterLastOf(key: string, from: number): number {
+  private endOfPrefix(key: string, from: number): number {
     let low = from;
-    let high = this.seers.length;
+    let high = this.consumers.length;
     while (low < high) {
       const middle = (low + high) >> 1;
-      if ((this.seers[middle] as Seer).key.startsWith(key))
-        low = middle + 1; // as above
+      const consumer = this.consumers[middle] as Consumer; // middle < length
+      if (consumer.key.startsWith(key)) low = middle + 1;
       else high = middle;
     }
     return low;

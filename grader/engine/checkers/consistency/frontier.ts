@@ -5,6 +5,8 @@
  *
  * As in Wing and Gong, Lowe, and Porcupine, each group is a linked list of the requests and answers of its unplaced
  * operations, in time order: anything invoked before the first answer may come next.
+ *
+ * The arrays have an element for every operation or list node, so the casts below only remove `undefined`.
  */
 import { answeredAt, type Operation } from './history.ts';
 
@@ -23,6 +25,7 @@ export class Frontier {
   private readonly placed: Uint8Array;
   /** The rank of each answer among all answers, or -1 if there is none. */
   private readonly ranks: Int32Array;
+  /** For an operation without an answer: the index of its bit in `openPlaced`. */
   private readonly bits: Int32Array;
   /** For an operation without an answer: the latest one before it with the same input, or -1 if there is none. */
   private readonly twins: Int32Array;
@@ -33,7 +36,7 @@ export class Frontier {
     const asked = Float64Array.from(operations, (it) => it.asked);
     const ends = Float64Array.from(operations, answeredAt);
     const byTime = (times: Float64Array) => (a: number, b: number) =>
-      (times[a] as number) - (times[b] as number) || a - b; // ids
+      (times[a] as number) - (times[b] as number) || a - b;
     const ids = operations.map((_, i) => i);
     const requests = [...ids].sort(byTime(asked));
     const answers = ids.filter((i) => ends[i] !== Number.POSITIVE_INFINITY).sort(byTime(ends));
@@ -50,7 +53,10 @@ export class Frontier {
     this.previous = new Int32Array(3 * n + 1).fill(-1);
     const append = (node: number, group: string) => {
       let last = lasts.get(group);
-      if (last === undefined) last = heads[heads.push(2 * n + heads.length) - 1] as number; // just pushed
+      if (last === undefined) {
+        last = 2 * n + heads.length;
+        heads.push(last);
+      }
       this.next[last] = node;
       this.previous[node] = last;
       lasts.set(group, node);
@@ -64,7 +70,7 @@ export class Frontier {
         const before = answers[answered++] as number; // answered < length
         append(n + before, groupOf(operations[before] as Operation<unknown>));
       }
-      const operation = operations[i] as Operation<unknown>; // an id
+      const operation = operations[i] as Operation<unknown>;
       const group = groupOf(operation);
       append(i, group);
       if (this.ranks[i] !== -1) continue;
@@ -73,7 +79,7 @@ export class Frontier {
       this.twins[i] = latest.get(same) ?? -1;
       latest.set(same, i);
     }
-    for (const i of answers.slice(answered)) append(n + i, groupOf(operations[i] as Operation<unknown>)); // as above
+    for (const i of answers.slice(answered)) append(n + i, groupOf(operations[i] as Operation<unknown>));
     this.heads = heads;
   }
 
@@ -86,7 +92,7 @@ export class Frontier {
     const n = this.operations.length;
     for (const head of this.heads) {
       for (let i = next[head] as number; i >= 0 && i < n; i = next[i] as number) {
-        const rank = ranks[i] as number; // ids, as everywhere here
+        const rank = ranks[i] as number;
         if (rank === -1) {
           const twin = twins[i] as number;
           if (twin === -1 || placed[twin] === 1) open.push(i);

@@ -43,11 +43,16 @@ export type CheckResult =
     }
   | { readonly kind: 'not-established'; readonly because: string };
 
+export type Illegal = Extract<CheckResult, { kind: 'illegal' }>;
+
 export interface Limits {
   /**
    * The search may try this many operations and compare this many configurations. Default 10,000,000: a few seconds.
    */
   readonly stepsMax?: number;
 }
+
+/** `place` must be an index into this history, as all those in orders and results are. */
+export const operationAt = <I>(history: History<I>, place: number): Operation<I> => history[place] as Operation<I>;
 
 export const answeredAt = (operation: Operation<unknown>): number => operation.answer?.at ?? Number.POSITIVE_INFINITY;

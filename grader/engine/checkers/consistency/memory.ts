@@ -13,7 +13,7 @@ export interface Budget {
  * which answered operations are placed: all the others that were invoked before the first outstanding answer. They can
  * therefore represent that set, and the key does not need a bit per operation.
  */
-export class Memory {
+export class VisitedConfigurations {
   /** Hash → where its latest entry starts. */
   private readonly latest = new Map<number, number>();
   /**

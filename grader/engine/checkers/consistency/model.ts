@@ -2,7 +2,7 @@
  * What a shared object does when its operations come one at a time, as pure functions. Add new objects to `models.ts`.
  */
 import type { Json } from '#contract';
-import type { History } from './history.ts';
+import { type History, operationAt } from './history.ts';
 
 export interface Model<S, I> {
   readonly init: S;
@@ -57,7 +57,13 @@ export interface Access {
 // biome-ignore lint/suspicious/noExplicitAny: a checker hands states and inputs back to the model they came from
 export type AnyModel = Model<any, any>;
 
-export const keyOf = (model: AnyModel, state: unknown): string => model.key?.(state) ?? JSON.stringify(state);
+export const stateKey = (model: AnyModel, state: unknown): string => model.key?.(state) ?? JSON.stringify(state);
+
+/** "c1's `w x=1`" */
+export function describeOperation(history: History<unknown>, model: AnyModel, place: number): string {
+  const { client, input, answer } = operationAt(history, place);
+  return `${client}'s \`${model.describe(input, answer?.output)}\``;
+}
 
 /** Equality of values that came from nodes: their keys are sorted. */
 export const same = (a: Json | undefined, b: Json | undefined): boolean =>
@@ -76,7 +82,7 @@ export function perKey<S, I>(model: Model<S, I>): Model<ReadonlyMap<string, S>, 
       return after === before ? state : new Map(state).set(input.key, after);
     },
     ...(reads && { reads }),
-    key: (state) => JSON.stringify(sorted(state).map(([key, value]) => [key, keyOf(model, value)])),
+    key: (state) => JSON.stringify(sorted(state).map(([key, value]) => [key, stateKey(model, value)])),
     partition: (input) => input.key,
     alone: model,
     describe: model.describe,

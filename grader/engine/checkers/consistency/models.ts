@@ -55,7 +55,7 @@ export const register = (initial: Json = null): Model<Json, RegisterInput> => ({
   sound: (history) =>
     history.every(({ input }) => input.kind !== 'append') ||
     history.every(({ input }) => {
-      const put = input.kind === 'cas' ? input.to : 'value' in input && input.kind !== 'append' ? input.value : initial;
+      const put = replacementIn(input, initial);
       return Array.isArray(put) === Array.isArray(initial) && typeof put === typeof initial;
     }),
   describe: (input, output) => {
@@ -71,10 +71,7 @@ export const register = (initial: Json = null): Model<Json, RegisterInput> => ({
       case 'append':
         return `append${name} ${brief(input.value)}`;
       case 'cas':
-        return (
-          `cas${name} ${brief(input.from)}→${brief(input.to)} ` +
-          `${output === undefined ? '?' : output === true ? 'ok' : 'no'}`
-        );
+        return `cas${name} ${brief(input.from)}→${brief(input.to)} ${describeCasResult(output)}`;
       default:
         return noSuchOperation(input);
     }
@@ -94,6 +91,17 @@ const verbs = { read: 'r', write: 'w', get: 'get', put: 'put' } as const;
 export const keyValue = (initial: Json = '') => perKey(register(initial));
 
 const isRead = (input: RegisterInput): boolean => input.kind === 'read' || input.kind === 'get';
+
+/** The value with which `input` may replace the register's contents, or `fallback` if it never does. */
+function replacementIn(input: RegisterInput, fallback: Json): Json {
+  if (input.kind === 'cas') return input.to;
+  return 'value' in input && input.kind !== 'append' ? input.value : fallback;
+}
+
+function describeCasResult(output: Json | undefined): string {
+  if (output === undefined) return '?';
+  return output === true ? 'ok' : 'no';
+}
 
 function brief(value: Json): string {
   return short(value, 16);

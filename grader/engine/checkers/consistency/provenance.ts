@@ -1,24 +1,24 @@
 /** Where the key of a state comes from: one operation sets the whole key, and others append to it. */
 import { addTo } from '../../base/groups.ts';
 import type { Operation } from './history.ts';
-import { type AnyModel, keyOf } from './model.ts';
+import { type AnyModel, stateKey } from './model.ts';
 
 /** The only operations that can produce a key, in order. `initial`: they add to the initial state. */
 export interface Provenance {
   readonly initial: boolean;
-  readonly makers: readonly number[];
+  readonly producers: readonly number[];
 }
 
 /** The longest key that is analysed, in characters: the analysis looks for pieces at every position in the key. */
 const lengthMax = 2_000;
 
-export class Makers {
+export class Producers {
   readonly bringers: Pieces;
   private readonly adders: Pieces;
   private readonly initial: string;
 
   constructor(operations: readonly Operation<unknown>[], model: AnyModel) {
-    this.initial = keyOf(model, model.init);
+    this.initial = stateKey(model, model.init);
     const brought: [string, number][] = [];
     const added: [string, number][] = [];
     for (const [i, { input, answer }] of operations.entries()) {
@@ -34,7 +34,7 @@ export class Makers {
   }
 
   adds(i: number): boolean {
-    return this.adders.textOf.has(i);
+    return this.adders.byOperation.has(i);
   }
 
   /** undefined: there is more than one way to make the key, or the key is too long. */
@@ -64,33 +64,33 @@ export class Makers {
     early: (operation: number) => boolean,
   ): boolean {
     if (from === 'impossible') return false;
-    if (from !== undefined) return from.makers.every(early);
-    if (this.adders.textOf.size > 0 || key === this.initial) return true;
+    if (from !== undefined) return from.producers.every(early);
+    if (this.adders.byOperation.size > 0 || key === this.initial) return true;
     return this.bringers.at(key, 0).some(({ length, by }) => length === key.length && by.some(early));
   }
 
   private traced(key: string, last: readonly (number | undefined)[]): Provenance {
-    const makers: number[] = [];
+    const producers: number[] = [];
     for (let n = key.length; n > 0; ) {
-      const maker = last[n];
-      if (maker === undefined) return { initial: true, makers: makers.reverse() };
-      makers.push(maker);
-      const added = this.adders.textOf.get(maker);
-      if (added === undefined) return { initial: false, makers: makers.reverse() };
+      const producer = last[n];
+      if (producer === undefined) return { initial: true, producers: producers.reverse() };
+      producers.push(producer);
+      const added = this.adders.byOperation.get(producer);
+      if (added === undefined) return { initial: false, producers: producers.reverse() };
       n -= added.length;
     }
-    return { initial: false, makers: makers.reverse() };
+    return { initial: false, producers: producers.reverse() };
   }
 }
 
 /** Strings that operations bring or add, indexed for lookup inside a longer string. */
 class Pieces {
-  readonly textOf: ReadonlyMap<number, string>;
+  readonly byOperation: ReadonlyMap<number, string>;
   private readonly byText = new Map<string, number[]>();
   private readonly lengths: readonly number[];
 
   constructor(pieces: readonly (readonly [string, number])[]) {
-    this.textOf = new Map(pieces.map(([text, i]) => [i, text]));
+    this.byOperation = new Map(pieces.map(([text, i]) => [i, text]));
     for (const [text, i] of pieces) addTo(this.byText, text, i);
     this.lengths = [...new Set([...this.byText.keys()].map((text) => text.length))];
   }

@@ -8,12 +8,12 @@
 import { type DeadEnd, Furthest } from './dead-ends.ts';
 import { Demand } from './demand.ts';
 import { Frontier } from './frontier.ts';
-import type { History, Operation } from './history.ts';
-import { type Budget, Memory } from './memory.ts';
+import { type History, type Operation, operationAt } from './history.ts';
+import { type Budget, VisitedConfigurations } from './memory.ts';
 import type { AnyModel } from './model.ts';
 import { States } from './states.ts';
 
-export type Found =
+export type SearchResult =
   | { readonly kind: 'ok'; readonly order: readonly number[]; readonly state: unknown }
   | {
       readonly kind: 'illegal';
@@ -40,7 +40,7 @@ interface Move {
 }
 
 /** The order that operations must keep, and how thorough the search is. */
-export interface Keeping {
+export interface OrderOptions {
   /** Operations of one group keep their order. */
   readonly groupOf: (operation: Operation<unknown>) => string;
   /** Take no shortcuts, so that no order gets further than the dead ends. */
@@ -54,18 +54,22 @@ export function search(
   history: History<unknown>,
   places: readonly number[],
   model: AnyModel,
-  keeping: Keeping,
+  options: OrderOptions,
   budget: Budget,
-): Found {
-  const operations = places.map((place) => history[place] as Operation<unknown>); // indices into this history
-  const found = searched(operations, model, keeping, budget);
-  const back = (ids: readonly number[]) => ids.map((id) => places[id] as number); // ids index into `operations`
+): SearchResult {
+  const operations = places.map((place) => operationAt(history, place));
+  const found = searchOperations(operations, model, options, budget);
+  const toPlaces = (ids: readonly number[]) => ids.map((id) => places[id] as number); // ids index into `operations`
   switch (found.kind) {
     case 'ok':
-      return { ...found, order: back(found.order) };
+      return { ...found, order: toPlaces(found.order) };
     case 'illegal': {
-      const deadEnds = found.deadEnds.map((it) => ({ ...it, order: back(it.order), blocked: back(it.blocked) }));
-      const [until, guess] = back([found.until, found.guess]) as [number, number]; // same length
+      const deadEnds = found.deadEnds.map((it) => ({
+        ...it,
+        order: toPlaces(it.order),
+        blocked: toPlaces(it.blocked),
+      }));
+      const [until, guess] = toPlaces([found.until, found.guess]) as [number, number]; // same length
       return { kind: 'illegal', deadEnds, until, guess };
     }
     case 'ran-out':
@@ -75,17 +79,22 @@ export function search(
   }
 }
 
-function searched(operations: readonly Operation<unknown>[], model: AnyModel, keeping: Keeping, budget: Budget): Found {
-  if (keeping.thorough === true) return new Search(operations, model, keeping).run(budget);
-  const given = Math.min(budget.left, keeping.hard === true ? 0 : easySteps * operations.length);
+function searchOperations(
+  operations: readonly Operation<unknown>[],
+  model: AnyModel,
+  options: OrderOptions,
+  budget: Budget,
+): SearchResult {
+  if (options.thorough === true) return new Search(operations, model, options).run(budget);
+  const given = Math.min(budget.left, options.hard === true ? 0 : easySteps * operations.length);
   const easy = { left: given };
-  const quick = new Search(operations, model, keeping);
+  const quick = new Search(operations, model, options);
   if (given > 0) {
     const found = quick.run(easy);
     budget.left -= given - easy.left;
     if (found.kind !== 'ran-out' || budget.left <= 0) return found;
   }
-  const search = new Search(operations, model, keeping, 'foresight');
+  const search = new Search(operations, model, options, { usesDemand: true });
   search.until = quick.until;
   const guess = search.demand?.unexplained;
   if (guess !== undefined) return { kind: 'illegal', deadEnds: [], until: quick.until, guess };
@@ -100,12 +109,12 @@ export function culprit(
   history: History<unknown>,
   places: readonly number[],
   model: AnyModel,
-  keeping: Keeping,
+  options: OrderOptions,
   budget: Budget,
   pinned: number,
 ): number | undefined {
-  const operations = places.map((place) => history[place] as Operation<unknown>); // indices into this history
-  const search = new Search(operations, model, keeping);
+  const operations = places.map((place) => operationAt(history, place));
+  const search = new Search(operations, model, options);
   search.pinned = places.indexOf(pinned);
   return search.run(budget).kind === 'ok' ? undefined : places[search.culprit];
 }
@@ -124,28 +133,28 @@ class Search {
   private readonly states: States;
   readonly demand: Demand | undefined;
   private readonly thorough: boolean;
-  private readonly seen = new Memory();
-  private seenWithout = new Memory();
+  private readonly seen = new VisitedConfigurations();
+  private seenWithout = new VisitedConfigurations();
   private readonly answered: number[] = [];
   private readonly open: number[] = [];
 
   constructor(
     operations: readonly Operation<unknown>[],
     model: AnyModel,
-    { groupOf, thorough }: Keeping,
-    foresight?: 'foresight',
+    { groupOf, thorough }: OrderOptions,
+    { usesDemand = false } = {},
   ) {
     this.operations = operations;
     this.model = model;
     this.thorough = thorough === true;
     this.frontier = new Frontier(operations, groupOf);
     this.states = new States(model);
-    if (foresight === undefined) return;
+    if (!usesDemand) return;
     if (model.sees !== undefined && (model.sound?.(operations) ?? true))
       this.demand = new Demand(operations, model, this.frontier);
   }
 
-  run(budget: Budget): Found {
+  run(budget: Budget): SearchResult {
     const { frontier, states, answered, open } = this;
     const furthest = new Furthest();
     const path: { readonly moves: readonly Move[]; next: number }[] = [];
@@ -161,7 +170,7 @@ class Search {
         if (without === -1) return { kind: 'ok', order, state: states.at(state) };
         this.culprit = without;
         // Another culprit may lead to the same order, so forget that it was tried.
-        this.seenWithout = new Memory();
+        this.seenWithout = new VisitedConfigurations();
       } else {
         answered.length = 0;
         open.length = 0;
@@ -176,7 +185,7 @@ class Search {
           // Operations without an answer may still be placed, but an order ends where no answer fits.
           if (this.thorough && !moves.some((it) => answered.includes(it.operation)))
             furthest.add(order, states.at(state), answered, frontier.left);
-          if (this.pinned !== undefined && without === -1) moves = [...moves, ...this.leftOut(state)];
+          if (this.pinned !== undefined && without === -1) moves = [...moves, ...this.omissions(state)];
         }
       }
       path.push({ moves, next: 0 });
@@ -211,7 +220,7 @@ class Search {
   }
 
   /** Try this after all other moves, so that their outcomes are already known. */
-  private leftOut(state: number): readonly Move[] {
+  private omissions(state: number): readonly Move[] {
     return this.answered.filter((it) => it !== this.pinned).map((operation) => ({ operation, state, out: true }));
   }
 
@@ -228,22 +237,23 @@ class Search {
       moves.push(move);
     }
     if (this.demand !== undefined) {
-      for (const move of moves) if (this.demand.harmless(move.operation, states.keyAt(from), answered)) return [move];
+      for (const move of moves)
+        if (this.demand.canPlaceNow(move.operation, states.keyAt(from), answered)) return [move];
     }
     for (const i of open) {
       const state = states.after(from, (operations[i] as Operation<unknown>).input, undefined); // as above
       // An operation that has no effect can be placed later.
       if (state !== -1 && state !== from) moves.push({ operation: i, state });
     }
-    return this.promisingFirst(this.hopeful(moves, from), answered[0]);
+    return this.promisingFirst(this.withoutDeadEnds(moves, from), answered[0]);
   }
 
-  private hopeful(moves: readonly Move[], from: number): readonly Move[] {
+  private withoutDeadEnds(moves: readonly Move[], from: number): readonly Move[] {
     const { demand, states } = this;
     if (demand === undefined) return moves;
     const before = states.keyAt(from);
     return moves.filter((it) => {
-      const lost = demand.loses(it.operation, before, states.keyAt(it.state));
+      const lost = demand.answerLostBy(it.operation, before, states.keyAt(it.state));
       if (lost !== undefined) this.guess = this.later(this.guess, lost);
       return lost === undefined;
     });

@@ -15,8 +15,8 @@
  */
 import type { Json } from '#contract';
 import { addTo, groupBy } from '../../base/groups.ts';
-import { answeredAt, type CheckResult, type History, type LegalOrder, type Operation } from './history.ts';
-import type { Access, AnyModel } from './model.ts';
+import { answeredAt, type CheckResult, type History, type LegalOrder, operationAt } from './history.ts';
+import { type Access, type AnyModel, describeOperation } from './model.ts';
 
 export const guarantees = ['read-your-writes', 'monotonic-reads', 'monotonic-writes', 'writes-follow-reads'] as const;
 export type Guarantee = (typeof guarantees)[number];
@@ -30,7 +30,7 @@ interface Constraint {
   readonly second: number;
 }
 
-interface Seen extends Access {
+interface SessionAccess extends Access {
   readonly place: number;
   /** The write that the operation made or read, named by its value: as JSON, or `initially`. */
   readonly write: string;
@@ -51,10 +51,11 @@ export function checkSessions<I>(
   /** The initial value of every key. */
   initial: Json,
 ): CheckResult {
-  const byKey = new Map<string, Seen[]>();
+  const byKey = new Map<string, SessionAccess[]>();
   for (const [place, { input, answer }] of history.entries()) {
     const access = model.access?.(input, answer?.output);
-    if (access === undefined) return refused(`${model.describe(input, answer?.output)} is neither a read nor a write`);
+    if (access === undefined)
+      return notEstablished(`${model.describe(input, answer?.output)} is neither a read nor a write`);
     if (access.value === undefined) continue; // a read without an answer
     const text = JSON.stringify(access.value);
     const write = access.kind === 'read' && text === JSON.stringify(initial) ? initially : text;
@@ -69,7 +70,7 @@ export function checkSessions<I>(
   return { kind: 'ok', orders };
 }
 
-const refused = (because: string): CheckResult => ({
+const notEstablished = (because: string): CheckResult => ({
   kind: 'not-established',
   because: `Sessions cannot be judged: ${because}.`,
 });
@@ -77,7 +78,7 @@ const refused = (because: string): CheckResult => ({
 function judgeKey(
   history: History<unknown>,
   model: AnyModel,
-  all: readonly Seen[],
+  all: readonly SessionAccess[],
   promised: readonly Guarantee[],
   initial: Json,
 ): CheckResult {
@@ -85,8 +86,8 @@ function judgeKey(
   for (const { kind, write, place, value } of all) {
     if (kind !== 'write') continue;
     if (writers.has(write) || JSON.stringify(initial) === write)
-      return refused(
-        `the value of ${textOf(history, model, place)} was ` +
+      return notEstablished(
+        `the value of ${describeOperation(history, model, place)} was ` +
           `${value === initial ? 'also the initial value' : 'written twice'}`,
       );
     writers.set(write, place);
@@ -94,21 +95,20 @@ function judgeKey(
   const unwritten = all.find(({ kind, write }) => kind === 'read' && write !== initially && !writers.has(write));
   if (unwritten !== undefined) {
     const { place } = unwritten;
-    const because = `${textOf(history, model, place)} returned a value that was never written.`;
+    const because = `${describeOperation(history, model, place)} returned a value that was never written.`;
     return { kind: 'illegal', because, first: place, second: place, prefixes: [] };
   }
   const sessions = [...groupBy(all, ({ place }) => history[place]?.client).values()];
   const pairs = sessions.reduce((sum, { length }) => sum + length * length, 0);
   if (pairs > pairsMax)
-    return refused(`one key has ${pairs} pairs of operations in its sessions, and the limit is ${pairsMax}`);
+    return notEstablished(`one key has ${pairs} pairs of operations in its sessions, and the limit is ${pairsMax}`);
   const constraints = constraintsOf(history, sessions, promised).sort(
-    // Indices into it.
-    (a, b) => answeredAt(history[a.second] as Operation<unknown>) - answeredAt(history[b.second] as Operation<unknown>),
+    (a, b) => answeredAt(operationAt(history, a.second)) - answeredAt(operationAt(history, b.second)),
   );
-  const order = ordered([...writers.keys()], constraints);
+  const order = topologicalOrder([...writers.keys()], constraints);
   if (order !== undefined) {
     const last = order.at(-1);
-    // Its keys.
+    // `order` consists of the keys of `writers`.
     return { kind: 'ok', orders: [{ order: order.map((it) => writers.get(it) as number), state: last ?? initially }] };
   }
   // The first constraint that closes a cycle: no later constraint breaks it.
@@ -116,20 +116,15 @@ function judgeKey(
   let high = constraints.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (ordered([...writers.keys()], constraints.slice(0, middle)) === undefined) high = middle;
+    if (topologicalOrder([...writers.keys()], constraints.slice(0, middle)) === undefined) high = middle;
     else low = middle + 1;
   }
   const { guarantee, first, second } = constraints[high - 1] as Constraint; // with no constraints there is no cycle
-  const { input, answer } = history[first] as Operation<unknown>; // an index into it
+  const { input, answer } = operationAt(history, first);
   const because =
-    `${textOf(history, model, second)} is ordered before its earlier \`${model.describe(input, answer?.output)}\` ` +
-    `(${guarantee.replaceAll('-', ' ')}).`;
+    `${describeOperation(history, model, second)} is ordered before its earlier ` +
+    `\`${model.describe(input, answer?.output)}\` (${guarantee.replaceAll('-', ' ')}).`;
   return { kind: 'illegal', because, first, second, prefixes: [] };
-}
-
-function textOf(history: History<unknown>, model: AnyModel, place: number): string {
-  const { client, input, answer } = history[place] as Operation<unknown>; // indices into this history
-  return `${client}'s \`${model.describe(input, answer?.output)}\``;
 }
 
 /** Which kinds of operations each guarantee constrains: `first` comes before `second` in a session. */
@@ -142,14 +137,13 @@ const bindings: { readonly [G in Guarantee]: readonly [first: Access['kind'], se
 
 function constraintsOf(
   history: History<unknown>,
-  sessions: readonly (readonly Seen[])[],
+  sessions: readonly (readonly SessionAccess[])[],
   promised: readonly Guarantee[],
 ): Constraint[] {
   return sessions.flatMap((session) =>
     session.flatMap((second) =>
       session.flatMap((first) => {
-        // An index into it.
-        const before = answeredAt(history[first.place] as Operation<unknown>) < (history[second.place]?.asked ?? 0);
+        const before = answeredAt(operationAt(history, first.place)) < (history[second.place]?.asked ?? 0);
         if (!before || first.write === second.write) return [];
         const guarantee = promised.find((it) => bindings[it][0] === first.kind && bindings[it][1] === second.kind);
         if (guarantee === undefined) return [];
@@ -163,20 +157,20 @@ function constraintsOf(
  * The writes in an order that satisfies all constraints, and in which the initial one is first; undefined when there is
  * none.
  */
-function ordered(writes: readonly string[], constraints: readonly Constraint[]): string[] | undefined {
-  const waits = new Map(writes.map((it) => [it, 0]));
+function topologicalOrder(writes: readonly string[], constraints: readonly Constraint[]): string[] | undefined {
+  const inDegrees = new Map(writes.map((it) => [it, 0]));
   const after = new Map<string, string[]>();
   for (const { older, newer } of constraints) {
     if (newer === initially) return undefined;
     if (older === initially) continue;
-    waits.set(newer, (waits.get(newer) ?? 0) + 1);
+    inDegrees.set(newer, (inDegrees.get(newer) ?? 0) + 1);
     addTo(after, older, newer);
   }
-  const order = writes.filter((it) => waits.get(it) === 0);
+  const order = writes.filter((it) => inDegrees.get(it) === 0);
   for (const write of order) {
     for (const next of after.get(write) ?? []) {
-      const left = (waits.get(next) ?? 0) - 1;
-      waits.set(next, left);
+      const left = (inDegrees.get(next) ?? 0) - 1;
+      inDegrees.set(next, left);
       if (left === 0) order.push(next);
     }
   }

@@ -1,4 +1,5 @@
-import { type AnyModel, keyOf } from './model.ts';
+import type { Json } from '#contract';
+import { type AnyModel, stateKey } from './model.ts';
 
 /** Interns states: equal states get the same number. */
 export class States {
@@ -16,24 +17,24 @@ export class States {
   }
 
   keyAt(id: number): string {
-    return keyOf(this.model, this.states[id]);
+    return stateKey(this.model, this.states[id]);
   }
 
   /** Primitive values need no key, because they can be compared directly. */
   id(state: unknown): number {
     const primitive = typeof state !== 'object';
-    const known = primitive ? this.ids.get(state) : this.byKey.get(keyOf(this.model, state));
+    const known = primitive ? this.ids.get(state) : this.byKey.get(stateKey(this.model, state));
     if (known !== undefined) return known;
     const id = this.states.push(state) - 1;
     if (primitive) this.ids.set(state, id);
-    else this.byKey.set(keyOf(this.model, state), id);
+    else this.byKey.set(stateKey(this.model, state), id);
     return id;
   }
 
   /** The state after an operation; -1 when its answer does not fit. `output` is undefined when there is none. */
-  after(id: number, input: unknown, output: unknown): number {
+  after(id: number, input: unknown, output: Json | undefined): number {
     const state = this.states[id];
-    const after = this.model.step(state, input, output as never);
+    const after = this.model.step(state, input, output);
     if (after === undefined) return -1;
     return after === state ? id : this.id(after);
   }

@@ -38,7 +38,7 @@ export function checkStrictlySerializable(history: readonly Transaction[], limit
   let high = moments.length;
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
-    const earlier = checkWhole(until(moments[middle] as number, history), limits); // in bounds
+    const earlier = checkWhole(historyUntil(moments[middle] as number, history), limits); // in bounds
     if (earlier.kind === 'anomaly') {
       result = earlier;
       high = middle;
@@ -49,7 +49,7 @@ export function checkStrictlySerializable(history: readonly Transaction[], limit
   return result;
 }
 
-function until(moment: number, history: readonly Transaction[]): Transaction[] {
+function historyUntil(moment: number, history: readonly Transaction[]): Transaction[] {
   return history
     .filter(({ asked }) => asked <= moment)
     .map(({ answer, ...request }) => (answer !== undefined && answer.at <= moment ? { ...request, answer } : request));
@@ -71,7 +71,7 @@ function checkWhole(history: readonly Transaction[], limits: Limits): Serializab
 
 type Store = ReadonlyMap<string, List>;
 
-function keyOf(store: Store): string {
+function storeAsJson(store: Store): string {
   const entries = [...store].filter(([, list]) => list.length > 0);
   return JSON.stringify(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
@@ -81,7 +81,7 @@ const wholeStore: Model<Store, Transaction> = {
   init: new Map(),
   step(before, { ops }, output) {
     const store = new Map(before);
-    const results = output as readonly List[] | undefined;
+    const results = output as readonly List[] | undefined; // see `searchForOrder`
     for (const [place, op] of ops.entries()) {
       const list = store.get(op.key) ?? [];
       if (!isSameList(list, results?.[place] ?? list)) return undefined;
@@ -90,9 +90,9 @@ const wholeStore: Model<Store, Transaction> = {
     return store;
   },
   reads: ({ ops }) => ops.every(({ type }) => type === 'get'),
-  key: keyOf,
+  key: storeAsJson,
   describe: ({ name }) => name,
-  describeState: keyOf,
+  describeState: storeAsJson,
 };
 
 function searchForOrder(history: readonly Transaction[], limits: Limits): SerializabilityResult {

@@ -22,7 +22,8 @@ export function explainCycle(cycle: readonly Transaction[], keys: KeyHistories):
     if (edge === undefined) throw new Error(`The dependency graph has an edge from ${before.name} without a reason.`);
     return edge;
   });
-  return drawn(...(intermediateRead(edges, keys) ?? nameOf(edges)), edges);
+  const [name, what] = intermediateRead(edges, keys) ?? classifyCycle(edges);
+  return anomalyWithCycle(name, what, edges);
 }
 
 export function explainFork({ history, versions: [one, other] }: Fork): Anomaly {
@@ -30,7 +31,7 @@ export function explainFork({ history, versions: [one, other] }: Fork): Anomaly 
   const key = word(history.key);
   const missedBy = (own: string | undefined, rival: string | undefined) => {
     const writer = history.writerOf(own);
-    return writer && rival !== undefined ? missing(writer, history, rival) : undefined;
+    return writer && rival !== undefined ? antiDependency(writer, history, rival) : undefined;
   };
   const there = missedBy(one.list[place], other.list[place]);
   const back = missedBy(other.list[place], one.list[place]);
@@ -38,7 +39,7 @@ export function explainFork({ history, versions: [one, other] }: Fork): Anomaly 
   if (there && back && there.before !== there.after && !couldBeDeleted) {
     const writers = `${there.before.name} and ${there.after.name}`;
     const what = `${writers} both appended to ${key}, but neither saw the other's value.`;
-    return drawn('Lost update', what, [there, back]);
+    return anomalyWithCycle('Lost update', what, [there, back]);
   }
   const lists = [one, other].map(({ list, witness }) => `${showList(list)} in ${witness.name}`).join(' and ');
   const what = `${key} was ${lists}, but neither list can grow into the other.`;
@@ -55,12 +56,18 @@ export function explainInterleaving({ reader, writer, op, value, hasWritten, ear
     { kind: 'seen', before: writer, after: reader, reason: `then ${showSeen(reader, op.key, later)}, with ${written}` },
   ];
   const wrote = `${writer.name} wrote ${key}`;
-  if (hasWritten) return drawn('Dirty write', `${wrote} between a write of ${reader.name} and its next op.`, edges);
-  if (op.type === 'get') return drawn('Non-repeatable read', `${wrote} between two reads of ${reader.name}.`, edges);
-  return drawn('Lost update', `${wrote} after ${reader.name} read it, and before ${reader.name} wrote it.`, edges);
+  if (hasWritten)
+    return anomalyWithCycle('Dirty write', `${wrote} between a write of ${reader.name} and its next op.`, edges);
+  if (op.type === 'get')
+    return anomalyWithCycle('Non-repeatable read', `${wrote} between two reads of ${reader.name}.`, edges);
+  return anomalyWithCycle(
+    'Lost update',
+    `${wrote} after ${reader.name} read it, and before ${reader.name} wrote it.`,
+    edges,
+  );
 }
 
-function drawn(name: string, what: string, edges: readonly Dependency[]): Anomaly {
+function anomalyWithCycle(name: string, what: string, edges: readonly Dependency[]): Anomaly {
   const earliest = edges.reduce((best, edge) => (edge.before.asked < best.before.asked ? edge : best));
   const start = edges.indexOf(earliest);
   const steps = [...edges.slice(start), ...edges.slice(0, start)].map(({ before, reason }) => ({
@@ -98,7 +105,7 @@ function dependency(before: Transaction, after: Transaction, keys: KeyHistories)
     const history = keys.of(key);
     // A deletion would also explain why the value is missing.
     const comesLater = !history.mayBeDeleted || history.orderAfter(history.reads.get(before) ?? []).includes(value);
-    const edge = comesLater ? missing(before, history, value) : undefined;
+    const edge = comesLater ? antiDependency(before, history, value) : undefined;
     if (edge !== undefined) return edge;
   }
   for (const { key, value } of appendsOf(before)) {
@@ -110,7 +117,7 @@ function dependency(before: Transaction, after: Transaction, keys: KeyHistories)
   return undefined;
 }
 
-function missing(reader: Transaction, history: KeyHistory, value: string): Dependency | undefined {
+function antiDependency(reader: Transaction, history: KeyHistory, value: string): Dependency | undefined {
   const list = history.reads.get(reader);
   const writer = history.writerOf(value);
   if (list === undefined || writer === undefined || list.includes(value)) return undefined;
@@ -138,7 +145,7 @@ function intermediateRead(edges: readonly Dependency[], keys: KeyHistories): [na
   return undefined;
 }
 
-function nameOf(edges: readonly Dependency[]): [name: string, what: string] {
+function classifyCycle(edges: readonly Dependency[]): [name: string, what: string] {
   const misses = edges.filter(({ kind }) => kind === 'missed');
   const all = listOf(edges.map(({ before }) => before.name).sort());
   const [miss] = misses;

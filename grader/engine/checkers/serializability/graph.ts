@@ -16,7 +16,7 @@ export function findCycle(history: readonly Transaction[], keys: readonly KeyHis
   const committed = history.filter(({ answer }) => answer?.results);
   const effective = new Set(committed);
   for (const key of keys) {
-    for (const value of key.orders.flat()) effective.add(key.writerOf(value) as Transaction); // or it is garbage
+    for (const value of key.orders.flat()) effective.add(key.writerOf(value) as Transaction); // see `addRead`
   }
   const graph = new Graph();
   for (const key of keys) addConflicts(graph, key, effective);

@@ -12,9 +12,9 @@ export class NotJson extends Error {}
  */
 type Path = (string | number)[];
 
-export const canonical = (value: unknown): string => textOf(value, []);
+export const canonical = (value: unknown): string => serialise(value, []);
 
-function textOf(value: unknown, path: Path): string {
+function serialise(value: unknown, path: Path): string {
   switch (typeof value) {
     case 'string':
       return quoted(value);
@@ -25,43 +25,43 @@ function textOf(value: unknown, path: Path): string {
       return String(value);
     case 'object': {
       if (value === null) return 'null';
-      if (Array.isArray(value)) return list(value, path);
+      if (Array.isArray(value)) return serialiseArray(value, path);
       const prototype: unknown = Object.getPrototypeOf(value);
       if (prototype !== Object.prototype && prototype !== null) break;
-      return record(value as { readonly [key: string]: unknown }, path);
+      return serialiseObject(value as { readonly [key: string]: unknown }, path);
     }
     default: // undefined, a function, a symbol, a bigint
   }
   const where = path.map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`)).join('');
-  throw new NotJson(`${where === '' ? 'it' : where} is ${kindOf(value)}, which is not JSON data`);
+  throw new NotJson(`${where === '' ? 'it' : where} is ${describeNonJson(value)}, which is not JSON data`);
 }
 
 /** Most strings are short names, for which `JSON.stringify` takes several times as long. */
 const quoted = (text: string): string => (/^[\w -]*$/.test(text) ? `"${text}"` : JSON.stringify(text));
 
-function textAt(key: string | number, value: unknown, path: Path): string {
+function serialiseAt(key: string | number, value: unknown, path: Path): string {
   path.push(key);
-  const text = textOf(value, path);
+  const text = serialise(value, path);
   path.pop();
   return text;
 }
 
-function list(items: readonly unknown[], path: Path): string {
+function serialiseArray(items: readonly unknown[], path: Path): string {
   let text = '';
-  for (let i = 0; i < items.length; i++) text += `${i === 0 ? '' : ','}${textAt(i, items[i] ?? null, path)}`;
+  for (let i = 0; i < items.length; i++) text += `${i === 0 ? '' : ','}${serialiseAt(i, items[i] ?? null, path)}`;
   return `[${text}]`;
 }
 
-function record(value: { readonly [key: string]: unknown }, path: Path): string {
+function serialiseObject(value: { readonly [key: string]: unknown }, path: Path): string {
   let text = '';
   for (const key of Object.keys(value).sort()) {
     const field = value[key];
-    if (field !== undefined) text += `${text === '' ? '' : ','}${quoted(key)}:${textAt(key, field, path)}`;
+    if (field !== undefined) text += `${text === '' ? '' : ','}${quoted(key)}:${serialiseAt(key, field, path)}`;
   }
   return `{${text}}`;
 }
 
-function kindOf(value: unknown): string {
+function describeNonJson(value: unknown): string {
   if (typeof value === 'number' || value === undefined) return String(value);
   if (typeof value !== 'object' || value === null) return `a ${typeof value}`;
   return `a ${(value as { constructor?: { name?: string } }).constructor?.name ?? 'special object'}`;

@@ -22,8 +22,8 @@ export function differenceIn(expected: Side, found: Side): string {
     // Each evaluation of a program makes its own symbols.
     if (typeof a === 'symbol' && typeof b === 'symbol' && a.description === b.description) return undefined;
     if (!isObject(a) || !isObject(b)) return Object.is(a, b) ? undefined : here;
-    const before = textOf(expected, a);
-    const after = textOf(found, b);
+    const before = serialisedIn(expected, a);
+    const after = serialisedIn(found, b);
     if (depth > 0 && before !== undefined && before === after) return undefined;
     if (depth > DEPTH_MAX) return here;
     if (expected.fixedName(a) !== undefined || found.fixedName(b) !== undefined) return here;
@@ -43,7 +43,7 @@ export function differenceIn(expected: Side, found: Side): string {
   }
 }
 
-const textOf = (side: Side, value: object): string | undefined => {
+const serialisedIn = (side: Side, value: object): string | undefined => {
   const written = side.writer.value(value, side.instance, side.fixedName, side.closures);
   return written.kind === 'written' ? written.text : undefined;
 };
@@ -57,12 +57,12 @@ function valueAt(holder: object, key: PropertyKey): { readonly value: unknown } 
 const isObject = (value: unknown): value is object => Object(value) === value;
 
 function valuesText(a: unknown, b: unknown): string {
-  const before = shown(a);
-  const after = shown(b);
+  const before = describePrimitive(a);
+  const after = describePrimitive(b);
   return before === undefined || after === undefined ? '' : ` (${after} instead of ${before})`;
 }
 
-function shown(value: unknown): string | undefined {
+function describePrimitive(value: unknown): string | undefined {
   if (typeof value === 'string') return JSON.stringify(value.slice(0, 40));
   return isObject(value) || typeof value === 'symbol' ? undefined : String(value);
 }

@@ -49,7 +49,7 @@ const PARTS_MAX = 200_000;
 /** These built-ins are captured when this file loads, so that no program can replace them. */
 export const mapEach = Map.prototype.forEach;
 export const setEach = Set.prototype.forEach;
-// Both exist in the course's language.
+// `source` and `flags` are getters in every engine that we support.
 const getterOf = (key: string) => Object.getOwnPropertyDescriptor(RegExp.prototype, key)?.get as () => string;
 export const sourceOf = getterOf('source');
 export const flagsOf = getterOf('flags');
@@ -85,7 +85,7 @@ export class FieldWriter {
 
   /** All fields of `node`, an instance of a node's class. It may refer to itself. */
   node(node: object, fixedName: FixedName, closures?: Closures): Written | Refused {
-    return this.whole(fixedName, closures, () => {
+    return this.serialise(fixedName, closures, () => {
       this.body(node, this.kinds.ofNode(node));
       this.depth = 0; // these count as further fields
       for (const variable of closures?.moduleVariables ?? []) this.variable(variable);
@@ -94,14 +94,14 @@ export class FieldWriter {
 
   /** One value that `node` holds. */
   value(value: unknown, node: object, fixedName: FixedName, closures?: Closures): Written | Refused {
-    return this.whole(fixedName, closures, () => {
+    return this.serialise(fixedName, closures, () => {
       this.seen.set(node, 0);
       if (this.repeating) this.open.set(node, -1);
-      this.any(value);
+      this.writeValue(value);
     });
   }
 
-  private whole(fixedName: FixedName, closures: Closures | undefined, write: () => void): Written | Refused {
+  private serialise(fixedName: FixedName, closures: Closures | undefined, write: () => void): Written | Refused {
     this.fixedName = fixedName;
     this.closures = closures;
     try {
@@ -146,7 +146,7 @@ export class FieldWriter {
     this.odd = undefined;
   }
 
-  private any(value: unknown): void {
+  private writeValue(value: unknown): void {
     switch (typeof value) {
       case 'number':
         this.out += Object.is(value, -0) ? '-0;' : `${value};`;
@@ -185,14 +185,14 @@ export class FieldWriter {
     const closure = this.closures?.of(fn);
     if (closure === undefined) throw new Unwritable('a function', 'make it a method, and store what it needs as data');
     this.copyable = false;
-    this.any(closure.code);
+    this.writeValue(closure.code);
     for (const variable of closure.variables) this.variable(variable);
     this.out += '|';
   }
 
   private variable(variable: CapturedVariable): void {
     this.path[this.depth] = variable.name;
-    if (++this.parts > this.partsMax) throw new Unwritable(`more than ${PARTS_MAX} values`, 'store less');
+    this.countPart();
     if (!isInitialised(variable)) {
       this.out += 'x';
       return;
@@ -205,11 +205,11 @@ export class FieldWriter {
       }
       this.variables.push(variable);
     }
-    this.any(variable.get());
+    this.writeValue(variable.get());
   }
 
   private symbol(symbol: symbol): void {
-    const name = globalNameOf(symbol) ?? this.fixedName(symbol);
+    const name = globalSymbolName(symbol) ?? this.fixedName(symbol);
     if (name !== undefined) {
       this.out += `@${name.length}:${name}`;
       return;
@@ -218,16 +218,16 @@ export class FieldWriter {
     this.symbols ??= new Map();
     if (!this.symbols.has(symbol)) this.symbols.set(symbol, this.symbols.size);
     this.out += `s${this.symbols.get(symbol)};`;
-    this.any(symbol.description);
+    this.writeValue(symbol.description);
   }
 
   private privateFields(owner: object): void {
     this.copyable = false;
     for (const [name, value] of privateFieldsOf(owner)) {
       this.path[this.depth] = name;
-      if (++this.parts > this.partsMax) throw new Unwritable(`more than ${PARTS_MAX} values`, 'store less');
+      this.countPart();
       this.out += `${name}:`;
-      this.any(value);
+      this.writeValue(value);
     }
   }
 
@@ -275,8 +275,8 @@ export class FieldWriter {
         this.fields(value, keys, 0);
         break;
       case 'regexp':
-        this.any(apply(sourceOf, value, []));
-        this.any(apply(flagsOf, value, []));
+        this.writeValue(apply(sourceOf, value, []));
+        this.writeValue(apply(flagsOf, value, []));
         this.fields(value, keys, 0);
         break;
       case 'error':
@@ -296,7 +296,7 @@ export class FieldWriter {
     }
     if (kind.hasPrivateMembers) this.privateFields(value);
     if (!Object.isExtensible(value)) {
-      this.oddly(value);
+      this.markOdd(value);
       this.out += 'z';
     }
     this.out += '}';
@@ -311,10 +311,10 @@ export class FieldWriter {
     if (keys[length] === 'length') {
       this.out += ':';
       for (let i = 0; i < length; i++) this.field(value, i, false);
-      if (keys.length > length + 1) this.oddly(value);
+      if (keys.length > length + 1) this.markOdd(value);
       this.fields(value, keys, length);
     } else {
-      this.oddly(value);
+      this.markOdd(value);
       this.out += ',';
       this.fields(value, keys, 0);
     }
@@ -326,21 +326,21 @@ export class FieldWriter {
 
   private field(value: object, key: PropertyKey, named: boolean): void {
     this.path[this.depth] = key;
-    if (++this.parts > this.partsMax) throw new Unwritable(`more than ${PARTS_MAX} values`, 'store less');
+    this.countPart();
     const found = getOwnPropertyDescriptor(value, key) as PropertyDescriptor; // one of its own keys
     if (key === 'length' && Array.isArray(value)) {
       if (found.writable !== true) this.out += '!';
       return;
     }
     if (found.writable !== true || found.enumerable !== true || found.configurable !== true) {
-      if (key !== 'lastIndex') this.oddly(value); // every regular expression has this one
+      if (key !== 'lastIndex') this.markOdd(value); // every regular expression has this one
       this.out += `!${found.writable ? 'w' : ''}${found.enumerable ? 'e' : ''}${found.configurable ? 'c' : ''}`;
     }
     if (typeof key === 'symbol') {
-      this.oddly(value);
+      this.markOdd(value);
       this.symbol(key);
     } else if (named) this.out += `${(key as string).length}:${key as string}`; // a list's indexes are not written
-    if ('value' in found) this.any(found.value);
+    if ('value' in found) this.writeValue(found.value);
     else this.accessor(found);
   }
 
@@ -350,11 +350,15 @@ export class FieldWriter {
     for (const part of [get, set]) {
       if (part !== undefined && this.closures?.of(part) === undefined && this.fixedName(part) === undefined)
         throw new Unwritable('a getter or setter of its own', 'declare it in the class');
-      this.any(part);
+      this.writeValue(part);
     }
   }
 
-  private oddly(value: object): void {
+  private countPart(): void {
+    if (++this.parts > this.partsMax) throw new Unwritable(`more than ${PARTS_MAX} values`, 'store less');
+  }
+
+  private markOdd(value: object): void {
     this.odd ??= new Set();
     this.odd.add(value);
   }
@@ -362,16 +366,16 @@ export class FieldWriter {
   private entries(each: (visit: (value: unknown, key: unknown) => void) => void, pairs: boolean): void {
     each((value, key) => {
       this.path[this.depth] = new Entry(key);
-      if (++this.parts > this.partsMax) throw new Unwritable(`more than ${PARTS_MAX} values`, 'store less');
-      if (pairs) this.any(key);
-      this.any(value);
+      this.countPart();
+      if (pairs) this.writeValue(key);
+      this.writeValue(value);
     });
     this.out += '|';
   }
 }
 
 /** Names a symbol that any code can get: a well-known one, or one from `Symbol.for`. */
-function globalNameOf(symbol: symbol): string | undefined {
+function globalSymbolName(symbol: symbol): string | undefined {
   const { description = '' } = symbol;
   if (Symbol.keyFor(symbol) !== undefined) return `for ${description}`;
   const wellKnown = getOwnPropertyDescriptor(Symbol, description.replace('Symbol.', ''))?.value;

@@ -28,7 +28,7 @@ export interface Setting {
 }
 
 /** What one handler did. */
-export interface HandlerRun {
+export interface HandlerResult {
   readonly effects: readonly Effect[];
   readonly nodeError: NodeError | undefined;
   readonly status: Json;
@@ -76,12 +76,12 @@ export class HandlerRunner {
     return this.backend.reopen(this.node(place), instance);
   }
 
-  hold(place: number, content: StoreContent, durable: StoreContent): void {
+  loadStorage(place: number, content: StoreContent, durable: StoreContent): void {
     this.node(place).store.load(content, durable);
   }
 
   /** `identity` names the handler in draws. Its writes stay open in the store. */
-  run({ node: place, kind, subject, from, clock = 0, outcomes }: Question, identity: number): HandlerRun {
+  run({ node: place, kind, subject, from, clock = 0, outcomes }: Question, identity: number): HandlerResult {
     const node = this.node(place);
     this.view.now = clock;
     node.readsClock = false;
@@ -109,7 +109,7 @@ export class HandlerRunner {
 
   /** Names the fixed objects that this node can hold, and the constants of the program that ran there last. */
   fixedName(place: number): FixedName {
-    this.names[place] ??= this.namesOf(place);
+    this.names[place] ??= this.fixedNamesAt(place);
     const names = this.names[place];
     const constantName = this.backend.boot(this.node(place)).program?.constantName;
     return (object) => {
@@ -140,7 +140,7 @@ export class HandlerRunner {
     return undefined;
   }
 
-  private namesOf(place: number): ReadonlyMap<object, string> {
+  private fixedNamesAt(place: number): ReadonlyMap<object, string> {
     const node = this.node(place);
     const { port } = this.backend.boot(node);
     const names = new Map<object, string>([

@@ -13,7 +13,7 @@ import { inputsFor } from '../../simulator/inputs.ts';
 import { handlerNames, type LiveProgram } from '../../simulator/live-backend.ts';
 import { differenceIn, type Side } from './difference.ts';
 import { FieldWriter, type Refused, type Written } from './fields.ts';
-import { type HandlerRun, HandlerRunner, type Setting } from './handler-runner.ts';
+import { type HandlerResult, HandlerRunner, type Setting } from './handler-runner.ts';
 import type { Answer, LocalHistory, NodeRunner, Question } from './node-runner.ts';
 import { Kinds } from './object-kinds.ts';
 import { restore } from './restore.ts';
@@ -53,7 +53,7 @@ type Event = Pick<Question, 'kind' | 'subject' | 'from' | 'clock' | 'outcomes'>;
 
 /** The result of a question, before the state has a number. */
 interface Outcome {
-  readonly ran: HandlerRun;
+  readonly ran: HandlerResult;
   /** Undefined after a node error. */
   readonly instance: object | undefined;
   readonly fields: Written | Refused | undefined;
@@ -140,12 +140,12 @@ export class LocalStates implements NodeRunner {
     });
     const { fields, instance } = outcome;
     if (fields === undefined || instance === undefined) return answer(-1);
-    if (fields.kind === 'refused') return answer(-1, this.unreadable(question, fields));
+    if (fields.kind === 'refused') return answer(-1, this.explainUnreadable(question, fields));
     const previous = question.kind === START ? undefined : (form ?? this.local(question.state));
     const { text, value, copyable } = fields;
     const { kinds } = this.writerOf(question.node);
     const original = copyable && this.program.fresh !== undefined ? { instance, written: fields, kinds } : undefined;
-    const state = this.number({ written: { text, value }, original, reachedBy: question, previous }, after);
+    const state = this.intern({ written: { text, value }, original, reachedBy: question, previous }, after);
     if (this.setting.tellsApart) this.current[question.node] = state;
     return answer(state);
   }
@@ -165,7 +165,7 @@ export class LocalStates implements NodeRunner {
       // One event for each state after the first.
       const event: Event = at === 0 ? { ...start, outcomes } : (events[at - 1] as Event);
       const question = { ...event, node, state: before };
-      if (at === 0) runner.hold(node, held.content, held.content);
+      if (at === 0) runner.loadStorage(node, held.content, held.content);
       const ran = runner.run(question, this.identity(question));
       const instance = runner.instance(node);
       const fields =
@@ -179,12 +179,12 @@ export class LocalStates implements NodeRunner {
         { instance: again.instance, fields: again.fields, ...this.readerOf(node) },
       ];
       for (const { instance, fields, ...reader } of reruns) {
-        if (fields?.kind === 'refused') return this.unreadable(question, fields);
-        if (fields === undefined || instance === undefined) return this.differs(question, undefined);
-        if (this.textOf(fields) !== this.textOf(local.written))
-          return this.differs(question, differenceIn(this.sideOf(local), { instance, ...reader }));
+        if (fields?.kind === 'refused') return this.explainUnreadable(question, fields);
+        if (fields === undefined || instance === undefined) return this.explainDifference(question, undefined);
+        if (this.comparedText(fields) !== this.comparedText(local.written))
+          return this.explainDifference(question, differenceIn(this.sideOf(local), { instance, ...reader }));
       }
-      if (effectsText(ran) !== effectsText(again.ran)) return this.differs(question, undefined);
+      if (effectsText(ran) !== effectsText(again.ran)) return this.explainDifference(question, undefined);
       held = this.contents.follow(node, store, held, ran.effects).after;
       before = state;
     }
@@ -197,28 +197,28 @@ export class LocalStates implements NodeRunner {
     return mixText(mix(mix(before, kind), from), JSON.stringify(subject));
   }
 
-  private unreadable(question: Question, { path, what, advice }: Refused): string {
+  private explainUnreadable(question: Question, { path, what, advice }: Refused): string {
     const place = this.runner.placeOfField(question.node, path.replace(/[.[ ].*/s, ''));
     const field = place === undefined ? `\`${path}\`` : `\`${path}\` (${place})`;
     return (
-      `After ${this.name(question)}, ${this.id(question)}'s field ${field} contains ${what}. ` +
+      `After ${this.handlerName(question)}, ${this.nodeId(question)}'s field ${field} contains ${what}. ` +
       `The model checker must be able to save a node's state, so ${advice}.`
     );
   }
 
-  private differs(question: Question, where: string | undefined): string {
+  private explainDifference(question: Question, where: string | undefined): string {
     const what =
       where === undefined
         ? 'behaves differently, although its fields are the same'
         : `leaves a different value in the field ${where}`;
     return (
-      `When rerun from the same state, ${this.name(question)} of ${this.id(question)} ${what}. ` +
+      `When rerun from the same state, ${this.handlerName(question)} of ${this.nodeId(question)} ${what}. ` +
       'The program keeps state where the model checker cannot see it: ' +
       'in a variable outside the class, or in a closure. Move it into a field of the node.'
     );
   }
 
-  private textOf({ text, value }: Form['written']): string {
+  private comparedText({ text, value }: Form['written']): string {
     return this.tellsApart ? text : value;
   }
 
@@ -262,7 +262,7 @@ export class LocalStates implements NodeRunner {
     // Each evaluation makes new classes.
     if (kind === START && this.program.fresh === undefined) this.writers[node] = this.newWriter();
     const { content, left } = this.heldBefore(question);
-    this.runner.hold(node, content, this.contents.of(left, node));
+    this.runner.loadStorage(node, content, this.contents.of(left, node));
   }
 
   /**
@@ -285,11 +285,11 @@ export class LocalStates implements NodeRunner {
     }
   }
 
-  private number(form: Form, held: Held): number {
+  private intern(form: Form, held: Held): number {
     const { node } = form.reachedBy;
     const { content, left } = held;
     const lazy = content === this.contents.of(left, node) ? '' : contentText(content);
-    const value = this.textOf(form.written);
+    const value = this.comparedText(form.written);
     const text = `${node} ${left} ${lazy.length} ${lazy}${value}`;
     let number = this.numbers.get(text);
     if (number === undefined) {
@@ -338,16 +338,16 @@ export class LocalStates implements NodeRunner {
     return new FieldWriter(new Kinds(SharedNode.prototype));
   }
 
-  private name({ kind }: Question): string {
+  private handlerName({ kind }: Question): string {
     return handlerNames[kind];
   }
 
-  private id({ node }: Question): string {
+  private nodeId({ node }: Question): string {
     return this.runner.node(node).id;
   }
 }
 
 const start: Event = { kind: START, subject: null, from: -1 };
 
-const effectsText = ({ effects, nodeError, status }: HandlerRun): string =>
+const effectsText = ({ effects, nodeError, status }: HandlerResult): string =>
   jsonInOriginalOrder([effects, nodeError?.text ?? '', status]);

@@ -19,10 +19,10 @@ export class Unwritable extends Error {
   readonly what: string;
   readonly advice: string;
 
-  constructor(what: string, way: string) {
+  constructor(what: string, advice: string) {
     super(what);
     this.what = what;
-    this.advice = way;
+    this.advice = advice;
   }
 }
 
@@ -96,7 +96,7 @@ export class Kinds {
     const prototype: object = Object.getPrototypeOf(value);
     let kind = this.nodes.get(prototype);
     if (kind === undefined) {
-      kind = kindOf(`N${this.className(prototype)}{`, 'object', prototype);
+      kind = newKind(`N${this.className(prototype)}{`, 'object', prototype);
       this.nodes.set(prototype, kind);
     }
     return kind;
@@ -112,7 +112,7 @@ export class Kinds {
 
   private listKind(prototype: object | null): Kind {
     const name = prototype === null ? '' : this.className(prototype);
-    return kindOf(`c${name.length}:${name}[`, 'array', prototype);
+    return newKind(`c${name.length}:${name}[`, 'array', prototype);
   }
 
   private classKind(prototype: object): Kind {
@@ -123,7 +123,7 @@ export class Kinds {
       base = baseOf.get(at);
     }
     const name = this.className(prototype);
-    return kindOf(`c${name.length}:${name}${letters[base ?? 'object']}`, base ?? 'object', prototype);
+    return newKind(`c${name.length}:${name}${letters[base ?? 'object']}`, base ?? 'object', prototype);
   }
 
   private className(prototype: object): string {
@@ -153,7 +153,7 @@ export class Kinds {
   }
 }
 
-function kindOf(tag: string, base: Base, prototype: object | null): Kind {
+function newKind(tag: string, base: Base, prototype: object | null): Kind {
   return { tag, base, prototype, hasPrivateMembers: prototype !== null && hasPrivateMembers(prototype) };
 }
 

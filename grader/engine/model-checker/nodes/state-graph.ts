@@ -5,7 +5,7 @@
 import type { Json } from '#contract';
 import type { Effect } from '../../simulator/effects.ts';
 import { canonical } from './canonical.ts';
-import type { Answer, NodeRunner, Question } from './node-runner.ts';
+import type { Answer, LocalHistory, NodeRunner, Question } from './node-runner.ts';
 
 /** JSON data. Most edges have the same few messages, effects and statuses, so they refer to `values` by index. */
 export interface StateGraph {
@@ -43,13 +43,13 @@ export class GraphRecorder implements NodeRunner {
         continue;
       }
       this.readsClock ||= answer.readsClock;
-      const results = [this.number(answer.effects), this.number(answer.status), this.number(answer.left)] as const;
-      this.edges.push([node, kind, state, from, this.number(subject), clock, answer.state, ...results]);
+      const results = [this.intern(answer.effects), this.intern(answer.status), this.intern(answer.left)] as const;
+      this.edges.push([node, kind, state, from, this.intern(subject), clock, answer.state, ...results]);
     }
     return answers;
   }
 
-  audit(history: Parameters<NodeRunner['audit']>[0]): string | undefined {
+  audit(history: LocalHistory): string | undefined {
     return this.program.audit(history);
   }
 
@@ -58,7 +58,7 @@ export class GraphRecorder implements NodeRunner {
     return { readsClock: this.readsClock, values, edges: this.edges };
   }
 
-  private number(value: unknown): number {
+  private intern(value: unknown): number {
     const text = JSON.stringify(value);
     const number = this.numbers.get(text) ?? this.numbers.size;
     this.numbers.set(text, number);
@@ -77,14 +77,14 @@ export class GraphPlayer implements NodeRunner {
       const [node, kind, state, from, subject, clock] = edge;
       const text = subjects.get(subject) ?? canonical(graph.values[subject] ?? null);
       subjects.set(subject, text);
-      this.edges.set(this.keyOf({ node, kind, state, from, clock }, text), edge);
+      this.edges.set(this.questionKey({ node, kind, state, from, clock }, text), edge);
     }
   }
 
   /** Throws an Error for a step that the model check never explored. */
   answer(questions: readonly Question[]): readonly Answer[] {
     return questions.map((question) => {
-      const edge = this.edges.get(this.keyOf(question, canonical(question.subject)));
+      const edge = this.edges.get(this.questionKey(question, canonical(question.subject)));
       if (edge === undefined) throw new Error('The state graph has no such step. Was it made for another world?');
       const [, effects, status = null, left] = edge.slice(QUESTION_LENGTH).map((it) => this.graph.values[it]);
       return {
@@ -103,7 +103,11 @@ export class GraphPlayer implements NodeRunner {
 
   audit(): undefined {}
 
-  private keyOf(it: Pick<Question, 'node' | 'state' | 'from' | 'clock'> & { kind: number }, subject: string): string {
-    return `${it.node} ${it.kind} ${it.state} ${it.from} ${this.graph.readsClock ? (it.clock ?? 0) : 0} ${subject}`;
+  private questionKey(
+    question: Pick<Question, 'node' | 'state' | 'from' | 'clock'> & { kind: number },
+    subject: string,
+  ): string {
+    const { node, kind, state, from, clock = 0 } = question;
+    return `${node} ${kind} ${state} ${from} ${this.graph.readsClock ? clock : 0} ${subject}`;
   }
 }

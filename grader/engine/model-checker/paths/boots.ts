@@ -48,7 +48,7 @@ function bootedBy(machine: Machine, before: ReachedState, node: number, row: num
   const id = machine.transitions.ids[node] as NodeId; // an index of `nodes`
   const steps: readonly PathStep[] =
     outcomes.length === 0 ? before.steps : [...before.steps, { kind: 'boot', node: id, outcomes }];
-  const seen = machine.observers.step(state[machine.seen] as number, data[row + FACTS] as number); // inside the state
+  const seen = machine.observers.step(state[machine.observersAt] as number, data[row + FACTS] as number);
   const { violations, after } = seen < 0 ? machine.observers.violated(seen) : { violations: [], after: seen };
   const violated = violations.map(({ property, because }) => ({ property, because, steps, idle: [] as const }));
   if (data[row + NEXT] === -1)
@@ -62,7 +62,7 @@ function bootedBy(machine: Machine, before: ReachedState, node: number, row: num
     state[machine.size + node] as number, // inside the state
     data[row + POSTING] as number,
   );
-  state[machine.seen] = after;
+  state[machine.observersAt] = after;
   const history = historyAfter(machine, null, event, data[row + KEEP] as number, down, local);
   return { violated, reached: { state, steps, histories: [...before.histories, history] } };
 }

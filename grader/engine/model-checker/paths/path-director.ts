@@ -51,7 +51,7 @@ export class PathDirector implements Director {
 
   begin(world: WorldState): void {
     this.world = world;
-    for (const step of this.steps) if (step.kind === 'boot') this.draw(step.node, step.outcomes);
+    for (const step of this.steps) if (step.kind === 'boot') this.setOutcomes(step.node, step.outcomes);
     for (const [i, step] of this.steps.entries())
       world.queue.push(controlEntry(toMicros(i + 1), () => this.take(step)));
   }
@@ -65,7 +65,7 @@ export class PathDirector implements Director {
     if (this.again !== undefined) return { kind: 'finished', again: this.again };
     const requests = [...this.pending.values()].flat();
     const resting =
-      requests.length + this.awaited().length + this.wakes.length === 0 && this.world.states.every(this.rests);
+      requests.length + this.awaited().length + this.wakes.length === 0 && this.world.states.every(this.isAtRest);
     return resting ? undefined : { kind: 'not-given', because: 'The path ends before everything has come to rest.' };
   }
 
@@ -78,11 +78,11 @@ export class PathDirector implements Director {
    * path delivers only one of the copies.
    */
   private awaited(): readonly HeldMessage[] {
-    const arrived = new Set(this.messages.filter((message) => message.arrived).map(identityOf));
-    return this.held().filter((message) => !arrived.has(identityOf(message)));
+    const arrived = new Set(this.messages.filter((message) => message.arrived).map(messageKey));
+    return this.held().filter((message) => !arrived.has(messageKey(message)));
   }
 
-  private readonly rests = ({ up, index, timers }: NodeState): boolean =>
+  private readonly isAtRest = ({ up, index, timers }: NodeState): boolean =>
     up && [...timers.keys()].every((name) => this.fired[index]?.has(name));
 
   sent(sent: Sent, fact: Facts['send']): 'sent' {
@@ -92,16 +92,16 @@ export class PathDirector implements Director {
 
   readonly takesOver = {
     planned: (requests: readonly RequestPlan[]): void => {
-      for (const asked of [...requests].sort((a, b) => a.at - b.at)) this.asked(asked);
+      for (const asked of [...requests].sort((a, b) => a.at - b.at)) this.addPending(asked);
     },
     applied: (step: WorkloadStep<Json>): void => {
       const requests: WorkloadRequest[] = [...(step.requests ?? [])].sort((a, b) => a.after - b.after);
-      for (const asked of requests) this.asked(asked);
+      for (const asked of requests) this.addPending(asked);
       this.wakes.push(...(step.wake ?? []).map(({ key }) => key));
     },
   };
 
-  private asked(asked: Asked): void {
+  private addPending(asked: Asked): void {
     if (asked.isWork) this.cancelWork(asked.node);
     this.pending.set(asked.node, [...(this.pending.get(asked.node) ?? []), asked]);
   }
@@ -128,7 +128,7 @@ export class PathDirector implements Director {
     const { world } = this;
     if (step.kind === 'boot') return true;
     if (step.kind === 'wake') return this.wake(step.key);
-    const node = world.states[world.placeOf.get(step.kind === 'deliver' ? step.to : step.node) ?? -1];
+    const node = world.findNode(step.kind === 'deliver' ? step.to : step.node);
     if (node === undefined) return false;
     if (step.kind !== 'timer') this.fired[node.index] = new Set();
     if (step.kind === 'crash') {
@@ -145,8 +145,8 @@ export class PathDirector implements Director {
     return entry !== undefined || step.kind === 'restart';
   }
 
-  private draw(id: NodeId, outcomes: readonly number[]): void {
-    const node = this.world.states[this.world.placeOf.get(id) ?? -1];
+  private setOutcomes(id: NodeId, outcomes: readonly number[]): void {
+    const node = this.world.findNode(id);
     if (node !== undefined) node.outcomes = outcomes;
   }
 
@@ -204,7 +204,7 @@ export class PathDirector implements Director {
   }
 }
 
-const identityOf = ({ sent }: HeldMessage): string => canonical([sent.from.id, sent.to.id, sent.message]);
+const messageKey = ({ sent }: HeldMessage): string => canonical([sent.from.id, sent.to.id, sent.message]);
 
 /** A node's messages to itself are lost in a crash. */
 const mayArrive = ({ sent, boot }: InFlight): boolean => sent.from !== sent.to || boot === sent.from.boot;

@@ -2,13 +2,13 @@
  * A path through a model check, starting at the first boots, in a form that does not depend on the search's numbering.
  */
 import type { Json, NodeId } from '#contract';
-import { jsonInOriginalOrder } from '../../base/key-order.ts';
+import { type JsonObject, jsonInOriginalOrder } from '../../base/key-order.ts';
 import { MESSAGE, REQUEST, START, TIMER } from '../../simulator/effects.ts';
 import type { LocalHistory } from '../nodes/node-runner.ts';
 import type { Path } from '../search/ancestry.ts';
 import { CRASH, WAKE } from '../states/event-numbers.ts';
 import { type Machine, NODE, STEP, STEP_ROW } from '../states/machine.ts';
-import { EVENT, FACTS, KEEP, ROW } from '../states/rows.ts';
+import { EVENT, FACTS, KEEP, NEXT, ROW } from '../states/rows.ts';
 
 type Handled = {
   /** The node crashes inside this handler, after this many effects. */
@@ -40,41 +40,28 @@ export type PathStep =
 /** Checks a value from a file, which may contain anything. */
 export function isPathStep(value: Json): value is PathStep {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
-  const {
-    kind,
-    from,
-    to,
-    message,
-    json = '',
-    node,
-    name,
-    key,
-    keep,
-    outcomes,
-    steps,
-  } = value as {
-    readonly [field: string]: Json | undefined;
-  };
-  const texts = (...fields: (Json | undefined)[]) => fields.every((field) => typeof field === 'string');
+  const fields = value as JsonObject; // `Array.isArray` does not narrow a readonly array away
+  const { kind, from, to, message, json = '', node, name, key, keep, outcomes, steps } = fields;
+  const areStrings = (...some: (Json | undefined)[]) => some.every((field) => typeof field === 'string');
   const isCount = (field: Json | undefined) => Number.isSafeInteger(field) && (field as number) >= 0;
   if (keep !== undefined && !isCount(keep)) return false;
   const isOutcome = (field: Json) => typeof field === 'number' && field >= 0 && field < 1;
   if (outcomes !== undefined && !(Array.isArray(outcomes) && outcomes.every(isOutcome))) return false;
   switch (kind) {
     case 'deliver':
-      return texts(from, to, json) && message !== undefined;
+      return areStrings(from, to, json) && message !== undefined;
     case 'timer':
-      return texts(node, name);
+      return areStrings(node, name);
     case 'request':
     case 'restart':
     case 'crash':
-      return texts(node);
+      return areStrings(node);
     case 'wake':
-      return texts(key);
+      return areStrings(key);
     case 'again':
       return isCount(steps);
     case 'boot':
-      return texts(node) && outcomes !== undefined;
+      return areStrings(node) && outcomes !== undefined;
     default:
       return false;
   }
@@ -89,11 +76,11 @@ export interface ReachedState {
 
 /** Follows a path that a search found, from its root. `crashesMax`: as in that search. */
 export function follow(machine: Machine, root: ReachedState, path: Path, crashesMax: number): ReachedState {
-  const state = root.state.slice(0, machine.vector);
+  const state = root.state.slice(0, machine.stateLength);
   const steps = [...root.steps];
   const histories = [...root.histories];
   for (const place of path.steps) {
-    fillSteps(machine, state, (state[machine.seen + 1] as number) < crashesMax); // inside the state
+    fillSteps(machine, state, (state[machine.crashesAt] as number) < crashesMax); // inside the state
     const at = place * STEP;
     const row = ROW * (machine.steps[at + STEP_ROW] as number); // an index of that list
     const { data } = machine.transitions.rows;
@@ -102,12 +89,12 @@ export function follow(machine: Machine, root: ReachedState, path: Path, crashes
     const keep = data[row + KEEP] as number;
     const facts = data[row + FACTS] as number;
     steps.push(stepOf(machine, event, keep));
-    let next = state[machine.seen] as number; // inside the state
+    let next = state[machine.observersAt] as number; // inside the state
     if (facts !== 0) next = machine.observers.step(next, facts);
     if (next < 0) next = machine.observers.violated(next).after;
     const node = machine.steps[at + NODE] as number; // as above
     const before = node < 0 ? -1 : (state[node] as number); // inside the state
-    if (data[row] === -1) break; // a step that throws leads to no state
+    if (data[row + NEXT] === -1) break; // a step that throws leads to no state
     machine.apply(state, at, next);
     if (node >= 0)
       histories[node] = historyAfter(machine, histories[node] ?? null, event, keep, before, state[node] as number);

@@ -7,7 +7,7 @@
  * outcomes of `random()`, or for crashes inside a handler, so the model must have none.
  */
 import type { Json } from '#contract';
-import { typeOf } from '../../simulator/messages.ts';
+import { messageType } from '../../simulator/messages.ts';
 import type { WorldModel } from '../model.ts';
 import { canonical } from '../nodes/canonical.ts';
 import { type Machine, STEP, STEP_ROW } from '../states/machine.ts';
@@ -77,7 +77,7 @@ export class Stepper {
   moves({ state, messageNames, violation }: Walk): NamedMove[] {
     if (violation !== undefined) return [];
     const { machine } = this;
-    const mayCrash = (state[machine.seen + 1] as number) < this.crashesMax; // inside the state
+    const mayCrash = (state[machine.crashesAt] as number) < this.crashesMax; // inside the state
     const places = new Map<number, number>();
     const count = fillSteps(machine, state, mayCrash);
     for (let place = 0; place < count; place++) places.set(this.fieldOf(place, EVENT), place);
@@ -116,10 +116,10 @@ export class Stepper {
   }
 
   private outcomeOf(state: Int32Array, place: number): { isPruned: boolean; violation?: string | undefined } {
-    const { observers, seen } = this.machine;
+    const { observers, observersAt } = this.machine;
     const facts = this.fieldOf(place, FACTS);
     if (facts === 0) return { isPruned: false };
-    const next = observers.step(state[seen] as number, facts); // inside the state
+    const next = observers.step(state[observersAt] as number, facts); // inside the state
     if (next >= 0) return { isPruned: observers.isPruned(next) };
     return { isPruned: false, violation: observers.violated(next).violations[0]?.because };
   }
@@ -140,11 +140,11 @@ export class Stepper {
   }
 
   private ownEvents(state: Int32Array, mayCrash: boolean): number[] {
-    const { events, observers, seen } = this.machine;
+    const { events, observers, observersAt } = this.machine;
     const own: number[] = [];
     for (const [node, { id }] of this.model.nodes.entries()) {
       const local = this.localOf(state, node);
-      const request = observers.pending(state[seen] as number, node); // inside the state
+      const request = observers.pending(state[observersAt] as number, node); // inside the state
       if (request >= 0) own.push(request);
       for (const { name } of local.timers) own.push(events.timer(node, name));
       if (local.state < 0) own.push(events.start(node, local.left));
@@ -194,7 +194,7 @@ export class Stepper {
 }
 
 function moveName(step: MoveStep): string {
-  if (step.kind === 'deliver') return `deliver ${step.from} ${step.to} ${typeOf(step.message)}`;
+  if (step.kind === 'deliver') return `deliver ${step.from} ${step.to} ${messageType(step.message)}`;
   if (step.kind === 'timer') return `fire ${step.node} ${step.name}`;
   return `${step.kind} ${step.node}`;
 }

@@ -16,12 +16,13 @@ export class Asking {
   constructor(machine: Machine, crashesMax: number) {
     this.machine = machine;
     this.crashesMax = crashesMax;
-    this.ahead = new Int32Array(machine.vector + 2);
+    this.ahead = new Int32Array(machine.stateLength + 2);
   }
 
   /** The number of steps, which are then in `machine.steps`. */
   fill(state: Int32Array, waiting: Frontier): number {
-    for (let count = this.steps(state); ; count = this.steps(state)) {
+    for (;;) {
+      const count = this.steps(state);
       if (count >= 0) return count;
       const many = Math.min(AHEAD, waiting.size);
       for (let i = 0; i < many; i++) {
@@ -34,6 +35,6 @@ export class Asking {
 
   private steps(state: Int32Array): number {
     const { machine, crashesMax } = this;
-    return machine.fill(state, (state[machine.seen + 1] as number) < crashesMax); // inside the state
+    return machine.fill(state, (state[machine.crashesAt] as number) < crashesMax); // inside the state
   }
 }

@@ -73,19 +73,19 @@ export class StepGraph {
     const staying = new Set<number>();
     for (const state of states) {
       const leaving = new Set<number>();
-      this.each(state, (target, event) => {
+      this.forEachStep(state, (target, event) => {
         if (!inside.has(target)) leaving.add(event);
       });
-      this.each(state, (_, event) => {
+      this.forEachStep(state, (_, event) => {
         if (!leaving.has(event)) staying.add(event);
       });
     }
     return states.filter((state) => {
-      let isLeft = true;
-      this.each(state, (_, event) => {
-        isLeft &&= staying.has(event);
+      let remains = true;
+      this.forEachStep(state, (_, event) => {
+        remains &&= staying.has(event);
       });
-      return isLeft;
+      return remains;
     });
   }
 
@@ -97,15 +97,15 @@ export class StepGraph {
     const possible = new Set<number>();
     const places: number[] = [];
     let at = start;
-    const visit = (state: number) => this.each(state, (_, event) => possible.add(event));
+    const visit = (state: number) => this.forEachStep(state, (_, event) => possible.add(event));
     visit(start);
     for (;;) {
       const isDue = [...possible].some((event) => !taken.has(event));
       if (!isDue && at === start) return places;
-      const way = this.way(at, inside, (target, event) =>
+      const path = this.shortestPath(at, inside, (target, event) =>
         isDue ? possible.has(event) && !taken.has(event) : target === start,
       );
-      for (const { target, event, place } of way) {
+      for (const { target, event, place } of path) {
         places.push(place);
         taken.add(event);
         visit(target);
@@ -115,7 +115,7 @@ export class StepGraph {
   }
 
   /** A shortest path within these states whose last step is the wanted one. */
-  private way(
+  private shortestPath(
     start: number,
     inside: ReadonlySet<number>,
     isWanted: (target: number, event: number) => boolean,
@@ -123,21 +123,21 @@ export class StepGraph {
     const reachedBy = new Map<number, Taken | undefined>([[start, undefined]]);
     for (const state of reachedBy.keys()) {
       let last: Taken | undefined;
-      this.each(state, (target, event, place) => {
+      this.forEachStep(state, (target, event, place) => {
         if (!inside.has(target)) return;
         const step = { state, target, event, place };
         if (isWanted(target, event)) last ??= step;
         if (!reachedBy.has(target)) reachedBy.set(target, step);
       });
       if (last === undefined) continue;
-      const way: Taken[] = [];
-      for (let step: Taken | undefined = last; step !== undefined; step = reachedBy.get(step.state)) way.push(step);
-      return way.reverse();
+      const path: Taken[] = [];
+      for (let step: Taken | undefined = last; step !== undefined; step = reachedBy.get(step.state)) path.push(step);
+      return path.reverse();
     }
     throw new Error('a fair set of states has no such step');
   }
 
-  private each(state: number, visit: (target: number, event: number, place: number) => void): void {
+  private forEachStep(state: number, visit: (target: number, event: number, place: number) => void): void {
     const { data } = this.steps;
     const to = this.to.data[state] as number; // a known state, here and below
     for (let at = this.from.data[state] as number; at < to; at += STEP)

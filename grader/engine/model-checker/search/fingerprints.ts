@@ -12,7 +12,7 @@ export function collisionBound(states: number): number {
 }
 
 /** The table grows at this load factor. Above it, probing gets slow. */
-const FULLEST = 0.72;
+const LOAD_FACTOR_MAX = 0.72;
 
 /** A set of fingerprints: open addressing in one flat array, which never grows much beyond what `statesMax` needs. */
 export class Visited {
@@ -35,9 +35,9 @@ export class Visited {
    */
   constructor(statesMax: number, numbered = false) {
     this.stride = LANES + (numbered ? 1 : 0);
-    this.capacityMax = Math.ceil(statesMax / FULLEST) + 16;
+    this.capacityMax = Math.ceil(statesMax / LOAD_FACTOR_MAX) + 16;
     this.capacity = Math.min(this.capacityMax, 1 << 16);
-    this.growAt = Math.floor(this.capacity * FULLEST);
+    this.growAt = Math.floor(this.capacity * LOAD_FACTOR_MAX);
     this.data = new Int32Array(this.capacity * this.stride);
   }
 
@@ -61,7 +61,10 @@ export class Visited {
         data[base] = first;
         data[base + 1] = b;
         data[base + 2] = c;
-        if (stride > LANES) data[base + LANES] = this.last = number;
+        if (stride > LANES) {
+          data[base + LANES] = number;
+          this.last = number;
+        }
         return true;
       }
       if (found === first && data[base + 1] === b && data[base + 2] === c) {
@@ -77,7 +80,7 @@ export class Visited {
     // The steps of one state may exceed the bound: there must be room for them too.
     const most = this.capacity < this.capacityMax ? this.capacityMax : 2 * this.capacity;
     this.capacity = Math.min(most, 2 * this.capacity);
-    this.growAt = Math.floor(this.capacity * FULLEST);
+    this.growAt = Math.floor(this.capacity * LOAD_FACTOR_MAX);
     this.data = new Int32Array(this.capacity * stride);
     for (let at = 0; at < data.length; at += stride) {
       // At < length.

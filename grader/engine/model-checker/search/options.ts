@@ -56,7 +56,7 @@ export const notEstablished = (why: Unfinished['why'], because: string): Unfinis
   because,
 });
 
-export const tooManyStates = (statesMax: number, depth: number, left: number): Unfinished => ({
+export const stateBoundReached = (statesMax: number, depth: number, left: number): Unfinished => ({
   ...notEstablished(
     'bound',
     `The bound of ${statesMax} states was reached at depth ${depth}, with ${left} of them still to explore.`,
@@ -64,7 +64,7 @@ export const tooManyStates = (statesMax: number, depth: number, left: number): U
   statesMax,
 });
 
-export const tooDeep = (most: number, left: number, states: number): Unfinished =>
+export const depthBoundReached = (most: number, left: number, states: number): Unfinished =>
   notEstablished(
     'bound',
     `The bound of ${most} steps was reached: ${left} of ${states} states were not explored further.`,

@@ -16,7 +16,14 @@ import { Asking } from './asking.ts';
 import { StepGraph } from './cycles.ts';
 import { Visited } from './fingerprints.ts';
 import { Waiting } from './frontier.ts';
-import { failed, notEstablished, type SearchEnd, type SearchOptions, tooDeep, tooManyStates } from './options.ts';
+import {
+  depthBoundReached,
+  failed,
+  notEstablished,
+  type SearchEnd,
+  type SearchOptions,
+  stateBoundReached,
+} from './options.ts';
 import { Violations } from './violations.ts';
 
 /** A program may violate a rule in its first steps, so at least this many states after a violation are explored. */
@@ -40,7 +47,7 @@ export class Search {
   private readonly waiting: Waiting;
   private statesMax: number;
   /** States that were not expanded, because they are too deep. */
-  private shallow = 0;
+  private tooDeepCount = 0;
   private readonly ancestry = new Ancestry();
   /** Used only when cycles are judged. */
   private readonly graph: StepGraph | undefined;
@@ -56,7 +63,8 @@ export class Search {
     this.statesMax = options.statesMax;
     this.visited = new Visited(options.statesMax, options.cycles !== 'ignored');
     this.graph = options.cycles === 'judged' ? new StepGraph() : undefined;
-    this.waiting = new Waiting(machine.vector + 2);
+    // In the queue, each state is followed by its depth and its number.
+    this.waiting = new Waiting(machine.stateLength + 2);
     this.asking = new Asking(machine, options.crashesMax);
     this.violations = new Violations(machine.observers, this.ancestry, options.decided);
   }
@@ -64,7 +72,7 @@ export class Search {
   run(roots: readonly Int32Array[]): SearchEnd {
     try {
       for (const root of roots) this.addRoot(root);
-      const end = this.explored();
+      const end = this.exploreAll();
       if (end.kind !== 'exhausted' && end.kind !== 'too-many-violated') return end;
       if (this.options.cycles === 'noticed' && this.leadsBack) return { kind: 'cycles-noticed' };
       if (this.graph !== undefined) this.violations.onCycles(this.graph, this.resting > 0);
@@ -77,12 +85,12 @@ export class Search {
     }
   }
 
-  private explored(): SearchEnd {
-    const end = this.loop() ?? this.emptied();
+  private exploreAll(): SearchEnd {
+    const end = this.loop() ?? this.endWhenEmpty();
     if (this.waiting.later.size === 0 || end.kind !== 'exhausted') return end;
     this.waiting.isLate = true;
     this.statesMax = Math.min(this.statesMax, this.states + Math.max(this.states, LATE_MIN));
-    const late = this.loop() ?? this.emptied();
+    const late = this.loop() ?? this.endWhenEmpty();
     return late.kind === 'not-established' ? { kind: 'too-many-violated' } : late;
   }
 
@@ -94,34 +102,34 @@ export class Search {
     const [a = 0, b = 0, c = 0] = machine.fingerprint(root);
     const fresh = this.visited.add(a, b, c, this.states);
     const ordinal = this.states++;
-    this.graph?.add(root[machine.seen] as number); // inside the state, here and below
+    this.graph?.add(root[machine.observersAt] as number); // inside the state, here and below
     this.ancestry.addRoot();
-    this.reached |= machine.observers.reached(root[machine.seen] as number); // inside the state
+    this.reached |= machine.observers.reached(root[machine.observersAt] as number); // inside the state
     if (!fresh) return;
     const from = frontier.add();
     frontier.data.set(root, from);
-    frontier.data[from + machine.vector] = 0;
-    frontier.data[from + machine.vector + 1] = ordinal;
-    this.goal(root, ordinal);
+    frontier.data[from + machine.stateLength] = 0;
+    frontier.data[from + machine.stateLength + 1] = ordinal;
+    this.noteIfGoal(root, ordinal);
   }
 
   /** Returns undefined when no states are left. */
   private loop(): SearchEnd | undefined {
     const { machine, options } = this;
-    const state = new Int32Array(machine.vector + 2);
+    const state = new Int32Array(machine.stateLength + 2);
     for (;;) {
       if (options.goal !== 0 && this.found.length >= options.keep) return { kind: 'found' };
       if (!options.isExhaustive && this.violations.isDecided(this.reached)) return { kind: 'decided' };
-      const frontier = this.waiting.next(machine.vector);
+      const frontier = this.waiting.next(machine.stateLength);
       if (frontier.size === 0) return undefined;
       const most = this.violations.bits === 0 ? this.statesMax : Math.min(this.statesMax, options.statesAfterViolation);
-      if (this.states > most) return tooManyStates(most, this.depth, frontier.size);
+      if (this.states > most) return stateBoundReached(most, this.depth, frontier.size);
       frontier.take(state);
-      const depth = state[machine.vector] as number; // set by `addRoot` or `visit`
+      const depth = state[machine.stateLength] as number; // set by `addRoot` or `visit`
       if (depth > this.depth) this.depth = depth;
-      if (machine.observers.isPruned(state[machine.seen] as number)) continue; // inside the state
+      if (machine.observers.isPruned(state[machine.observersAt] as number)) continue; // inside the state
       if (depth >= options.depthMax) {
-        this.shallow++;
+        this.tooDeepCount++;
         continue;
       }
       const count = this.asking.fill(state, frontier);
@@ -133,9 +141,9 @@ export class Search {
   }
 
   /** The result of the search when no states are left. */
-  private emptied(): SearchEnd {
+  private endWhenEmpty(): SearchEnd {
     const { options, violations } = this;
-    if (this.shallow > 0) return tooDeep(options.depthMax, this.shallow, this.states);
+    if (this.tooDeepCount > 0) return depthBoundReached(options.depthMax, this.tooDeepCount, this.states);
     return violations.unjudged === undefined ? { kind: 'exhausted' } : notEstablished('undecided', violations.unjudged);
   }
 
@@ -145,15 +153,19 @@ export class Search {
     const end = this.visit(state, count, depth);
     if (!this.moved && end === undefined) {
       this.resting++;
-      this.violations.atRest(state[machine.seen] as number, state[machine.vector + 1] as number); // inside the state
+      this.violations.atRest(state[machine.observersAt] as number, state[machine.stateLength + 1] as number); // in bounds
     }
     return end;
   }
 
-  /** The hot loop. */
+  /**
+   * The hot loop. It derives each successor's fingerprint (`fa`, `fb`, `fc`) from the parent's, and builds the
+   * successor only if that is new. It therefore repeats `Machine.apply` and `Machine.fingerprint`, and must agree with
+   * them.
+   */
   private visit(state: Int32Array, count: number, depth: number): SearchEnd | undefined {
     const { machine, visited, options, graph, waiting } = this;
-    const { size, vector, observers, transitions, steps } = machine;
+    const { size, stateLength, observers, transitions, steps } = machine;
     const { outboxes } = transitions;
     const rows = transitions.rows.data;
     const bare = machine.events.bare.data;
@@ -161,9 +173,9 @@ export class Search {
     // A step may add observers and outboxes, which can replace these arrays: read them again after each such call.
     let observerHashes = observers.hashes.lanes.data;
     let outboxHashes = outboxes.hashes.lanes.data;
-    const seen = state[machine.seen] as number; // inside the state, here and below
-    const crashed = state[machine.seen + 1] as number;
-    const ordinal = state[vector + 1] as number;
+    const observersState = state[machine.observersAt] as number; // inside the state, here and below
+    const crashed = state[machine.crashesAt] as number;
+    const ordinal = state[stateLength + 1] as number;
     const base = machine.nodesSum(state);
     const a = base[0] as number;
     const b = base[1] as number;
@@ -174,9 +186,9 @@ export class Search {
       const node = steps[at] as number; // inside the list, here and below
       const row = ROW * (steps[at + STEP_ROW] as number);
       const facts = rows[row + FACTS] as number;
-      let next = seen;
+      let next = observersState;
       if (facts !== 0) {
-        next = observers.step(seen, facts);
+        next = observers.step(observersState, facts);
         if (next < 0) {
           if (steps[at + CRASHES] === 0) this.moved = true;
           const { violations, after } = observers.violated(next);
@@ -210,20 +222,31 @@ export class Search {
       const outbox = posting === 0 ? before : outboxes.after(before, posting);
       const sender = steps[at + SENDER] as number;
       if (crashes === crashed) {
-        const stays = (node < 0 || (local === state[node] && outbox === before)) && next === seen && sender < 0;
+        const stays =
+          (node < 0 || (local === state[node] && outbox === before)) && next === observersState && sender < 0;
         if (stays) {
           graph?.step(ordinal, bare[rows[row + EVENT] as number] as number, place);
           continue;
         }
         this.moved = true;
       }
-      const ho = LANES * next;
-      const hc = LANES * crashes;
-      let fa = a + (rows[row + DELTA] as number) + (observerHashes[ho] as number) + (crashHashes[hc] as number);
+      const observersLane = LANES * next;
+      const crashesLane = LANES * crashes;
+      let fa =
+        a +
+        (rows[row + DELTA] as number) +
+        (observerHashes[observersLane] as number) +
+        (crashHashes[crashesLane] as number);
       let fb =
-        b + (rows[row + DELTA + 1] as number) + (observerHashes[ho + 1] as number) + (crashHashes[hc + 1] as number);
+        b +
+        (rows[row + DELTA + 1] as number) +
+        (observerHashes[observersLane + 1] as number) +
+        (crashHashes[crashesLane + 1] as number);
       let fc =
-        c + (rows[row + DELTA + 2] as number) + (observerHashes[ho + 2] as number) + (crashHashes[hc + 2] as number);
+        c +
+        (rows[row + DELTA + 2] as number) +
+        (observerHashes[observersLane + 2] as number) +
+        (crashHashes[crashesLane + 2] as number);
       if (outbox !== before) {
         outboxHashes = outboxes.hashes.lanes.data;
         const from = LANES * before;
@@ -232,13 +255,13 @@ export class Search {
         fb += (outboxHashes[to + 1] as number) - (outboxHashes[from + 1] as number);
         fc += (outboxHashes[to + 2] as number) - (outboxHashes[from + 2] as number);
       }
-      let senders = -1;
+      let senderOutbox = -1;
       if (sender >= 0) {
         const before = state[size + sender] as number;
-        senders = outboxes.without(before, node, bare[rows[row + EVENT] as number] as number);
+        senderOutbox = outboxes.without(before, node, bare[rows[row + EVENT] as number] as number);
         outboxHashes = outboxes.hashes.lanes.data;
         const from = LANES * before;
-        const to = LANES * senders;
+        const to = LANES * senderOutbox;
         fa += (outboxHashes[to] as number) - (outboxHashes[from] as number);
         fb += (outboxHashes[to + 1] as number) - (outboxHashes[from + 1] as number);
         fc += (outboxHashes[to + 2] as number) - (outboxHashes[from + 2] as number);
@@ -254,29 +277,29 @@ export class Search {
       const frontier = waiting.for(observers.isAfterViolation(next));
       const to = frontier.add();
       const { data } = frontier;
-      for (let i = 0; i < machine.seen; i++) data[to + i] = state[i] as number;
+      for (let i = 0; i < machine.observersAt; i++) data[to + i] = state[i] as number;
       if (node >= 0) data[to + node] = local;
       if (node >= 0) data[to + size + node] = outbox;
-      if (senders >= 0) data[to + size + sender] = senders;
-      data[to + machine.seen] = next;
-      data[to + machine.seen + 1] = crashes;
-      data[to + vector] = depth + 1;
-      data[to + vector + 1] = this.states;
+      if (senderOutbox >= 0) data[to + size + sender] = senderOutbox;
+      data[to + machine.observersAt] = next;
+      data[to + machine.crashesAt] = crashes;
+      data[to + stateLength] = depth + 1;
+      data[to + stateLength + 1] = this.states;
       this.ancestry.add(ordinal, place);
       this.reached |= observers.reached(next);
       if (crashes > this.crashes) this.crashes = crashes;
       this.states++;
-      if (options.goal !== 0) this.goal(data.subarray(to, to + vector), this.states - 1);
+      if (options.goal !== 0) this.noteIfGoal(data.subarray(to, to + stateLength), this.states - 1);
       if (options.onProgress !== undefined && (this.states & 0x3fff) === 0) options.onProgress(this.states);
     }
     return undefined;
   }
 
-  private goal(state: Int32Array, ordinal: number): void {
+  private noteIfGoal(state: Int32Array, ordinal: number): void {
     const { goal, keep } = this.options;
     if (goal === 0 || this.found.length >= keep) return;
     const { machine } = this;
-    if ((machine.observers.reached(state[machine.seen] as number) & goal) === 0) return; // inside the state
+    if ((machine.observers.reached(state[machine.observersAt] as number) & goal) === 0) return; // inside the state
     this.found.push({ state: state.slice(), path: this.pathTo(ordinal) });
   }
 }

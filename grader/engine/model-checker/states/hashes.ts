@@ -1,6 +1,6 @@
 /**
  * Hashes for fingerprints. A global state is a vector of numbers, one for each component; its fingerprint is the sum of
- * the components' hashes, in up to three lanes of 32 bits, so that a step updates it in place.
+ * the components' hashes, in three lanes of 32 bits, so that a step updates it in place.
  */
 import { finish, mix } from '../../base/draw.ts';
 import { IntList } from './tables.ts';

@@ -23,13 +23,15 @@ export class Machine {
   readonly observers: Observers;
   readonly transitions: Transitions;
   readonly crashHashes = new Hashes(3);
+  /** The number of nodes. */
   readonly size: number;
   /**
    * Length of a state: a local number for each node, its outbox for each node, the observers, the number of crashes.
    */
-  readonly vector: number;
-  /** Index of the observers in a state. The number of crashes comes next. */
-  readonly seen: number;
+  readonly stateLength: number;
+  /** The indexes, in a state, of the observers' state and of the number of crashes. */
+  readonly observersAt: number;
+  readonly crashesAt: number;
   /** Whether a delivery consumes its message, so that each message has its own steps. */
   private readonly perEvent: boolean;
   /** The steps out of the state that `fill` was last called with. */
@@ -40,8 +42,9 @@ export class Machine {
   constructor(model: WorldModel, protocol: ProtocolCodecs, nodeRunner: NodeRunner, clocked: boolean) {
     this.nodeRunner = nodeRunner;
     this.size = model.nodes.length;
-    this.seen = 2 * this.size;
-    this.vector = this.seen + 2;
+    this.observersAt = 2 * this.size;
+    this.crashesAt = this.observersAt + 1;
+    this.stateLength = this.crashesAt + 1;
     this.perEvent = model.network !== 'set';
     this.observers = new Observers(model, protocol, this.events);
     this.transitions = new Transitions(model, this.events, this.observers, clocked);
@@ -51,12 +54,12 @@ export class Machine {
   /** The state before the first boots: every node down, with the storage of its plan. */
   unbooted(): Int32Array {
     const { locals, outboxes } = this.transitions;
-    const state = new Int32Array(this.vector);
+    const state = new Int32Array(this.stateLength);
     for (let node = 0; node < this.size; node++) {
       state[node] = locals.of({ node, state: -1, left: 0, boot: 0, clock: 0, timers: [] });
       state[this.size + node] = outboxes.empty(node, this.size);
     }
-    state[this.seen] = this.observers.initial;
+    state[this.observersAt] = this.observers.initial;
     return state;
   }
 
@@ -72,8 +75,8 @@ export class Machine {
   fill(state: Int32Array, crashes: boolean): number {
     const { size, transitions, observers } = this;
     const receivers = transitions.outboxes.receivers.data;
-    const seen = state[this.seen] as number; // inside the state
-    const waiting = observers.isWaiting(seen);
+    const observersState = state[this.observersAt] as number; // inside the state
+    const waiting = observers.isWaiting(observersState);
     this.count = 0;
     this.ready = true;
     // A node's message to itself takes no time: only a crash of that node can come before it.
@@ -82,22 +85,22 @@ export class Machine {
       if (((receivers[outbox] as number) & (1 << node)) === 0) continue;
       const local = state[node] as number; // as above
       this.deliveries(outbox, local, node, node, crashes);
-      if (crashes) this.copy(transitions.ownList(local), node, -1, true, true); // the idle crash alone
+      if (crashes) this.addRows(transitions.ownList(local), node, -1, true, true); // the idle crash alone
       return this.ready ? this.count : -1;
     }
     for (let node = 0; node < size; node++) {
       const local = state[node] as number; // node < size
-      this.copy(transitions.ownList(local), node, -1, crashes);
-      const request = waiting ? observers.pending(seen, node) : -1;
-      if (request >= 0) this.copy(transitions.eventList(local, request), node, -1, crashes);
+      this.addRows(transitions.ownList(local), node, -1, crashes);
+      const request = waiting ? observers.pending(observersState, node) : -1;
+      if (request >= 0) this.addRows(transitions.eventList(local, request), node, -1, crashes);
       for (let sender = 0; sender < size; sender++) {
         const outbox = state[size + sender] as number; // sender < size
         if (((receivers[outbox] as number) & (1 << node)) === 0) continue;
         if (this.perEvent) this.deliveries(outbox, local, node, sender, crashes);
-        else this.copy(transitions.outboxList(outbox, local), node, -1, crashes);
+        else this.addRows(transitions.outboxList(outbox, local), node, -1, crashes);
       }
     }
-    if (waiting) for (const key of observers.wakes(seen)) this.add(-1, transitions.wakeRow(key), -1, 0);
+    if (waiting) for (const key of observers.wakes(observersState)) this.add(-1, transitions.wakeRow(key), -1, 0);
     return this.ready ? this.count : -1;
   }
 
@@ -105,7 +108,7 @@ export class Machine {
   private deliveries(outbox: number, local: number, node: number, sender: number, crashes: boolean): void {
     const { transitions } = this;
     for (const event of transitions.outboxes.deliverable(outbox, node))
-      this.copy(transitions.eventList(local, event), node, sender === node ? -1 : sender, crashes);
+      this.addRows(transitions.eventList(local, event), node, sender === node ? -1 : sender, crashes);
   }
 
   /** The rows of the steps that boot this node without a crash: one, or one for each outcome of `random()`. */
@@ -120,7 +123,7 @@ export class Machine {
 
   /** Turns `state` into the state after the step at `at` in `steps`. `observers`: the result of `Observers.step`. */
   apply(state: Int32Array, at: number, observers: number): void {
-    const { steps, size, seen } = this;
+    const { steps, size, observersAt } = this;
     const { rows, outboxes } = this.transitions;
     const node = steps[at + NODE] as number;
     const row = steps[at + STEP_ROW] as number;
@@ -136,19 +139,19 @@ export class Machine {
         node,
         this.events.bare.data[rows.data[ROW * row + EVENT] as number] as number,
       ); // as above
-    state[seen] = observers;
-    state[seen + 1] = (state[seen + 1] as number) + (steps[at + CRASHES] as number); // inside the state and the step
+    state[observersAt] = observers;
+    state[this.crashesAt] = (state[this.crashesAt] as number) + (steps[at + CRASHES] as number); // in bounds
   }
 
   /** The nodes' part of a fingerprint. Valid until the next call. */
   nodesSum(state: Int32Array): Int32Array {
-    const { size, seen, transitions } = this;
+    const { size, observersAt, transitions } = this;
     const locals = transitions.locals.hashes.lanes.data;
     const outboxes = transitions.outboxes.hashes.lanes.data;
     let a = 0;
     let b = 0;
     let c = 0;
-    for (let i = 0; i < seen; i++) {
+    for (let i = 0; i < observersAt; i++) {
       const data = i < size ? locals : outboxes;
       const at = LANES * (state[i] as number); // inside the state, here and below
       a = (a + (data[at] as number)) | 0;
@@ -171,22 +174,22 @@ export class Machine {
       for (let lane = 0; lane < LANES; lane++)
         sum[lane] = (sum[lane] as number) + (data[LANES * number + lane] as number); // a known number
     };
-    add(this.observers.hashes.lanes.data, state[this.seen] as number); // inside the state
-    add(this.crashHashes.lanes.data, state[this.seen + 1] as number); // inside the state
+    add(this.observers.hashes.lanes.data, state[this.observersAt] as number); // inside the state
+    add(this.crashHashes.lanes.data, state[this.crashesAt] as number); // inside the state
     return sum;
   }
 
   private count = 0;
   private ready = true;
 
-  private copy(list: number, node: number, sender: number, crashes: boolean, only = false): void {
+  private addRows(list: number, node: number, sender: number, crashes: boolean, onlyIdleCrash = false): void {
     if (list === WAITING) this.ready = false;
     if (!this.ready) return;
     const { data } = this.transitions.lists;
     const usual = data[list] as number; // the head of a list
     const all = crashes ? usual + (data[list + 1] as number) : usual; // as above
     // The crash between two handlers comes last in its list.
-    for (let i = only ? Math.max(usual, all - 1) : 0; i < all; i++)
+    for (let i = onlyIdleCrash ? Math.max(usual, all - 1) : 0; i < all; i++)
       this.add(node, data[list + LIST_HEAD + i] as number, sender, i < usual ? 0 : 1); // inside the list
   }
 

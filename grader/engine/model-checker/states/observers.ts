@@ -97,7 +97,7 @@ export class Observers {
   step(observers: number, facts: number): number {
     const known = this.memo.get(observers, facts);
     if (known !== ABSENT) return known;
-    const next = this.compute(observers, facts);
+    const next = this.computeOrEndPath(observers, facts);
     this.memo.set(observers, facts, next);
     return next;
   }
@@ -146,17 +146,17 @@ export class Observers {
     });
   }
 
-  private compute(observers: number, facts: number): number {
-    if (!this.isAfterViolation(observers)) return this.computed(observers, facts);
+  private computeOrEndPath(observers: number, facts: number): number {
+    if (!this.isAfterViolation(observers)) return this.compute(observers, facts);
     try {
-      return this.computed(observers, facts);
+      return this.compute(observers, facts);
     } catch {
       // After a violation, the suite's code may see input that it was not written for. End the path.
       return this.number([this.workloadStates.initial, ...this.folds.map(() => VIOLATED)]);
     }
   }
 
-  private computed(observers: number, facts: number): number {
+  private compute(observers: number, facts: number): number {
     const observations = this.factLists[facts] as readonly Observation[]; // a known number
     const parts = [this.workloadStates.step(this.parts.item(observers, 0), facts, observations)];
     const violations: FoldViolation[] = [];
@@ -212,5 +212,7 @@ export class Observers {
 const nameOf = (fold: object, place: number): string =>
   'id' in fold ? `The property ${String(fold.id)}` : `A prune (index ${place})`;
 
-const reachedBy = (property: AnyProperty): ((state: Json) => boolean) =>
-  property.kind === 'eventually' ? () => false : property.kind === 'sometimes' ? property.reached : property.exercised;
+function reachedBy(property: AnyProperty): (state: Json) => boolean {
+  if (property.kind === 'eventually') return () => false;
+  return property.kind === 'sometimes' ? property.reached : property.exercised;
+}

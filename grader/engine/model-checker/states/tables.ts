@@ -62,7 +62,7 @@ export class TupleInterner {
   }
 
   of(items: readonly number[]): number {
-    const hash = items.reduce(place, 1) >>> 1;
+    const hash = items.reduce(hashPair, 1) >>> 1;
     for (let nth = 0; ; nth++) {
       const known = this.numbers.get(hash, nth);
       if (known === ABSENT) return this.add(items, hash, nth);
@@ -89,7 +89,7 @@ export class PairMap {
 
   get(a: number, b: number): number {
     const { data, mask } = this;
-    for (let at = place(a, b) & mask; ; at = (at + 1) & mask) {
+    for (let at = hashPair(a, b) & mask; ; at = (at + 1) & mask) {
       const found = data[3 * at] as number; // at ≤ mask
       if (found === a && data[3 * at + 1] === b) return data[3 * at + 2] as number;
       if (found === -1) return ABSENT;
@@ -104,7 +104,7 @@ export class PairMap {
 
   private put(a: number, b: number, value: number): void {
     const { data, mask } = this;
-    let at = place(a, b) & mask;
+    let at = hashPair(a, b) & mask;
     while (data[3 * at] !== -1) at = (at + 1) & mask;
     data[3 * at] = a;
     data[3 * at + 1] = b;
@@ -121,7 +121,7 @@ export class PairMap {
   }
 }
 
-function place(a: number, b: number): number {
+function hashPair(a: number, b: number): number {
   let h = Math.imul(a, 0x9e3779b1) ^ Math.imul(b, 0x85ebca77);
   h = Math.imul(h ^ (h >>> 15), 0x2c1b3c6d);
   return h ^ (h >>> 13);

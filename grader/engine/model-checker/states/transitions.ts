@@ -4,16 +4,18 @@
  * has sent it. The lists leave out steps that change nothing, so the search never looks at those, except where it
  * judges cycles.
  */
+
 import type { NodeId } from '#contract';
 import { MESSAGE, START, TIMER } from '../../simulator/effects.ts';
 import { isCut, judgesCycles, type WorldModel } from '../model.ts';
 import type { Answer } from '../nodes/node-runner.ts';
 import { Answers } from './answers.ts';
 import type { Events, ExploredEvent } from './event-numbers.ts';
+import { LANES } from './hashes.ts';
 import { type Local, Locals, mayFire, timersAfter } from './node-states.ts';
 import { type Observation, Observations } from './observations.ts';
 import type { Observers } from './observers.ts';
-import { Outboxes } from './outboxes.ts';
+import { Outboxes, type Posting } from './outboxes.ts';
 import { LIST_HEAD, ROW, WAITING } from './rows.ts';
 import { ABSENT, IntList, PairMap } from './tables.ts';
 
@@ -34,9 +36,9 @@ export class Transitions {
   private readonly observers: Observers;
   private readonly observations: Observations;
   readonly answers: Answers;
-  private readonly own = new PairMap();
-  private readonly single = new PairMap();
-  private readonly between = new PairMap();
+  private readonly ownLists = new PairMap();
+  private readonly eventLists = new PairMap();
+  private readonly outboxLists = new PairMap();
   private readonly crashable: readonly boolean[];
   private readonly durations: 'any' | 'ordered';
   private readonly clocked: boolean;
@@ -65,7 +67,7 @@ export class Transitions {
 
   /** Steps that the node takes on its own: timers, a restart, a crash. */
   ownList(local: number): number {
-    const known = this.own.get(local, 0);
+    const known = this.ownLists.get(local, 0);
     if (known !== ABSENT) return known;
     const { node, state, left, timers } = this.locals.at(local);
     const armed = this.durations === 'ordered' ? timers.filter((timer) => mayFire(timers, timer)) : timers;
@@ -77,26 +79,26 @@ export class Transitions {
             armed.map(({ name }) => this.events.timer(node, name)),
             this.crashable[node] ? this.events.crash(node) : undefined,
           );
-    if (list !== WAITING) this.own.set(local, 0, list);
+    if (list !== WAITING) this.ownLists.set(local, 0, list);
     return list;
   }
 
   /** The node's steps for one event: a request or a message. */
   eventList(local: number, event: number): number {
-    const known = this.single.get(local, event);
+    const known = this.eventLists.get(local, event);
     if (known !== ABSENT) return known;
     const list = this.list(local, [event]);
-    if (list !== WAITING) this.single.set(local, event, list);
+    if (list !== WAITING) this.eventLists.set(local, event, list);
     return list;
   }
 
   /** The node's steps for any message in this outbox. For a `set`, where most messages change nothing any more. */
   outboxList(outbox: number, local: number): number {
-    const known = this.between.get(outbox, local);
+    const known = this.outboxLists.get(outbox, local);
     if (known !== ABSENT) return known;
     const before = this.locals.at(local);
     const events = this.outboxes.deliverable(outbox, before.node);
-    const fresh = events.filter((event) => this.single.get(local, event) === ABSENT);
+    const fresh = events.filter((event) => this.eventLists.get(local, event) === ABSENT);
     if (this.answers.to(before, fresh) === undefined) return WAITING;
     // Many outboxes hold the same message. They share its rows.
     const usual: number[] = [];
@@ -109,17 +111,17 @@ export class Transitions {
       for (let left = data[head + 1] as number; left > 0; left--) crashes.push(data[at++] as number); // as above
     }
     const list = this.addList(usual, crashes);
-    this.between.set(outbox, local, list);
+    this.outboxLists.set(outbox, local, list);
     return list;
   }
 
   /** The workload wakes up. No node changes. */
   wakeRow(key: string): number {
     const event = this.events.wake(key);
-    const known = this.single.get(0, event);
+    const known = this.eventLists.get(0, event);
     if (known !== ABSENT) return known;
     const row = this.row(0, 0, [{ kind: 'wake', key }], event, -1, 0);
-    this.single.set(0, event, row);
+    this.eventLists.set(0, event, row);
     return row;
   }
 
@@ -130,12 +132,12 @@ export class Transitions {
     if (steps === undefined) return WAITING;
     const usual: number[] = [];
     const crashes: number[] = [];
-    const isCut = this.crashable[before.node] && !this.model.crashes?.betweenHandlers;
+    const mayCrashInside = this.crashable[before.node] && !this.model.crashes?.betweenHandlers;
     for (const { event, answer } of steps) {
-      const whole = this.whole(local, before, event, answer);
+      const whole = this.completedRow(local, before, event, answer);
       if (whole !== undefined) usual.push(whole);
-      if (answer !== null && isCut && answer.nodeError === undefined)
-        crashes.push(...this.cuts(local, before, event, answer));
+      if (answer !== null && mayCrashInside && answer.nodeError === undefined)
+        crashes.push(...this.crashRows(local, before, event, answer));
     }
     if (idle !== undefined) crashes.push(this.idleCrash(local, before, idle));
     return this.addList(usual, crashes);
@@ -163,7 +165,8 @@ export class Transitions {
     const facts = this.observers.facts(seen);
     const { data } = this.locals.hashes.lanes;
     // Known numbers.
-    const delta = (lane: number) => ((data[3 * next + lane] as number) - (data[3 * local + lane] as number)) | 0;
+    const delta = (lane: number) =>
+      ((data[LANES * next + lane] as number) - (data[LANES * local + lane] as number)) | 0;
     const deltas = next < 0 ? [0, 0, 0] : [delta(0), delta(1), delta(2)];
     const at = rows.length / ROW;
     for (const field of [next, facts, ...deltas, event, keep, failure, posting]) rows.push(field);
@@ -171,7 +174,7 @@ export class Transitions {
   }
 
   /** The row in which the handler runs to completion; undefined when it changes nothing. */
-  private whole(local: number, before: Local, event: number, answer: Answer | null): number | undefined {
+  private completedRow(local: number, before: Local, event: number, answer: Answer | null): number | undefined {
     const what = this.events.at(event);
     const cause = this.observations.cause(before, what);
     if (answer === null) {
@@ -207,7 +210,7 @@ export class Transitions {
    * The rows in which the node crashes inside the handler. A crash before the first effect or after the last one is
    * like an idle crash, except when an observer has seen the event, or would see the status that the crash hides.
    */
-  private cuts(local: number, before: Local, event: number, answer: Answer): number[] {
+  private crashRows(local: number, before: Local, event: number, answer: Answer): number[] {
     const what = this.events.at(event);
     const count = answer.effects.length;
     const first = this.observations.cause(before, what).some((seen) => 'fact' in seen) ? 0 : 1;
@@ -259,7 +262,9 @@ export class Transitions {
       if (effect.kind !== 'send' || isCut(this.model, node, effect.to)) return [];
       return [[effect.to, this.events.message(effect.to, effect.message, node)]];
     });
-    const own = crashes ? 'gone' : kind === MESSAGE && from === node ? 'first-taken' : 'kept';
+    let own: Posting['own'] = 'kept';
+    if (crashes) own = 'gone';
+    else if (kind === MESSAGE && from === node) own = 'first-taken';
     return this.outboxes.posting({ sends, own });
   }
 }

@@ -36,21 +36,18 @@ export class WorkloadStates {
     this.protocol = protocol;
     this.events = events;
     this.ids = model.nodes.map((node) => node.id);
-    this.initial = this.number(this.first());
+    this.initial = this.number(this.initialState());
   }
 
   at(number: number): WorkloadState {
     return this.states[number] as WorkloadState; // known numbers
   }
 
-  private first(): WorkloadState {
+  private initialState(): WorkloadState {
     const { workload, requests } = this.model;
     const planned = [...(requests ?? [])].sort((a, b) => a.at - b.at);
-    const empty = { isWaiting: false, state: null, pending: this.ids.map(() => []), wakes: [] };
-    const asked = planned.reduce(
-      (state, { node, request }) => this.asking(state, node, request),
-      empty as WorkloadState,
-    );
+    const empty: WorkloadState = { isWaiting: false, state: null, pending: this.ids.map(() => []), wakes: [] };
+    const asked = planned.reduce((state, { node, request }) => this.withRequest(state, node, request), empty);
     return workload === undefined
       ? asked
       : this.after(
@@ -67,13 +64,13 @@ export class WorkloadStates {
   }
 
   /** The state after these observations, whose number is `facts`. */
-  step(workloadStates: number, facts: number, observations: readonly Observation[]): number {
-    const known = this.memo.get(workloadStates, facts);
+  step(stateNumber: number, facts: number, observations: readonly Observation[]): number {
+    const known = this.memo.get(stateNumber, facts);
     if (known !== ABSENT) return known;
-    const before = this.at(workloadStates);
+    const before = this.at(stateNumber);
     const after = observations.reduce((state, observation) => this.applied(state, observation), before);
-    const next = after === before ? workloadStates : this.number(after);
-    this.memo.set(workloadStates, facts, next);
+    const next = after === before ? stateNumber : this.number(after);
+    this.memo.set(stateNumber, facts, next);
     return next;
   }
 
@@ -114,7 +111,7 @@ export class WorkloadStates {
     const requests = [...(step.requests ?? [])].sort((a, b) => a.after - b.after);
     const wakes = [...before.wakes, ...(step.wake ?? []).map(({ key }) => key)].sort();
     const next: WorkloadState = { ...before, state: step.state, wakes };
-    return requests.reduce((state, { node, request, isWork }) => this.asking(state, node, request, isWork), next);
+    return requests.reduce((state, { node, request, isWork }) => this.withRequest(state, node, request, isWork), next);
   }
 
   private withoutWork(before: WorkloadState, node: number): WorkloadState {
@@ -122,7 +119,7 @@ export class WorkloadStates {
     return { ...before, pending: before.pending.with(node, rest) };
   }
 
-  private asking(before: WorkloadState, id: NodeId, request: Json, isWork = false): WorkloadState {
+  private withRequest(before: WorkloadState, id: NodeId, request: Json, isWork = false): WorkloadState {
     const node = this.ids.indexOf(id);
     const plan = this.model.nodes[node];
     if (plan === undefined) throw new Error(`A request is addressed to ${id}, which is not a node of the model check.`);

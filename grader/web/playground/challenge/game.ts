@@ -11,7 +11,7 @@ import { StateBackend } from '../../../engine/model-checker/paths/state-backend.
 import { identityOf, type NamedMove, Stepper, type Walk } from '../../../engine/model-checker/paths/stepper.ts';
 import { Machine } from '../../../engine/model-checker/states/machine.ts';
 import type { Bounds } from '../../../engine/simulator/effects.ts';
-import { typeOf } from '../../../engine/simulator/messages.ts';
+import { messageType } from '../../../engine/simulator/messages.ts';
 import { RunState } from '../../../engine/simulator/run-state.ts';
 import { describeUntimedInFull } from '../../../engine/trace/describe.ts';
 import type { TraceEvent } from '../../../engine/trace/events.ts';
@@ -246,7 +246,7 @@ export class Game {
     const common = { move: move.name, refusal: this.refusalOf(move) };
     switch (step.kind) {
       case 'deliver': {
-        const type = typeOf(subject);
+        const type = messageType(subject);
         const wasDelivered = network === 'set' && step.from !== step.to && !waiting.includes(identityOf(step));
         const message = { from: step.from, text, mark: marks.of(type), copies, wasDelivered };
         return { ...common, kind: 'deliver', node: step.to, label: type, message };
@@ -292,7 +292,7 @@ function waitingAfter(events: readonly TraceEvent[], network: ChallengeWorld['ne
 function marksIn({ protocol }: ChallengeWorld, events: readonly TraceEvent[]): Marks {
   const marks = new Marks(protocol);
   const effects = events.flatMap((event) => (event.kind === 'handler' ? event.effects : []));
-  for (const effect of effects) if (effect.kind === 'send') marks.of(typeOf(effect.message));
+  for (const effect of effects) if (effect.kind === 'send') marks.of(messageType(effect.message));
   return marks;
 }
 

@@ -1,6 +1,6 @@
 /** Model-checks a program in a challenge's world. */
 import { explore } from '../../../engine/model-checker/explore.ts';
-import type { Bounds } from '../../../engine/model-checker/model.ts';
+import type { SearchBounds } from '../../../engine/model-checker/model.ts';
 import { LocalStates } from '../../../engine/model-checker/nodes/local-states.ts';
 import { GraphRecorder } from '../../../engine/model-checker/nodes/state-graph.ts';
 import type { LiveProgram } from '../../../engine/simulator/live-backend.ts';
@@ -17,7 +17,7 @@ export interface SearchedChallenge {
 }
 
 /** A challenge that needs more states would keep its author waiting. */
-const DEFAULT_BOUNDS: Bounds = { states: 1_000_000 };
+const DEFAULT_BOUNDS: SearchBounds = { states: 1_000_000 };
 
 /** Searches every state. Returns undefined if no moves win. Throws a CourseError if the search cannot be finished. */
 export function findWin(
