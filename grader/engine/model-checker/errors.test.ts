@@ -36,6 +36,11 @@ describe('the error names what is wrong in', () => {
       'The property never-back threw at its initial state: boom',
     ],
     [
+      'the initial state of a prune',
+      { prunes: [{ initial: boom, on: {}, when: () => false }] },
+      'prunes[0] threw at its initial state: boom',
+    ],
+    [
       'a property that judges its state',
       { properties: [{ ...small.neverBack, exercised: boom } as (typeof one.properties)[number]] },
       'The property never-back threw at its state: boom',

@@ -25,7 +25,8 @@ export class NumberedFold {
   // biome-ignore lint/suspicious/noExplicitAny: a fold takes the fact of its own kind and its own state
   private readonly on: { readonly [kind: string]: ((state: any, fact: any) => unknown) | undefined };
   private readonly watches: AnyProperty['watches'];
-  private readonly name: string;
+  /** How error messages refer to it. */
+  readonly name: string;
   // biome-ignore lint/suspicious/noExplicitAny: as above
   private readonly flagsOf: (state: any) => number;
 

@@ -77,11 +77,10 @@ export class Observers {
     const kinds = [...model.properties, ...prunes].flatMap((fold) => Object.keys(fold.on) as FactKind[]);
     this.wants = new Set(model.workload?.onOutput === undefined ? kinds : [...kinds, 'output', 'crash']);
     const context = contextOf(model.nodes);
-    const states = [...model.properties, ...prunes].map((fold, i) =>
-      (this.folds[i] as NumberedFold).number(
-        guarded(nameOf(fold, i), 'its initial state', () => fold.initial(context)),
-      ),
-    );
+    const states = [...model.properties, ...prunes].map((fold, i) => {
+      const numbered = this.folds[i] as NumberedFold; // in the same order
+      return numbered.number(guarded(numbered.name, 'its initial state', () => fold.initial(context)));
+    });
     this.workloadStates = new WorkloadStates(model, protocol, events);
     this.initial = this.number([this.workloadStates.initial, ...states]);
   }
@@ -208,9 +207,6 @@ export class Observers {
     return valueIn((this.folds[fold] as NumberedFold).texts[this.partOf(observers, fold)] as string); // a known number
   }
 }
-
-const nameOf = (fold: object, place: number): string =>
-  'id' in fold ? `The property ${String(fold.id)}` : `A prune (index ${place})`;
 
 function reachedBy(property: AnyProperty): (state: Json) => boolean {
   if (property.kind === 'eventually') return () => false;
