@@ -76,7 +76,8 @@ export function perKey<S, I>(model: Model<S, I>): Model<ReadonlyMap<string, S>, 
   return {
     init: new Map(),
     step: (state, input, output) => {
-      const before = state.get(input.key) ?? model.init;
+      const stored = state.get(input.key);
+      const before = stored === undefined ? model.init : stored; // null is a state like any other
       const after = model.step(before, input, output);
       if (after === undefined) return undefined;
       return after === before ? state : new Map(state).set(input.key, after);
