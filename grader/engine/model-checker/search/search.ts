@@ -153,7 +153,8 @@ export class Search {
     const end = this.visit(state, count, depth);
     if (!this.moved && end === undefined) {
       this.resting++;
-      this.violations.atRest(state[machine.observersAt] as number, state[machine.stateLength + 1] as number); // in bounds
+      const ordinal = state[machine.stateLength + 1] as number; // inside the state, here and below
+      this.violations.atRest(state[machine.observersAt] as number, ordinal);
     }
     return end;
   }
