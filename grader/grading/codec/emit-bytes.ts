@@ -45,6 +45,7 @@ function encodedEnum(module: Module, values: readonly string[], x: string): stri
   return `w.u8(${place});`;
 }
 
+/** An object starts with bit masks that say which of its optional fields are present. Each mask has this many bits. */
 const MASK_BITS = 30;
 const bitOf = (i: number): { readonly mask: string; readonly bit: number } => ({
   mask: `m${Math.floor(i / MASK_BITS)}`,
@@ -73,17 +74,15 @@ function encoder(module: Module, shape: Shape): string {
           ${shape.minItems === shape.maxItems ? '' : `w.varint(n - ${shape.minItems});`}
           for (let i = 0; i < n; i++) { const x = v[i]; ${encoded(module, shape.item, 'x')} }
         }`;
-      case 'tuple':
-        return (
-          '(w, v) { ' +
-          `${shape.items.map((item, i) => `const x${i} = v[${i}]; ${encoded(module, item, `x${i}`)}`).join('\n')} }`
-        );
-      case 'union':
-        return (
-          '(w, v) {\n' +
-          `${choose(module, shape, 'v', true, (one, index) => `w.varint(${index}); ${encoded(module, one, 'v')} return;`)}` +
-          '\n}'
-        );
+      case 'tuple': {
+        const items = shape.items.map((item, i) => `const x${i} = v[${i}]; ${encoded(module, item, `x${i}`)}`);
+        return `(w, v) { ${items.join('\n')} }`;
+      }
+      case 'union': {
+        const write = (alternative: Shape, index: number) =>
+          `w.varint(${index}); ${encoded(module, alternative, 'v')} return;`;
+        return `(w, v) {\n${choose(module, shape, 'v', true, write)}\n}`;
+      }
       default:
         throw new Error(`${shape.kind} needs no encoder.`);
     }

@@ -7,12 +7,17 @@ import type { ArrayShape, Field, ObjectShape, RecordShape, Shape, TupleShape, Un
 export function copyInto(module: Module, shape: Shape, x: string): string {
   if (isScalar(shape)) {
     const charge = shape.kind === 'string' ? ` || (budget.left -= ${x}.length) < 0` : '';
-    const negativeZero = shape.kind === 'number' || (shape.kind === 'enum' && shape.values.includes(0));
-    const normal = !negativeZero ? '' : shape.kind === 'number' ? `${x} += 0;` : `if (${x} === 0) ${x} = 0;`;
-    return `if (!${fits(module, shape, x)}${charge}) return REFUSED; ${normal}`;
+    return `if (!${fits(module, shape, x)}${charge}) return REFUSED; ${emitPositiveZero(shape, x)}`;
   }
   const call = shape.kind === 'any' ? `copyAny(${x}, ${shape.depth})` : `${copier(module, shape)}(${x})`;
   return `${prove(shape, x)}${x} = ${call}; if (${x} === REFUSED) return REFUSED;`;
+}
+
+/** A statement that turns −0 into 0, as JSON does. Empty if the shape allows no zero. */
+function emitPositiveZero(shape: Shape, x: string): string {
+  if (shape.kind === 'number') return `${x} += 0;`;
+  if (shape.kind === 'enum' && shape.values.includes(0)) return `if (${x} === 0) ${x} = 0;`;
+  return '';
 }
 
 /** Records are often made by `Object.create(null)`, and may be large: they are read as they are. */
@@ -164,20 +169,20 @@ function cloner(module: Module, shape: Shape): string {
           cloned(module, field.shape, field.optional ? `x${i}` : read('v', field.name));
         return `(v) {\n${optional.join('')}\n${build(shape.fields, value)}\nreturn out;\n}`;
       }
-      case 'record':
-        return (
-          '(v) { const out = {}; for (const name of keys(v)) put(out, name, ' +
-          `${cloned(module, shape.value, 'v[name]')}); return out; }`
-        );
-      case 'array':
-        return (
-          '(v) { const out = []; for (let i = 0; i < v.length; ' +
-          `i++) out.push(${cloned(module, shape.item, 'v[i]')}); return out; }`
-        );
+      case 'record': {
+        const value = cloned(module, shape.value, 'v[name]');
+        return `(v) { const out = {}; for (const name of keys(v)) put(out, name, ${value}); return out; }`;
+      }
+      case 'array': {
+        const item = cloned(module, shape.item, 'v[i]');
+        return `(v) { const out = []; for (let i = 0; i < v.length; i++) out.push(${item}); return out; }`;
+      }
       case 'tuple':
         return `(v) { return [${shape.items.map((item, i) => cloned(module, item, `v[${i}]`)).join(', ')}]; }`;
-      case 'union':
-        return `(v) {\n${choose(module, shape, 'v', true, (one) => `return ${cloned(module, one, 'v')};`)}\nreturn v;\n}`;
+      case 'union': {
+        const cases = choose(module, shape, 'v', true, (alternative) => `return ${cloned(module, alternative, 'v')};`);
+        return `(v) {\n${cases}\nreturn v;\n}`;
+      }
       default:
         throw new Error(`${shape.kind} needs no cloner.`);
     }
@@ -218,12 +223,10 @@ function comparer(module: Module, shape: Shape): string {
         const items = shape.items.map((item, i) => ` && ${compared(module, item, `v[${i}]`, `last[${i}]`)}`);
         return `(v, last) { return isArray(v) && v.length === ${shape.items.length}${items.join('')}; }`;
       }
-      case 'union':
-        return (
-          '(v, last) {\n' +
-          `${choose(module, shape, 'last', true, (one) => `return ${compared(module, one, 'v', 'last')};`)}\n` +
-          'return false;\n}'
-        );
+      case 'union': {
+        const compare = (alternative: Shape) => `return ${compared(module, alternative, 'v', 'last')};`;
+        return `(v, last) {\n${choose(module, shape, 'last', true, compare)}\nreturn false;\n}`;
+      }
       default:
         throw new Error(`${shape.kind} needs no comparer.`);
     }

@@ -208,7 +208,7 @@ function chooseObject(
   then: (alternative: Shape, index: number, tag: string | null) => string,
 ): string {
   const { tag } = shape;
-  // There is only one.
+  // A union without a tag has only one object.
   if (tag === null) return objects.map(({ alternative, index }) => then(alternative, index, null)).join('\n');
   const cases = objects.map(({ alternative, index }) => {
     const values = alternative.kind === 'object' ? tagValues(alternative, tag) : [];

@@ -136,7 +136,7 @@ function findAny(value: unknown, depth: number, at: Place): string | undefined {
   if (Array.isArray(value)) {
     return first(Array.from(value), (item, i) => find(shape, item, inside(at, value, `[${i}]`)));
   }
-  return findEntries(value as Plain, shape, at);
+  return findEntries(value as Plain, shape, at); // neither scalar nor array
 }
 
 function findEntries(value: Plain, shape: Shape, at: Place): string | undefined {
@@ -166,27 +166,28 @@ function findUnion(shape: UnionShape, value: unknown, at: Place): string | undef
     if (problem === undefined) return undefined;
   }
   // With several scalar alternatives, the message must name all their rules.
-  return candidates.length === 1 && !isScalarClass(value) ? problem : must(shape, value, at);
+  return candidates.length === 1 && classOfValue(value) !== 'scalar' ? problem : must(shape, value, at);
 }
 
-const isScalarClass = (value: unknown): boolean => typeof value !== 'object' || value === null;
+type Category = 'list' | 'object' | 'scalar';
 
-const classOfValue = (value: unknown): string =>
-  Array.isArray(value) ? 'list' : typeof value === 'object' && value !== null ? 'object' : 'scalar';
+function classOfValue(value: unknown): Category {
+  if (Array.isArray(value)) return 'list';
+  return isObject(value) ? 'object' : 'scalar';
+}
 
-const classOf = (shape: Shape): string =>
-  shape.kind === 'array' || shape.kind === 'tuple'
-    ? 'list'
-    : shape.kind === 'object' || shape.kind === 'record'
-      ? 'object'
-      : 'scalar';
+function classOf({ kind }: Shape): Category {
+  if (kind === 'array' || kind === 'tuple') return 'list';
+  return kind === 'object' || kind === 'record' ? 'object' : 'scalar';
+}
 
 function findObject(shape: ObjectShape, value: Plain, at: Place): string | undefined {
   const names = shape.fields.map(({ name }) => name);
   const extra = Object.keys(value).find((key) => !names.includes(key) && value[key] !== undefined);
   const missing = shape.fields.find(({ name, optional }) => !optional && own(value, name) === undefined);
   if (extra !== undefined) {
-    const hint = didYouMean(extra, names.filter((name) => own(value, name) === undefined)); // biome-ignore format: one call
+    const absent = names.filter((name) => own(value, name) === undefined);
+    const hint = didYouMean(extra, absent);
     return `${at.path}${field(extra)} is not a known field: ${at.path} has ${fieldsOf(shape)}${hint}`;
   }
   if (missing !== undefined) return `${at.path}${field(missing.name)} is missing: it must be ${ruleOf(missing.shape)}`;

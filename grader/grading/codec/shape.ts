@@ -115,9 +115,18 @@ type Raw = { readonly [keyword: string]: unknown };
 function read(schema: Raw, at: Place): Shape {
   if (typeof schema !== 'object' || schema === null) return fail(at, 'a schema must be an object.');
   const { type } = schema;
-  if (Array.isArray(schema.anyOf)) return unionOf(only(schema, at, 'anyOf').anyOf as Raw[], at);
-  if ('const' in schema) return enumOf([only(schema, at, 'type', 'const').const], at);
-  if (Array.isArray(schema.enum)) return enumOf(only(schema, at, 'type', 'enum').enum as unknown[], at);
+  if (Array.isArray(schema.anyOf)) {
+    only(schema, at, 'anyOf');
+    return unionOf(schema.anyOf, at);
+  }
+  if ('const' in schema) {
+    only(schema, at, 'type', 'const');
+    return enumOf([schema.const], at);
+  }
+  if (Array.isArray(schema.enum)) {
+    only(schema, at, 'type', 'enum');
+    return enumOf(schema.enum, at);
+  }
   if (Array.isArray(type)) {
     return unionOf(
       type.map((each) => ({ ...schema, type: each })),
@@ -148,12 +157,11 @@ function read(schema: Raw, at: Place): Shape {
   }
 }
 
-function only(schema: Raw, at: Place, ...known: string[]): Raw {
+function only(schema: Raw, at: Place, ...known: string[]): void {
   const unknown = Object.keys(schema).find((keyword) => !known.includes(keyword) && !NOTES.includes(keyword));
   if (unknown !== undefined) {
     fail(at, `the keyword "${unknown}" is not supported (see Lockstep's grader/grading/codec/shape.ts).`);
   }
-  return schema;
 }
 
 function enumOf(values: readonly unknown[], at: Place): Shape {

@@ -192,8 +192,10 @@ function positionsIn(file: number, positions: (readonly [file: number, line: num
     numberOf(line) {
       const found = known.get(line);
       if (found !== undefined) return found;
-      known.set(line, positions.push([file, line]) - 1);
-      return positions.length - 1;
+      const number = positions.length;
+      positions.push([file, line]);
+      known.set(line, number);
+      return number;
     },
   };
 }

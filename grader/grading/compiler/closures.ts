@@ -77,7 +77,8 @@ export class ClosureInstrumenter {
   private function(fn: AnyNode, isMethod = false): void {
     if (this.skipped.has(fn)) return;
     const [open, close] = this.functionNames.around(fn);
-    const [colon, keyword] = isMethod ? [':', 'function'] : ['', ''];
+    const colon = isMethod ? ':' : '';
+    const keyword = isMethod ? 'function' : '';
     this.text.appendRight(fn.start, `${colon}(${recorder}.record(${open}${keyword}`);
     this.text.prependLeft(fn.end, `${close},${this.describe([fn])}))`);
   }

@@ -24,10 +24,11 @@ async function limited<T>(call: () => Promise<T>, secondsMax: number, mayRepeat:
   // Count checks instead of seconds, so time that a laptop spends asleep does not count against the program.
   const late = new Promise<never>((_, reject) => {
     let checks = 0;
-    timer = setInterval(
-      () => ++checks === CHECKS && reject(new CompilerGaveUp('it took too long')),
-      (secondsMax * 1000) / CHECKS,
-    );
+    const check = () => {
+      checks++;
+      if (checks === CHECKS) reject(new CompilerGaveUp('it took too long'));
+    };
+    timer = setInterval(check, (secondsMax * 1000) / CHECKS);
   });
   try {
     return await Promise.race([call(), late]);

@@ -1,5 +1,5 @@
 /** Imports and exports of a file. Values can be imported from the program's files and `builtInModules` only. */
-import type { AnyNode } from 'acorn';
+import type { AnyNode, Identifier, Literal } from 'acorn';
 import { isProgramPath } from '../../engine/simulator/node-error-bytes.ts';
 import { importTargets, isReservedPath } from '../loader/program-files.ts';
 import { builtInModules } from './built-in-modules.ts';
@@ -157,6 +157,7 @@ function whyNotImported(specifier: string, from: string, sources: ReadonlyMap<st
   );
 }
 
-function nameOf(node: AnyNode): string {
-  return node.type === 'Identifier' ? node.name : String((node as { readonly value?: unknown }).value);
+/** A name in an import or export may be written as a string, as in `export { x as 'a b' }`. */
+function nameOf(node: Identifier | Literal): string {
+  return node.type === 'Identifier' ? node.name : String(node.value);
 }

@@ -4,7 +4,7 @@
  *   $lockstep_s  steps left: each call and each loop iteration takes one, built-ins more (`native-work.ts`)
  *   $lockstep_d  depth of calls; a function saves its own depth in `$lockstep_l`
  *   $lockstep_p  where the program is: an index into `positions`; a function saves its caller's position in
- *   `$lockstep_q`
+ *                `$lockstep_q`
  *
  * A function restores depth and position where it returns, not in a `finally`: after an exception both still show where
  * it was thrown, and the function that catches it restores its own depth. (Measured: cheaper than try/finally in each
@@ -129,7 +129,6 @@ class Instrumenter {
     if (isFunction(node)) return this.function(node);
     switch (node.type) {
       case 'BlockStatement':
-        return this.statements(node.body, fn);
       case 'StaticBlock':
         return this.statements(node.body, fn);
       case 'SwitchCase':
@@ -360,7 +359,8 @@ class Instrumenter {
       `${ownDepth}=++${depth},${callerPosition}=${position},${position}=${this.at(node)},--${steps}<0||${ownDepth}>` +
       `${depthMax}?${over}(${this.at(node)}):0`;
     if (!node.argument) return this.wrap(node, `(${pause},${temporary}=`, `,${resume},${temporary})`);
-    const [open, close] = node.delegate ? ['yield* $lockstep_each((', `),${this.at(node)})`] : ['yield (', ')'];
+    const open = node.delegate ? 'yield* $lockstep_each((' : 'yield (';
+    const close = node.delegate ? `),${this.at(node)})` : ')';
     this.text.update(node.start, node.argument.start, `(${temporary}=(${open}${temporary}=(`);
     this.text.prependLeft(node.argument.end, `),${pause},${temporary}${close}),${resume},${temporary})`);
     this.visit(node.argument, fn);

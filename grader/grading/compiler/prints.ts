@@ -310,5 +310,8 @@ function isSelfContained(node: AnyNode, around: readonly AnyNode[] = []): boolea
   return childrenOf(node).every((child) => isSelfContained(child, isBreakable(node) ? [...around, node] : around));
 }
 
-const methodOf = (node: AnyNode): string =>
-  (node.type === 'CallExpression' && node.callee.type === 'MemberExpression' && keyName(node.callee)) || '';
+/** The `f` of `x.f(…)`. Empty for any other node. */
+function methodOf(node: AnyNode): string {
+  if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return '';
+  return keyName(node.callee) ?? '';
+}

@@ -233,6 +233,7 @@ export function capturedBy(node: AnyNode, { meanings }: Names): Declaration[] {
 const syntheticArguments: Identifier = { type: 'Identifier', name: 'arguments', start: 0, end: 0 };
 
 function scopeIn(parent: Scope | undefined, fn: FunctionNode | undefined, hoists: boolean): Scope {
+  // The cast leaves `hoistsTo` for the next line, because it may be the scope itself.
   const scope = { parent, fn, names: new Map<string, Declaration>() } as { -readonly [K in keyof Scope]: Scope[K] };
   scope.hoistsTo = hoists || parent === undefined ? scope : parent.hoistsTo;
   return scope;

@@ -25,10 +25,8 @@ export function composeMaps(instrumented: MagicString, source: SourceFile): stri
 }
 
 export function inlineMap(json: string): string {
-  return (
-    '//# sourceMappingURL=data:application/json;charset=utf-8;base64,' +
-    `${Buffer.from(json, 'utf8').toString('base64')}`
-  );
+  const base64 = Buffer.from(json, 'utf8').toString('base64');
+  return `//# sourceMappingURL=data:application/json;charset=utf-8;base64,${base64}`;
 }
 
 /** Joins several maps, each of which starts at its own line. Code that is not the student's is left out. */

@@ -4,7 +4,7 @@
  * of it can be frozen, and one evaluation serves every boot. Any other program is evaluated again for each boot, which
  * is slower but always correct. Each form rejected below once let a program keep state across a crash.
  */
-import type { AnyNode, Class, Pattern, Program, VariableDeclarator } from 'acorn';
+import type { AnyNode, Class, Program, VariableDeclarator } from 'acorn';
 import { isPrivateMember } from './private-members.ts';
 import { childrenOf, enumBody, keyName, nodesIn } from './syntax.ts';
 
@@ -18,7 +18,7 @@ function usesPrototypes(node: AnyNode): boolean {
   if (node.type === 'AssignmentExpression' && node.left.type === 'MemberExpression')
     return keyName(node.left) === 'constructor';
   if (node.type === 'Property') return keyName(node) === 'constructor'; // it may be for `Object.assign`
-  return ['__proto__', 'getPrototypeOf', 'prototype'].includes(nameOf(node));
+  return ['__proto__', 'getPrototypeOf', 'prototype'].includes(spellingOf(node));
 }
 
 function isDeclaration(node: AnyNode): boolean {
@@ -85,7 +85,7 @@ function isWrittenOut(node: AnyNode | null | undefined): boolean {
           property.type === 'Property' &&
           property.kind === 'init' &&
           !property.computed &&
-          nameOf(property.key) !== '__proto__' &&
+          spellingOf(property.key) !== '__proto__' &&
           isWrittenOut(property.value),
       );
     case 'ClassExpression':
@@ -130,10 +130,13 @@ function isSimpleClass(node: Class): boolean {
 
 /** Every function already has properties with these names, and hardening skips them. */
 const isSimpleStatic = (key: AnyNode): boolean =>
-  !['name', 'length', 'prototype', 'caller', 'arguments'].includes(nameOf(key));
+  !['name', 'length', 'prototype', 'caller', 'arguments'].includes(spellingOf(key));
 
-const nameOf = (key: AnyNode): string =>
-  key.type === 'Identifier' ? key.name : key.type === 'Literal' ? String(key.value) : '';
+/** The name of an identifier, or the value of a literal. Empty for any other node. */
+function spellingOf(node: AnyNode): string {
+  if (node.type === 'Identifier') return node.name;
+  return node.type === 'Literal' ? String(node.value) : '';
+}
 
 function namesDeclared(statement: AnyNode): string[] {
   switch (statement.type) {
@@ -143,7 +146,7 @@ function namesDeclared(statement: AnyNode): string[] {
     case 'ClassDeclaration':
       return statement.id === null ? [] : [statement.id.name];
     case 'VariableDeclaration':
-      return statement.kind === 'var' ? statement.declarations.map(({ id }) => nameOf(id)) : [];
+      return statement.kind === 'var' ? statement.declarations.map(({ id }) => spellingOf(id)) : [];
     default:
       return [];
   }
@@ -159,8 +162,8 @@ function reassigns(node: AnyNode, fixed: ReadonlySet<string>): boolean {
   return childrenOf(node).some((child) => reassigns(child, fixed));
 }
 
-function isReassigned(target: Pattern | AnyNode, fixed: ReadonlySet<string>): boolean {
+function isReassigned(target: AnyNode, fixed: ReadonlySet<string>): boolean {
   if (target.type === 'Identifier') return fixed.has(target.name);
   if (target.type === 'MemberExpression') return false;
-  return childrenOf(target as AnyNode).some((child) => isReassigned(child, fixed));
+  return childrenOf(target).some((child) => isReassigned(child, fixed));
 }

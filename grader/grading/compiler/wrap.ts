@@ -134,6 +134,10 @@ export function wrap(
   return { code: `${code}\nreturn $lockstep_boot; }; })`, startLines };
 }
 
+/**
+ * The state of one boot. `instrument.ts` explains the counters. `$lockstep_o` overrides the position while a print runs
+ * and after an overrun, and is otherwise −1. `$lockstep_spare` is what is left of `PRINT_STEPS`.
+ */
 function prelude(helpers: string): string {
   const code = `
     let $lockstep_s = $lockstep.steps, $lockstep_d = 0, $lockstep_p = -1, $lockstep_o = -1;

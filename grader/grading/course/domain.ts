@@ -114,7 +114,7 @@ export interface Coverage {
   readonly name: string;
   /** "5 to 50 ms", "12 strings" */
   readonly seen: string;
-  /** The endpoints or forms that occur in no world. */
+  /** The endpoints or forms that occur in no world, and the extremes that lie outside the range. */
   readonly missing: readonly string[];
 }
 
@@ -150,10 +150,10 @@ function shown(entry: Range | Texts, values: ReadonlySet<number | string>): Pick
   const numbers = [...values].filter((value) => typeof value === 'number');
   const least = Math.min(...numbers);
   const most = Math.max(...numbers);
-  const outside = [least < entry.from && `${least}, below the range`, most > entry.to && `${most}, above the range`];
-  const missing = [least > entry.from && `${entry.from}`, most < entry.to && `${entry.to}`];
-  return {
-    seen: span({ ...entry, from: least, to: most }),
-    missing: [...outside, ...missing].filter((it) => it !== false),
-  };
+  const missing: string[] = [];
+  if (least < entry.from) missing.push(`${least}, below the range`);
+  if (most > entry.to) missing.push(`${most}, above the range`);
+  if (least > entry.from) missing.push(`${entry.from}`);
+  if (most < entry.to) missing.push(`${entry.to}`);
+  return { seen: span({ ...entry, from: least, to: most }), missing };
 }

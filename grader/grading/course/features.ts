@@ -31,12 +31,11 @@ export const mixtureOf =
 const RUNS_MIN = 7;
 const RESTART = 'a restart';
 
-const restarts = ({ faults = [], healAt, up = 'all' }: WorldPlan): boolean =>
-  faults.some(
-    (it) =>
-      it.kind === 'crash' &&
-      (it.restartAfter !== undefined || (healAt !== undefined && (up === 'all' || up.includes(it.node)))),
-  );
+function hasRestart({ faults = [], healAt, up = 'all' }: WorldPlan): boolean {
+  const restartsOnHealing = (node: string) => healAt !== undefined && (up === 'all' || up.includes(node));
+  const crashes = faults.filter((fault) => fault.kind === 'crash');
+  return crashes.some(({ restartAfter, node }) => restartAfter !== undefined || restartsOnHealing(node));
+}
 
 /**
  * Returns a sentence for each pair that meets too rarely, and for each storm whose worlds differ from what it declares.
@@ -51,7 +50,7 @@ export function featureProblems(
   for (const { storm, worlds } of storms) {
     const runs = worlds.map((world) => [
       ...Object.entries(features).flatMap(([name, { seen }]) => (seen(world.plan, world) ? [name] : [])),
-      ...(restarts(world.plan) ? [RESTART] : []),
+      ...(hasRestart(world.plan) ? [RESTART] : []),
     ]);
     const seen = new Set(runs.flat());
     const declared = storm.features ?? [];

@@ -23,9 +23,11 @@ const textOf = (hint: Part['hints'][number]): string => (typeof hint === 'string
  * hints of `part`.
  */
 export function hintsOf({ parts }: Pick<Manifest, 'parts'>, part: Part, rule?: string): Hints {
-  for (const it of rule === undefined ? [] : [part, ...parts]) {
-    const about = it.hints.filter((hint) => typeof hint !== 'string' && hint.about.some((id) => id === rule));
-    if (about.length > 0) return { part: it, rule, id: `${it.id}/${rule}`, texts: about.map(textOf) };
+  if (rule !== undefined) {
+    for (const owner of [part, ...parts]) {
+      const about = owner.hints.filter((hint) => typeof hint !== 'string' && hint.about.includes(rule));
+      if (about.length > 0) return { part: owner, rule, id: `${owner.id}/${rule}`, texts: about.map(textOf) };
+    }
   }
   return { part, rule: undefined, id: part.id, texts: part.hints.map(textOf) };
 }

@@ -56,7 +56,7 @@ export const Manifest = Type.Object(
     title: Type.String({ minLength: 1 }),
     order: Type.Integer({ minimum: 0 }),
     hours: Type.Integer({ minimum: 1 }),
-    /** The files of the lab's folder that a student hands in. The grader reads no other file of a submission. */
+    /** The files of the lab's folder that a student hands in, together with any own files that they import. */
     handIn: Type.Array(Type.String({ pattern: '^[a-z0-9-]+\\.ts$' }), { minItems: 1, uniqueItems: true }),
     /**
      * Files in the lab's `tests/` folder that are part of every program: nodes whose behaviour the tests control, or

@@ -194,6 +194,12 @@ function worldsOf(test: Storm | Scenario | ModelCheck): PlannedWorld[] {
   return [{ plan: { nodes, requests, network: { delay: [5, 10], fifo: network === 'fifo' }, until: FOREVER_MS } }];
 }
 
+/** In ms. For a range, its upper end. */
+function typicalDelay({ delay }: Pick<WorldPlan['network'], 'delay'>): number {
+  if (typeof delay === 'number') return delay;
+  return 'mean' in delay ? delay.mean : delay[1];
+}
+
 /** For a lab that defines none: for each part, the first world of a handy size in its tests, without the faults. */
 export function defaultPlayground(tests: readonly Test[]): Playground {
   const usable = [
@@ -208,7 +214,6 @@ export function defaultPlayground(tests: readonly Test[]): Playground {
     if (found === undefined) return [];
     const { test, plan, workload } = found;
     const { filters: _, ...network } = plan.network;
-    const { delay } = network;
     return [
       {
         id: `part-${part.toLowerCase()}`,
@@ -219,7 +224,7 @@ export function defaultPlayground(tests: readonly Test[]): Playground {
         plan: { nodes: plan.nodes, network, requests: plan.requests ?? [] },
         ...(workload && { workload }),
         buttons: [],
-        msPerSecond: (typeof delay === 'number' ? delay : 'mean' in delay ? delay.mean : delay[1]) || 1,
+        msPerSecond: typicalDelay(network) || 1,
       },
     ];
   });

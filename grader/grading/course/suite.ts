@@ -18,7 +18,7 @@ import { referenceName } from './manifest.ts';
 
 export type { Rule, RuleClass } from '../../engine/checkers/property.ts';
 
-/** One class of a protocol: its file, and the schemas of what it exchanges with the application. */
+/** One class of a protocol: its file, and the schemas of what it exchanges with the workload. */
 export interface Role<Request = TSchema, Output = TSchema, Status = TSchema> {
   readonly file: string;
   readonly export: string;

@@ -1,6 +1,6 @@
 /**
  * A warning is about code that means something different in Python or Java. To add one, write a `Check` in one of the
- * files below, and give it a wrong and a right example in `warning-examples.ts`.
+ * files below, and give it a wrong and a right example in `dev/support/warning-examples.ts`.
  */
 import type { Node, SourceFile } from 'typescript/unstable/ast';
 import { collectionChecks } from './collections.ts';

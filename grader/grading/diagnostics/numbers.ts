@@ -42,8 +42,9 @@ function isRounded({ parent }: ts.Node): boolean {
 const halfPlusOne: Check = (node, types) => {
   const sum = asBinary(node, ['+']);
   if (!sum || isRounded(node)) return undefined;
-  const [one, other] = sum.left.getText() === '1' ? [sum.left, sum.right] : [sum.right, sum.left];
-  if (one.getText() !== '1') return undefined;
+  const startsWithOne = sum.left.getText() === '1';
+  if (!startsWithOne && sum.right.getText() !== '1') return undefined;
+  const other = startsWithOne ? sum.right : sum.left;
   const half = types.initialValueOf(other);
   if (asBinary(half, ['/'])?.right.getText() !== '2' || isRoundedLater(other)) return undefined;
   return `\`/\` does not round: 3 / 2 + 1 is 2.5. Write \`Math.floor(${quote(half, 'n / 2')}) + 1\`.`;

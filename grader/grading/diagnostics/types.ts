@@ -22,7 +22,7 @@ export interface Dialect {
 
 function cached<Key, Value>(cache: Map<Key, Value>, key: Key, compute: () => Value): Value {
   if (!cache.has(key)) cache.set(key, compute());
-  return cache.get(key) as Value;
+  return cache.get(key) as Value; // just found or computed
 }
 
 /** A generic type can contain endlessly many others. */

@@ -49,11 +49,8 @@ const UNPREDICTABLE_MIN = 10;
 export function checkedKey(text: string, source: string): string {
   const what = `The course key in ${source}`;
   const characters = [...normalisedLine(text, what).toLowerCase()];
-  const weakness =
-    characters.length < LENGTH_MIN
-      ? `is shorter than ${LENGTH_MIN} characters`
-      : unpredictableIn(characters) < UNPREDICTABLE_MIN && 'consists mostly of repetitions or sequences';
-  if (weakness)
+  const weakness = weaknessOf(characters);
+  if (weakness !== undefined)
     throw new UsageError(
       `${what} ${weakness}. A student could guess it, and confirm the guess with one seed from their feedback. ` +
         howToMakeOne,
@@ -61,20 +58,23 @@ export function checkedKey(text: string, source: string): string {
   return text.trim();
 }
 
+function weaknessOf(characters: readonly string[]): string | undefined {
+  if (characters.length < LENGTH_MIN) return `is shorter than ${LENGTH_MIN} characters`;
+  if (unpredictableIn(characters) < UNPREDICTABLE_MIN) return 'consists mostly of repetitions or sequences';
+  return undefined;
+}
+
 const sequences = 'abcdefghijklmnopqrstuvwxyz 01234567890 qwertyuiop asdfghjkl zxcvbnm';
 
 /** Counts the characters that neither continue a sequence, in either direction, nor repeat an earlier passage. */
 const unpredictableIn = (characters: readonly string[]): number =>
-  characters.filter((it, at) => {
+  characters.filter((character, at) => {
     const last = characters[at - 1];
     if (last === undefined) return true;
-    const isRepeated =
-      at > 2 &&
-      characters
-        .slice(0, at)
-        .join('')
-        .includes(characters[at - 2] + last + it);
-    return !(it === last || isRepeated || sequences.includes(last + it) || sequences.includes(it + last));
+    const before = characters.slice(0, at).join('');
+    const isRepeated = at > 2 && before.includes(characters[at - 2] + last + character);
+    const continuesSequence = sequences.includes(last + character) || sequences.includes(character + last);
+    return character !== last && !isRepeated && !continuesSequence;
   }).length;
 
 /** The same text, however it was typed, copied or read from a file. Throws a UsageError that starts with `what`. */

@@ -61,7 +61,7 @@ export async function bundleCourse(paths: readonly string[], root: string, more?
     throw new CompileError({ file, line: first.location.line, text: first.text });
   });
   const requireBuiltIn = createRequire(join(kitRoot, 'package.json'));
-  const module = { exports: {} as Record<string, () => Exports> };
+  const module: { exports: Record<string, () => Exports> } = { exports: {} };
   const evaluate = compileFunction(code, ['module', 'require'], { filename: file ?? 'course.cjs' });
   evaluate(module, (name: string) => shared.get(name) ?? requireBuiltIn(name));
   return { code, load: (path) => module.exports[path]?.() ?? {} };

@@ -20,7 +20,7 @@ export const foldersAround = (folder: string): string[] =>
  * The nearest folder around `cwd` that depends on this very kit, or else the kit itself. A student copy is a different
  * kit, so it never mistakes a course folder around it for its course.
  */
-export function findCourse(cwd: string, kit: string): string {
+function findCourse(cwd: string, kit: string): string {
   const hasKit = (folder: string) =>
     existsSync(join(folder, KIT_PACKAGE)) && realpathSync(join(folder, KIT_PACKAGE)) === realpathSync(kit);
   return foldersAround(cwd).find(hasKit) ?? kit;

@@ -44,10 +44,9 @@ export function staleSkeletons({ id, handIn }: Manifest, root = courseRoot): str
   return handIn.flatMap((file) => {
     const original = `labs/${id}/${file}`;
     const copy = skeletonPath(id, file);
-    const [one, other] = [original, copy].map((path) => JSON.stringify(readText(join(root, path))));
-    return one === other
-      ? []
-      : `${copy} differs from ${original}. If the original is still the skeleton, run: cp ${original} ${copy}`;
+    const contentsOf = (path: string) => JSON.stringify(readText(join(root, path)));
+    if (contentsOf(original) === contentsOf(copy)) return [];
+    return `${copy} differs from ${original}. If the original is still the skeleton, run: cp ${original} ${copy}`;
   });
 }
 

@@ -68,7 +68,11 @@ export function inNaturalOrder(entries: readonly Entry[]): Entry[] {
   const keyOf = (part: string) =>
     `${part.replace(/\.\w+$/, '').replace(/\d+/g, (it) => it.padStart(12, '0'))}\x01${part}`;
   const keyed = entries.map((entry) => ({ entry, key: entry.path.map(keyOf).join('\0') }));
-  return keyed.sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0)).map(({ entry }) => entry);
+  keyed.sort((a, b) => {
+    if (a.key === b.key) return 0;
+    return a.key < b.key ? -1 : 1;
+  });
+  return keyed.map(({ entry }) => entry);
 }
 
 /** Some systems write ë as one character, and others as two. */
@@ -79,10 +83,9 @@ export const needing =
   ({ name, kind, size }) => {
     const parts = partsOf(name);
     if (parts.some(isSkipped)) return false;
-    return (
-      kind === 'folder' ||
-      (ARCHIVE.test(name) ? size <= limits.packed : wants(parts.at(-1) ?? '', size, parts.join('/')))
-    );
+    if (kind === 'folder') return true;
+    if (ARCHIVE.test(name)) return size <= limits.packed;
+    return wants(parts.at(-1) ?? '', size, parts.join('/'));
   };
 
 /** How much of each limit an archive has used. */

@@ -21,9 +21,10 @@ export function mergeFile(mine: Revision, base: Revision, theirs: Revision): Mer
   if (mine.id === theirs.id) return { kind: 'kept' };
   if (mine.id === base.id || mine.id === undefined) return { kind: 'taken' };
   if (theirs.id === base.id || theirs.id === undefined) return { kind: 'kept' };
-  const [a, o, b] = [mine, base, theirs].map(({ text }) => text?.split('\n'));
-  const merged = a && o && b && merge(a, o, b, { excludeFalseConflicts: true });
-  if (!merged || merged.conflict) return { kind: 'conflict' };
+  if (mine.text === undefined || base.text === undefined || theirs.text === undefined) return { kind: 'conflict' };
+  const options = { excludeFalseConflicts: true };
+  const merged = merge(mine.text.split('\n'), base.text.split('\n'), theirs.text.split('\n'), options);
+  if (merged.conflict) return { kind: 'conflict' };
   const text = merged.result.join('\n');
   return text === mine.text ? { kind: 'kept' } : { kind: 'merged', text };
 }

@@ -183,12 +183,13 @@ function foldersOf(files: readonly Entry[], lab: SoughtLab): Candidate[][] {
   const ranked = [...folders].map(([folder, all]) => {
     const keepsTodos = ({ name, code }: (typeof all)[number]) => todosIn(code) >= todosIn(skeleton.get(name));
     const isUnstarted = all.every(keepsTodos) && all.some(({ name }) => todosIn(skeleton.get(name)) > 0);
-    const rankOf = (it: (typeof all)[number]) => {
+    const rankOf = (file: (typeof all)[number]) => {
+      const { name, entry, code } = file;
       // A link counts as the student's file, so that it is refused instead of an older version being graded.
-      if (it.entry.problem !== undefined) return it.entry.problem === linked ? ranks.own : ranks.unreadable;
-      if (roughTextOf(it.entry)?.trim() === '') return ranks.empty;
-      if (it.code !== undefined && shipped.has(it.code)) return ranks.skeleton;
-      return isUnstarted || (todosIn(skeleton.get(it.name)) > 0 && keepsTodos(it)) ? ranks.unstarted : ranks.own;
+      if (entry.problem !== undefined) return entry.problem === linked ? ranks.own : ranks.unreadable;
+      if (roughTextOf(entry)?.trim() === '') return ranks.empty;
+      if (code !== undefined && shipped.has(code)) return ranks.skeleton;
+      return isUnstarted || (todosIn(skeleton.get(name)) > 0 && keepsTodos(file)) ? ranks.unstarted : ranks.own;
     };
     const candidates = all.map((it) => ({ name: it.name, entry: it.entry, rank: rankOf(it) }));
     return {
@@ -244,7 +245,11 @@ function choicesOf(
   const work = chosen.find(({ rank }) => rank === ranks.own);
   const copies = all.filter(({ name, rank }) => name === work?.name && rank === ranks.own).map(pathOf);
   const repeated = `The upload has ${copies.length} copies of this program, such as ${copies[0]} and ${copies[1]}.`;
-  return [instead ?? (copies.length > 1 ? repeated : []), isSpread ? spread : []].flat();
+  const choices: string[] = [];
+  if (instead !== undefined) choices.push(instead);
+  else if (copies.length > 1) choices.push(repeated);
+  if (isSpread) choices.push(spread);
+  return choices;
 }
 
 const codeIn = (entry: Entry): string | undefined => entry.bytes && codeOf(roughTextOf(entry) ?? '');

@@ -56,7 +56,7 @@ export function judgePropertyTest(propertyTest: PropertyTest, seed: number, runn
       { seed: finish(mixText(mix(0, seed), propertyTest.id)) | 0, numRuns: propertyTest.cases.runs },
     );
     if (details.failed) {
-      // `last` is the case of the last successful shrink.
+      // The calls made while shrinking do not count. They have left the smallest failing case in `last`.
       tried = details.numRuns;
     }
   }

@@ -83,8 +83,8 @@ export function judgeTest(job: TestJob, runner: Runner): JudgedTest {
   return {
     ruleVerdicts: verdicts,
     result: { ...result, failingSeed },
-    failures: real.map((it) =>
-      it.shown && it.verdict === 'threw' ? { ...it, shown: { ...it.shown, engineNote } } : it,
+    failures: real.map((failure) =>
+      failure.shown && failure.verdict === 'threw' ? { ...failure, shown: { ...failure.shown, engineNote } } : failure,
     ),
   };
 }
@@ -104,11 +104,9 @@ function modelCheckResult(job: TestJob, test: ModelCheck, runner: Runner): Judge
   const world = { test, bounds, statesMax, statesAfterViolation: share?.size };
   const { explored, failures, ...found } = judgeModelCheck(world, runner.explore(test), origin, onRun);
   const isCut = share !== undefined && !explored.exhausted && explored.states > share.size;
-  const ruleVerdicts = !isCut
-    ? found.ruleVerdicts
-    : failures.length === 0
-      ? deferred(found.ruleVerdicts, ['cut-short'], onlyBegun())
-      : deferred(found.ruleVerdicts, ['cut-short', 'bound', 'other-rule-violated'], notJudgedYet());
+  let { ruleVerdicts } = found;
+  if (isCut && failures.length === 0) ruleVerdicts = deferred(ruleVerdicts, ['cut-short'], onlyBegun());
+  else if (isCut) ruleVerdicts = deferred(ruleVerdicts, ['cut-short', 'bound', 'other-rule-violated'], notJudgedYet());
   const runs = { tried: 1, failed: failures.length === 0 ? 0 : 1 };
   return { ruleVerdicts, failures, result: resultOf(job, verdictOf(job, ruleVerdicts), { runs, explored }) };
 }
@@ -144,17 +142,18 @@ function simulateRuns(job: TestJob, test: WorldTest, runner: Runner) {
   };
   const tally = new Tally(test, scoring);
   const metrics = test.kind === 'statistical-test' ? new Metrics(test) : undefined;
-  const isDecided = () =>
-    tally.decided
-      ? tally.failed >= FAILURES_MAX || tally.nodeError?.kind === 'todo'
-      : metrics?.areFinal(tally.tried) === true;
-  const isClear = () =>
-    tally.failed > 0 ||
-    (test.kind === 'statistical-test'
-      ? metrics?.areClear(tally.tried)
-      : test.properties.every(
-          (it) => !isOwn(job, it.id) || scoring.isRemark(it.id) || tally.property(it).verdict === 'passed',
-        ));
+  /** Whether even a full run can stop. */
+  const isDecided = () => {
+    if (tally.decided) return tally.failed >= FAILURES_MAX || tally.nodeError?.kind === 'todo';
+    return metrics?.areFinal(tally.tried) === true;
+  };
+  /** Whether a quick run can stop at the end of its share. */
+  const isClear = () => {
+    if (tally.failed > 0) return true;
+    if (test.kind === 'statistical-test') return metrics?.areClear(tally.tried);
+    const scored = test.properties.filter(({ id }) => isOwn(job, id) && !scoring.isRemark(id));
+    return scored.every((property) => tally.property(property).verdict === 'passed');
+  };
   const { budget } = job;
   const messagesMax = budget?.onFlood === 'report' || budget?.onFlood === 'postpone' ? budget.messages : undefined;
   /** The run that ended the test by having too many events or messages. */

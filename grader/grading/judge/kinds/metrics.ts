@@ -117,7 +117,9 @@ function decisionOn(metric: Metric, values: readonly number[], runs: number, thr
   const variance = Math.max(spread * spread, allowed * allowed);
   const distance = atMost ? mean - wanted : Math.abs(mean - wanted);
   const logRatio = (2 * values.length * tolerance * (distance - tolerance)) / variance;
-  return logRatio <= -thresholds.correct ? 'correct' : logRatio >= thresholds.wrong ? 'wrong' : undefined;
+  if (logRatio <= -thresholds.correct) return 'correct';
+  if (logRatio >= thresholds.wrong) return 'wrong';
+  return undefined;
 }
 
 /** Three decimal places; below 1, four significant digits. */

@@ -64,13 +64,17 @@ export const ofRule = ({ id, class: kind, isGuarantee }: Rule, because: string):
 });
 
 /** Exceptions count as one if they come from the same line. */
-export const ofNodeError = ({ kind, text, at }: NodeError): FailureKind => ({
-  id: at === undefined ? (kind === 'todo' ? 'todo' : 'exception') : `${at.file}:${at.line}`,
-  verdict: kind === 'todo' ? 'todo' : 'threw',
-  because: text,
-  where: at ?? null,
-  severity: severityOf(kind === 'todo' ? 'todo' : 'error'),
-});
+export function ofNodeError({ kind, text, at }: NodeError): FailureKind {
+  const isTodo = kind === 'todo';
+  const idWithoutLine = isTodo ? 'todo' : 'exception';
+  return {
+    id: at === undefined ? idWithoutLine : `${at.file}:${at.line}`,
+    verdict: isTodo ? 'todo' : 'threw',
+    because: text,
+    where: at ?? null,
+    severity: severityOf(isTodo ? 'todo' : 'error'),
+  };
+}
 
 export const ofError = (id: 'endless' | 'flood' | 'stopped', because: string): FailureKind => ({
   id,

@@ -169,6 +169,7 @@ function withBatch(before: JudgedTest, extra: JudgedTest): JudgedTest {
   for (const [id, found] of extra.ruleVerdicts)
     if (found.verdict === 'violated') ruleVerdicts.set(id, onOneRule([ruleVerdicts.get(id) ?? found, found]));
   const failing = [before, extra].filter(({ failures }) => failures.length > 0);
+  // A result has these three fields from one `RuleVerdict`, though its schema does not tie them together.
   const { verdict, why, because } = worstOf(failing.map(({ result }) => result as RuleVerdict));
   const failures = [...before.failures, ...extra.failures];
   const result = { ...before.result, verdict, why, because, runs, failingSeed: failingSeedOf(failures) };

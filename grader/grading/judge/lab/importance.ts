@@ -160,8 +160,8 @@ export function unstartedParts(
     const run = tests.filter(({ part, why }) => part === id && why !== 'quick' && why !== 'skipped');
     const hasTodo = run.some(({ verdict }) => verdict === 'todo');
     const isIdle = run.every(({ verdict }) => (isNamed ? verdict === 'todo' : idle.includes(verdict)));
-    const isSilent =
-      isIdle && (hasTodo || (bonus && !isNamed && !edited.includes(id) && !run.some(({ why }) => isCutOff(why))));
+    const isUntouchedBonus = bonus && !isNamed && !edited.includes(id) && !run.some(({ why }) => isCutOff(why));
+    const isSilent = isIdle && (hasTodo || isUntouchedBonus);
     return isSilent && properties.every(({ points }) => points === 0) ? [id] : [];
   });
 }

@@ -27,8 +27,10 @@ const SEEDS = 500;
 const PROGRESS_EVERY = 16;
 
 /** How many runs a test has when the request sets no number. */
-export const runsOf = (test: Test): number =>
-  test.kind === 'storm' ? (test.seeds ?? SEEDS) : test.kind === 'statistical-test' ? test.runs : 1;
+export function runsOf(test: Test): number {
+  if (test.kind === 'storm') return test.seeds ?? SEEDS;
+  return test.kind === 'statistical-test' ? test.runs : 1;
+}
 
 /** What the workers of one job share: the tests still to judge, and where to report. */
 export interface GradingSession {
@@ -199,10 +201,8 @@ export function wantedTests(job: LabJob, suite: Suite): readonly Test[] {
   const { test, tests, manifest } = job;
   if (job.onlySteps) return [];
   const wanted = (test === undefined ? allTests(suite) : testsAndChecks(suite)).filter(
-    (it) =>
-      wantsPart(job, it.part) &&
-      (test === undefined || it.id === test) &&
-      (tests === undefined || tests.includes(it.id)),
+    ({ id, part }) =>
+      wantsPart(job, part) && (test === undefined || id === test) && (tests === undefined || tests.includes(id)),
   );
   // A failure in one part makes the long tests of later parts redundant, but not the other way round.
   const placeOf = (it: Test) => (failsFast(job) ? manifest.parts.findIndex(({ id }) => id === it.part) : 0);
@@ -212,8 +212,7 @@ export function wantedTests(job: LabJob, suite: Suite): readonly Test[] {
 function seedsFor(job: LabJob, test: Test, { officialSeed }: GradingSession): readonly number[] {
   if (job.seed !== undefined) return [job.seed];
   const count = test.kind === 'storm' ? (job.seeds ?? runsOf(test)) : runsOf(test);
-  // A scenario has one run. Its seed still orders what happens at one instant, so it must not depend on the student's
-  // name.
+  // A scenario has one run. Its seed still orders what happens at one instant, so it must not depend on the course key.
   const official = test.kind === 'scenario' ? undefined : job.official;
   const first = test.kind === 'storm' ? (job.firstSeed ?? 1) : 1;
   const seeds = Array.from({ length: count }, (_, place) => {

@@ -31,8 +31,11 @@ export type Batch = number | 'sample' | 'finish';
 /** Names the result of a test, or one of its further results. */
 export const resultId = (test: string, batch?: Batch): string => (batch === undefined ? test : `${test} ${batch}`);
 
-export const wantsPart = ({ part, parts, test }: Asked, id: string): boolean =>
-  part === undefined ? test !== undefined || (parts?.includes(id) ?? true) : id === part;
+/** A part or a test that is asked for by name is judged even if it is not assigned. */
+export function wantsPart({ part, parts, test }: Asked, id: string): boolean {
+  if (part !== undefined) return id === part;
+  return test !== undefined || (parts?.includes(id) ?? true);
+}
 
 export interface LabJob extends Asked {
   readonly manifest: Manifest;

@@ -81,12 +81,13 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
     ...steps.flatMap(({ part, todos }) => (todos.length > 0 ? part : [])),
   ];
   const groups = finishedFirst(counted, { parts, unstarted }, unfinished);
+  /** Adapts a function that simulates a failure again, so that it takes an occurrence. A property test has no run. */
   const runBy =
-    <T>(describe: (...args: Parameters<typeof show>) => T) =>
-    (it: Occurrence) => {
-      const test = wanted.find(({ id }) => id === it.test.id);
+    <T>(simulate: (...args: Parameters<typeof show>) => T) =>
+    (occurrence: Occurrence) => {
+      const test = wanted.find(({ id }) => id === occurrence.test.id);
       if (test === undefined || test.kind === 'property-test') return undefined;
-      return describe({ ...shrinking, test, isNamed: job.test === test.id }, it.failure, session.runner());
+      return simulate({ ...shrinking, test, isNamed: job.test === test.id }, occurrence.failure, session.runner());
     };
   const { failures: shrunk, engineNotes, made } = failuresOf(groups, job.show, runBy(show), job.showsMore);
   const failures = withCheckedDiagnoses(shrunk, groups, (it) => runBy(failsWithOrdinaryValues)(it) ?? false);
@@ -97,7 +98,7 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
     sourceHash: job.sourceHash,
     suiteHash: job.suiteHash,
     seeds: {
-      kind: job.official !== undefined ? 'official' : isQuick(job) ? 'quick' : 'local',
+      kind: kindOfSeeds(job),
       only: job.seed ?? null,
       perStorm: job.seeds ?? null,
       perModelCheck: job.states ?? null,
@@ -120,6 +121,11 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
     failures: test.failures.map((it) => ({ ...it, shown: made.get(it) ?? it.shown })),
   }));
   return { report: withShownRuns(report, job, suite, session), engineNotes: [...engineNotes, ...stepNotes], added };
+}
+
+function kindOfSeeds(job: LabJob): GradeReport['seeds']['kind'] {
+  if (job.official !== undefined) return 'official';
+  return isQuick(job) ? 'quick' : 'local';
 }
 
 /** The part of a step's check, which earns nothing. */

@@ -17,7 +17,7 @@ export interface Sharing {
 
 const FREE = 0;
 const TAKEN = 1;
-/** Plus the severity of the failure, which is at least −1. */
+/** The state of a failed test is this plus the severity of its failure, which is at least −1. */
 const FAILED = 3;
 /** A bit that is added to `FAILED`. */
 const STOPPED = 0x80;

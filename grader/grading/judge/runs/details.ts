@@ -36,6 +36,6 @@ export function traced<T extends Pick<Counterexample, 'events' | 'transcript'>>(
   if (first === undefined || last === undefined) return shown;
   const found = runner.trace(test, { ...request, first, last });
   // A transcript sorts the keys, and its replay must give the same bytes as the report.
-  const details: RunDetails = JSON.parse(canonical(found as unknown as Json));
+  const details: RunDetails = JSON.parse(canonical(found as unknown as Json)); // details contain only JSON data
   return withTranscriptFields({ ...shown, events: withDetails(shown.events, details) }, { details });
 }

@@ -90,15 +90,18 @@ interface Action {
   readonly effect: number;
 }
 
-const actionsIn = (events: readonly TraceEvent[]): Action[] =>
-  events.flatMap((event) =>
-    event.kind !== 'handler'
-      ? []
-      : event.effects.flatMap((effect, i) => {
-          const does = actionOf(effect);
-          return does ? { action: `${name(event.node)} ${does}`, trigger: triggerOf(event), event, effect: i + 1 } : [];
-        }),
-  );
+function actionsIn(events: readonly TraceEvent[]): Action[] {
+  const actions: Action[] = [];
+  for (const event of events) {
+    if (event.kind !== 'handler') continue;
+    for (const [i, effect] of event.effects.entries()) {
+      const does = actionOf(effect);
+      if (does === undefined) continue;
+      actions.push({ action: `${name(event.node)} ${does}`, trigger: triggerOf(event), event, effect: i + 1 });
+    }
+  }
+  return actions;
+}
 
 /**
  * The most frequent action, with its most frequent trigger. If that is a message, the action that sends it follows,
@@ -142,7 +145,9 @@ function causeOf(handlers: readonly HandlerEvent[]): string | null {
 
 /** "p1 sends prepare" → "p1 keeps sending prepare", for the verbs of `actionOf`. */
 const continuous = (action: string): string =>
-  action.replace(/ (send|set|output)s /, (_, verb) => ` keeps ${verb === 'send' ? verb : `${verb}t`}ing `);
+  action.replace(/ (sends|sets|outputs) /, (_, verb: string) => ` keeps ${participles[verb]} `);
+
+const participles: Readonly<Record<string, string>> = { sends: 'sending', sets: 'setting', outputs: 'outputting' };
 
 const receives = 'it receives ';
 const timerName = (name: string): string => shorten(word(name.slice(0, 100)), 24);

@@ -22,7 +22,8 @@ export function failingRunOf({ because, events, wait, plans, cited }: Parts): Fa
     latest.set(event.node, handler);
     handlers.push(handler);
   }
-  const [first, second] = [cited[0], cited.at(-1)].map((number) => handlers.find(({ n }) => n === number));
+  const first = handlers.find(({ n }) => n === cited[0]);
+  const second = handlers.find(({ n }) => n === cited.at(-1));
   return { because, events, handlers, first, second, nodes: state.nodes, wait };
 }
 

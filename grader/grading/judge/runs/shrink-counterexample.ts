@@ -41,7 +41,7 @@ export interface Shrinking {
   readonly origin: Origin;
   /** Whether the test was asked for by name, which is worth more replays of a long run. */
   readonly isNamed: boolean;
-  /** Called before each replay. It may throw. */
+  /** Called before each replay. It throws if the job has been cancelled. */
   readonly alive: () => void;
 }
 

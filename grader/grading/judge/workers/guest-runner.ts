@@ -1,6 +1,6 @@
 /**
- * Gets the answers of the student's program: from a guest process, or (benchmarks, tests) from the same program in this
- * process.
+ * Gets the answers of the student's program: from a guest process, or from the same program in this thread
+ * (`LocalRunner`).
  */
 import type { Json } from '#contract';
 import { Reader, Writer } from '../../../engine/base/bytes.ts';
@@ -19,7 +19,13 @@ import { backendOf, boundsOf, makeWorld, type Run, settingOf, type WorldTest } f
 import type { Manifest } from '../../course/manifest.ts';
 import type { ModelCheck, PropertyTest } from '../../course/suite.ts';
 import { callFunction } from '../../sandbox/guest/call.ts';
-import { type CallAnswer, type Command, type Coverage, frameKinds } from '../../sandbox/guest/messages.ts';
+import {
+  type CallAnswer,
+  type CallCommand,
+  type Command,
+  type Coverage,
+  frameKinds,
+} from '../../sandbox/guest/messages.ts';
 import { findNeeded, type NeededRequest } from '../../sandbox/guest/needed.ts';
 import { type TraceRequest, traceRun } from '../../sandbox/guest/trace.ts';
 import { whereIn } from '../../sandbox/guest/where.ts';
@@ -142,14 +148,7 @@ export class GuestRunner implements Runner {
   }
 
   call(propertyTest: PropertyTest, args: readonly Json[], isTraced = false): CallAnswer {
-    this.send({
-      kind: 'call',
-      isTraced,
-      file: propertyTest.call.file,
-      export: propertyTest.call.export,
-      args,
-      bounds: this.bounds,
-    });
+    this.send(callCommand(propertyTest, args, this.bounds, isTraced));
     return checkedAnswer(this.decode(this.frame(frameKinds.called)));
   }
 
@@ -227,6 +226,10 @@ export class GuestRunner implements Runner {
   private decode({ body }: { body: Uint8Array }): Json {
     return anyJson.decode(new Reader(body));
   }
+}
+
+function callCommand({ call }: PropertyTest, args: readonly Json[], bounds: Bounds, isTraced: boolean): CallCommand {
+  return { kind: 'call', isTraced, file: call.file, export: call.export, args, bounds };
 }
 
 /** Accepts a guest's reply to a call only if it has one of these two forms. */
@@ -350,14 +353,8 @@ export class LocalRunner implements Runner {
   }
 
   call(propertyTest: PropertyTest, args: readonly Json[], isTraced = false): CallAnswer {
-    const answer = callFunction((isTraced && this.fresh) || this.start, this.program, {
-      kind: 'call',
-      isTraced,
-      file: propertyTest.call.file,
-      export: propertyTest.call.export,
-      args,
-      bounds: this.bounds,
-    });
+    const start = isTraced ? (this.fresh ?? this.start) : this.start;
+    const answer = callFunction(start, this.program, callCommand(propertyTest, args, this.bounds, isTraced));
     if (answer.engineNote !== undefined) this.notes.push(answer.engineNote);
     return answer;
   }

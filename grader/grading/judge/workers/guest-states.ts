@@ -30,6 +30,7 @@ export class GuestStates implements NodeRunner {
   private readonly reader = new Reader();
   /** For each local state so far: its node, and the storage that would survive a crash. */
   private readonly known: { readonly node: number; readonly left: number }[] = [];
+  /** How many states of a storage have been numbered, so also the next unused number. */
   private lefts = 1;
 
   constructor(guest: Exploring, { nodes, protocol, bounds }: Setting) {

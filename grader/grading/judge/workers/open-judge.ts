@@ -63,14 +63,10 @@ export const defaultWorkers = (): number => Math.min(Math.ceil(availableParallel
 const MEMORY = 1_500_000_000;
 
 /** How many judges to run at once: one per core, as far as memory allows. */
-export const defaultJobs = (): number =>
-  Math.max(
-    1,
-    Math.min(
-      availableParallelism(),
-      Math.floor(Math.min(totalmem(), process.constrainedMemory() || Infinity) / MEMORY),
-    ),
-  );
+export function defaultJobs(): number {
+  const bytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
+  return Math.max(1, Math.min(availableParallelism(), Math.floor(bytes / MEMORY)));
+}
 
 export function openJudge(options: JudgeOptions = {}): Judge {
   const cache: BuildCache = new Map();

@@ -27,7 +27,7 @@ export function serveJudge(suite: Suite, handleTask?: TaskHandler): void {
   const main = parentPort;
   if (main === null) throw new Error('the judge runs in a worker thread');
   const say = (message: FromWorker) => main.postMessage(message);
-  const data = workerData as WorkerData;
+  const data: WorkerData = workerData; // from `openWorker`, which also sends the guests
   const cancelled = new Int32Array(data.cancelled);
   const handedOver = new Int32Array(data.guests);
   let guests: MessagePort | undefined;
@@ -39,7 +39,7 @@ export function serveJudge(suite: Suite, handleTask?: TaskHandler): void {
     taken++;
     const delivery = guests === undefined ? undefined : receiveMessageOnPort(guests);
     if (delivery === undefined) throw new Error('no guest was delivered');
-    return delivery.message as GuestDelivery;
+    return delivery.message;
   };
 
   const runCache = new RunCache();

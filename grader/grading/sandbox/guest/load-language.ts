@@ -89,6 +89,7 @@ function prune(target: object, allowed: string): void {
   for (const key of Reflect.ownKeys(target)) if (!known.has(nameOf(key))) Reflect.deleteProperty(target, key);
 }
 
+/** As `builtInMembers` writes it. */
 function nameOf(key: string | symbol): string {
   return typeof key === 'string' ? key : `@@${(key.description ?? '').replace('Symbol.', '')}`;
 }

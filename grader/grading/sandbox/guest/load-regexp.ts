@@ -32,11 +32,15 @@ const flagsOf = getter('flags');
 export function courseRegExp(real: RegExpLike): RegExpLike {
   function Patterns(pattern?: unknown, flags?: unknown): RegExp {
     // Convert to a string once, so that the engine gets exactly what was checked.
-    const copied = pattern instanceof real;
-    const source = copied ? sourceOf(pattern) : pattern === undefined ? '' : String(pattern);
+    const isCopy = pattern instanceof real;
+    let source = '';
+    if (isCopy) source = sourceOf(pattern);
+    else if (pattern !== undefined) source = String(pattern);
     refuseNewer(source);
-    const text = flags === undefined ? (copied ? flagsOf(pattern) : '') : String(flags);
-    return Reflect.construct(real, [source, text], new.target ?? Patterns) as RegExp;
+    let flagText = '';
+    if (flags !== undefined) flagText = String(flags);
+    else if (isCopy) flagText = flagsOf(pattern);
+    return Reflect.construct(real, [source, flagText], new.target ?? Patterns);
   }
   Object.defineProperties(Patterns, {
     name: { value: 'RegExp' },

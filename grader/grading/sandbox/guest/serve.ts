@@ -13,14 +13,14 @@ import type { World } from '../../../engine/simulator/world.ts';
 import { anyJson } from '../../codec/codec.ts';
 import type { BuiltProgram } from '../../compiler/program.ts';
 import { backendOf, makeWorld, type Run, settingOf, type WorldTest } from '../../course/make-world.ts';
-import { type ModelCheck, type Protocol, type Suite, type Test, testsAndChecks } from '../../course/suite.ts';
+import { type Protocol, type Suite, type Test, testsAndChecks } from '../../course/suite.ts';
 import { type GuestChannel, openGuestChannel } from '../process/guest-channel.ts';
 import { tuneEngine } from '../process/tune-engine.ts';
 import { withdrawHost } from '../process/withdraw-host.ts';
 import { callFunction } from './call.ts';
 import { Explore } from './explore.ts';
 import { loadSealed, sealRealm } from './load.ts';
-import { type Command, frameBytes, frameKinds } from './messages.ts';
+import { type CallAnswer, type Command, frameBytes, frameKinds } from './messages.ts';
 import { findNeeded, type NeededRequest } from './needed.ts';
 import { type TraceRequest, traceRun } from './trace.ts';
 import { whereIn } from './where.ts';
@@ -54,7 +54,7 @@ interface Loaded {
 
 class Server {
   private readonly channel: GuestChannel;
-  private readonly tests: ReadonlyMap<string, Test | ModelCheck>;
+  private readonly tests: ReadonlyMap<string, Test>;
   private readonly writer = new Writer();
   private loaded: Loaded | undefined;
   private exploring: Explore | undefined;
@@ -87,10 +87,8 @@ class Server {
         return this.modelCheck().audit(command.history);
       case 'call': {
         const { start, program } = this.program();
-        return this.sendJson(
-          frameKinds.called,
-          callFunction(command.isTraced ? this.fresh() : start, program, command) as unknown as Json,
-        );
+        const answer = callFunction(command.isTraced ? this.fresh() : start, program, command);
+        return this.sendJson(frameKinds.called, answer);
       }
       default:
         throw new Error(`unknown command ${JSON.stringify(command satisfies never)}`);
@@ -238,7 +236,7 @@ class Server {
     };
   }
 
-  private sendJson(kind: number, value: Json): void {
+  private sendJson(kind: number, value: Json | CallAnswer): void {
     const note = new Writer();
     anyJson.encode(note, anyJson.copy(value) as Json); // a copy has its keys in the order that the decoder requires
     this.channel.write(kind, note.take());

@@ -207,6 +207,7 @@ function integerReaders(): PropertyDescriptorMap {
   for (const type of ['Int', 'UInt', 'Uint'])
     for (const bits of [8, 16, 32, 64, undefined])
       for (const order of bits === 8 ? [''] : ['BE', 'LE']) {
+        // Written as a method, because that has its own `this`, but no `prototype`.
         const { read } = {
           read(this: readonly number[], offset = 0, givenSize = 0): number | bigint {
             const size = bits === undefined ? +givenSize : bits / 8;

@@ -33,8 +33,8 @@ export const makeComparable =
 function compareTexts(a: string, b: string, options: Options): number {
   const order = compareLists(ranksOf(a, options), ranksOf(b, options));
   if (order !== 0 || options.sensitivity === 'base' || options.sensitivity === 'accent') return order;
-  const [first, second] = options.caseFirst === 'upper' ? [b, a] : [a, b];
-  return compareLists(casesOf(first), casesOf(second));
+  if (options.caseFirst === 'upper') return compareLists(casesOf(b), casesOf(a));
+  return compareLists(casesOf(a), casesOf(b));
 }
 
 const rankOf = (character: string): number => ranks.get(character) ?? alphabet.length + character.charCodeAt(0);

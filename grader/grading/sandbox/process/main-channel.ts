@@ -123,7 +123,9 @@ function ringChannel(socket: Socket, status: GuestStatus, closed: Promise<unknow
     closed,
     send: (command) => write(socket, command),
     lend() {},
-    resume: () => void (rest !== undefined && put(rest)),
+    resume() {
+      if (rest !== undefined) put(rest);
+    },
     close,
     abandon: close,
   };
