@@ -12,7 +12,7 @@ import type { TraceEvent } from '../engine/trace/events.ts';
 import { decodeTranscript } from '../engine/trace/transcript.ts';
 import type { Asked } from '../grading/judge/api.ts';
 import type { GradeReport } from '../grading/judge/report.ts';
-import { runOf } from '../grading/judge/runs/counterexample.ts';
+import { savedRunOf } from '../grading/judge/runs/counterexample.ts';
 import { type DebugTarget, prepareDebugRun } from '../grading/judge/runs/debug-run.ts';
 import { replayTranscript } from '../grading/judge/runs/replay.ts';
 import { openJudge } from '../grading/judge/workers/open-judge.ts';
@@ -318,7 +318,7 @@ describe('the debugger', () => {
   test.each(['lossy-storm', 'two-questions'])('runs a counterexample of %s once', async (test) => {
     const program = programOf(solution, { 'client.ts': [[CHECK, 'debugger; this.waiting.delete(id);']] });
     const found = (await inGuest(program, { test, seeds: 5 })).failures[0]?.counterexample ?? expect.unreachable();
-    const target = { test, property: found.property, run: runOf(found) ?? expect.unreachable() };
+    const target = { test, property: found.property, run: savedRunOf(found) ?? expect.unreachable() };
     expect(await pausesIn(target, program)).toEqual(['client.ts:17', 'client.ts:14', 'client.ts:17']);
     // The second test is a model check, which has no clock.
     const stop = expect.stringMatching(test === 'two-questions' ? /^#\d+ c\d / : /^#\d+ [\d.]+ ms c\d /);

@@ -113,7 +113,7 @@ export {
   type Wait,
 } from './judge/report.ts';
 export { accused, type CorrectPrograms, correctPrograms } from './judge/runs/correct-programs.ts';
-export { counterexampleOf, replayRecorded, runOf, withoutRun } from './judge/runs/counterexample.ts';
+export { counterexampleOf, replayRecorded, savedRunOf, withoutRun } from './judge/runs/counterexample.ts';
 export { type DebugTarget, prepareDebugRun } from './judge/runs/debug-run.ts';
 export { judgeRun, propertiesOf } from './judge/runs/judge-run.ts';
 export { type ReplayOutcome, replayTranscript } from './judge/runs/replay.ts';

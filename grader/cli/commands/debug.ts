@@ -5,7 +5,7 @@ import type { Manifest } from '../../grading/course/manifest.ts';
 import type { Asked } from '../../grading/judge/api.ts';
 import { readCache } from '../../grading/judge/cache.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
-import { runOf } from '../../grading/judge/runs/counterexample.ts';
+import { savedRunOf } from '../../grading/judge/runs/counterexample.ts';
 import { type DebugTarget, prepareDebugRun } from '../../grading/judge/runs/debug-run.ts';
 import { failedBefore } from '../../grading/loader/logbook.ts';
 import type { Program } from '../../grading/loader/program.ts';
@@ -121,7 +121,7 @@ function targetOf(report: GradeReport, { seed = 1, show }: DebugArguments): Debu
     ? { ...opened, property: null }
     : failure?.counterexample && { ...failure.counterexample, test: failure.test };
   if (!chosen || (chosen.events.length === 0 && chosen.call === undefined)) return undefined;
-  const run = runOf(chosen) ?? { seed: chosen.seed ?? seed, choices: [] };
+  const run = savedRunOf(chosen) ?? { seed: chosen.seed ?? seed, choices: [] };
   return { lab: lab.id, test: chosen.test, property: chosen.property, run, args: chosen.call?.args };
 }
 

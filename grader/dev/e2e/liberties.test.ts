@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { isForgoing } from '../../grading/course/liberties.ts';
 import type { CachedResults } from '../../grading/judge/api.ts';
 import type { GradeReport } from '../../grading/judge/report.ts';
-import { runOf } from '../../grading/judge/runs/counterexample.ts';
+import { savedRunOf } from '../../grading/judge/runs/counterexample.ts';
 import { openJudge } from '../../grading/judge/workers/open-judge.ts';
 import type { Program } from '../../grading/loader/program.ts';
 import { gradingOf } from '../support/edited-solution.ts';
@@ -68,7 +68,7 @@ test('another bug in the same runs still counts, and is shown in a run without t
   const shown = report.failures.find(({ id }) => id === 'matching-entries-kept')?.counterexample;
   expect(capOf(report)).toBe('safety');
   expect(shown?.shrunk).toBeTruthy();
-  expect(shown && runOf(shown)?.choices.some(isForgoing)).toBe(true);
+  expect(shown && savedRunOf(shown)?.choices.some(isForgoing)).toBe(true);
 });
 
 test('a bug that a liberty exposes, but that does not need it, is not excused', async () => {

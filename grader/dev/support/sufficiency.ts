@@ -9,7 +9,7 @@ import { rulesOf, withOnly } from '../../grading/course/rules-of.ts';
 import { allTests } from '../../grading/course/suite.ts';
 import { entriesIn } from '../../grading/judge/lab/lab-files.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
-import { runOf } from '../../grading/judge/runs/counterexample.ts';
+import { savedRunOf } from '../../grading/judge/runs/counterexample.ts';
 import { judgeRun } from '../../grading/judge/runs/judge-run.ts';
 import { gradeLocally } from '../../grading/judge/workers/grade-locally.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
@@ -41,7 +41,7 @@ export async function failureOfVariant(
     return outcome.kind === 'graded' ? outcome.report.failures.find((it) => it.counterexample)?.counterexample : null;
   };
   const counterexample = (await findCounterexample(true)) ?? (await findCounterexample(false));
-  const run = counterexample && runOf(counterexample);
+  const run = counterexample && savedRunOf(counterexample);
   if (!counterexample || !run) return undefined;
   const { property, events, played = [] } = counterexample;
   const bounds = boundsOf(loadManifest(lab));

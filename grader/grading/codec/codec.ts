@@ -10,8 +10,8 @@ import type { TSchema } from '@sinclair/typebox';
 import type { Codec, Layout } from '../../engine/base/codec.ts';
 import { type OriginalKeys, rememberOrder } from '../../engine/base/key-order.ts';
 import { Module } from './emit.ts';
-import { decodedInto, encoded } from './emit-bytes.ts';
-import { cloned, compared, copyInto } from './emit-copy.ts';
+import { emitDecode, emitEncode } from './emit-bytes.ts';
+import { emitClone, emitCompare, emitCopy } from './emit-copy.ts';
 import { explain } from './explain.ts';
 import { moved } from './json.ts';
 import { type Shape, SIZE_MAX, shapeOf, tagValues } from './shape.ts';
@@ -29,11 +29,11 @@ export function compileCodec(schema: TSchema, name = 'value', sizeMax = SIZE_MAX
   const nested = `const outer = budget.left; budget.left = ${sizeMax};`;
   const reset = `budget.left = ${sizeMax};`;
   const functions = module.link(`{
-    copy(x) { ${nested} ${copyInto(module, shape, 'x')} budget.left = outer; return x; },
-    clone(x) { return ${cloned(module, shape, 'x')}; },
-    same(raw, last) { return ${compared(module, shape, 'raw', 'last')}; },
-    encode(w, x) { ${encoded(module, shape, 'x')} },
-    decode(r) { ${reset} let x; ${decodedInto(module, shape, 'x')} return x; },
+    copy(x) { ${nested} ${emitCopy(module, shape, 'x')} budget.left = outer; return x; },
+    clone(x) { return ${emitClone(module, shape, 'x')}; },
+    same(raw, last) { return ${emitCompare(module, shape, 'raw', 'last')}; },
+    encode(w, x) { ${emitEncode(module, shape, 'x')} },
+    decode(r) { ${reset} let x; ${emitDecode(module, shape, 'x')} return x; },
   }`) as Functions; // the object literal above
   return {
     ...functions,

@@ -14,13 +14,13 @@ export const quote = (text: string): string => JSON.stringify(text.length > 40 ?
 
 const literal = (value: Scalar): string => (typeof value === 'string' ? quote(value) : String(value));
 
-export const fieldsOf = (shape: ObjectShape): string =>
+export const describeFields = (shape: ObjectShape): string =>
   shape.fields.length === 0
     ? 'no fields'
     : `the fields ${shape.fields.map(({ name, optional }) => (optional ? `${name}?` : name)).join(', ')}`;
 
 /** What a value of this shape must be, as the end of "must be …": "an integer ≥ 0". */
-export function ruleOf(shape: Shape): string {
+export function describeShape(shape: Shape): string {
   switch (shape.kind) {
     case 'any':
       return 'JSON data (null, true, false, a finite number, a string, an array, an object)';
@@ -31,31 +31,31 @@ export function ruleOf(shape: Shape): string {
         ? shape.values.map(literal).join()
         : `one of ${shape.values.map(literal).join(', ')}`;
     case 'number':
-      return ruleOfNumber(shape);
+      return describeNumber(shape);
     case 'string':
-      return ruleOfString(shape);
+      return describeString(shape);
     case 'array':
-      return `an array${counted('item', shape.minItems, shape.maxItems)}`;
+      return `an array${describeCount('item', shape.minItems, shape.maxItems)}`;
     case 'tuple':
       return `an array of ${shape.items.length}`;
     case 'object':
-      return `an object with ${fieldsOf(shape)}`;
+      return `an object with ${describeFields(shape)}`;
     case 'record':
-      return `an object${counted('field', shape.minProperties, shape.maxProperties)}`;
+      return `an object${describeCount('field', shape.minProperties, shape.maxProperties)}`;
     case 'union':
-      return ruleOfUnion(shape);
+      return describeUnion(shape);
     default:
       return shape satisfies never;
   }
 }
 
-function counted(noun: string, min: number, max: number): string {
+function describeCount(noun: string, min: number, max: number): string {
   if (min === max) return ` of ${min} ${noun}s`;
   if (max < SIZE_MAX) return ` of ${min} to ${max} ${noun}s`;
   return min === 0 ? '' : ` of at least ${min} ${noun}${min === 1 ? '' : 's'}`;
 }
 
-function ruleOfNumber(shape: NumberShape): string {
+function describeNumber(shape: NumberShape): string {
   const bounds = [
     shape.minimum === undefined ? '' : ` ≥ ${shape.minimum}`,
     shape.exclusiveMinimum === undefined ? '' : ` > ${shape.exclusiveMinimum}`,
@@ -66,18 +66,18 @@ function ruleOfNumber(shape: NumberShape): string {
   return `${shape.integer ? 'an integer' : 'a finite number'}${bounds.join(' and')}${multiple}`;
 }
 
-function ruleOfString(shape: StringShape): string {
+function describeString(shape: StringShape): string {
   const pattern = shape.pattern === null ? '' : ` that matches /${shape.pattern}/`;
   const { minLength, maxLength } = shape;
   if (minLength === 0 && maxLength === Number.POSITIVE_INFINITY) return `a string${pattern}`;
   const most = maxLength === Number.POSITIVE_INFINITY ? SIZE_MAX : maxLength;
-  return `a string${counted('character', minLength, most)}${pattern}`;
+  return `a string${describeCount('character', minLength, most)}${pattern}`;
 }
 
-function ruleOfUnion(shape: UnionShape): string {
+function describeUnion(shape: UnionShape): string {
   const { tag } = shape;
   const rest = shape.alternatives.filter(({ kind }) => tag === null || kind !== 'object');
-  const rules = rest.map(ruleOf);
+  const rules = rest.map(describeShape);
   if (tag !== null) {
     const values = shape.alternatives.flatMap((each) => (each.kind === 'object' ? tagValues(each, tag) : []));
     rules.push(`an object whose ${tag} is one of ${values.map(literal).join(', ')}`);

@@ -3,7 +3,7 @@
  * take one.
  */
 import type { Module } from './emit.ts';
-import { build, choose, fits, read, text } from './emit.ts';
+import { emitCheck, emitDispatch, emitField, emitLiteral, emitObject } from './emit.ts';
 import type { Field, NumberShape, ObjectShape, Shape, UnionShape } from './shape.ts';
 
 /**
@@ -15,14 +15,14 @@ const floorOf = (shape: NumberShape): number | null =>
     : null;
 
 /** Statements that write `x` to `w`. `x` fits the shape. */
-export function encoded(module: Module, shape: Shape, x: string): string {
+export function emitEncode(module: Module, shape: Shape, x: string): string {
   switch (shape.kind) {
     case 'any':
       return `encodeAny(w, ${x});`;
     case 'boolean':
       return `w.u8(${x} ? 1 : 0);`;
     case 'enum':
-      return encodedEnum(module, shape.values.map(text), x);
+      return emitEncodeEnum(module, shape.values.map(emitLiteral), x);
     case 'number': {
       const floor = floorOf(shape);
       if (floor !== null) return `w.varint(${x} - ${floor});`;
@@ -35,7 +35,7 @@ export function encoded(module: Module, shape: Shape, x: string): string {
   }
 }
 
-function encodedEnum(module: Module, values: readonly string[], x: string): string {
+function emitEncodeEnum(module: Module, values: readonly string[], x: string): string {
   if (values.length === 1) return '';
   if (values.length > 12) {
     const places = module.constant(new Map(values.map((value, i) => [JSON.parse(value), i])));
@@ -66,22 +66,27 @@ function encoder(module: Module, shape: Shape): string {
         return `(w, v) {
           const names = keys(v);
           w.varint(names.length);
-          for (let i = 0; i < names.length; i++) { const name = names[i]; w.text(name); const x = v[name]; ${encoded(module, shape.value, 'x')} }
+          for (let i = 0; i < names.length; i++) {
+            const name = names[i];
+            w.text(name);
+            const x = v[name];
+            ${emitEncode(module, shape.value, 'x')}
+          }
         }`;
       case 'array':
         return `(w, v) {
           const n = v.length;
           ${shape.minItems === shape.maxItems ? '' : `w.varint(n - ${shape.minItems});`}
-          for (let i = 0; i < n; i++) { const x = v[i]; ${encoded(module, shape.item, 'x')} }
+          for (let i = 0; i < n; i++) { const x = v[i]; ${emitEncode(module, shape.item, 'x')} }
         }`;
       case 'tuple': {
-        const items = shape.items.map((item, i) => `const x${i} = v[${i}]; ${encoded(module, item, `x${i}`)}`);
+        const items = shape.items.map((item, i) => `const x${i} = v[${i}]; ${emitEncode(module, item, `x${i}`)}`);
         return `(w, v) { ${items.join('\n')} }`;
       }
       case 'union': {
         const write = (alternative: Shape, index: number) =>
-          `w.varint(${index}); ${encoded(module, alternative, 'v')} return;`;
-        return `(w, v) {\n${choose(module, shape, 'v', true, write)}\n}`;
+          `w.varint(${index}); ${emitEncode(module, alternative, 'v')} return;`;
+        return `(w, v) {\n${emitDispatch(module, shape, 'v', true, write)}\n}`;
       }
       default:
         throw new Error(`${shape.kind} needs no encoder.`);
@@ -95,13 +100,13 @@ function encodeObject(module: Module, shape: ObjectShape): string {
   const lines = masks.map((mask) => `let ${mask} = 0;`);
   optional.forEach((field, i) => {
     const { mask, bit } = bitOf(i);
-    lines.push(`if (${read('v', field.name)} !== undefined) ${mask} |= ${bit};`);
+    lines.push(`if (${emitField('v', field.name)} !== undefined) ${mask} |= ${bit};`);
   });
   for (const mask of masks) lines.push(`w.varint(${mask});`);
   shape.fields.forEach((field, i) => {
-    const write = encoded(module, field.shape, `x${i}`);
+    const write = emitEncode(module, field.shape, `x${i}`);
     if (write === '') return;
-    lines.push(`const x${i} = ${read('v', field.name)};`);
+    lines.push(`const x${i} = ${emitField('v', field.name)};`);
     lines.push(field.optional ? `if (x${i} !== undefined) { ${write} }` : write);
   });
   return `(w, v) {\n${lines.join('\n')}\n}`;
@@ -110,7 +115,7 @@ function encodeObject(module: Module, shape: ObjectShape): string {
 /**
  * Statements that read the variable `x` from `r`. They throw when the bytes do not give a value that fits the shape.
  */
-export function decodedInto(module: Module, shape: Shape, x: string): string {
+export function emitDecode(module: Module, shape: Shape, x: string): string {
   switch (shape.kind) {
     case 'any':
       return `${x} = decodeAny(r, ${shape.depth});`;
@@ -118,17 +123,17 @@ export function decodedInto(module: Module, shape: Shape, x: string): string {
       return `${x} = r.u8(); if (${x} > 1) malformed(); ${x} = ${x} === 1;`;
     case 'enum': {
       const [first] = shape.values;
-      if (shape.values.length === 1 && first !== undefined) return `${x} = ${text(first)};`;
+      if (shape.values.length === 1 && first !== undefined) return `${x} = ${emitLiteral(first)};`;
       const values = module.constant(shape.values);
       return `${x} = r.varint(); if (${x} >= ${shape.values.length}) malformed(); ${x} = ${values}[${x}];`;
     }
     case 'number': {
       const floor = floorOf(shape);
       const whole = floor === null ? 'r.zigzag()' : `r.varint() + ${floor}`;
-      return `${x} = ${shape.integer ? whole : 'decodeNumber(r)'}; if (!${fits(module, shape, x)}) malformed();`;
+      return `${x} = ${shape.integer ? whole : 'decodeNumber(r)'}; if (!${emitCheck(module, shape, x)}) malformed();`;
     }
     case 'string':
-      return `${x} = decodeText(r); if (!${fits(module, shape, x)}) malformed();`;
+      return `${x} = decodeText(r); if (!${emitCheck(module, shape, x)}) malformed();`;
     default:
       return `${x} = ${decoder(module, shape)}(r);`;
   }
@@ -149,7 +154,7 @@ function decoder(module: Module, shape: Shape): string {
             const name = decodeText(r);
             if (last !== undefined && !comesBefore(last, name)) malformed();
             ${shape.pattern === null ? '' : `if (!${module.constant(new RegExp(shape.pattern, 'u'))}.test(name)) malformed();`}
-            let x; ${decodedInto(module, shape.value, 'x')}
+            let x; ${emitDecode(module, shape.value, 'x')}
             put(out, name, x);
             last = name;
           }
@@ -160,11 +165,11 @@ function decoder(module: Module, shape: Shape): string {
           const n = ${shape.minItems === shape.maxItems ? shape.minItems : `r.varint() + ${shape.minItems}`};
           if (n > ${Math.min(shape.maxItems, module.sizeMax)} || (budget.left -= n) < 0) malformed();
           const out = [];
-          for (let i = 0; i < n; i++) { let x; ${decodedInto(module, shape.item, 'x')} out.push(x); }
+          for (let i = 0; i < n; i++) { let x; ${emitDecode(module, shape.item, 'x')} out.push(x); }
           return out;
         }`;
       case 'tuple': {
-        const items = shape.items.map((item, i) => `let x${i}; ${decodedInto(module, item, `x${i}`)}`);
+        const items = shape.items.map((item, i) => `let x${i}; ${emitDecode(module, item, `x${i}`)}`);
         return `(r) { ${items.join('\n')} return [${shape.items.map((_, i) => `x${i}`).join(', ')}]; }`;
       }
       case 'union':
@@ -177,7 +182,7 @@ function decoder(module: Module, shape: Shape): string {
 
 function decodeUnion(module: Module, shape: UnionShape): string {
   const cases = shape.alternatives.map(
-    (alternative, i) => `case ${i}: { let x; ${decodedInto(module, alternative, 'x')} return x; }`,
+    (alternative, i) => `case ${i}: { let x; ${emitDecode(module, alternative, 'x')} return x; }`,
   );
   return `(r) {\nswitch (r.varint()) {\n${cases.join('\n')}\ndefault: return malformed();\n}\n}`;
 }
@@ -189,7 +194,7 @@ function decodeObject(module: Module, shape: ObjectShape): string {
     return `const ${mask} = r.varint(); if (${mask} > ${(1 << bits) - 1}) malformed();`;
   });
   shape.fields.forEach((field, i) => {
-    const readIt = decodedInto(module, field.shape, `x${i}`);
+    const readIt = emitDecode(module, field.shape, `x${i}`);
     if (!field.optional) {
       lines.push(`let x${i}; ${readIt}`);
       return;
@@ -197,5 +202,5 @@ function decodeObject(module: Module, shape: ObjectShape): string {
     const { mask, bit } = bitOf(optional.indexOf(field));
     lines.push(`let x${i}; if ((${mask} & ${bit}) !== 0) { ${readIt} }`);
   });
-  return `(r) {\n${lines.join('\n')}\n${build(shape.fields, (_, i) => `x${i}`)}\nreturn out;\n}`;
+  return `(r) {\n${lines.join('\n')}\n${emitObject(shape.fields, (_, i) => `x${i}`)}\nreturn out;\n}`;
 }

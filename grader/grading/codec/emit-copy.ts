@@ -1,16 +1,16 @@
 /** Generates the functions that copy, clone and compare values of a shape. */
 import type { Module } from './emit.ts';
-import { build, choose, fits, isScalar, read, special } from './emit.ts';
+import { emitCheck, emitDispatch, emitField, emitIsNotPlain, emitObject, isScalar } from './emit.ts';
 import type { ArrayShape, Field, ObjectShape, RecordShape, Shape, TupleShape, UnionShape } from './shape.ts';
 
 /** Statements that check the variable `x` and replace it with its copy, or return REFUSED. */
-export function copyInto(module: Module, shape: Shape, x: string): string {
+export function emitCopy(module: Module, shape: Shape, x: string): string {
   if (isScalar(shape)) {
     const charge = shape.kind === 'string' ? ` || (budget.left -= ${x}.length) < 0` : '';
-    return `if (!${fits(module, shape, x)}${charge}) return REFUSED; ${emitPositiveZero(shape, x)}`;
+    return `if (!${emitCheck(module, shape, x)}${charge}) return REFUSED; ${emitPositiveZero(shape, x)}`;
   }
   const call = shape.kind === 'any' ? `copyAny(${x}, ${shape.depth})` : `${copier(module, shape)}(${x})`;
-  return `${prove(shape, x)}${x} = ${call}; if (${x} === REFUSED) return REFUSED;`;
+  return `${emitTypeGuard(shape, x)}${x} = ${call}; if (${x} === REFUSED) return REFUSED;`;
 }
 
 /** A statement that turns −0 into 0, as JSON does. Empty if the shape allows no zero. */
@@ -21,19 +21,19 @@ function emitPositiveZero(shape: Shape, x: string): string {
 }
 
 /** Records are often made by `Object.create(null)`, and may be large: they are read as they are. */
-const specialRecord = (x: string): string => `${special(x)} && !isBare(${x})`;
+const emitIsNotRecord = (x: string): string => `${emitIsNotPlain(x)} && !isBare(${x})`;
 
 /** Statements that check what the copier of this shape relies on. */
-function prove(shape: Shape, x: string): string {
+function emitTypeGuard(shape: Shape, x: string): string {
   switch (shape.kind) {
     case 'array':
     case 'tuple':
       return `if (!isArray(${x})) return REFUSED; `;
     case 'object':
     case 'record': {
-      const isOdd = shape.kind === 'record' ? specialRecord(x) : special(x);
+      const isNotPlain = shape.kind === 'record' ? emitIsNotRecord(x) : emitIsNotPlain(x);
       return (
-        `if (typeof ${x} !== 'object' || ${x} === null || ${isOdd} && (${x} = plainOf(${x})) === undefined) ` +
+        `if (typeof ${x} !== 'object' || ${x} === null || ${isNotPlain} && (${x} = plainOf(${x})) === undefined) ` +
         'return REFUSED; '
       );
     }
@@ -83,13 +83,13 @@ function copyObject(module: Module, shape: ObjectShape, tag: string | null): str
   shape.fields.forEach((field, i) => {
     if (field.name === tag) return;
     const x = `x${i}`;
-    lines.push(`let ${x} = ${read('v', field.name)};`);
-    const copy = copyInto(module, field.shape, x);
+    lines.push(`let ${x} = ${emitField('v', field.name)};`);
+    const copy = emitCopy(module, field.shape, x);
     lines.push(field.optional ? `if (${x} !== undefined) { found++; ${copy} }` : copy);
   });
   if (!closed) lines.push(`if (n !== found && extra(v, ${names})) return REFUSED;`);
   lines.push(
-    build(shape.fields, (field, i) => (field.name === tag ? 'tag' : `x${i}`)),
+    emitObject(shape.fields, (field, i) => (field.name === tag ? 'tag' : `x${i}`)),
     `if (at > ${length} && moved.keys !== undefined) noteOrder(out, keys(v));`,
     'return out;',
   );
@@ -110,7 +110,7 @@ function copyRecord(module: Module, shape: RecordShape): string {
       if (x === undefined) continue;
       ${pattern === null ? '' : `if (!${pattern}.test(name)) return REFUSED;`}
       if ((budget.left -= 1 + name.length) < 0) return REFUSED;
-      ${copyInto(module, shape.value, 'x')}
+      ${emitCopy(module, shape.value, 'x')}
       put(out, name, x);
       n++;
     }
@@ -126,7 +126,7 @@ function copyArray(module: Module, shape: ArrayShape): string {
     const out = [];
     for (let i = 0; i < n; i++) {
       let x = v[i];
-      ${copyInto(module, shape.item, 'x')}
+      ${emitCopy(module, shape.item, 'x')}
       out.push(x);
     }
     return out;
@@ -134,7 +134,7 @@ function copyArray(module: Module, shape: ArrayShape): string {
 }
 
 function copyTuple(module: Module, shape: TupleShape): string {
-  const items = shape.items.map((item, i) => `let x${i} = v[${i}]; ${copyInto(module, item, `x${i}`)}`);
+  const items = shape.items.map((item, i) => `let x${i} = v[${i}]; ${emitCopy(module, item, `x${i}`)}`);
   return `(v) {
     if (v.length !== ${shape.items.length}) return REFUSED;
     ${items.join('\n')}
@@ -143,8 +143,8 @@ function copyTuple(module: Module, shape: TupleShape): string {
 }
 
 function copyUnion(module: Module, shape: UnionShape): string {
-  const body = choose(module, shape, 'v', false, (alternative, _, tag) => {
-    if (isScalar(alternative)) return `${copyInto(module, alternative, 'v')} return v;`;
+  const body = emitDispatch(module, shape, 'v', false, (alternative, _, tag) => {
+    if (isScalar(alternative)) return `${emitCopy(module, alternative, 'v')} return v;`;
     if (tag === null) return `return ${copier(module, alternative)}(v);`;
     return `return ${copier(module, alternative, shape.tag)}(v, ${tag});`;
   });
@@ -152,7 +152,7 @@ function copyUnion(module: Module, shape: UnionShape): string {
 }
 
 /** An expression: a new copy of `x`, which fits the shape. */
-export function cloned(module: Module, shape: Shape, x: string): string {
+export function emitClone(module: Module, shape: Shape, x: string): string {
   if (isScalar(shape)) return x;
   if (shape.kind === 'any') return `cloneAny(${x})`;
   return `${cloner(module, shape)}(${x})`;
@@ -163,25 +163,25 @@ function cloner(module: Module, shape: Shape): string {
     switch (shape.kind) {
       case 'object': {
         const optional = shape.fields.map((field, i) =>
-          field.optional ? `const x${i} = ${read('v', field.name)};` : '',
+          field.optional ? `const x${i} = ${emitField('v', field.name)};` : '',
         );
         const value = (field: Field, i: number): string =>
-          cloned(module, field.shape, field.optional ? `x${i}` : read('v', field.name));
-        return `(v) {\n${optional.join('')}\n${build(shape.fields, value)}\nreturn out;\n}`;
+          emitClone(module, field.shape, field.optional ? `x${i}` : emitField('v', field.name));
+        return `(v) {\n${optional.join('')}\n${emitObject(shape.fields, value)}\nreturn out;\n}`;
       }
       case 'record': {
-        const value = cloned(module, shape.value, 'v[name]');
+        const value = emitClone(module, shape.value, 'v[name]');
         return `(v) { const out = {}; for (const name of keys(v)) put(out, name, ${value}); return out; }`;
       }
       case 'array': {
-        const item = cloned(module, shape.item, 'v[i]');
+        const item = emitClone(module, shape.item, 'v[i]');
         return `(v) { const out = []; for (let i = 0; i < v.length; i++) out.push(${item}); return out; }`;
       }
       case 'tuple':
-        return `(v) { return [${shape.items.map((item, i) => cloned(module, item, `v[${i}]`)).join(', ')}]; }`;
+        return `(v) { return [${shape.items.map((item, i) => emitClone(module, item, `v[${i}]`)).join(', ')}]; }`;
       case 'union': {
-        const cases = choose(module, shape, 'v', true, (alternative) => `return ${cloned(module, alternative, 'v')};`);
-        return `(v) {\n${cases}\nreturn v;\n}`;
+        const clone = (alternative: Shape) => `return ${emitClone(module, alternative, 'v')};`;
+        return `(v) {\n${emitDispatch(module, shape, 'v', true, clone)}\nreturn v;\n}`;
       }
       default:
         throw new Error(`${shape.kind} needs no cloner.`);
@@ -190,13 +190,13 @@ function cloner(module: Module, shape: Shape): string {
 }
 
 /** An expression: does `raw`, which may be any value, equal `last`, which fits the shape? False when in doubt. */
-export function compared(module: Module, shape: Shape, raw: string, last: string): string {
+export function emitCompare(module: Module, shape: Shape, raw: string, last: string): string {
   if (isScalar(shape)) return `${raw} === ${last}`;
   if (shape.kind === 'any') return `sameAny(${raw}, ${last})`;
   return `${comparer(module, shape)}(${raw}, ${last})`;
 }
 
-const OBJECT_TEST = `if (typeof v !== 'object' || v === null || ${special('v')}) return false;`;
+const OBJECT_TEST = `if (typeof v !== 'object' || v === null || ${emitIsNotPlain('v')}) return false;`;
 
 function comparer(module: Module, shape: Shape): string {
   return module.define('same', shape, () => {
@@ -205,10 +205,11 @@ function comparer(module: Module, shape: Shape): string {
         return sameObject(module, shape);
       case 'record':
         return `(v, last) {
-          if (typeof v !== 'object' || v === null || ${specialRecord('v')}) return false;
+          if (typeof v !== 'object' || v === null || ${emitIsNotRecord('v')}) return false;
           let n = 0;
           for (const name in v) {
-            if (!hasOwn.call(last, name) || !(${compared(module, shape.value, 'v[name]', 'last[name]')})) return false;
+            if (!hasOwn.call(last, name)) return false;
+            if (!(${emitCompare(module, shape.value, 'v[name]', 'last[name]')})) return false;
             n++;
           }
           return n === keys(last).length;
@@ -216,16 +217,17 @@ function comparer(module: Module, shape: Shape): string {
       case 'array':
         return `(v, last) {
           if (!isArray(v) || v.length !== last.length) return false;
-          for (let i = 0; i < last.length; i++) if (!(${compared(module, shape.item, 'v[i]', 'last[i]')})) return false;
+          for (let i = 0; i < last.length; i++)
+            if (!(${emitCompare(module, shape.item, 'v[i]', 'last[i]')})) return false;
           return true;
         }`;
       case 'tuple': {
-        const items = shape.items.map((item, i) => ` && ${compared(module, item, `v[${i}]`, `last[${i}]`)}`);
+        const items = shape.items.map((item, i) => ` && ${emitCompare(module, item, `v[${i}]`, `last[${i}]`)}`);
         return `(v, last) { return isArray(v) && v.length === ${shape.items.length}${items.join('')}; }`;
       }
       case 'union': {
-        const compare = (alternative: Shape) => `return ${compared(module, alternative, 'v', 'last')};`;
-        return `(v, last) {\n${choose(module, shape, 'last', true, compare)}\nreturn false;\n}`;
+        const compare = (alternative: Shape) => `return ${emitCompare(module, alternative, 'v', 'last')};`;
+        return `(v, last) {\n${emitDispatch(module, shape, 'last', true, compare)}\nreturn false;\n}`;
       }
       default:
         throw new Error(`${shape.kind} needs no comparer.`);
@@ -237,15 +239,15 @@ function sameObject(module: Module, shape: ObjectShape): string {
   const lines = [OBJECT_TEST, 'let n = 0; for (const key in v) n++;'];
   lines.push(`let found = ${shape.fields.filter((field) => !field.optional).length};`);
   shape.fields.forEach((field, i) => {
-    const raw = read('v', field.name);
-    const last = read('last', field.name);
+    const raw = emitField('v', field.name);
+    const last = emitField('last', field.name);
     if (!field.optional) {
-      lines.push(`if (!(${compared(module, field.shape, raw, last)})) return false;`);
+      lines.push(`if (!(${emitCompare(module, field.shape, raw, last)})) return false;`);
       return;
     }
     lines.push(`const x${i} = ${last};`);
     lines.push(`if (x${i} === undefined) { if (${raw} !== undefined) return false; }`);
-    lines.push(`else if (${compared(module, field.shape, raw, `x${i}`)}) found++; else return false;`);
+    lines.push(`else if (${emitCompare(module, field.shape, raw, `x${i}`)}) found++; else return false;`);
   });
   return `(v, last) {\n${lines.join('\n')}\nreturn n === found;\n}`;
 }

@@ -88,29 +88,29 @@ export class Module {
   }
 }
 
-export const text = (value: Scalar): string => JSON.stringify(value);
+export const emitLiteral = (value: Scalar): string => JSON.stringify(value);
 
 export const isScalar = (shape: Shape): shape is EnumShape | NumberShape | StringShape | { readonly kind: 'boolean' } =>
   shape.kind === 'enum' || shape.kind === 'number' || shape.kind === 'string' || shape.kind === 'boolean';
 
 /** An expression: does `x`, which may be any value, fit this scalar shape? It never runs any of the value's code. */
-export function fits(module: Module, shape: Shape, x: string): string {
+export function emitCheck(module: Module, shape: Shape, x: string): string {
   switch (shape.kind) {
     case 'boolean':
       return `(typeof ${x} === 'boolean')`;
     case 'enum':
       if (shape.values.length > 12) return `${module.constant(new Set(shape.values))}.has(${x})`;
-      return `(${shape.values.map((value) => `${x} === ${text(value)}`).join(' || ')})`;
+      return `(${shape.values.map((value) => `${x} === ${emitLiteral(value)}`).join(' || ')})`;
     case 'number':
-      return fitsNumber(shape, x);
+      return emitNumberCheck(shape, x);
     case 'string':
-      return fitsString(module, shape, x);
+      return emitStringCheck(module, shape, x);
     default:
       throw new Error(`${shape.kind} is not a scalar shape.`);
   }
 }
 
-function fitsNumber(shape: NumberShape, x: string): string {
+function emitNumberCheck(shape: NumberShape, x: string): string {
   const tests = [shape.integer ? `isSafe(${x})` : `isFinite(${x})`];
   if (shape.minimum !== undefined) tests.push(`${x} >= ${shape.minimum}`);
   if (shape.maximum !== undefined) tests.push(`${x} <= ${shape.maximum}`);
@@ -120,7 +120,7 @@ function fitsNumber(shape: NumberShape, x: string): string {
   return `(${tests.join(' && ')})`;
 }
 
-function fitsString(module: Module, shape: StringShape, x: string): string {
+function emitStringCheck(module: Module, shape: StringShape, x: string): string {
   const tests = [`typeof ${x} === 'string'`];
   if (shape.minLength === 1) tests.push(`${x}.length > 0`);
   else if (shape.minLength > 1) tests.push(`codePoints(${x}) >= ${shape.minLength}`);
@@ -133,24 +133,26 @@ function fitsString(module: Module, shape: StringShape, x: string): string {
  * An expression: a field of a plain object. For a name that Object.prototype also has, only the object's own field
  * counts.
  */
-export const read = (x: string, name: string): string =>
+export const emitField = (x: string, name: string): string =>
   name in Object.prototype
-    ? `(hasOwn.call(${x}, ${text(name)}) ? ${x}[${text(name)}] : undefined)`
-    : `${x}[${text(name)}]`;
+    ? `(hasOwn.call(${x}, ${emitLiteral(name)}) ? ${x}[${emitLiteral(name)}] : undefined)`
+    : `${x}[${emitLiteral(name)}]`;
 
 /** When `Object.prototype` is frozen, a plain assignment to one of its names throws. */
 const assign = (name: string, value: string): string =>
-  name in Object.prototype ? `put(out, ${text(name)}, ${value});` : `out[${text(name)}] = ${value};`;
+  name in Object.prototype ? `put(out, ${emitLiteral(name)}, ${value});` : `out[${emitLiteral(name)}] = ${value};`;
 
 /** Statements that build `out` in the order of the schema; the value of an optional field is a variable `x<i>`. */
-export function build(fields: readonly Field[], value: (field: Field, i: number) => string): string {
+export function emitObject(fields: readonly Field[], value: (field: Field, i: number) => string): string {
   const firstOptional = fields.findIndex((field) => field.optional);
   const literal = firstOptional < 0 ? fields : fields.slice(0, firstOptional);
   const known = (field: Field, i: number): string => {
     const [constant, ...others] = field.shape.kind === 'enum' ? field.shape.values : [];
-    return constant !== undefined && others.length === 0 ? text(constant) : value(field, i);
+    return constant !== undefined && others.length === 0 ? emitLiteral(constant) : value(field, i);
   };
-  const lines = [`const out = { ${literal.map((field, i) => `${text(field.name)}: ${known(field, i)}`).join(', ')} };`];
+  const lines = [
+    `const out = { ${literal.map((field, i) => `${emitLiteral(field.name)}: ${known(field, i)}`).join(', ')} };`,
+  ];
   fields.forEach((field, i) => {
     if (i < literal.length) return;
     const put = assign(field.name, known(field, i));
@@ -164,44 +166,44 @@ export function build(fields: readonly Field[], value: (field: Field, i: number)
  * `Object.getPrototypeOf` costs 9 ns more. An object that fakes it (an own `__proto__`) gains nothing: its fields are
  * checked anyway.
  */
-export const special = (x: string): string => `${x}.__proto__ !== ROOT`;
+export const emitIsNotPlain = (x: string): string => `${x}.__proto__ !== ROOT`;
 
 /**
  * Statements that find the alternative of a union that `x` belongs to. `then` generates what to do with each; `tag` is
  * the name of the variable that holds the tag, if there is one. Falls through when no alternative fits. `trusted`: `x`
  * is known to fit, so there is no check for plain objects.
  */
-export function choose(
+export function emitDispatch(
   module: Module,
   shape: UnionShape,
   x: string,
   trusted: boolean,
   then: (alternative: Shape, index: number, tag: string | null) => string,
 ): string {
-  const at = shape.alternatives.map((alternative, index) => ({ alternative, index }));
-  const scalars = at.filter(({ alternative }) => isScalar(alternative));
-  const list = at.find(({ alternative }) => alternative.kind === 'array' || alternative.kind === 'tuple');
-  const objects = at.filter(({ alternative }) => alternative.kind === 'object' || alternative.kind === 'record');
+  const numbered = shape.alternatives.map((alternative, index) => ({ alternative, index }));
+  const scalars = numbered.filter(({ alternative }) => isScalar(alternative));
+  const list = numbered.find(({ alternative }) => alternative.kind === 'array' || alternative.kind === 'tuple');
+  const objects = numbered.filter(({ alternative }) => alternative.kind === 'object' || alternative.kind === 'record');
   const lines: string[] = [];
   if (list !== undefined || objects.length > 0) {
     lines.push(`if (typeof ${x} === 'object' && ${x} !== null) {`);
     if (list !== undefined) lines.push(`if (isArray(${x})) { ${then(list.alternative, list.index, null)} }`);
     if (list !== undefined && objects.length > 0) lines.push('else {');
     if (objects.length > 0) {
-      if (!trusted) lines.push(`if (${special(x)} && (${x} = plainOf(${x})) === undefined) return REFUSED;`);
-      lines.push(chooseObject(shape, objects, x, then));
+      if (!trusted) lines.push(`if (${emitIsNotPlain(x)} && (${x} = plainOf(${x})) === undefined) return REFUSED;`);
+      lines.push(emitObjectDispatch(shape, objects, x, then));
     }
     if (list !== undefined && objects.length > 0) lines.push('}');
     lines.push('} else {');
   }
   for (const { alternative, index } of scalars) {
-    lines.push(`if (${fits(module, alternative, x)}) { ${then(alternative, index, null)} }`);
+    lines.push(`if (${emitCheck(module, alternative, x)}) { ${then(alternative, index, null)} }`);
   }
   if (list !== undefined || objects.length > 0) lines.push('}');
   return lines.join('\n');
 }
 
-function chooseObject(
+function emitObjectDispatch(
   shape: UnionShape,
   objects: readonly { readonly alternative: Shape; readonly index: number }[],
   x: string,
@@ -212,8 +214,8 @@ function chooseObject(
   if (tag === null) return objects.map(({ alternative, index }) => then(alternative, index, null)).join('\n');
   const cases = objects.map(({ alternative, index }) => {
     const values = alternative.kind === 'object' ? tagValues(alternative, tag) : [];
-    return `${values.map((value) => `case ${text(value)}:`).join(' ')} { ${then(alternative, index, 'tag')} }`;
+    return `${values.map((value) => `case ${emitLiteral(value)}:`).join(' ')} { ${then(alternative, index, 'tag')} }`;
   });
   // Read only once: a getter may return something else the second time.
-  return `const tag = ${read(x, tag)};\nswitch (tag) {\n${cases.join('\n')}\n}`;
+  return `const tag = ${emitField(x, tag)};\nswitch (tag) {\n${cases.join('\n')}\n}`;
 }

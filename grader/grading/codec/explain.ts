@@ -5,7 +5,7 @@
 
 import { nearest } from '../../engine/base/nearest.ts';
 import { own } from '../course/entry.ts';
-import { fieldsOf, quote, ruleOf } from './constraint.ts';
+import { describeFields, describeShape, quote } from './constraint.ts';
 import {
   type ArrayShape,
   DEPTH_MAX,
@@ -26,7 +26,7 @@ type Budget = { left: number; readonly max: number };
 /** One sentence. Never throws, even if reading the value does. */
 export function explain(shape: Shape, value: unknown, name: string, sizeMax: number): string {
   try {
-    const problem = find(shape, value, { path: name, above: [], budget: { left: sizeMax, max: sizeMax } });
+    const problem = findProblem(shape, value, { path: name, above: [], budget: { left: sizeMax, max: sizeMax } });
     return problem ?? `${name} changed while it was read: use ordinary fields, not getters`;
   } catch {
     return `${name} cannot be read: one of its getters throws; use ordinary fields`;
@@ -34,7 +34,7 @@ export function explain(shape: Shape, value: unknown, name: string, sizeMax: num
 }
 
 /** The first problem. Undefined when the value fits. */
-function find(shape: Shape, value: unknown, at: Place): string | undefined {
+function findProblem(shape: Shape, value: unknown, at: Place): string | undefined {
   const notData = findNotData(value, shape, at);
   if (notData !== undefined) return notData;
   switch (shape.kind) {
@@ -43,24 +43,24 @@ function find(shape: Shape, value: unknown, at: Place): string | undefined {
     case 'union':
       return findUnion(shape, value, at);
     case 'object':
-      return isObject(value) ? findObject(shape, value, at) : must(shape, value, at);
+      return isObject(value) ? findObject(shape, value, at) : mismatch(shape, value, at);
     case 'record':
-      return isObject(value) ? findRecord(shape, value, at) : must(shape, value, at);
+      return isObject(value) ? findRecord(shape, value, at) : mismatch(shape, value, at);
     case 'array':
-      return Array.isArray(value) ? findArray(shape, value, at) : must(shape, value, at);
+      return Array.isArray(value) ? findArray(shape, value, at) : mismatch(shape, value, at);
     case 'tuple':
-      if (!Array.isArray(value) || value.length !== shape.items.length) return must(shape, value, at);
-      return first(shape.items, (item, i) => find(item, value[i], inside(at, value, `[${i}]`)));
+      if (!Array.isArray(value) || value.length !== shape.items.length) return mismatch(shape, value, at);
+      return firstProblem(shape.items, (item, i) => findProblem(item, value[i], inside(at, value, `[${i}]`)));
     case 'string':
       if (typeof value === 'string') at.budget.left -= value.length;
       if (at.budget.left < 0) return tooLarge(at);
-      return fitsString(shape, value) ? undefined : must(shape, value, at);
+      return fitsString(shape, value) ? undefined : mismatch(shape, value, at);
     case 'number':
-      return fitsNumber(shape, value) ? undefined : must(shape, value, at);
+      return fitsNumber(shape, value) ? undefined : mismatch(shape, value, at);
     case 'boolean':
-      return typeof value === 'boolean' ? undefined : must(shape, value, at);
+      return typeof value === 'boolean' ? undefined : mismatch(shape, value, at);
     case 'enum':
-      return (shape.values as readonly unknown[]).includes(value) ? undefined : must(shape, value, at);
+      return (shape.values as readonly unknown[]).includes(value) ? undefined : mismatch(shape, value, at);
     default:
       return shape satisfies never;
   }
@@ -71,7 +71,7 @@ type Plain = { readonly [key: string]: unknown };
 const isObject = (value: unknown): value is Plain =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-function first<T>(list: readonly T[], problem: (item: T, i: number) => string | undefined): string | undefined {
+function firstProblem<T>(list: readonly T[], problem: (item: T, i: number) => string | undefined): string | undefined {
   for (let i = 0; i < list.length; i++) {
     const found = problem(list[i] as T, i); // in bounds
     if (found !== undefined) return found;
@@ -87,8 +87,8 @@ const inside = (at: Place, value: object, step: string): Place => ({
 
 const field = (name: string): string => (/^[A-Za-z_$][\w$]*$/.test(name) ? `.${name}` : `[${quote(name)}]`);
 
-function must(shape: Shape, value: unknown, at: Place): string {
-  if (!isOnlyInexact(shape, value)) return `${at.path} must be ${ruleOf(shape)}, but it is ${describe(value)}`;
+function mismatch(shape: Shape, value: unknown, at: Place): string {
+  if (!isOnlyInexact(shape, value)) return `${at.path} must be ${describeShape(shape)}, but it is ${describe(value)}`;
   const limit = value > 0 ? 'exceeds 2^53 - 1, the largest' : 'is below -(2^53 - 1), the smallest';
   return `${at.path} is ${value}, which ${limit} safe integer: beyond it, JavaScript rounds integers`;
 }
@@ -105,7 +105,7 @@ const tooLarge = (at: Place): string =>
 /** Finds what no schema allows: values that are not JSON data. */
 function findNotData(value: unknown, shape: Shape, at: Place): string | undefined {
   if (typeof value === 'function' || typeof value === 'symbol' || typeof value === 'bigint') {
-    return `${at.path} must be ${ruleOf(shape)}, but it is ${describe(value)}: only JSON data can leave a node`;
+    return `${at.path} must be ${describeShape(shape)}, but it is ${describe(value)}: only JSON data can leave a node`;
   }
   if (typeof value !== 'object' || value === null) return undefined;
   if (at.above.includes(value)) return `${at.path} contains itself: only JSON data without cycles can leave a node`;
@@ -113,7 +113,7 @@ function findNotData(value: unknown, shape: Shape, at: Place): string | undefine
   const kind = builtIn(value);
   if (kind === undefined) return undefined;
   return (
-    `${at.path} must be ${ruleOf(shape)}, but it is a ${kind}, which is not JSON data: ` +
+    `${at.path} must be ${describeShape(shape)}, but it is a ${kind}, which is not JSON data: ` +
     'send an array or an object made from it'
   );
 }
@@ -131,52 +131,54 @@ function findAny(value: unknown, depth: number, at: Place): string | undefined {
   if (typeof value === 'string') at.budget.left -= value.length;
   if (Array.isArray(value)) at.budget.left -= value.length;
   if (at.budget.left < 0) return tooLarge(at);
-  if (value === undefined || (typeof value === 'number' && !Number.isFinite(value))) return must(shape, value, at);
+  if (value === undefined || (typeof value === 'number' && !Number.isFinite(value))) return mismatch(shape, value, at);
   if (typeof value !== 'object' || value === null) return undefined;
   if (Array.isArray(value)) {
-    return first(Array.from(value), (item, i) => find(shape, item, inside(at, value, `[${i}]`)));
+    return firstProblem(Array.from(value), (item, i) => findProblem(shape, item, inside(at, value, `[${i}]`)));
   }
   return findEntries(value as Plain, shape, at); // neither scalar nor array
 }
 
 function findEntries(value: Plain, shape: Shape, at: Place): string | undefined {
-  return first(Object.keys(value).sort(), (key) => {
+  return firstProblem(Object.keys(value).sort(), (key) => {
     const item = value[key];
     if (item === undefined) return undefined;
     at.budget.left -= 1 + key.length;
-    return at.budget.left < 0 ? tooLarge(at) : find(shape, item, inside(at, value, field(key)));
+    return at.budget.left < 0 ? tooLarge(at) : findProblem(shape, item, inside(at, value, field(key)));
   });
 }
 
 function findUnion(shape: UnionShape, value: unknown, at: Place): string | undefined {
   const { tag } = shape;
-  const candidates = shape.alternatives.filter((alternative) => classOf(alternative) === classOfValue(value));
-  if (candidates.length === 0) return must(shape, value, at);
+  const candidates = shape.alternatives.filter(
+    (alternative) => categoryOfShape(alternative) === categoryOfValue(value),
+  );
+  if (candidates.length === 0) return mismatch(shape, value, at);
   if (tag !== null && isObject(value)) {
     const objects = candidates.filter((candidate) => candidate.kind === 'object');
     const known = objects.flatMap((object) => tagValues(object, tag));
     const chosen = objects.find((object) => (tagValues(object, tag) as readonly unknown[]).includes(own(value, tag)));
     if (chosen !== undefined) return findObject(chosen, value, at);
-    const problem = find({ kind: 'enum', values: known }, own(value, tag), inside(at, value, field(tag)));
+    const problem = findProblem({ kind: 'enum', values: known }, own(value, tag), inside(at, value, field(tag)));
     return problem === undefined ? undefined : `${problem}${didYouMean(own(value, tag), known)}`;
   }
   let problem: string | undefined;
   for (const candidate of candidates) {
-    problem = find(candidate, value, at);
+    problem = findProblem(candidate, value, at);
     if (problem === undefined) return undefined;
   }
   // With several scalar alternatives, the message must name all their rules.
-  return candidates.length === 1 && classOfValue(value) !== 'scalar' ? problem : must(shape, value, at);
+  return candidates.length === 1 && categoryOfValue(value) !== 'scalar' ? problem : mismatch(shape, value, at);
 }
 
 type Category = 'list' | 'object' | 'scalar';
 
-function classOfValue(value: unknown): Category {
+function categoryOfValue(value: unknown): Category {
   if (Array.isArray(value)) return 'list';
   return isObject(value) ? 'object' : 'scalar';
 }
 
-function classOf({ kind }: Shape): Category {
+function categoryOfShape({ kind }: Shape): Category {
   if (kind === 'array' || kind === 'tuple') return 'list';
   return kind === 'object' || kind === 'record' ? 'object' : 'scalar';
 }
@@ -188,19 +190,20 @@ function findObject(shape: ObjectShape, value: Plain, at: Place): string | undef
   if (extra !== undefined) {
     const absent = names.filter((name) => own(value, name) === undefined);
     const hint = didYouMean(extra, absent);
-    return `${at.path}${field(extra)} is not a known field: ${at.path} has ${fieldsOf(shape)}${hint}`;
+    return `${at.path}${field(extra)} is not a known field: ${at.path} has ${describeFields(shape)}${hint}`;
   }
-  if (missing !== undefined) return `${at.path}${field(missing.name)} is missing: it must be ${ruleOf(missing.shape)}`;
-  return first(shape.fields, ({ name, shape: fieldShape }) => {
+  if (missing !== undefined)
+    return `${at.path}${field(missing.name)} is missing: it must be ${describeShape(missing.shape)}`;
+  return firstProblem(shape.fields, ({ name, shape: fieldShape }) => {
     const item = own(value, name);
-    return item === undefined ? undefined : find(fieldShape, item, inside(at, value, field(name)));
+    return item === undefined ? undefined : findProblem(fieldShape, item, inside(at, value, field(name)));
   });
 }
 
 function findRecord(shape: RecordShape, value: Plain, at: Place): string | undefined {
   const names = Object.keys(value).filter((key) => value[key] !== undefined);
   if (names.length < shape.minProperties || names.length > shape.maxProperties) {
-    return `${at.path} must be ${ruleOf(shape)}, but it has ${names.length}`;
+    return `${at.path} must be ${describeShape(shape)}, but it has ${names.length}`;
   }
   const { pattern } = shape;
   const strange = pattern === null ? undefined : names.find((name) => !new RegExp(pattern, 'u').test(name));
@@ -211,8 +214,8 @@ function findRecord(shape: RecordShape, value: Plain, at: Place): string | undef
 function findArray(shape: ArrayShape, value: readonly unknown[], at: Place): string | undefined {
   at.budget.left -= value.length;
   if (at.budget.left < 0) return tooLarge(at);
-  if (value.length < shape.minItems || value.length > shape.maxItems) return must(shape, value, at);
-  return first(Array.from(value), (item, i) => find(shape.item, item, inside(at, value, `[${i}]`)));
+  if (value.length < shape.minItems || value.length > shape.maxItems) return mismatch(shape, value, at);
+  return firstProblem(Array.from(value), (item, i) => findProblem(shape.item, item, inside(at, value, `[${i}]`)));
 }
 
 function fitsNumber(shape: NumberShape, value: unknown): boolean {

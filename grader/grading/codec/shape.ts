@@ -91,7 +91,17 @@ export const DEPTH_MAX = 64;
 /** How many items, fields and characters a value may contain by default, so that copying terminates. */
 export const SIZE_MAX = 65_536;
 
-const NOTES = ['title', 'description', 'default', 'examples', '$id', '$schema', '$comment', 'deprecated', 'readOnly'];
+const ANNOTATIONS = [
+  'title',
+  'description',
+  'default',
+  'examples',
+  '$id',
+  '$schema',
+  '$comment',
+  'deprecated',
+  'readOnly',
+];
 const ANY_KEY = ['^(.*)$', '^.*$', ''];
 
 interface Place {
@@ -106,25 +116,25 @@ const fail = (at: Place, text: string): never => {
 
 /** `name`: the name of the value in error messages, for example "message". */
 export function shapeOf(schema: TSchema, name: string, sizeMax = SIZE_MAX): Shape {
-  return read(schema as Raw, { name, depth: 0, sizeMax });
+  return parseSchema(schema as Raw, { name, depth: 0, sizeMax });
 }
 
 // A schema before it is checked: each keyword is checked where it is read.
 type Raw = { readonly [keyword: string]: unknown };
 
-function read(schema: Raw, at: Place): Shape {
+function parseSchema(schema: Raw, at: Place): Shape {
   if (typeof schema !== 'object' || schema === null) return fail(at, 'a schema must be an object.');
   const { type } = schema;
   if (Array.isArray(schema.anyOf)) {
-    only(schema, at, 'anyOf');
+    allowKeywords(schema, at, 'anyOf');
     return unionOf(schema.anyOf, at);
   }
   if ('const' in schema) {
-    only(schema, at, 'type', 'const');
+    allowKeywords(schema, at, 'type', 'const');
     return enumOf([schema.const], at);
   }
   if (Array.isArray(schema.enum)) {
-    only(schema, at, 'type', 'enum');
+    allowKeywords(schema, at, 'type', 'enum');
     return enumOf(schema.enum, at);
   }
   if (Array.isArray(type)) {
@@ -135,13 +145,13 @@ function read(schema: Raw, at: Place): Shape {
   }
   switch (type) {
     case undefined:
-      only(schema, at);
+      allowKeywords(schema, at);
       return { kind: 'any', depth: at.depth };
     case 'null':
-      only(schema, at, 'type');
+      allowKeywords(schema, at, 'type');
       return { kind: 'enum', values: [null] };
     case 'boolean':
-      only(schema, at, 'type');
+      allowKeywords(schema, at, 'type');
       return { kind: 'boolean' };
     case 'integer':
     case 'number':
@@ -157,8 +167,8 @@ function read(schema: Raw, at: Place): Shape {
   }
 }
 
-function only(schema: Raw, at: Place, ...known: string[]): void {
-  const unknown = Object.keys(schema).find((keyword) => !known.includes(keyword) && !NOTES.includes(keyword));
+function allowKeywords(schema: Raw, at: Place, ...known: string[]): void {
+  const unknown = Object.keys(schema).find((keyword) => !known.includes(keyword) && !ANNOTATIONS.includes(keyword));
   if (unknown !== undefined) {
     fail(at, `the keyword "${unknown}" is not supported (see Lockstep's grader/grading/codec/shape.ts).`);
   }
@@ -176,7 +186,7 @@ function enumOf(values: readonly unknown[], at: Place): Shape {
 const BOUNDS = ['minimum', 'maximum', 'exclusiveMinimum', 'exclusiveMaximum', 'multipleOf'] as const;
 
 function numberOf(schema: Raw, at: Place): NumberShape {
-  only(schema, at, 'type', ...BOUNDS);
+  allowKeywords(schema, at, 'type', ...BOUNDS);
   const bounds: { -readonly [K in (typeof BOUNDS)[number]]?: number } = {};
   for (const bound of BOUNDS) {
     const value = schema[bound];
@@ -185,14 +195,14 @@ function numberOf(schema: Raw, at: Place): NumberShape {
   return { kind: 'number', integer: schema.type === 'integer', ...bounds };
 }
 
-const count = (value: unknown, otherwise: number): number => (typeof value === 'number' ? value : otherwise);
+const numberOr = (value: unknown, otherwise: number): number => (typeof value === 'number' ? value : otherwise);
 
 function stringOf(schema: Raw, at: Place): StringShape {
-  only(schema, at, 'type', 'minLength', 'maxLength', 'pattern');
+  allowKeywords(schema, at, 'type', 'minLength', 'maxLength', 'pattern');
   return {
     kind: 'string',
-    minLength: count(schema.minLength, 0),
-    maxLength: count(schema.maxLength, Number.POSITIVE_INFINITY),
+    minLength: numberOr(schema.minLength, 0),
+    maxLength: numberOr(schema.maxLength, Number.POSITIVE_INFINITY),
     pattern: typeof schema.pattern === 'string' ? schema.pattern : null,
   };
 }
@@ -203,17 +213,17 @@ const below = (at: Place, step: string): Place => {
 };
 
 function arrayOf(schema: Raw, at: Place): Shape {
-  only(schema, at, 'type', 'items', 'additionalItems', 'minItems', 'maxItems');
+  allowKeywords(schema, at, 'type', 'items', 'additionalItems', 'minItems', 'maxItems');
   const { items } = schema;
   if (Array.isArray(items)) {
-    return { kind: 'tuple', items: items.map((item: Raw, i) => read(item, below(at, `[${i}]`))) };
+    return { kind: 'tuple', items: items.map((item: Raw, i) => parseSchema(item, below(at, `[${i}]`))) };
   }
   if (items === undefined && schema.maxItems === 0) return { kind: 'tuple', items: [] };
   return {
     kind: 'array',
-    item: read((items ?? {}) as Raw, below(at, '[]')),
-    minItems: count(schema.minItems, 0),
-    maxItems: count(schema.maxItems, at.sizeMax),
+    item: parseSchema((items ?? {}) as Raw, below(at, '[]')),
+    minItems: numberOr(schema.minItems, 0),
+    maxItems: numberOr(schema.maxItems, at.sizeMax),
   };
 }
 
@@ -224,7 +234,7 @@ function objectOf(schema: Raw, at: Place): Shape {
   const others = schema.additionalProperties;
   const open = typeof others === 'object' && others !== null;
   if (names.length === 0 && (patterns.length > 0 || open)) {
-    only(
+    allowKeywords(
       schema,
       at,
       'type',
@@ -239,12 +249,12 @@ function objectOf(schema: Raw, at: Place): Shape {
     return {
       kind: 'record',
       pattern: pattern === null || ANY_KEY.includes(pattern) ? null : pattern,
-      value: read(value, below(at, '{}')),
-      minProperties: count(schema.minProperties, 0),
-      maxProperties: count(schema.maxProperties, at.sizeMax),
+      value: parseSchema(value, below(at, '{}')),
+      minProperties: numberOr(schema.minProperties, 0),
+      maxProperties: numberOr(schema.maxProperties, at.sizeMax),
     };
   }
-  only(schema, at, 'type', 'properties', 'required', 'additionalProperties');
+  allowKeywords(schema, at, 'type', 'properties', 'required', 'additionalProperties');
   if (open || others === true || names.includes('__proto__')) {
     fail(at, 'an object must be either closed or a record, and must not have a field called __proto__.');
   }
@@ -253,7 +263,7 @@ function objectOf(schema: Raw, at: Place): Shape {
     (name): Field => ({
       name,
       optional: !required.includes(name),
-      shape: read(properties[name]!, below(at, `.${name}`)), // `name` is one of its keys
+      shape: parseSchema(properties[name]!, below(at, `.${name}`)), // `name` is one of its keys
     }),
   );
   return { kind: 'object', fields };
@@ -262,7 +272,7 @@ function objectOf(schema: Raw, at: Place): Shape {
 function unionOf(schemas: readonly Raw[], at: Place): Shape {
   const flat: Shape[] = [];
   for (const schema of schemas) {
-    const shape = read(schema, at);
+    const shape = parseSchema(schema, at);
     if (shape.kind === 'union') flat.push(...shape.alternatives);
     else flat.push(shape);
   }
@@ -280,7 +290,7 @@ function unionOf(schemas: readonly Raw[], at: Place): Shape {
   if (records.length > 1 || (records.length > 0 && objects.length > 0)) {
     fail(at, 'one alternative is a record and another is an object, and nothing tells them apart.');
   }
-  return { kind: 'union', alternatives, tag: objects.length > 1 ? tagOf(objects, at) : null };
+  return { kind: 'union', alternatives, tag: objects.length > 1 ? chooseTag(objects, at) : null };
 }
 
 /**
@@ -291,7 +301,7 @@ export function tagValues(object: ObjectShape, tag: string): readonly Scalar[] {
   return field !== undefined && !field.optional && field.shape.kind === 'enum' ? field.shape.values : [];
 }
 
-function tagOf(objects: readonly ObjectShape[], at: Place): string {
+function chooseTag(objects: readonly ObjectShape[], at: Place): string {
   const names = objects[0]?.fields.map((field) => field.name) ?? [];
   const tells = (name: string): boolean => {
     const values = objects.map((object) => tagValues(object, name));

@@ -12,7 +12,7 @@ import { printsIn } from './prints.ts';
 import { canBeProbed, probesIn, withoutProbes } from './probes.ts';
 import type { BuildResult, Problem } from './program.ts';
 import { checkRestrictions } from './restrictions.ts';
-import { namesOf } from './scope.ts';
+import { resolveNames } from './scope.ts';
 import { GAVE_UP, gaveUpOn, type ReadResult, readSource, type SourceFile } from './source-file.ts';
 import { composeMaps, inlineMap, programMap } from './source-maps.ts';
 import { isStateless } from './stateless.ts';
@@ -49,7 +49,7 @@ async function check(name: string, text: string, cache: BuildCache): Promise<Che
   const known = cache.get(name);
   if (known?.text === text) return known;
   const read = await readSource(name, text);
-  const problems = read.kind === 'read' ? checkRestrictions(read.source, namesOf(read.source.ast)) : read.problems;
+  const problems = read.kind === 'read' ? checkRestrictions(read.source, resolveNames(read.source.ast)) : read.problems;
   const checked = { text, read, problems };
   if (problems[0]?.text !== GAVE_UP) cache.set(name, checked); // the next try may succeed
   return checked;
@@ -159,7 +159,7 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
     new Map([...linked].map(([file, each]) => [file, evade(each.code)])),
     fieldPlaces(handedIn),
     writtenNames([...linked.values()], handedIn),
-    new Set([...sources.values()].flatMap(({ ast }) => [...namesOf(ast).free].map(({ name }) => name))),
+    new Set([...sources.values()].flatMap(({ ast }) => [...resolveNames(ast).free].map(({ name }) => name))),
   );
   const stateless = [...sources.values()].every((source) => isStateless(source.ast));
   const own = files.filter((name) => isOwn(name) || isHost(name));

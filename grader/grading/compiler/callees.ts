@@ -5,7 +5,7 @@
  */
 import type { AnyNode, ClassBody, MemberExpression, Program } from 'acorn';
 import { builtInModules } from './built-in-modules.ts';
-import { boundNames, type Declaration, namesOf } from './scope.ts';
+import { boundNames, type Declaration, resolveNames } from './scope.ts';
 import { childrenOf, type FunctionNode, isFunction, keyName, nodesIn } from './syntax.ts';
 
 /** `console`: one of its methods. `unknown`: the source does not show it, as with a parameter. */
@@ -26,7 +26,7 @@ export class Callees {
 
   constructor(files: readonly Program[]) {
     for (const file of files) {
-      const { meanings, references } = namesOf(file);
+      const { meanings, references } = resolveNames(file);
       for (const [id, declaration] of meanings) this.meanings.set(id, declaration);
       for (const { id, writes } of references) if (writes) this.add(meanings.get(id)?.id ?? id, 'unknown');
       for (const node of nodesIn(file)) this.define(node);
@@ -154,7 +154,7 @@ export class Callees {
         return;
       case 'NewExpression':
         for (const [place, value] of node.arguments.entries())
-          this.add(`argument ${place} of ${nameOf(node.callee)}`, value);
+          this.add(`argument ${place} of ${identifierName(node.callee)}`, value);
         return;
       case 'FunctionDeclaration':
         if (node.id) this.add(node.id, node);
@@ -166,7 +166,7 @@ export class Callees {
       case 'ImportDeclaration':
         for (const it of node.specifiers) {
           const from = String(node.source.value);
-          const name = it.type === 'ImportSpecifier' ? nameOf(it.imported) : 'default';
+          const name = it.type === 'ImportSpecifier' ? identifierName(it.imported) : 'default';
           const module = from.replace('node:', '');
           if (builtInModules.has(from))
             this.builtInImports.set(it.local, name === 'default' ? module : `${module}.${name}`);
@@ -178,7 +178,7 @@ export class Callees {
       case 'ExportNamedDeclaration': {
         const { declaration, specifiers, source } = node;
         for (const { local, exported } of specifiers)
-          this.export(nameOf(exported), source ? `export ${nameOf(local)}` : local);
+          this.export(identifierName(exported), source ? `export ${identifierName(local)}` : local);
         if (!declaration) return;
         const declared = declaration.type === 'VariableDeclaration' ? declaration.declarations : [declaration];
         for (const id of declared.flatMap((it) => boundNames(it.id))) this.export(id.name, id);
@@ -197,7 +197,7 @@ export class Callees {
 const isOfThis = (node: AnyNode): node is MemberExpression =>
   node.type === 'MemberExpression' && node.object.type === 'ThisExpression';
 
-const nameOf = (key: AnyNode): string => keyName({ key, computed: false }) ?? '';
+const identifierName = (key: AnyNode): string => keyName({ key, computed: false }) ?? '';
 
 /** The parameters of a class's constructor. */
 const parametersOf = ({ body }: ClassBody): AnyNode[] =>

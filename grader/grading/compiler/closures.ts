@@ -9,9 +9,9 @@
 import type { AnyNode, CallExpression, ObjectExpression } from 'acorn';
 import type MagicString from 'magic-string';
 import type { FunctionNames } from './function-names.ts';
-import { capturedBy, type Declaration, type Names, namesOf } from './scope.ts';
+import { capturedBy, type Declaration, type Names, resolveNames } from './scope.ts';
 import { type SourceFile, writtenName } from './source-file.ts';
-import { bare, callingAtOnce, childrenOf, keyName, nodesIn } from './syntax.ts';
+import { callingAtOnce, childrenOf, keyName, nodesIn, unparenthesised } from './syntax.ts';
 
 const recorder = '$lockstep_closures';
 
@@ -41,7 +41,7 @@ export class ClosureInstrumenter {
     this.text = text;
     this.ownMembers = ownMembers;
     this.functionNames = functionNames;
-    const names = namesOf(source.ast);
+    const names = resolveNames(source.ast);
     const { references, meanings } = names;
     this.names = { ...names, meanings: new Map([...meanings].filter(([id]) => !printed.has(id))) };
     this.assigned = new Set(references.filter(({ writes }) => writes).map(({ id }) => meanings.get(id)));
@@ -84,7 +84,7 @@ export class ClosureInstrumenter {
   }
 
   private call({ callee, arguments: [first] }: CallExpression): void {
-    if (bare(callee).type === 'ArrowFunctionExpression') this.skipped.add(bare(callee));
+    if (unparenthesised(callee).type === 'ArrowFunctionExpression') this.skipped.add(unparenthesised(callee));
     const method = callee.type === 'MemberExpression' ? (keyName(callee) ?? '') : '';
     const isBuiltIn = callingAtOnce.has(method) && !this.ownMembers.has(method);
     if (isBuiltIn && first?.type === 'ArrowFunctionExpression') this.skipped.add(first);

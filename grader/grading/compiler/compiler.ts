@@ -9,17 +9,17 @@ export class CompilerGaveUp extends Error {}
 
 const CHECKS = 20;
 
-let last: Promise<unknown> = Promise.resolve();
+let lastCall: Promise<unknown> = Promise.resolve();
 
 /** Rejects as `call` does if the text has errors, and otherwise with a `CompilerGaveUp`. */
 export function inTurn<T>(call: () => Promise<T>, secondsMax = 20): Promise<T> {
-  const result = last.then(() => limited(call, secondsMax, true));
-  last = result.catch(() => {});
+  const result = lastCall.then(() => withTimeLimit(call, secondsMax, true));
+  lastCall = result.catch(() => {});
   return result;
 }
 
 /** `mayRepeat`: something else may have ended the process. */
-async function limited<T>(call: () => Promise<T>, secondsMax: number, mayRepeat: boolean): Promise<T> {
+async function withTimeLimit<T>(call: () => Promise<T>, secondsMax: number, mayRepeat: boolean): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   // Count checks instead of seconds, so time that a laptop spends asleep does not count against the program.
   const late = new Promise<never>((_, reject) => {
@@ -40,5 +40,5 @@ async function limited<T>(call: () => Promise<T>, secondsMax: number, mayRepeat:
   } finally {
     clearInterval(timer);
   }
-  return limited(call, secondsMax, false);
+  return withTimeLimit(call, secondsMax, false);
 }

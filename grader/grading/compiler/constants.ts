@@ -8,9 +8,9 @@ import { type Advice, languageGlobals, partialGlobals } from './globals.ts';
 import { importOf, resolveFile } from './imports.ts';
 import { loadingCodeOf } from './loading-code.ts';
 import type { Problem } from './program.ts';
-import { type Declaration, type Names, namesOf } from './scope.ts';
+import { type Declaration, type Names, resolveNames } from './scope.ts';
 import { problemAt, type SourceFile } from './source-file.ts';
-import { bare, childrenOf, isFunction, keyName, nodesIn } from './syntax.ts';
+import { childrenOf, isFunction, keyName, nodesIn, unparenthesised } from './syntax.ts';
 
 interface Constant {
   /** The name outside the nodes through which it was reached. */
@@ -40,7 +40,7 @@ const frozenImport = ({ name }: Constant): Advice => ({
 });
 
 export function checkConstants(sources: ReadonlyMap<string, SourceFile>): Problem[] {
-  const files = new Map([...sources.values()].map((source) => [source, namesOf(source.ast)]));
+  const files = new Map([...sources.values()].map((source) => [source, resolveNames(source.ast)]));
   const constants = new Constants(files);
   return [...files].flatMap(([source, names]) => {
     const loading = loadingCodeOf(source.ast, names);
@@ -126,7 +126,7 @@ class Constants {
 
   /** The constant, or the part of one, that an expression stands for. */
   private of(expression: AnyNode, aliases = 0): Constant | undefined {
-    const node = bare(expression);
+    const node = unparenthesised(expression);
     if (node.type === 'ThisExpression') return this.classes.get(node);
     if (node.type === 'ChainExpression') return this.of(node.expression, aliases);
     if (node.type === 'MemberExpression') {

@@ -6,7 +6,7 @@
 import type { AnyNode } from 'acorn';
 import type MagicString from 'magic-string';
 import { type SourceFile, writtenName } from './source-file.ts';
-import { bare, isFunction, keyName } from './syntax.ts';
+import { isFunction, keyName, unparenthesised } from './syntax.ts';
 
 /** Holds a computed key until the function that is named after it has been created. */
 const computedKey = '$lockstep_k';
@@ -76,8 +76,8 @@ export class FunctionNames {
     const name = keyName(node);
     if (name !== undefined) return this.infer(value, name);
     if (node.type !== 'Property') return; // the key of a field is computed long before its value
-    this.inferred.set(bare(value), computedKey);
-    if (!isFunction(bare(value))) return;
+    this.inferred.set(unparenthesised(value), computedKey);
+    if (!isFunction(unparenthesised(value))) return;
     this.text.appendRight(key.start, `${computedKey}=$lockstep_toKey(`);
     this.text.prependLeft(key.end, ')');
   }
@@ -87,6 +87,6 @@ export class FunctionNames {
   }
 
   private infer(value: AnyNode, name: string): void {
-    this.inferred.set(bare(value), JSON.stringify(name));
+    this.inferred.set(unparenthesised(value), JSON.stringify(name));
   }
 }

@@ -24,12 +24,12 @@ function importsOf(source: SourceFile): Import[] {
   for (const node of source.ast.body) {
     if (node.type === 'ImportDeclaration') {
       const names = node.specifiers.flatMap((each): Import['names'] => {
-        if (each.type === 'ImportSpecifier') return [{ name: nameOf(each.imported), at: each }];
+        if (each.type === 'ImportSpecifier') return [{ name: exportName(each.imported), at: each }];
         return each.type === 'ImportDefaultSpecifier' ? [{ name: 'default', at: each }] : [];
       });
       imports.push({ at: node, specifier: String(node.source.value), names, star: false });
     } else if (node.type === 'ExportNamedDeclaration' && node.source) {
-      const names = node.specifiers.map((each) => ({ name: nameOf(each.local), at: each }));
+      const names = node.specifiers.map((each) => ({ name: exportName(each.local), at: each }));
       imports.push({ at: node, specifier: String(node.source.value), names, star: false });
     } else if (node.type === 'ExportAllDeclaration') {
       imports.push({ at: node, specifier: String(node.source.value), names: [], star: node.exported === null });
@@ -46,7 +46,7 @@ export function importOf(declaration: Declaration | undefined, source: SourceFil
     const specifier = node.specifiers.find(({ local }) => local === declaration.id);
     if (specifier === undefined) continue;
     const from = String(node.source.value);
-    if (specifier.type === 'ImportSpecifier') return { from, name: nameOf(specifier.imported) };
+    if (specifier.type === 'ImportSpecifier') return { from, name: exportName(specifier.imported) };
     return { from, name: specifier.type === 'ImportDefaultSpecifier' ? 'default' : '*' };
   }
   return undefined;
@@ -67,9 +67,9 @@ export function exportsOf(
   if (source === undefined || above.includes(name)) return exported;
   for (const node of source.ast.body) {
     if (node.type === 'ExportDefaultDeclaration') exported.add('default');
-    else if (node.type === 'ExportAllDeclaration' && node.exported) exported.add(nameOf(node.exported));
+    else if (node.type === 'ExportAllDeclaration' && node.exported) exported.add(exportName(node.exported));
     else if (node.type === 'ExportNamedDeclaration') {
-      for (const each of node.specifiers) exported.add(nameOf(each.exported));
+      for (const each of node.specifiers) exported.add(exportName(each.exported));
       if (node.declaration?.type === 'VariableDeclaration')
         for (const id of node.declaration.declarations.flatMap((each) => boundNames(each.id))) exported.add(id.name);
       else if (node.declaration) exported.add(node.declaration.id.name);
@@ -158,6 +158,6 @@ function whyNotImported(specifier: string, from: string, sources: ReadonlyMap<st
 }
 
 /** A name in an import or export may be written as a string, as in `export { x as 'a b' }`. */
-function nameOf(node: Identifier | Literal): string {
+function exportName(node: Identifier | Literal): string {
   return node.type === 'Identifier' ? node.name : String(node.value);
 }

@@ -21,10 +21,10 @@ import type { Prints } from './prints.ts';
 import { revealPrivateFields } from './private-members.ts';
 import { reach } from './probes.ts';
 import { listIterator, replaceMethod } from './replaced-methods.ts';
-import { boundNames, namesOf } from './scope.ts';
+import { boundNames, resolveNames } from './scope.ts';
 import { isInert, mayRun, mayThrow, movesPosition, throwsFirst } from './side-effects.ts';
 import { placeOf, type SourceFile } from './source-file.ts';
-import { bare, childrenOf, type FunctionNode, isFunction, isLoop } from './syntax.ts';
+import { childrenOf, type FunctionNode, isFunction, isLoop, unparenthesised } from './syntax.ts';
 
 const steps = '$lockstep_s';
 const depth = '$lockstep_d';
@@ -90,13 +90,14 @@ class Instrumenter {
         this.wrap(value, '$lockstep_harden(', ')');
       this.statement(statement, undefined, false);
       const names = namesToHarden(statement);
-      if (names.length > 0) constants.push(`${position}=${this.at(statement)};$lockstep_harden(${names.join(',')});`);
+      if (names.length > 0)
+        constants.push(`${position}=${this.positionOf(statement)};$lockstep_harden(${names.join(',')});`);
     }
     // at the end: a table may be filled by the statements that follow it
     this.text.append(constants.join('\n'));
     const hardened = new Set(this.source.ast.body.flatMap(namesToHarden));
     // See `withDeadZones`. The first declaration may be in a block, so this takes two.
-    for (const { kind, id, scope } of namesOf(this.source.ast).declarations)
+    for (const { kind, id, scope } of resolveNames(this.source.ast).declarations)
       if (kind === 'var' && scope.parent === undefined) {
         this.text.append(`var ${id.name},${id.name};`);
         if (!hardened.has(id.name)) this.text.append(`$lockstep_harden(${id.name});`);
@@ -104,13 +105,13 @@ class Instrumenter {
     this.text.append('export{};'); // esbuild takes a file without imports and exports for CommonJS
   }
 
-  private at(node: AnyNode): number {
+  private positionOf(node: AnyNode): number {
     return this.positions.numberOf(placeOf(this.source, node.start).line);
   }
 
   /** The statement that records where the program is. */
   private moveTo(node: AnyNode): string {
-    const at = this.at(node); // positions have the same numbers in every build
+    const at = this.positionOf(node); // positions have the same numbers in every build
     return this.options.isForDebugger ? '' : `${position}=${at};`;
   }
 
@@ -123,7 +124,7 @@ class Instrumenter {
   private visit(node: AnyNode, fn: FunctionNode | undefined): void {
     const probe = this.options.probes.get(node);
     if (probe !== undefined && !isStatement(node)) this.wrap(node, `(${reach}(${probe}),`, ')');
-    if (this.options.prints.regions.has(node)) this.wrap(node, `$lockstep_print(${this.at(node)},()=>(`, '))');
+    if (this.options.prints.regions.has(node)) this.wrap(node, `$lockstep_print(${this.positionOf(node)},()=>(`, '))');
     this.names.visit(node);
     this.closures.visit(node);
     if (isFunction(node)) return this.function(node);
@@ -173,7 +174,7 @@ class Instrumenter {
     const probe = this.options.probes.get(node);
     if (probe !== undefined) this.wrap(node, `${alone ? '{' : ''}${reach}(${probe});`, alone ? '}' : '');
     if (node.type === 'ReturnStatement' && fn !== undefined) return this.return(node, fn);
-    const place = throwsFirst(node) ? this.moveTo(placed(node)) : '';
+    const place = throwsFirst(node) ? this.moveTo(locatedPartOf(node)) : '';
     if (alone) this.wrap(node, `{${place}`, '}');
     else if (place !== '') this.text.appendRight(node.start, place);
     if (node.type === 'ThrowStatement') this.wrap(node.argument, '$lockstep_thrown((', '))');
@@ -182,7 +183,7 @@ class Instrumenter {
 
   private inside(node: AnyNode, fn: FunctionNode | undefined): void {
     if (this.options.prints.regions.has(node))
-      this.wrap(node, `{$lockstep_print(${this.at(placed(node))},()=>{`, '})}');
+      this.wrap(node, `{$lockstep_print(${this.positionOf(locatedPartOf(node))},()=>{`, '})}');
     switch (node.type) {
       case 'IfStatement':
         this.visit(node.test, fn);
@@ -216,12 +217,12 @@ class Instrumenter {
 
   /** A test or update runs again after the body, which has moved the position. */
   private everyIteration(node: AnyNode, fn: FunctionNode | undefined): void {
-    if (mayThrow(node)) this.wrap(node, `(${position}=${this.at(node)},`, ')');
+    if (mayThrow(node)) this.wrap(node, `(${position}=${this.positionOf(node)},`, ')');
     this.visit(node, fn);
   }
 
   private loopBody(body: AnyNode, fn: FunctionNode | undefined): void {
-    const count = `if(--${steps}<0)${over}(${this.at(body)});`;
+    const count = `if(--${steps}<0)${over}(${this.positionOf(body)});`;
     if (body.type === 'BlockStatement') {
       this.text.appendLeft(body.start + 1, count);
       return this.statements(body.body, fn);
@@ -252,7 +253,7 @@ class Instrumenter {
   }
 
   private enter(fn: FunctionNode | AnyNode): string {
-    const at = this.at(fn);
+    const at = this.positionOf(fn);
     if (isFunction(fn) && !this.isCounted(fn)) return '';
     const moves = !isFunction(fn) || movesPosition(fn.body);
     const keep =
@@ -292,7 +293,7 @@ class Instrumenter {
 
   /** The value of a field or a default becomes an arrow function, which leaves `this` and `arguments` as they are. */
   private initialiser(value: AnyNode, fn: FunctionNode | undefined): void {
-    if (mayRun(value) && bare(value).type !== 'ClassExpression') {
+    if (mayRun(value) && unparenthesised(value).type !== 'ClassExpression') {
       const place = mayThrow(value) ? this.moveTo(value) : '';
       this.wrap(value, `(()=>{${this.enter(value)}${place}const ${result}=(`, `);${leave}return ${result}})()`);
     }
@@ -356,11 +357,11 @@ class Instrumenter {
   private yield(node: YieldExpression, fn: FunctionNode | undefined): void {
     const pause = `${depth}=${ownDepth}-1,${position}=${callerPosition},${ownDepth}=0`;
     const resume =
-      `${ownDepth}=++${depth},${callerPosition}=${position},${position}=${this.at(node)},--${steps}<0||${ownDepth}>` +
-      `${depthMax}?${over}(${this.at(node)}):0`;
+      `${ownDepth}=++${depth},${callerPosition}=${position},${position}=${this.positionOf(node)},` +
+      `--${steps}<0||${ownDepth}>${depthMax}?${over}(${this.positionOf(node)}):0`;
     if (!node.argument) return this.wrap(node, `(${pause},${temporary}=`, `,${resume},${temporary})`);
     const open = node.delegate ? 'yield* $lockstep_each((' : 'yield (';
-    const close = node.delegate ? `),${this.at(node)})` : ')';
+    const close = node.delegate ? `),${this.positionOf(node)})` : ')';
     this.text.update(node.start, node.argument.start, `(${temporary}=(${open}${temporary}=(`);
     this.text.prependLeft(node.argument.end, `),${pause},${temporary}${close}),${resume},${temporary})`);
     this.visit(node.argument, fn);
@@ -370,7 +371,7 @@ class Instrumenter {
 const isStatement = ({ type }: AnyNode): boolean => type.endsWith('Statement') || type.endsWith('Declaration');
 
 /** esbuild gives the `if` of an `else if` no source position of its own. */
-const placed = (statement: AnyNode): AnyNode => (statement.type === 'IfStatement' ? statement.test : statement);
+const locatedPartOf = (statement: AnyNode): AnyNode => (statement.type === 'IfStatement' ? statement.test : statement);
 
 /** Names of the constants, classes and functions to freeze. A literal needs no freezing. */
 function namesToHarden(statement: AnyNode): string[] {
@@ -380,7 +381,7 @@ function namesToHarden(statement: AnyNode): string[] {
       : statement;
   if (node?.type === 'VariableDeclaration') {
     const holding = node.declarations.filter(
-      ({ init }) => node.kind !== 'const' || (init && bare(init).type !== 'Literal'),
+      ({ init }) => node.kind !== 'const' || (init && unparenthesised(init).type !== 'Literal'),
     );
     return holding.flatMap((each) => boundNames(each.id).map((id) => id.name));
   }

@@ -1,7 +1,7 @@
 /** Finds the code that runs only while its file loads. It may fill a table, because constants are frozen afterwards. */
 import type { AnyNode, Program } from 'acorn';
 import type { Names } from './scope.ts';
-import { bare, callingAtOnce, childrenOf, isFunction, keyName } from './syntax.ts';
+import { callingAtOnce, childrenOf, isFunction, keyName, unparenthesised } from './syntax.ts';
 
 /** Everything outside functions and fields, and the functions that only such code calls. */
 export function loadingCodeOf(program: Program, { references, meanings }: Names): ReadonlySet<AnyNode> {
@@ -16,7 +16,7 @@ export function loadingCodeOf(program: Program, { references, meanings }: Names)
     if (node.type !== 'CallExpression') return;
     const { callee } = node;
     const [first, second] = node.arguments;
-    visitCalled(bare(callee));
+    visitCalled(unparenthesised(callee));
     const method = callee.type === 'MemberExpression' ? keyName(callee) : undefined;
     if (first && callingAtOnce.has(method ?? '')) visitCalled(first);
     if (second && (method === 'from' || method === 'groupBy')) visitCalled(second);

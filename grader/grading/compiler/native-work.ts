@@ -5,7 +5,7 @@
  * `?.` and backtracking are left to the watchdog.
  */
 import type { AnyNode } from 'acorn';
-import { isFunction, keyName, mayEndEarly } from './syntax.ts';
+import { isFunction, keyName, mayShortCircuit } from './syntax.ts';
 
 const setMethods = 'difference intersection isDisjointFrom isSubsetOf isSupersetOf symmetricDifference union';
 
@@ -14,7 +14,7 @@ const setMethods = 'difference intersection isDisjointFrom isSubsetOf isSuperset
  * that call a function for each element are omitted, because those calls are already counted. (Measured: a step takes
  * up to 50 ns here, and 2 ns in a loop.)
  */
-const growing: ReadonlyMap<string, number> = new Map(
+const stepsByMethod: ReadonlyMap<string, number> = new Map(
   Object.entries({
     'concat copyWithin fill flat from includes indexOf lastIndexOf reverse slice splice toReversed toSpliced unshift with': 1,
     'endsWith exec match matchAll padEnd padStart repeat replace replaceAll search split startsWith substring test': 1,
@@ -30,21 +30,21 @@ const growing: ReadonlyMap<string, number> = new Map(
 export function visitSized(node: AnyNode, wrap: (part: AnyNode, steps: number) => void): void {
   switch (node.type) {
     case 'ChainExpression': {
-      const steps = stepsOf(node.expression);
+      const steps = stepsPerElement(node.expression);
       if (steps !== undefined) wrap(node, steps);
       return;
     }
     case 'CallExpression': {
-      const steps = stepsOf(node);
+      const steps = stepsPerElement(node);
       if (steps === undefined || node.callee.type !== 'MemberExpression') return;
       const { object } = node.callee;
       // a `?.` skips the rest of its chain, so part of a chain must not be wrapped in a call
-      if (!mayEndEarly(node)) wrap(node, steps);
-      if (object.type !== 'Super' && !mayEndEarly(object)) wrap(object, steps);
-      return argument(node.arguments[0], (part) => wrap(part, steps));
+      if (!mayShortCircuit(node)) wrap(node, steps);
+      if (object.type !== 'Super' && !mayShortCircuit(object)) wrap(object, steps);
+      return wrapArgument(node.arguments[0], (part) => wrap(part, steps));
     }
     case 'NewExpression':
-      return argument(node.arguments[0], (part) => wrap(part, 8)); // of a Map or a Set
+      return wrapArgument(node.arguments[0], (part) => wrap(part, 8)); // of a Map or a Set
     case 'ArrayExpression':
     case 'ObjectExpression': {
       const parts: readonly (AnyNode | null)[] = node.type === 'ArrayExpression' ? node.elements : node.properties;
@@ -65,12 +65,12 @@ export function measureOf(part: AnyNode, node: AnyNode): string {
 /** Written out in the source, or counted as an expression of its own. */
 const small: ReadonlySet<string> = new Set(['Literal', 'ArrayExpression', 'ObjectExpression', 'SpreadElement']);
 
-function argument(node: AnyNode | undefined, wrap: (part: AnyNode) => void): void {
+function wrapArgument(node: AnyNode | undefined, wrap: (part: AnyNode) => void): void {
   if (node && !small.has(node.type) && !isFunction(node)) wrap(node);
 }
 
-function stepsOf(node: AnyNode): number | undefined {
+function stepsPerElement(node: AnyNode): number | undefined {
   if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return undefined;
   const name = keyName(node.callee);
-  return name === undefined ? 1 : growing.get(name); // a computed name may be any of them
+  return name === undefined ? 1 : stepsByMethod.get(name); // a computed name may be any of them
 }

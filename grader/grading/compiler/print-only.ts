@@ -8,9 +8,9 @@ import type { Advice } from './globals.ts';
 import { exportBehind } from './module-restrictions.ts';
 import { type Prints, printsIn } from './prints.ts';
 import type { Problem } from './program.ts';
-import { type Names, namesOf } from './scope.ts';
+import { type Names, resolveNames } from './scope.ts';
 import { problemAt, type SourceFile } from './source-file.ts';
-import { bare, isFunction, keyName, nodesIn } from './syntax.ts';
+import { isFunction, keyName, nodesIn, unparenthesised } from './syntax.ts';
 
 /** Those of `library/date.ts`. */
 const timestampMethods = ['getTime', 'toISOString', 'toLocaleString', 'toLocaleTimeString'];
@@ -33,7 +33,7 @@ export function checkPrintOnly(sources: readonly SourceFile[]): Problem[] {
   const printing = withHelpers(prints, sources);
   const clocks = new Set([...[...printing].map(classOfTimestamp), ...[...prints.printed].map(classOfNew)]);
   return suspects.flatMap((source) => {
-    const file = { source, names: namesOf(source.ast), printing };
+    const file = { source, names: resolveNames(source.ast), printing };
     return nodesIn(source.ast).flatMap((node) => {
       const advice = clocks.has(node) ? undefined : (adviceForClock(node, file) ?? adviceForFormat(node, file));
       return advice === undefined ? [] : problemAt(source, node, advice);
@@ -50,7 +50,7 @@ function withHelpers({ regions, printed, keptIn }: Prints, sources: readonly Sou
   for (const node of [...printed].flatMap(keptIn).flatMap(nodesIn)) printing.delete(node);
   const nodes = sources.flatMap(({ ast }) => nodesIn(ast));
   const exported = new Set(nodes.filter(({ type }) => type === 'ExportSpecifier').flatMap(nodesIn));
-  const variables = sources.flatMap(({ ast }) => namesOf(ast).references.map(({ id }) => id));
+  const variables = sources.flatMap(({ ast }) => resolveNames(ast).references.map(({ id }) => id));
   const members = nodes.filter((it) => it.type === 'MemberExpression');
   const usesOf = (node: AnyNode): AnyNode[] => {
     if (node.type === 'MethodDefinition')
@@ -85,7 +85,8 @@ function adviceForClock(node: AnyNode, { names }: File): Advice | undefined {
 function adviceForFormat(node: AnyNode, file: File): Advice | undefined {
   if (node.type === 'CallExpression') return adviceForLocale(node, file);
   const { from = '', name } = exportBehind(node, file) ?? {};
-  if (!utilModules.has(from) || (name !== 'inspect' && name !== 'format') || isOnlyShown(node, file)) return undefined;
+  if (!utilModules.has(from) || (name !== 'inspect' && name !== 'format') || isOnlyPrintedOrThrown(node, file))
+    return undefined;
   return {
     text: `\`${name}\`: its text differs between versions of Node, so a program may only print it or throw it`,
     fix: 'Call it within the arguments of a print or of `new Error`. Elsewhere, use `JSON.stringify`.',
@@ -96,7 +97,7 @@ function adviceForLocale(call: CallExpression, file: File): Advice | undefined {
   const name = call.callee.type === 'MemberExpression' ? keyName(call.callee) : undefined;
   if (!name?.match(/^toLocale(String|LowerCase|UpperCase)$/)) return undefined;
   const isExact = call.arguments.every((it) => it.type === 'Literal' && (it.value === 'en-US' || it.value === 'en'));
-  if (isExact || isOnlyShown(call, file)) return undefined;
+  if (isExact || isOnlyPrintedOrThrown(call, file)) return undefined;
   return {
     text: `\`.${name}()\`: outside a print, it takes no options, and no locale but 'en-US'`,
     fix: `Remove the arguments, or use \`${name.replace('Locale', '')}()\` or a template string.`,
@@ -112,12 +113,12 @@ function classOfTimestamp(node: AnyNode): AnyNode | undefined {
 }
 
 function classOfNew(node: AnyNode): AnyNode | undefined {
-  const made = bare(node);
+  const made = unparenthesised(node);
   return made.type === 'NewExpression' && made.arguments.length <= 1 ? made.callee : undefined;
 }
 
 /** Whether this is a part of a printed line or of an error, or of a constant that is used in nothing else. */
-function isOnlyShown(part: AnyNode, context: File, followed = new Set<AnyNode>()): boolean {
+function isOnlyPrintedOrThrown(part: AnyNode, context: File, followed = new Set<AnyNode>()): boolean {
   const { source, names, printing } = context;
   if (printing.has(part)) return true;
   const around = nodesIn(source.ast).filter(({ start, end }) => start <= part.start && part.end <= end);
@@ -127,7 +128,7 @@ function isOnlyShown(part: AnyNode, context: File, followed = new Set<AnyNode>()
   if (followed.has(constant)) return true;
   followed.add(constant);
   const uses = names.references.filter(({ id }) => names.meanings.get(id)?.id === constant.id);
-  return uses.length > 0 && uses.every(({ id }) => isOnlyShown(id, context, followed));
+  return uses.length > 0 && uses.every(({ id }) => isOnlyPrintedOrThrown(id, context, followed));
 }
 
 const isNewError = (node: AnyNode): boolean =>

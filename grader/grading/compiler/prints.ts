@@ -10,7 +10,16 @@ import type { AnyNode, CallExpression, MemberExpression, Program } from 'acorn';
 import { assertMembers } from './built-in-modules.ts';
 import { type Callee, Callees, ownNodesIn } from './callees.ts';
 import type { SourceFile } from './source-file.ts';
-import { bare, callingAtOnce, childrenOf, isFunction, isLoop, keyName, mayEndEarly, nodesIn } from './syntax.ts';
+import {
+  callingAtOnce,
+  childrenOf,
+  isFunction,
+  isLoop,
+  keyName,
+  mayShortCircuit,
+  nodesIn,
+  unparenthesised,
+} from './syntax.ts';
 
 const words = (text: string): ReadonlySet<string> => new Set(text.split(' '));
 
@@ -23,7 +32,7 @@ const readers = words(
     'toLocaleLowerCase toLocaleString toLocaleTimeString toLocaleUpperCase',
 );
 /** These change nothing either, apart from what their callback does. Name → the index of that argument. */
-const callers = new Map([
+const callbackPositions = new Map([
   ...[...callingAtOnce].map((name) => [name, 0] as const),
   ...[...words('from replace replaceAll stringify')].map((name) => [name, 1] as const),
 ]);
@@ -42,7 +51,7 @@ const actions = words(
 /** The methods of either kind that keep an argument, or pass it on. */
 const keepers = words('add append assign broadcast fill output push put send set setTimer splice unshift');
 /** Names of built-in methods that programs commonly give to data, such as the `entries` of a message. */
-const nouns = words('at entries from keys log map max min note now round values');
+const dataNames = words('at entries from keys log map max min note now round values');
 
 /** What some code may do. The greatest of its parts counts. */
 const READS = 0;
@@ -108,7 +117,7 @@ class Analysis {
   printingPartOf(node: AnyNode): AnyNode | undefined {
     const isCandidate =
       node.type === 'ExpressionStatement' ||
-      (node.type === 'CallExpression' && this.isPrint(node) && !mayEndEarly(node)) ||
+      (node.type === 'CallExpression' && this.isPrint(node) && !mayShortCircuit(node)) ||
       ((node.type === 'IfStatement' || isLoop(node)) && isSelfContained(node));
     if (!isCandidate || this.of(node, node) !== PRINTS) return undefined;
     return node.type === 'ExpressionStatement' ? node.expression : node;
@@ -168,7 +177,7 @@ class Analysis {
       return node.right.type !== 'Literal' && this.ofAssigning(node.left, code) === CHANGES;
     if (node.type !== 'CallExpression' || node.arguments.length === 0) return false;
     const { callee } = node;
-    if (callee.type === 'MemberExpression' && keepers.has(methodOf(node))) return !this.isNew(callee.object, code);
+    if (callee.type === 'MemberExpression' && keepers.has(calledMethod(node))) return !this.isNew(callee.object, code);
     const callees = callee.type === 'MemberExpression' ? this.methodsOf(callee) : this.callees.of(callee);
     return callees.some((fn) => {
       if (typeof fn === 'string' || searched.has(fn)) return false;
@@ -238,9 +247,9 @@ class Analysis {
     if (name === undefined || actions.has(name)) return CHANGES;
     if (mutators.has(name) && !this.isNew(callee.object, region)) return CHANGES;
     const methods = this.methodsOf(callee);
-    const place = callers.get(name);
+    const place = callbackPositions.get(name);
     // `JSON.parse` may be called for its exception, unless it is making a copy.
-    const isCopying = name === 'parse' && args.every((it) => methodOf(it) === 'stringify');
+    const isCopying = name === 'parse' && args.every((it) => calledMethod(it) === 'stringify');
     const isBuiltIn = readers.has(name) || mutators.has(name) || place !== undefined || isCopying;
     if (!isBuiltIn && methods.length === 0) return CALLS_UNKNOWN;
     const callback = place === undefined ? undefined : args[place];
@@ -267,16 +276,16 @@ class Analysis {
     if (this.callees.isBuiltIn(member.object)) return [];
     const name = keyName(member) ?? '';
     const callees = this.callees.of(`member ${name}`);
-    return nouns.has(name) && !this.callees.isOwnField(member) ? callees.filter((it) => it !== 'unknown') : callees;
+    return dataNames.has(name) && !this.callees.isOwnField(member) ? callees.filter((it) => it !== 'unknown') : callees;
   }
 
   /** Whether this is a collection or an object that nothing outside `region` holds. */
   private isNew(node: AnyNode, region: AnyNode): boolean {
     const declaration = this.declarationIn(region, node);
-    const value = bare((declaration && this.callees.onlyValueOf(declaration)) ?? node);
+    const value = unparenthesised((declaration && this.callees.onlyValueOf(declaration)) ?? node);
     if (value.type === 'NewExpression') return this.isPureGlobal(value.callee);
     if (value.type === 'CallExpression' && value.callee.type === 'MemberExpression')
-      return copiers.has(methodOf(value)) && this.methodsOf(value.callee).length === 0;
+      return copiers.has(calledMethod(value)) && this.methodsOf(value.callee).length === 0;
     return value.type === 'ArrayExpression' || value.type === 'ObjectExpression';
   }
 
@@ -311,7 +320,7 @@ function isSelfContained(node: AnyNode, around: readonly AnyNode[] = []): boolea
 }
 
 /** The `f` of `x.f(…)`. Empty for any other node. */
-function methodOf(node: AnyNode): string {
+function calledMethod(node: AnyNode): string {
   if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return '';
   return keyName(node.callee) ?? '';
 }

@@ -51,7 +51,7 @@ export function probesIn(source: SourceFile, printing: ReadonlySet<AnyNode>): Pr
   };
 
   const findFunctions = (node: AnyNode, outerNames: readonly string[]) => {
-    const names = outerNames.concat(nameOf(node) ?? []);
+    const names = outerNames.concat(declaredName(node) ?? []);
     if (isFunction(node))
       addProbes(node, { name: names.join('.') || '(anonymous)', from: lineAt(node.start), to: lineAt(node.end - 1) });
     else for (const child of childrenOf(node)) findFunctions(child, names);
@@ -125,7 +125,7 @@ function probedParts(node: AnyNode): readonly AnyNode[] {
   }
 }
 
-function nameOf(node: AnyNode): string | undefined {
+function declaredName(node: AnyNode): string | undefined {
   if ('key' in node && 'computed' in node) return keyName(node);
   return 'id' in node && node.id?.type === 'Identifier' ? node.id.name : undefined;
 }

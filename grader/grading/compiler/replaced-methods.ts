@@ -4,7 +4,7 @@
  */
 import type { AnyNode, MemberExpression } from 'acorn';
 import type MagicString from 'magic-string';
-import { keyName, mayEndEarly } from './syntax.ts';
+import { keyName, mayShortCircuit } from './syntax.ts';
 
 const sortable = '$lockstep_sortable';
 
@@ -25,7 +25,7 @@ export function replaceMethod(node: AnyNode, text: MagicString): void {
   if (standIn === undefined || node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return;
   const { object, optional, computed } = node.callee;
   surround(text, object, `${standIn}(`, ')');
-  if (optional || !mayEndEarly(object)) return;
+  if (optional || !mayShortCircuit(object)) return;
   // The parenthesis ends an optional chain, so a new one must start after it.
   text.appendRight(object.end, computed ? '?.' : '?');
   // That chain must not hide the TypeError of `a?.missing.sort()`.
@@ -40,7 +40,7 @@ function standInFor(node: AnyNode): string | undefined {
   const { object, optional } = node.callee;
   const name = keyName(node.callee);
   if (object.type === 'Super' || (name === 'toString' && node.arguments.length === 0)) return undefined;
-  const isExact = optional || !mayEndEarly(object) || lastOptionalIn(object) !== undefined;
+  const isExact = optional || !mayShortCircuit(object) || lastOptionalIn(object) !== undefined;
   // A graded program has the course's other methods in any case.
   return isExact || /^(bind|localeCompare|toLocale)/.test(name ?? '') ? standIns.get(name) : undefined;
 }
@@ -57,7 +57,7 @@ function lastOptionalIn(node: AnyNode): AnyNode | undefined {
 
 function hideStack(member: MemberExpression, text: MagicString): void {
   const { object } = member;
-  if (keyName(member) === 'stack' && object.type !== 'Super' && !mayEndEarly(object))
+  if (keyName(member) === 'stack' && object.type !== 'Super' && !mayShortCircuit(object))
     surround(text, object, '($lockstep_withoutStack(', '))');
 }
 
@@ -71,6 +71,6 @@ export function listIterator(node: AnyNode, text: MagicString): void {
   if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return;
   const { object } = node.callee;
   const method = keyName(node.callee) ?? '';
-  if (!['entries', 'keys', 'values'].includes(method) || object.type === 'Super' || mayEndEarly(object)) return;
+  if (!['entries', 'keys', 'values'].includes(method) || object.type === 'Super' || mayShortCircuit(object)) return;
   surround(text, object, '$lockstep_listable(', `,"${method}")`);
 }

@@ -42,7 +42,7 @@ function resolve(scope: Scope, name: string): Declaration | undefined {
   return undefined;
 }
 
-export function namesOf(program: Program): Names {
+export function resolveNames(program: Program): Names {
   const declarations: Declaration[] = [];
   const references: Reference[] = [];
   const module = scopeIn(undefined, undefined, true);

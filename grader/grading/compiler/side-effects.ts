@@ -2,7 +2,7 @@
  * What evaluating a piece of syntax may do, judged from its form alone. When in doubt, assume that it may do anything.
  */
 import type { AnyNode } from 'acorn';
-import { bare, childrenOf, type FunctionNode, isFunction } from './syntax.ts';
+import { childrenOf, type FunctionNode, isFunction, unparenthesised } from './syntax.ts';
 
 /** May run the program's code, either by a call or indirectly through a getter, `valueOf`, an iterator … */
 export function mayRun(node: AnyNode): boolean {
@@ -144,7 +144,7 @@ export function isInert(fn: FunctionNode): boolean {
 }
 
 function isConstant(node: AnyNode): boolean {
-  const inner = bare(node);
+  const inner = unparenthesised(node);
   return inner.type === 'Literal' || (inner.type === 'UnaryExpression' && isConstant(inner.argument));
 }
 

@@ -98,17 +98,17 @@ export function placeOf(
   source: Pick<SourceFile, 'map' | 'lineStarts'>,
   offset: number,
 ): { readonly line: number; readonly column: number } {
-  const found = originOf(source, offset);
+  const found = originalPosition(source, offset);
   return { line: found.line ?? 1, column: (found.column ?? 0) + 1 };
 }
 
 /** The name that the student wrote. In `js`, a variable that shadows another has a number appended. */
 export function writtenName(source: SourceFile, id: Identifier): string {
-  const { name } = originOf(source, id.start);
+  const { name } = originalPosition(source, id.start);
   return name !== null && id.name.startsWith(name) ? name : id.name;
 }
 
-function originOf(source: Pick<SourceFile, 'map' | 'lineStarts'>, offset: number) {
+function originalPosition(source: Pick<SourceFile, 'map' | 'lineStarts'>, offset: number) {
   let low = 0;
   let high = source.lineStarts.length - 1;
   while (low < high) {

@@ -8,7 +8,7 @@ import type { Advice } from './globals.ts';
 import { loadingCodeOf } from './loading-code.ts';
 import { capturedBy, type Declaration, type Names } from './scope.ts';
 import { type SourceFile, writtenName } from './source-file.ts';
-import { bare, enumBody, nodesIn } from './syntax.ts';
+import { enumBody, nodesIn, unparenthesised } from './syntax.ts';
 
 export type Report = (at: AnyNode, what: Advice) => void;
 
@@ -50,7 +50,7 @@ const isVariable = ({ kind, id, init }: Declaration): boolean =>
 function namespaceTargetOf(statement: AnyNode): AnyNode | undefined {
   if (statement.type !== 'ExpressionStatement' || statement.expression.type !== 'CallExpression') return undefined;
   const [argument] = statement.expression.arguments;
-  const fallback = argument?.type === 'LogicalExpression' ? bare(argument.right) : undefined;
+  const fallback = argument?.type === 'LogicalExpression' ? unparenthesised(argument.right) : undefined;
   return fallback?.type === 'AssignmentExpression' ? fallback.left : undefined;
 }
 

@@ -46,7 +46,7 @@ export function isFunction(node: AnyNode): node is FunctionNode {
 export const isLoop = ({ type }: AnyNode): boolean => /^(For|ForIn|ForOf|While|DoWhile)Statement$/.test(type);
 
 /** A node without the parentheses around it. */
-export function bare(node: AnyNode): AnyNode {
+export function unparenthesised(node: AnyNode): AnyNode {
   let inner = node;
   while (inner.type === 'ParenthesizedExpression') inner = inner.expression;
   return inner;
@@ -66,9 +66,9 @@ export function keyName(node: {
 }
 
 /** Whether a `?.` in this part of a chain can skip what follows. */
-export function mayEndEarly(node: AnyNode): boolean {
-  if (node.type === 'CallExpression') return node.optional || mayEndEarly(node.callee);
-  return node.type === 'MemberExpression' && (node.optional || mayEndEarly(node.object));
+export function mayShortCircuit(node: AnyNode): boolean {
+  if (node.type === 'CallExpression') return node.optional || mayShortCircuit(node.callee);
+  return node.type === 'MemberExpression' && (node.optional || mayShortCircuit(node.object));
 }
 
 /** esbuild turns `enum A { … }` into `var A = ((A2) => { … })(A || {})`. Undefined for any other `init`. */
@@ -78,7 +78,7 @@ export function enumBody(name: string, init: AnyNode | null | undefined) {
   if (start?.type !== 'LogicalExpression' || start.left.type !== 'Identifier' || start.left.name !== name)
     return undefined;
   if (start.right.type !== 'ObjectExpression' || start.right.properties.length > 0) return undefined;
-  const fn = bare(init.callee);
+  const fn = unparenthesised(init.callee);
   if (fn.type !== 'ArrowFunctionExpression' || fn.body.type !== 'BlockStatement') return undefined;
   const [parameter, ...others] = fn.params;
   if (parameter?.type !== 'Identifier' || others.length > 0) return undefined;

@@ -82,19 +82,19 @@ export function textsOf(
 ): string[] {
   const examples = Object.values(forms);
   const start = draw.integer(0, examples.length - 1, 'forms', ...key);
-  const odd = [...examples.slice(start), ...examples.slice(0, start)].slice(0, Math.ceil(count / 2));
-  const usual = Array.from({ length: count - odd.length }, (_, place) => ordinary(place));
+  const unusual = [...examples.slice(start), ...examples.slice(0, start)].slice(0, Math.ceil(count / 2));
+  const usual = Array.from({ length: count - unusual.length }, (_, place) => ordinary(place));
   // Twice as many as needed, because an unusual form may look like an ordinary string.
-  const further = Array.from({ length: 2 * odd.length }, (_, place) => ordinary(usual.length + place));
-  const spare = further.filter((it) => !odd.includes(it));
-  return [...odd.map((it, place) => draw.unusual('string', it, spare[place] ?? it)), ...usual];
+  const further = Array.from({ length: 2 * unusual.length }, (_, place) => ordinary(usual.length + place));
+  const spare = further.filter((it) => !unusual.includes(it));
+  return [...unusual.map((it, place) => draw.unusual('string', it, spare[place] ?? it)), ...usual];
 }
 
 /** Like `draw.pick`, but the shrinker may take a smaller one of `sizes`. */
 export const pickSize = (draw: Draw, sizes: readonly number[], key: string): number =>
   draw.reducible(key, draw.pick(sizes, key), sizes);
 
-const span = ({ from, to, unit = '' }: Range): string =>
+const describeRange = ({ from, to, unit = '' }: Range): string =>
   `${from === to ? from : `${from} to ${to}`}${unit === '' ? '' : ` ${unit}`}`;
 
 /** The handout's table. */
@@ -103,7 +103,8 @@ export const domainTable = (entries: Domain): string =>
     '| what to expect | range |',
     '| --- | --- |',
     ...Object.values(entries).map((entry) => {
-      const values = 'forms' in entry ? `any string, for example ${Object.keys(entry.forms).join(', ')}` : span(entry);
+      const values =
+        'forms' in entry ? `any string, for example ${Object.keys(entry.forms).join(', ')}` : describeRange(entry);
       return `| ${entry.what} | ${values} |`;
     }),
   ].join('\n');
@@ -137,12 +138,15 @@ export function coverageOf(
   return [...parts].sort().flatMap((part) =>
     Object.entries(entries).flatMap(([name, entry]) => {
       const values = seen.get(keyOf(part, name)) ?? new Set();
-      return values.size === 0 ? [] : [{ part, name, ...shown(entry, values) }];
+      return values.size === 0 ? [] : [{ part, name, ...coverageOfEntry(entry, values) }];
     }),
   );
 }
 
-function shown(entry: Range | Texts, values: ReadonlySet<number | string>): Pick<Coverage, 'seen' | 'missing'> {
+function coverageOfEntry(
+  entry: Range | Texts,
+  values: ReadonlySet<number | string>,
+): Pick<Coverage, 'seen' | 'missing'> {
   if ('forms' in entry) {
     const missing = Object.entries(entry.forms).flatMap(([form, example]) => (values.has(example) ? [] : [form]));
     return { seen: `${values.size} strings`, missing };
@@ -155,5 +159,5 @@ function shown(entry: Range | Texts, values: ReadonlySet<number | string>): Pick
   if (most > entry.to) missing.push(`${most}, above the range`);
   if (least > entry.from) missing.push(`${entry.from}`);
   if (most < entry.to) missing.push(`${entry.to}`);
-  return { seen: span({ ...entry, from: least, to: most }), missing };
+  return { seen: describeRange({ ...entry, from: least, to: most }), missing };
 }

@@ -16,7 +16,7 @@ export interface Hints {
   readonly texts: readonly string[];
 }
 
-const textOf = (hint: Part['hints'][number]): string => (typeof hint === 'string' ? hint : hint.text);
+const hintText = (hint: Part['hints'][number]): string => (typeof hint === 'string' ? hint : hint.text);
 
 /**
  * The hints about a rule, from `part` or else from another part. Without a rule, or if no hint is about it, all the
@@ -26,10 +26,10 @@ export function hintsOf({ parts }: Pick<Manifest, 'parts'>, part: Part, rule?: s
   if (rule !== undefined) {
     for (const owner of [part, ...parts]) {
       const about = owner.hints.filter((hint) => typeof hint !== 'string' && hint.about.includes(rule));
-      if (about.length > 0) return { part: owner, rule, id: `${owner.id}/${rule}`, texts: about.map(textOf) };
+      if (about.length > 0) return { part: owner, rule, id: `${owner.id}/${rule}`, texts: about.map(hintText) };
     }
   }
-  return { part, rule: undefined, id: part.id, texts: part.hints.map(textOf) };
+  return { part, rule: undefined, id: part.id, texts: part.hints.map(hintText) };
 }
 
 /** The hints of a step, starting with the one that its failing check is `about`. Undefined if the lesson has none. */

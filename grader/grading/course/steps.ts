@@ -27,7 +27,7 @@ export const sent = (match: MessageMatch): Watch => ({ kind: 'sent', match });
 /** A message that has these fields leaves `from` for `to`: `sends('a1', 'p1', { type: 'promise', n: 5 })`. */
 export const sends = (from: Ends, to: Ends, fields: Fields & { readonly type: string }): Watch => ({
   kind: 'sent',
-  match: { from, to, type: fields.type, where: (message) => fits(fields, message) },
+  match: { from, to, type: fields.type, where: (message) => hasFields(fields, message) },
   fields,
 });
 export const delivered = (match: MessageMatch): Watch => ({ kind: 'delivered', match });
@@ -35,7 +35,7 @@ export const delivered = (match: MessageMatch): Watch => ({ kind: 'delivered', m
 export const output = (node: NodeId, fields?: Fields): Watch => ({
   kind: 'output',
   node,
-  ...(fields !== undefined && { where: (value: Json) => fits(fields, value), fields }),
+  ...(fields !== undefined && { where: (value: Json) => hasFields(fields, value), fields }),
 });
 export const status = (node: NodeId, where: (status: Json) => boolean): Watch => ({ kind: 'status', node, where });
 
@@ -45,22 +45,24 @@ interface Fields {
   readonly [name: string]: Json;
 }
 
-const fits = (fields: Json, found: Json | undefined): boolean =>
+const hasFields = (fields: Json, found: Json | undefined): boolean =>
   fields === found ||
-  (isObject(fields) && isObject(found) && Object.entries(fields).every(([name, field]) => fits(field, found[name])));
+  (isObject(fields) &&
+    isObject(found) &&
+    Object.entries(fields).every(([name, field]) => hasFields(field, found[name])));
 
 const isObject = (value: Json | undefined): value is { readonly [name: string]: Json } =>
   typeof value === 'object' && value !== null;
 
-type Awaited = (what: Watch, within: number, sentence: string) => Step;
+type WaitingStep = (what: Watch, within: number, sentence: string) => Step;
 /** If it does not happen, the scenario's own rule is violated: `sentence` says how. */
-export const expect: Awaited = (what, within, sentence) => ({ kind: 'expect', what, within, sentence });
+export const expect: WaitingStep = (what, within, sentence) => ({ kind: 'expect', what, within, sentence });
 /** If it happens, that rule is violated. */
-export const never: Awaited = (what, within, sentence) => ({ kind: 'never', what, within, sentence });
+export const never: WaitingStep = (what, within, sentence) => ({ kind: 'never', what, within, sentence });
 /**
  * If it does not happen, the scenario says nothing about the program (`not established`): `sentence` says what is
  * missing.
  */
-export const given: Awaited = (what, within, sentence) => ({ kind: 'given', what, within, sentence });
+export const given: WaitingStep = (what, within, sentence) => ({ kind: 'given', what, within, sentence });
 /** The script waits for it, and continues without it when the time is up. */
 export const may = (what: Watch, within: number): Step => ({ kind: 'may', what, within });

@@ -4,13 +4,13 @@ import { asBinary, asCall, assignedBy, isCondition, quote } from './syntax.ts';
 import { type Check, isCollection, isObject } from './types.ts';
 
 const inOperator: Check = (node, types) => {
-  const it = asBinary(node, ['in']);
-  if (!it) return undefined;
-  const kind = types.kindOf(it.right);
-  const call = (method: string) => `\`${quote(it.right, 'xs')}.${method}(${quote(it.left)})\``;
-  if (kind === 'array') return `\`in\` looks at an array's indices, not at its elements. Write ${call('includes')}.`;
-  if (kind === 'string') return `\`in\` does not search a string. Write ${call('includes')}.`;
-  return isCollection(kind) ? `\`in\` does not look at the contents of a ${kind}. Write ${call('has')}.` : undefined;
+  const binary = asBinary(node, ['in']);
+  if (!binary) return undefined;
+  const kind = types.kindOf(binary.right);
+  const instead = (method: string) => `\`${quote(binary.right, 'xs')}.${method}(${quote(binary.left)})\``;
+  if (kind === 'array') return `\`in\` looks at an array's indices, not at its elements. Write ${instead('includes')}.`;
+  if (kind === 'string') return `\`in\` does not search a string. Write ${instead('includes')}.`;
+  return isCollection(kind) ? `\`in\` does not look at the contents of a ${kind}. Write ${instead('has')}.` : undefined;
 };
 
 const forIn: Check = (node, types) => {
@@ -30,17 +30,17 @@ const setOfString: Check = (node, types) => {
 };
 
 const sortOrder: Check = (node, types) => {
-  const it = asCall(node, ['sort', 'toSorted']);
-  if (!it || types.kindOf(it.receiver) !== 'array') return undefined;
-  const byField = `\`${it.method}((a, b) => a.x - b.x)\``;
-  if (it.argument !== undefined) {
-    const isKey = ts.isArrowFunction(it.argument) && it.argument.parameters.length === 1;
-    return isKey ? `\`${it.method}\` takes a comparison of two elements, not a key. Write ${byField}.` : undefined;
+  const call = asCall(node, ['sort', 'toSorted']);
+  if (!call || types.kindOf(call.receiver) !== 'array') return undefined;
+  const byField = `\`${call.method}((a, b) => a.x - b.x)\``;
+  if (call.argument !== undefined) {
+    const isKey = ts.isArrowFunction(call.argument) && call.argument.parameters.length === 1;
+    return isKey ? `\`${call.method}\` takes a comparison of two elements, not a key. Write ${byField}.` : undefined;
   }
-  const kind = types.elementKindOf(it.receiver);
+  const kind = types.elementKindOf(call.receiver);
   if (kind === 'number')
-    return `\`${it.method}()\` orders numbers as strings: 1, 10, 2. Write \`${it.method}((a, b) => a - b)\`.`;
-  return isObject(kind) ? `\`${it.method}()\` orders arrays and objects as strings. Write ${byField}.` : undefined;
+    return `\`${call.method}()\` orders numbers as strings: 1, 10, 2. Write \`${call.method}((a, b) => a - b)\`.`;
+  return isObject(kind) ? `\`${call.method}()\` orders arrays and objects as strings. Write ${byField}.` : undefined;
 };
 
 const negativeIndex: Check = (node, types) => {
@@ -84,13 +84,14 @@ const bracketsOnMap: Check = (node, types) => {
 };
 
 const mapAsObject: Check = (node, types) => {
-  const it = asCall(node, ['keys', 'values', 'entries', 'stringify']);
-  if (!it?.argument || it.argumentCount > 1 || !['Object', 'JSON'].includes(it.receiver.getText())) return undefined;
-  const kind = types.kindOf(it.argument);
+  const call = asCall(node, ['keys', 'values', 'entries', 'stringify']);
+  if (!call?.argument || call.argumentCount > 1 || !['Object', 'JSON'].includes(call.receiver.getText()))
+    return undefined;
+  const kind = types.kindOf(call.argument);
   if (kind !== 'Map' && kind !== 'Set') return undefined;
-  const name = quote(it.argument);
-  const instead = it.method === 'stringify' ? `JSON.stringify([...${name}])` : `[...${name}.${it.method}()]`;
-  return `\`${it.receiver.getText()}.${it.method}\` treats every ${kind} as empty. Write \`${instead}\`.`;
+  const name = quote(call.argument);
+  const instead = call.method === 'stringify' ? `JSON.stringify([...${name}])` : `[...${name}.${call.method}()]`;
+  return `\`${call.receiver.getText()}.${call.method}\` treats every ${kind} as empty. Write \`${instead}\`.`;
 };
 
 const mapSpread: Check = (node, types) => {
@@ -110,19 +111,19 @@ const deletedElement: Check = (node, types) => {
 };
 
 const arraysAdded: Check = (node, types) => {
-  const it = asBinary(node, ['+', '+=']);
-  if (!it || types.kindOf(it.left) !== 'array' || types.kindOf(it.right) !== 'array') return undefined;
+  const binary = asBinary(node, ['+', '+=']);
+  if (!binary || types.kindOf(binary.left) !== 'array' || types.kindOf(binary.right) !== 'array') return undefined;
   return (
-    `\`${it.operator}\` turns two arrays into a string. ` +
-    `Write \`[...${quote(it.left, 'xs')}, ...${quote(it.right, 'ys')}]\`.`
+    `\`${binary.operator}\` turns two arrays into a string. ` +
+    `Write \`[...${quote(binary.left, 'xs')}, ...${quote(binary.right, 'ys')}]\`.`
   );
 };
 
 const popWithIndex: Check = (node, types) => {
-  const it = asCall(node, ['pop']);
-  if (!it?.argument || types.kindOf(it.receiver) !== 'array') return undefined;
-  const instead = it.argument.getText() === '0' ? 'shift()' : `splice(${quote(it.argument)}, 1)`;
-  return `\`pop\` always removes the last element. Write \`${quote(it.receiver, 'xs')}.${instead}\`.`;
+  const call = asCall(node, ['pop']);
+  if (!call?.argument || types.kindOf(call.receiver) !== 'array') return undefined;
+  const instead = call.argument.getText() === '0' ? 'shift()' : `splice(${quote(call.argument)}, 1)`;
+  return `\`pop\` always removes the last element. Write \`${quote(call.receiver, 'xs')}.${instead}\`.`;
 };
 
 const wrongSize: Check = (node, types) => {
@@ -134,22 +135,22 @@ const wrongSize: Check = (node, types) => {
 };
 
 const unfilledArray: Check = (node) => {
-  const it = asCall(node, ['map', 'forEach']);
-  if (!it || !(ts.isNewExpression(it.receiver) || ts.isCallExpression(it.receiver))) return undefined;
-  if (it.receiver.expression.getText() !== 'Array' || it.receiver.arguments?.length !== 1) return undefined;
+  const call = asCall(node, ['map', 'forEach']);
+  if (!call || !(ts.isNewExpression(call.receiver) || ts.isCallExpression(call.receiver))) return undefined;
+  if (call.receiver.expression.getText() !== 'Array' || call.receiver.arguments?.length !== 1) return undefined;
   return (
-    `\`${it.method}\` skips every position of a new \`Array(n)\`. ` +
+    `\`${call.method}\` skips every position of a new \`Array(n)\`. ` +
     `Write \`Array.from({ length: n }, (_, i) => …)\`.`
   );
 };
 
 const discardedCopy: Check = (node, types) => {
-  const it = asCall(node, ['concat', 'filter', 'slice', 'toSorted', 'toReversed', 'toSpliced', 'with']);
-  if (!it || !ts.isExpressionStatement(node.parent) || types.kindOf(it.receiver) !== 'array') return undefined;
-  const list = quote(it.receiver, 'xs');
+  const call = asCall(node, ['concat', 'filter', 'slice', 'toSorted', 'toReversed', 'toSpliced', 'with']);
+  if (!call || !ts.isExpressionStatement(node.parent) || types.kindOf(call.receiver) !== 'array') return undefined;
+  const list = quote(call.receiver, 'xs');
   return (
-    `\`${it.method}\` returns a new array, and leaves this one as it is. ` +
-    `Write \`${list} = ${list}.${it.method}(…)\`.`
+    `\`${call.method}\` returns a new array, and leaves this one as it is. ` +
+    `Write \`${list} = ${list}.${call.method}(…)\`.`
   );
 };
 

@@ -31,15 +31,15 @@ export function diagnoseFolder(binary: string, folder: string, warns: boolean): 
     const [mistake] = project.program.getConfigFileParsingDiagnostics();
     if (mistake !== undefined) throw new Error(`tsconfig.json: ${mistake.text}`);
     const sources = project.rootFiles.toSorted().flatMap((path) => project.program.getSourceFile(path) ?? []);
-    const nameOf = ({ fileName }: SourceFile) => relative(folder, fileName).replaceAll('\\', '/');
-    const programOf = (source: SourceFile) => nameOf(source).split('/')[0];
+    const relativePathOf = ({ fileName }: SourceFile) => relative(folder, fileName).replaceAll('\\', '/');
+    const programOf = (source: SourceFile) => relativePathOf(source).split('/')[0];
     const warningsOf = (program: string | undefined) => {
       const own = sources.filter((source) => programOf(source) === program);
       const types = new Types(project.checker, own, typescript7);
-      return own.flatMap((source) => warningsIn(source, nameOf(source), types));
+      return own.flatMap((source) => warningsIn(source, relativePathOf(source), types));
     };
     return {
-      typeErrors: sources.flatMap((source) => typeErrorsIn(source, nameOf(source), project)),
+      typeErrors: sources.flatMap((source) => typeErrorsIn(source, relativePathOf(source), project)),
       warnings: warns ? [...new Set(sources.map(programOf))].flatMap(warningsOf) : [],
     };
   } finally {

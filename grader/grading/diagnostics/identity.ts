@@ -52,12 +52,12 @@ function originOf(node: ts.Node, types: Types, depth = 0): ts.Node {
 export function haveSameOrigin(a: ts.Node, b: ts.Node, types: Types): boolean {
   const first = originOf(a, types);
   const second = originOf(b, types);
-  const name = nameOf(first, types);
-  return first === second || (name !== undefined && name === nameOf(second, types));
+  const name = accessPathOf(first, types);
+  return first === second || (name !== undefined && name === accessPathOf(second, types));
 }
 
 /** Undefined unless it is a variable or a field. After `const { x } = this`, the name of `x` is `this.x`. */
-function nameOf(node: ts.Node, types: Types): string | undefined {
+function accessPathOf(node: ts.Node, types: Types): string | undefined {
   if (ts.isPropertyAccessExpression(node)) return node.getText();
   if (!ts.isIdentifier(node)) return undefined;
   const declaration = types.declarationOf(node);
@@ -72,8 +72,8 @@ function nameOf(node: ts.Node, types: Types): string | undefined {
  */
 export function isUpdatedInPlace(node: ts.Node, types: Types): boolean {
   if (types.kindOf(node) !== 'object' || !types.hasOwnType(node) || ts.isNewExpression(node)) return false;
-  return descendantsOf(node.getSourceFile()).some((it) => {
-    const target = assignedBy(it);
+  return descendantsOf(node.getSourceFile()).some((descendant) => {
+    const target = assignedBy(descendant);
     return target !== undefined && ts.isPropertyAccessExpression(target) && types.haveSameType(target.expression, node);
   });
 }

@@ -20,7 +20,7 @@ function isOnlyShown(node: ts.Node): boolean {
   return argumentOf(node.parent, 'JSON', ['parse']) !== undefined;
 }
 
-function placeOf(node: ts.Node): string {
+function fileAndLineOf(node: ts.Node): string {
   const source = node.getSourceFile();
   return `${source.fileName.replace(/.*[\\/]/, '')}:${positionOf(source, node.getStart()).line}`;
 }
@@ -54,11 +54,12 @@ function doubtAbout(shapes: ReturnType<Types['shapesIn']>, types: Types): string
       const own = keysIn(literal) ?? types.propertiesOf(literal);
       const fits = own.length > 1 && own.every((it) => keys.includes(it)) && required.every((it) => own.includes(it));
       if (!fits || isOnlyShown(literal)) continue;
-      if (isAssembled(literal, types)) return `an equal object may have another order than at ${placeOf(literal)}`;
+      if (isAssembled(literal, types))
+        return `an equal object may have another order than at ${fileAndLineOf(literal)}`;
       if (keysIn(literal) !== undefined) orders.set(own.filter((it) => required.includes(it)).join(), literal);
     }
     const [one, other] = orders.values();
-    if (one && other) return `${placeOf(one)} and ${placeOf(other)} write them in different orders`;
+    if (one && other) return `${fileAndLineOf(one)} and ${fileAndLineOf(other)} write them in different orders`;
   }
   return undefined;
 }

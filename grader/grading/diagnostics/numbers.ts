@@ -8,8 +8,8 @@ const isRoundedLater = (node: ts.Node): boolean => node.getSourceFile().text.inc
 
 /** The operands of a sum or product, with variables replaced by their initial values. */
 function operandsOf(node: ts.Node, types: Types, depth = 0): ts.Node[] {
-  const it = asBinary(node, ['+', '-', '*']);
-  const parts = it ? [it.left, it.right] : [unwrapped(types.initialValueOf(node))];
+  const binary = asBinary(node, ['+', '-', '*']);
+  const parts = binary ? [binary.left, binary.right] : [unwrapped(types.initialValueOf(node))];
   if (depth === DEPTH_MAX || parts[0] === node || isRoundedLater(node)) return [node];
   return parts.flatMap((part) => operandsOf(part, types, depth + 1));
 }
@@ -65,21 +65,22 @@ const floorDivision: Check = (node) => {
 };
 
 const negativeRemainder: Check = (node) => {
-  const it = ts.isElementAccessExpression(node) ? asBinary(node.argumentExpression, ['%']) : undefined;
-  const difference = it && asBinary(it.left, ['-']);
-  if (!it || !difference || difference.left.getText().includes(it.right.getText())) return undefined;
-  const size = quote(it.right, 'n');
-  return `\`%\` keeps the sign: -1 % 3 is -1, not 2. Write \`(${quote(it.left)} + ${size}) % ${size}\`.`;
+  const binary = ts.isElementAccessExpression(node) ? asBinary(node.argumentExpression, ['%']) : undefined;
+  const difference = binary && asBinary(binary.left, ['-']);
+  if (!binary || !difference || difference.left.getText().includes(binary.right.getText())) return undefined;
+  const size = quote(binary.right, 'n');
+  return `\`%\` keeps the sign: -1 % 3 is -1, not 2. Write \`(${quote(binary.left)} + ${size}) % ${size}\`.`;
 };
 
 const indexAsCondition: Check = (node, types) => {
   if (!isCondition(node) || types.kindOf(node) !== 'number') return undefined;
   const value = types.initialValueOf(node);
-  const it = asCall(value, ['indexOf', 'findIndex', 'find', 'shift', 'pop']);
-  if (!it || types.kindOf(it.receiver) !== 'array') return undefined;
-  return it.method === 'indexOf' || it.method === 'findIndex'
-    ? `\`${it.method}\` returns -1 for "not found", which counts as true, but index 0 counts as false. Compare with -1.`
-    : `\`${it.method}\` may return the element 0, which counts as false, just like a missing one. ` +
+  const call = asCall(value, ['indexOf', 'findIndex', 'find', 'shift', 'pop']);
+  if (!call || types.kindOf(call.receiver) !== 'array') return undefined;
+  return call.method === 'indexOf' || call.method === 'findIndex'
+    ? `\`${call.method}\` returns -1 for "not found", which counts as true, but index 0 counts as false. ` +
+        'Compare with -1.'
+    : `\`${call.method}\` may return the element 0, which counts as false, just like a missing one. ` +
         `Compare with \`undefined\`.`;
 };
 

@@ -14,41 +14,43 @@ function comparison(node: ts.Node, types: Types): string {
 }
 
 const objectsCompared: Check = (node, types) => {
-  const it = asBinary(node, EQUALITY);
-  if (!it || !isObject(types.kindOf(it.right)) || !isObject(types.kindOf(it.left))) return undefined;
-  if (haveSameOrigin(it.left, it.right, types)) return undefined;
-  if (isUpdatedInPlace(it.left, types) && isUpdatedInPlace(it.right, types)) return undefined;
+  const binary = asBinary(node, EQUALITY);
+  if (!binary || !isObject(types.kindOf(binary.right)) || !isObject(types.kindOf(binary.left))) return undefined;
+  if (haveSameOrigin(binary.left, binary.right, types)) return undefined;
+  if (isUpdatedInPlace(binary.left, types) && isUpdatedInPlace(binary.right, types)) return undefined;
   return (
-    `With \`${it.operator}\`, an object is equal only to itself, never to a copy. ` +
-    `Compare ${comparison(it.left, types)}.`
+    `With \`${binary.operator}\`, an object is equal only to itself, never to a copy. ` +
+    `Compare ${comparison(binary.left, types)}.`
   );
 };
 
 const objectsOrdered: Check = (node, types) => {
-  const it = asBinary(node, ORDER);
-  if (!it || !isObject(types.kindOf(it.left)) || types.propertiesOf(it.left).includes('valueOf')) return undefined;
+  const binary = asBinary(node, ORDER);
+  if (!binary || !isObject(types.kindOf(binary.left)) || types.propertiesOf(binary.left).includes('valueOf'))
+    return undefined;
   return (
-    `\`${it.operator}\` turns arrays and objects into strings, so [10] < [9]. ` +
+    `\`${binary.operator}\` turns arrays and objects into strings, so [10] < [9]. ` +
     'Compare one number at a time: `a.x < b.x || (a.x === b.x && a.y < b.y)`.'
   );
 };
 
 const objectSearchedFor: Check = (node, types) => {
-  const it = asCall(node, ['includes', 'indexOf', 'lastIndexOf']);
-  if (!it?.argument || types.kindOf(it.receiver) !== 'array' || !isObject(types.kindOf(it.argument))) return undefined;
-  if (haveSameOrigin(it.receiver, it.argument, types) || isUpdatedInPlace(it.argument, types)) return undefined;
+  const call = asCall(node, ['includes', 'indexOf', 'lastIndexOf']);
+  if (!call?.argument || types.kindOf(call.receiver) !== 'array' || !isObject(types.kindOf(call.argument)))
+    return undefined;
+  if (haveSameOrigin(call.receiver, call.argument, types) || isUpdatedInPlace(call.argument, types)) return undefined;
   return (
-    `\`${it.method}\` finds only the very same object, never a copy. ` +
-    `Use \`${it.method === 'includes' ? 'some' : 'findIndex'}\`, and compare ${comparison(it.argument, types)}.`
+    `\`${call.method}\` finds only the very same object, never a copy. ` +
+    `Use \`${call.method === 'includes' ? 'some' : 'findIndex'}\`, and compare ${comparison(call.argument, types)}.`
   );
 };
 
 const objectAsKey: Check = (node, types) => {
-  const it = asCall(node, ['add', 'has', 'get', 'set', 'delete']);
-  if (!it?.argument || !isObject(types.kindOf(it.argument))) return undefined;
-  const kind = types.kindOf(it.receiver);
+  const call = asCall(node, ['add', 'has', 'get', 'set', 'delete']);
+  if (!call?.argument || !isObject(types.kindOf(call.argument))) return undefined;
+  const kind = types.kindOf(call.receiver);
   if (kind !== 'Set' && kind !== 'Map') return undefined;
-  if (haveSameOrigin(it.receiver, it.argument, types) || isUpdatedInPlace(it.argument, types)) return undefined;
+  if (haveSameOrigin(call.receiver, call.argument, types) || isUpdatedInPlace(call.argument, types)) return undefined;
   return (
     `A ${kind} treats two objects or arrays with equal contents as different ${kind === 'Set' ? 'members' : 'keys'}. ` +
     "Use a string made from the contents, such as `[a, b].join(':')`."
@@ -75,9 +77,10 @@ const objectAsString: Check = (node, types) => {
 };
 
 const sharedFill: Check = (node, types) => {
-  const it = asCall(node, ['fill']);
-  if (!it?.argument || types.kindOf(it.receiver) !== 'array' || !isObject(types.kindOf(it.argument))) return undefined;
-  const value = ts.isObjectLiteralExpression(it.argument) ? `(${quote(it.argument)})` : quote(it.argument);
+  const call = asCall(node, ['fill']);
+  if (!call?.argument || types.kindOf(call.receiver) !== 'array' || !isObject(types.kindOf(call.argument)))
+    return undefined;
+  const value = ts.isObjectLiteralExpression(call.argument) ? `(${quote(call.argument)})` : quote(call.argument);
   return (
     '`fill` puts the same object in every position, so changing one changes all. ' +
     `Write \`Array.from({ length: n }, () => ${value})\`.`

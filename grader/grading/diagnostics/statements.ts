@@ -16,37 +16,38 @@ const notCalled: Check = (node, types) => {
 const NEED_RESULTS = ['filter', 'find', 'findIndex', 'findLast', 'some', 'every', 'map', 'flatMap', 'sort', 'toSorted'];
 
 const unboundMethod: Check = (node, types) => {
-  const it = asCall(node, [...NEED_RESULTS, 'forEach']);
-  if (!it?.argument || it.argumentCount > 1) return undefined;
-  const method = types.declarationOf(it.argument);
+  const call = asCall(node, [...NEED_RESULTS, 'forEach']);
+  if (!call?.argument || call.argumentCount > 1) return undefined;
+  const method = types.declarationOf(call.argument);
   if (!method || !ts.isMethodDeclaration(method)) return undefined;
   if (!descendantsOf(method).some(({ kind }) => kind === ts.SyntaxKind.ThisKeyword)) return undefined;
-  if (node.getSourceFile().text.includes(`${it.argument.getText()}.bind(`)) return undefined;
+  if (node.getSourceFile().text.includes(`${call.argument.getText()}.bind(`)) return undefined;
   const parameters = `(${Array.from(method.parameters, ({ name }) => quote(name)).join(', ')})`;
   return (
     `A method that is passed as a value loses its \`this\`. ` +
-    `Pass \`${parameters} => ${quote(it.argument, 'this.f')}${parameters}\`.`
+    `Pass \`${parameters} => ${quote(call.argument, 'this.f')}${parameters}\`.`
   );
 };
 
 const missingReturn: Check = (node) => {
-  const it = asCall(node, NEED_RESULTS);
-  if (!it?.argument || !ts.isArrowFunction(it.argument) || !ts.isBlock(it.argument.body)) return undefined;
-  const isLoop = it.method === 'map' && ts.isExpressionStatement(node.parent);
-  if (isLoop || descendantsOf(it.argument.body).some(ts.isReturnStatement)) return undefined;
-  return `The function given to \`${it.method}\` returns nothing. After \`=> {\`, you have to write \`return\`.`;
+  const call = asCall(node, NEED_RESULTS);
+  if (!call?.argument || !ts.isArrowFunction(call.argument) || !ts.isBlock(call.argument.body)) return undefined;
+  const isLoop = call.method === 'map' && ts.isExpressionStatement(node.parent);
+  if (isLoop || descendantsOf(call.argument.body).some(ts.isReturnStatement)) return undefined;
+  return `The function given to \`${call.method}\` returns nothing. After \`=> {\`, you have to write \`return\`.`;
 };
 
 const unusedComparison: Check = (node) => {
-  const it = asBinary(node, ['==', '===']);
-  if (!it || !ts.isExpressionStatement(node.parent)) return undefined;
-  return `\`${it.operator}\` compares, and nothing uses the result. To assign, write \`=\`.`;
+  const binary = asBinary(node, ['==', '===']);
+  if (!binary || !ts.isExpressionStatement(node.parent)) return undefined;
+  return `\`${binary.operator}\` compares, and nothing uses the result. To assign, write \`=\`.`;
 };
 
 const selfAssignment: Check = (node) => {
-  const it = asBinary(node, ['=']);
-  if (!it || !ts.isIdentifier(it.left) || it.left.getText() !== it.right.getText()) return undefined;
-  return `This assigns a variable to itself. To set the field, write \`this.${quote(it.left)} = ${quote(it.left)}\`.`;
+  const binary = asBinary(node, ['=']);
+  if (!binary || !ts.isIdentifier(binary.left) || binary.left.getText() !== binary.right.getText()) return undefined;
+  const name = quote(binary.left);
+  return `This assigns a variable to itself. To set the field, write \`this.${name} = ${name}\`.`;
 };
 
 const assignmentAsCondition: Check = (node) => {
@@ -56,10 +57,10 @@ const assignmentAsCondition: Check = (node) => {
 };
 
 const bareAlternative: Check = (node) => {
-  const it = asBinary(node, ['||']);
-  const comparison = it && asBinary(it.left, EQUALITY);
-  if (!it || !comparison || !ts.isStringLiteral(it.right) || !isCondition(node)) return undefined;
-  const instead = `${quote(comparison.left)} ${comparison.operator} ${quote(it.right)}`;
+  const binary = asBinary(node, ['||']);
+  const comparison = binary && asBinary(binary.left, EQUALITY);
+  if (!binary || !comparison || !ts.isStringLiteral(binary.right) || !isCondition(node)) return undefined;
+  const instead = `${quote(comparison.left)} ${comparison.operator} ${quote(binary.right)}`;
   const joint = comparison.operator.startsWith('!') ? '&&' : '||';
   return `A string on its own always counts as true. Repeat the comparison: \`${joint} ${instead}\`.`;
 };

@@ -23,7 +23,7 @@ export const listLabs = (root: string = courseRoot): Manifest[] =>
   labFolders(root).map((folder) => loadManifest(folder, root));
 
 /** "01-lamport-clock" → "lamport-clock" */
-const nameOf = (folder: string): string => folder.slice(3);
+const withoutLabNumber = (folder: string): string => folder.slice(3);
 
 /**
  * The folder name of the lab that the user typed as "01", "1", "01-lamport-clock", "lamport" or
@@ -35,7 +35,7 @@ export const resolveLab = (typed: string, root: string = courseRoot): string => 
 export function labAmong(typed: string, folders: readonly string[]): string {
   // Tab completion in the shell produces a path.
   const word = typed.trim().toLowerCase().replaceAll('\\', '/').replace(/\/+$/, '').replace(/^.*\//, '');
-  const exact = folders.find((folder) => folder === word || nameOf(folder) === word);
+  const exact = folders.find((folder) => folder === word || withoutLabNumber(folder) === word);
   if (exact !== undefined) return exact;
   const matching = folders.filter((folder) =>
     /^\d+$/.test(word) ? Number(folder.slice(0, 2)) === Number(word) : word !== '' && folder.includes(word),
@@ -55,7 +55,8 @@ export function labAmong(typed: string, folders: readonly string[]): string {
 function guess(word: string, folders: readonly string[]): string {
   const spellings = new Map<string, string>();
   for (const folder of folders) {
-    for (const spelling of [folder, nameOf(folder), ...nameOf(folder).split('-')]) spellings.set(spelling, folder);
+    for (const spelling of [folder, withoutLabNumber(folder), ...withoutLabNumber(folder).split('-')])
+      spellings.set(spelling, folder);
   }
   const near = nearest(word, [...spellings.keys()]);
   return near === undefined ? '' : ` Did you mean ${spellings.get(near)}?`;

@@ -22,26 +22,26 @@ const compile = () =>
 
 /** `lab`: the name of a folder in labs/. Throws a CourseError. */
 export function loadManifest(lab: string, root: string = courseRoot): Manifest {
-  const shown = `labs/${lab}/lab.json`;
-  const value = readJson(join(root, shown), shown);
+  const shownPath = `labs/${lab}/lab.json`;
+  const value = readJson(join(root, shownPath), shownPath);
   validate ??= compile();
   const problems = validate(value)
     ? crossFieldProblems(value, lab)
     : [...new Set((validate.errors ?? []).map((error) => problemOf(error)))];
   if (problems.length > 0) {
     throw new CourseError(
-      `${shown} is not a valid manifest:\n${problems.map((problem) => `  ${problem}`).join('\n')}\n${seeFormat}`,
+      `${shownPath} is not a valid manifest:\n${problems.map((problem) => `  ${problem}`).join('\n')}\n${seeFormat}`,
     );
   }
   return value as Manifest; // validated above
 }
 
-function readJson(path: string, shown: string): unknown {
+function readJson(path: string, shownPath: string): unknown {
   const file = readText(path);
   if (file.kind === 'missing') {
-    throw new CourseError(`${shown} is missing: every lab needs one. Copy one from another lab; ${seeFormat}`);
+    throw new CourseError(`${shownPath} is missing: every lab needs one. Copy one from another lab; ${seeFormat}`);
   }
-  if (file.kind === 'unusable') throw new CourseError(`${shown} ${reasonOf(file)}.`);
+  if (file.kind === 'unusable') throw new CourseError(`${shownPath} ${reasonOf(file)}.`);
   const { text } = file;
   try {
     return JSON.parse(text);
@@ -53,13 +53,13 @@ function readJson(path: string, shown: string): unknown {
     const place = `line ${before.length}, column ${(before.at(-1) ?? '').length + 1}`;
     const where = position === undefined ? '' : ` at ${place}`;
     throw new CourseError(
-      `${shown} is not valid JSON${where}. Look for a missing or extra comma, a missing quote, or a comment.`,
+      `${shownPath} is not valid JSON${where}. Look for a missing or extra comma, a missing quote, or a comment.`,
     );
   }
 }
 
 /** "/parts/0/points/a-b" → "parts[0].points["a-b"]". */
-function pathOf(pointer: string, more?: string): string {
+function fieldPathOf(pointer: string, more?: string): string {
   const steps = pointer
     .split('/')
     .slice(1)
@@ -74,29 +74,29 @@ function pathOf(pointer: string, more?: string): string {
   return path === '' ? 'the whole file' : path.replace(/^\./, '');
 }
 
-function show(value: unknown): string {
+function showJson(value: unknown): string {
   const text = JSON.stringify(value) ?? 'nothing';
   return text.length > 60 ? `${text.slice(0, 60)}…` : text;
 }
 
 function problemOf({ keyword, instancePath, params, parentSchema, data, message }: ErrorObject): string {
-  const at = pathOf(instancePath);
-  const but = `but it is ${show(data)}`;
+  const at = fieldPathOf(instancePath);
+  const but = `but it is ${showJson(data)}`;
   switch (keyword) {
     case 'required':
-      return `${pathOf(instancePath, params.missingProperty)} is missing.`;
+      return `${fieldPathOf(instancePath, params.missingProperty)} is missing.`;
     case 'additionalProperties': {
       const pattern = Object.keys(parentSchema?.patternProperties ?? {})[0];
       const key: string = params.additionalProperty;
-      if (pattern !== undefined) return `${at} has the key ${show(key)}, but its keys must match ${pattern}.`;
+      if (pattern !== undefined) return `${at} has the key ${showJson(key)}, but its keys must match ${pattern}.`;
       const near = nearest(key, Object.keys(parentSchema?.properties ?? {}));
       const hint = near === undefined ? '' : ` Did you mean "${near}"?`;
-      return `${pathOf(instancePath, key)} is not a field of a manifest.${hint}`;
+      return `${fieldPathOf(instancePath, key)} is not a field of a manifest.${hint}`;
     }
     case 'type':
       return `${at} must be ${/^[aeiou]/.test(params.type) ? 'an' : 'a'} ${params.type}, ${but}.`;
     case 'const':
-      return `${at} must be ${show(params.allowedValue)}, ${but}.`;
+      return `${at} must be ${showJson(params.allowedValue)}, ${but}.`;
     case 'pattern':
       return `${at} must match ${params.pattern}, ${but}.`;
     case 'minimum':

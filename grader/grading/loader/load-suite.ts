@@ -24,24 +24,24 @@ import { loadManifest } from './load-manifest.ts';
 import { courseRoot } from './root.ts';
 import { builtTests, isInCourse, isStudentCopy } from './student-copy.ts';
 
-const optional = (path: string, root: string): string | undefined => (isInCourse(path, root) ? path : undefined);
+const ifInCourse = (path: string, root: string): string | undefined => (isInCourse(path, root) ? path : undefined);
 
 /** The entry of the hidden tests: their source, or the built file in a student copy. Undefined if the lab has none. */
 export const hiddenEntry = (lab: string, root: string): string | undefined =>
-  isStudentCopy(root) ? builtTests(lab) : optional(`solutions/${lab}/tests/index.ts`, root);
+  isStudentCopy(root) ? builtTests(lab) : ifInCourse(`solutions/${lab}/tests/index.ts`, root);
 
 export const publicEntry = (lab: string): string => `labs/${lab}/tests/public.suite.ts`;
 
 /** The module with the checks of the lesson's steps. Undefined if the lab has none. */
 export const stepsEntry = (lab: string, root: string): string | undefined =>
-  optional(`labs/${lab}/tests/steps.ts`, root);
+  ifInCourse(`labs/${lab}/tests/steps.ts`, root);
 
 export const suiteEntries = (lab: string, root: string): string[] =>
   [publicEntry(lab), hiddenEntry(lab, root) ?? [], stepsEntry(lab, root) ?? []].flat();
 
 /** The module that draws the lab's picture of state. Undefined if the lab has none. */
 export const pictureEntry = (lab: string, root: string): string | undefined =>
-  optional(`labs/${lab}/tests/picture.ts`, root);
+  ifInCourse(`labs/${lab}/tests/picture.ts`, root);
 
 /** Source code that declares the lab's `suite`, for a bundle whose imports are resolved from the course's root. */
 export function suiteSource(lab: string, { hasHiddenTests = true, hasPicture = true } = {}): string {
@@ -66,7 +66,7 @@ function listIn<T>(module: Exports | undefined, path: string, name: string): rea
 
 /** Path → exports. They are in one bundle, because the domain inspects the objects that the tests make. */
 async function importTests(lab: string, root: string): Promise<Map<string, Exports | undefined>> {
-  const paths = [...suiteEntries(lab, root), pictureEntry(lab, root) ?? [], optional(domainEntry(lab), root) ?? []]
+  const paths = [...suiteEntries(lab, root), pictureEntry(lab, root) ?? [], ifInCourse(domainEntry(lab), root) ?? []]
     .flat()
     .filter((path) => existsSync(join(root, path)));
   const modules = await importFromCourse(paths, root);
@@ -116,11 +116,11 @@ export async function loadDomain(
   lab: string,
   root: string = courseRoot,
 ): Promise<{ readonly promises: Domain; readonly features: Features } | undefined> {
-  const shown = domainEntry(lab);
-  if (!existsSync(join(root, shown))) return undefined;
+  const path = domainEntry(lab);
+  if (!existsSync(join(root, path))) return undefined;
   const { promises, features = {} }: { promises?: Domain; features?: Features } =
-    (await importTests(lab, root)).get(shown) ?? {};
-  if (promises === undefined) throw new CourseError(`${shown} must export \`promises\`.`);
+    (await importTests(lab, root)).get(path) ?? {};
+  if (promises === undefined) throw new CourseError(`${path} must export \`promises\`.`);
   return { promises, features };
 }
 

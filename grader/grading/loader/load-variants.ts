@@ -21,7 +21,7 @@ export function loadVariants(lab: string, root: string = courseRoot): Variants {
   const { parts, handIn } = loadManifest(lab, root);
   const variantHead = /^(\S+)(?: of (\S+))? breaks (\S+) in (\S+) \((.*)\)$/;
   return {
-    variants: load(lab, root, 'variants', variantHead, (words, { description, edits }, problem) => {
+    variants: loadEntries(lab, root, 'variants', variantHead, (words, { description, edits }, problem) => {
       const [id = '', of, breaks = '', caughtBy = '', source = ''] = words;
       const notes = notesOf(description);
       if (/Leads to:|Scores:/.test(`${notes.title} ${notes.alsoCosts}`))
@@ -29,7 +29,7 @@ export function loadVariants(lab: string, root: string = courseRoot): Variants {
       if (edits.length === 0) problem('changes nothing: it is the solution.');
       return { id, source, caughtBy, breaks, of, edits, ...notes };
     }),
-    alternatives: load(
+    alternatives: loadEntries(
       lab,
       root,
       'alternatives',
@@ -76,15 +76,21 @@ function notesOf(
 
 /** Explanations of mutants that no test kills. Only `lockstep strength` can say whether each is still needed. */
 export const loadEquivalents = (lab: string, root: string = courseRoot): readonly Equivalent[] =>
-  load(lab, root, 'equivalents', /^(\S+)$/, ([id = ''], { description: why, edits: [edit, ...others] }, problem) => {
-    if (!/\S.*\.$/.test(why)) problem('must give a reason, as a sentence that ends in a full stop.');
-    if (others.length > 0) problem('must change the solution in exactly one place.');
-    return { id, why, edit };
-  });
+  loadEntries(
+    lab,
+    root,
+    'equivalents',
+    /^(\S+)$/,
+    ([id = ''], { description: why, edits: [edit, ...others] }, problem) => {
+      if (!/\S.*\.$/.test(why)) problem('must give a reason, as a sentence that ends in a full stop.');
+      if (others.length > 0) problem('must change the solution in exactly one place.');
+      return { id, why, edit };
+    },
+  );
 
 /** What a student writes in each step of the lesson, in order. Each builds on the ones before it. */
 export const loadStepEdits = (lab: string, root: string = courseRoot): { id: string; edits: readonly Edit[] }[] =>
-  load(lab, root, 'steps', /^([A-Z]\d)$/, ([id = ''], { edits }) => ({ id, edits })).toSorted((a, b) =>
+  loadEntries(lab, root, 'steps', /^([A-Z]\d)$/, ([id = ''], { edits }) => ({ id, edits })).toSorted((a, b) =>
     a.id < b.id ? -1 : 1,
   );
 
@@ -98,7 +104,7 @@ export interface Mistake {
 }
 
 export const loadMistakes = (lab: string, root: string = courseRoot): readonly Mistake[] =>
-  load(lab, root, 'mistakes', /^([A-Z]\d): (.+)$/, ([step = '', title = ''], { head: id, edits }) => ({
+  loadEntries(lab, root, 'mistakes', /^([A-Z]\d): (.+)$/, ([step = '', title = ''], { head: id, edits }) => ({
     id,
     step,
     title,
@@ -109,20 +115,20 @@ export const loadMistakes = (lab: string, root: string = courseRoot): readonly M
  * The entries of one file, or none if it does not exist. `problem` completes a sentence that starts with the entry's
  * head.
  */
-function load<T extends { readonly id: string }>(
+function loadEntries<T extends { readonly id: string }>(
   lab: string,
   root: string,
   name: 'variants' | 'alternatives' | 'equivalents' | 'steps' | 'mistakes',
   form: RegExp,
   read: (words: readonly string[], entry: Entry, problem: (text: string) => void) => T,
 ): readonly T[] {
-  const shown = `solutions/${lab}/evidence/${name}.diff`;
-  const file = readText(join(root, shown));
-  if (file.kind === 'unusable') throw new CourseError(`${shown} ${reasonOf(file)}.`);
+  const path = `solutions/${lab}/evidence/${name}.diff`;
+  const file = readText(join(root, path));
+  if (file.kind === 'unusable') throw new CourseError(`${path} ${reasonOf(file)}.`);
   const { handIn } = loadManifest(lab, root);
   const problems: string[] = [];
   const found: T[] = [];
-  const entries = file.kind === 'text' ? parseEntries(file.text, shown) : [];
+  const entries = file.kind === 'text' ? parseEntries(file.text, path) : [];
   for (const entry of entries) {
     const problem = (text: string) => void problems.push(`"${entry.head}" ${text}`);
     for (const edit of entry.edits) {
@@ -140,7 +146,7 @@ function load<T extends { readonly id: string }>(
     if (found.some(({ id }) => id === one.id)) problem('has the same id as another entry.');
     found.push(one);
   }
-  if (problems.length > 0) throw new CourseError(`${shown}:\n${problems.map((problem) => `  ${problem}`).join('\n')}`);
+  if (problems.length > 0) throw new CourseError(`${path}:\n${problems.map((problem) => `  ${problem}`).join('\n')}`);
   return found;
 }
 

@@ -30,11 +30,11 @@ const head =
   '# Your progress in the course. Lockstep writes this file; commit it with your work. It does not affect your points.';
 
 const linesOf = (logbook: Logbook): string[] => (logbook.trim() === '' ? [] : logbook.trimEnd().split(/\r?\n/));
-const begins = (line: string, words: string): boolean => `${line.trim()} `.startsWith(`${words} `);
+const begins = (line: string, prefix: string): boolean => `${line.trim()} `.startsWith(`${prefix} `);
 
-/** What follows these words, in each line that starts with them. */
-const valuesOf = (logbook: Logbook, words: string): string[] =>
-  linesOf(logbook).flatMap((line) => (begins(line, words) ? [line.trim().slice(words.length).trim()] : []));
+/** What follows this prefix, in each line that starts with it. */
+const valuesOf = (logbook: Logbook, prefix: string): string[] =>
+  linesOf(logbook).flatMap((line) => (begins(line, prefix) ? [line.trim().slice(prefix.length).trim()] : []));
 
 export const currentLab = (logbook: Logbook): string | undefined => valuesOf(logbook, 'current').at(-1);
 
@@ -69,16 +69,16 @@ export const failedBefore = (
 export function withEntries(logbook: Logbook, entries: readonly LogbookEntry[]): Logbook {
   let lines = logbook.trim() === '' ? [head] : linesOf(logbook);
   for (const entry of entries) {
-    const [words, value] = lineOf(entry, logbook);
-    const place = lines.findIndex((line) => begins(line, words));
-    lines = lines.filter((line) => !begins(line, words));
-    if (value !== undefined) lines.splice(place < 0 ? lines.length : place, 0, `${words} ${value}`.trimEnd());
+    const [prefix, value] = prefixAndValueOf(entry, logbook);
+    const place = lines.findIndex((line) => begins(line, prefix));
+    lines = lines.filter((line) => !begins(line, prefix));
+    if (value !== undefined) lines.splice(place < 0 ? lines.length : place, 0, `${prefix} ${value}`.trimEnd());
   }
   return `${lines.join('\n')}\n`;
 }
 
 /** The prefix that identifies the entry's line, and the rest of the line (undefined if the line is to be removed). */
-function lineOf(entry: LogbookEntry, logbook: Logbook): [words: string, value: string | number | undefined] {
+function prefixAndValueOf(entry: LogbookEntry, logbook: Logbook): [prefix: string, value: string | number | undefined] {
   const { kind, lab } = entry;
   switch (kind) {
     case 'current':

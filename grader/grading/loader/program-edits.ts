@@ -29,8 +29,8 @@ export interface Entry {
   readonly edits: readonly Edit[];
 }
 
-/** `shown`: the file's path, for errors. */
-export function parseEntries(text: string, shown: string): Entry[] {
+/** `shownPath`: the file's path, for errors. */
+export function parseEntries(text: string, shownPath: string): Entry[] {
   const [, ...blocks] = `\n${text}`.split(/\n=== /);
   return blocks.map((block) => {
     const [start = '', ...hunks] = block.split(/\n@@ /);
@@ -38,7 +38,7 @@ export function parseEntries(text: string, shown: string): Entry[] {
     return {
       head,
       description: description.join(' ').trim(),
-      edits: hunks.map((hunk) => editOf(hunk, `${shown}: the entry "${head}"`)),
+      edits: hunks.map((hunk) => editOf(hunk, `${shownPath}: the entry "${head}"`)),
     };
   });
 }
@@ -58,18 +58,24 @@ function editOf(hunk: string, owner: string): Edit {
  * Locates every edit in the unchanged solution, so that no edit matches what another one put there. `owner`: its name
  * in errors, such as `variant "x"`.
  */
-export function applyEdits(owner: string, edits: readonly Edit[], file: string, text: string, shown: string): string {
+export function applyEdits(
+  owner: string,
+  edits: readonly Edit[],
+  file: string,
+  text: string,
+  shownPath: string,
+): string {
   const places = edits
     .filter((edit) => edit.file === file)
     .map(({ find, put }) => {
-      const [at, again] = placesOf(find, text);
+      const [at, again] = offsetsOf(find, text);
       const what = `The edit of ${owner} looks for ${JSON.stringify(find)}`;
       if (at === undefined) {
-        throw new CourseError(`${what}, which does not occur in ${shown}. Has the solution changed?`);
+        throw new CourseError(`${what}, which does not occur in ${shownPath}. Has the solution changed?`);
       }
       if (again !== undefined) {
         throw new CourseError(
-          `${what}, which occurs more than once in ${shown} (lines ${lineAt(text, at)} and ` +
+          `${what}, which occurs more than once in ${shownPath} (lines ${lineAt(text, at)} and ` +
             `${lineAt(text, again)}). Add unchanged lines around it, so that it matches once.`,
         );
       }
@@ -80,7 +86,7 @@ export function applyEdits(owner: string, edits: readonly Edit[], file: string, 
   let done = 0;
   for (const { at, end, put } of places) {
     if (at < done) {
-      throw new CourseError(`Two edits of ${owner} overlap in ${shown}, line ${lineAt(text, at)}.`);
+      throw new CourseError(`Two edits of ${owner} overlap in ${shownPath}, line ${lineAt(text, at)}.`);
     }
     result += text.slice(done, at) + put;
     done = end;
@@ -89,7 +95,7 @@ export function applyEdits(owner: string, edits: readonly Edit[], file: string, 
 }
 
 /** The offsets at which these whole lines start. */
-function placesOf(lines: string, text: string): number[] {
+function offsetsOf(lines: string, text: string): number[] {
   const places: number[] = [];
   for (let at = text.indexOf(lines); lines !== '' && at >= 0; at = text.indexOf(lines, at + 1))
     if (at === 0 || text[at - 1] === '\n') places.push(at);

@@ -24,14 +24,14 @@ const tooMuch: TextFile = {
  */
 export function importTargets(specifier: string, from: string): string[] {
   if (!/^\.\.?(\/|$)/.test(specifier)) return [];
-  const path = normalized(`${from}/../${specifier}`);
+  const path = normalisePath(`${from}/../${specifier}`);
   if (/\.[jt]s$/.test(specifier)) return [path.replace(/\.js$/, '.ts')];
-  const index = normalized(`${path}/index.ts`);
+  const index = normalisePath(`${path}/index.ts`);
   return /[./]$/.test(specifier) ? [index] : [`${path}.ts`, index];
 }
 
 /** Like `posix.normalize` for a relative path, which a browser does not have. */
-export function normalized(path: string): string {
+export function normalisePath(path: string): string {
   const parts: string[] = [];
   for (const part of path.split('/')) {
     if (part === '..' && (parts.at(-1) ?? '..') !== '..') parts.pop();
@@ -67,14 +67,14 @@ const specifiersIn = (text: string): Set<string> =>
 
 /**
  * Path → contents, for the hand-in files and then the own files that they import. An import of a file that does not
- * exist adds nothing; the build reports it at its line. `textOf` is only asked for paths inside the lab's folder.
+ * exist adds nothing; the build reports it at its line. `readFile` is only asked for paths inside the lab's folder.
  */
 export function programFiles(
   { handIn }: Pick<Manifest, 'handIn'>,
-  textOf: (path: string) => TextFile,
+  readFile: (path: string) => TextFile,
   isOwnPath: (path: string) => boolean,
 ): Map<string, TextFile> {
-  const files = new Map(handIn.map((name) => [name, textOf(name)]));
+  const files = new Map(handIn.map((name) => [name, readFile(name)]));
   let size = 0;
   // The loop also visits the files that it adds.
   for (const [from, importer] of files) {
@@ -82,7 +82,7 @@ export function programFiles(
     for (const specifier of specifiersIn(importer.text)) {
       for (const path of importTargets(specifier, from)) {
         if (files.has(path) || !isOwnPath(path)) break;
-        const file = textOf(path);
+        const file = readFile(path);
         if (file.kind === 'missing') continue;
         if (file.kind === 'text') size += file.text.length;
         if (files.size >= handIn.length + OWN_FILES_MAX || size > SIZE_MAX) return files.set(path, tooMuch);

@@ -122,23 +122,23 @@ const folderUrl = (folder: string): string => `${pathToFileURL(folder).href}/`;
 function readHandIn(
   manifest: Manifest,
   folder: string,
-  shown: string,
+  shownPath: string,
   root: string,
 ): Pick<Program, 'files' | 'problems'> {
   if (statSync(folder, { throwIfNoEntry: false }) === undefined)
     throw new UsageError(
-      `There is no folder ${shown}. Specify the folder that contains ${manifest.handIn.join(', ')}.`,
+      `There is no folder ${shownPath}. Specify the folder that contains ${manifest.handIn.join(', ')}.`,
     );
-  return handInOf(programFilesIn(folder, manifest, root), (name) => whereMissing(manifest, folder, shown, name));
+  return handInOf(programFilesIn(folder, manifest, root), (name) => whereMissing(manifest, folder, shownPath, name));
 }
 
 /** Path → contents, for the hand-in files and own files of the program in this folder. */
 export function programFilesIn(folder: string, manifest: Manifest, root = courseRoot): Map<string, TextFile> {
-  const textOf = (path: string): TextFile =>
+  const readFile = (path: string): TextFile =>
     manifest.handIn.includes(path) || existsExactly(folder, path)
       ? readText(join(folder, path), folder)
       : { kind: 'missing' };
-  return programFiles(manifest, textOf, ownPathsOf(manifest, root));
+  return programFiles(manifest, readFile, ownPathsOf(manifest, root));
 }
 
 /** Windows and macOS would open util.ts for `./Util.ts`, and the program would then fail only for the teacher. */
@@ -152,20 +152,20 @@ function existsExactly(folder: string, path: string): boolean {
 }
 
 /** The most likely reason why a file is missing: another name, the wrong folder, or one level too high. */
-function whereMissing(manifest: Manifest, folder: string, shown: string, name: string): string | undefined {
+function whereMissing(manifest: Manifest, folder: string, shownPath: string, name: string): string | undefined {
   let here: readonly Dirent[];
   try {
     here = readdirSync(folder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));
   } catch {
-    return `${shown} is not a readable folder: unpack it, or give yourself permission to read it.`;
+    return `${shownPath} is not a readable folder: unpack it, or give yourself permission to read it.`;
   }
   const inner = here.find((entry) => entry.isDirectory() && hasSome(manifest, join(folder, entry.name)));
   const others = here.map((entry) => entry.name).filter((name) => !manifest.handIn.includes(name));
   const near = nearest(name, others);
   if (near !== undefined) return `Found ${near}: rename it to ${name}.`;
-  if (inner !== undefined) return `Check ${shown}/${inner.name}: if that is the submission, grade that folder.`;
+  if (inner !== undefined) return `Check ${shownPath}/${inner.name}: if that is the submission, grade that folder.`;
   return others.length === here.length
-    ? `${shown} contains none of the files of lab ${manifest.id}. Is it the right folder, and the right lab?`
+    ? `${shownPath} contains none of the files of lab ${manifest.id}. Is it the right folder, and the right lab?`
     : undefined;
 }
 
@@ -180,10 +180,10 @@ function assertSolutions(lab: string, root: string): void {
   );
 }
 
-function courseFile(path: string, shown: string): string {
+function courseFile(path: string, shownPath: string): string {
   const file = readText(path);
   if (file.kind === 'text') return file.text;
-  throw new CourseError(`${shown} ${file.kind === 'missing' ? 'is missing' : reasonOf(file)}.`);
+  throw new CourseError(`${shownPath} ${file.kind === 'missing' ? 'is missing' : reasonOf(file)}.`);
 }
 
 function readSolution(manifest: Manifest, root: string): Map<string, string> {
@@ -196,7 +196,7 @@ function readAlternative(manifest: Manifest, id: string, root: string): Map<stri
   const files = readSolution(manifest, root);
   const { alternatives: known } = loadVariants(manifest.id, root);
   const alternative = known.find((one) => one.id === id);
-  if (alternative === undefined) throw unknown('alternative', id, manifest.id, known);
+  if (alternative === undefined) throw unknownProgramError('alternative', id, manifest.id, known);
   const folder = `solutions/${manifest.id}/evidence/alternatives/${id}`;
   // In solutions/, an alternative is three folders below the solution files that it reuses. When it is graded, it is
   // next to them.
@@ -212,7 +212,7 @@ function readVariant(manifest: Manifest, id: string, root: string): Map<string, 
   assertSolutions(manifest.id, root);
   const { variants: known } = loadVariants(manifest.id, root);
   const variant = known.find((one) => one.id === id);
-  if (variant === undefined) throw unknown('variant', id, manifest.id, known);
+  if (variant === undefined) throw unknownProgramError('variant', id, manifest.id, known);
   const files = variant.of === undefined ? readSolution(manifest, root) : readAlternative(manifest, variant.of, root);
   return edited(files, variant.edits, `variant "${id}"`, `solutions/${manifest.id}/`);
 }
@@ -237,7 +237,7 @@ function readSteps(manifest: Manifest, isDone: (step: string) => boolean, root: 
 function readMistake(manifest: Manifest, id: string, root: string): Map<string, string> {
   const known = loadMistakes(manifest.id, root);
   const mistake = known.find((one) => one.id === id);
-  if (mistake === undefined) throw unknown('mistake', id, manifest.id, known);
+  if (mistake === undefined) throw unknownProgramError('mistake', id, manifest.id, known);
   const files = readSteps(manifest, (step) => step <= mistake.step, root);
   return edited(files, mistake.edits, `mistake "${id}" of lab ${manifest.id}`, "that step's ");
 }
@@ -254,7 +254,12 @@ function edited(
   return files;
 }
 
-function unknown(kind: string, id: string, lab: string, known: readonly { readonly id: string }[]): UsageError {
+function unknownProgramError(
+  kind: string,
+  id: string,
+  lab: string,
+  known: readonly { readonly id: string }[],
+): UsageError {
   const ids = known.map((one) => one.id).sort();
   const near = nearest(id, ids);
   const hint = near === undefined ? '' : ` Did you mean ${near}?`;

@@ -13,7 +13,7 @@ export function readText(path: string, within?: string): TextFile {
   try {
     const stats = statSync(path, { throwIfNoEntry: false });
     if (stats === undefined) return { kind: 'missing' };
-    const wrong = notTextFile(stats) ?? (within === undefined ? undefined : outside(path, within));
+    const wrong = notTextFile(stats) ?? (within === undefined ? undefined : linkOutside(path, within));
     if (wrong !== undefined) return wrong;
     bytes = readFileSync(path);
   } catch (error) {
@@ -30,14 +30,14 @@ function notTextFile(stats: Stats): Unusable | undefined {
 }
 
 /** Error messages show lines of the source, so a link out of a submission could reveal other people's files. */
-function outside(path: string, within: string): Unusable | undefined {
+function linkOutside(path: string, within: string): Unusable | undefined {
   const folder = realpathSync(within);
   const inside = realpathSync(path).startsWith(folder.endsWith(sep) ? folder : `${folder}${sep}`);
   return inside ? undefined : unusable('is a link that points outside its folder', fileItself);
 }
 
 const permit = 'Close any program that locks it, or give yourself permission to read it and its folder';
-const words: { readonly [code: string]: readonly [why: string, fix: string] } = {
+const adviceByCode: { readonly [code: string]: readonly [why: string, fix: string] } = {
   EACCES: ['cannot be read: permission denied', permit],
   EPERM: ['cannot be read: permission denied', permit],
   ELOOP: ['is a link that points to itself', fileItself],
@@ -47,5 +47,5 @@ const words: { readonly [code: string]: readonly [why: string, fix: string] } = 
 function whyUnreadable(error: unknown): TextFile {
   const code = error instanceof Error && 'code' in error ? String(error.code) : 'unknown';
   if (code === 'ENOENT' || code === 'ENOTDIR') return { kind: 'missing' };
-  return unusable(...(words[code] ?? ([`cannot be read (${code})`, 'Copy it again'] as const)));
+  return unusable(...(adviceByCode[code] ?? ([`cannot be read (${code})`, 'Copy it again'] as const)));
 }

@@ -92,10 +92,10 @@ function sync(path: string, flags: string): void {
 }
 
 /** Like `save`, but creates the folder, and throws a UsageError if the file cannot be written. */
-export function saveOrThrow(path: string, data: string | Uint8Array, shown = path): void {
+export function saveOrThrow(path: string, data: string | Uint8Array, shownPath = path): void {
   const saved = save(path, data, { makeFolder: true });
   if (saved.kind === 'refused')
-    throw new UsageError(`${shown} cannot be written: ${saved.why}. Fix this and run the command again.`);
+    throw new UsageError(`${shownPath} cannot be written: ${saved.why}. Fix this and run the command again.`);
 }
 
 /** The temporary file in which this process prepares `file`. Calls `removeDrafts` first. */

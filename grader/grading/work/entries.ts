@@ -65,9 +65,9 @@ const partsOf = (name: string): string[] => name.split(/[/\\]/).filter((part) =>
 
 /** "try2" comes before "try10", and "server.ts" before "server (1).ts". */
 export function inNaturalOrder(entries: readonly Entry[]): Entry[] {
-  const keyOf = (part: string) =>
+  const sortKeyOf = (part: string) =>
     `${part.replace(/\.\w+$/, '').replace(/\d+/g, (it) => it.padStart(12, '0'))}\x01${part}`;
-  const keyed = entries.map((entry) => ({ entry, key: entry.path.map(keyOf).join('\0') }));
+  const keyed = entries.map((entry) => ({ entry, key: entry.path.map(sortKeyOf).join('\0') }));
   keyed.sort((a, b) => {
     if (a.key === b.key) return 0;
     return a.key < b.key ? -1 : 1;
@@ -76,7 +76,7 @@ export function inNaturalOrder(entries: readonly Entry[]): Entry[] {
 }
 
 /** Some systems write ë as one character, and others as two. */
-export const normalized = (entry: Entry): Entry => ({ ...entry, path: entry.path.map((it) => it.normalize('NFC')) });
+export const withNfcPath = (entry: Entry): Entry => ({ ...entry, path: entry.path.map((it) => it.normalize('NFC')) });
 
 export const needing =
   (wants: Wants): Needs =>
@@ -91,7 +91,7 @@ export const needing =
 /** How much of each limit an archive has used. */
 type Used = Record<'unpacked' | 'retained' | 'files', number>;
 
-class Bomb extends Error {}
+class ArchiveBomb extends Error {}
 
 export const tooLarge = `unpacks to more than ${limits.unpacked / 1e9} GB, far too much for a program`;
 export const linked = 'is a link or a special file';
@@ -103,7 +103,7 @@ const unused = (): Used => ({ unpacked: 0, retained: 0, files: 0 });
 function charge(used: Used, cost: Used, factor: number): void {
   const keys = ['unpacked', 'retained', 'files'] as const;
   const over = keys.find((key) => used[key] + cost[key] > factor * limits[key]);
-  if (over !== undefined) throw new Bomb(over === 'unpacked' ? tooLarge : 'contains far too many files');
+  if (over !== undefined) throw new ArchiveBomb(over === 'unpacked' ? tooLarge : 'contains far too many files');
   for (const key of keys) used[key] += cost[key];
 }
 
@@ -150,7 +150,7 @@ export async function entriesOf(
         for (const entry of await entriesOf(open(content), open, path, nested ?? unused())) entries.push(entry);
         entries.push({ path: [...path, ''], size: 0 });
       } catch (error) {
-        refuse(error instanceof Bomb ? error.message : 'is damaged, or is not a zip or tar archive');
+        refuse(error instanceof ArchiveBomb ? error.message : 'is damaged, or is not a zip or tar archive');
       }
     }
   }

@@ -1,5 +1,5 @@
 /** Finds a student's own files in an upload, where a platform may have renamed them or dropped their folders. */
-import { normalized, programFiles } from '../loader/program-files.ts';
+import { normalisePath, programFiles } from '../loader/program-files.ts';
 import { decodeText, type TextFile, tooLargeFile } from '../loader/text-file.ts';
 import { type Entry, roughTextOf } from './entries.ts';
 import type { SoughtLab } from './lab.ts';
@@ -21,7 +21,7 @@ const pathOf = ({ path }: Entry): string => path.join('/');
 // A browser does not have `node:path`. The top folder is ''.
 const dirname = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));
 const basename = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
-const join = (folder: string, path: string): string => normalized(`${folder}/${path}`);
+const join = (folder: string, path: string): string => normalisePath(`${folder}/${path}`);
 
 export class UploadedFiles {
   private readonly all: readonly Entry[];
@@ -55,13 +55,13 @@ export class UploadedFiles {
   programOf(handIn: readonly { readonly name: string; readonly entry: Entry }[]): UploadedProgram {
     const folders = [...new Set(handIn.map(({ entry }) => dirname(pathOf(entry))))];
     const entries = new Map(handIn.map(({ name, entry }) => [name, entry]));
-    const textOf = (path: string): TextFile => {
+    const readFile = (path: string): TextFile => {
       const entry = this.lab.handIn.includes(path) ? entries.get(path) : this.find(path, folders);
       if (entry === undefined) return { kind: 'missing' };
       entries.set(path, entry);
       return entry.bytes ? decodeText(entry.bytes) : tooLargeFile;
     };
-    const files = programFiles(this.lab, textOf, this.lab.isOwnPath);
+    const files = programFiles(this.lab, readFile, this.lab.isOwnPath);
     const used = [...entries.values()];
     const choices = [...entries].flatMap(([path, entry]) => {
       if (this.lab.handIn.includes(path)) return [];

@@ -78,7 +78,7 @@ const CANDIDATES_MAX = 200;
 
 /** The paths of `entries` are relative to the upload. */
 export function likeliestIn(entries: readonly Entry[], lab: SoughtLab): Found {
-  return versionOf(searched(entries, lab), lab).found;
+  return versionOf(searchUpload(entries, lab), lab).found;
 }
 
 export interface Version {
@@ -93,7 +93,7 @@ export interface Version {
  * upload has only notes and beginnings, they count as one unless `listsUnstarted`.
  */
 export function versionsIn(entries: readonly Entry[], lab: SoughtLab, { listsUnstarted = false } = {}): Version[] {
-  const search = searched(entries, lab);
+  const search = searchUpload(entries, lab);
   const likeliest = versionOf(search, lab);
   const readable = search.folders.flat().filter(({ entry }) => entry.problem === undefined);
   const started = readable.filter(({ rank }) => rank === ranks.own);
@@ -112,23 +112,23 @@ export function versionsIn(entries: readonly Entry[], lab: SoughtLab, { listsUns
 export const isSameProgram = (a: Found, b: Found): boolean =>
   a.kind === 'found' && b.kind === 'found' ? JSON.stringify(a.handIn) === JSON.stringify(b.handIn) : a.kind === b.kind;
 
-function searched(entries: readonly Entry[], lab: SoughtLab) {
+function searchUpload(entries: readonly Entry[], lab: SoughtLab) {
   const files = inNaturalOrder(entries).filter(({ path }) => path.at(-1) !== '');
   const uploaded = new UploadedFiles(files, lab);
   return { entries, files, uploaded, folders: foldersOf(uploaded.withoutOwnFiles(), lab) };
 }
 
-type Search = ReturnType<typeof searched>;
+type Search = ReturnType<typeof searchUpload>;
 
 function versionOf(search: Search, lab: SoughtLab, preferred?: Candidate): Omit<Version, 'entries'> {
-  const selection = selected(search, lab, preferred);
+  const selection = selectFiles(search, lab, preferred);
   return { found: foundIn(search, selection, lab), program: selection.program };
 }
 
 /** `preferred`: a file to use, together with those that seem to belong to it. */
-function selected({ uploaded, folders }: Search, lab: SoughtLab, preferred?: Candidate) {
+function selectFiles({ uploaded, folders }: Search, lab: SoughtLab, preferred?: Candidate) {
   const best = folders.find((it) => preferred === undefined || it.includes(preferred)) ?? [];
-  const numberOf = ({ name, entry }: Candidate) => nameOf(entry).slice(name.length - '.ts'.length);
+  const numberOf = ({ name, entry }: Candidate) => fileNameOf(entry).slice(name.length - '.ts'.length);
   const alike = preferred ? [preferred, ...best.filter((it) => numberOf(it) === numberOf(preferred))] : [];
   const candidates = [...new Set([...alike, ...best, ...folders.flat()])];
   // The sort is stable, so the better folder wins among files of the same rank.
@@ -139,29 +139,29 @@ function selected({ uploaded, folders }: Search, lab: SoughtLab, preferred?: Can
   return { best, candidates, usable, chosen, program: uploaded.programOf(chosen) };
 }
 
-function foundIn({ entries, files }: Search, selection: ReturnType<typeof selected>, lab: SoughtLab): Found {
+function foundIn({ entries, files }: Search, selection: ReturnType<typeof selectFiles>, lab: SoughtLab): Found {
   const { best, candidates, usable, chosen, program } = selection;
   const unread = files.filter(({ problem }) => problem !== undefined);
   const isHuge = entries.reduce((sum, { size }) => sum + size, 0) > limits.unpacked;
   const fatal = unread.find((it) => program.entries.some((entry) => it === entry || taints(it, entry)));
-  if (fatal !== undefined) return refused(problemOf(fatal));
-  const problems = unread.slice(0, REMARKS_MAX).map(problemOf);
+  if (fatal !== undefined) return refused(describeProblem(fatal));
+  const problems = unread.slice(0, REMARKS_MAX).map(describeProblem);
   if (chosen.length === 0) {
     const others = files.length === unread.length && unread.length > 0 ? [] : [noFiles(files, lab)];
     return refused([...(isHuge ? [`The upload ${tooLarge}.`] : []), ...problems, ...others].join(' '));
   }
   if (chosen.every(({ rank }) => rank === ranks.empty))
-    return refused(`There is nothing in ${chosen.map(({ entry }) => shown(entry.path)).join(', ')}.`);
+    return refused(`There is nothing in ${chosen.map(({ entry }) => shownPath(entry.path)).join(', ')}.`);
   const isSkeleton = chosen.every(({ rank }) => rank <= ranks.unstarted);
   // The student's work may be in there.
-  const closed = unread.find((it) => ARCHIVE.test(nameOf(it)) || candidates.some(({ entry }) => entry === it));
-  if (isSkeleton && closed) return refused(`${problemOf(closed)} The other files are the untouched skeleton.`);
+  const closed = unread.find((it) => ARCHIVE.test(fileNameOf(it)) || candidates.some(({ entry }) => entry === it));
+  if (isSkeleton && closed) return refused(`${describeProblem(closed)} The other files are the untouched skeleton.`);
   const remarks = [
     ...(isHuge ? [`The upload ${tooLarge}. Only the hand-in files were read.`] : []),
     ...problems.map((it) => `${it} It was ignored.`),
     ...(unread.length > REMARKS_MAX ? [`${unread.length - REMARKS_MAX} more such files were ignored.`] : []),
   ];
-  const choices = [...choicesOf(chosen, usable, best, lab), ...program.choices];
+  const choices = [...describeChoices(chosen, usable, best, lab), ...program.choices];
   return { kind: 'found', handIn: handInFrom(program.files, chosen, files, lab), choices, remarks, isSkeleton };
 }
 
@@ -175,7 +175,7 @@ function foldersOf(files: readonly Entry[], lab: SoughtLab): Candidate[][] {
   const shipped = new Set([...skeleton.values(), ...copies.map(codeIn)]);
   const folders = new Map<string, { name: string; entry: Entry; code: string | undefined }[]>();
   for (const entry of files.toReversed()) {
-    const name = lab.handIn.find((it) => [nameOf(entry), unnumbered(nameOf(entry))].includes(it));
+    const name = lab.handIn.find((it) => [fileNameOf(entry), unnumbered(fileNameOf(entry))].includes(it));
     if (name === undefined || isCourseFile(entry.path, lab)) continue;
     if (!folders.has(folderOf(entry))) folders.set(folderOf(entry), []);
     folders.get(folderOf(entry))?.push({ name, entry, code: codeIn(entry) });
@@ -216,8 +216,8 @@ function handInFrom(
 ): HandIn {
   const fixOf = (name: string) => {
     const folders = chosen.map(({ entry }) => folderOf(entry));
-    const others = files.filter((it) => folders.includes(folderOf(it)) && !lab.handIn.includes(nameOf(it)));
-    const near = nearest(name, others.map(nameOf));
+    const others = files.filter((it) => folders.includes(folderOf(it)) && !lab.handIn.includes(fileNameOf(it)));
+    const near = nearest(name, others.map(fileNameOf));
     return near === undefined
       ? `Hand in all of these: ${lab.handIn.join(', ')}.`
       : `Found ${near}: rename it to ${name}.`;
@@ -226,13 +226,13 @@ function handInFrom(
   return { files: [...texts], problems };
 }
 
-function choicesOf(
+function describeChoices(
   chosen: readonly Candidate[],
   all: readonly Candidate[],
   best: readonly Candidate[],
   { verb }: SoughtLab,
 ): string[] {
-  const pathOf = ({ entry }: Candidate) => shown(entry.path);
+  const pathOf = ({ entry }: Candidate) => shownPath(entry.path);
   const [instead] = chosen.flatMap((taken) => {
     const differs = ({ name, entry, rank }: Candidate) =>
       name === taken.name && rank > ranks.skeleton && roughTextOf(entry) !== roughTextOf(taken.entry);
@@ -253,10 +253,10 @@ function choicesOf(
 }
 
 const codeIn = (entry: Entry): string | undefined => entry.bytes && codeOf(roughTextOf(entry) ?? '');
-const problemOf = ({ path, problem }: Entry): string => `${shown(path) || 'The upload'} ${problem}.`;
+const describeProblem = ({ path, problem }: Entry): string => `${shownPath(path) || 'The upload'} ${problem}.`;
 const refused = (why: string): Found => ({ kind: 'refused', why });
-const shown = (path: readonly string[]): string => path.join('/').slice(-200);
-const nameOf = ({ path }: Entry): string => path.at(-1) ?? '';
+const shownPath = (path: readonly string[]): string => path.join('/').slice(-200);
+const fileNameOf = ({ path }: Entry): string => path.at(-1) ?? '';
 const folderOf = ({ path }: Entry): string => path.slice(0, -1).join('/');
 
 /** Students hand in their whole copy of the course, where several labs have a server.ts. */
@@ -271,10 +271,10 @@ export const isCourseFile = (path: readonly string[], { id, labs }: SoughtLab): 
 
 function noFiles(files: readonly Entry[], { id, handIn }: SoughtLab): string {
   if (files.length === 0) return 'The upload is empty.';
-  const likely = files.filter((it) => nameOf(it).endsWith('.ts') && !it.path.includes('grader'));
-  const listed = (likely.length > 0 ? likely : files).slice(0, 3).map(({ path }) => shown(path));
+  const likely = files.filter((it) => fileNameOf(it).endsWith('.ts') && !it.path.includes('grader'));
+  const listed = (likely.length > 0 ? likely : files).slice(0, 3).map(({ path }) => shownPath(path));
   const more = files.length > listed.length ? ` and ${files.length - listed.length} more` : '';
-  const unopened = files.some((it) => UNOPENED.test(nameOf(it)));
+  const unopened = files.some((it) => UNOPENED.test(fileNameOf(it)));
   return (
     `The upload has none of the files for lab ${id.slice(0, 2)} (${handIn.join(', ')}), only ` +
     `${listed.join(', ')}${more}.${unopened ? ' Only zip, tar and tar.gz archives are opened.' : ''}`

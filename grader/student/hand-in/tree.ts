@@ -2,12 +2,12 @@
 import { statSync } from 'node:fs';
 import { UsageError } from '../../grading/course/errors.ts';
 import { describeFileError } from '../../grading/loader/save.ts';
-import { type Entry, entriesOf, needing, normalized, type Wants } from '../../grading/work/entries.ts';
+import { type Entry, entriesOf, needing, type Wants, withNfcPath } from '../../grading/work/entries.ts';
 import { inArchive, inFolder } from './archives.ts';
 
 /** `typedPath`: the path as the user typed it. Throws a UsageError if it cannot be read at all. */
 export async function readTree(path: string, typedPath: string, wants: Wants): Promise<Entry[]> {
-  return (await readRawTree(path, typedPath, wants)).map(normalized);
+  return (await readRawTree(path, typedPath, wants)).map(withNfcPath);
 }
 
 /** Like `readTree`, but keeps apart the names that differ only in their Unicode normalisation. */

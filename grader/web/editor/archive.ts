@@ -9,7 +9,7 @@ import {
   type Member,
   type Needs,
   needing,
-  normalized,
+  withNfcPath,
 } from '../../grading/work/entries.ts';
 import type { SoughtLab } from '../../grading/work/lab.ts';
 import { isCourseFile, type Version, versionsIn, wantsOf } from '../../grading/work/versions.ts';
@@ -33,7 +33,7 @@ export interface ZippedVersion {
  */
 export async function versionsInZip(zip: Uint8Array, lab: SoughtLab): Promise<ZippedVersion[]> {
   const needs = needing(wantsOf(lab));
-  const entries = (await entriesOf(zipMembers(zip, needs), (inner) => zipMembers(inner, needs))).map(normalized);
+  const entries = (await entriesOf(zipMembers(zip, needs), (inner) => zipMembers(inner, needs))).map(withNfcPath);
   const versions = versionsIn(entries, lab, { listsUnstarted: true });
   return versions.map((version) => ({
     label: distinguishingPath(version, versions),

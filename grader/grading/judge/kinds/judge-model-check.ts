@@ -24,7 +24,7 @@ import {
   notEstablished,
   type RuleVerdict,
 } from '../verdict.ts';
-import { ofNodeError, ofRule, type TestFailure } from './test-failure.ts';
+import { nodeErrorFailure, ruleFailure, type TestFailure } from './test-failure.ts';
 
 export interface JudgedModelCheck {
   readonly ruleVerdicts: ReadonlyMap<string, RuleVerdict>;
@@ -52,7 +52,7 @@ export function judgeModelCheck(
   const { explored, ...restricted } = searchWithFallbacks(test, search, statesMax);
   const { states, transitions, depth, resting, crashes, collisionBound, end } = explored;
   const metrics = { states, transitions, depth, resting, crashes, collisionBound };
-  const counterexample = counterexampleOf(test, explored, nodeRunner, bounds, origin);
+  const counterexample = replayFirstFailure(test, explored, nodeRunner, bounds, origin);
   // A violation that cannot be reproduced is not a counterexample, and makes the whole search unreliable.
   const because = typeof counterexample === 'string' ? counterexample : undefined;
   const ruleVerdict = (property: AnyProperty): RuleVerdict =>
@@ -60,7 +60,8 @@ export function judgeModelCheck(
   return {
     ruleVerdicts: byRule(test.properties, ruleVerdict),
     explored: { exhausted: end.kind === 'exhausted' && because === undefined, ...restricted, ...metrics },
-    failures: typeof counterexample === 'string' || counterexample === null ? [] : failuresOf(explored, counterexample),
+    failures:
+      typeof counterexample === 'string' || counterexample === null ? [] : failuresOfSearch(explored, counterexample),
   };
 }
 
@@ -84,14 +85,14 @@ function searchWithFallbacks(
 }
 
 /** `counterexample`: that of the exception or, if there is none, of the first violation. */
-function failuresOf({ end, violated }: Explored, counterexample: Counterexample): TestFailure[] {
+function failuresOfSearch({ end, violated }: Explored, counterexample: Counterexample): TestFailure[] {
   const pathOf = (steps: readonly PathStep[]) => ({
     run: { seed: 0, choices: choicesOf(steps) },
     length: counterexample.nodes.length + steps.length, // every node boots first
   });
   return [
-    ...(end.kind === 'threw' ? [{ ...ofNodeError(end.nodeError), ...pathOf(end.steps) }] : []),
-    ...violated.map((it) => ({ ...ofRule(it.property, it.because), ...pathOf([...it.steps, ...it.idle]) })),
+    ...(end.kind === 'threw' ? [{ ...nodeErrorFailure(end.nodeError), ...pathOf(end.steps) }] : []),
+    ...violated.map((it) => ({ ...ruleFailure(it.property, it.because), ...pathOf([...it.steps, ...it.idle]) })),
   ].map((failure, place) => (place === 0 ? { ...failure, shown: { counterexample } } : failure));
 }
 
@@ -120,7 +121,7 @@ function verdictOn(
  * Replays the path as a run in an ordinary world, querying the program again. Returns an explanation if that run does
  * not violate the same rule.
  */
-function counterexampleOf(
+function replayFirstFailure(
   test: ModelCheck,
   { end, violated }: Explored,
   nodeRunner: NodeRunner,

@@ -8,7 +8,7 @@ import type { PropertyTest } from '../../course/suite.ts';
 import type { Call } from '../report-schemas.ts';
 import { passed, type RuleVerdict, violated, withError } from '../verdict.ts';
 import type { Runner } from '../workers/guest-runner.ts';
-import { type FailureKind, ofNodeError, ofRule } from './test-failure.ts';
+import { type FailureKind, nodeErrorFailure, ruleFailure } from './test-failure.ts';
 
 export interface PropertyTestResult {
   readonly ruleVerdict: RuleVerdict;
@@ -32,12 +32,12 @@ export function judgePropertyTest(propertyTest: PropertyTest, seed: number, runn
     tried++;
     const answer = runner.call(propertyTest, args);
     if (answer.kind === 'node-error') {
-      return { ruleVerdict: withError(answer.nodeError), failure: ofNodeError(answer.nodeError), args };
+      return { ruleVerdict: withError(answer.nodeError), failure: nodeErrorFailure(answer.nodeError), args };
     }
     const because = propertyTest.check(args, answer.value);
     if (because === undefined) return undefined;
     const sentence = `${callText(propertyTest, args)} returned ${JSON.stringify(answer.value)}: ${because}`;
-    return { ruleVerdict: violated(sentence), failure: ofRule(propertyTest.ownRule, sentence), args };
+    return { ruleVerdict: violated(sentence), failure: ruleFailure(propertyTest.ownRule, sentence), args };
   };
 
   if ('table' in propertyTest.cases) {

@@ -36,7 +36,14 @@ import { judgePropertyTest } from './judge-property-test.ts';
 import type { Budget } from './message-budget.ts';
 import { Metrics, reproducedBy } from './metrics.ts';
 import type { Share } from './quick.ts';
-import { type FailureKind, failingSeedOf, ofError, ofRule, severityOf, type TestFailure } from './test-failure.ts';
+import {
+  type FailureKind,
+  failingSeedOf,
+  limitFailure,
+  ruleFailure,
+  severityOf,
+  type TestFailure,
+} from './test-failure.ts';
 
 export interface TestJob {
   readonly manifest: Manifest;
@@ -108,7 +115,7 @@ function modelCheckResult(job: TestJob, test: ModelCheck, runner: Runner): Judge
   if (isCut && failures.length === 0) ruleVerdicts = deferred(ruleVerdicts, ['cut-short'], onlyBegun());
   else if (isCut) ruleVerdicts = deferred(ruleVerdicts, ['cut-short', 'bound', 'other-rule-violated'], notJudgedYet());
   const runs = { tried: 1, failed: failures.length === 0 ? 0 : 1 };
-  return { ruleVerdicts, failures, result: resultOf(job, verdictOf(job, ruleVerdicts), { runs, explored }) };
+  return { ruleVerdicts, failures, result: testResultOf(job, verdictOf(job, ruleVerdicts), { runs, explored }) };
 }
 
 /** A test that has stopped early cannot give these reasons yet. */
@@ -193,7 +200,7 @@ function simulateRuns(job: TestJob, test: WorldTest, runner: Runner) {
           job.bounds,
         );
         const counterexample = id === 'flood' ? { ...described, diagnosis: FLOOD_ADVICE } : described;
-        endless = { ...ofError(id, counterexample.because), length: events, run, shown: { counterexample } };
+        endless = { ...limitFailure(id, counterexample.because), length: events, run, shown: { counterexample } };
         tally.endless = notEstablished(id, endless.because);
       }
       if (isDecided() || isOver()) break;
@@ -232,9 +239,9 @@ function judgeWorldTest(job: TestJob, test: WorldTest, runner: Runner): JudgedTe
   ]);
   const wrongMetrics = (measured?.wrong ?? []).map((rule) =>
     // No single run shows a wrong mean, so it is less clear than any run.
-    withoutAnyRun(job, ofRule(rule, ruleVerdicts.get(rule.id)?.because ?? ''), Number.MAX_SAFE_INTEGER),
+    withoutAnyRun(job, ruleFailure(rule, ruleVerdicts.get(rule.id)?.because ?? ''), Number.MAX_SAFE_INTEGER),
   );
-  const result = resultOf(job, ruleVerdict, {
+  const result = testResultOf(job, ruleVerdict, {
     runs: { tried: tally.tried, failed: tally.failed, ...(tally.skipped > 0 && { skipped: tally.skipped }) },
     ...(isFlooded && { isFlooded }),
     intensity: { events: median(tally.events), deliveries: median(tally.deliveries), faults: median(tally.faults) },
@@ -251,7 +258,7 @@ function propertyTestResult(job: TestJob, test: Extract<Test, { kind: 'property-
   job.onRun(tried);
   const { ownRule } = test;
   const ruleVerdicts = new Map([[ownRule.id, ruleVerdict]]);
-  const result = resultOf(job, verdictOf(job, ruleVerdicts), {
+  const result = testResultOf(job, verdictOf(job, ruleVerdicts), {
     runs: { tried, failed: failure === undefined ? 0 : 1 },
   });
   return { ruleVerdicts, result, failures: failure === undefined ? [] : [withoutAnyRun(job, failure, 0, call)] };
@@ -271,11 +278,11 @@ function withoutAnyRun({ test, origin }: TestJob, failure: FailureKind, length: 
 /** For a test in which the program had to be stopped. */
 export const stoppedIn = (job: TestJob, ruleVerdict: RuleVerdict): JudgedTest => ({
   ...unjudged(job, ruleVerdict),
-  failures: [withoutAnyRun(job, ofError('stopped', ruleVerdict.because ?? ''), Number.MAX_SAFE_INTEGER)],
+  failures: [withoutAnyRun(job, limitFailure('stopped', ruleVerdict.because ?? ''), Number.MAX_SAFE_INTEGER)],
 });
 
 /** `known`: the fields that this kind of test has. */
-const resultOf = (
+const testResultOf = (
   { test, visibility }: Pick<TestJob, 'test' | 'visibility'>,
   ruleVerdict: RuleVerdict,
   known: Partial<TestResult> = {},
@@ -299,6 +306,6 @@ const resultOf = (
 /** For a test that could not be run: every rule that it judges has the same verdict. */
 export const unjudged = (job: Pick<TestJob, 'test' | 'visibility'>, ruleVerdict: RuleVerdict): JudgedTest => ({
   ruleVerdicts: new Map(rulesOf(job.test).map((rule) => [rule.id, ruleVerdict])),
-  result: resultOf(job, ruleVerdict),
+  result: testResultOf(job, ruleVerdict),
   failures: [],
 });

@@ -62,12 +62,12 @@ export class Metrics {
     const all = metrics.map((metric, place) => {
       const values = this.found[place] ?? [];
       const missing = tally.tried - values.length;
-      return { metric, values, missing, shown: shownOf(metric, values) };
+      return { metric, values, missing, shown: summarise(metric, values) };
     });
     for (const { metric, values, missing, shown } of all) {
       if (metric.held === undefined) continue;
       const { rule } = metric.held;
-      const ruleVerdict = ran.verdict !== 'passed' ? ran : compared(metric, values, missing, shown);
+      const ruleVerdict = ran.verdict !== 'passed' ? ran : compareWithReference(metric, values, missing, shown);
       if (ruleVerdict.verdict === 'violated' && ran.verdict === 'passed') wrong.set(rule.id, rule);
       ruleVerdicts.set(rule.id, worstOf([ruleVerdicts.get(rule.id) ?? passed, ruleVerdict]));
     }
@@ -112,7 +112,7 @@ function decisionOn(metric: Metric, values: readonly number[], runs: number, thr
   if (metric.row !== undefined || metric.held?.reference.median !== undefined) return undefined;
   if (metric.held === undefined) return 'correct';
   const { mean: wanted, tolerance, atMost } = metric.held.reference;
-  const { mean, spread } = shownOf(metric, values);
+  const { mean, spread } = summarise(metric, values);
   const allowed = (tolerance * Math.sqrt(runs)) / ERRORS_IN_TOLERANCE;
   const variance = Math.max(spread * spread, allowed * allowed);
   const distance = atMost ? mean - wanted : Math.abs(mean - wanted);
@@ -128,7 +128,7 @@ function rounded(value: number): number {
   return Math.abs(value) < 1 ? Number(value.toPrecision(4)) : thousandths;
 }
 
-function shownOf(metric: Metric, values: readonly number[]): MetricResult {
+function summarise(metric: Metric, values: readonly number[]): MetricResult {
   const mean = values.reduce((sum, value) => sum + value, 0) / values.length;
   const spread = Math.sqrt(values.reduce((sum, value) => sum + (value - mean) * (value - mean), 0) / values.length);
   const reference = metric.held?.reference;
@@ -157,10 +157,15 @@ function percentilesOf(values: readonly number[]) {
   return { p5: at(5), p50: at(50), p90: at(90), p99: at(99), max: at(100) };
 }
 
-function compared(metric: Metric, values: readonly number[], missing: number, shown: MetricResult): RuleVerdict {
+function compareWithReference(
+  metric: Metric,
+  values: readonly number[],
+  missing: number,
+  summary: MetricResult,
+): RuleVerdict {
   const tried = missing + values.length;
   if (missing > 0 || values.length === 0) return noMetric(missing, tried, metric.unit);
-  const { mean, reference, tolerance, atMost } = shown;
+  const { mean, reference, tolerance, atMost } = summary;
   if (reference === null || tolerance === null) return passed;
   const over = values.length === 1 ? '1 run' : `${values.length} runs`;
   const cutOff = metric.row?.cutOff ?? Infinity;

@@ -54,7 +54,7 @@ export const severityOf = (kind: (typeof severities)[number]): number => severit
 /** Which failure it is, without the run that shows it. */
 export type FailureKind = Omit<TestFailure, 'length'>;
 
-export const ofRule = ({ id, class: kind, isGuarantee }: Rule, because: string): FailureKind => ({
+export const ruleFailure = ({ id, class: kind, isGuarantee }: Rule, because: string): FailureKind => ({
   id,
   verdict: 'violated',
   because,
@@ -64,7 +64,7 @@ export const ofRule = ({ id, class: kind, isGuarantee }: Rule, because: string):
 });
 
 /** Exceptions count as one if they come from the same line. */
-export function ofNodeError({ kind, text, at }: NodeError): FailureKind {
+export function nodeErrorFailure({ kind, text, at }: NodeError): FailureKind {
   const isTodo = kind === 'todo';
   const idWithoutLine = isTodo ? 'todo' : 'exception';
   return {
@@ -76,7 +76,7 @@ export function ofNodeError({ kind, text, at }: NodeError): FailureKind {
   };
 }
 
-export const ofError = (id: 'endless' | 'flood' | 'stopped', because: string): FailureKind => ({
+export const limitFailure = (id: 'endless' | 'flood' | 'stopped', because: string): FailureKind => ({
   id,
   verdict: id === 'stopped' ? id : 'not-established',
   because,

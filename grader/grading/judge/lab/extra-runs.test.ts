@@ -6,7 +6,7 @@ import { scaledToMachine } from '#dev/machine-speed';
 import { scoreSentences } from '../../../views/reports/deductions.ts';
 import type { Rule, Storm, Suite } from '../../course/suite.ts';
 import type { Asked, CachedResults } from '../api.ts';
-import { ofError, ofNodeError, ofRule, type TestFailure } from '../kinds/test-failure.ts';
+import { limitFailure, nodeErrorFailure, ruleFailure, type TestFailure } from '../kinds/test-failure.ts';
 import { notEstablished, passed, violated, worstOf } from '../verdict.ts';
 import { openJudge } from '../workers/open-judge.ts';
 import { withExtraRuns } from './extra-runs.ts';
@@ -35,7 +35,7 @@ describe('in a made-up lab', () => {
     unusable: new Map(),
   } as unknown as LabJob;
 
-  const seen = (rule: Rule, runs = 1): TestFailure => ({ ...ofRule(rule, 'It is wrong.'), length: 1, runs });
+  const seen = (rule: Rule, runs = 1): TestFailure => ({ ...ruleFailure(rule, 'It is wrong.'), length: 1, runs });
 
   function judgedOf({ id, part, properties }: Storm, failures: TestFailure[] = [], otherwise = passed) {
     const verdictOn = (rule: string) => (failures.some((it) => it.id === rule) ? violated('') : otherwise);
@@ -87,7 +87,7 @@ describe('in a made-up lab', () => {
   });
 
   test('a common exception sends them to the parts that it does not cap yet', () => {
-    const threw = { ...ofNodeError({ kind: 'threw', text: '' }), length: 1, runs: 40 };
+    const threw = { ...nodeErrorFailure({ kind: 'threw', text: '' }), length: 1, runs: 40 };
     expect(grade({ b: [threw], a2: [threw] })).toMatchObject({ points: [10, 20, 40], batches: ['a1', 'a2'] });
   });
 
@@ -105,8 +105,8 @@ describe('in a made-up lab', () => {
   });
 
   test('an unfinished part causes none, and a program that had to be stopped gets no more', () => {
-    const todo = { ...ofNodeError({ kind: 'todo', text: '' }), length: 1 };
-    const stop = { ...ofError('stopped', ''), length: 1 };
+    const todo = { ...nodeErrorFailure({ kind: 'todo', text: '' }), length: 1 };
+    const stop = { ...limitFailure('stopped', ''), length: 1 };
     expect(grade({ b: [seen(safe), todo] }).batches).toEqual([]);
     expect(grade({ b: [seen(safe)], c: [stop] }).batches).toEqual([]);
     expect(grade({ b: [seen(safe)], a1: [stop] }).batches).toEqual(['a1']);
@@ -122,7 +122,7 @@ describe('in a made-up lab', () => {
   });
 
   test('a rare exception does not hide a safety violation in the same storm', () => {
-    const exception = { ...ofNodeError({ kind: 'threw', text: '' }), length: 1 };
+    const exception = { ...nodeErrorFailure({ kind: 'threw', text: '' }), length: 1 };
     expect(grade({ a: [exception], a3: [seen(safe)] }).points).toEqual([10, 20, 40]);
   });
 

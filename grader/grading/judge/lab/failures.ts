@@ -6,7 +6,7 @@ import { judgeTest, type TestJob } from '../kinds/judge-test.ts';
 import { EVENTS_AIM, EVENTS_SHRINKABLE, readingLength, type Shown, type TestFailure } from '../kinds/test-failure.ts';
 import type { Counterexample, Failure } from '../report.ts';
 import { withoutDiagnosis } from '../runs/counterexample.ts';
-import { show } from '../runs/shrink-counterexample.ts';
+import { shrinkFailure } from '../runs/shrink-counterexample.ts';
 import { blamesValue } from '../runs/unusual-values.ts';
 import type { Runner } from '../workers/guest-runner.ts';
 import { byImportance, type Occurrence, type Occurrences } from './importance.ts';
@@ -35,25 +35,25 @@ export function failuresOf(
   const engineNotes: EngineNote[] = [];
   const runs = new Set<string>();
   const named = typeof asked === 'object' ? groups.find(({ all }) => all[0].failure.id === asked.id) : undefined;
-  const first = showsMore ? groups.filter((it) => !isTodo(it)).slice(0, FIRST_FAILURES) : [];
+  const first = showsMore ? groups.filter((it) => !isTodoGroup(it)).slice(0, FIRST_FAILURES) : [];
   const failures = groups.map((group): Failure => {
     const isAsked = asked === 'all' || (asked !== 'none' && group === (named ?? groups[0]));
-    const attempts = (isAsked || first.includes(group)) && !isTodo(group) ? attemptsOf(group) : [];
+    const attempts = (isAsked || first.includes(group)) && !isTodoGroup(group) ? attemptsOf(group) : [];
     let best: (Occurrence & Shown) | undefined;
     let repeated: typeof best;
     for (const it of attempts) {
       // Only the failure that the reader starts with is worth a search for a shorter run.
-      if (best !== undefined && (!isAsked || lengthOf(best) <= EVENTS_AIM)) break;
+      if (best !== undefined && (!isAsked || eventsToRead(best) <= EVENTS_AIM)) break;
       const shown = it.failure.shown ?? shrink(it);
       if (shown === undefined) continue;
       made.set(it.failure, shown);
-      if (runs.has(runOf(shown))) repeated ??= { ...it, counterexample: withoutEvents(shown.counterexample) };
-      else if (best === undefined || lengthOf({ ...it, ...shown }) < lengthOf(best)) best = { ...it, ...shown };
+      if (runs.has(eventsKeyOf(shown))) repeated ??= { ...it, counterexample: withoutEvents(shown.counterexample) };
+      else if (best === undefined || eventsToRead({ ...it, ...shown }) < eventsToRead(best)) best = { ...it, ...shown };
     }
     best ??= repeated;
     const { test, failure } = best ?? group.all[0];
     const { id, verdict } = failure;
-    if (best !== undefined && lengthOf(best) > 0) runs.add(runOf(best));
+    if (best !== undefined && eventsToRead(best) > 0) runs.add(eventsKeyOf(best));
     if (best?.engineNote !== undefined) engineNotes.push({ failure: id, text: best.engineNote });
     const { because, where } = failure.excused ? failure : (best?.counterexample ?? failure);
     return {
@@ -102,7 +102,7 @@ export function withCheckedDiagnoses(
 }
 
 /** A Todo needs no run, because the next step is known. */
-const isTodo = ({ all }: Occurrences): boolean => all[0].failure.verdict === 'todo';
+const isTodoGroup = ({ all }: Occurrences): boolean => all[0].failure.verdict === 'todo';
 
 /**
  * Gives each failure without a counterexample its clearest run, unshrunk. Of a long run, only the transcript is kept.
@@ -115,7 +115,7 @@ export function withRecordedRuns(
 ): Failure[] {
   return failures.map((failure, place) => {
     const group = groups[place];
-    if (failure.counterexample !== null || group === undefined || isTodo(group)) return failure;
+    if (failure.counterexample !== null || group === undefined || isTodoGroup(group)) return failure;
     const [clearest] = group.all;
     const { run, verdict, shown } = clearest.failure;
     // Where there is a run to shrink, `shown` depends on what the cache holds.
@@ -132,10 +132,9 @@ export function firstCounterexample(
   runner: Runner,
 ): Counterexample | null {
   const groups = byImportance([judgeTest(job, runner)], { parts: [], unstarted: [] });
-  const shrinking = { ...job, isNamed: true, alive: () => {} };
-  return (
-    failuresOf(groups, undefined, ({ failure }) => show(shrinking, failure, runner)).failures[0]?.counterexample ?? null
-  );
+  const shrinking = { ...job, isNamed: true, checkCancelled: () => {} };
+  const { failures } = failuresOf(groups, undefined, ({ failure }) => shrinkFailure(shrinking, failure, runner));
+  return failures[0]?.counterexample ?? null;
 }
 
 /** What is left of a counterexample without its run: the rule, the violation, and a cause that cites no event. */
@@ -151,8 +150,8 @@ function attemptsOf({ all: [clearest, ...others] }: Occurrences): Occurrence[] {
 }
 
 /** The number of events that the reader has to follow. */
-const lengthOf = ({ counterexample: { needed, events }, failure }: Occurrence & Shown): number =>
+const eventsToRead = ({ counterexample: { needed, events }, failure }: Occurrence & Shown): number =>
   readingLength((needed ?? events).length, failure);
 
 /** One run may violate several rules at the same event, but nobody needs to read it twice. */
-const runOf = ({ counterexample }: Shown): string => JSON.stringify(counterexample.events);
+const eventsKeyOf = ({ counterexample }: Shown): string => JSON.stringify(counterexample.events);

@@ -17,7 +17,7 @@ import type { PartResult } from '../report.ts';
 import { notRunAfter } from '../verdict.ts';
 import { visibilityOf, wantedTests } from './judge-tests.ts';
 import type { LabJob } from './lab-job.ts';
-import { chargedForEndless, hasEndlessRun, type JudgedTest, placeOf, runSameCode, scoreParts } from './score.ts';
+import { chargedForEndless, hasEndlessRun, indexOfPart, type JudgedTest, runSameCode, scoreParts } from './score.ts';
 import { withWaiting } from './stand-ins.ts';
 import { STOPS_MAX } from './test-queue.ts';
 
@@ -37,7 +37,7 @@ export function withFloodsFinished(
     .filter(({ id, step }) => step === undefined && judged.get(id)?.result.isFlooded)
     .sort(
       (a, b) =>
-        placeOf(manifest, a.part) - placeOf(manifest, b.part) ||
+        indexOfPart(manifest, a.part) - indexOfPart(manifest, b.part) ||
         Number(b.kind === 'scenario') - Number(a.kind === 'scenario'),
     );
   while (postponed.length > 0) {
@@ -67,11 +67,11 @@ function isNeededIn(
   const charged = chargedForEndless(manifest, tests, [...judged.values()]).filter(({ id }) => isCapped(id, parts));
   const verdictOn = (rule: string, test: string) => judged.get(test)?.ruleVerdicts.get(rule)?.verdict;
   return (test: Test): boolean => {
-    const place = placeOf(manifest, test.part);
+    const place = indexOfPart(manifest, test.part);
     const { bonus, duties = [] } = manifest.parts[place] ?? {};
     const code = { id: test.part, bases: basesOf(test.part, manifest), files: filesOf(test) };
     const payer = charged.find(
-      (it) => (bonus || !it.bonus) && (it.isCostly || placeOf(manifest, it.id) <= place) && runSameCode(it, code),
+      (it) => (bonus || !it.bonus) && (it.isCostly || indexOfPart(manifest, it.id) <= place) && runSameCode(it, code),
     );
     if (payer === undefined) return true;
 
@@ -87,7 +87,7 @@ function isNeededIn(
     const endless = [...judged.values()].filter((it) => it.result.part === test.part && hasEndlessRun(it));
     const isUntried = (rule: string) => !endless.some(({ ruleVerdicts }) => ruleVerdicts.has(rule));
     if (costs.some(({ id, verdict }) => verdict === 'passed' && isUntried(id))) return true;
-    const mayPayInstead = !payer.isCostly || place < placeOf(manifest, payer.id);
+    const mayPayInstead = !payer.isCostly || place < indexOfPart(manifest, payer.id);
     if (mayPayInstead && costs.some(({ id }) => verdictOn(id, test.id) === 'violated')) return true;
 
     return duties.some(

@@ -54,12 +54,12 @@ export function byImportance(
     );
   const all = found.map((it) => ({ ...it, rank: rankOf(it, found) }));
   const waits = parts.map(({ id, bonus }) => bonus || hasTodo(id));
-  const placeOf = ({ test }: Occurrence) => parts.findIndex(({ id }) => id === test.part);
-  const stageOf = (it: Occurrence) => waits.slice(0, placeOf(it) + 1).filter(Boolean).length;
+  const partIndexOf = ({ test }: Occurrence) => parts.findIndex(({ id }) => id === test.part);
+  const stageOf = (it: Occurrence) => waits.slice(0, partIndexOf(it) + 1).filter(Boolean).length;
   const flag = (value: boolean | undefined) => Number(value ?? false);
   const simplest = simplestFailing(
     judged,
-    found.toSorted((a, b) => placeOf(a) - placeOf(b)),
+    found.toSorted((a, b) => partIndexOf(a) - partIndexOf(b)),
   );
   const isSimplest = (it: Occurrence) => it.test === simplest?.test && isBasic(it, simplest.isFirst, found);
   const bySimplicity = (a: Occurrence, b: Occurrence) => flag(isSimplest(b)) - flag(isSimplest(a));
@@ -70,7 +70,7 @@ export function byImportance(
       a.rank.severity - b.rank.severity ||
       flag(a.rank.isConsequence) - flag(b.rank.isConsequence) ||
       flag(a.failure.isGuarantee) - flag(b.failure.isGuarantee) ||
-      placeOf(a) - placeOf(b) ||
+      partIndexOf(a) - partIndexOf(b) ||
       (a.failure.verdict === 'todo' ? 0 : a.failure.length - b.failure.length), // Todos keep the order of the tests
   );
   const groups = new Map<string, [Occurrence, ...Occurrence[]]>();
@@ -80,7 +80,7 @@ export function byImportance(
     groups.set(key, [...(groups.get(key) ?? []), it]);
   }
   return [...groups.values()].map((group) => ({
-    part: group.reduce((a, b) => (placeOf(b) < placeOf(a) ? b : a)).test.part,
+    part: group.reduce((a, b) => (partIndexOf(b) < partIndexOf(a) ? b : a)).test.part,
     all: group.sort((a, b) => stageOf(a) - stageOf(b) || bySimplicity(a, b) || byClarity(a.failure, b.failure)),
   }));
 }
@@ -144,7 +144,7 @@ function rankOf(
 }
 
 /** The verdicts for a node that does nothing: it reaches a Todo, never answers, or never gets to be tested. */
-const idle: readonly Verdict[] = ['todo', 'violated', 'not-established'];
+const idleVerdicts: readonly Verdict[] = ['todo', 'violated', 'not-established'];
 
 /**
  * The parts that score on no rule, fail only as an idle node does, and reach a Todo. A bonus part needs no Todo,
@@ -159,7 +159,7 @@ export function unstartedParts(
   return parts.flatMap(({ id, properties, bonus }) => {
     const run = tests.filter(({ part, why }) => part === id && why !== 'quick' && why !== 'skipped');
     const hasTodo = run.some(({ verdict }) => verdict === 'todo');
-    const isIdle = run.every(({ verdict }) => (isNamed ? verdict === 'todo' : idle.includes(verdict)));
+    const isIdle = run.every(({ verdict }) => (isNamed ? verdict === 'todo' : idleVerdicts.includes(verdict)));
     const isUntouchedBonus = bonus && !isNamed && !edited.includes(id) && !run.some(({ why }) => isCutOff(why));
     const isSilent = isIdle && (hasTodo || isUntouchedBonus);
     return isSilent && properties.every(({ points }) => points === 0) ? [id] : [];

@@ -90,7 +90,7 @@ export function judgeTests(job: LabJob, suite: Suite, session: GradingSession): 
       session.progress({ ...progress, ended: { verdict: 'not-established', why: 'skipped' } });
       continue;
     }
-    const found = resultOf(job, suite, test, session, progress);
+    const found = judgeOrRestore(job, suite, test, session, progress);
     const { verdict, why } = found.result;
     queue.ended(place, severityIn(test, found, job, suite), verdict === 'stopped');
     judged.push(found);
@@ -101,7 +101,7 @@ export function judgeTests(job: LabJob, suite: Suite, session: GradingSession): 
 
 /** Judges the check of a step. It is not among the wanted tests, so it reports no progress. */
 export function judgeCheck(job: LabJob, suite: Suite, check: Test, session: GradingSession): JudgedTest {
-  return resultOf(job, suite, check, { ...session, progress: () => {} }, { place: 0, tests: 1, test: check.id });
+  return judgeOrRestore(job, suite, check, { ...session, progress: () => {} }, { place: 0, tests: 1, test: check.id });
 }
 
 /** Judges one batch of a storm's extra runs, whose seeds do not depend on the course key, or reruns a test. */
@@ -117,7 +117,13 @@ export function judgeBatch(job: LabJob, suite: Suite, test: Test, batch: Batch, 
   return { ...judgeOne({ ...testJobOf(seeded, suite, test, session, progress), budget }, job, suite, session), batch };
 }
 
-function resultOf(job: LabJob, suite: Suite, test: Test, session: GradingSession, progress: TestProgress): JudgedTest {
+function judgeOrRestore(
+  job: LabJob,
+  suite: Suite,
+  test: Test,
+  session: GradingSession,
+  progress: TestProgress,
+): JudgedTest {
   const testJob = testJobOf(job, suite, test, session, progress);
   if (isLong(test, job.manifest) && job.longTests?.includes(test.id) === false) return unjudged(testJob, skipped());
   const cached = job.cached?.get(test.id);
@@ -205,8 +211,8 @@ export function wantedTests(job: LabJob, suite: Suite): readonly Test[] {
       wantsPart(job, part) && (test === undefined || id === test) && (tests === undefined || tests.includes(id)),
   );
   // A failure in one part makes the long tests of later parts redundant, but not the other way round.
-  const placeOf = (it: Test) => (failsFast(job) ? manifest.parts.findIndex(({ id }) => id === it.part) : 0);
-  return wanted.sort((a, b) => Number(isEarly(job, b)) - Number(isEarly(job, a)) || placeOf(a) - placeOf(b));
+  const rankOfPart = (it: Test) => (failsFast(job) ? manifest.parts.findIndex(({ id }) => id === it.part) : 0);
+  return wanted.sort((a, b) => Number(isEarly(job, b)) - Number(isEarly(job, a)) || rankOfPart(a) - rankOfPart(b));
 }
 
 function seedsFor(job: LabJob, test: Test, { officialSeed }: GradingSession): readonly number[] {

@@ -5,7 +5,7 @@ import { allTests, filesOf, type Suite, type Test, testsAndChecks } from '../../
 import type { EngineNote } from '../api.ts';
 import { unjudged } from '../kinds/judge-test.ts';
 import type { GradeReport, PartResult } from '../report.ts';
-import { failsWithOrdinaryValues, record, show } from '../runs/shrink-counterexample.ts';
+import { describeUnshrunk, failsWithOrdinaryValues, shrinkFailure } from '../runs/shrink-counterexample.ts';
 import { notRunAfter, type RuleVerdict, skipped } from '../verdict.ts';
 import { withExtraRuns } from './extra-runs.ts';
 import { failsFast, isRedundant, severityIn } from './fail-fast.ts';
@@ -61,13 +61,19 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   const parts = check === undefined ? scored.filter(({ id }) => wantsPart(job, id)) : withoutPoints(job, check.part);
   const tests = counted.map(({ result }) => result);
   const asked = { part: job.part ?? null, test: job.test ?? null };
-  const shrinking = { bounds: boundsOf(manifest), origin: originOf(job, suite), alive: () => checkCancelled(session) };
+  const shrinking = {
+    bounds: boundsOf(manifest),
+    origin: originOf(job, suite),
+    checkCancelled: () => checkCancelled(session),
+  };
   const stepNotes: EngineNote[] = [];
   const { nextSteps: steps, lesson } = judgeLesson(job, suite, parts, counted, {
     judge: (test) => judgeCheck(job, suite, test, session),
     show(test, failure) {
       const isKnown = failure.shown !== undefined || test.kind === 'property-test';
-      const shown = isKnown ? failure.shown : show({ ...shrinking, test, isNamed: false }, failure, session.runner());
+      const shown = isKnown
+        ? failure.shown
+        : shrinkFailure({ ...shrinking, test, isNamed: false }, failure, session.runner());
       if (shown?.engineNote !== undefined) stepNotes.push({ failure: test.id, text: shown.engineNote });
       return shown;
     },
@@ -83,13 +89,13 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   const groups = finishedFirst(counted, { parts, unstarted }, unfinished);
   /** Adapts a function that simulates a failure again, so that it takes an occurrence. A property test has no run. */
   const runBy =
-    <T>(simulate: (...args: Parameters<typeof show>) => T) =>
+    <T>(simulate: (...args: Parameters<typeof shrinkFailure>) => T) =>
     (occurrence: Occurrence) => {
       const test = wanted.find(({ id }) => id === occurrence.test.id);
       if (test === undefined || test.kind === 'property-test') return undefined;
       return simulate({ ...shrinking, test, isNamed: job.test === test.id }, occurrence.failure, session.runner());
     };
-  const { failures: shrunk, engineNotes, made } = failuresOf(groups, job.show, runBy(show), job.showsMore);
+  const { failures: shrunk, engineNotes, made } = failuresOf(groups, job.show, runBy(shrinkFailure), job.showsMore);
   const failures = withCheckedDiagnoses(shrunk, groups, (it) => runBy(failsWithOrdinaryValues)(it) ?? false);
   const report: GradeReport = {
     format: 7,
@@ -108,7 +114,7 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
     ...(wanted.some((test) => standInsOf(test, job).length > 0) && { hasStandIns: true }),
     ...totals(parts),
     problems: problemsOf(job, all),
-    failures: job.showsMore && job.official ? withRecordedRuns(failures, groups, runBy(record)) : failures,
+    failures: job.showsMore && job.official ? withRecordedRuns(failures, groups, runBy(describeUnshrunk)) : failures,
     unstarted,
     ...(steps.length > 0 && { nextSteps: steps }),
     ...(lesson && { lesson }),

@@ -22,7 +22,7 @@ import { worldOf } from '../../course/make-world.ts';
 import { isRemark } from '../../course/rules-of.ts';
 import { filesOf, type Scenario, type Storm, type Suite, type Test } from '../../course/suite.ts';
 import type { TestJob } from '../kinds/judge-test.ts';
-import { byClarity, ofRule, severityOf, type TestFailure } from '../kinds/test-failure.ts';
+import { byClarity, ruleFailure, severityOf, type TestFailure } from '../kinds/test-failure.ts';
 import { withDiagnosis } from '../runs/counterexample.ts';
 import { otherRuleViolated, remark, violated } from '../verdict.ts';
 import type { LabJob } from './lab-job.ts';
@@ -209,7 +209,7 @@ function excused({ id, verdict, length, run, shown }: TestFailure, { does, conve
     `This failure needs a peer that ${does}. A correct peer may do that, but your own nodes never did in our ` +
     `tests, so it costs only the convention ${convention.id}.`;
   return {
-    ...ofRule(convention, `Your program fails with a peer that ${does}, which your own nodes never did.`),
+    ...ruleFailure(convention, `Your program fails with a peer that ${does}, which your own nodes never did.`),
     length,
     run,
     excused: { id, verdict, diagnosis },

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Manifest } from '../../course/manifest.ts';
 import { rulesOf } from '../../course/rules-of.ts';
 import type { Rule, Test } from '../../course/suite.ts';
-import { ofError, ofRule } from '../kinds/test-failure.ts';
+import { limitFailure, ruleFailure } from '../kinds/test-failure.ts';
 import {
   notEstablished,
   notRunAfter,
@@ -58,8 +58,8 @@ function score(findings: Findings, changes: object = {}, tests = suite) {
     const ruleVerdicts = new Map(ids.map((id) => [id, findings[it.id]?.[id] ?? passed]));
     const result = { id: it.id, part: it.part, ...worstOf(ruleVerdicts.values()) };
     const failures = [...ruleVerdicts].flatMap(([id, { verdict, why }]) => {
-      if (why === 'endless') return [ofError('endless', '')];
-      return verdict === 'violated' ? [ofRule(ruleOf(id) as Rule, '')] : [];
+      if (why === 'endless') return [limitFailure('endless', '')];
+      return verdict === 'violated' ? [ruleFailure(ruleOf(id) as Rule, '')] : [];
     });
     return { result, ruleVerdicts, failures } as unknown as JudgedTest;
   });

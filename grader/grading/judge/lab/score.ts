@@ -209,7 +209,7 @@ function ruleOf({ rules }: Grading, id: string): Rule {
   return rule;
 }
 
-export const placeOf = ({ parts }: Manifest, part: string): number => parts.findIndex(({ id }) => id === part);
+export const indexOfPart = ({ parts }: Manifest, part: string): number => parts.findIndex(({ id }) => id === part);
 
 /** The tests that count a violation of the rule against this part's rule, whichever part they belong to. */
 const witnessesOf = ({ manifest, judged }: Grading, part: string, rule: string): JudgedTest[] =>
@@ -221,11 +221,11 @@ const witnessesOf = ({ manifest, judged }: Grading, part: string, rule: string):
 /** The rules of earlier parts that this part's tests find violated. */
 function earlierViolations(grading: Grading, part: Part): PropertyResult[] {
   const { manifest } = grading;
-  return manifest.parts.slice(0, placeOf(manifest, part.id)).flatMap((earlier) =>
+  return manifest.parts.slice(0, indexOfPart(manifest, part.id)).flatMap((earlier) =>
     Object.entries(earlier.points).flatMap(([id, of]) => {
       const here = witnessesOf(grading, earlier.id, id).filter(({ result }) => result.part === part.id);
       const tests = here.map(({ result }) => result.id);
-      return of === 0 || here.length === 0 ? [] : [resultOf(grading, id, of, tests, tests)];
+      return of === 0 || here.length === 0 ? [] : [ruleResultOf(grading, id, of, tests, tests)];
     }),
   );
 }
@@ -237,7 +237,7 @@ function scoreRule(grading: Grading, part: Part, id: string, of: number): Proper
   const all = own.map((test) => test.id);
   const witnesses = witnessesOf(grading, part.id, id)
     // A rule without points lowers no score, so any test may report it.
-    .filter(({ result }) => of === 0 || placeOf(manifest, result.part) <= placeOf(manifest, part.id))
+    .filter(({ result }) => of === 0 || indexOfPart(manifest, result.part) <= indexOfPart(manifest, part.id))
     .flatMap(({ result }) => (all.includes(result.id) ? [] : [result.id]));
   if (all.length + witnesses.length === 0) return undefined;
   const isExcused =
@@ -245,7 +245,7 @@ function scoreRule(grading: Grading, part: Part, id: string, of: number): Proper
   const judges = own.flatMap((test) =>
     leavesToOthers(test, id, verdictIn(grading, test.id, id), isExcused) ? [] : [test.id],
   );
-  return resultOf(grading, id, of, [...(judges.length === 0 ? all : judges), ...witnesses], [...all, ...witnesses]);
+  return ruleResultOf(grading, id, of, [...(judges.length === 0 ? all : judges), ...witnesses], [...all, ...witnesses]);
 }
 
 const isFailure = (result: TestResult): boolean =>
@@ -255,7 +255,7 @@ const verdictIn = ({ judged }: Grading, test: string, rule: string): RuleVerdict
   judged.find(({ result }) => result.id === test)?.ruleVerdicts.get(rule) ?? notRun(test);
 
 /** `judges`: the tests that decide. `tests`: those that the report lists. */
-function resultOf(grading: Grading, id: string, of: number, judges: string[], tests: string[]): PropertyResult {
+function ruleResultOf(grading: Grading, id: string, of: number, judges: string[], tests: string[]): PropertyResult {
   const { rule, source, class: kind } = ruleOf(grading, id);
   // Ties go to the first, and what a test observed is more informative than another test not having run.
   const found = judges

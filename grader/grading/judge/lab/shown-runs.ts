@@ -7,8 +7,8 @@ import { isRemark, withoutRemarks } from '../../course/rules-of.ts';
 import { filesOf, type ModelCheck, type Suite, type Test, testsAndChecks } from '../../course/suite.ts';
 import { sampleCall } from '../kinds/judge-property-test.ts';
 import type { Failure, GradeReport, OpenedRun } from '../report.ts';
-import { openedRunOf, type ReplayedRun, replayRecorded, runOf, transcriptOf } from '../runs/counterexample.ts';
-import { detailSizes, importantIn, traced } from '../runs/details.ts';
+import { openedRunOf, type ReplayedRun, replayRecorded, savedRunOf, transcriptOf } from '../runs/counterexample.ts';
+import { detailSizes, importantIn, withTracedDetails } from '../runs/details.ts';
 import { withLoopLines } from '../runs/endless.ts';
 import { unlessStopped } from '../runs/shrink-counterexample.ts';
 import { isCutOff } from '../verdict.ts';
@@ -25,18 +25,18 @@ const STATES_SAMPLED = 15_000;
 export function withShownRuns(report: GradeReport, job: LabJob, suite: Suite, session: GradingSession): GradeReport {
   const attempt = <T>(work: (runner: Runner) => T): T | undefined => {
     const runner = session.runner();
-    return unlessStopped({ alive: () => checkCancelled(session) }, runner, () => work(runner));
+    return unlessStopped({ checkCancelled: () => checkCancelled(session) }, runner, () => work(runner));
   };
   const size = job.test === undefined ? detailSizes.usual : detailSizes.named;
   const detailed = (failure: Failure): Failure => {
     const { counterexample: found } = failure;
     const test = testsAndChecks(suite).find(({ id }) => id === failure.test);
     if (!found?.events.length || test === undefined || test.kind === 'property-test') return failure;
-    const run = runOf(found) ?? { seed: found.seed ?? job.seed ?? 1, choices: job.choices ?? [] };
+    const run = savedRunOf(found) ?? { seed: found.seed ?? job.seed ?? 1, choices: job.choices ?? [] };
     const isLoop = isCutOff(failure.id);
     const located = isLoop ? found.facts.map(({ event }) => event) : [];
     const request = { run, size, important: importantIn(found), located };
-    const counterexample = attempt((runner) => traced(found, test, request, runner)) ?? found;
+    const counterexample = attempt((runner) => withTracedDetails(found, test, request, runner)) ?? found;
     if (!isLoop) return { ...failure, counterexample };
     const withLines = withLoopLines(counterexample);
     return { ...failure, where: withLines.where, counterexample: withLines };
@@ -50,8 +50,8 @@ export function withShownRuns(report: GradeReport, job: LabJob, suite: Suite, se
   const searched = job.test === undefined ? likelyToPrint(runnable, job) : [];
   if (named === undefined && searched.length === 0) return completed;
   const run = attempt((runner) => {
-    const test = named ?? searched.find((it) => printsIn(it, job, runner));
-    return test && opened(test, test === named, job, suite, runner);
+    const test = named ?? searched.find((it) => printsSomething(it, job, runner));
+    return test && openRun(test, test === named, job, suite, runner);
   });
   return { ...completed, ...(run && { run }) };
 }
@@ -81,13 +81,13 @@ function likelyToPrint(tests: readonly Test[], { printing, imports }: LabJob): T
   ];
 }
 
-function printsIn(test: Test, { seed = 1 }: LabJob, runner: Runner): boolean {
+function printsSomething(test: Test, { seed = 1 }: LabJob, runner: Runner): boolean {
   if (test.kind === 'property-test') return sampleCall(test, seed, runner).call.notes.length > 0;
   const request = { run: { seed, choices: [] }, first: 0, last: EVENTS_SEARCHED, size: detailSizes.usual };
   return runner.trace(test, request).some(({ notes }) => notes?.[0]?.at !== undefined);
 }
 
-function opened(given: Test, isNamed: boolean, job: LabJob, suite: Suite, runner: Runner): OpenedRun {
+function openRun(given: Test, isNamed: boolean, job: LabJob, suite: Suite, runner: Runner): OpenedRun {
   const { seed = 1, choices = [], manifest } = job;
   const test = withoutRemarks(given, manifest);
   if (test.kind === 'property-test')
@@ -106,7 +106,7 @@ function opened(given: Test, isNamed: boolean, job: LabJob, suite: Suite, runner
   const whole = given as typeof test; // they differ only in their properties
   const remark = test === whole ? undefined : remarkIn(replayRecorded(whole, run, answers, bounds), manifest);
   const ending = replayed.judged.ending.kind === 'held' ? (remark ?? found.ending) : found.ending;
-  return traced({ ...found, ending, isNamed, transcript }, test, { run, size }, runner);
+  return withTracedDetails({ ...found, ending, isNamed, transcript }, test, { run, size }, runner);
 }
 
 /** A run is opened without its remarks, so that it is shown to its end. It must not be said to violate no rule. */

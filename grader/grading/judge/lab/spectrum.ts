@@ -7,7 +7,7 @@ import { isRemark } from '../../course/rules-of.ts';
 import { filesOf, type Suite, testsAndChecks } from '../../course/suite.ts';
 import type { Coverage } from '../../sandbox/guest/messages.ts';
 import type { Failure } from '../report.ts';
-import { runOf } from '../runs/counterexample.ts';
+import { savedRunOf } from '../runs/counterexample.ts';
 import { judgeRun } from '../runs/judge-run.ts';
 import { summaryOf } from '../runs/run-summary.ts';
 import { unlessStopped } from '../runs/shrink-counterexample.ts';
@@ -33,12 +33,12 @@ export interface SpectrumJob {
 export function spectrumOf(job: SpectrumJob, suite: Suite, runner: GuestRunner): Spectrum | undefined {
   const { manifest, program, failure } = job;
   const cover = (test: WorldTest, run: Run) =>
-    unlessStopped({ alive() {} }, runner, () => {
+    unlessStopped({ checkCancelled() {} }, runner, () => {
       const { backend, coverage } = runner.cover(test, run);
       return { coverage, judged: judgeRun(test, run, backend, boundsOf(manifest), { toTheEnd: true }) };
     });
   const failed = testsAndChecks(suite).find(({ id }) => id === failure.test);
-  const saved = failure.counterexample && runOf(failure.counterexample);
+  const saved = failure.counterexample && savedRunOf(failure.counterexample);
   const last = failure.counterexample?.events.at(-1);
   if (!saved || last === undefined || failed === undefined || failed.kind === 'property-test') return undefined;
   const shown = cover(failed, { ...saved, eventsMax: last.n + 1 });

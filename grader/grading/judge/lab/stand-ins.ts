@@ -39,7 +39,7 @@ export const needsLaterPart = (test: Test, job: LabJob, suite: Suite): boolean =
   partnersOf(test, job, suite).some(({ isLater }) => isLater);
 
 /** A test about this file alone has failed. */
-interface Fault {
+interface FailingFile {
   readonly file: string;
   readonly part: string;
   readonly isUnsafe: boolean;
@@ -47,12 +47,12 @@ interface Fault {
 
 const isUnsafe = ({ failures }: JudgedTest): boolean => failures.some((it) => it.severity === severityOf('safety'));
 
-const notRun: readonly (Reason | null)[] = ['quick', 'skipped', 'cut-short'];
+const reasonsForNotRunning: readonly (Reason | null)[] = ['quick', 'skipped', 'cut-short'];
 
 /** `judged`: by test id. Returns the same, except that the tests that wait have no failures. */
 export function withWaiting(judged: ReadonlyMap<string, JudgedTest>, job: LabJob, suite: Suite) {
   const settled = new Map(judged);
-  const faults: Fault[] = [];
+  const failingFiles: FailingFile[] = [];
   /** A quick run skips whole parts after a flood. */
   const isSkipped = (part: string) =>
     allTests(suite).every((test) => test.part !== part || judged.get(test.id)?.result.why === 'skipped');
@@ -61,21 +61,22 @@ export function withWaiting(judged: ReadonlyMap<string, JudgedTest>, job: LabJob
   const ranked = allTests(suite).map((test) => ({ test, rank: rankOf(test) }));
   for (const { test } of ranked.sort((a, b) => a.rank - b.rank)) {
     const found = judged.get(test.id);
-    if (found === undefined || found.result.verdict === 'passed' || notRun.includes(found.result.why)) continue;
-    const wait = waitOf(test, found, faults, isSkipped, job, suite);
+    if (found === undefined || found.result.verdict === 'passed' || reasonsForNotRunning.includes(found.result.why))
+      continue;
+    const wait = waitingVerdictOf(test, found, failingFiles, isSkipped, job, suite);
     const [file, ...others] = subjectsOf(test, job);
     if (wait !== undefined) settled.set(test.id, unjudged({ test, visibility: found.result.visibility }, wait));
     else if (found.failures.length > 0 && file !== undefined && others.length === 0)
-      faults.push({ file, part: test.part, isUnsafe: isUnsafe(found) });
+      failingFiles.push({ file, part: test.part, isUnsafe: isUnsafe(found) });
   }
   return settled;
 }
 
 /** Undefined if the result counts. */
-function waitOf(
+function waitingVerdictOf(
   test: Test,
   found: JudgedTest,
-  faults: readonly Fault[],
+  failingFiles: readonly FailingFile[],
   isSkipped: (part: string) => boolean,
   job: LabJob,
   suite: Suite,
@@ -88,11 +89,11 @@ function waitOf(
     // An error in a file that both use may be the subject's, so it counts.
     const error = errorIn([file, ...ownFilesOf([file], job).filter((it) => !used.includes(it))]);
     // An earlier part's node can cause a safety violation only by being unsafe itself.
-    const explains = (it: Fault) => isLater || (it.part <= test.part && (it.isUnsafe || !isUnsafe(found)));
-    const fault = faults.find((it) => it.file === file && explains(it));
+    const explains = (it: FailingFile) => isLater || (it.part <= test.part && (it.isUnsafe || !isUnsafe(found)));
+    const failing = failingFiles.find((it) => it.file === file && explains(it));
     if (job.unusable.has(file)) return waiting(part, file, 'cannot run');
-    if (error?.verdict === 'todo') return waiting(fault?.part ?? part, file, 'is not finished');
-    if (fault !== undefined) return waiting(fault.part, file, 'fails its own tests');
+    if (error?.verdict === 'todo') return waiting(failing?.part ?? part, file, 'is not finished');
+    if (failing !== undefined) return waiting(failing.part, file, 'fails its own tests');
     if (error?.where) return waiting(part, error.where.file, `throws on line ${error.where.line}`);
     const isUngraded = isSkipped(part) || (job.part !== undefined && job.test === undefined);
     if (isLater && isUngraded) return waiting(part, file, 'was not graded');

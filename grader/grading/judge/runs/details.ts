@@ -25,7 +25,7 @@ export function importantIn({ needed, facts, wait, focus, cause, events }: Count
   return [...others, ...citedEvents(cause ?? ''), ...(focus === undefined ? [] : [focus])];
 }
 
-export function traced<T extends Pick<Counterexample, 'events' | 'transcript'>>(
+export function withTracedDetails<T extends Pick<Counterexample, 'events' | 'transcript'>>(
   shown: T,
   test: WorldTest,
   request: Pick<TraceRequest, 'run' | 'size' | 'important' | 'located'>,

@@ -7,7 +7,7 @@ import { renderText } from '../../../views/reports/text.ts';
 import { readProgram } from '../../loader/read-program.ts';
 import { gradeLocally } from '../workers/grade-locally.ts';
 import { openJudge } from '../workers/open-judge.ts';
-import { loopIn, wordsOf } from './endless.ts';
+import { describeLoop, loopIn } from './endless.ts';
 
 const LAB = '00-warm-up';
 const judge = openJudge({ silentSecondsMax: scaledToMachine(20) });
@@ -91,6 +91,6 @@ describe('what repeats', () => {
     ['p1 keeps sending a, most often when it starts', [at(0, 'p1', { kind: 'start', boot: 1 }, send('a'), send('b'))]],
     ['something keeps happening', [at(0, 'p1', { kind: 'start', boot: 1 })]],
   ])('%s', (words, events) => {
-    expect(wordsOf(loopIn(events))).toBe(words);
+    expect(describeLoop(loopIn(events))).toBe(words);
   });
 });

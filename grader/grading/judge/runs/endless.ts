@@ -56,7 +56,7 @@ export function describeEndless(
       text: describeFact(event, effect),
     }));
   return {
-    ...withoutRun(`${drawn ? `Seed ${run.seed}: a` : 'A'} ${what}: ${wordsOf(loop)}.`),
+    ...withoutRun(`${drawn ? `Seed ${run.seed}: a` : 'A'} ${what}: ${describeLoop(loop)}.`),
     cause: causeOf(loop.map(({ event }) => event)),
     seed: drawn ? run.seed : null,
     ...setup,
@@ -121,7 +121,7 @@ const largestGroup = (actions: readonly Action[], key: 'action' | 'trigger'): re
   [...groupBy(actions, (it) => it[key]).values()].reduce((a, b) => (b.length > a.length ? b : a), []);
 
 /** "p1 keeps sending prepare, most often when it receives refused; a1 sends refused, most often when …" */
-export const wordsOf = (loop: readonly Action[]): string =>
+export const describeLoop = (loop: readonly Action[]): string =>
   continuous(loop.map(({ action, trigger }) => `${action}, most often when ${trigger}`).join('; ')) ||
   'something keeps happening';
 

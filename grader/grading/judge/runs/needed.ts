@@ -2,7 +2,7 @@
 import type { WorldTest } from '../../course/make-world.ts';
 import type { Counterexample } from '../report.ts';
 import type { Runner } from '../workers/guest-runner.ts';
-import { runOf, withTranscriptFields } from './counterexample.ts';
+import { savedRunOf, withTranscriptFields } from './counterexample.ts';
 
 /** A run with up to this many events is easier to follow as a whole. */
 const WHOLE_MAX = 10;
@@ -13,7 +13,7 @@ export function withNeeded(found: Counterexample, test: WorldTest, isNamed: bool
   const { events, property, wait } = found;
   // A model check's path is already a shortest one. And any program waits in vain if enough events are left out.
   if (test.kind === 'model-check' || wait !== undefined || events.length <= WHOLE_MAX) return found;
-  const run = runOf(found);
+  const run = savedRunOf(found);
   const answer = run && runner.needed(test, { run, property, budget: isNamed ? budgets.named : budgets.usual });
   if (!answer) return found;
   // Whatever the guest says, the numbers are those of events, in order.

@@ -42,36 +42,36 @@ export interface Shrinking {
   /** Whether the test was asked for by name, which is worth more replays of a long run. */
   readonly isNamed: boolean;
   /** Called before each replay. It throws if the job has been cancelled. */
-  readonly alive: () => void;
+  readonly checkCancelled: () => void;
 }
 
 /**
  * Simulates the failure's run again, shrinks it and describes it. Returns undefined if the failure does not recur, or
  * if the program has to be stopped.
  */
-export function show(shrinking: Shrinking, failure: TestFailure, runner: Runner): Shown | undefined {
+export function shrinkFailure(shrinking: Shrinking, failure: TestFailure, runner: Runner): Shown | undefined {
   const { run, length } = failure;
   if (run === undefined) return undefined;
   const job = narrowedTo(failure, shrinking);
-  const original = unlessStopped(job, runner, () => simulated(job, run, length, runner));
+  const original = unlessStopped(job, runner, () => simulate(job, run, length, runner));
   if (original === undefined) return undefined;
-  let best = explained(original.shown, failure);
+  let best = withLibertyDiagnosis(original.shown, failure);
   unlessStopped(job, runner, () => {
-    best = explained(shrunk(job, run, original, runner) ?? best, failure);
+    best = withLibertyDiagnosis(shrinkRun(job, run, original, runner) ?? best, failure);
     best = { ...best, counterexample: withNeeded(best.counterexample, job.test, job.isNamed, runner) };
   });
   return best;
 }
 
-/** Like `show`, but without shrinking. */
-export function record(shrinking: Shrinking, failure: TestFailure, runner: Runner): Shown | undefined {
+/** Like `shrinkFailure`, but without shrinking. */
+export function describeUnshrunk(shrinking: Shrinking, failure: TestFailure, runner: Runner): Shown | undefined {
   const { run, length } = failure;
   const job = narrowedTo(failure, shrinking);
-  const shown = run && unlessStopped(job, runner, () => simulated(job, run, length, runner))?.shown;
-  return shown && explained(shown, failure);
+  const shown = run && unlessStopped(job, runner, () => simulate(job, run, length, runner))?.shown;
+  return shown && withLibertyDiagnosis(shown, failure);
 }
 
-const explained = (shown: Shown, { excused }: TestFailure): Shown =>
+const withLibertyDiagnosis = (shown: Shown, { excused }: TestFailure): Shown =>
   excused ? { ...shown, counterexample: withDiagnosis(shown.counterexample, excused.diagnosis) } : shown;
 
 /** The test judges only the rule that the failure violates, if any. */
@@ -81,12 +81,16 @@ function narrowedTo(failure: TestFailure, shrinking: Shrinking): Shrinking {
 }
 
 /** Returns undefined if the program has to be stopped during `work`. */
-export function unlessStopped<T>({ alive }: Pick<Shrinking, 'alive'>, runner: Runner, work: () => T): T | undefined {
+export function unlessStopped<T>(
+  { checkCancelled }: Pick<Shrinking, 'checkCancelled'>,
+  runner: Runner,
+  work: () => T,
+): T | undefined {
   try {
     return work();
   } catch (error) {
-    alive();
-    if (!isOfGuest(error)) throw error;
+    checkCancelled();
+    if (!isGuestError(error)) throw error;
     runner.discard();
     return undefined;
   }
@@ -99,7 +103,7 @@ interface Simulated {
 }
 
 /** `length`: the guest need not simulate more events than this. A path of a model check ends by itself. */
-function simulated({ test, bounds, origin }: Shrinking, run: Run, length: number, runner: Runner) {
+function simulate({ test, bounds, origin }: Shrinking, run: Run, length: number, runner: Runner) {
   runner.engineNotes();
   runner.begin(test, [test.kind === 'model-check' ? run : { ...run, eventsMax: length }]);
   const { ending } = judgeRun(test, run, runner.next(), bounds);
@@ -121,7 +125,7 @@ function isFixed(test: WorldTest, ending: Ending): boolean {
 }
 
 /** Returns undefined if the run should not be shrunk. */
-function shrunk(
+function shrinkRun(
   job: Shrinking,
   run: Run,
   { shown: original, ending, answers }: Simulated,
@@ -133,7 +137,7 @@ function shrunk(
   // A Todo says what to write next, not what went wrong.
   if (ending.kind === 'node-error' && ending.nodeError.kind === 'todo') return undefined;
   const scripted = test.kind === 'scenario';
-  const trial = tried(test, run, new Player(new Reader(answers)), bounds);
+  const trial = runTrial(test, run, new Player(new Reader(answers)), bounds);
   if (trial === undefined) return undefined;
   const planOf = (choices: readonly Choice[]) => worldOf(test, run.seed, substitutesOf(choices)).plan;
   const budget = { replays: REPLAYS_MAX, events: isNamed ? budgets.named : budgets.usual };
@@ -144,19 +148,19 @@ function shrunk(
   } = shrink({ planOf, trial, scripted, isFixed: isFixed(test, ending) }, replayer(job, run, runner), budget);
   // The reader knows what the script does, so change the run only if that saves events or takes a substitute.
   const isSimpler = simplest.events < trial.events || simplest.offers?.length !== trial.offers?.length;
-  if (choices.length === 0 || (scripted && !isSimpler)) return diagnosed(job, run, trial, original, runner);
+  if (choices.length === 0 || (scripted && !isSimpler)) return withValueDiagnosis(job, run, trial, original, runner);
   const smaller = { seed: run.seed, choices: [...run.choices, ...choices] };
-  const shown = simulated(job, smaller, simplest.events, runner)?.shown;
+  const shown = simulate(job, smaller, simplest.events, runner)?.shown;
   if (shown === undefined) return undefined;
   const counterexample = { ...shown.counterexample, shrunk: { fromEvents: trial.events, replays } };
-  return diagnosed(job, smaller, simplest, { ...shown, counterexample }, runner);
+  return withValueDiagnosis(job, smaller, simplest, { ...shown, counterexample }, runner);
 }
 
 /**
  * Adds a diagnosis if the run still has unusual values, and with ordinary ones the same schedule runs to its end
  * without this failure.
  */
-function diagnosed(job: Shrinking, run: Run, trial: Trial, shown: Shown, runner: Runner): Shown {
+function withValueDiagnosis(job: Shrinking, run: Run, trial: Trial, shown: Shown, runner: Runner): Shown {
   const values = trial.offers?.filter((it) => it.kind === 'unusual') ?? [];
   if (values.length === 0) return shown;
   const choices = [...run.choices, ...ordinaryValues(trial)];
@@ -180,10 +184,10 @@ export function failsWithOrdinaryValues(shrinking: Shrinking, failure: TestFailu
   const job = narrowedTo(failure, shrinking);
   const trialOf = (choices: readonly Choice[], eventsMax: number) => {
     const changed = { seed: run.seed, choices: [...run.choices, ...choices], eventsMax };
-    job.alive();
+    job.checkCancelled();
     runner.begin(job.test, [changed]);
     const backend = runner.next();
-    const trial = ifPossible(() => tried(job.test, changed, backend, job.bounds));
+    const trial = ifPossible(() => runTrial(job.test, changed, backend, job.bounds));
     runner.end();
     return trial;
   };
@@ -197,16 +201,16 @@ export function failsWithOrdinaryValues(shrinking: Shrinking, failure: TestFailu
 }
 
 const replayer =
-  ({ test, bounds, alive }: Shrinking, { seed, choices: kept }: Run, runner: Runner): Replay =>
+  ({ test, bounds, checkCancelled }: Shrinking, { seed, choices: kept }: Run, runner: Runner): Replay =>
   (candidates, failure, eventsMax) => {
     const runs = candidates.map((choices): Run => ({ seed, choices: [...kept, ...choices], eventsMax }));
     const size = eventsMax > BATCHED_MAX ? 1 : runs.length;
     let found: ReturnType<Replay>;
     for (const [place, run] of runs.entries()) {
-      alive();
+      checkCancelled();
       if (place % size === 0) runner.begin(test, runs.slice(place, place + size));
       const backend = runner.next();
-      const trial = ifPossible(() => tried(test, run, backend, bounds));
+      const trial = ifPossible(() => runTrial(test, run, backend, bounds));
       if (trial?.failure !== failure || trial.events > eventsMax) continue;
       found = { place, trial };
       break;
@@ -215,7 +219,7 @@ const replayer =
     return found;
   };
 
-const isOfGuest = (error: unknown): boolean =>
+const isGuestError = (error: unknown): boolean =>
   error instanceof ReplayMismatch || error instanceof Malformed || error instanceof GuestGone;
 
 /**
@@ -226,26 +230,26 @@ function ifPossible<T>(judge: () => T): T | undefined {
   try {
     return judge();
   } catch (error) {
-    if (isOfGuest(error)) throw error;
+    if (isGuestError(error)) throw error;
     return undefined;
   }
 }
 
-function tried(test: WorldTest, run: Run, backend: NodeBackend, bounds: Bounds): Trial | undefined {
+function runTrial(test: WorldTest, run: Run, backend: NodeBackend, bounds: Bounds): Trial | undefined {
   const choicePoints: ChoicePoint[] = [];
   const offers = new Map<string, Offer>();
   const onOffer = (it: Offer) => offers.set(it.identity, it);
   const { ending, world, events } = judgeRun(test, { ...run, onOffer }, backend, bounds, {
     choicePoint: (it) => choicePoints.push(it),
   });
-  const failure = nameOf(ending);
+  const failure = failureSignature(ending);
   return failure === undefined
     ? undefined
     : { failure, events, end: world.now, choicePoints, offers: [...offers.values()] };
 }
 
 /** Identical failures get the same name: the rule, or the kind of node error and its place in the source. */
-function nameOf(ending: Ending): string | undefined {
+function failureSignature(ending: Ending): string | undefined {
   switch (ending.kind) {
     case 'violated':
       return `rule ${(ending.violation.earlier?.rule ?? ending.violation.property)?.id ?? ''}`;

@@ -7,8 +7,8 @@ import {
   byClarity,
   EVENTS_AIM,
   EVENTS_SHRINKABLE,
-  ofNodeError,
-  ofRule,
+  nodeErrorFailure,
+  ruleFailure,
   severityOf,
   type TestFailure,
 } from '../kinds/test-failure.ts';
@@ -122,9 +122,9 @@ export class Tally {
       if (rule === undefined || this.scoring.isRemark(rule.id)) return [];
       const since = this.test.kind === 'scenario' ? violation.awaited?.since : undefined;
       const isStuckEarly = typeof since === 'number' && eventOf(since) <= EVENTS_AIM;
-      return { ...ofRule(rule, violation.because), length: eventOf(violation.found) + 1, isStuckEarly };
+      return { ...ruleFailure(rule, violation.because), length: eventOf(violation.found) + 1, isStuckEarly };
     });
-    if (ending.kind === 'node-error') found.push({ ...ofNodeError(ending.nodeError), length: events });
+    if (ending.kind === 'node-error') found.push({ ...nodeErrorFailure(ending.nodeError), length: events });
     return found.map((failure) => {
       // After a safety violation, even an exception may be only a symptom.
       const least = Math.max(failure.severity, severityOf('safety'));

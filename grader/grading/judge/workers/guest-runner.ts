@@ -103,12 +103,12 @@ export class GuestRunner implements Runner {
     this.batch = test.kind === 'statistical-test' ? Math.min(BATCH, Math.ceil(runs.length / BATCH)) : BATCH;
     this.asked = 0;
     this.taken = 0;
-    this.ask();
+    this.requestBatch();
   }
 
   next(): NodeBackend {
-    if (this.taken > 0) this.askAhead();
-    this.bytes = this.run();
+    if (this.taken > 0) this.requestAhead();
+    this.bytes = this.readRun();
     this.reader.open(this.bytes);
     this.reader.forget();
     return new Player(this.reader);
@@ -119,19 +119,19 @@ export class GuestRunner implements Runner {
   }
 
   end(): void {
-    while (this.taken < this.asked) this.run();
+    while (this.taken < this.asked) this.readRun();
   }
 
   trace(test: WorldTest, request: TraceRequest): RunDetails {
     this.send({ kind: 'trace', test: test.id, request, bounds: this.bounds });
-    const details = parsed(this.run());
+    const details = parseJson(this.readRun());
     if (!areDetails(details)) throw new ReplayMismatch('details of an unknown shape');
     return details;
   }
 
   needed(test: WorldTest, request: NeededRequest): number[] | null {
     this.send({ kind: 'needed', test: test.id, request, bounds: this.bounds });
-    const numbers = parsed(this.run());
+    const numbers = parseJson(this.readRun());
     if (numbers === null || (Array.isArray(numbers) && numbers.every(Number.isSafeInteger))) return numbers;
     throw new ReplayMismatch('needed events that are not numbers');
   }
@@ -143,19 +143,22 @@ export class GuestRunner implements Runner {
     events: readonly number[] = [],
   ): { readonly backend: NodeBackend; readonly coverage: Coverage } {
     this.send({ kind: 'cover', test: test.id, run, events, bounds: this.bounds });
-    const backend = new Player(new Reader(this.run()));
-    return { backend, coverage: checkedCoverage(this.decode(this.frame(frameKinds.covered))) };
+    const backend = new Player(new Reader(this.readRun()));
+    return { backend, coverage: checkedCoverage(this.decode(this.readFrame(frameKinds.covered))) };
   }
 
   call(propertyTest: PropertyTest, args: readonly Json[], isTraced = false): CallAnswer {
     this.send(callCommand(propertyTest, args, this.bounds, isTraced));
-    return checkedAnswer(this.decode(this.frame(frameKinds.called)));
+    return checkedAnswer(this.decode(this.readFrame(frameKinds.called)));
   }
 
   explore(test: ModelCheck): NodeRunner {
     this.noted = 0;
     this.send({ kind: 'explore', test: test.id, bounds: this.bounds });
-    const guest = { send: (command: Command) => this.send(command), frame: (kind: number) => this.frame(kind).body };
+    const guest = {
+      send: (command: Command) => this.send(command),
+      frame: (kind: number) => this.readFrame(kind).body,
+    };
     return new GuestStates(guest, settingOf(test, this.bounds));
   }
 
@@ -175,11 +178,11 @@ export class GuestRunner implements Runner {
     return Math.min(this.batch, 1 + Math.floor(this.taken / 4));
   }
 
-  private askAhead(): void {
-    while (this.asked < this.runs.length && this.asked - this.taken <= this.batchNow) this.ask();
+  private requestAhead(): void {
+    while (this.asked < this.runs.length && this.asked - this.taken <= this.batchNow) this.requestBatch();
   }
 
-  private ask(): void {
+  private requestBatch(): void {
     const runs = this.runs.slice(this.asked, this.asked + this.batchNow);
     if (runs.length === 0) return;
     this.asked += runs.length;
@@ -191,12 +194,12 @@ export class GuestRunner implements Runner {
   }
 
   /** Reads all answers of the next run. The judge works on one run while the guest simulates the next. */
-  private run(): Uint8Array<ArrayBuffer> {
+  private readRun(): Uint8Array<ArrayBuffer> {
     this.taken++;
     const chunks: Uint8Array[] = [];
     let size = 0;
     for (;;) {
-      const { kind, body } = this.frame();
+      const { kind, body } = this.readFrame();
       size += body.length + frameHeaderBytes;
       if (size > RUN_BYTES_MAX)
         throw new ReplayMismatch('too much data in one run, perhaps because nodes answer each other forever');
@@ -207,7 +210,7 @@ export class GuestRunner implements Runner {
     return concat(chunks);
   }
 
-  private frame(wanted?: number): { kind: number; body: Uint8Array } {
+  private readFrame(wanted?: number): { kind: number; body: Uint8Array } {
     for (;;) {
       const frame = this.channel.frames.next();
       if (frame.kind === frameKinds.engineNote) {
@@ -233,8 +236,8 @@ function callCommand({ call }: PropertyTest, args: readonly Json[], bounds: Boun
 }
 
 /** Accepts a guest's reply to a call only if it has one of these two forms. */
-function checkedAnswer(said: Json): CallAnswer {
-  const { kind, value, nodeError, notes } = (said ?? {}) as {
+function checkedAnswer(reply: Json): CallAnswer {
+  const { kind, value, nodeError, notes } = (reply ?? {}) as {
     kind?: Json;
     value?: Json;
     nodeError?: Json;
@@ -246,7 +249,7 @@ function checkedAnswer(said: Json): CallAnswer {
   return { kind, nodeError: checkedNodeError(nodeError ?? null), ...printed };
 }
 
-function parsed(json: Uint8Array): unknown {
+function parseJson(json: Uint8Array): unknown {
   try {
     return JSON.parse(new TextDecoder().decode(json));
   } catch {
@@ -254,10 +257,10 @@ function parsed(json: Uint8Array): unknown {
   }
 }
 
-function checkedCoverage(said: Json): Coverage {
+function checkedCoverage(reply: Json): Coverage {
   const isPair = (it: Json) => Array.isArray(it) && it.length === 2 && it.every(Number.isInteger);
-  if (!Array.isArray(said) || !said.every(isPair)) throw new ReplayMismatch('coverage of an unknown shape');
-  return said;
+  if (!Array.isArray(reply) || !reply.every(isPair)) throw new ReplayMismatch('coverage of an unknown shape');
+  return reply;
 }
 
 function concat(chunks: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {

@@ -31,7 +31,7 @@ export class GuestStates implements NodeRunner {
   /** For each local state so far: its node, and the storage that would survive a crash. */
   private readonly known: { readonly node: number; readonly left: number }[] = [];
   /** How many states of a storage have been numbered, so also the next unused number. */
-  private lefts = 1;
+  private storageStates = 1;
 
   constructor(guest: Exploring, { nodes, protocol, bounds }: Setting) {
     this.guest = guest;
@@ -50,10 +50,10 @@ export class GuestStates implements NodeRunner {
 
   audit(history: LocalHistory): string | undefined {
     this.guest.send({ kind: 'audit', history: { ...history, events: history.events.map(asSent) } });
-    const said = anyJson.decode(new Reader(this.guest.frame(frameKinds.audited)));
-    if (said === null) return undefined;
-    if (typeof said !== 'string') throw new ReplayMismatch('an audit result that is not a string');
-    return sentence(said);
+    const reply = anyJson.decode(new Reader(this.guest.frame(frameKinds.audited)));
+    if (reply === null) return undefined;
+    if (typeof reply !== 'string') throw new ReplayMismatch('an audit result that is not a string');
+    return checkedSentence(reply);
   }
 
   private ask(questions: readonly Question[], answers: Answer[]): void {
@@ -68,16 +68,16 @@ export class GuestStates implements NodeRunner {
       while (this.reader.left > 0) {
         const question = questions[next++];
         if (question === undefined) throw new ReplayMismatch('more answers than questions');
-        answers.push(this.one(question));
+        answers.push(this.readCheckedAnswer(question));
       }
     }
   }
 
-  private one(question: Question): Answer {
+  private readCheckedAnswer(question: Question): Answer {
     // The search asks only about its own nodes.
     const answer = readAnswer(this.reader, this.places[question.node] as HandlerPlace);
-    this.checkLeft(question, answer);
-    if (answer.unreadable !== undefined) sentence(answer.unreadable);
+    this.checkStorage(question, answer);
+    if (answer.unreadable !== undefined) checkedSentence(answer.unreadable);
     else if (answer.nodeError === undefined) this.checkState(question.node, answer);
     return answer;
   }
@@ -86,14 +86,14 @@ export class GuestStates implements NodeRunner {
    * The storage that survives a crash changes only with durable writes. Its number must be one already seen, or the
    * next unused one.
    */
-  private checkLeft({ kind, state }: Question, { left, effects }: Answer): void {
+  private checkStorage({ kind, state }: Question, { left, effects }: Answer): void {
     let last = kind === START ? state : this.known[state]?.left;
     let place = 0;
     const check = (durable: boolean): void => {
       const each = left[place++] as number; // it was read with one more entry than there are effects
-      if (each > this.lefts || (each !== last && !durable))
+      if (each > this.storageStates || (each !== last && !durable))
         throw new ReplayMismatch('a storage state that no writes could produce');
-      if (each === this.lefts) this.lefts++;
+      if (each === this.storageStates) this.storageStates++;
       last = each;
     };
     check(false);
@@ -114,7 +114,7 @@ function asSent<Event extends Pick<Question, 'subject'>>(event: Event): Event {
   return subject === event.subject ? event : { ...event, subject };
 }
 
-function sentence(text: string): string {
+function checkedSentence(text: string): string {
   if (text.length > SENTENCE_MAX) throw new ReplayMismatch('an overlong sentence');
   return text;
 }

@@ -28,14 +28,14 @@ export interface JudgeWorker {
   readonly tests: readonly TestFiles[];
   /** Whether the guest that answered last is still running. */
   hasGuest(): boolean;
-  ask(message: ToWorker, options: GuestStart, hear: Hear): Promise<Answer | Ended>;
+  ask(message: ToWorker, options: GuestStart, onProgress: ProgressListener): Promise<Answer | Ended>;
   /** Starts the next guest before it is needed. */
   warmUp(): void;
   /** Kills the guests that have been used, but not the spare one. */
   dismiss(): void;
   close(): Promise<void>;
 }
-type Hear = (progress: TestProgress) => void;
+type ProgressListener = (progress: TestProgress) => void;
 /** Who hears about the guests of a request. */
 type GuestStart = Pick<GradeRequest, 'onGuest'>;
 
@@ -48,7 +48,7 @@ export async function openWorker(options: WorkerOptions): Promise<JudgeWorker> {
   const busy = new Set<Guest>();
   let last: Guest | undefined;
   let spare: Guest | undefined;
-  let heard: (message: FromWorker) => void = () => {};
+  let receive: (message: FromWorker) => void = () => {};
 
   const handOver = ({ onGuest }: GuestStart) => {
     const guest = spare ?? startGuest({ bundle: guestFile, ...patience });
@@ -77,13 +77,13 @@ export async function openWorker(options: WorkerOptions): Promise<JudgeWorker> {
   const worker = startWorker<ToWorker, FromWorker>({
     file: workerFile,
     data: { guests: handedOver, cancelled },
-    onMessage: (message) => heard(message),
+    onMessage: (message) => receive(message),
   });
   const ended = worker.ended.then(
     (how): Ended => ({ kind: 'ended', error: how.kind === 'threw' ? how.error : undefined }),
   );
   const close = async () => {
-    heard = () => {}; // from now on the thread gets no guest
+    receive = () => {}; // from now on the thread gets no guest
     // Kill the guests first, because a thread that is waiting for one cannot be terminated.
     const all = spare === undefined ? [...busy] : [...busy, spare];
     dismiss();
@@ -95,7 +95,7 @@ export async function openWorker(options: WorkerOptions): Promise<JudgeWorker> {
   };
 
   const first = new Promise<FromWorker>((resolve) => {
-    heard = resolve;
+    receive = resolve;
   });
   worker.post({ kind: 'begin', guests: port2 }, [port2]);
   const ready = await Promise.race([first, ended]);
@@ -107,18 +107,18 @@ export async function openWorker(options: WorkerOptions): Promise<JudgeWorker> {
     entries: ready.entries,
     tests: ready.tests,
     hasGuest: () => last !== undefined,
-    ask(message, options, hear) {
+    ask(message, options, onProgress) {
       const answered = new Promise<Answer>((resolve) => {
-        heard = (said) => {
-          switch (said.kind) {
+        receive = (reply) => {
+          switch (reply.kind) {
             case 'ready':
               return;
             case 'need-guest':
               return handOver(options);
             case 'progress':
-              return hear(said.progress);
+              return onProgress(reply.progress);
             default:
-              return resolve(said);
+              return resolve(reply);
           }
         };
       });

@@ -60,12 +60,12 @@ export interface JudgeOptions {
 export const defaultWorkers = (): number => Math.min(Math.ceil(availableParallelism() / 2), 4);
 
 /** The bytes that a judge and its guest need for the largest model check. */
-const MEMORY = 1_500_000_000;
+const BYTES_PER_JUDGE = 1_500_000_000;
 
 /** How many judges to run at once: one per core, as far as memory allows. */
 export function defaultJobs(): number {
   const bytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
-  return Math.max(1, Math.min(availableParallelism(), Math.floor(bytes / MEMORY)));
+  return Math.max(1, Math.min(availableParallelism(), Math.floor(bytes / BYTES_PER_JUDGE)));
 }
 
 export function openJudge(options: JudgeOptions = {}): Judge {
@@ -164,7 +164,7 @@ export function openJudge(options: JudgeOptions = {}): Judge {
   };
 }
 
-interface Judged {
+interface PoolResult {
   readonly outcome: GradeOutcome;
   /** A thread ended without an answer: the pool cannot be used again. */
   readonly isPoolDead: boolean;
@@ -177,7 +177,7 @@ async function judgeTogether(
   job: LabJob,
   program: BuiltProgram,
   request: GradeRequest,
-): Promise<Judged> {
+): Promise<PoolResult> {
   const { workers, cancelled } = pool;
   const number = ++pool.jobs;
   const states = new Uint8Array(new SharedArrayBuffer(workers[0].tests.length));

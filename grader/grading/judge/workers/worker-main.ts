@@ -85,7 +85,7 @@ export function serveJudge(suite: Suite, handleTask?: TaskHandler): void {
           if (handleTask === undefined) throw new Error('a task needs a judge with a `workerEntry`');
           return {
             kind: 'done',
-            result: unlessStopped({ alive() {} }, current, () => handleTask(message.job, current)),
+            result: unlessStopped({ checkCancelled() {} }, current, () => handleTask(message.job, current)),
           };
         default:
           return message satisfies never;

@@ -43,17 +43,17 @@ function addIntrinsics(value: unknown, name: string, into: Map<object, string>, 
 }
 
 /** The prototypes of iterators and generators have no names. */
-function anonymous() {
-  const above = (value: object): object => Object.getPrototypeOf(value);
+function unnamedIntrinsics() {
+  const prototypeOf = (value: object): object => Object.getPrototypeOf(value);
   const generator = function* () {};
   return {
-    '%ArrayIterator%': above([].values()),
-    '%MapIterator%': above(new Map().values()),
-    '%SetIterator%': above(new Set().values()),
-    '%StringIterator%': above(''[Symbol.iterator]()),
-    '%RegExpStringIterator%': above(''.matchAll(/x/g)),
-    '%GeneratorFunction%': above(generator),
-    '%Generator%': above(above(generator())),
+    '%ArrayIterator%': prototypeOf([].values()),
+    '%MapIterator%': prototypeOf(new Map().values()),
+    '%SetIterator%': prototypeOf(new Set().values()),
+    '%StringIterator%': prototypeOf(''[Symbol.iterator]()),
+    '%RegExpStringIterator%': prototypeOf(''.matchAll(/x/g)),
+    '%GeneratorFunction%': prototypeOf(generator),
+    '%Generator%': prototypeOf(prototypeOf(generator())),
   };
 }
 
@@ -65,7 +65,7 @@ const unfreezable: ReadonlyMap<object, string> = new Map([
 
 /** Removes every member that `builtInMembers` does not name. */
 export function pruneRealm(scope: object): void {
-  const hidden: Readonly<Record<string, object>> = anonymous();
+  const hidden: Readonly<Record<string, object>> = unnamedIntrinsics();
   for (const [path, allowed] of Object.entries(builtInMembers)) {
     const target = hidden[path] ?? path.split('.').reduce<unknown>((at, key) => (at as Thing)[key], scope);
     prune(target as object, allowed); // a listed path leads to an intrinsic, or this fails at startup
@@ -86,10 +86,10 @@ export function pruneTamed(): RegExpLike {
 
 function prune(target: object, allowed: string): void {
   const known = new Set(allowed.split(' '));
-  for (const key of Reflect.ownKeys(target)) if (!known.has(nameOf(key))) Reflect.deleteProperty(target, key);
+  for (const key of Reflect.ownKeys(target)) if (!known.has(memberName(key))) Reflect.deleteProperty(target, key);
 }
 
 /** As `builtInMembers` writes it. */
-function nameOf(key: string | symbol): string {
+function memberName(key: string | symbol): string {
   return typeof key === 'string' ? key : `@@${(key.description ?? '').replace('Symbol.', '')}`;
 }

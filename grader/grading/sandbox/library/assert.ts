@@ -12,7 +12,7 @@ type Test = (actual: unknown, expected: unknown) => boolean;
 /** Two values of this many characters fit into the message of a report. */
 const VALUE_WIDTH = 100;
 
-const shown = (value: unknown): string => valueText(snapshotOf(value), VALUE_WIDTH);
+const describeValue = (value: unknown): string => valueText(snapshotOf(value), VALUE_WIDTH);
 
 /** Returns the default export, for one evaluation of a program. The caller must freeze it. */
 export function makeAssert(spend: Spend): Assert {
@@ -34,11 +34,11 @@ export function makeAssert(spend: Spend): Assert {
   };
 
   const ok = (value: unknown, message?: unknown): void => {
-    if (!value) fail(message, `the condition is ${shown(value)}`);
+    if (!value) fail(message, `the condition is ${describeValue(value)}`);
   };
 
   const should = (verb: string, test: Test) => (actual: unknown, expected: unknown, message?: unknown) => {
-    if (!test(actual, expected)) fail(message, `${shown(actual)} should ${verb} ${shown(expected)}`);
+    if (!test(actual, expected)) fail(message, `${describeValue(actual)} should ${verb} ${describeValue(expected)}`);
   };
   const shouldNot = (verb: string, test: Test) => should(`not ${verb}`, (a, b) => !test(a, b));
 
@@ -47,7 +47,7 @@ export function makeAssert(spend: Spend): Assert {
     if (test(actual, expected)) return;
     const areObjects = Object(actual) === actual && Object(expected) === expected;
     const hint = areObjects ? ' (the same object; deepStrictEqual compares contents)' : '';
-    fail(message, `${shown(actual)} should be ${shown(expected)}${hint}`);
+    fail(message, `${describeValue(actual)} should be ${describeValue(expected)}${hint}`);
   };
 
   const isDeepLoose: Test = (a, b) => isDeepEqual(a, b, false, spend);
@@ -59,7 +59,7 @@ export function makeAssert(spend: Spend): Assert {
     ok,
     fail: (message?: unknown) => fail(message),
     ifError: (value: unknown) => {
-      if (value !== undefined && value !== null) fail(undefined, `${shown(value)} should be undefined or null`);
+      if (value !== undefined && value !== null) fail(undefined, `${describeValue(value)} should be undefined or null`);
     },
     strictEqual: shouldBe(Object.is),
     notStrictEqual: shouldNot('be', Object.is),

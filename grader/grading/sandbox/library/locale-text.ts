@@ -12,7 +12,7 @@ export function makeLocalized(spend: Spend) {
     return text;
   }
 
-  function textOf(value: unknown, options: Options | undefined): string {
+  function localeStringOf(value: unknown, options: Options | undefined): string {
     if (value === null || value === undefined) return '';
     if (hasOwnVersion(value, 'toLocaleString')) return `${value.toLocaleString()}`;
     if (typeof value === 'bigint') return charged(numberText(value, options));
@@ -20,13 +20,13 @@ export function makeLocalized(spend: Spend) {
     if (!Array.isArray(value)) return charged(String(value));
     const { length } = value;
     spend(length);
-    return Array.from({ length }, (_, i) => textOf(value[i], options)).join();
+    return Array.from({ length }, (_, i) => localeStringOf(value[i], options)).join();
   }
 
   return (value: unknown): unknown => {
     if (value === null || value === undefined) return value;
     if (methodNames.some((name) => hasOwnVersion(value, name))) return value;
-    const ofAnyValue = { toLocaleString: (_locales?: unknown, options?: Options) => textOf(value, options) };
+    const ofAnyValue = { toLocaleString: (_locales?: unknown, options?: Options) => localeStringOf(value, options) };
     if (typeof value !== 'string' && !(value instanceof String)) return ofAnyValue;
     return {
       ...ofAnyValue,

@@ -14,7 +14,7 @@ export const numberMethods = {
     const isExact = base === 10 || Number.isSafeInteger(value) || !Number.isFinite(value);
     // The engine also refuses a radix that is out of range.
     if (isExact || !(base >= 2 && base <= 36)) return native.call(value, base);
-    return (value < 0 ? '-' : '') + textOf(Math.abs(value), base);
+    return (value < 0 ? '-' : '') + digitsInBase(Math.abs(value), base);
   },
 };
 
@@ -30,7 +30,7 @@ function gapAbove(value: number): number {
   return bits.getFloat64(0) - value;
 }
 
-function textOf(value: number, base: number): string {
+function digitsInBase(value: number, base: number): string {
   let whole = Math.floor(value);
   let rest = value - whole;
   // Digits are written until the rest is too small to tell this number from its neighbours.

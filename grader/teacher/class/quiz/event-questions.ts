@@ -12,7 +12,7 @@ import { typeOf } from '../../../engine/trace/short.ts';
 import { widthOf } from '../../../engine/trace/text.ts';
 import { boundsOf, type Run, type WorldTest } from '../../../grading/course/make-world.ts';
 import { replayRecorded, transcriptOf } from '../../../grading/judge/runs/counterexample.ts';
-import { detailSizes, traced } from '../../../grading/judge/runs/details.ts';
+import { detailSizes, withTracedDetails } from '../../../grading/judge/runs/details.ts';
 import type { GuestRunner } from '../../../grading/judge/workers/guest-runner.ts';
 import { describeEffects, questionsAt } from './describe-event.ts';
 import type { SurveyJob } from './jobs.ts';
@@ -166,5 +166,7 @@ function confirmed({ sampled, event, question }: Candidate, job: SurveyJob, runn
   if (JSON.stringify(events.find(({ n }) => n === event.n)) !== JSON.stringify(event)) return [];
   const origin = { ...job.origin, manifest: job.manifest };
   const saved = { events: [event], transcript: transcriptOf(test, run, null, { answers, bounds }, origin) };
-  return [{ ...question, transcript: traced(saved, test, { run, size: detailSizes.usual }, runner).transcript }];
+  return [
+    { ...question, transcript: withTracedDetails(saved, test, { run, size: detailSizes.usual }, runner).transcript },
+  ];
 }

@@ -5,7 +5,7 @@
 import type { AnyNode, VariableDeclarator } from 'acorn';
 import { probesIn } from '../../../grading/compiler/probes.ts';
 import type { Probe } from '../../../grading/compiler/program.ts';
-import { type Names, namesOf } from '../../../grading/compiler/scope.ts';
+import { type Names, resolveNames } from '../../../grading/compiler/scope.ts';
 import { readSource, type SourceFile, writtenName } from '../../../grading/compiler/source-file.ts';
 import { childrenOf, isFunction, keyName, nodesIn } from '../../../grading/compiler/syntax.ts';
 
@@ -32,7 +32,7 @@ export async function propertiesRead(
 
 function collect(source: SourceFile, byLine: ReadonlyMap<string, Set<string>>, elsewhere: Set<string>): void {
   const { probes } = probesIn(source, new Set());
-  const names = namesOf(source.ast);
+  const names = resolveNames(source.ast);
   const forTimers = timerCodeIn(source.ast, names);
   const variables = new Set<AnyNode>(names.references.map(({ id }) => id));
   const isOptions = (node: AnyNode) =>

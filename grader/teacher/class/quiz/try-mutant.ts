@@ -5,10 +5,10 @@ import { eventOf, type TraceEvent } from '../../../engine/trace/events.ts';
 import { boundsOf, type Run, type WorldTest } from '../../../grading/course/make-world.ts';
 import { withOnly, withoutRemarks } from '../../../grading/course/rules-of.ts';
 import { type Rule, type Suite, testsAndChecks } from '../../../grading/course/suite.ts';
-import { ofRule } from '../../../grading/judge/kinds/test-failure.ts';
-import { runOf } from '../../../grading/judge/runs/counterexample.ts';
+import { ruleFailure } from '../../../grading/judge/kinds/test-failure.ts';
+import { savedRunOf } from '../../../grading/judge/runs/counterexample.ts';
 import { judgeRun } from '../../../grading/judge/runs/judge-run.ts';
-import { show } from '../../../grading/judge/runs/shrink-counterexample.ts';
+import { shrinkFailure } from '../../../grading/judge/runs/shrink-counterexample.ts';
 import type { GuestRunner } from '../../../grading/judge/workers/guest-runner.ts';
 import { calmUntil, startsCalm } from './calm-runs.ts';
 import { CALM_PENALTY, type Killed, type MutantJob, type Sample } from './jobs.ts';
@@ -60,10 +60,10 @@ export function tryMutant(job: MutantJob, suite: Suite, runner: GuestRunner): Ki
   if (rank() > job.rankMax) return { rank: rank(), answer: undefined };
 
   const { test, rule, length } = best;
-  const shrinking = { test, bounds, origin: { ...job.origin, manifest }, isNamed: false, alive() {} };
-  const failure = { ...ofRule(rule, ''), length, run: { seed: best.run.seed, choices: [] } };
-  const { counterexample } = show(shrinking, failure, runner) ?? {};
-  const run = counterexample && runOf(counterexample);
+  const shrinking = { test, bounds, origin: { ...job.origin, manifest }, isNamed: false, checkCancelled() {} };
+  const failure = { ...ruleFailure(rule, ''), length, run: { seed: best.run.seed, choices: [] } };
+  const { counterexample } = shrinkFailure(shrinking, failure, runner) ?? {};
+  const run = counterexample && savedRunOf(counterexample);
   if (run === undefined || counterexample?.property !== rule.id || runner.discarded) return undefined;
   if ((counterexample.needed ?? counterexample.events).length > DRAWN_MAX) return undefined;
   // Shrinking may have shown that the sample's faults were beside the point.

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { groupBy } from '../../../engine/base/groups.ts';
 import { UsageError } from '../../../grading/course/errors.ts';
 import type { Manifest } from '../../../grading/course/manifest.ts';
-import { ARCHIVE, type Entry, inNaturalOrder, limits, normalized } from '../../../grading/work/entries.ts';
+import { ARCHIVE, type Entry, inNaturalOrder, limits, withNfcPath } from '../../../grading/work/entries.ts';
 import { isHandInName, UNOPENED, wantsOf } from '../../../grading/work/versions.ts';
 import { readRawTree } from '../../../student/hand-in/tree.ts';
 import { quoted } from '../../../views/reports/commands.ts';
@@ -85,7 +85,7 @@ export async function readBatch(source: Source, batch: number, setting: Setting)
   const suffixes = suffixesOf([...tops.keys()]);
   for (const [raw, inside] of tops) {
     const top = raw.normalize('NFC');
-    const own = inside.map(normalized);
+    const own = inside.map(withNfcPath);
     const suffix = suffixes.get(raw) ?? '';
     const exported = layout.uploadOf(top);
     if (exported === undefined && !isFolder(top, own, lab)) {

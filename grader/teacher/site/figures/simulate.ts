@@ -11,7 +11,7 @@ import { UsageError } from '../../../grading/course/errors.ts';
 import { actionChoices, backendOf, boundsOf, type WorldTest, worldOf } from '../../../grading/course/make-world.ts';
 import type { Protocol, Scenario } from '../../../grading/course/suite.ts';
 import { runsOf } from '../../../grading/judge/lab/judge-tests.ts';
-import { runOf } from '../../../grading/judge/runs/counterexample.ts';
+import { savedRunOf } from '../../../grading/judge/runs/counterexample.ts';
 import { judgeRun, propertiesOf } from '../../../grading/judge/runs/judge-run.ts';
 import { resolveLab } from '../../../grading/loader/labs.ts';
 import { loadSavedTest } from '../../../grading/loader/load-playground.ts';
@@ -144,7 +144,7 @@ async function simulateLab(figure: Figure, lab: string): Promise<Simulated> {
       return {
         ...counterexample,
         test: judged,
-        choices: runOf(counterexample)?.choices,
+        choices: savedRunOf(counterexample)?.choices,
         violated: [{ id: counterexample.property ?? undefined, because: counterexample.because }],
       };
   }
