@@ -20,7 +20,7 @@ import {
 import type { Liberty } from '../../course/liberty.ts';
 import { worldOf } from '../../course/make-world.ts';
 import { isRemark } from '../../course/rules-of.ts';
-import { filesOf, type Scenario, type Storm, type Suite, type Test } from '../../course/suite.ts';
+import { filesOf, type ModelCheck, type Scenario, type Storm, type Suite, type Test } from '../../course/suite.ts';
 import type { TestJob } from '../kinds/judge-test.ts';
 import { byClarity, ruleFailure, severityOf, type TestFailure } from '../kinds/test-failure.ts';
 import { withDiagnosis } from '../runs/counterexample.ts';
@@ -153,8 +153,19 @@ function isNeverTaken(liberty: Liberty, test: Scenario | Storm, judgeRun: JudgeR
 function withForgone(job: TestJob, forgone: readonly Liberty[]): TestJob {
   const { test } = job;
   if (test.kind !== 'model-check') return { ...job, choices: [...job.choices, ...forgone.map(forgoing)] };
-  const prunes = forgone.map((liberty) => pruneOf(liberty, ourPeers(test.nodes, test.protocol)));
-  return { ...job, test: { ...test, prunes: [...(test.prunes ?? []), ...prunes] } };
+  return { ...job, test: withLibertiesPruned(test, forgone) };
+}
+
+/** The model check without the paths on which our peers take these liberties. */
+export function withLibertiesPruned(test: ModelCheck, forgone: readonly Liberty[]): ModelCheck {
+  const { prunes = [], fallbacks = [] } = test;
+  const added = forgone.map((liberty) => pruneOf(liberty, ourPeers(test.nodes, test.protocol)));
+  return {
+    ...test,
+    prunes: [...prunes, ...added],
+    // A fallback's prunes replace those of its model check.
+    fallbacks: fallbacks.map((fallback) => ({ ...fallback, prunes: [...(fallback.prunes ?? prunes), ...added] })),
+  };
 }
 
 const hasFailure = ({ failures }: JudgedTest, id: string): boolean => failures.some((it) => it.id === id);
