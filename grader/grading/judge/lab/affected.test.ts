@@ -37,3 +37,8 @@ test.each([
       .join(''),
   ).toBe(parts);
 });
+
+test.each(['./replica.ts', './replica.js', './replica'])('an import of %s counts', (specifier) => {
+  const program = new Map([['mail.ts', `import { Site } from '${specifier}';`]]);
+  expect(affectedTests(suite.public, program, ['replica.ts'])).toEqual(suite.public);
+});

@@ -1,9 +1,12 @@
 /** Finds the tests of a lab that a change to some files can affect. All others keep their verdicts. */
 import { filesOf, type Test } from '../../course/suite.ts';
 
-/** Names of hand-in files that a source imports. A wrong name does no harm: it only adds a test. */
+/**
+ * Names of hand-in files that a source imports, as `./x.ts`, `./x.js` or `./x`. A wrong name does no harm: it only adds
+ * a test.
+ */
 const importsIn = (source: string): readonly string[] =>
-  [...source.matchAll(/['"](?:\.\/|\.\.\/\.\.\/)([\w-]+\.[jt]s)['"]/g)].map(([, name = '']) => name);
+  [...source.matchAll(/['"](?:\.\/|\.\.\/\.\.\/)([\w-]+)(?:\.[jt]s)?['"]/g)].map(([, stem]) => `${stem}.ts`);
 
 /** The file and everything it imports. */
 function closure(files: ReadonlyMap<string, string>, from: string): ReadonlySet<string> {
