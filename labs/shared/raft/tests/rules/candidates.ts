@@ -11,6 +11,7 @@ import {
   configurationIn,
   type Handler,
   handlerRule,
+  hearsLeader,
   leftOut,
   type Server,
   sentIn,
@@ -44,10 +45,13 @@ export const candidateAsks = handlerRule({
     return {
       because: `${node} goes from term ${before.term} to term ${after.term}, but does not ask ${peer} for its vote.`,
       duty: `ask ${peer} for its vote`,
-      isDone: (later) => sentIn(later, 'requestVote', peer) !== undefined,
+      isDone: (later) => sentIn(later, 'requestVote', peer) !== undefined || followsLeader(later),
     };
   },
 });
+
+/** The election is then over, so a candidate may drop the requests that it has yet to send. */
+const followsLeader = (handler: Handler): boolean => hearsLeader(handler) && handler.after.role === 'follower';
 
 /** The answers to one request, starting with the requester's own yes. */
 export class Answers {
