@@ -114,7 +114,7 @@ async function findRun(args: DebugArguments, lab: Manifest, program: Program, co
 
 function targetOf(report: GradeReport, { seed = 1, show }: DebugArguments): DebugTarget | undefined {
   const { lab, run: opened } = report;
-  const topics = topicsOf(report);
+  const topics = topicsOf(report, show);
   const topic = topics.find(({ id }) => id === show) ?? topics[0];
   const failure = topic && failureOf(topic);
   const chosen = opened?.isNamed
