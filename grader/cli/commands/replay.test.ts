@@ -108,6 +108,12 @@ test.each([
   });
 });
 
+test('after a live run that passes, the suggested command grades the same program', async () => {
+  const context = fakeContext({ cwd, judge: fakeJudge(() => only({})) });
+  await main(['replay', 'run.lockstep', '--live'], context);
+  expect(context.terminal.printed).toContain('npx lockstep grade 01 --variant grants-too-early --test grants-storm\n');
+});
+
 test('--open writes one page, and shows it', async () => {
   const opened: string[] = [];
   vi.mocked(replayTranscript).mockResolvedValue({ kind: 'fails', counterexample, stale: false });

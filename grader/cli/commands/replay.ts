@@ -268,7 +268,7 @@ function showLive(
     terminal.out(`\n${renderFailure(found, look)}`);
     return code;
   }
-  const grade = `npx lockstep grade ${shortLab(transcript.lab)} --test ${transcript.test}`;
-  terminal.out(`${hang('', `That is only one schedule. To run them all: ${grade}`, style.width).join('\n')}\n`);
+  const grade = `npx lockstep grade ${shortLab(transcript.lab)}${programFlags(transcript.program)}`;
+  terminal.out(`That is only one schedule. To run them all:\n  ${grade} --test ${transcript.test}\n`);
   return code;
 }
