@@ -13,8 +13,8 @@ const electionTime: Rule = {
   rule: 'After the leader crashes, the others elect a new one about as fast as in the paper.',
   source: 'Raft §9.3, Figure 16',
   cause:
-    'An election takes longer if the servers draw similar timeouts, if they make extra writes before a vote, or if ' +
-    'a requestVote that they refuse resets their election timer.',
+    'An election takes longer if the servers draw similar timeouts, if they make extra writes before a vote, if ' +
+    'they delay their requests, or if a requestVote that they refuse resets their election timer.',
   lecture: 'figure-16',
 };
 
