@@ -8,6 +8,7 @@ import type { BuiltProgram } from '../../grading/compiler/program.ts';
 import { CourseError, errorMessage } from '../../grading/course/errors.ts';
 import { boundsOf } from '../../grading/course/make-world.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
+import { codeHash, graderSources } from '../../grading/loader/cache-key.ts';
 import { hashFiles } from '../../grading/loader/hash.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { playgroundEntry } from '../../grading/loader/load-playground.ts';
@@ -146,13 +147,17 @@ export async function graphFile(lab: LoadedLab, id: string): Promise<Buffer> {
   });
 }
 
-/** The result of searching a challenge, as gzipped JSON. `inputs`: name → text, for all the code that it depends on. */
+/**
+ * The result of searching a challenge, as gzipped JSON. `inputs`: name → text, for all the code that it depends on,
+ * except the compiler that builds its program.
+ */
 export async function cachedSearch(
   id: string,
   inputs: ReadonlyMap<string, string>,
   search: () => Promise<unknown>,
 ): Promise<Buffer> {
-  const key = hashFiles(new Map([...inputs, ['challenge', id]]));
+  const compiler = codeHash(graderSources(['grading/compiler/build-program.ts']));
+  const key = hashFiles(new Map([...inputs, ['compiler', compiler], ['challenge', id]]));
   const cached = join(courseRoot, `node_modules/.cache/lockstep/${key.slice(0, 24)}-graph.json.gz`);
   if (existsSync(cached)) return readFileSync(cached);
   const bytes = gzipSync(JSON.stringify(await search()));
