@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import type { NodeId } from '#contract';
-import { CourseError } from '../../grading/course/errors.ts';
+import { CourseError, errorMessage } from '../../grading/course/errors.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
 import type { Flaw } from '../../grading/course/playground.ts';
 import { importModule } from '../../grading/loader/course-modules.ts';
@@ -19,7 +19,6 @@ import {
   type LoadedLab,
   labSettings,
   loadDefinitions,
-  messageOf,
 } from '../../web/playground/load-lab.ts';
 
 export interface ProvenFlaw extends Flaw, SearchedChallenge {
@@ -66,7 +65,7 @@ export async function loadFlaws(manifest: Manifest): Promise<ProvenFlaw[]> {
       if (proven.some(({ variant }) => variant === flaw.variant)) throw new Error('It is listed twice.');
       proven.push(await prove(lab, flaw));
     } catch (error) {
-      throw new CourseError(`${file}: the flaw "${flaw.variant}" cannot be set. ${messageOf(error)}`);
+      throw new CourseError(`${file}: the flaw "${flaw.variant}" cannot be set. ${errorMessage(error)}`);
     }
   }
   return proven;
