@@ -4,9 +4,7 @@ import type { Broadcast, Delivery } from './broadcasts.ts';
 
 type Order = { readonly type: 'order'; readonly id: string; readonly number: number; readonly epoch: number };
 type Message =
-  | Order
-  | { readonly type: 'submit'; readonly id: string }
-  | { readonly type: 'newEpoch'; readonly epoch: number };
+  Order | { readonly type: 'submit'; readonly id: string } | { readonly type: 'newEpoch'; readonly epoch: number };
 type Request = Broadcast | { readonly type: 'takeOver' };
 
 export class Sequenced extends Node<Message, Request, Delivery> {

@@ -13,8 +13,7 @@ const LINE_MAX = 64 << 10;
 
 /** After a fatal error, the rest of the input cannot be understood. `command`: the first word, if it is known. */
 export type Request =
-  | readonly string[]
-  | { readonly error: string; readonly isFatal: boolean; readonly command?: string | undefined };
+  readonly string[] | { readonly error: string; readonly isFatal: boolean; readonly command?: string | undefined };
 
 export class RequestParser {
   private text = '';

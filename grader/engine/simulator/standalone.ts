@@ -12,8 +12,7 @@ import type { NodePlan } from './plan.ts';
 
 /** A write to `storage` or to `disk`, as JSON data. */
 export type StoredWrite =
-  | WriteOp
-  | { readonly kind: 'put'; readonly copy: Copy; readonly page: number; readonly data: Json };
+  WriteOp | { readonly kind: 'put'; readonly copy: Copy; readonly page: number; readonly data: Json };
 
 /** The write with the program's own key order, which would otherwise be lost when it is serialised. */
 export function asWritten(write: StoredWrite): StoredWrite {

@@ -54,9 +54,7 @@ export interface PlaygroundWorld {
  * Default: a row for each role, or a ring if they all have the same.
  */
 export type Layout =
-  | 'ring'
-  | { readonly rows: readonly (readonly NodeId[])[] }
-  | { readonly columns: readonly (readonly NodeId[])[] };
+  'ring' | { readonly rows: readonly (readonly NodeId[])[] } | { readonly columns: readonly (readonly NodeId[])[] };
 
 /** Whether an entry of `outsideModel` rules out this action. `crash gfs` rules out only the crashes of that node. */
 export const rulesOut = (entry: string, action: { readonly kind: string; readonly node?: NodeId }): boolean =>

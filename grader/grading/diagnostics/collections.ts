@@ -1,5 +1,5 @@
 /** Arrays, Sets and Maps that are used like Python's lists, sets and dicts. */
-import * as ts from 'typescript/unstable/ast';
+import * as ts from 'typescript/ast';
 import { asBinary, asCall, assignedBy, isCondition, quote } from './syntax.ts';
 import { type Check, isCollection, isObject } from './types.ts';
 

@@ -2,9 +2,10 @@
  * Finds type errors and warnings with one run of the compiler. `diagnoseAll` runs this in a process of its own, because
  * TypeScript's API blocks and cannot be cancelled.
  */
+import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import type { SourceFile } from 'typescript/unstable/ast';
-import { API, type Project } from 'typescript/unstable/sync';
+import type { SourceFile } from 'typescript/ast';
+import { API, type Project } from 'typescript/sync';
 import { warningsIn } from './find-warnings.ts';
 import { positionOf } from './syntax.ts';
 import type { Diagnostics, TypeProblem } from './type-checker.ts';
@@ -24,13 +25,17 @@ const typeErrorsIn = (source: SourceFile, file: string, { program }: Project): T
 
 /** `binary`: the compiler. `folder` has a folder for each program, and a tsconfig.json. Throws if that is invalid. */
 export function diagnoseFolder(binary: string, folder: string, warns: boolean): Diagnostics {
-  const api = new API({ tsserverPath: binary, cwd: folder });
+  // TypeScript would find this out from its own `import.meta.url`, which a bundle lacks.
+  const useCaseSensitiveFileNames = !existsSync(join(folder, 'TSCONFIG.JSON'));
+  const api = new API({ tsserverPath: binary, cwd: folder, useCaseSensitiveFileNames });
   try {
-    const [project] = api.updateSnapshot({ openProjects: [join(folder, 'tsconfig.json')] }).getProjects();
+    const [project] = api.createSnapshot({ openProjects: [join(folder, 'tsconfig.json')] }).getProjects();
     if (project === undefined) throw new Error(`TypeScript found no project in ${folder}.`);
     const [mistake] = project.program.getConfigFileParsingDiagnostics();
     if (mistake !== undefined) throw new Error(`tsconfig.json: ${mistake.text}`);
-    const sources = project.rootFiles.toSorted().flatMap((path) => project.program.getSourceFile(path) ?? []);
+    const sources = project.parsedCommandLine.fileNames
+      .toSorted()
+      .flatMap((path) => project.program.getSourceFile(path) ?? []);
     const relativePathOf = ({ fileName }: SourceFile) => relative(folder, fileName).replaceAll('\\', '/');
     const programOf = (source: SourceFile) => relativePathOf(source).split('/')[0];
     const warningsOf = (program: string | undefined) => {

@@ -2,7 +2,7 @@
  * A warning is about code that means something different in Python or Java. To add one, write a `Check` in one of the
  * files below, and give it a wrong and a right example in `dev/support/warning-examples.ts`.
  */
-import type { Node, SourceFile } from 'typescript/unstable/ast';
+import type { Node, SourceFile } from 'typescript/ast';
 import { collectionChecks } from './collections.ts';
 import { keyOrderChecks } from './key-order.ts';
 import { numberChecks } from './numbers.ts';

@@ -1,5 +1,5 @@
 /** Signs that a program means to ask whether two objects are the very same one. */
-import * as ts from 'typescript/unstable/ast';
+import * as ts from 'typescript/ast';
 import { asCall, assignedBy, DEPTH_MAX, descendantsOf } from './syntax.ts';
 import type { Types } from './types.ts';
 

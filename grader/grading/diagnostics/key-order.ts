@@ -2,7 +2,7 @@
  * Equal objects can have different JSON texts. The tests write an object's keys as the program's literals do
  * (`engine/simulator/inputs.ts`), so these checks look for the cases in which the literals give no single order.
  */
-import * as ts from 'typescript/unstable/ast';
+import * as ts from 'typescript/ast';
 import { asBinary, asCall, descendantsOf, EQUALITY, positionOf, quote } from './syntax.ts';
 import type { Check, Types } from './types.ts';
 

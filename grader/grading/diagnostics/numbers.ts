@@ -1,5 +1,5 @@
 /** JavaScript has no integer type. A fraction is often intended, as in `votes > n / 2`, so it matters where it goes. */
-import * as ts from 'typescript/unstable/ast';
+import * as ts from 'typescript/ast';
 import { asBinary, asCall, DEPTH_MAX, EQUALITY, isCondition, quote, unwrapped } from './syntax.ts';
 import type { Check, Types } from './types.ts';
 

@@ -1,5 +1,5 @@
 /** Python and Java can compare, hash and print an object by its contents. JavaScript does none of these. */
-import * as ts from 'typescript/unstable/ast';
+import * as ts from 'typescript/ast';
 import { haveSameOrigin, isUpdatedInPlace } from './identity.ts';
 import { asBinary, asCall, EQUALITY, ORDER, quote } from './syntax.ts';
 import { type Check, isObject, type Types } from './types.ts';

@@ -1,5 +1,5 @@
 /** Code that is valid, but does not run when or how it appears to. */
-import * as ts from 'typescript/unstable/ast';
+import * as ts from 'typescript/ast';
 import { nearest } from '../../engine/base/nearest.ts';
 import { asBinary, asCall, descendantsOf, EQUALITY, isCondition, ORDER, positionOf, quote } from './syntax.ts';
 import type { Check } from './types.ts';

@@ -1,5 +1,5 @@
 /** Patterns in TypeScript's syntax tree that several checks look for. */
-import * as ts from 'typescript/unstable/ast';
+import * as ts from 'typescript/ast';
 
 export const EQUALITY = ['==', '===', '!=', '!=='];
 export const ORDER = ['<', '<=', '>', '>='];

@@ -125,8 +125,7 @@ const entry = `
 /** The path of the TypeScript binary that is installed in `root`. */
 async function compilerIn(root: string): Promise<string> {
   const home = dirname(createRequire(join(root, 'package.json')).resolve('typescript/package.json'));
-  const { default: getExePath } = (await import(pathToFileURL(join(home, 'lib', 'getExePath.js')).href)) as {
-    default: () => string;
-  }; // TypeScript 7's own way of locating its binary
-  return getExePath();
+  // TypeScript's own way of locating its binary. It is not exported, so check this call whenever TypeScript is updated.
+  const { getDefaultExePath } = await import(pathToFileURL(join(home, 'dist/api/nodeProcess.js')).href);
+  return getDefaultExePath();
 }

@@ -1,6 +1,6 @@
 /** What the checks need to know about types. When in doubt, as with `any`, the answer is one that warns of nothing. */
-import * as ts from 'typescript/unstable/ast';
-import { type Checker, SignatureKind, type Type, TypeFlags, type Symbol as TypeSymbol } from 'typescript/unstable/sync';
+import * as ts from 'typescript/ast';
+import { type Checker, SignatureKind, type Type, TypeFlags, type Symbol as TypeSymbol } from 'typescript/sync';
 
 /** `object`: any other object, including an instance of a class. `other`: also a union of different kinds. */
 export type Kind = 'array' | 'Set' | 'Map' | 'object' | 'function' | 'string' | 'number' | 'other';

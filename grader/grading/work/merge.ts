@@ -14,8 +14,7 @@ export interface Revision {
  * that is a deletion. `conflict`: the changes cannot be combined, so it must stay as it is.
  */
 export type Merge =
-  | { readonly kind: 'kept' | 'taken' | 'conflict' }
-  | { readonly kind: 'merged'; readonly text: string };
+  { readonly kind: 'kept' | 'taken' | 'conflict' } | { readonly kind: 'merged'; readonly text: string };
 
 export function mergeFile(mine: Revision, base: Revision, theirs: Revision): Merge {
   if (mine.id === theirs.id) return { kind: 'kept' };

@@ -38,9 +38,7 @@ export interface View {
 
 /** How grading ended. `failed`: the files could not be read, or the judge could not start. */
 export type WatchOutcome =
-  | Graded
-  | Exclude<GradeOutcome, { readonly kind: 'graded' }>
-  | { readonly kind: 'failed'; readonly text: string };
+  Graded | Exclude<GradeOutcome, { readonly kind: 'graded' }> | { readonly kind: 'failed'; readonly text: string };
 
 /** `asked`: the request that gave this report. */
 export type Graded = Extract<GradeOutcome, { readonly kind: 'graded' }> & {

@@ -56,8 +56,8 @@ export const workerPaths = (lab: string) => ({
 /** The script of the type checker's worker. */
 export const typesWorker = (): Promise<string> =>
   workerBundle(`import ${specifierOf(new URL('../../web/editor/types-worker.browser.ts', import.meta.url))};`, {
-    'typescript/unstable/ast': 'typescript6',
-    'typescript/unstable/sync': 'typescript6',
+    'typescript/ast': 'typescript6',
+    'typescript/sync': 'typescript6',
   });
 
 async function workerBundle(entry: string, alias = {}): Promise<string> {

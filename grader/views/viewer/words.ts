@@ -18,17 +18,7 @@ export const languages = ['en', 'zh'] as const;
 export type Language = (typeof languages)[number];
 
 type Signed =
-  | 'start'
-  | 'restart'
-  | 'timer'
-  | 'request'
-  | 'lost'
-  | 'output'
-  | 'dropped'
-  | 'held'
-  | 'sent'
-  | 'undrawn'
-  | 'others';
+  'start' | 'restart' | 'timer' | 'request' | 'lost' | 'output' | 'dropped' | 'held' | 'sent' | 'undrawn' | 'others';
 type OfWorld = Exclude<TraceEvent['kind'], 'handler' | 'lost' | 'lost-request'>;
 
 export interface Words {

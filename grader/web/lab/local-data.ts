@@ -16,9 +16,7 @@ export interface SavedProgram {
 }
 
 export type ServerEvent =
-  | SavedProgram
-  | { readonly kind: 'unreadable'; readonly text: string }
-  | ({ readonly kind: 'progress' } & TestsDone);
+  SavedProgram | { readonly kind: 'unreadable'; readonly text: string } | ({ readonly kind: 'progress' } & TestsDone);
 
 /** What the page opens with, from the fragment of its URL. Default: the playground. */
 export interface Fragment {

@@ -63,8 +63,7 @@ export interface PositionRequest {
 }
 
 export type PositionReply =
-  | { readonly kind: 'done'; readonly position: Position }
-  | { readonly kind: 'error'; readonly text: string };
+  { readonly kind: 'done'; readonly position: Position } | { readonly kind: 'error'; readonly text: string };
 
 /** During a long command, the worker says at most this often that it is still working. */
 export const WORKING_EVERY_MS = 500;

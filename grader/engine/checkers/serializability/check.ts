@@ -17,9 +17,7 @@ import {
 import { KeyHistories } from './key-history.ts';
 
 export type SerializabilityResult =
-  | { readonly kind: 'ok' }
-  | Anomaly
-  | { readonly kind: 'not-established'; readonly because: string };
+  { readonly kind: 'ok' } | Anomaly | { readonly kind: 'not-established'; readonly because: string };
 
 /**
  * Whether the committed transactions, together with some of those without an answer, could have run one at a time, each

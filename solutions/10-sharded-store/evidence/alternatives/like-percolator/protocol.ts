@@ -41,8 +41,7 @@ export type NumberedRequest =
   | { type: 'move'; shard: string; sequence: number; to: NodeId };
 
 export type NumberedReply =
-  | { type: 'voted'; shard: string; sequence: number; vote: Vote }
-  | { type: 'moving'; shard: string; sequence: number };
+  { type: 'voted'; shard: string; sequence: number; vote: Vote } | { type: 'moving'; shard: string; sequence: number };
 
 /** A request is addressed to a shard, and only the current owner acts on it. */
 export type ShardRequest =
