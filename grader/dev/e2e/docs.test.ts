@@ -1,8 +1,10 @@
 /** The documentation says what the code does. `npx vitest run docs.test -u` rewrites the generated files. */
+import { execSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { describe, expect, test } from 'vitest';
+import { examplesIn } from '#dev/examples';
 import { fakeContext } from '../../cli/fakes.fixture.ts';
 import { commandsOf } from '../../cli/main.ts';
 import { gradeLocally } from '../../grading/judge/workers/grade-locally.ts';
@@ -46,10 +48,16 @@ test('the command reference is the help of the CLI', async () => {
 
 describe('the README', () => {
   const readme = read('README.md');
+  const [node = ''] = examplesIn('README.md', 'ts');
+
+  test('has a node that is formatted like our own code', () => {
+    const options = { cwd: courseRoot, input: node, encoding: 'utf8' } as const;
+    expect(execSync('npx biome format --stdin-file-path client.ts', options)).toBe(node);
+  });
 
   test('shows the counterexample that its node really gets', async () => {
     const lab = '00-warm-up';
-    const node = `import { Node } from '#contract';\n${/```ts\n(.*?)```/s.exec(readme)?.[1]}`;
+
     const solution = readProgram(lab, { kind: 'solution' });
     const program = { ...solution, files: new Map(solution.files).set('client.ts', node) };
     const outcome = await gradeLocally({ lab, program, test: 'lossy-storm' });
