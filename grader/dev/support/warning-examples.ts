@@ -76,8 +76,7 @@ export const traps: readonly (readonly [wrong: string, says: string, right: stri
   ['if (n > 0)\n  n++;\n  n--;', 'line 4', 'if (n > 0)\n  n++;\nn--;'],
   [`id = 'map-\${n}';`, 'backticks', `id = \`map-\${n}\`;`],
   ['class A { on_timer() {} }', '`onTimer`', 'class A { onTimer() {} }'],
-  // The compiler's API fails on the type of this `[]`.
-  ['new Set<[]>().add([]); id in set;', 'set.has', 'const [x] = maybeIds ?? [];'],
+  ['new Set<[]>().add([]);', 'different members', 'const [x] = maybeIds ?? [];'],
   ["'é😀' in set; // a comment", 'set.has', 'id in set; // lockstep-ignore'],
 ];
 

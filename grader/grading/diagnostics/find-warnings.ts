@@ -17,7 +17,7 @@ const checks = [...collectionChecks, ...objectChecks, ...keyOrderChecks, ...numb
 /** A comment that turns off the warning for its line. */
 const INTENDED = /\/\/ *lockstep-ignore\b/;
 
-/** TypeScript 7.0's API reports an internal error for a few types. That must cost only this warning. */
+/** TypeScript's API has had internal errors on rare types. Such an error must cost only this warning. */
 function messageOf(check: Check, node: Node, types: Types): string | undefined {
   try {
     return check(node, types);

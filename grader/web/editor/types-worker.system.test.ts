@@ -38,8 +38,7 @@ const diagnoseInWorker = (lab: string, files: Record<string, string>) =>
 const nothing = { kind: 'done', reply: { typeErrors: [], warnings: [] } };
 
 test('it gives the same warnings', async () => {
-  // Version 7's API fails on one type, and so misses a warning that version 6 gives.
-  const files = new Map([...exampleFiles()].filter(([, text]) => !text.includes('Set<[]>')));
+  const files = exampleFiles();
   const { warnings } = await diagnose('00-warm-up', { label: '', files }, courseRoot, new AbortController().signal);
   expect(warnings.length).toBeGreaterThan(50);
   expect(await diagnoseInWorker('00-warm-up', Object.fromEntries(files))).toMatchObject({ reply: { warnings } });
