@@ -2,16 +2,14 @@
  * `lockstep strength <lab>`: how many known-wrong programs the tests of a lab catch, and the smallest set of tests that
  * catches as many.
  */
-import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { shorten } from '../../engine/trace/text.ts';
-import { cacheKeyOf } from '../../grading/loader/cache-key.ts';
 import { saveOrThrow } from '../../grading/loader/save.ts';
+import { cachingFor } from '../../teacher/check/strength/caching-judge.ts';
 import { gradeAll, type Progress } from '../../teacher/check/strength/grade-all.ts';
 import { renderPage, smallestSetSentences, strengthFile } from '../../teacher/check/strength/page.ts';
 import { loadPrograms } from '../../teacher/check/strength/programs.ts';
-import { decodeResults, encodeResults } from '../../teacher/check/strength/results.ts';
 import { measurementOf } from '../../teacher/check/strength/staleness.ts';
 import { type Statistics, statisticsOf } from '../../teacher/check/strength/statistics.ts';
 import { summaryPage } from '../../teacher/check/strength/summary.ts';
@@ -37,26 +35,20 @@ export async function strength(args: StrengthArguments, context: Context): Promi
   const style = styleOf(terminal);
   const measurement = measurementOf(lab.id, course.root);
   terminal.status('Making mutants …');
+  const withCache = await cachingFor(lab, course.root, args.fresh === true);
   const programs = await loadPrograms(lab.id, signal, course.root);
   if (signal.aborted) return interrupted(context);
 
-  // Written after each result: an interrupted run resumes from here, and a finished one reprints its statistics.
-  const file = resolve(context.cwd, '.lockstep', 'strength', `${lab.id}.json`);
-  const header = { key: cacheKeyOf(lab, course.root), manifest: lab };
-  if (args.fresh) rmSync(file, { force: true });
-  const results = decodeResults(existsSync(file) ? readFileSync(file, 'utf8') : '', header);
-  const ending = await gradeAll({
+  const results = await gradeAll({
     programs,
     seeds: args.seeds,
     jobs: args.jobs ?? availableParallelism(),
-    openJudge: () => context.openJudge({ warm: true, workers: 1 }),
-    results,
-    onResult: () => saveOrThrow(file, encodeResults(header, results)),
+    openJudge: async () => withCache(await context.openJudge({ warm: true, workers: 1 })),
     onProgress: (progress) => terminal.status(progressLine(progress, style)),
     signal,
   });
   terminal.status(null);
-  if (ending === 'interrupted') return interrupted(context);
+  if (results === undefined) return interrupted(context);
 
   const statistics = statisticsOf(programs, results, args.seeds);
   const smallestSet = smallestSetSentences(statistics).flatMap((line) => hang('  ', line, style.width));
@@ -74,7 +66,7 @@ export async function strength(args: StrengthArguments, context: Context): Promi
 
 function interrupted({ terminal }: Context): ExitCode {
   terminal.status(null);
-  terminal.err('Interrupted. The results so far are saved. Run the same command again to resume.\n');
+  terminal.err('Interrupted. The results so far are saved. To resume, run the command again without --fresh.\n');
   return exit.interrupted;
 }
 

@@ -47,6 +47,9 @@ interface Outcome {
 /** Enough for two versions of all known programs of the largest lab. */
 const ALL_PROGRAMS: Capacity = { results: 20_000, characters: 100_000_000 };
 
+/** How much work is lost if the process is killed. */
+const CHECKPOINT_MS = 180_000;
+
 /**
  * If no code has changed since the lab last passed, nothing runs. Otherwise a test runs only if it has changed, or a
  * file of the program that it uses. Throws the signal's reason after Ctrl-C, and keeps the results so far.
@@ -63,11 +66,20 @@ export async function checkPrograms(
   const resultsName = `check/${lab}-results`;
   const cached = readCache(courseRoot, resultsName);
   const testKeys = await testKeysOf(manifest);
+  let savedAt = performance.now();
+  /** Returns false after an edit, because there is no telling which version of the code gave which result. */
+  const saveResults = (): boolean => {
+    const isUnedited = key !== undefined && outcomeKey(lab) === key;
+    if (isUnedited) writeCache(courseRoot, resultsName, cached, ALL_PROGRAMS);
+    savedAt = performance.now();
+    return isUnedited;
+  };
   const grade: LabCheck['grade'] = async (source, asked) => {
     const program = readProgram(lab, source);
     onProgram(lab, program.label);
     const outcome = await judge.grade({ lab, program, show: 'none', ...asked, cached, testKeys, signal });
     signal.throwIfAborted();
+    if (performance.now() - savedAt > CHECKPOINT_MS) saveResults();
     if (outcome.kind === 'course-bug') return outcome.text;
     if (outcome.kind === 'interrupted') return 'the judge exited early, perhaps because it ran out of memory';
     const { report } = outcome;
@@ -83,12 +95,10 @@ export async function checkPrograms(
     outcome = { lines, ...(await runSteps({ manifest, tests: allTests(await loadSuite(lab)), isFull, grade, say })) };
     return { ...outcome, isCached: false };
   } finally {
-    // After an edit, there is no telling which version of the code gave which result.
-    if (key !== undefined && outcomeKey(lab) === key) {
-      writeCache(courseRoot, resultsName, cached, ALL_PROGRAMS);
-      // A problem is not cached, because it may name a line, which a comment can move.
-      if (outcome?.lines.every(({ ok }) => ok)) writeOutcome(courseRoot, outcomeName, key, outcome);
-    }
+    const isSaved = saveResults();
+    // A problem is not cached, because it may name a line, which a comment can move.
+    if (isSaved && key !== undefined && outcome?.lines.every(({ ok }) => ok))
+      writeOutcome(courseRoot, outcomeName, key, outcome);
   }
 }
 

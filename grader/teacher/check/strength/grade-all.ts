@@ -1,4 +1,4 @@
-/** Grades every program that has no result yet, several at a time. */
+/** Grades every program, several at a time. */
 
 import type { Test } from '../../../grading/course/suite.ts';
 import type { Judge, Limits } from '../../../grading/judge/api.ts';
@@ -7,7 +7,7 @@ import { runsOf } from '../../../grading/judge/lab/judge-tests.ts';
 import { sourceHash } from '../../../grading/loader/hash.ts';
 import type { Program } from '../../../grading/loader/program.ts';
 import type { Programs } from './programs.ts';
-import { keyOf, type Result, type Results, resultOf, survives } from './results.ts';
+import { type Result, type Results, resultKey, resultOf, survives } from './results.ts';
 import { failsReliably } from './variant-statistics.ts';
 
 export interface Progress {
@@ -23,10 +23,7 @@ export interface GradeAllRequest {
   readonly seeds: number;
   /** How many programs are graded at the same time. */
   readonly jobs: number;
-  readonly openJudge: () => Promise<Judge>;
-  /** Each new result is added to this map. */
-  readonly results: Results;
-  readonly onResult: () => void;
+  readonly openJudge: () => Promise<Pick<Judge, 'grade' | 'close'>>;
   readonly onProgress: (progress: Progress) => void;
   readonly signal: AbortSignal;
 }
@@ -67,21 +64,22 @@ interface Task {
   readonly next?: (result: Result) => Task | undefined;
 }
 
-export async function gradeAll(request: GradeAllRequest): Promise<'done' | 'interrupted'> {
+/** Undefined if grading was interrupted. */
+export async function gradeAll(request: GradeAllRequest): Promise<Results | undefined> {
   const { programs, jobs, signal, onProgress } = request;
   const queue = tasksOf(programs, seedsOf(programs.tests, request.seeds));
+  const results: Results = new Map();
   let all = queue.length;
   let done = 0;
   const work = async () => {
-    let judge: Judge | undefined;
+    const judge = await request.openJudge();
     try {
       for (let task = queue.shift(); task !== undefined && !signal.aborted; task = queue.shift()) {
-        let result = cachedResult(request.results, task);
-        if (result === undefined) {
-          judge ??= await request.openJudge();
-          result = await gradeOne(judge, task, request);
-          if (result === undefined) return;
-        }
+        const key = resultKey(sourceHash(task.program), task.seeds, task.only);
+        // A mutant can be the same program as a variant.
+        const result = results.get(key)?.result ?? (await gradeOne(judge, task, request));
+        if (result === undefined) return;
+        results.set(key, { label: task.program.label, result });
         const next = task.next?.(result);
         if (next !== undefined) {
           queue.push(next);
@@ -91,11 +89,11 @@ export async function gradeAll(request: GradeAllRequest): Promise<'done' | 'inte
         onProgress({ done, all, label: task.program.label });
       }
     } finally {
-      await judge?.close();
+      await judge.close();
     }
   };
   await Promise.all(Array.from({ length: jobs }, work));
-  return signal.aborted ? 'interrupted' : 'done';
+  return signal.aborted ? undefined : results;
 }
 
 function tasksOf({ solution, alternatives, variants, portedVariants, mutants, tests }: Programs, seeds: Seeds): Task[] {
@@ -130,13 +128,14 @@ function tasksOf({ solution, alternatives, variants, portedVariants, mutants, te
   ];
 }
 
-const cachedResult = (results: Results, { program, seeds, only }: Task): Result | undefined =>
-  results.get(keyOf(sourceHash(program), seeds, only))?.result;
-
 /** Undefined if grading was interrupted. */
-async function gradeOne(judge: Judge, task: Task, request: GradeAllRequest): Promise<Result | undefined> {
+async function gradeOne(
+  judge: Pick<Judge, 'grade'>,
+  task: Task,
+  request: GradeAllRequest,
+): Promise<Result | undefined> {
   const { program, changed, only, seeds, limits } = task;
-  const { programs, signal, results, onResult } = request;
+  const { programs, signal } = request;
   const outcome = await judge.grade({
     lab: programs.lab,
     show: 'none',
@@ -153,8 +152,5 @@ async function gradeOne(judge: Judge, task: Task, request: GradeAllRequest): Pro
     if (signal.aborted) return undefined;
     throw new Error(`The judge exited while grading the ${program.label}.`);
   }
-  const result = resultOf(outcome, limits === QUICK || only !== undefined);
-  results.set(keyOf(sourceHash(program), seeds, only), { label: program.label, result });
-  onResult();
-  return result;
+  return resultOf(outcome, limits === QUICK || only !== undefined);
 }

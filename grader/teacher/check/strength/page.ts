@@ -31,7 +31,6 @@ export function renderPage(statistics: Statistics, measurement: Measurement): st
     summary(statistics),
     tests(statistics),
     smallestSet(statistics),
-    trial(statistics),
     mutants(statistics),
     matrix(statistics),
     alarms(statistics),
@@ -43,7 +42,7 @@ const head = ({ lab, seeds }: Statistics, { day, commit, verdictsHash }: Measure
   `# Lab ${lab}: how strong the tests are
 
 ${prose(`Measured on ${day}${commit === undefined ? '' : ` at commit ${commit}`} with
-\`npx lockstep strength ${lab.slice(0, 2)}\`, when the hash of verdicts.txt was \`${verdictsHash}\`.`)}
+\`npx lockstep strength ${lab.slice(0, 2)} --seeds ${seeds.passing}\`, when the hash of verdicts.txt was \`${verdictsHash}\`.`)}
 
 ${prose(`Seeds per storm: ${count(seeds.passing)} for the solution and the alternatives, which must pass, and
 ${fullSeeds(seeds.full)} for the variants. A mutant first gets ${count(seeds.quick)} seeds, ${count(QUICK.states)} states
@@ -56,7 +55,7 @@ const fullSeeds = (full: number | undefined): string => (full === undefined ? 'e
 function summary({ variants, portedVariants, mutants, passing, trial, problems }: Statistics): string {
   const judged = mutants.killed + mutants.survivors.length;
   const rows = [
-    ['blind trial', trial?.result ?? 'no blind trial'],
+    ['blind trial', trial === undefined ? 'no blind trial' : `[${trial.result}](trial.md)`],
     ['mutation score', `**${mutants.score} %**: ${mutants.killed} of ${judged} (the target is at least ${scoreMin} %)`],
     ['known-wrong variants caught', caughtText(variants)],
     ['… how reliably', surenessText(variants)],
@@ -89,7 +88,7 @@ function alarmText(passing: Statistics['passing']): string {
 
 function tests({ tests, variants, mutants }: Statistics): string {
   const rows = tests.map(({ test, variants, mutants, alone }, i) => [
-    `\`${letter(i)}\``,
+    `${i + 1}`,
     test.id,
     `${test.part}, ${test.kind}`,
     `${variants}`,
@@ -137,9 +136,6 @@ function smallestSet(statistics: Statistics): string {
   return [`## ${smallestSetTitle(statistics)}`, ...paragraphs.map((it) => prose(it))].join('\n\n');
 }
 
-const trial = ({ trial }: Statistics): string =>
-  trial === undefined || trial.lessons === '' ? '' : `## Lessons from the blind trials\n\n${trial.lessons}`;
-
 function mutants({ portedVariants, mutants: { explained, survivors } }: Statistics): string {
   const change = ({ original, replacement }: Mutant) => `${code(original)} → ${code(replacement)}`;
   const place = ({ file, line }: Mutant) => `${file}:${line}`;
@@ -161,7 +157,8 @@ const marks: Record<Verdict, string> = {
   'not-established': '?',
 };
 
-const LEGEND = `■ caught by its designated test; × a rule is violated; ! an exception, or stopped;
+const LEGEND = `Each column is a test; read its number downwards.
+■ caught by its designated test; × a rule is violated; ! an exception, or stopped;
 ? not established; · passed; blank: not run, because the test uses no changed file.`;
 
 function matrix({ tests, variants }: Statistics): string {
@@ -175,13 +172,13 @@ function matrix({ tests, variants }: Statistics): string {
     });
     return `${variant.id.padEnd(width)}  ${row.join('')}`;
   });
-  const letters = `${' '.repeat(width)}  ${tests.map((_, i) => letter(i)).join('')}`;
+  const heads = columnNumbers(tests.length).map((digits) => `${' '.repeat(width)}  ${digits}`);
   return `## Variants × tests
 
 ${prose(LEGEND)}
 
 \`\`\`
-${[letters, ...lines].join('\n')}
+${[...heads, ...lines].join('\n')}
 \`\`\``;
 }
 
@@ -190,8 +187,12 @@ function alarms({ passing }: Statistics): string {
   return `## False alarms\n\n${table(['program', 'runs', 'failed runs'], rows)}`;
 }
 
-/** The label of a test's column: a … z, A … Z, 0 … 9, and a dot from the 63rd test onwards. */
-const letter = (i: number): string => 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789'[i] ?? '.';
+/** The numbers from 1 to `columns`, written downwards, with a line for each digit. */
+function columnNumbers(columns: number): string[] {
+  const digits = String(columns).length;
+  const numbers = Array.from({ length: columns }, (_, i) => String(i + 1).padStart(digits));
+  return Array.from({ length: digits }, (_, digit) => numbers.map((number) => number[digit]).join(''));
+}
 
 /** Code as one cell of a table, truncated to 80 characters. */
 function code(text: string): string {

@@ -1,30 +1,21 @@
-/**
- * The result of grading one program, reduced to what this module needs, and the text format in which results are cached
- * between runs.
- */
-import { type Static, Type } from '@sinclair/typebox';
-import { Value } from '@sinclair/typebox/value';
-import type { Manifest } from '../../../grading/course/manifest.ts';
+/** The result of grading one program, reduced to what the statistics need. */
 import type { GradeOutcome } from '../../../grading/judge/api.ts';
-import { Verdict } from '../../../grading/judge/report.ts';
-import { judgedFields } from '../../../grading/loader/hash.ts';
+import type { Verdict } from '../../../grading/judge/report.ts';
 
-const Result = Type.Union([
-  Type.Object({
-    kind: Type.Literal('graded'),
-    /** Test id → verdict. A test that did not run is absent. */
-    verdicts: Type.Record(Type.String(), Verdict),
-    /** Test id → its runs. */
-    runs: Type.Record(Type.String(), Type.Object({ tried: Type.Integer(), failed: Type.Integer() })),
-    /** Rule id → the points that it lost in these tests. */
-    lost: Type.Record(Type.String(), Type.Integer()),
-  }),
+export type Result =
+  | {
+      readonly kind: 'graded';
+      /** Test id → verdict. A test that did not run is absent. */
+      readonly verdicts: { readonly [test: string]: Verdict };
+      /** Test id → its runs. */
+      readonly runs: { readonly [test: string]: { readonly tried: number; readonly failed: number } };
+      /** Rule id → the points that it lost in these tests. */
+      readonly lost: { readonly [rule: string]: number };
+    }
   /** The build rejected the program. */
-  Type.Object({ kind: Type.Literal('rejected'), because: Type.String() }),
+  | { readonly kind: 'rejected'; readonly because: string }
   /** The suite threw while judging this program. */
-  Type.Object({ kind: Type.Literal('course-bug'), because: Type.String() }),
-]);
-export type Result = Static<typeof Result>;
+  | { readonly kind: 'course-bug'; readonly because: string };
 
 /**
  * Whether the program keeps all its points. An inconclusive test, such as a model check that is too large, does not
@@ -52,13 +43,11 @@ export function killersOf({ verdicts, lost }: Judged): string[] {
   return decided.length > 0 ? decided : failed;
 }
 
-const Cached = Type.Object({ label: Type.String(), key: Type.String(), result: Result });
-
-/** `keyOf` → the program's name and its result. */
+/** `resultKey` → the program's name and its result. */
 export type Results = Map<string, { readonly label: string; readonly result: Result }>;
 
 /** `seeds` is per storm, and undefined means each storm's default. `only` is the test's id if just one test ran. */
-export const keyOf = (sourceHash: string, seeds: number | undefined, only?: string): string =>
+export const resultKey = (sourceHash: string, seeds: number | undefined, only?: string): string =>
   `${sourceHash} ${seeds ?? 'own'}${only === undefined ? '' : ` ${only}`}`;
 
 /**
@@ -94,41 +83,5 @@ export function resultOf(outcome: Exclude<GradeOutcome, { kind: 'interrupted' }>
     }
     default:
       return outcome satisfies never;
-  }
-}
-
-/** What every result in a cache file depends on. Different tests or a different grader may give different verdicts. */
-interface Header {
-  /** The result of `cacheKeyOf`. */
-  readonly key: string;
-  /** It decides the points that a program loses. */
-  readonly manifest: Manifest;
-}
-
-const headLine = ({ key, manifest }: Header): string =>
-  JSON.stringify({ format: 3, key, manifest: judgedFields(manifest) });
-
-/** The header, then one line of JSON for each result. */
-export const encodeResults = (header: Header, results: Results): string =>
-  `${[headLine(header), ...[...results].map(([key, { label, result }]) => JSON.stringify({ label, key, result }))].join('\n')}` +
-  '\n';
-
-/** Empty if the text has a different header. Lines that cannot be read are skipped. */
-export function decodeResults(text: string, header: Header): Results {
-  const [head, ...lines] = text.split('\n');
-  const results: Results = new Map();
-  if (head !== headLine(header)) return results;
-  for (const line of lines) {
-    const value = parse(line);
-    if (Value.Check(Cached, value)) results.set(value.key, { label: value.label, result: value.result });
-  }
-  return results;
-}
-
-function parse(line: string): unknown {
-  try {
-    return JSON.parse(line);
-  } catch {
-    return undefined;
   }
 }

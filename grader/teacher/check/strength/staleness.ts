@@ -12,7 +12,7 @@ import { type Measurement, strengthFile } from './page.ts';
 const commandOf = (lab: string): string => `\`npx lockstep strength ${lab.slice(0, 2)}\``;
 
 /** The order of the programs and the explanation at the top do not count. */
-function hashOf(verdicts: string): string {
+function hashOfVerdicts(verdicts: string): string {
   const lines = verdicts.split(/\r?\n/).filter((line) => line !== '' && !line.startsWith('#'));
   return hashFiles(new Map([['verdicts', lines.sort().join('\n')]])).slice(0, 12);
 }
@@ -32,11 +32,11 @@ export function measurementOf(lab: string, root: string): Measurement {
   return {
     day: new Date().toISOString().slice(0, 10),
     commit: git.status === 0 ? git.stdout.trim() : undefined,
-    verdictsHash: hashOf(recordedVerdicts(lab, root)),
+    verdictsHash: hashOfVerdicts(recordedVerdicts(lab, root)),
   };
 }
 
-export const isStale = (page: string, verdicts: string): boolean => !page.includes(`\`${hashOf(verdicts)}\``);
+export const isStale = (page: string, verdicts: string): boolean => !page.includes(`\`${hashOfVerdicts(verdicts)}\``);
 
 /** What is wrong with the page of a lab that has these verdicts, as a sentence. Undefined if it is up to date. */
 export function staleness(lab: string, verdicts: string, root: string): string | undefined {

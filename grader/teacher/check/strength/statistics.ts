@@ -9,7 +9,7 @@ import type { Equivalent } from '../../../grading/loader/variants.ts';
 import type { Mutant } from '../mutants.ts';
 import { type Seeds, seedsOf } from './grade-all.ts';
 import type { Programs } from './programs.ts';
-import { type Judged, keyOf, killersOf, type Result, type Results, survives } from './results.ts';
+import { type Judged, killersOf, type Result, type Results, resultKey, survives } from './results.ts';
 import { smallestSet, type TestSet } from './smallest-set.ts';
 import {
   collateralProblems,
@@ -62,13 +62,13 @@ export interface TestStatistics {
   readonly alone: number;
 }
 
-/** The result of a program with this many seeds per storm. See `keyOf`. */
+/** The result of a program with this many seeds per storm. See `resultKey`. */
 type Find = (program: Program, seeds: number | undefined, only?: string) => Result;
 
 export function statisticsOf(programs: Programs, results: Results, seedsAsked: number): Statistics {
   const seeds = seedsOf(programs.tests, seedsAsked);
   const find: Find = (program, count, only) => {
-    const cached = results.get(keyOf(sourceHash(program), count, only));
+    const cached = results.get(resultKey(sourceHash(program), count, only));
     if (cached === undefined) throw new Error(`The ${program.label} was not graded.`);
     return cached.result;
   };

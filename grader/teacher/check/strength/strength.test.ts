@@ -4,13 +4,12 @@ import { expect, test } from 'vitest';
 import type { Test } from '../../../grading/course/suite.ts';
 import type { GradeRequest } from '../../../grading/judge/api.ts';
 import { sourceHash } from '../../../grading/loader/hash.ts';
-import { loadManifest } from '../../../grading/loader/load-manifest.ts';
 import type { Variant } from '../../../grading/loader/variants.ts';
 import { verdictsFile } from '../verdicts.ts';
 import { gradeAll } from './grade-all.ts';
 import { renderPage, strengthFile } from './page.ts';
 import { loadPrograms, type Programs } from './programs.ts';
-import { decodeResults, encodeResults, keyOf, type Results, resultOf } from './results.ts';
+import { type Results, resultKey, resultOf } from './results.ts';
 import { markedPage, measurementOf, staleness } from './staleness.ts';
 import { type Statistics, statisticsOf } from './statistics.ts';
 import { entry, LAB, LINE, numbersJudge, strengthCourse, variantEntries } from './strength.fixture.ts';
@@ -34,19 +33,17 @@ const soundPrograms = () => {
 
 async function run(programs: Programs, changes: Partial<Parameters<typeof gradeAll>[0]> = {}) {
   const asked: GradeRequest[] = [];
-  const results: Results = changes.results ?? new Map();
-  const ending = await gradeAll({
+  const graded = await gradeAll({
     programs,
     seeds: 1000,
     jobs: 1,
     openJudge: async () => numbersJudge((request) => asked.push(request)),
-    onResult: () => {},
     onProgress: () => {},
     signal: never,
     ...changes,
-    results,
   });
-  return { ending, results, asked: asked.map(({ program, seeds }) => `${program.label} ${seeds ?? 'own'}`) };
+  const results: Results = graded ?? new Map();
+  return { results, asked: asked.map(({ program, seeds }) => `${program.label} ${seeds ?? 'own'}`) };
 }
 
 test('the page of a small lab', async () => {
@@ -150,7 +147,7 @@ test.each([
   const result = { kind: 'graded', verdicts, lost, runs: { storm: { tried: 500, failed: 5 } } } as const;
   const { program, variant } = programs.portedVariants.find(({ id }) => id === 'nine-too-in-other')!;
   for (const only of [variant.caughtBy, undefined])
-    results.set(keyOf(sourceHash(program), undefined, only), { label: program.label, result });
+    results.set(resultKey(sourceHash(program), undefined, only), { label: program.label, result });
   const tests = [...programs.tests, { id: 'storm', kind: 'storm' } as unknown as Test];
   expect(statisticsOf({ ...programs, tests }, results, 1000).problems).toContainEqual(
     expect.stringContaining(`The ported variant nine-too-in-other ${words}`),
@@ -187,34 +184,19 @@ test('mutants get few seeds at first; no program is graded twice; the number of 
     ...survivors,
   ]);
   expect(survivors.length).toBeGreaterThan(0);
-  expect((await run(programs, { results: first.results })).asked).toEqual([]);
   const parallel = await run(programs, { jobs: 3 });
   expect(pageOf(statisticsOf(programs, parallel.results, 1000))).toBe(
     pageOf(statisticsOf(programs, first.results, 1000)),
   );
 });
 
-test('an interrupted run resumes where it stopped', async () => {
-  const programs = await soundPrograms();
-  const whole = await run(programs);
+test('an interrupted run has no results', async () => {
   const stop = new AbortController();
-  const results: Results = new Map();
-  const cut = await run(programs, { results, signal: stop.signal, onResult: () => results.size === 5 && stop.abort() });
-  expect([cut.ending, cut.asked.length]).toEqual(['interrupted', 5]);
-  const rest = await run(programs, { results });
-  expect([...cut.asked, ...rest.asked]).toEqual(whole.asked);
-  expect(results).toEqual(whole.results);
-});
-
-test('cached results are valid only for the same tests and the same grader', async () => {
-  const header = { key: 'a', manifest: loadManifest(LAB, strengthCourse()) };
-  const { results } = await run(await soundPrograms());
-  const text = encodeResults(header, results);
-  expect(decodeResults(text, header)).toEqual(results);
-  expect(decodeResults(text, { ...header, key: 'b' }).size).toBe(0);
-  expect(decodeResults(text, { ...header, manifest: { ...header.manifest, safetyCap: 1 } }).size).toBe(0);
-  expect(decodeResults(text.slice(0, -40), header).size).toBe(results.size - 1); // a line that is no result
-  expect(decodeResults('', header).size).toBe(0);
+  const cut = await run(await soundPrograms(), {
+    signal: stop.signal,
+    onProgress: ({ done }) => done === 5 && stop.abort(),
+  });
+  expect([cut.results.size, cut.asked.length]).toEqual([0, 5]);
 });
 
 test.each([

@@ -11,8 +11,6 @@ export interface Trial {
   readonly wrong: number;
   readonly accepted: number;
   readonly correct: number;
-  /** The rest of the report: later trials, and what was learned from each program that got through. */
-  readonly lessons: string;
 }
 
 /** The path of the report, relative to the root of the course. */
@@ -24,12 +22,12 @@ const FIRST_LINE =
 export function loadTrial(lab: string, root: string): Trial | undefined {
   const file = readText(join(root, trialFile(lab)));
   if (file.kind !== 'text') return undefined;
-  const [result = '', ...lessons] = file.text.trim().split(/\r?\n/);
+  const [result = ''] = file.text.trim().split(/\r?\n/);
   const numbers = FIRST_LINE.exec(result)?.slice(1).map(Number);
   if (numbers === undefined) {
     const form = FIRST_LINE.source.slice(1, -1).replaceAll('(\\d+)', 'N');
     throw new CourseError(`The first line of ${trialFile(lab)} must have the form "${form}".`);
   }
   const [caught = 0, wrong = 0, accepted = 0, correct = 0] = numbers;
-  return { result, caught, wrong, accepted, correct, lessons: lessons.join('\n').trim() };
+  return { result, caught, wrong, accepted, correct };
 }
