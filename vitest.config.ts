@@ -46,10 +46,15 @@ const native = {
   experimental: { viteModuleRunner: false, nodeLoader: false },
 };
 
+const setupFiles = ['grader/dev/support/fixed-seed.ts', 'grader/dev/support/tuned-engine.ts'];
+
 function projectsOf(mode: string) {
   const tier = mode === 'test' ? 'kit' : mode;
   const files = ['grader', 'solutions'].flatMap(testsIn).filter((file) => tierOf(file) === tier);
-  if (tier === 'slow') return [{ name: tier, include: files, testTimeout: 1_800_000 }];
+  if (tier === 'slow') {
+    const resumable = [...setupFiles, 'grader/dev/tiers/skip-passed.ts'];
+    return [{ name: tier, include: files, testTimeout: 1_800_000, setupFiles: resumable }];
+  }
   return [
     { name: 'isolated', include: files.filter(needsIsolation) },
     {
@@ -69,7 +74,7 @@ const kitTests = (mode: string): ViteUserConfig['test'] => ({
   projects: projectsOf(mode).map((project) => ({
     test: {
       ...timeouts,
-      setupFiles: ['grader/dev/support/fixed-seed.ts', 'grader/dev/support/tuned-engine.ts'],
+      setupFiles,
       expect: { requireAssertions: true },
       ...project,
     },

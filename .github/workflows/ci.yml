@@ -8,30 +8,43 @@ on:
 permissions:
   contents: read
 
+# The first two jobs run what `.ci/run` does, in parallel. Each limit is twice what a slow machine with two cores needs.
 jobs:
-  test:
+  # The README's two commands.
+  kit:
+    strategy:
+      fail-fast: false
+      matrix:
+        node: ["20.19", "22", "24"]
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 25
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: ${{ matrix.node }}
+      - run: npm ci && npm start
+      - run: npm test
+
+  stages:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { stage: lint, minutes: 10 }
+          - { stage: course, minutes: 70 }
+          - { stage: system, minutes: 90 }
+    runs-on: ubuntu-latest
+    timeout-minutes: ${{ matrix.minutes }}
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
           node-version: "20.19"
-      # The runner has Chrome. `test:all` installs Redis itself only when it runs as root.
-      - run: sudo apt-get update && sudo apt-get install -y redis-server
-      - run: bash .ci/run
-
-  # The README's two commands, on the version of Node that it recommends.
-  readme:
-    runs-on: ubuntu-latest
-    timeout-minutes: 15
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 24
-      - run: npm ci && npm start
-      - run: npm test
+      # The runner has Chrome. `test:all` installs the rest itself only when it runs as root.
+      - if: matrix.stage == 'system'
+        run: sudo apt-get update && sudo apt-get install -y redis-server fonts-liberation
+      - run: npm ci && npm run test:all -- ${{ matrix.stage }}
 
   grade:
     strategy:

@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: ["kit", "00", "01", "02", "03", "04", "05", "06", "07", "08", "09", "10"]
+        stage: ["kit", "mutation", "00", "01", "02", "03", "04", "05", "06", "07", "08", "09", "10"]
     runs-on: ubuntu-latest
     timeout-minutes: 360
     steps:
@@ -29,9 +29,11 @@ jobs:
           cache: false
       # The runner already has Firefox and Chromium.
       - if: matrix.stage == 'kit'
-        run: sudo apt-get update && sudo apt-get install -y --no-install-recommends wine wine64 binutils
+        run: |
+          sudo apt-get update
+          sudo apt-get install -y --no-install-recommends wine wine64 binutils redis-server fonts-liberation
       - run: npm ci && npm run test:slow -- ${{ matrix.stage }}
-      - if: always() && matrix.stage != 'kit'
+      - if: always() && matrix.stage != 'kit' && matrix.stage != 'mutation'
         uses: actions/upload-artifact@v4
         with:
           name: strength-${{ matrix.stage }}

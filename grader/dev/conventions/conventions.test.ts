@@ -1,10 +1,11 @@
 /**
  * Tests of the code base itself. Each rule about imports is also tried on a planted mistake, to show that it can fail.
  */
-import { execFileSync, execSync } from 'node:child_process';
+import { execSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { projectFiles } from '#dev/project-files';
 import { solutionPath } from '../../grading/course/manifest.ts';
 import { listLabs } from '../../grading/loader/labs.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
@@ -12,12 +13,7 @@ import { ImportGraph, importsIn, isCode, isProduct, withoutComments } from './im
 import { bans, columnsMax, groups, markupSinks, wideLinesMax } from './rules.ts';
 import { shellMistakes } from './shell-advice.ts';
 
-const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
-  cwd: courseRoot,
-  encoding: 'utf8',
-})
-  .split('\n')
-  .filter((file) => file !== '' && existsSync(join(courseRoot, file)));
+const files = projectFiles();
 const tree = new Map(files.map((file) => [file, readFileSync(join(courseRoot, file), 'utf8')]));
 const text = (file: string) => tree.get(file) ?? '';
 const code = files.filter(isCode);

@@ -16,6 +16,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { otherNode } from './other-node.ts';
+import { projectFiles } from './project-files.ts';
 import { notInstalled, onPath } from './system-program.ts';
 
 export interface Ended {
@@ -95,9 +96,7 @@ function addRandomLibrary(cwd: string, library: string): void {
 /** `.gitattributes` keeps Git from converting line endings, but an editor on Windows still may. */
 function copyWithCrlf(root: string): void {
   const cwd = fileURLToPath(new URL('../../..', import.meta.url));
-  const listed = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], { cwd });
-  for (const file of String(listed).split('\0')) {
-    if (file === '' || !existsSync(join(cwd, file))) continue;
+  for (const file of projectFiles()) {
     const bytes = readFileSync(join(cwd, file));
     mkdirSync(dirname(join(root, file)), { recursive: true });
     writeFileSync(join(root, file), bytes.includes(0) ? bytes : String(bytes).replace(/\r?\n/g, '\r\n'));
