@@ -7,7 +7,7 @@ import { readProgram } from '../../../grading/loader/read-program.ts';
 import { cachingFor } from './caching-judge.ts';
 import { LAB, numbersJudge, strengthCourse } from './strength.fixture.ts';
 
-/** Starts a measurement that is never closed, as if it were killed. `hits` grades, and says whether `key` was cached. */
+/** Starts a run that is never closed, as if it were killed. `hits` grades, and says whether `key` was cached. */
 async function start(root: string, isFresh = false) {
   const withCache = await cachingFor(loadManifest(LAB, root), root, isFresh);
   const program = readProgram(LAB, { kind: 'solution' }, root, root);
