@@ -79,7 +79,7 @@ test('Ctrl-C: exit 130, no page, and the results so far are saved', async () => 
   const { code, printed } = await strength(root, '', { signal: stop.signal, openJudge });
   expect([code, printed]).toEqual([
     130,
-    '! Interrupted. The results so far are saved. Run the same command again to resume.\n',
+    '! Interrupted. The results so far are saved. To resume, run the command again without --fresh.\n',
   ]);
   expect(existsSync(join(root, 'solutions/03-tiny/evidence/STRENGTH.md'))).toBe(false);
   const whole = (await strength(strengthCourse())).graded;

@@ -3,7 +3,7 @@ import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { transform } from 'esbuild';
 import { courseOf, type Files, tiny } from '#dev/tiny-course';
-import type { GradeOutcome, GradeRequest, Judge } from '../../../grading/judge/api.ts';
+import type { CachedResult, GradeOutcome, GradeRequest, Judge } from '../../../grading/judge/api.ts';
 import type { Verdict } from '../../../grading/judge/report.ts';
 import { courseRoot } from '../../../grading/loader/root.ts';
 
@@ -54,15 +54,17 @@ const asks: { readonly [test: string]: { readonly numbers: readonly number[]; re
 
 const ruleOf: { readonly [test: string]: string } = { 'safe-law': 'safe', 'live-law': 'live', 'quick-law': 'quick' };
 
-/** `before` is called before each program is graded. */
+/** `before` is called before each program is graded, unless the request's cache says that it has been. */
 export const numbersJudge = (before: (request: GradeRequest) => void = () => {}): Judge => ({
   withWorker: async () => undefined,
   spectrum: async () => undefined,
   tests: async () => [],
   close: async () => {},
   async grade(request) {
-    before(request);
+    const key = JSON.stringify([request.program.label, request.seeds, request.tests, request.testKeys]);
+    if (request.cached?.get(key) === undefined) before(request);
     if (request.signal?.aborted) return { kind: 'interrupted' };
+    request.cached?.set(key, {} as CachedResult); // nothing reads the value
     const { code } = await transform(request.program.files.get('one.ts') ?? '', { loader: 'ts', format: 'esm' });
     const module = await import(/* @vite-ignore */ `data:text/javascript,${encodeURIComponent(code)}`);
     const { f } = module as { f: (a: number) => unknown }; // `strengthLab` writes it
