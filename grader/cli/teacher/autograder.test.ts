@@ -26,6 +26,18 @@ test('whichever write fails, the same `autograder` command finishes its folder',
     ]);
 });
 
+test.each([
+  ['index.ts', false],
+  ['storms.ts', true],
+])('with only %s in the folder of hidden tests, there is a warning: %s', async (name, isWarned) => {
+  vi.mocked(autograderFiles).mockResolvedValue(new Map());
+  const root = courseOf({ [`solutions/${sampleManifest.id}/tests/${name}`]: '' });
+  const context = fakeContext({ cwd: root, course: async () => ({ ...sampleCourse, root }) });
+  const err = vi.spyOn(context.terminal, 'err');
+  expect(await main(['autograder', '01', 'prairielearn'], context)).toBe(0);
+  expect(err.mock.calls.join().includes('lab 01 is graded with its public tests only')).toBe(isWarned);
+});
+
 describe.each([
   ['gradescope', 'out.zip', 'run_autograder'],
   ['prairielearn', 'out', 'tests/run.sh'],

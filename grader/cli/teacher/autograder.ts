@@ -14,6 +14,7 @@ import { shortLab } from '../../views/reports/commands.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { paragraph } from '../say.ts';
+import { mentionMissingTests } from './missing-tests.ts';
 import { courseKey } from './official-key.ts';
 
 interface Arguments {
@@ -94,5 +95,6 @@ export async function autograder(args: Arguments, context: Context): Promise<Exi
   else writeFiles(path, files);
   const points = lab.parts.flatMap((it) => (it.bonus ? [] : Object.values(it.points))).reduce((a, b) => a + b, 0);
   terminal.out(`The autograder is in ${out}\n${paragraph(terminal, `It gives up to ${points} points. ${words}`)}`);
+  mentionMissingTests(lab.id, course.root, context);
   return exit.ok;
 }

@@ -23,6 +23,7 @@ import { progressBar } from '../progress.ts';
 import { listing, paragraph } from '../say.ts';
 import { contentsOf } from './class-contents.ts';
 import { mentionEdited } from './edited-files.ts';
+import { mentionMissingTests } from './missing-tests.ts';
 import { courseKey } from './official-key.ts';
 
 export interface ClassArguments extends ClassOptions {
@@ -145,6 +146,7 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
   terminal.out(`\n${paragraph(terminal, seedWords(seeds))}  ${reproducingCommand(lab.id, seeds)}\n`);
   if (graded.withheld.size > 0) terminal.out(`\n${paragraph(terminal, withheldWords(graded.withheld))}`);
   mentionEdited(out, context);
+  mentionMissingTests(lab.id, course.root, context);
   return results.some(({ concerns }) => concerns.some(({ kind }) => kind === 'failed')) ? exit.course : exit.ok;
 }
 

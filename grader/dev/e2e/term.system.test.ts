@@ -68,6 +68,7 @@ describe('a class', () => {
 
   test('gets points, feedback and files for its platform', async () => {
     const printed = await run('class 20 class.zip');
+    expect(printed).toContain('lab 20 is graded with its public tests only');
     expect(printed).toMatch(
       /^0 .* =Ada Lovelace 100 100 near-copy Bob Wrong 0 0 no points, .* Cy Broken 0 0 cannot run Di Lost - - no grade/,
     );

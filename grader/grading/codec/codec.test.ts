@@ -57,6 +57,17 @@ describe('a refusal names the place, the rule and the value', () => {
   });
 });
 
+test.each<[words: string, schema: TSchema]>([
+  ['an array of 1 item', Type.Array(Type.Null(), { minItems: 1, maxItems: 1 })],
+  ['an array of 2 items', Type.Array(Type.Null(), { minItems: 2, maxItems: 2 })],
+  ['an array of 1 to 2 items', Type.Array(Type.Null(), { minItems: 1, maxItems: 2 })],
+  ['an array of at least 1 item', Type.Array(Type.Null(), { minItems: 1 })],
+  ['an array of at most 1 item', Type.Array(Type.Null(), { maxItems: 1 })],
+  ['a string of 1 character', Type.String({ minLength: 1, maxLength: 1 })],
+])('a count agrees with its noun: %s', (words, schema) => {
+  expect(compileCodec(schema, 'value').refusal(7)).toBe(`value must be ${words}, but it is 7`);
+});
+
 describe('bytes of a message, when its strings have been written before', () => {
   // biome-ignore format: a table
   test.each<[codec: Codec, value: Json, bytes: number]>([

@@ -50,9 +50,10 @@ export function describeShape(shape: Shape): string {
 }
 
 function describeCount(noun: string, min: number, max: number): string {
-  if (min === max) return ` of ${min} ${noun}s`;
-  if (max < SIZE_MAX) return ` of ${min} to ${max} ${noun}s`;
-  return min === 0 ? '' : ` of at least ${min} ${noun}${min === 1 ? '' : 's'}`;
+  const counted = (count: number) => `${count} ${noun}${count === 1 ? '' : 's'}`;
+  if (min === max) return ` of ${counted(min)}`;
+  if (max >= SIZE_MAX) return min === 0 ? '' : ` of at least ${counted(min)}`;
+  return min === 0 ? ` of at most ${counted(max)}` : ` of ${min} to ${counted(max)}`;
 }
 
 function describeNumber(shape: NumberShape): string {

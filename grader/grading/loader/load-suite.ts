@@ -26,9 +26,11 @@ import { builtTests, isInCourse, isStudentCopy } from './student-copy.ts';
 
 const ifInCourse = (path: string, root: string): string | undefined => (isInCourse(path, root) ? path : undefined);
 
+export const hiddenSource = (lab: string): string => `solutions/${lab}/tests/index.ts`;
+
 /** The entry of the hidden tests: their source, or the built file in a student copy. Undefined if the lab has none. */
 export const hiddenEntry = (lab: string, root: string): string | undefined =>
-  isStudentCopy(root) ? builtTests(lab) : ifInCourse(`solutions/${lab}/tests/index.ts`, root);
+  isStudentCopy(root) ? builtTests(lab) : ifInCourse(hiddenSource(lab), root);
 
 export const publicEntry = (lab: string): string => `labs/${lab}/tests/public.suite.ts`;
 

@@ -215,6 +215,15 @@ describe('programs', () => {
     });
   });
 
+  test("a reference file that is carried over unchanged comes from the earlier lab's solution", () => {
+    const continues = { lab: '02-earlier', files: ['one.ts'], unchanged: true };
+    const lab = JSON.stringify({ ...manifest, continues, reference: ['one.ts', 'two.ts'] });
+    const root = courseOf(tiny({ 'labs/03-tiny/lab.json': lab, 'solutions/02-earlier/one.ts': 'earlier\n' }));
+    const { files } = readProgram(LAB, { kind: 'handed-in' }, root, root);
+    expect(files.get('reference-one.ts')).toBe('earlier\n');
+    expect(files.get('reference-two.ts')).toBe('export const two = 2;\n');
+  });
+
   test.each<[source: ProgramSource, words: string]>([
     [
       { kind: 'variant', id: 'off-by-won' },

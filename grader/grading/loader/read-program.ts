@@ -60,8 +60,8 @@ export function withGiven(program: Program, manifest: Manifest, root: string = c
   const files = new Map(program.files);
   const read = (path: string) => courseFile(join(root, path), path);
   for (const name of manifest.given ?? []) files.set(name, asProgramFile(read(givenPath(manifest.id, name))));
-  const { id, reference = [] } = manifest;
-  const sourceOf = (name: string) => `solutions/${id}/${name}`;
+  const { reference = [] } = manifest;
+  const sourceOf = (name: string) => solutionPath(manifest, name);
   const isHandedOut = (path: string) => isInCourse(path, root) && existsSync(join(root, path));
   if (isStudentCopy(root) && !reference.map(sourceOf).every(isHandedOut))
     return withStandIns({ ...program, files, given }, manifest);

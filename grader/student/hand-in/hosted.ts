@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { CourseError } from '../../grading/course/errors.ts';
-import type { Manifest } from '../../grading/course/manifest.ts';
+import { type Manifest, solutionPath } from '../../grading/course/manifest.ts';
 import type { GradeRequest } from '../../grading/judge/api.ts';
 import { officialKeyOf } from '../../grading/judge/lab/official.ts';
 import { KEY_FILE, readCourseKey } from '../../grading/loader/course-key.ts';
@@ -26,8 +26,7 @@ export type Platform = 'gradescope' | 'prairielearn' | 'classroom50';
 type Env = Readonly<Record<string, string | undefined>>;
 
 /** The files of the solution that the lab's tests run next to the student's nodes. */
-export const ourNodes = ({ id, reference = [] }: Manifest): string[] =>
-  reference.map((name) => `solutions/${id}/${name}`);
+export const ourNodes = (lab: Manifest): string[] => (lab.reference ?? []).map((name) => solutionPath(lab, name));
 
 export const json = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
 
