@@ -71,18 +71,18 @@ test('a lab with problems: exit 3, and the mutants that survive; --out writes no
   expect(read(root, 'solutions/README.md')).not.toContain('[03]');
 });
 
-test('Ctrl-C: exit 130, no page, and the results so far are saved', async () => {
+test('Ctrl-C: exit 130, no page, and only the results since --fresh are saved', async () => {
   const root = strengthCourse();
+  const whole = (await strength(root, '--out page.md')).graded;
   const stop = new AbortController();
   let graded = 0;
   const openJudge = async () => numbersJudge(() => ++graded === 4 && stop.abort());
-  const { code, printed } = await strength(root, '', { signal: stop.signal, openJudge });
+  const { code, printed } = await strength(root, '--fresh', { signal: stop.signal, openJudge });
   expect([code, printed]).toEqual([
     130,
     '! Interrupted. The results so far are saved. To resume, run the command again without --fresh.\n',
   ]);
   expect(existsSync(join(root, 'solutions/03-tiny/evidence/STRENGTH.md'))).toBe(false);
-  const whole = (await strength(strengthCourse())).graded;
   expect((await strength(root)).graded).toBe(whole - 3);
 });
 

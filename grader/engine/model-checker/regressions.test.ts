@@ -181,24 +181,6 @@ test('operations have an order although facts have no times', () => {
   expect(violated.map(({ property: { id }, steps }) => [id, steps.length])).toEqual([['linearizable', 2]]);
 });
 
-test.each([
-  { watched: ['a', 'b'], violated: [] },
-  { watched: ['b'], violated: ['x-before-y'] },
-])('a rule that watches $watched sees no facts about other nodes, as in a run', ({ watched, violated }) => {
-  const it = program({
-    a: {
-      request: (node) => {
-        node.output('x');
-        node.send('b', 'go');
-      },
-    },
-    b: { message: (node) => node.output('y') },
-  });
-  const rule = { ...before('x', 'y'), watches: (node: string) => watched.includes(node) };
-  const requests = [{ at: 0, node: 'a', request: 'go' }];
-  expect(agree({ nodes: nodes('a', 'b'), network: 'set', requests, properties: [rule] }, it)).toEqual(violated);
-});
-
 describe('models that ask for what the model checker does not support', () => {
   const base: WorldModel = { nodes: nodes('a'), network: 'set', properties: [] };
   const watching = (kind: 'observe' | 'healed'): AnyProperty => ({

@@ -218,7 +218,6 @@ export class ScriptRunner implements Director {
 
   private act(action: Exclude<ScriptAction, { kind: 'wait' }>): void {
     const { world } = this;
-
     switch (action.kind) {
       case 'request':
         this.requireNode(action.node);

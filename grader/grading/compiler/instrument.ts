@@ -310,8 +310,7 @@ class Instrumenter {
     const place = mayThrow(argument) ? this.moveTo(node) : '';
     this.text.update(node.start, argument.start, `{${place}const ${result}=(`);
     this.text.prependLeft(argument.end, `);${this.leave(fn)}return ${result};}`);
-    // Its semicolon would be a statement of its own, and an `else` may follow. `remove` would delete the text of outer
-    // nodes, too.
+    // Its semicolon would be a statement of its own, and an `else` may follow.
     if (argument.end < node.end) this.text.update(argument.end, node.end, ' ');
     this.visit(argument, fn);
   }

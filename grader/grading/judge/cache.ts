@@ -4,7 +4,7 @@
  * Whatever cannot be computed again belongs in the records (`teacher/class/records/`).
  */
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Saved, save } from '../loader/save.ts';
 import type { CachedResults } from './api.ts';
@@ -20,7 +20,8 @@ export interface Capacity {
  */
 const ONE_PROGRAM: Capacity = { results: 600, characters: 4_000_000 };
 
-const fileOf = (folder: string, name: string): string => join(folder, '.lockstep', 'cache', `${name}.txt`);
+const cacheFolderIn = (folder: string): string => join(folder, '.lockstep', 'cache');
+const fileOf = (folder: string, name: string): string => join(cacheFolderIn(folder), `${name}.txt`);
 const checksumOf = (text: string): string => createHash('sha256').update(text).digest('hex');
 
 /** Undefined if the file is missing or damaged. */
@@ -55,6 +56,11 @@ export function writeCache(folder: string, name: string, cached: CachedResults, 
     else cached.delete(entry[0]);
   }
   if (entries.length > 0) write(folder, name, `[${entries.reverse().join(',')}]`);
+}
+
+/** Deletes the caches whose names start with `${group}/`. */
+export function deleteCaches(folder: string, group: string): void {
+  rmSync(join(cacheFolderIn(folder), group), { recursive: true, force: true });
 }
 
 /** The outcome that was last written under this name, if it was written with this key. */

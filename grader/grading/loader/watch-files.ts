@@ -4,7 +4,7 @@
  * WSL), so the files are also polled.
  */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { watch as chokidar } from 'chokidar';
 import type { Manifest } from '../course/manifest.ts';
 import { suiteHash } from './hash.ts';
@@ -67,8 +67,8 @@ export function watchFiles(folder: string, lab: Manifest, onChange: () => void):
   const watcher = chokidar(folder, {
     depth: 0, // polling finds the changes in the student's own folders
     ignoreInitial: true,
-    // Ignores the temporary and backup files of editors.
-    ignored: (path) => path !== folder && !path.endsWith('.ts'),
+    // Ignores the temporary and backup files of editors. These paths have forward slashes, even on Windows.
+    ignored: (path) => relative(folder, path) !== '' && !path.endsWith('.ts'),
   });
   watcher.on('all', look).on('raw', look);
   watcher.on('error', () => {}); // too many watchers on this machine: polling still works

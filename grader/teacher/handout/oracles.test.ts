@@ -64,6 +64,6 @@ test.each(bundles.filter(({ code }) => code.includes('propertyTest')))(
 test('a table and a function that give the answers together would be found', async () => {
   const lab = '00-warm-up';
   const planted = `const table = { h1: 0, h2: 1, h3: 2 };
-function nameOf(number) { return ['linearizable', 'sequential', 'eventual'][number]; }`;
-  expect(await oraclesIn((await builtSuite(lab, courseRoot)) + planted, lab)).toEqual(['table → nameOf']);
+function modelName(number) { return ['linearizable', 'sequential', 'eventual'][number]; }`;
+  expect(await oraclesIn((await builtSuite(lab, courseRoot)) + planted, lab)).toEqual(['table → modelName']);
 });

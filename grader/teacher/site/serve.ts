@@ -85,7 +85,7 @@ export async function serve(publisher: Publisher, options: ServeOptions): Promis
 
   const watcher = watch(join(root, 'lectures'), {
     ignoreInitial: true,
-    // Without this, chokidar drops a file's second change within 50 ms, such as that of a formatter that runs on save.
+    // Without this, chokidar holds back a file's second change, such as a formatter's, for up to 50 ms.
     awaitWriteFinish: { stabilityThreshold: QUIET_MS, pollInterval: QUIET_MS / 3 },
     ignored: (path) => relative(root, path).split(sep).some(isClutter),
   });

@@ -15,7 +15,7 @@ const suite: Suite = {
 const files = new Map([
   ['replica.ts', "import { Node } from '#contract';"],
   ['mail.ts', "import { Site } from './replica.ts';"],
-  ['entropy.ts', "import { Site } from '../../replica.ts';"],
+  ['entropy.ts', "import { Site } from './replica.ts';"],
   ['rumour.ts', "import type { M } from './messages.ts';\nimport { sum } from './entropy.ts';"],
 ]);
 
@@ -38,7 +38,11 @@ test.each([
   ).toBe(parts);
 });
 
-test.each(['./replica.ts', './replica.js', './replica'])('an import of %s counts', (specifier) => {
-  const program = new Map([['mail.ts', `import { Site } from '${specifier}';`]]);
+test.each(['./replica.ts', './replica.js', './replica', './lib'])('an import of %s counts', (specifier) => {
+  const program = new Map([
+    ...files,
+    ['mail.ts', `import { Site } from '${specifier}';`],
+    ['lib/index.ts', "export { Site } from '../replica.ts';"],
+  ]);
   expect(affectedTests(suite.public, program, ['replica.ts'])).toEqual(suite.public);
 });

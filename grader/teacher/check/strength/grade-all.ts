@@ -75,7 +75,7 @@ export async function gradeAll(request: GradeAllRequest): Promise<Results | unde
     const judge = await request.openJudge();
     try {
       for (let task = queue.shift(); task !== undefined && !signal.aborted; task = queue.shift()) {
-        const key = resultKey(sourceHash(task.program), task.seeds, task.only);
+        const key = resultKey(sourceHash(task.program), task.limits === QUICK ? 'quick' : task.seeds, task.only);
         // A mutant can be the same program as a variant.
         const result = results.get(key)?.result ?? (await gradeOne(judge, task, request));
         if (result === undefined) return;

@@ -46,9 +46,15 @@ export function killersOf({ verdicts, lost }: Judged): string[] {
 /** `resultKey` → the program's name and its result. */
 export type Results = Map<string, { readonly label: string; readonly result: Result }>;
 
-/** `seeds` is per storm, and undefined means each storm's default. `only` is the test's id if just one test ran. */
-export const resultKey = (sourceHash: string, seeds: number | undefined, only?: string): string =>
-  `${sourceHash} ${seeds ?? 'own'}${only === undefined ? '' : ` ${only}`}`;
+/**
+ * The seeds per storm, where undefined means each storm's default. A mutant's first pass is `quick`: it also has lower
+ * limits, so it cannot stand in for a full pass with as few seeds.
+ */
+export type Pass = number | undefined | 'quick';
+
+/** `only` is the test's id if just one test ran. */
+export const resultKey = (sourceHash: string, pass: Pass, only?: string): string =>
+  `${sourceHash} ${pass ?? 'own'}${only === undefined ? '' : ` ${only}`}`;
 
 /**
  * A test that was cut short counts as not run. With `fewRuns`, so does a storm that established nothing, and a goal

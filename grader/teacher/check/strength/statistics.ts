@@ -9,7 +9,7 @@ import type { Equivalent } from '../../../grading/loader/variants.ts';
 import type { Mutant } from '../mutants.ts';
 import { type Seeds, seedsOf } from './grade-all.ts';
 import type { Programs } from './programs.ts';
-import { type Judged, killersOf, type Result, type Results, resultKey, survives } from './results.ts';
+import { type Judged, killersOf, type Pass, type Result, type Results, resultKey, survives } from './results.ts';
 import { smallestSet, type TestSet } from './smallest-set.ts';
 import {
   collateralProblems,
@@ -62,13 +62,13 @@ export interface TestStatistics {
   readonly alone: number;
 }
 
-/** The result of a program with this many seeds per storm. See `resultKey`. */
-type Find = (program: Program, seeds: number | undefined, only?: string) => Result;
+/** The result of a program in one pass. See `resultKey`. */
+type Find = (program: Program, pass: Pass, only?: string) => Result;
 
 export function statisticsOf(programs: Programs, results: Results, seedsAsked: number): Statistics {
   const seeds = seedsOf(programs.tests, seedsAsked);
-  const find: Find = (program, count, only) => {
-    const cached = results.get(resultKey(sourceHash(program), count, only));
+  const find: Find = (program, pass, only) => {
+    const cached = results.get(resultKey(sourceHash(program), pass, only));
     if (cached === undefined) throw new Error(`The ${program.label} was not graded.`);
     return cached.result;
   };
@@ -167,7 +167,7 @@ function mutantStatistics({ mutants }: Programs, find: Find, seeds: Seeds) {
   let refused = 0;
   const visible = mutants.filter(({ ignored }) => ignored === null);
   for (const mutant of visible) {
-    const quick = mutant.typeError === null ? find(mutant.program, seeds.quick) : undefined;
+    const quick = mutant.typeError === null ? find(mutant.program, 'quick') : undefined;
     if (quick === undefined || quick.kind === 'rejected') {
       refused++;
       continue;

@@ -190,6 +190,14 @@ test('mutants get few seeds at first; no program is graded twice; the number of 
   );
 });
 
+test('a surviving mutant is graded again without the quick limits, even if it gets no more seeds', async () => {
+  const programs = await soundPrograms();
+  const storm = { id: 'storm', kind: 'storm', protocol: { roles: {} } } as unknown as Test;
+  const { asked } = await run({ ...programs, tests: [...programs.tests, storm] }, { seeds: 3 });
+  const survivor = programs.mutants.find(({ explanation }) => explanation !== null);
+  expect(asked.filter((line) => line === `${survivor?.program.label} 3`)).toHaveLength(2);
+});
+
 test('an interrupted run has no results', async () => {
   const stop = new AbortController();
   const cut = await run(await soundPrograms(), {
