@@ -32,7 +32,10 @@ export interface Running {
 
 /** `before`: a command that starts it, such as taskset. */
 export function started(root: string, words: readonly string[], before: readonly string[] = [], cwd = root): Running {
-  const [program = '', ...rest] = [...before, process.execPath, join(root, 'grader/cli/bin.mjs'), ...words];
+  return startedProgram([...before, process.execPath, join(root, 'grader/cli/bin.mjs'), ...words], cwd);
+}
+
+export function startedProgram([program = '', ...rest]: readonly string[], cwd: string): Running {
   const env = { ...process.env, LOCKSTEP_KEY: testKey, NO_COLOR: '1' };
   const child = spawn(program, rest, { cwd, env, detached: true });
   let printed = '';
