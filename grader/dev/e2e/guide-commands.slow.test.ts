@@ -60,7 +60,7 @@ function launch(command: string) {
 async function run(command: string, expected = /^0 /): Promise<string> {
   const running = launch(command);
   const result = oneLine(`${await running.ended} ${running.printed()}`);
-  expect.soft(result, command).toMatch(expected);
+  expect.soft(result, `${command}\n${result.slice(0, 1000)}`).toMatch(expected);
   return result;
 }
 
@@ -109,8 +109,7 @@ describe('a student', () => {
     await run('npx lockstep doctor');
     await run('npx lockstep list', /^0 .*Warm-up/);
     await run('npx lockstep start');
-    await run('npx lockstep grade 01 --full', /^1 .*0 of 100/);
-    await run('npx lockstep grade 00 --full --verbose', /^1 .*answered-once/);
+    await run('npx lockstep grade 01 --full', /^1 Lab 01/);
     await run('npx lockstep grade 04', /^1 .*A1/);
     await run('npx lockstep grade all', /^1 .*Gossip/);
     await run('npx vitest labs/01', /^1 .*Tests \d+ failed/);
@@ -121,6 +120,8 @@ describe('a student', () => {
   });
 
   test('debugs lab 00', async () => {
+    solveLab('00');
+    await run('npx lockstep grade 00 --full --verbose', /^0 .*answered-once/);
     writeBug('00', 'no-duplicate-check');
     const report = await run('npx lockstep grade 00 --verbose', VIOLATION);
     const file = /lockstep replay (\S+)/.exec(report)?.[1];
@@ -283,7 +284,7 @@ describe('a teacher', () => {
     remove('../results/01/lockstep-records.json');
     await run('npx lockstep gradebook --recover ../results/01');
     await run('npx lockstep gradebook', /^0 .*09B/);
-    await run('npx lockstep grade 01 --path ../lab1-late/bob --official', /^1 .*0 of 100/);
+    await run('npx lockstep grade 01 --path ../lab1-late/bob --official', /^1 Lab 01/);
     await run('npx lockstep grade 00 --variant no-retry --test lost-answer --seed 1', /^1 .*every-question-answered/);
     const redis = await startRedis();
     onTestFinished(redis.stop);

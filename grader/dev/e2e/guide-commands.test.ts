@@ -12,18 +12,20 @@ const notRun = {
   'pip install redis': "It would change this machine's Python.",
   'Set-ExecutionPolicy -Scope CurrentUser RemoteSigned': "It would change a Windows user's security settings.",
   '(redis-cli -p 7379 GET counter).Length': 'It needs PowerShell. We run the POSIX command beside it.',
+  '.ci/run': 'It runs the tests. The workflow runs the same stages as separate jobs.',
   'npm run test:all': 'It runs the tests. .ci/run starts each of its stages.',
   'npm run test:slow': 'It would run itself. The weekly workflow starts each of its stages.',
+  'npm run test:mutation -- lateness points/score': 'It would repeat a long part of the stage that runs all areas.',
 };
 
 /** The command, the file that runs it, and how it is written there, if that differs. */
 const runElsewhere: readonly (readonly [command: string, file: string, text?: string])[] = [
-  ['.ci/run', '.github/workflows/ci.yml'],
   ['npm ci', '.ci/run'],
   ['npm start', '.github/workflows/ci.yml'],
   ['npm.cmd ci; npm.cmd start', '.github/workflows/ci.yml'],
   ['npm run test:slow -- 05', '.github/workflows/slow.yml', 'npm run test:slow -- '],
   ['npm test', 'grader/dev/tiers/main.ts'],
+  ['npm run test:mutation', 'grader/dev/tiers/main.ts'],
   ['npm run check', 'grader/dev/tiers/main.ts'],
   ['npx lockstep check', 'grader/dev/tiers/main.ts'],
   ['npx lockstep strength 01', 'grader/dev/tiers/main.ts', 'npx lockstep strength '],

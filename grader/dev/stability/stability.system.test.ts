@@ -18,10 +18,10 @@ type Strict<T> = { [K in keyof T]: T[K] extends (...args: infer A) => infer R ? 
 type Fits<After extends Before, Before> = After;
 
 export type Checks = [
-  Fits<Strict<New.Node<1, 2, 3, 4>>, Strict<Old.Node<1, 2, 3, 4>>>,
-  Fits<Strict<New.Storage>, Strict<Old.Storage>>,
-  Fits<Strict<New.Log>, Strict<Old.Log>>,
-  Fits<Strict<New.Disk>, Strict<Old.Disk>>,
+  Fits<New.Node<1, 2, 3, 4>, Strict<Old.Node<1, 2, 3, 4>>>,
+  Fits<New.Storage, Strict<Old.Storage>>,
+  Fits<New.Log, Strict<Old.Log>>,
+  Fits<New.Disk, Strict<Old.Disk>>,
   Fits<Required<New.WriteOptions>, Required<Old.WriteOptions>>,
   Fits<[New.Json, New.NodeId, New.PageRead], [Old.Json, Old.NodeId, Old.PageRead]>,
   Fits<typeof New.todo, typeof Old.todo>,
@@ -34,7 +34,11 @@ test.for(savedVersions)("the contract and the records of version %s fit today's 
   const records = ['.', '00', 'quiz-00', 'exam-04'].map((folder) => readRecords(at(`term/results/${folder}`)));
   const recordsCheck = `
     import type { Records } from ${specifierOf('teacher/class/records/records.ts')};
-    export const records: Records[] = ${JSON.stringify(records, null, 2)};`;
+    // JSON leaves out a field that is undefined.
+    type Stored<T> = T extends readonly unknown[] ? { [K in keyof T]: Stored<T[K]> } : T extends object ? Fields<T> : T;
+    type Fields<T> = { [K in keyof T]?: Stored<T[K]> } &
+      { [K in keyof T as undefined extends T[K] ? never : K]: unknown };
+    export const records: Stored<Records>[] = ${JSON.stringify(records, null, 2)};`;
   const settings = {
     extends: join(kitRoot, 'tsconfig.json'),
     compilerOptions: { typeRoots: [join(kitRoot, 'node_modules/@types')] },
