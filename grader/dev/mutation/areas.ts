@@ -21,7 +21,7 @@ export const areas: Readonly<Record<string, Readonly<Record<string, Batch>>>> = 
         'grading/judge/lab/cut-short.ts',
         'grading/course/rules-of.ts',
       ],
-      tests: ['grading/judge/runs/tally.test.ts', 'grading/judge/lab/score.test.ts'],
+      tests: ['grading/course/rules-of.test.ts', 'grading/judge/verdict.test.ts', 'grading/judge/runs/tally.test.ts'],
     },
     grades: {
       files: [
@@ -31,24 +31,18 @@ export const areas: Readonly<Record<string, Readonly<Record<string, Batch>>>> = 
         'teacher/class/gradebook/marks.ts',
       ],
       tests: [
-        'teacher/class/gradebook/grade.test.ts',
-        'teacher/class/gradebook/term.test.ts',
-        'teacher/class/gradebook/exports.test.ts',
-        'teacher/class/exam/exam.test.ts',
+        'teacher/class/gradebook/grade-of.test.ts',
+        'teacher/class/gradebook/adjustments.test.ts',
+        'teacher/class/gradebook/marks.test.ts',
       ],
     },
     term: {
       files: ['teacher/class/gradebook/term.ts', 'teacher/class/results/exports.ts'],
-      tests: [
-        'teacher/class/gradebook/grade.test.ts',
-        'teacher/class/gradebook/term.test.ts',
-        'teacher/class/gradebook/exports.test.ts',
-        'teacher/class/gradebook/commands.test.ts',
-      ],
+      tests: ['teacher/class/results/exports.test.ts', 'teacher/class/gradebook/term-of.test.ts'],
     },
     exam: {
       files: ['teacher/class/exam/mark-answers.ts', 'teacher/class/exam/marks-table.ts'],
-      tests: ['teacher/class/exam/exam.test.ts'],
+      tests: ['teacher/class/exam/mark-answers.test.ts', 'teacher/class/exam/marks-table.test.ts'],
     },
   },
   owners: {
@@ -60,27 +54,19 @@ export const areas: Readonly<Record<string, Readonly<Record<string, Batch>>>> = 
         'teacher/class/exam/hand-ins.ts',
       ],
       tests: [
-        'teacher/class/submissions/owners.test.ts',
-        'teacher/class/submissions/collect.test.ts',
-        'teacher/class/exam/exam.test.ts',
-        'teacher/class/gradebook/uploads.test.ts',
+        'teacher/class/roster/roster.test.ts',
+        'teacher/class/exam/hand-ins.test.ts',
+        'teacher/class/submissions/names.test.ts',
+        'teacher/class/submissions/owners-on.test.ts',
       ],
     },
     layouts: {
       files: ['teacher/class/submissions/layouts.ts'],
-      tests: [
-        'teacher/class/submissions/collect.test.ts',
-        'teacher/class/submissions/owners.test.ts',
-        'teacher/class/gradebook/uploads.test.ts',
-      ],
+      tests: ['teacher/class/submissions/layouts.test.ts'],
     },
     submissions: {
       files: ['teacher/class/submissions/attempts.ts', 'teacher/class/submissions/submission.ts'],
-      tests: [
-        'teacher/class/submissions/collect.test.ts',
-        'teacher/class/submissions/owners.test.ts',
-        'teacher/class/gradebook/uploads.test.ts',
-      ],
+      tests: ['teacher/class/submissions/submission.test.ts'],
     },
   },
   lateness: {
@@ -92,21 +78,15 @@ export const areas: Readonly<Record<string, Readonly<Record<string, Batch>>>> = 
         'teacher/class/roster/moodle-time.ts',
       ],
       tests: [
+        'teacher/course/time.test.ts',
+        'teacher/course/late-policy.test.ts',
         'teacher/class/gradebook/lateness.test.ts',
-        'teacher/class/gradebook/grade.test.ts',
-        'teacher/class/gradebook/term.test.ts',
-        'teacher/class/gradebook/commands.test.ts',
-        'teacher/class/roster/read-roster.test.ts',
-        'teacher/course/course-file.test.ts',
+        'teacher/class/roster/moodle-time.test.ts',
       ],
     },
     'free-days': {
       files: ['teacher/class/gradebook/people.ts'],
-      tests: [
-        'teacher/class/gradebook/term.test.ts',
-        'teacher/class/gradebook/grade.test.ts',
-        'teacher/class/submissions/owners.test.ts',
-      ],
+      tests: ['teacher/class/gradebook/people.test.ts'],
     },
   },
   'saved-work': {
@@ -120,15 +100,19 @@ export const areas: Readonly<Record<string, Readonly<Record<string, Batch>>>> = 
         'teacher/class/gradebook/record.ts',
         'teacher/class/gradebook/revisions.ts',
       ],
-      tests: ['teacher/class/records/store.test.ts', 'teacher/class/gradebook/commands.test.ts'],
+      tests: [
+        'teacher/class/gradebook/record.test.ts',
+        'teacher/class/records/recovery.test.ts',
+        'teacher/class/results/own-files.test.ts',
+      ],
     },
     updates: {
       files: ['student/update/update.ts', 'grading/work/merge.ts', 'grading/work/carry-plan.ts'],
-      tests: ['student/update/update.test.ts', 'web/editor/work.test.ts'],
+      tests: ['grading/work/merge.test.ts', 'grading/work/carry-plan.test.ts', 'student/update/plans.test.ts'],
     },
     browser: {
       files: ['web/editor/work.ts', 'web/editor/store.ts'],
-      tests: ['web/editor/work.test.ts', 'web/editor/course-backup.test.ts'],
+      tests: ['web/editor/store.test.ts', 'web/editor/work.test.ts', 'web/editor/course-backup.test.ts'],
     },
   },
   withheld: {
@@ -139,19 +123,15 @@ export const areas: Readonly<Record<string, Readonly<Record<string, Batch>>>> = 
         'teacher/class/gradebook/released.ts',
         'grading/judge/lab/official.ts',
       ],
-      tests: [
-        'teacher/class/grading/seeds.test.ts',
-        'teacher/class/gradebook/commands.test.ts',
-        'teacher/course/course-file.test.ts',
-      ],
+      tests: ['teacher/class/results/withheld.test.ts', 'teacher/class/gradebook/released.test.ts'],
     },
     handout: {
       files: ['teacher/handout/canaries.ts', 'teacher/handout/contents.ts'],
-      tests: ['teacher/handout/contents.test.ts'],
+      tests: ['teacher/handout/canaries.test.ts', 'teacher/handout/course-files.test.ts'],
     },
     'class-page': {
       files: ['teacher/class/results/anonymous.ts'],
-      tests: ['teacher/class/results/class-page.test.ts'],
+      tests: ['teacher/class/results/anonymous.test.ts'],
     },
   },
 };

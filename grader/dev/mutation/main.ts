@@ -11,6 +11,9 @@ import { describeScore, KILLED_PERCENT_MIN, killedPercent, type Outcome } from '
 
 const OUT = '.lockstep/mutation';
 
+/** The repository is copied for each batch. These are left out, except for the tests of that batch. */
+const NOT_COPIED = ['.lockstep', '/findings', '/lectures', '/solutions/*/{evidence,tests}', '*.test.ts'];
+
 async function mutate(name: string, { files, tests }: Batch): Promise<Outcome[]> {
   process.env.MUTATION_TESTS = tests.map((test) => `grader/${test}`).join();
   const configFile = relative(kitRoot, fileURLToPath(new URL('./vitest.config.ts', import.meta.url)));
@@ -20,7 +23,6 @@ async function mutate(name: string, { files, tests }: Batch): Promise<Outcome[]>
     plugins: ['@stryker-mutator/vitest-runner'],
     vitest: { configFile, related: false },
     concurrency: 1,
-    maxTestRunnerReuse: 300, // the tests' temporary folders stay until their process ends
     timeoutMS: 60_000,
     timeoutFactor: 3,
     dryRunTimeoutMinutes: 20,
@@ -30,7 +32,7 @@ async function mutate(name: string, { files, tests }: Batch): Promise<Outcome[]>
     htmlReporter: { fileName: `${OUT}/${name}.html` },
     tempDirName: `${OUT}/copies`,
     cleanTempDir: 'always',
-    ignorePatterns: ['.lockstep'],
+    ignorePatterns: [...NOT_COPIED, ...tests.map((test) => `!/grader/${test}`)],
     disableTypeChecks: false, // Vitest checks none, and this would edit the labs' files in the copy
     tsconfigFile: 'none', // Stryker would read it with an API that TypeScript 7 lacks
   }).runMutationTest();

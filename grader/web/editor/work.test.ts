@@ -13,33 +13,29 @@ const lab: Lab = { id: '01-a', handIn: ['a.ts', 'b.ts'], skeleton, course: '/', 
 const textsIn = (work: Work): string[] =>
   [work.files, ...work.backups.map(({ files }) => files)].flatMap((files) => Object.values(files));
 
-test('whatever two tabs do, and whenever storage is full, every word that was typed can be found again', () => {
-  const step = fc.record({
-    tab: fc.constantFrom(0, 1),
-    kind: fc.constantFrom('type', 'type', 'reload', 'hear', 'reset', 'fill', 'free', 'publish', 'restore'),
-  });
-  fc.assert(
-    fc.property(fc.array(step, { maxLength: 16, size: 'max' }), (steps) => {
-      const shared = new FakeArea();
-      const tabs = [tabOf(shared, lab), tabOf(shared, lab)].map(({ load }) => ({ load, work: load() }));
-      const typed: string[] = [];
-      let published = skeleton;
-      for (const [n, { tab: place, kind }] of steps.entries()) {
-        const tab = tabs[place] as (typeof tabs)[number];
-        if (kind === 'type') typed.push(`<${n}>`);
-        if (kind === 'type') tab.work.edit('a.ts', `${tab.work.files['a.ts']}<${n}>`);
-        if (kind === 'reload') tab.work = tab.load({ skeleton: published });
-        if (kind === 'publish') published = { ...skeleton, 'a.ts': `version ${n}\n${skeleton['a.ts']}` };
-        if (kind === 'restore') for (const oldest of tab.work.backups.slice(-1)) tab.work.restore(oldest);
-        if (kind === 'hear') tab.work.refresh();
-        if (kind === 'reset') tab.work.replace(skeleton, 'a reset');
-        if (kind === 'fill' || kind === 'free') shared.isFull = kind === 'fill';
-      }
-      const kept = tabs.flatMap(({ load }) => textsIn(load())).join();
-      expect(typed.filter((word) => !kept.includes(word))).toEqual([]);
-    }),
-    { numRuns: 3000 },
-  );
+test('the twenty newest backups are kept, each once, and the skeleton needs none', () => {
+  const work = tabOf(new FakeArea(), lab).load();
+  const open = (text: string) => work.replace({ ...skeleton, 'a.ts': text }, 'a zip');
+  const backedUp = () => work.backups.map(({ files }) => files['a.ts']);
+  for (const text of ['first', 'first']) open(text);
+  expect(backedUp()).toEqual([]);
+  for (let nth = 0; nth < 24; nth++) open(nth % 2 === 0 ? 'even' : 'odd');
+  expect(backedUp()).toEqual(['even', 'odd', 'first']);
+  for (let nth = 0; nth <= 20; nth++) open(`${nth}`);
+  expect(backedUp()).toEqual(Array.from({ length: 20 }, (_, nth) => `${19 - nth}`));
+});
+
+test('what another tab has typed unnoticed becomes a backup, unless it is the same', () => {
+  const shared = new FakeArea();
+  const one = tabOf(shared, lab).load();
+  const other = tabOf(shared, lab).load();
+  for (const work of [one, other]) work.edit('a.ts', 'same');
+  expect(other.backups).toEqual([]);
+  one.edit('a.ts', 'mine');
+  other.edit('b.ts', 'theirs');
+  expect(other.backups).toMatchObject([{ reason: 'an edit in another tab', files: { 'a.ts': 'mine' } }]);
+  for (const backup of other.backups) other.restore(backup);
+  expect(other.backups[0]).toMatchObject({ reason: 'you restored a backup', files: { 'b.ts': 'theirs' } });
 });
 
 test('a tab loads what another has typed, without making backups', () => {
@@ -210,6 +206,23 @@ describe('a lab that continues another', () => {
     expect(load(nextLab(false))).toMatchObject({ files, lacksEarlierLab: false });
   });
 
+  test("resets to the earlier lab's program, if there is one that fits", () => {
+    const { load } = tabOf(new FakeArea(), lab);
+    const next = load(nextLab(false));
+    expect([next.start, next.carryOver()]).toEqual([
+      next.skeleton,
+      expect.stringContaining('none of your code for lab 01'),
+    ]);
+    load().replace({ 'a.ts': "import './log.ts';", 'log.ts': 'mine' }, '');
+    expect([next.start, next.lacksEarlierLab]).toEqual([next.skeleton, false]);
+    const files = { 'a.ts': "import './util.ts';", 'util.ts': 'mine' };
+    load().replace(files, '');
+    next.edit('a.ts', 'later');
+    expect([next.start, load(nextLab(false)).notices]).toEqual([{ ...next.skeleton, ...files }, []]);
+    expect(next.carryOver()).toContain('Carried over a.ts, util.ts.');
+    expect(next.backups).toMatchObject([{ reason: 'you carried over your code', files: { 'a.ts': 'later' } }]);
+  });
+
   test('gets later work on a program that it uses unchanged, even after an edit', () => {
     const { load } = tabOf(new FakeArea(), lab);
     for (const text of ['first', 'second']) {
@@ -287,4 +300,33 @@ describe('a lab that continues another', () => {
     work.restore(backup);
     expect(work.files).toEqual(backup.files);
   });
+});
+
+test('whatever two tabs do, and whenever storage is full, every word that was typed can be found again', () => {
+  const step = fc.record({
+    tab: fc.constantFrom(0, 1),
+    kind: fc.constantFrom('type', 'type', 'reload', 'hear', 'reset', 'fill', 'free', 'publish', 'restore'),
+  });
+  fc.assert(
+    fc.property(fc.array(step, { maxLength: 16, size: 'max' }), (steps) => {
+      const shared = new FakeArea();
+      const tabs = [tabOf(shared, lab), tabOf(shared, lab)].map(({ load }) => ({ load, work: load() }));
+      const typed: string[] = [];
+      let published = skeleton;
+      for (const [n, { tab: place, kind }] of steps.entries()) {
+        const tab = tabs[place] as (typeof tabs)[number];
+        if (kind === 'type') typed.push(`<${n}>`);
+        if (kind === 'type') tab.work.edit('a.ts', `${tab.work.files['a.ts']}<${n}>`);
+        if (kind === 'reload') tab.work = tab.load({ skeleton: published });
+        if (kind === 'publish') published = { ...skeleton, 'a.ts': `version ${n}\n${skeleton['a.ts']}` };
+        if (kind === 'restore') for (const oldest of tab.work.backups.slice(-1)) tab.work.restore(oldest);
+        if (kind === 'hear') tab.work.refresh();
+        if (kind === 'reset') tab.work.replace(skeleton, 'a reset');
+        if (kind === 'fill' || kind === 'free') shared.isFull = kind === 'fill';
+      }
+      const kept = tabs.flatMap(({ load }) => textsIn(load())).join();
+      expect(typed.filter((word) => !kept.includes(word))).toEqual([]);
+    }),
+    { numRuns: 3000 },
+  );
 });

@@ -16,7 +16,7 @@ import {
   withError,
   worstOf,
 } from '../verdict.ts';
-import { isAtStake, type JudgedTest, scoreParts } from './score.ts';
+import { isAtStake, isOpen, type JudgedTest, openPoints, scoreParts, totals } from './score.ts';
 
 const parts = [
   { id: 'A', points: { vote: 6, elect: 20, status: 4, style: 0 } },
@@ -102,6 +102,20 @@ describe('giving up', () => {
     expect(score(never, lab, suite.slice(0, 1))[0]?.cap).toBeNull();
   });
 
+  test('includes a script that cannot finish, but not a scenario that passes next to an endless one', () => {
+    const unfinished = { elect: notEstablished('script-unfinished', '') };
+    expect(score({ a1: unfinished, a2: unfinished }, lab)[0]?.cap?.cause).toBe('gives-up');
+    expect(score({ a1: { elect: notEstablished('endless', '') } }, lab)[0]?.cap?.cause).toBe('endless');
+  });
+
+  test('costs the most valuable of the duties, in whichever order they are listed', () => {
+    const both = ['status', 'elect'].map((rule) => ({ does: rule, rule, scenarios: ['a1'] }));
+    for (const listed of [both, both.toReversed()]) {
+      const changes = { parts: [{ ...lab.parts[0], duties: listed }] };
+      expect(pointsFor({ a1: { status: wrong, elect: wrong } }, changes)).toEqual([9]);
+    }
+  });
+
   test('does not excuse a rule whose situation never arose', () => {
     const a1 = { elect: wrong, vote: unreached };
     expect(pointsFor({ a1 }, lab)[0]).toBe(24);
@@ -109,6 +123,7 @@ describe('giving up', () => {
   });
 
   test('caps nothing if the teacher turns off the cap or the rule', () => {
+    expect(score(never, { ...lab, safetyCap: 100 })[0]?.cap).toBeNull();
     expect(pointsFor(never, { ...lab, safetyCap: 100 })).toEqual([24, 40, 30, 15]);
     expect(pointsFor(never, labWith({ vote: 26, elect: 0, status: 4, style: 0 }))).toEqual([30, 40, 30, 15]);
   });
@@ -151,8 +166,16 @@ describe('a safety violation', () => {
 
   test('costs nothing if the teacher gives its rule 0 points', () => {
     const changed = [{ id: 'A', points: { vote: 0, elect: 26, status: 4, style: 0 } }, ...parts.slice(1)];
-    const found = { vote: remark('It voted twice.') };
-    expect(pointsFor({ a1: found, b: found }, { parts: changed })).toEqual([30, 40, 30, 15]);
+    for (const vote of [remark('It voted twice.'), wrong]) {
+      expect(pointsFor({ a1: { vote }, b: { vote } }, { parts: changed })).toEqual([30, 40, 30, 15]);
+      expect(score({ b: { vote } }, { parts: changed })[1]?.charges).toEqual([]);
+    }
+  });
+
+  test('is explained by a guarantee, as the first test states it', () => {
+    const properties = [ruleOf('vote'), { ...ruleOf('elect'), class: 'safety', isGuarantee: true }];
+    const tests = [{ ...storm('a1', 'A'), properties } as unknown as Test, storm('a2', 'A', 'elect')];
+    expect(score({ a1: { vote: wrong, elect: wrong } }, {}, tests)[0]?.cap?.rule).toBe('elect');
   });
 });
 
@@ -170,6 +193,15 @@ describe("a violation that only a later part's tests find", () => {
 
   test('never takes a part below zero', () => {
     expect(pointsFor({ d: { elect: wrong } })).toEqual([30, 40, 30, 0]);
+  });
+
+  test('is charged although another rule has been paid for', () => {
+    expect(pointsFor({ a1: { elect: wrong }, b: { status: wrong } })).toEqual([10, 36, 30, 15]);
+  });
+
+  test('costs only the points of that part if both list the rule', () => {
+    const changes = { parts: [parts[0], { id: 'B', points: { progress: 30, status: 1 } }] };
+    expect(pointsFor({ b: { status: wrong } }, changes)).toEqual([30, 30]);
   });
 
   test('is charged once', () => {
@@ -241,28 +273,33 @@ describe('a flood', () => {
     expect(cappedBy(findings, labWith(true), tests)).toEqual(['A']);
   });
 
+  test('is found in any test of a part, and in any of its files', () => {
+    const tests = [storm('a1', 'A', ...ofA), { ...storm('a2', 'C', ...ofA), part: 'A' }, storm('c', 'C', 'other')];
+    expect(cappedBy({ a1: flood, a2: flood, c: { other: endless } }, {}, tests)).toEqual(['A']);
+  });
+
+  test('moves to a later part only for a cost that has points there', () => {
+    const tests = [storm('a1', 'A', ...ofA), ...['b', 'b2'].map((id) => storm(id, 'B', 'elect', 'progress', 'rate'))];
+    const capped = (rule: string, points: object, bonus = false) =>
+      cappedBy(
+        { a1: flood, b: flood, b2: { ...flood, [rule]: wrong } },
+        {
+          parts: [
+            { ...parts[0], bonus },
+            { id: 'B', buildsOn: ['A'], bonus, points },
+          ],
+        },
+        tests,
+      );
+    expect(capped('rate', { rate: 1 })).toEqual(['B']);
+    expect(capped('rate', { rate: 1 }, true)).toEqual(['B']);
+    for (const rule of ['rate', 'progress']) expect(capped(rule, { progress: 1 })).toEqual(['A']);
+  });
+
   test('does not count as giving up in another part', () => {
     const duties = [{ does: 'commits', rule: 'progress', scenarios: ['b'] }];
     expect(cappedBy({ a1: flood, b: flood }, { parts: [parts[0], { ...parts[1], duties }] })).toEqual(['A']);
   });
-});
-
-test('violations of rules that are not at stake change no points', () => {
-  const pairs = suite.flatMap((test) => rulesOf(test).map((rule) => ({ test, rule })));
-  const some = fc.subarray(pairs);
-  const scoreWith = (found: typeof pairs) => {
-    const findings: { [test: string]: Findings[string] } = {};
-    for (const { test, rule } of found) findings[test.id] = { ...findings[test.id], [rule.id]: wrong };
-    return score(findings);
-  };
-  fc.assert(
-    fc.property(some, some, (found, later) => {
-      const before = scoreWith(found);
-      const atStake = later.filter(({ test, rule }) => isAtStake(before, test.part, rule));
-      const pointsWith = (more: typeof pairs) => scoreWith([...found, ...more]).map(({ points }) => points);
-      expect(pointsWith(atStake)).toEqual(pointsWith(later));
-    }),
-  );
 });
 
 describe('a rule whose situation never arose in one test', () => {
@@ -274,6 +311,22 @@ describe('a rule whose situation never arose in one test', () => {
 
   test('is left to the other tests if another rule of the part is violated', () => {
     expect(pointsFor({ a1: { elect: never }, a2: { status: wrong } })[0]).toBe(26);
+  });
+
+  test('is excused by an exception in its own part only, and so is a missing metric', () => {
+    for (const elect of [never, notEstablished('no-metric', '')]) {
+      expect(pointsFor({ a1: { elect }, a2: { status: threw } })[0]).toBe(15);
+      expect(pointsFor({ a1: { elect }, c: { other: threw } })[0]).toBe(10);
+    }
+  });
+
+  test('is reported as such, rather than as not run', () => {
+    const absent = notEstablished('not-run', '');
+    for (const [first, second] of [
+      [never, absent],
+      [absent, never],
+    ] as const)
+      expect(score({ a1: { elect: first }, a2: { elect: second } })[0]?.properties[1]?.why).toBe('never-happened');
   });
 
   test('is lost if it had no chance in any test', () => {
@@ -296,8 +349,12 @@ test('a test in which a rule is unscored can lose its points, but cannot earn th
 describe('a test that could not see everything leaves the verdict to the others', () => {
   test.each([
     ['other-rule-violated', 'status', 20],
-    ['bound', 'status', 20],
-    ['hidden-state', 'status', 20],
+    ['quick', 'elect', 20],
+    ['skipped', 'elect', 20],
+    ['waiting', 'elect', 20],
+    ['undecided', 'elect', 20],
+    ['bound', 'elect', 20],
+    ['hidden-state', 'elect', 20],
     ['script-unfinished', 'status', 20],
     ['script-unfinished', 'elect', 0], // the scenario exists to test this rule
   ] as const)('%s, in a scenario for the rule "%s"', (why, ownRule, points) => {
@@ -308,4 +365,47 @@ describe('a test that could not see everything leaves the verdict to the others'
         ?.properties[0]?.points;
     expect([passed, wrong, unseen].map(withOther)).toEqual([points, 0, 0]);
   });
+});
+
+test('bonus points are added up apart from the others, and a rule lists each of its tests once', () => {
+  const scored = score({ a1: { status: wrong }, d: { commit: wrong } });
+  expect(totals(scored)).toEqual({ points: 96, of: 100, bonus: 5, bonusOf: 15 });
+  expect(scored[0]?.bonus).toBe(false);
+  expect(scored[0]?.properties[2]?.tests).toEqual(['a1', 'a2']);
+});
+
+test('open points are those that only lack evidence, as far as the caps allow', () => {
+  const unseen = notEstablished('not-run', '');
+  const scored = score({ a1: { elect: unseen, style: unseen, status: wrong }, c: { other: stopped('stalled') } });
+  expect(scored.flatMap(({ properties }) => properties.filter(isOpen)).map(({ id }) => id)).toEqual(['elect', 'other']);
+  expect(openPoints({ parts: scored })).toBe(20 + 15);
+});
+
+test.each<[string, Findings, string[]]>([
+  ['A', {}, ['vote', 'elect', 'status']],
+  ['A', { a1: { vote: todo, elect: todo } }, ['vote', 'status']],
+  ['A', { a1: { vote: wrong } }, ['elect', 'status']],
+  ['B', { a1: { elect: wrong }, b: { status: wrong } }, ['vote', 'commit']],
+  ['unscored', {}, []],
+])('in part %s, after %j, %j are at stake', (part, findings, expected) => {
+  const scored = score(findings);
+  expect([...ofA, 'commit'].filter((id) => isAtStake(scored, part, ruleOf(id) as Rule))).toEqual(expected);
+});
+
+test('violations of rules that are not at stake change no points', () => {
+  const pairs = suite.flatMap((test) => rulesOf(test).map((rule) => ({ test, rule })));
+  const some = fc.subarray(pairs);
+  const scoreWith = (found: typeof pairs) => {
+    const findings: { [test: string]: Findings[string] } = {};
+    for (const { test, rule } of found) findings[test.id] = { ...findings[test.id], [rule.id]: wrong };
+    return score(findings);
+  };
+  fc.assert(
+    fc.property(some, some, (found, later) => {
+      const before = scoreWith(found);
+      const atStake = later.filter(({ test, rule }) => isAtStake(before, test.part, rule));
+      const pointsWith = (more: typeof pairs) => scoreWith([...found, ...more]).map(({ points }) => points);
+      expect(pointsWith(atStake)).toEqual(pointsWith(later));
+    }),
+  );
 });

@@ -21,7 +21,7 @@ import { termOf, writeGradebook } from './term.ts';
 // Hashing the grader and comparing with solutions/ would take most of the time. They have tests of their own.
 vi.mock(import('../grading/version.ts'), async (original) => ({
   ...(await original()),
-  versionOf: () => 'version',
+  versionOf: vi.fn(() => 'version'),
 }));
 vi.mock(import('../../../grading/loader/cache-key.ts'), async (original) => ({
   ...(await original()),
@@ -30,7 +30,11 @@ vi.mock(import('../../../grading/loader/cache-key.ts'), async (original) => ({
 }));
 vi.mock(import('../similarity/compare-class.ts'), async (original) => ({
   ...(await original()),
-  compareClass: async (_, results) => ({ results, text: 'similarity', similarity: {} as never }),
+  compareClass: async (_, results) => ({
+    results,
+    text: 'similarity',
+    similarity: { pairs: [], published: [], earlier: [], median: 0 },
+  }),
 }));
 // So would waiting for the real disk. The tests of durability use a model of one.
 Object.assign(fs, { fsyncSync() {} });
@@ -38,7 +42,7 @@ syncBuiltinESMExports();
 
 const report = sampleReport({});
 
-const graders: Graders = {
+export const graders: Graders = {
   capacity: 1,
   async grade({ handIn, parts }) {
     const [points = 0, bonus = 0] = String(handIn.files[0]?.[1]).split('+').map(Number);

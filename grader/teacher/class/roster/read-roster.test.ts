@@ -5,7 +5,6 @@ import { loadManifest } from '../../../grading/loader/load-manifest.ts';
 import { makeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
 import { type Content, writeFile } from '../../../student/hand-in/files.ts';
 import { formatTime, type Time } from '../../course/time.ts';
-import { moodleTime } from './moodle-time.ts';
 import { readRoster } from './read-roster.ts';
 import type { Member } from './roster.ts';
 
@@ -58,19 +57,6 @@ test('a worksheet may have hidden names, a marking workflow, online text and no 
   expect([members.map(lineOf), sheet?.maximum, hasTermIds]).toEqual([['4 2026-11-02 00:05'], 50, false]);
   expect(sheet?.csvOf([])).toBe('Identifier,Full name,Grade,Graded\r\n');
   expect(() => read(head + row.replace('50.00', '"Fail\nPass"'))).toThrow('choose the grade type "Point"');
-});
-
-test.each([
-  ['Wednesday, November 4, 2026, 12:10 PM', '2026-11-04 12:10'],
-  ['miércoles, 4 de noviembre de 2026, 15:10', '2026-11-04 15:10'],
-  ['środa, 4 listopada 2026, 15:10', '2026-11-04 15:10'],
-  ['nedjelja, 4. listopada 2026., 15:10', '2026-10-04 15:10'],
-  ['2026年 11月 4日(水曜日) 15:10', '2026-11-04 15:10'],
-  ['Thursday, 4 November 2026, 15:10', undefined],
-  ['Thứ Tư, 4 tháng 11 2026, 3:10 PM', '2026-11-04 15:10'],
-  ['11/04/2026 15:10', undefined], // a spreadsheet has rewritten it, in an order that we cannot know
-])('the time "%s" is %s', (cell, time) => {
-  expect(shown(moodleTime(cell))).toBe(time);
 });
 
 test('a plain roster may have columns for one lab', () => {

@@ -6,10 +6,7 @@ import { zipOf } from '../../handout/zip.ts';
 import { adjustments, courseWith, graded, termIn, uploads, write } from '../gradebook/fake-class.fixture.ts';
 import { peopleIn } from '../gradebook/people.ts';
 import type { Member } from '../roster/roster.ts';
-import { folderUpload, type Platform, type Uploader } from './layouts.ts';
-import { lateMarkIn } from './names.ts';
 import { metadataOf, ownWorkOnly, platforms } from './owners.fixture.ts';
-import { ownersOn } from './owners.ts';
 
 const lab = { submissions: 'lab', out: 'out' };
 const withRoster = { ...lab, roster: 'roster.csv' };
@@ -26,57 +23,6 @@ test.each(platforms)('in a class from %s, students get only their own work', asy
   const student = { name: 'Zoë Li', number: 1, email: 's1@x', points: 90, isListed: true, hasUpload: false };
   const stranger = { name: 'Zoëli', number: 2, email: 's2@x', points: 80, isListed: false, hasUpload: true };
   await fc.assert(ownWorkOnly(platform), { numRuns: 4, examples: [[[student, stranger], false]] });
-});
-
-describe('the owner', () => {
-  const members = [
-    member('martin', 'Paul Martin', 'pm@uni.invalid'),
-    member('20261234', 'Zoë Li'),
-    member('tom', 'Tom Ash'),
-    member('t2', 'Tom v2'),
-    member('grace', 'Grace Hopper'),
-  ];
-  function ownerOf(platform: Platform, first: Uploader, ...others: Uploader[]): string {
-    const known = ['Tom Ash', 'Tom v2'].map((name) => ({ name, id: name }));
-    const upload = { students: [first, ...others, ...known], number: 0 };
-    const attempt = { batch: 0, platform, parts: [{ top: '', label: '', upload, entries: [] }] } as const;
-    const owner = ownersOn({ shown: 'roster.csv', members, hasTermIds: true }, [attempt])(first, platform);
-    if (owner.kind === 'unknown') return owner.kind;
-    return `${owner.kind} ${(owner.kind === 'certain' ? owner.members : owner.candidates).map(({ id }) => id)}`;
-  }
-
-  test.each<[string, string[], string]>([
-    ['martin_late (2)', [], 'certain martin'],
-    ['paul_martin', [], 'certain martin'],
-    ['paul_martin', ['Paul Martin'], 'guessed martin'],
-    ['Martin Field', [], 'guessed martin'],
-    ['Martin Late', [], 'guessed martin'],
-    ['Paul Martin Jr', [], 'guessed martin'],
-    ['Paul Martin (martin)', [], 'certain martin'],
-    ['lab-1-martin', ['lab-1-grace', 'lab-1-20261234'], 'certain martin'],
-    ['lab-1-martin-field', ['lab-1-grace', 'lab-1-20261234'], 'guessed martin'],
-    ['lab 20261234', [], 'certain 20261234'],
-    ['Tom Ash 20261234', [], 'guessed 20261234,tom'],
-    ['Zoe Li', [], 'guessed 20261234'],
-    ['Tom v2', [], 'guessed tom,t2'],
-    ['Ada', [], 'unknown'],
-  ])('of the folder %s, next to %j, is %s', (name, others, expected) => {
-    expect(ownerOf('folders', { name, id: name }, ...others.flatMap((it) => folderUpload(it).students))).toBe(expected);
-  });
-
-  test.each<[Platform, Uploader, string]>([
-    ['gradescope', { name: 'Grace Hopper', id: 'PM@uni.invalid' }, 'certain martin'],
-    ['gradescope', { name: 'Martin Field', id: 'mf@uni.invalid' }, 'unknown'],
-    ['gradescope', { name: 'Paul Martin', id: 'martin@other.invalid' }, 'guessed martin'],
-    ['gradescope', { name: 'Grace Hopper', id: 'gh@uni.invalid' }, 'guessed grace'],
-    ['gradescope', { name: 'Grace Kelly', id: 'grace@uni.invalid' }, 'guessed grace'],
-    ['gradescope', { name: 'Grace Hopper', id: 'grace@uni.invalid' }, 'certain grace'],
-    ['gradescope', { name: 'Zoë Li', id: 'z@uni.invalid', studentNumber: '20261234' }, 'certain 20261234'],
-    ['moodle', { name: 'Grace Hopper', id: '7' }, 'guessed grace'],
-    ['canvas', { name: 'martin', id: '7' }, 'guessed martin'],
-  ])('of an upload to %s by %j is %s', (platform, uploader, expected) => {
-    expect(ownerOf(platform, uploader)).toBe(expected);
-  });
 });
 
 describe('a guess', () => {
@@ -198,21 +144,6 @@ describe('without a roster', () => {
 });
 
 describe('the word "late"', () => {
-  test.each<[string, Platform, Member[], string]>([
-    ['ada_late', 'folders', [member('ada', 'Ada')], 'isLate'],
-    ['Tom Late_late', 'folders', [member('s1', 'Tom Late')], 'isLate'],
-    ['ada_late', 'folders', [], 'mayBeLate'],
-    ['LATE-20261234', 'folders', [member('20261234', 'Ada')], 'mayBeLate'],
-    ['tom_late', 'folders', [member('tom', 'Tom Late')], 'mayBeLate'],
-    ['quillada_late', 'canvas', [member('7', 'Quill, Ada')], 'mayBeLate'],
-    ['always_late', 'canvas', [{ ...member('7', 'Ada'), group: 'Always Late' }], ''],
-    ['Tom Late', 'folders', [member('s1', 'Tom Late')], ''],
-    ['Tom Late', 'moodle', [], ''],
-    ['slater', 'folders', [], ''],
-  ])('in %s from %s', (name, platform, students, expected) => {
-    expect(Object.keys(lateMarkIn(name, platform, students)).join()).toBe(expected);
-  });
-
   test.each(['tom_late', 'tom_late_7_1_'])('in %s is a question until the teacher answers it', async (name) => {
     const root = courseWith({
       'course.yaml':

@@ -1,0 +1,115 @@
+/** `class` and `gradebook` from the command line to the files, with programs that are just their points. */
+import '../../teacher/class/gradebook/fake-class.fixture.ts';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test, vi } from 'vitest';
+import { testKey } from '#dev/commands';
+import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { courseWith, graders, uploads, write } from '../../teacher/class/gradebook/fake-class.fixture.ts';
+import { localGraders } from '../../teacher/class/grading/graders.ts';
+import { versionOf } from '../../teacher/class/grading/version.ts';
+import { RECORDS } from '../../teacher/class/records/store.ts';
+import type { Context } from '../context.ts';
+import { exit } from '../exit.ts';
+import { fakeContext, sampleCourse } from '../fakes.fixture.ts';
+import { main } from '../main.ts';
+
+vi.mock(import('../../teacher/class/grading/graders.ts'), async (original) => ({
+  ...(await original()),
+  localGraders: vi.fn(),
+}));
+
+function newCourse(due = '2020-01-01') {
+  const root = courseWith({
+    'course.yaml': `results: results\nlabs: [{ lab: 00, weight: 1, due: ${due} }]`,
+    ...uploads('lab', { ada: 90, bob: 50 }),
+  });
+  const grade = vi.fn(graders.grade);
+  const close = vi.fn(graders.close);
+  vi.mocked(localGraders).mockReturnValue({ ...graders, grade, close });
+  const course = async () => ({ ...sampleCourse, root, lab: async () => loadManifest('00-warm-up') });
+  const run = async (line: string, code: number = exit.ok, changes: Partial<Context> = {}) => {
+    const context = fakeContext({ cwd: root, env: { LOCKSTEP_KEY: testKey }, course, ...changes });
+    expect(await main(line.split(' '), context), context.terminal.printed).toBe(code);
+    return context.terminal.printed.replace(/\s+(! )?/g, ' ');
+  };
+  const has = (path: string) => existsSync(join(root, 'results', path));
+  const read = (path: string) => readFileSync(join(root, 'results', path), 'utf8');
+  return { root, run, has, read, grade, close };
+}
+
+test.each([
+  ['', ['everybody', 'everybody']],
+  [' --seeds-per-student', ['ada', 'bob']],
+])('`class%s` grades with the course key, and the seeds of %j', async (flag, students) => {
+  const { run, grade, close } = newCourse();
+  await run(`class 00 lab --cpu-limit 77${flag}`);
+  expect(grade.mock.calls.map(([task]) => task)).toMatchObject(
+    students.map((student) => ({ official: { key: testKey, student }, cpuLimit: 77 })),
+  );
+  expect(close).toHaveBeenCalled();
+  await run('class 00 lab', exit.usage, { env: { LOCKSTEP_KEY: `another-${testKey}` } });
+});
+
+test('reports wait for the deadline, or for --full-feedback', async () => {
+  const report = '00/feedback/ada/report.json';
+  const open = newCourse('2099-01-01');
+  expect(await open.run('class 00 lab')).toContain('2 students has no report yet');
+  expect(open.has(report)).toBe(false);
+  await open.run('class 00 lab --full-feedback');
+  const closed = newCourse();
+  await closed.run('class 00 lab');
+  expect([open.has(report), closed.has(report)]).toEqual([true, true]);
+});
+
+test('neither command lowers a grade without --allow-lower', async () => {
+  const { root, run, read } = newCourse();
+  await run('class 00 lab');
+  write(root, uploads('lab', { ada: 30 }));
+  expect(await run('class 00 lab', exit.usage)).toContain('from 90 to 30');
+  await run('class 00 lab --allow-lower');
+  const head = read('adjustments.csv');
+  write(root, { 'results/adjustments.csv': `${head}0,ada,override,70 + 5,Appeal` });
+  expect(await run('gradebook')).toMatch(/ada 70 70 5 bob 50 50 0 .*Run `class` again/);
+  write(root, { 'results/adjustments.csv': head });
+  expect(await run('gradebook', exit.usage)).toContain('from 70 + 5 to 30');
+  await run('gradebook --allow-lower');
+  expect(read('gradebook.csv')).toContain('ada,ada,30,30,0');
+});
+
+test('an interrupted run records no grades, and one that cannot write its results fails', async () => {
+  const { root, run, has } = newCourse();
+  await run('class 00 lab', exit.interrupted, { signal: AbortSignal.abort() });
+  expect(has('00/grades.csv')).toBe(false);
+  write(root, { 'results/00/feedback': 'in the way' });
+  expect(await run('class 00 lab', exit.usage)).toContain('is incomplete');
+});
+
+test('damaged records stop the gradebook until --recover restores them', async () => {
+  const { root, run, read } = newCourse();
+  await run('class 00 lab');
+  write(root, { [`results/00/${RECORDS}`]: '' });
+  await run('gradebook', exit.usage);
+  await run('gradebook --recover lab', exit.usage);
+  expect(await run('gradebook --recover results/00')).toContain('have been restored');
+  await run('gradebook --out results/all.csv');
+  expect(read('all.csv')).toContain('ada,ada,90');
+});
+
+test('a program is graded again only if the grader has failed on it, or the lab has changed', async () => {
+  const { run, read, grade } = newCourse();
+  grade.mockResolvedValueOnce({ kind: 'failed', why: 'The grader crashed.' });
+  await run('class 00 lab', exit.course);
+  expect(read('00/history.csv')).toContain('ada,lab 00,,pending');
+  await run('class 00 lab');
+  expect(grade).toHaveBeenCalledTimes(2 + 1);
+  vi.mocked(versionOf).mockReturnValueOnce('another version');
+  await run('class 00 lab');
+  expect(grade).toHaveBeenCalledTimes(2 + 1 + 2);
+});
+
+test("results never go into a folder that has the teacher's own files", async () => {
+  const { root, run } = newCourse();
+  write(root, { 'mine/grades.csv': 'mine' });
+  expect(await run('class 00 lab --out mine', exit.usage)).toContain('contains other files');
+});

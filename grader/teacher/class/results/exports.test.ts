@@ -1,0 +1,120 @@
+/** Which rows an export has, after a series of runs and downloads. */
+import { expect, test } from 'vitest';
+import type { Grade } from '../gradebook/grade.ts';
+import { gradeWith } from '../gradebook/work.fixture.ts';
+import type { ExportHistory } from '../records/records.ts';
+import type { Entry, Sheet } from '../roster/roster.ts';
+import type { Collected } from '../submissions/collect.ts';
+import { exportOf, gradesByHand } from './exports.ts';
+import type { Result } from './result.ts';
+
+/** Returns a function that exports these grades, given what the roster shows. A row is "id grade+bonus comment". */
+function exporter(platform: Sheet['platform'], maximum = 100, score?: object) {
+  const csvOf: Sheet['csvOf'] = (rows) =>
+    rows.map(({ keys, grade = 'EX', bonus, comment }) => `${keys} ${grade}+${bonus} ${comment}`.trim()).join('; ');
+  const sheet = { platform, maximum, isDownloaded: true, csvOf };
+  let history: ExportHistory | undefined;
+  return (grades: Record<string, Grade | number | Grade['status']>, roster: Record<string, Partial<Entry>> = {}) => {
+    const listed = Object.entries(grades).map(([id, grade]) => ({
+      id,
+      score,
+      grade: typeof grade === 'object' ? grade : gradeWith(grade),
+      entry: { keys: [id], ...roster[id] },
+    }));
+    const results = [...listed, { id: 'stranger', grade: gradeWith(1) }] as unknown as Result[];
+    const byHand = gradesByHand(history, { submissions: results, sheet } as unknown as Collected);
+    const exported = exportOf(history, { sheet, results, byHand, decisions: new Map([['a', '70']]) });
+    history = exported.history;
+    return {
+      ...exported,
+      rows: exported.files.get(`${platform}.csv`),
+      all: exported.files.get(`${platform}-all.csv`),
+      byHand: Object.fromEntries(byHand),
+    };
+  };
+}
+const noted = (cell: number | Grade['status'], ...notes: string[]) => gradeWith(cell, { notes });
+
+test('grades are scaled, and a student without one gets no row', () => {
+  const grades = { a: gradeWith(80, { bonus: 10 }), b: 'excused', c: 'missing', d: 'pending' } as const;
+  expect(exporter('canvas', 20)(grades)).toMatchObject({
+    rows: 'a 16+2; b EX+0',
+    changed: undefined,
+    isRepeated: false,
+  });
+});
+
+test("Moodle's comment has the grade if the tests' points and the notes do not show it", () => {
+  const score = { points: 80, of: 100, bonus: 0, bonusOf: 0 };
+  const grades = {
+    a: 80,
+    b: noted(72, 'Late.'),
+    c: gradeWith(90, { isOverridden: true }),
+    d: noted('excused', 'Ill.'),
+  };
+  expect(String(exporter('moodle', 100, score)(grades).rows).split('; ')).toEqual([
+    'a 80+0 80 of 100 points.',
+    'b 72+0 80 of 100 points. Late. Grade: 72 of 100.',
+    'c 90+0 80 of 100 points.',
+    'd EX+0 Ill.',
+  ]);
+  expect(exporter('moodle', 20, score)({ a: 80 }).rows).toBe('a 16+0 80 of 100 points. Grade: 16 of 20.');
+});
+
+test('a changed row is exported until a roster shows that it has arrived', () => {
+  const run = exporter('canvas');
+  run({ a: 10, b: 20 });
+  expect(run({ a: 10, b: 20 })).toMatchObject({ rows: 'a 10+0; b 20+0', isRepeated: true });
+  expect(run({ a: 11, b: 20 })).toMatchObject({ rows: 'a 11+0', all: 'a 11+0; b 20+0', changed: 1, isRepeated: false });
+  const grades = { a: 10, b: 20, c: 'excused' } as const;
+  for (let again = 0; again < 2; again++) expect(run(grades).rows).toBe('a 10+0; c EX+0');
+  const roster = { a: { grade: '10.00' }, b: { grade: '20' }, c: { grade: 'EX' } };
+  expect(run(grades, { a: roster.a }).rows).toBe('b 20+0; c EX+0');
+  expect(run(grades, roster)).toMatchObject({ rows: '', changed: 0, isRepeated: false });
+  run({ ...grades, b: 'pending' }, roster);
+  expect(run(grades, roster).rows).toBe('');
+  expect(run({ a: 1, b: 2, c: 3 })).toMatchObject({ changed: undefined, isRepeated: false });
+  expect(run(grades, roster).rows).toBe('a 10+0; b 20+0; c EX+0');
+});
+
+test("a grade that we did not export is somebody's, until the platform and Lockstep agree", () => {
+  const run = exporter('canvas');
+  const showing = (grade: string) => ({ a: { grade } });
+  const theirs = (grade: string) => ({ a: { grade, maximum: 100, decision: '70' } });
+  run({ a: 10 });
+  run({ a: 'excused' });
+  run({ a: 20 });
+  expect(run({ a: 20, b: 5 }, showing('20')).byHand).toEqual({});
+  expect(run({ a: 'pending' }, showing('10')).byHand).toEqual(theirs('10'));
+  expect(run({ a: 'excused' }).byHand).toEqual(theirs('10'));
+  expect(run({ a: 15 }, showing('15')).byHand).toEqual(theirs('15'));
+  expect(run({ a: 15 }, showing('15')).byHand).toEqual({});
+});
+
+test('a grade on the platform keeps the decision that preceded it, whatever else is downloaded', () => {
+  const run = exporter('canvas');
+  for (const grade of ['1', '2'])
+    expect(run({ a: 70, b: 1 }, { a: { grade: '5' }, b: { grade } }).byHand.a?.decision).toBe('');
+});
+
+test("the comment shows which row has arrived, and an assistant's remark in it is kept", () => {
+  const run = exporter('moodle');
+  const short = { a: noted(10), b: noted('excused', 'Ill.') };
+  const long = { ...short, a: noted(10, 'Good.') };
+  const showing = (comment: string, excuse = 'Ill.') => ({ a: { grade: '10', comment }, b: { comment: excuse } });
+  run(short);
+  expect(run(long, showing('Grade: 10 of 100.\n See me.')).rows).toBe('a 10+0 Good. Grade: 10 of 100. See me.');
+  expect(run(long, showing('Good.\n Grade: 10 of 100.')).rows).toBe('');
+  expect(run(short, showing('Good. Grade: 10 of 100.')).rows).toBe('a 10+0 Grade: 10 of 100.');
+  expect(run(short, showing('Grade: 10 of 100.', '')).rows).toBe('b EX+0 Ill.');
+  expect(exporter('moodle')(short, showing('Rewritten.')).rows).toBe('');
+});
+
+test('without a platform, nothing is exported and the history stays', () => {
+  const history = { roster: 'hash', rows: [] };
+  expect(exportOf(history, { sheet: undefined, results: [], byHand: new Map(), decisions: new Map() })).toEqual({
+    files: new Map(),
+    isRepeated: false,
+    history,
+  });
+});
