@@ -1,5 +1,5 @@
 /** Lab 04 C, hand-written schedules in which learners ask the student's proposer what was chosen. */
-import { type Step, steps, type Test, testsOf } from '#course';
+import { type Step, steps, type Test, testsOf, unscored } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { calm, DELTA, eventually, learns, persuades, propose, says, soon } = paxos;
@@ -12,6 +12,26 @@ const query = { type: 'query' } as const;
 /** The acceptor accepts a proposal from p1. */
 const accepts = (acceptor: string, which: string): Step =>
   given(sends(acceptor, 'p1', { type: 'accepted' }), 100 * DELTA, `${acceptor} never accepted p1's ${which} proposal.`);
+
+const crowd = paxos.named('l', 12);
+
+/** Each learner asks every 12 Δ, so a query arrives every Δ. None of them may postpone the next attempt. */
+const askedByCrowd = (lost: 'prepare' | 'accept'): Test =>
+  asked({
+    id: `queries-and-lost-${lost}s`,
+    title: `twelve learners keep asking a proposer whose ${lost}s are lost`,
+    properties: [unscored(paxos.nextAttempt)],
+    ownRule: paxos.nextAttempt,
+    world: calm({ acceptors: 1, proposers: 1, learners: crowd, alsoScripted: 'learners' }, 500),
+    script: [
+      hold({ type: lost }),
+      ask('p1', propose('x')),
+      ...[...crowd, ...crowd, ...crowd].flatMap((learner) => [wait(DELTA), says(learner, 'p1', query)]),
+      discard({ type: lost }),
+      releaseAll,
+      given(persuades('p1', 'x', 1), eventually, 'Messages get through again, but a1 never accepted x.'),
+    ],
+  });
 
 export const askedScenarios: readonly Test[] = [
   /**
@@ -145,6 +165,9 @@ export const askedScenarios: readonly Test[] = [
       ),
     ],
   }),
+
+  askedByCrowd('prepare'),
+  askedByCrowd('accept'),
 
   /** Its attempt for the learner would have found nothing to propose. */
   asked({

@@ -30,6 +30,22 @@ export const stableLeaderTests: readonly Test[] = [
     ],
   }),
 
+  /** A real vote cannot show this, because the voter adopts the candidate's term before it compares the logs. */
+  partD.scenario({
+    id: 'log-of-this-term',
+    title: 'a server whose log ends in its current term is asked for pre-votes with shorter, equal and longer logs',
+    ownRule: raft.preVoteAnswered,
+    properties: [raft.preVoteAnswered],
+    world: amongScripted(6, 50, { preVote: true, term: 2, log: [1, 2, 2] }),
+    script: [
+      ...says('p1', preVote(3, [1, 2])),
+      ...says('p2', preVote(3, [1, 2, 2])),
+      ...says('p3', preVote(3, [1, 2, 2, 2])),
+      ...says('p4', preVote(3, [1, 1, 1, 1])),
+      ...says('p5', preVote(4, [1, 3])),
+    ],
+  }),
+
   partD.scenario({
     id: 'pre-candidate-votes',
     title: 'a pre-candidate is asked for a real vote in its own term, shortly before its timer can fire',

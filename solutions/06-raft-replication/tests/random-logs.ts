@@ -1,7 +1,7 @@
 /**
  * How many round trips a leader needs to find where a follower's log agrees with its own (§5.3), for logs of any shape.
  */
-import { type Draw, statisticalTest, type Test, typed } from '#course';
+import { type Draw, type MessageFilter, statisticalTest, type Test, typed, type Workload } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
 const { fold, whereMessage } = typed<raft.ReplicationTypes>();
@@ -26,6 +26,21 @@ function logsOf(draw: Draw): number[][] {
 /** In ms. */
 const UNTIL = 2000;
 
+/**
+ * p1 votes once it is asked, which may be a heartbeat interval after s1's timeout. The new leader then gets a command.
+ */
+const election: Workload<{ hasVoted: boolean }> = {
+  init: () => ({ state: { hasVoted: false } }),
+  onOutput(state, node) {
+    if (node !== 'p1' || state.hasVoted) return { state };
+    const requests = [
+      { after: 0, node: 'p1', request: { to: 's1', message: raft.voteReply(9) } },
+      { after: raft.ARRIVED, node: 's1', request: raft.put('ann', 1, 'a') },
+    ];
+    return { state: { hasVoted: true }, requests };
+  },
+};
+
 interface Tries {
   readonly k: number;
   /** Values of prevLogIndex. */
@@ -41,22 +56,32 @@ export const randomLogs: Test = statisticalTest({
   runs: 600,
   world(draw) {
     const [leader = [], follower = []] = logsOf(draw);
-    const nodes = raft.servers(
+    const servers = raft.servers(
       [leader, follower].map((log, i) => ({ term: 8, log, maxEntries: 1, ...raft.timeout(1000 + 200 * i) })),
       1,
     );
-    const requests = [
-      { at: 1060, node: 'p1', request: { to: 's1', message: raft.voteReply(9) } },
-      { at: 1070, node: 's1', request: raft.put('ann', 1, 'a') },
-    ];
+    // With this option, p1 outputs what it receives.
+    const cluster = servers.map(({ id }) => id);
+    const nodes = servers.map((node) =>
+      node.id === 'p1' ? { ...node, options: { ...Object(node.options), cluster } } : node,
+    );
     // The search ends at the first success; copying the entries would only take time.
     const where = whereMessage(({ success }) => success === true);
     const then = { kind: 'hold', until: 2 * UNTIL } as const;
-    const filters = [
+    const filters: MessageFilter[] = [
       { type: 'appendReply', where, then },
+      // Only the request that p1 answers reaches it.
+      {
+        from: 's1',
+        to: 'p1',
+        type: 'requestVote',
+        where: raft.isOfTerm(9),
+        then: { kind: 'deliver', delay: raft.DELAY },
+      },
       { to: 'p1', then },
     ];
-    return { plan: { nodes, requests, network: { delay: raft.DELAY, fifo: true, filters }, until: UNTIL } };
+    const network = { delay: raft.DELAY, fifo: true, filters };
+    return { plan: { nodes, network, until: UNTIL }, workload: election };
   },
   fold: fold({
     initial: (context): Tries => ({

@@ -149,6 +149,22 @@ export const jointTests: readonly Test[] = [
   }),
 
   scenario({
+    id: 'learners-reply-in-turn',
+    title: 'of four learners that should become voters, one replies and dies; the others reply almost a timeout apart',
+    about: raft.earlierRules.liveness,
+    nodes: machines('s1 s2 s3 s4 s5', configuration('s1', 's2 s3 s4 s5'), { all }),
+    script: [
+      ...takesOffice('s1'),
+      raft.learnersKeepUp,
+      hold({ from: ['s3', 's4', 's5'] }),
+      ...raft.requests('s1', reconfigure(1, 's1 s2 s3 s4 s5'), 10),
+      steps.crash('s2'),
+      ...['s3', 's4', 's5'].flatMap((learner) => [wait(180), release({ from: learner })]),
+      wait(raft.MOMENT),
+    ],
+  }),
+
+  scenario({
     id: 'joint-inherited',
     title: 'two servers boot with a joint configuration, and receive no requests',
     about: raft.changesMade,

@@ -47,7 +47,7 @@ export const promises = domain({
     seen: ({ nodes }) => nodes.map(({ id }) => id.slice(1)),
   },
   values: {
-    what: 'values',
+    what: 'values (never empty)',
     forms: {
       'a number': '10',
       'with a leading zero': '010',
