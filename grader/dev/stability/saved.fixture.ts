@@ -14,7 +14,7 @@ export const savedVersions = readdirSync(savedFolder).map((name) => basename(nam
 export function unpack(version: string) {
   const top = makeTempFolder();
   const files = unzipSync(readFileSync(join(savedFolder, `${version}.zip`)));
-  writeFiles(top, new Map(Object.entries(files)));
+  writeFiles(top, new Map(Object.entries(files).map(([path, bytes]) => [path, Buffer.from(bytes)])));
   const at = (path: string) => join(top, path);
   const text = (path: string) => readFileSync(at(path), 'utf8');
   linkKit(at('term'));

@@ -3,7 +3,8 @@ import { expect, test } from 'vitest';
 import { breakingChanges } from './schema-changes.ts';
 
 const oneOf = (...values: string[]) => Type.Union(values.map((value) => Type.Literal(value)));
-const reportWith = (fields: TProperties) => Type.Object({ tests: Type.Array(Type.Object(fields)) });
+const reportWith = (fields: TProperties) =>
+  JSON.parse(JSON.stringify(Type.Object({ tests: Type.Array(Type.Object(fields)) })));
 const runs = Type.Integer();
 const kind = oneOf('storm', 'scenario');
 const changesTo = (fields: TProperties) => breakingChanges(reportWith({ runs, kind }), reportWith(fields));

@@ -46,7 +46,7 @@ describe.for(savedVersions)('from version %s', (version) => {
   });
 
   test('the JSON report: every field keeps its name and type', () => {
-    expect(breakingChanges(json('report.schema.json'), GradeReport)).toEqual([]);
+    expect(breakingChanges(json('report.schema.json'), JSON.parse(JSON.stringify(GradeReport)))).toEqual([]);
   });
 
   test('records: they give the same grades and history, and still protect a grade', () => {
