@@ -43,7 +43,7 @@ async function set(opened: OpenExam, context: Context): Promise<void> {
   terminal.status(null);
 
   const lengths = record.versions.map(
-    (flaws, version) => `${flaws.map((it) => it.fewestMoves).join(' + ')} in ${versionName(version)}`,
+    (flaws, version) => `${flaws.map((it) => it.fewestMoves).join(' + ')} in version ${versionName(version)}`,
   );
   say(`${title} (${parts.length === 1 ? 'part' : 'parts'} ${parts.join(', ')})`);
   say(

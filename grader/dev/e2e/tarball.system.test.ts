@@ -38,6 +38,7 @@ test('lab 00 with other points and the ABD lab are handed out, solved and graded
   const course = join(top, 'course');
   const packed = readdirSync(join(course, KIT_PACKAGE, 'grader'), { recursive: true, encoding: 'utf8' });
   expect(packed.filter((path) => /^dev\b|\.(test|fixture)\.|golden|\.snap$/.test(path))).toEqual([]);
+  expect(existsSync(join(course, 'node_modules/lockstep/.github/workflows/lectures.yml'))).toBe(true);
   followGuide(course);
 
   await follow(course, handOut);

@@ -11,6 +11,7 @@ import { CourseError } from '../../grading/course/errors.ts';
 import { givenPath, type Manifest, solutionPath } from '../../grading/course/manifest.ts';
 import { listFolder } from '../../grading/loader/clutter.ts';
 import { dependenciesOf } from '../../grading/loader/imports.ts';
+import { labFolders } from '../../grading/loader/labs.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { hiddenEntry, publicEntry } from '../../grading/loader/load-suite.ts';
 import { rootFor } from '../../grading/loader/root.ts';
@@ -161,10 +162,15 @@ export function leftOut(
   root: string,
 ): Map<string, string[]> {
   const left = new Map<string, string[]>();
+  const allLabs = labFolders(root);
+  const describeLabFile = (path: string) => {
+    const folder = path.split('/')[1] ?? '';
+    if (labs.includes(folder)) return `${path}, which nothing imports`;
+    if (allLabs.includes(folder)) return 'files of labs that are not handed out yet';
+    return 'other files in labs/, which the copy does not need';
+  };
   for (const path of filesOfCourse(root).filter((it) => !files.has(it))) {
-    const isOwn = labs.includes(path.split('/')[1] ?? '');
-    const otherwise = isOwn ? `${path}, which nothing imports` : 'labs that are not handed out yet';
-    const words = kinds.find(([pattern]) => pattern.test(path))?.[1] ?? otherwise;
+    const words = kinds.find(([pattern]) => pattern.test(path))?.[1] ?? describeLabFile(path);
     addTo(left, words, path);
   }
   return left;

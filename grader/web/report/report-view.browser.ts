@@ -134,7 +134,10 @@ export class ReportView {
 
   /** What the program printed in the run that is shown, or `nothing`. Draw it in an `ErrorBoundary`. */
   printed(): unknown {
-    return this.run === undefined ? nothing : printedList(this.run, 'Printed', (event) => this.goTo(event));
+    if (this.run === undefined) return nothing;
+    // The lesson shows this under any step, even one that has nothing to do with the run.
+    const title = 'test' in this.run ? `Printed in the test ${this.run.test}` : 'Printed in the selected run';
+    return printedList(this.run, title, (event) => this.goTo(event));
   }
 
   /** The host will not deliver the run that it was asked for. */

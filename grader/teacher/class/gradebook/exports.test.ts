@@ -24,6 +24,17 @@ const [ada, bob, cy] = [
 const lateCourse = 'results: .\nlate: { percentPerDay: 10, days: 2 }\nlabs: [{ lab: 0, weight: 1, due: 2027-03-01 }]';
 
 describe('Moodle', () => {
+  test('the comment has the bonus that counts, if a late penalty or an override has changed it', async () => {
+    const root = courseWith({
+      'course.yaml': lateCourse,
+      ...moodle({ Ada_1: '100+20', Bob_2: '100+20', Cy_3: '100+20' }),
+      'Grades.csv': worksheet([ada, bob, cy]),
+      'adjustments.csv': adjustments('00,Bob,submitted,1 day late,By email', '00,Cy,override,0,Copied'),
+    });
+    const rows = (await graded(root, lab)).rows('moodle-all.csv');
+    expect(rows.map((row) => /Bonus points that count: (\d+)/.exec(row)?.[1])).toEqual([undefined, '18', '0']);
+  });
+
   test('the worksheet beside the export shows late work, drafts, and everyone without files', async () => {
     const root = courseWith({
       ...moodle({ 'Ada ODell_1': 100, Dara_9: 30, 'Zoë Müller, Jr._4': 70, Gone_77: 50 }),

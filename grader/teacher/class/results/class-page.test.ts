@@ -34,7 +34,7 @@ test('the histogram counts students, and the rules count programs', async () => 
   const group = ['a', 'b', 'c'].map((id) => student(id, half, 'a'));
   const others = [student('d', perfect), student('e', sampleReport(skeleton)), student('f', undefined)];
   const text = textOf(await pageOf([...group, ...others]));
-  expect(text).toContain('5 students graded, and 1 not. The median is 25 of 65 points.');
+  expect(text).toContain('5 students graded, and 1 not. The median test score is 25 of 65 points.');
   expect([...text.matchAll(/(\S+) points: ([1-9]) student/g)].map(([, range, times]) => [range, times])).toEqual([
     ['0–6', '1'],
     ['21–27', '3'],

@@ -150,7 +150,7 @@ function pointsSection(scores: readonly Score[], ungraded: number): string {
   const withBonus = scores.filter(({ bonus }) => bonus > 0).length;
   const sentences = [
     `${plural(points.length, 'student')} graded${ungraded === 0 ? '' : `, and ${ungraded} not`}.`,
-    `The median is <b>${median} of ${of}</b> points.`,
+    `The median test score is <b>${median} of ${of}</b> points.`,
     ...(withBonus === 0 ? [] : [`${plural(withBonus, 'student')} also earned bonus points.`]),
   ];
   return (

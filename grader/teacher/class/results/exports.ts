@@ -50,6 +50,9 @@ function exportedMark({ grade, score }: Result, { platform, maximum }: Sheet): M
   const sentences = [score && grade.status === 'graded' ? `${scoreWords(score)}.` : [], grade.notes].flat();
   if (grade.points !== undefined && (maximum !== 100 || (grade.points !== score?.points && !grade.isOverridden)))
     sentences.push(`Grade: ${scaled(grade.points)} of ${maximum}.`);
+  // Moodle has no column for the bonus, so the comment must not leave the reader with that of the tests.
+  if (grade.points !== undefined && score !== undefined && grade.bonus !== score.bonus)
+    sentences.push(`Bonus points that count: ${grade.bonus}.`);
   return {
     ...(grade.points !== undefined && { grade: scaled(grade.points) }),
     bonus: scaled(grade.bonus),

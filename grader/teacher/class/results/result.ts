@@ -42,7 +42,7 @@ export const concerns = {
   stopped: ['stopped', 'The program had to be stopped. This may depend on the machine, so the next run will retry'],
   open: ['not established', 'Points are missing, but no mistake was found in that part'],
   rejected: ['cannot run', 'Files that cannot run. Their tests earn no points, even if the mistake is small'],
-  zero: ['no points', 'No points at all. Is this the skeleton, or the wrong version?'],
+  zero: ['no points', 'No points at all. This may be the skeleton, or the wrong version'],
   choice: ['several versions', 'More than one version was handed in'],
   ignored: ['ignored files', 'Graded, but the upload also has links or archives that were not read'],
   hidden: ['not established', 'Rules that are not established, perhaps because of a mistake in the same part'],
