@@ -33,7 +33,7 @@ const Manifest = tagged('manifest', {
   /** The name of its commit log, and how many of the log's entries the SSTables cover: the redo point. */
   log: Name,
   redo: Count,
-  /** The highest sequence number that was used before the redo point. */
+  /** At least the highest sequence number that was used before the redo point, or is in the tables of `split`. */
   seq: Count,
   /** Part D: the rows from `row` on belong to a second tablet, which starts with these SSTables. */
   split: Type.Optional(record({ row: Type.String(), tables: Names })),

@@ -320,6 +320,24 @@ const moves = [
       ...heal,
     ],
   }),
+  ...Object.entries({ source: 'a2', target: 'b2' }).map(([end, replica]) =>
+    recovery('D', {
+      id: `${end}-replica-silent`,
+      title: `during a move, the ${end}'s replica cannot replicate or report for 20 periods, but its heartbeats arrive`,
+      nodes: clusterOf([2, 2, 1]),
+      script: [
+        startServing,
+        ...write('a1', 1, keyOf(0)),
+        hold({ type: 'restore' }),
+        ...startMove(0, 'a1', 'b1'),
+        releaseAll,
+        hold(copiesTo(replica)),
+        hold({ from: replica, type: ['ack', 'psync'] }),
+        wait(20 * PERIOD),
+        ...heal,
+      ],
+    }),
+  ),
   recovery('D', {
     id: 'new-owner-dies',
     title: 'the target dies as it claims the slot',

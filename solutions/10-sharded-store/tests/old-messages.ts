@@ -270,6 +270,19 @@ export const oldMessages = [
       s.settle();
     },
   }),
+  storeScenario('B', {
+    id: 'old-transfer-after-delete',
+    title: 'the messages of a move arrive again after one key of the shard was deleted, and another has changed',
+    filters: lateCopies,
+    script(s) {
+      s.commit('c1', append('a/x'), append('a/y'));
+      s.move('a', 'g2');
+      s.settle();
+      s.commit('c2', remove('a/x'), append('a/y'));
+      s.wait(MUCH_LATER);
+      s.commit('c1', get('a/x'), get('a/y'));
+    },
+  }),
   repeatedMove('old-acknowledgement', { from: 'g1', to: 'g2' }),
   repeatedMove('old-last-step', { from: 'g1' }),
   storeScenario('A', {
