@@ -107,7 +107,7 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
   const { results, before, isNew } = graded;
   const changes = () => {
     if (before === undefined) return ['Nothing has changed since the class was first graded.'];
-    const diff = diffLines(before, pointsOf(results), style);
+    const diff = diffLines(opened.counted, before, pointsOf(results), style);
     return isNew ? diff : ['This run did not change any points. The last change was:', ...diff];
   };
   const lines = [

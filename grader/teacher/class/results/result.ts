@@ -69,11 +69,11 @@ export interface Result extends Omit<Submission, 'found' | 'versions'> {
 export type Policy = (work: Work) => Grade;
 
 /** What the tests say about one program. */
-export type Tested = (Score & Pick<GradeReport, 'problems'>) | NoGrade;
+export type Tested = (Score & Pick<GradeReport, 'problems' | 'unstarted'>) | NoGrade;
 
 /** `counted`: the ids of the parts that count, if not all do. The others were tested because they can cap these. */
 export function testedOf(report: GradeReport, counted: readonly string[] | undefined): Tested {
-  const { points, of, bonus, bonusOf, problems } = report;
+  const { points, of, bonus, bonusOf, problems, unstarted } = report;
   const others = report.parts.filter(({ id }) => counted?.includes(id) === false);
   const uncounted = (field: 'points' | 'of', isBonus: boolean) =>
     others.reduce((sum, part) => sum + (part.bonus === isBonus ? part[field] : 0), 0);
@@ -84,6 +84,7 @@ export function testedOf(report: GradeReport, counted: readonly string[] | undef
     bonusOf: bonusOf - uncounted('of', true),
     parts: report.parts.filter((it) => !others.includes(it)),
     problems,
+    unstarted,
   };
 }
 
@@ -161,12 +162,16 @@ function rosterConcerns(submission: Submission, grade: Grade): Concern[] {
 }
 
 function programConcerns(
-  { points, bonus, parts, problems }: Exclude<Tested, NoGrade>,
+  { points, bonus, parts, problems, unstarted }: Exclude<Tested, NoGrade>,
   upload: Submission['found'],
 ): Concern[] {
   // The others have concerns of their own.
   const first = parts.flatMap(({ properties }) => properties).find((it) => it.verdict !== 'rejected' && !isOpen(it));
-  const found = parts.flatMap(partConcerns);
+  const found = parts.flatMap((part) => {
+    const ofPart = partConcerns(part);
+    // Otherwise the skeleton's own mistakes would put everyone who skips a bonus part up for review.
+    return unstarted.includes(part.id) ? ofPart.filter(({ kind }) => kind !== 'hidden') : ofPart;
+  });
   if (points + bonus === 0 && first)
     found.push({ kind: 'zero', text: `${first.id}, ${verdictWords[first.verdict]}: ${first.because}` });
   const firstInEachFile = problems.filter((it, place) => problems.findIndex(({ file }) => file === it.file) === place);

@@ -66,7 +66,7 @@ test('what the teacher reads and imports', async () => {
   const texts = [
     [...tableLines(lab, results, style), ...overviewLines(results, style)].join('\n'),
     reviewLines(results, style).join('\n'),
-    diffLines(pointsOf(results), pointsOf(changed), style).join('\n'),
+    diffLines(lab, pointsOf(results), pointsOf(changed), style).join('\n'),
     gradesCsv(lab, results).slice(1),
     renderJunit(lab.id, [
       { name: 'ada', parts: half.parts },
@@ -74,6 +74,14 @@ test('what the teacher reads and imports', async () => {
     ]),
   ];
   await expect(texts.join('\n────\n').replaceAll('\r\n', '\n')).toMatchFileSnapshot('golden/class.txt');
+});
+
+test('a part that is not started needs no review, unless it lacks points without any mistake', () => {
+  const concernsOf = (report: GradeReport, unstarted: string[]) =>
+    of('Ada', '1', testedOf({ ...report, unstarted }, undefined)).concerns.map(({ kind }) => kind);
+  expect(concernsOf(half, ['D'])).toEqual(['hidden']);
+  expect(concernsOf(half, ['B', 'D'])).toEqual([]);
+  expect(concernsOf(open, ['B', 'D'])).toEqual(['open']);
 });
 
 test.each(['=1+1', '+1', '-1', '@SUM(A1)', '＝1', '=a,"b"', 'a\\"b'])(
@@ -156,7 +164,7 @@ describe('platforms', () => {
 
   test('a new cap is a change of grade, even if every rule keeps its points', () => {
     const [before, now] = [perfect, withDeductions(perfect)].map((report) => pointsOf([of('Ada', 'ada', report)]));
-    expect(diffLines(before!, now!, styleOf(plainPage)).join('\n')).toMatch(/Lost: 1.*B deductions -/s);
+    expect(diffLines(lab, before!, now!, styleOf(plainPage)).join('\n')).toMatch(/Lost: 1.*B deductions -/s);
   });
 
   test('PrairieLearn: a fraction of the points without the bonus; no attempt is used up if nothing can run', () => {

@@ -141,7 +141,7 @@ function totalText(rules: PointsByRule): string {
 }
 
 /** Who gains and who loses points, including the bonus. The biggest loss comes first. */
-export function diffLines(before: Points, now: Points, style: Style): string[] {
+export function diffLines({ parts }: Parts, before: Points, now: Points, style: Style): string[] {
   const everybody = [...now, ...before.filter(({ id }) => !now.some((it) => it.id === id))];
   const displayName = displayNamesAmong(everybody);
   const signed = (n: number) => `${n > 0 ? '+' : ''}${n}`;
@@ -171,5 +171,6 @@ export function diffLines(before: Points, now: Points, style: Style): string[] {
   const others = changes.filter(({ change, isNew }) => change === 0 && isNew).length;
   const unchanged = everybody.length - gained - lost - others;
   const rest = others === 0 ? '' : ` Other changes: ${others}.`;
+  if (lines.length > 0 && parts.some(({ bonus }) => bonus)) lines.push('These totals include bonus points.');
   return [style.ink.bold(`Gained: ${gained}. Lost: ${lost}. Unchanged: ${unchanged}.${rest}`), ...lines];
 }
