@@ -61,7 +61,7 @@ function projectsOf(mode: string) {
       name: 'shared',
       include: files.filter((file) => !needsIsolation(file)),
       isolate: false,
-      ...(tier === 'kit' && native),
+      ...native,
     },
   ];
 }

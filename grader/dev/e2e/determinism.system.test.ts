@@ -1,9 +1,11 @@
 import { describe } from 'vitest';
 import { secondMajor } from '#dev/other-node';
-import { labFolders } from '../../grading/loader/labs.ts';
 import { otherMachineTests, repeatedRunTests, skeletonAndSolution, variantCases } from './determinism.fixture.ts';
 
-describe.for(labFolders())('%s', async (lab) => {
+/** With lab 00 in `determinism.test.ts`, these have every kind of test. The slow test takes all labs. */
+const labs = ['01-lamport-clock', '03-gossip', '05-raft-election'];
+
+describe.for(labs)('%s', async (lab) => {
   const whole = lab === '01-lamport-clock' ? skeletonAndSolution : [];
   repeatedRunTests(lab, [...whole, ...(await variantCases(lab))]);
 });

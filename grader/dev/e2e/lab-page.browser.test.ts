@@ -6,19 +6,18 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { accessibilityViolations } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
 import { started } from '#dev/commands';
+import { coursePublisher } from '#dev/course-publisher';
 import { chooseInMenu, downloadFromMenu, handInFiles, openFiles, serveFiles } from '#dev/lab-site';
 import { loadSuite } from '../../grading/loader/load-suite.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
 import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
 import type { Edition } from '../../teacher/site/edition.ts';
-import { Publisher } from '../../teacher/site/publisher.ts';
 import { zipOf } from '../../web/editor/archive.ts';
 
 const LAB = '00-warm-up';
 const labs = [LAB, '05-raft-election', '06-raft-replication', '07-raft-membership'];
 const edition: Edition = { readers: 'students', day: '2027-01-01', labs, editor: 'all-tests' };
-const publisher = new Publisher(courseRoot);
-const built = await publisher.build(edition);
+const built = await coursePublisher.build(edition);
 const files = new Map(built.files);
 const site = await serveFiles(files);
 const solution = handInFiles(LAB, { kind: 'solution' });
@@ -359,10 +358,10 @@ test('the page believes nothing malformed from a worker, and runs no script but 
 
 test("on demand, a lab's page matches the whole build, and each of its assets is found", async () => {
   const own: Edition = { ...edition, readers: 'instructors', labs: [LAB] };
-  const onDemand = publisher.open(own);
+  const onDemand = coursePublisher.open(own);
   const paths = [...built.files.keys()].filter((path) => path.includes(`labs/${LAB}`) || path.includes('/editor/'));
   const early = await Promise.all(paths.map((path) => onDemand.file(path)));
-  const whole = (await publisher.build(own)).files;
+  const whole = (await coursePublisher.build(own)).files;
   expect(paths.filter((path, place) => early[place] === undefined || early[place] !== whole.get(path))).toEqual([]);
 });
 
@@ -370,7 +369,7 @@ test('the site has no solution and no unreleased lab, and hidden tests only if t
   const textOf = (all: typeof built.files) => [...all.values()].filter((it) => typeof it === 'string').join();
   const [hidden] = (await loadSuite(LAB)).hidden;
   const siteWith = async (editor: Edition['editor']) =>
-    (await publisher.build({ ...edition, labs: [LAB], editor })).files;
+    (await coursePublisher.build({ ...edition, labs: [LAB], editor })).files;
   const onlyPublic = await siteWith('public-tests');
   const withoutEditor = await siteWith('none');
   const hasHidden = (all: typeof built.files) => textOf(all).includes(hidden?.title ?? '');

@@ -257,6 +257,8 @@ test('the student copy works, can be updated, and never overwrites manual edits'
   expect(await run('update ../students', own)).toContain('Merged labs/00-warm-up/client.ts');
   expect(read('own/labs/00-warm-up/client.ts')).toMatch(/^\/\/ corrected\n.*\/\/ mine\n$/s);
 
+  // The command builds the notes before it can refuse, and one chapter is enough for that.
+  writeFile(at('course.yaml'), 'results: results\nlabs:\n  - lab: 00\n    weight: 1\ncontents: [00]\n');
   expect(await run('handout students')).toContain(
     '2 Files in students have been edited, so nothing was written: labs/00-warm-up/client.ts',
   );

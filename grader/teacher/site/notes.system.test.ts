@@ -1,16 +1,15 @@
 import { describe, expect, test } from 'vitest';
+import { coursePublisher } from '#dev/course-publisher';
 import { chaptersOfLab } from '../../grading/loader/chapters.ts';
 import { listLabs } from '../../grading/loader/labs.ts';
 import { loadPlayground } from '../../grading/loader/load-playground.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
 import { shortLab } from '../../views/reports/commands.ts';
 import { wordsIn } from '../../views/viewer/words.ts';
-import { Publisher } from './publisher.ts';
 import { chaptersIn, describeProblem, readNotes, slidesPath } from './sources.ts';
 
 const edition = { readers: 'instructors', day: '2027-01-01' } as const;
-const publisher = new Publisher(courseRoot);
-const site = await publisher.build(edition);
+const site = await coursePublisher.build(edition);
 
 describe('the notes', () => {
   test('have no problems', () => {
@@ -18,7 +17,7 @@ describe('the notes', () => {
   });
 
   test('are the same on demand, even if the labs are opened before their chapters', async () => {
-    const build = publisher.open(edition);
+    const build = coursePublisher.open(edition);
     const isOfLab = (path: string) => Number(path.startsWith('labs/'));
     for (const path of [...site.files.keys()].sort((a, b) => isOfLab(b) - isOfLab(a)))
       expect(String(await build.file(path)), path).toBe(String(site.files.get(path)));

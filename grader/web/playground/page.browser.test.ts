@@ -4,67 +4,15 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Browser, Page } from 'playwright-core';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import type { Page } from 'playwright-core';
+import { expect, onTestFinished, test } from 'vitest';
 import { accessibilityViolations } from '#dev/axe';
-import { launchChromium } from '#dev/chromium';
 import { started } from '#dev/commands';
 import { copyCourse, solve } from '#dev/course-copy';
-import { gradingOf } from '#dev/edited-solution';
-import { labFolders } from '../../grading/loader/labs.ts';
-import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
-import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
 import { figure } from '../../teacher/site/figures/figure.ts';
 import { simulate } from '../../teacher/site/figures/simulate.ts';
-import { loadLab } from './load-lab.ts';
-import { pageProgram, standalonePage } from './page.ts';
-
-const folder = makeTempFolder();
-let browser: Browser;
-beforeAll(async () => {
-  browser = await launchChromium();
-});
-afterAll(async () => {
-  await browser?.close();
-  rmSync(folder, { recursive: true, force: true });
-});
-
-/** With reduced motion the page starts paused, so that a test decides when time passes. */
-async function visit(address: string): Promise<Page> {
-  const context = await browser.newContext({ offline: address.startsWith('file:'), reducedMotion: 'reduce' });
-  context.setDefaultTimeout(0); // the test's own timeout is enough
-  const page = await context.newPage();
-  const errors: string[] = [];
-  page.on('pageerror', ({ message }) => errors.push(message));
-  onTestFinished(async () => {
-    await context.close();
-    expect(errors).toEqual([]);
-  });
-  await page.goto(address);
-  await page.waitForSelector('svg.cluster, .card.failed');
-  return page;
-}
-
-interface Changes {
-  /** Replaces the built program. */
-  readonly code?: string;
-  /** Edits of the solution's files. */
-  readonly edits?: { readonly [file: string]: [string, string][] };
-  /** Runs first in the worker, and stands for a program that has escaped from the sandbox. */
-  readonly intruder?: string;
-}
-
-/** A self-contained page with the solution. */
-async function visitSolution(id: string, { code, edits = {}, intruder = '' }: Changes = {}): Promise<Page> {
-  const lab = await loadLab(loadManifest(id));
-  const program = await pageProgram(lab, gradingOf(id).programOf({ kind: 'solution' }, edits));
-  const built = { ...program.built, ...(code && { code }) };
-  const file = join(folder, `${id}.html`);
-  const page = await standalonePage(lab, { program: { ...program, built } });
-  writeFileSync(file, page.replace(`"workerCode":"'use strict';`, `$&${intruder}`));
-  return visit(pathToFileURL(file).href);
-}
+import { type Changes, folder, testPlaygrounds, visit, visitSolution } from './page.fixture.ts';
 
 async function lockstep(...words: string[]) {
   const running = started(courseRoot, words, [], folder);
@@ -120,25 +68,8 @@ test("the playground and the viewer show a node's fields as a tree, and what it 
   expect(await accessibilityViolations(page)).toEqual([]);
 });
 
-test.for(labFolders())('%s: every world and challenge opens offline, and is accessible in both themes', async (id) => {
-  const page = await visitSolution(id);
-  await page.getByLabel('Speed').selectOption('16');
-  await page.getByRole('button', { name: 'Play', exact: true }).click();
-  await page
-    .locator('.events li', { hasText: /receives|is asked/ })
-    .first()
-    .waitFor();
-  await page.getByRole('button', { name: 'Pause', exact: true }).click();
-  expect(await accessibilityViolations(page)).toEqual([]);
-  const menu = page.getByLabel('World or challenge');
-  for (let index = 1; index < (await menu.locator('option').count()); index++) {
-    await menu.selectOption({ index });
-    await page.locator('.stage[aria-busy=false], .challenge-view .choices').waitFor();
-    expect(await page.locator('.card.failed').allTextContents()).toEqual([]);
-  }
-  await page.getByText('fewest possible').waitFor();
-  expect(await accessibilityViolations(page)).toEqual([]);
-});
+// `page.slow.test.ts` takes all labs. Without a browser, `lockstep check` plays every world and challenge.
+testPlaygrounds(['02-two-phase-commit', '06-raft-replication']);
 
 test('a student finds a bug by keyboard, saves the run, and fixes the bug', async () => {
   const lab = '00-warm-up';

@@ -1,0 +1,127 @@
+/** The course's own site on disk, and Chromium to open it. It declares hooks, so one file per tier can import it. */
+
+import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { Browser, BrowserContext, BrowserContextOptions, Page, ViewportSize } from 'playwright-core';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { accessibilityViolations } from '#dev/axe';
+import { launchChromium } from '#dev/chromium';
+import { coursePublisher } from '#dev/course-publisher';
+import { slideFaults } from '#dev/slide-faults.browser';
+import type { Edition } from './edition.ts';
+
+export const edition: Edition = { readers: 'instructors', day: '2027-01-01' };
+export const site = await coursePublisher.build(edition);
+export const paths = [...site.files.keys()].filter((path) => path.endsWith('.html'));
+const folder = mkdtempSync(join(tmpdir(), 'lockstep-site-'));
+let browser: Browser;
+let sharedContext: BrowserContext;
+
+/** The file URL, under a path that the site does not know. */
+export function write(files: Iterable<readonly [string, string | Uint8Array]>, under = 'a sub/path'): string {
+  for (const [path, content] of files) {
+    mkdirSync(dirname(join(folder, under, path)), { recursive: true });
+    writeFileSync(join(folder, under, path), content);
+  }
+  return pathToFileURL(join(folder, under, '/')).href;
+}
+export const base = write(site.files);
+
+beforeAll(async () => {
+  browser = await launchChromium();
+  sharedContext = await browser.newContext({ offline: true });
+  await sharedContext.newPage(); // keeps its window open
+});
+afterAll(async () => {
+  await browser?.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+export async function visit(address: string, options: BrowserContextOptions = {}) {
+  const context = await browser.newContext({ offline: address.startsWith('file:'), ...options });
+  onTestFinished(() => context.close());
+  return load(await context.newPage(), address);
+}
+
+/** For a test that only looks at a page of the site. A new tab is much cheaper than a new context. */
+async function look(path: string, viewport: ViewportSize) {
+  const page = await sharedContext.newPage();
+  await page.setViewportSize(viewport);
+  return load(page, base + path);
+}
+
+/** `loaded`: every URL that the page requests. The test fails on an exception, a missing file or a policy violation. */
+async function load(page: Page, address: string) {
+  page.setDefaultTimeout(0); // the test's own timeout is enough; Playwright's 30 s fail on a busy machine
+  const loaded: string[] = [];
+  const errors: string[] = [];
+  page.on('request', (request) => loaded.push(request.url()));
+  page.on('requestfailed', (request) => address.startsWith('file:') && errors.push(request.url()));
+  page.on('pageerror', ({ message }) => errors.push(message));
+  page.on('console', (line) => /Content.Security.Policy/i.test(line.text()) && errors.push(line.text()));
+  onTestFinished(async () => {
+    await page.close();
+    expect(errors).toEqual([]);
+  });
+  await page.goto(address);
+  return { page, loaded };
+}
+
+/** `page` shows the cover of a deck. */
+export async function openPrintView(page: Page): Promise<void> {
+  await page.click('a[href="?print-pdf"]');
+  await page.waitForSelector('.print-pdf body[aria-busy=false]');
+}
+
+/** A worker starts from a blob, whose bytes came in one of the files. */
+const bytesOf = (urls: readonly string[]) =>
+  urls.filter((url) => !url.startsWith('blob:')).reduce((sum, url) => sum + statSync(fileURLToPath(url)).size, 0);
+
+/** Declares the tests that every page must pass, for some of the `paths`. */
+export function testPages(chosen: readonly string[]): void {
+  test.each(chosen)('%s works offline from disk, is light and accessible, and has nothing cut off', async (path) => {
+    const isSlides = path.includes('/slides');
+    const { page, loaded } = await look(path, { width: 1280, height: 720 });
+    if (isSlides) await page.waitForSelector('.reveal.ready');
+    expect(loaded.join()).toMatch(/\.css/); // a file from the browser's cache must count too
+    if (String(site.files.get(path)).includes('data-own-page data-id')) await page.waitForSelector('[data-move]');
+    // A challenge's own page shows its text first, and then loads the worker that plays it.
+    const isWorker = (url: string) => path.startsWith('challenges/') && url.endsWith('/challenges.js');
+    expect(bytesOf(loaded.filter((url) => !url.endsWith('.woff2') && !isWorker(url)))).toBeLessThanOrEqual(300_000);
+    expect(bytesOf(loaded.filter(isWorker))).toBeLessThanOrEqual(300_000);
+    const cutOff = await page.evaluate(() =>
+      [...document.querySelectorAll<SVGSVGElement>('svg.space-time')].flatMap((svg) =>
+        svg.getBBox().width > svg.viewBox.baseVal.width + 1 ? (svg.closest('figure')?.id ?? '') : [],
+      ),
+    );
+    expect(cutOff).toEqual([]);
+    expect(await accessibilityViolations(page)).toEqual([]);
+    if (isSlides) {
+      await openPrintView(page);
+      expect(await page.evaluate(slideFaults)).toEqual([]);
+    } else {
+      await page.setViewportSize({ width: 320, height: 600 });
+      expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(320);
+    }
+  });
+
+  test.each(chosen.filter((path) => /^(\d\d[^/]+|appendix)\/index\.html$/.test(path)))(
+    'on a phone, every figure of %s is in sight and large enough to read',
+    async (path) => {
+      const { page } = await look(path, { width: 390, height: 800 });
+      await page.locator('figure.run:not(.fits)').first().waitFor({ state: 'detached' });
+      const misfits = await page.evaluate(() =>
+        [...document.querySelectorAll<SVGSVGElement>('figure.run .picture svg')].flatMap((svg) => {
+          const { width, right } = svg.getBoundingClientRect();
+          const drawn = svg.getBBox();
+          const whole = svg.viewBox.baseVal.width;
+          const fits = right <= 390 && drawn.x + drawn.width <= whole + 1 && width >= 0.75 * whole;
+          return fits ? [] : `${svg.closest('figure')?.id}: ${drawn.x + drawn.width} of ${whole} in ${width}`;
+        }),
+      );
+      expect(misfits).toEqual([]);
+    },
+  );
+}
