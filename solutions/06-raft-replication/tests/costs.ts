@@ -14,9 +14,17 @@ import * as raft from '#lab/06-raft-replication';
 const { leads, mustApply, partB, put, servers, strictly, times } = raft;
 const { ask, wait } = steps;
 
-/** The whole script fits into a few heartbeat intervals. */
+/** In ms. The whole script fits into a few of these heartbeat intervals. */
+const LONG_INTERVAL = 300;
+
+/** The others are still waiting if s1 asks for their votes an interval after its timeout. */
 const unhurried = (size: number) =>
-  servers(Array.from({ length: size }, (_, i) => ({ heartbeatInterval: 400, ...raft.timeout(i === 0 ? 800 : 1200) })));
+  servers(
+    Array.from({ length: size }, (_, i) => ({
+      heartbeatInterval: LONG_INTERVAL,
+      ...raft.timeout(i === 0 ? 600 : 1200),
+    })),
+  );
 
 const oneAtATime = (id: string, size: number): Test =>
   partB.scenario({
@@ -30,7 +38,7 @@ const oneAtATime = (id: string, size: number): Test =>
       wait(10),
       ...times(12, (seq) => [
         ask('s1', put('ann', seq, 'a')),
-        strictly(mustApply('s1', put('ann', seq, 'a'), 200 + 2 * raft.DELAY + 1)),
+        strictly(mustApply('s1', put('ann', seq, 'a'), LONG_INTERVAL / 2 + 2 * raft.DELAY + 1)),
         wait(10),
       ]),
     ],
@@ -108,7 +116,12 @@ export const costTests: readonly Test[] = [
     about: raft.bytesPerCommand,
     also: [raft.messagesPerCommand],
     nodes: unhurried(3),
-    script: [leads('s1'), wait(10), ...times(20, (nth) => [ask('s1', put(`c${nth}`, 1, 'a')), wait(0.4)]), wait(4000)],
+    script: [
+      leads('s1'),
+      wait(10),
+      ...times(20, (nth) => [ask('s1', put(`c${nth}`, 1, 'a')), wait(0.4)]),
+      wait(10 * LONG_INTERVAL),
+    ],
   }),
 
   partB.scenario({

@@ -69,10 +69,11 @@ interface Clients {
 /** The crowd starts once s1 has answered a first command, since a leader may drop reads until then. */
 function clientsOf(planned: readonly Planned[], start: number): Workload<Clients> {
   const next = ({ left }: Clients) => left.slice(0, 1).map(({ gap }) => ({ after: gap, key: 'next' }));
+  const first = { node: 's1', request: raft.put('first', 1, 'a', 'y') };
   return workload<Clients>({
     init: () => ({
       state: { left: [...planned], isWaiting: true, latest: new Map([['first', 1]]), open: new Set(['first']) },
-      requests: [{ node: 's1', after: start, request: raft.put('first', 1, 'a', 'y') }],
+      requests: [{ ...first, after: start }],
     }),
     onTime(state) {
       const { request } = state.left.shift() as Planned; // `next` has seen it
@@ -86,6 +87,9 @@ function clientsOf(planned: readonly Planned[], start: number): Workload<Clients
       return { state, requests, wake: state.isWaiting ? [] : next(state) };
     },
     onOutput(state, _, output) {
+      // A candidate that defers its vote requests may not have won yet.
+      if (output.type === 'notLeader' && output.client === 'first')
+        return { state, requests: [{ ...first, after: raft.INTERVAL }] };
       if (output.type === 'reply' && state.latest.get(output.client) === output.seq) state.open.delete(output.client);
       if (!state.isWaiting || state.open.size > 0) return { state };
       state.isWaiting = false;

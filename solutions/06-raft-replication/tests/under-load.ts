@@ -27,7 +27,9 @@ const PATIENT = 1200;
 const STREAM_MAX = 900;
 
 interface Load {
-  /** The requests that arrive before the network heals. */
+  /** The command that s1 receives as soon as it can have won. */
+  readonly first: WorkloadRequest<raft.ClientRequest>;
+  /** The other requests that arrive before the network heals. */
   readonly backlog: readonly WorkloadRequest[];
   readonly crowd: raft.Crowd;
   readonly reads: number;
@@ -50,7 +52,7 @@ interface Clients {
 }
 
 function clientsOf(draw: Draw, load: Load): Workload<Clients> {
-  const { backlog, crowd, reads, interval, healAt, followers, rest } = load;
+  const { first, backlog, crowd, reads, interval, healAt, followers, rest } = load;
   const gaps = {
     repair: draw.pick([1 / 40, 1 / 40, 1 / 5], 'repair'),
     latecomer: 1 / draw.pick([20, 100, 700, 700], 'late'),
@@ -77,7 +79,7 @@ function clientsOf(draw: Draw, load: Load): Workload<Clients> {
   return workload<Clients>({
     init: () => ({
       state: { phase: 'faults', streamed: 0, owed: 0, behind: new Set(followers), open: new Map() },
-      requests: backlog,
+      requests: [first, ...backlog],
       wake: [{ after: healAt, key: 'repair' }],
     }),
     onTime(state, key) {
@@ -94,6 +96,10 @@ function clientsOf(draw: Draw, load: Load): Workload<Clients> {
       return isRepair ? settle(state) : ask(state, crowd.audit());
     },
     onOutput(state, node, output) {
+      // A candidate that defers its vote requests may not have won yet.
+      const { client, seq } = first.request;
+      if (state.phase === 'faults' && output.type === 'notLeader' && output.client === client && output.seq === seq)
+        return { state, requests: [{ ...first, after: interval / 4 }] };
       if (output.type === 'applied' && state.phase === 'faults' && node === 's1') state.owed = output.index;
       if (output.type === 'applied' && state.phase === 'repair' && output.index > state.owed) state.behind.delete(node);
       if (output.type !== 'applied' && state.open.get(output.client) === output.seq) state.open.delete(output.client);
@@ -196,7 +202,7 @@ function underLoad(draw: Draw, has: Mixture, hasSnapshots: boolean): PlannedWorl
       until: healAt + rest + 400 * interval,
       endsWhen: endsWhen({ holds: isOver, for: 0 }),
     },
-    workload: clientsOf(draw, { backlog: [first, ...requests], crowd, reads, interval, healAt, followers, rest }),
+    workload: clientsOf(draw, { first, backlog: requests, crowd, reads, interval, healAt, followers, rest }),
   };
 }
 
