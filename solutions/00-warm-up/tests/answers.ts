@@ -51,6 +51,8 @@ export const answerScenarios = [
     script: [
       warmUp.asks('c1', 'q1'),
       steps.expect(gives('q1'), warmUp.GRACE, 'The server sent c1 no answer to q1.'),
+      // A server may take an ask that closely follows another for a duplicate, and ignore it.
+      steps.wait(warmUp.SERVER_GRACE),
       warmUp.asks('c1', 'q1'),
       steps.given(gives('q1', 1), warmUp.GRACE, 'c1 asked q1 again, but the server did not answer with ticket 1.'),
       warmUp.end,

@@ -43,7 +43,8 @@ export const burstStorm = warmUp.partB.storm({
     const isLong = draw.chance('long') < 0.25;
     const outage = isLong ? within(draw, { from: MINUTE / 2, to: MINUTE }, 'outage') : draw.between(20, 200, 'outage');
     const late = isLong ? MINUTE : 700;
-    const healAt = outage + 500 + late;
+    const idle = isLong ? draw.between(0, MINUTE / 2, 'idle') : 0;
+    const healAt = outage + 500 + late + idle;
     const { plan, ...rest } = anyWorld(
       draw,
       outage,
@@ -53,12 +54,17 @@ export const burstStorm = warmUp.partB.storm({
         healAt,
         until: healAt + 600,
       }),
-      isLong ? { questions: draw.integer(1, 3, 'few') } : burst(draw),
+      isLong ? { questions: draw.integer(2, 4, 'few') } : burst(draw),
     );
     const issued = has('large tickets') ? draw.pick(issuedBefore, 'issued') : 0;
     const options = { issued: draw.unusual('ticket count', issued, 0) };
     const nodes = plan.nodes.map((node) => (node.id === 's' ? { ...node, options } : node));
-    return { ...rest, plan: { ...plan, nodes } };
+    // After a long outage, the last question comes only when its client has been idle for a while.
+    const afterIdling = { node: 'c1', at: healAt - 1 };
+    const requests = (plan.requests ?? []).map((request, i, all) =>
+      isLong && i === all.length - 1 ? { ...request, ...afterIdling } : request,
+    );
+    return { ...rest, plan: { ...plan, nodes, requests } };
   },
 });
 

@@ -6,6 +6,7 @@ import type { Test } from '#course';
 import { answerScenarios } from './answers.ts';
 import { burstStorm, crashesInBursts } from './bursts.ts';
 import { classification } from './classification.ts';
+import { longIdle } from './long-idle.ts';
 import { longOutage } from './long-outage.ts';
 import { lostAnswer } from './lost-answer.ts';
 import { modelChecks } from './model-checks.ts';
@@ -16,6 +17,7 @@ export const hiddenTests: readonly Test[] = [
   manyQuestions,
   lostAnswer,
   longOutage,
+  longIdle,
   neverQuiet,
   partitionStorm,
   burstStorm,

@@ -241,6 +241,32 @@ const littleToDo = scenario({
   ],
 });
 
+const runs = (tx: lab.Tx, work: lab.Work): Step[] => [
+  begins(tx, work),
+  ...expectDecided('All processes are up', ['c'], tx, lab.settle),
+  steps.wait(20 * delay),
+];
+
+/**
+ * Each transfer needs the money of the one before, so only the order of the log replays them without an overdraft. The
+ * ids are in neither string order nor numeric order.
+ */
+const backAndForth = scenario({
+  id: 'back-and-forth',
+  title: 'transfers empty two accounts in turn, and all processes restart after every second one',
+  properties: [lab.trueBalances],
+  ownRule: lab.ac5EverybodyDecides,
+  world: calm(2, 4 * (lab.settle + 20) + 1),
+  script: [
+    ...runs('9', transfer(100, 'p1.a', 'p2.a')),
+    ...runs('7', transfer(200, 'p2.a', 'p1.a')),
+    ...everybodyRestarts,
+    ...runs('10', transfer(200, 'p1.a', 'p2.a')),
+    ...runs('8', transfer(200, 'p2.a', 'p1.a')),
+    ...everybodyRestarts,
+  ],
+});
+
 export const recordScenarios = [
   recorded('yes-after-its-record', 'a yes is sent only once its record is durable', lab.yesIsRecorded),
   recorded('commit-after-its-record', 'a commit is announced only once its record is durable', lab.commitIsRecorded),
@@ -255,4 +281,5 @@ export const recordScenarios = [
   ...forgottenCommits,
   recoveryCutOff,
   littleToDo,
+  backAndForth,
 ];

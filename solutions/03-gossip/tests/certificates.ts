@@ -1,5 +1,5 @@
 /** Lab 03 D, hidden: obsolete copies that come back long after every site has forgotten the deletion. */
-import { type NodeId, type Step, typed } from '#course';
+import { type MessageFilter, type NodeId, type Step, typed, unscored } from '#course';
 import * as gossip from '#lab/03-gossip';
 import { missedDeletion, oldCertificate } from './duties.ts';
 import { lateMessages } from './late-messages.ts';
@@ -101,6 +101,48 @@ const nothingToDelete = scenario({
     ...gossip.askAll(290, two, ['x']),
   ]),
   script: [],
+});
+
+/** Either change may win, but if the deletion does, even by the tie-break, the item must awaken its certificate. */
+const tiedDeletion = scenario({
+  id: 'tied-deletion',
+  title: 'one site updates an item at the instant at which another deletes it; they first exchange after τ₁',
+  properties: [gossip.converges],
+  ownRule: gossip.converges,
+  world: gossip.calm(two, options, { until: 1300 }, [
+    gossip.update(10, 'n2', 'x', 'v1'),
+    gossip.deletion(10, 'n10', 'x'),
+    ...cycles(1100, 3, 'n10', 'n2'),
+    ...gossip.askAll(1290, two, ['x']),
+  ]),
+  script: [],
+});
+
+/** The other storms rarely give two changes the same time. */
+const tiedChanges = gossip.partD.storm({
+  id: 'tied-changes',
+  title: 'two sites update and delete the same keys at the same instants, and first exchange before or after τ₁',
+  properties: [unscored(gossip.converges)],
+  features: [...gossip.exchangeForms, 'world cycles', 'retention sites'],
+  seeds: 8,
+  world(draw) {
+    const keys = ['x', 'y', 'z'];
+    const requests = keys.flatMap((key, i) => {
+      const deleter = draw.pick(two, 'deleter', i);
+      const at = 10 * (i + 1);
+      return two.map((site) =>
+        site === deleter ? gossip.deletion(at, site, key) : gossip.update(at, site, key, `v${i + 1}`),
+      );
+    });
+    const meetAt = draw.pick([100, 800, 1100], 'meet at');
+    const copies: MessageFilter = { type: 'checksum', then: { kind: 'duplicate', copies: 2, spread: [0, 5] } };
+    return gossip.calm(
+      two,
+      { ...options, exchange: draw.pick(gossip.exchangeForms, 'exchange') },
+      { network: { delay: [1, 4], filters: [copies] }, requests, until: meetAt + 1460 },
+      [...cycles(meetAt, 35, ...two), ...gossip.askAll(meetAt + 1450, two, keys)],
+    );
+  },
 });
 
 /** A cycle that is needed only while none of those sites has stored anything since `from`. */
@@ -330,6 +372,8 @@ export const certificateTests = [
   crossed,
   obsoleteCopy('obsolete-copy', 'a deleted item', 'v1'),
   obsoleteCopy('obsolete-and-empty', 'a deleted item, whose value is the empty string,', ''),
+  tiedDeletion,
+  tiedChanges,
   twoStaleSites,
   reinstated,
   updatedLate,

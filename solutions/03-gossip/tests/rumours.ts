@@ -1,5 +1,5 @@
 /** Lab 03 C, hidden: storms of rounds, and anti-entropy backing up the rumours. */
-import { type MessageFilter, steps, type Test, typed, within } from '#course';
+import { type MessageFilter, steps, type Test, typed, unscored, within } from '#course';
 import * as gossip from '#lab/03-gossip';
 import { rumoursLost } from './duties.ts';
 
@@ -33,7 +33,7 @@ const isAbout = (value: string) =>
   whereMessage((message) => gossip.entriesOf(message).some((entry) => entry.value === value));
 
 /** One in each cycle. */
-const tells = (site: string, value: string, times: number) =>
+const tells = (site: string, value: string, times: number, why = 'k is 3') =>
   Array.from({ length: times }, (_, i) =>
     steps.expect(
       {
@@ -42,7 +42,7 @@ const tells = (site: string, value: string, times: number) =>
         fields: { type: 'rumours', entries: [{ key: 'x', value }] },
       },
       i === 0 ? 600 : 1.5 * gossip.period,
-      `k is 3, so ${site} should tell x = ${value} in ${times} cycles in a row, but it did so in ${i || 'none'}.`,
+      `${why}, so ${site} should tell x = ${value} in ${times} cycles in a row, but it did so in ${i || 'none'}.`,
     ),
   );
 
@@ -67,6 +67,20 @@ const newerRumour = scenario({
   ownRule: gossip.rumourCycles,
   world: pair({ requests: [gossip.update(1, 'a', 'x', 'v1'), gossip.update(250, 'a', 'x', 'v2')] }),
   script: tells('b', 'v2', 3),
+});
+
+/** The exchanges soon show that the copies are equal, but only an answer counts towards losing interest. */
+const answersLost = scenario({
+  id: 'answers-lost',
+  title: 'two sites with an exchange in every cycle; every answer to a rumour is lost',
+  properties: [],
+  ownRule: gossip.rumourCycles,
+  world: pair({
+    options: { antiEntropy: 1 },
+    filters: [{ type: 'feedback', then: { kind: 'drop' } }],
+    requests: [gossip.update(1, 'a', 'x', 'v1')],
+  }),
+  script: tells('a', 'v1', 7, 'No feedback arrives'),
 });
 
 /** The first rumours are lost. */
@@ -211,6 +225,34 @@ const rumoursAndAntiEntropy = storm({
   },
 });
 
+/** Updates are rare, so the copies are often equal while rumours are still hot. */
+const roundsWithExchanges = storm({
+  id: 'rounds-with-exchanges',
+  title: 'three sites in rounds, with an anti-entropy exchange in every cycle; many answers are lost',
+  properties: [unscored(gossip.rumourCycles)],
+  features: [...gossip.exchangeForms, 'world cycles', 'anti-entropy'],
+  seeds: 12,
+  world(draw) {
+    const { period } = gossip;
+    const cycles = 48;
+    const exchange = draw.pick(gossip.exchangeForms, 'exchange');
+    const options = gossip.table1(within(draw, gossip.promises.k, 'k'), { exchange, antiEntropy: 1 });
+    const requests = Array.from({ length: cycles / 6 }, (_, i) =>
+      gossip.update((6 * i + 0.5) * period, draw.pick(three, 'site', i), `k${i + 1}`, `v${i + 1}`),
+    );
+    const lost: MessageFilter = { type: 'feedback', chance: draw.between(0.2, 0.7, 'loss'), then: { kind: 'drop' } };
+    return {
+      plan: {
+        nodes: gossip.sites(three, options),
+        network: { delay: gossip.hop(period), filters: [lost] },
+        requests,
+        until: (cycles + 2) * period,
+      },
+      workload: gossip.rounds(three, { most: cycles }),
+    };
+  },
+});
+
 export const rumourTests: readonly Test[] = [
   gossip.roundsStorm({
     id: 'rounds-push',
@@ -228,6 +270,7 @@ export const rumourTests: readonly Test[] = [
   }),
   doubledAnswers,
   newerRumour,
+  answersLost,
   knownForLong,
   onlyAntiEntropy,
   rumoursLost,
@@ -236,4 +279,5 @@ export const rumourTests: readonly Test[] = [
   everySecondPeriod,
   longSilence,
   rumoursAndAntiEntropy,
+  roundsWithExchanges,
 ];
