@@ -1,5 +1,6 @@
 /** `lockstep list`: lists the labs in order, with their parts, points and hours, and the progress from the logbook. */
 import { currentLab, hintsUsedIn, partsDone } from '../../grading/loader/logbook.ts';
+import { readRecord } from '../../grading/loader/student-copy.ts';
 import { shortLab } from '../../views/reports/commands.ts';
 import { leftAndRight } from '../../views/reports/layout.ts';
 import { isLabDone } from '../../views/reports/milestone.ts';
@@ -14,6 +15,7 @@ export async function list(context: Context): Promise<ExitCode> {
   const labs = await course.labs();
   const current = await labOrCurrent(course, undefined);
   const logbook = readLogbook(course.root);
+  const assignedParts = readRecord(course.root)?.parts;
   const style = styleOf(terminal);
   const { ink, width, ellipsis } = style;
   const star = style.unicode ? '★' : '*';
@@ -23,16 +25,10 @@ export async function list(context: Context): Promise<ExitCode> {
     let standing = '';
     if (isLabDone(lab, done)) standing = '  (done)';
     else if (lab.id === currentLab(logbook)) standing = '  (current)';
-    lines.push(
-      ink.bold(
-        leftAndRight(
-          `${shortLab(lab.id)}  ${lab.title}${standing}`,
-          `about ${plural(lab.hours, 'hour')}`,
-          width,
-          ellipsis,
-        ),
-      ),
-    );
+    // Only the whole lab has an estimate.
+    const scope = assignedParts?.[lab.id] === undefined ? '' : 'whole lab: ';
+    const hours = `${scope}about ${plural(lab.hours, 'hour')}`;
+    lines.push(ink.bold(leftAndRight(`${shortLab(lab.id)}  ${lab.title}${standing}`, hours, width, ellipsis)));
     for (const part of lab.parts) {
       const isDone = done.includes(part.id);
       const used = hintsUsedIn(logbook, lab.id, part.id);
