@@ -1,7 +1,8 @@
 /**
  * A Vitest pool that keeps one thread for each test file, from one mutant to the next. Vitest's own pools load every
  * module again for each run, and that takes far longer than most tests. Stryker switches mutants through a global
- * variable, so only a *static* mutant, which acts while its module loads, needs that.
+ * variable, so only a *static* mutant, which acts while its module loads, needs that. The price is that a mutant in
+ * code whose result a module caches may survive although a test would kill it.
  */
 import { EventEmitter } from 'node:events';
 import {

@@ -114,7 +114,7 @@ export function latenessOf(work: Timed, terms: Terms, own: readonly Adjustment[]
   const isInDoubt = work.hasLater && work.submitted !== undefined && clockOf(work.submitted, terms) > deadline;
   const when = corrected?.when ?? (isInDoubt || isStale(work.submitted) ? undefined : work.submitted);
   if (due === undefined || when === undefined) {
-    const isMarked = (work.isLate || work.mayBeLate) && corrected === undefined;
+    const isMarked = work.isLate || work.mayBeLate;
     const needsTime = isMarked || work.isUnsubmitted || work.isAdded || isInDoubt;
     const isUnknown = due !== undefined && policy !== undefined && needsTime;
     const mark = work.isLate ? 'late' : PERHAPS_LATE;

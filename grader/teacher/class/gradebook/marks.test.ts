@@ -24,6 +24,7 @@ test.each([
   ['name,mark,out of\nada,2,4', 50],
   ['id,mark,out of\nada,2,', 20],
   ['id,mark\nada,', 'pending'],
+  ['id,mark,my notes (of 5),out of\nada,,4,5', 'pending'],
   ['to check,id,mark\nWhy?,ada,5', 'pending'],
   ['id,mark,to check\nada,,', 'pending'],
   [exam('12,3,,20'), 75],

@@ -1,7 +1,9 @@
+import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { courseOf } from '#dev/tiny-course';
 import type { Assignment } from '../../course/assignments.ts';
+import { writeRecords } from '../records/store.ts';
 import type { Adjustment } from './adjustments.ts';
 import { gradeCell, type Work } from './grade.ts';
 import { addGrades, freeDaysIn, peopleIn } from './people.ts';
@@ -58,13 +60,21 @@ test('a late joiner gets no 0 for an earlier lab, and can be excused from it', (
     classOf(assignmentNamed('01'), [workOf('ada'), workOf('bob')]),
   ];
   const people = peopleIn(classes);
-  addGrades(people, classes, undefined);
+  for (const course of [undefined, courseFileWith({ late: undefined })]) addGrades(people, classes, course);
   expect(people.map(({ latest, grades }) => `${latest.id} ${gradeCell(grades.get('00'))}`)).toEqual([
     'cy missing',
     'di excused',
     'ada excused',
     'bob unlisted',
   ]);
+});
+
+test("a late joiner's adjustment does not go to a namesake", () => {
+  const classes = [
+    classOf(assignmentNamed('00'), [workOf('a', { name: 'Sam' })], [{ ...excuse, student: 'Sam' }]),
+    classOf(assignmentNamed('01'), [workOf('b', { name: 'Sam' })]),
+  ];
+  expect(() => addGrades(peopleIn(classes), classes, undefined)).toThrow('could be a or b');
 });
 
 describe('free late days', () => {
@@ -84,6 +94,7 @@ describe('free late days', () => {
       Object.fromEntries(freeDaysIn(classOf(assignment, [...works, workOf('cy')]), given, results));
     const range = { least: 2, most: 5, waitsFor: ['03'] };
 
+    writeRecords(join(results, 'unfinished'), { grading: { lab: first.lab.id, key: '', sameSeeds: true } });
     saveClass(results, first, works, false);
     expect(leftIn(current).ada).toEqual(range);
     expect(leftIn(later).ada).toEqual({ least: 0, most: 5, waitsFor: ['02', '03'] });

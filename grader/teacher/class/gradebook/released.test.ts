@@ -87,6 +87,7 @@ test("a newer worksheet counts too, unless it is another assignment's", () => {
   const roster = { sheet: { platform: 'moodle' }, members: [{ platformId: '1' }] };
   const { course, opened } = openedWith({ roster, remembered: { roster: 'downloads/old.csv' } });
   noteExtensions(opened);
+  noteExtensions({ ...opened, roster: { shown: '', members: [], hasTermIds: true }, remembered: { roster: 'a.csv' } });
   expect(allExtensions(course)).toEqual([]);
   for (const first of [1, 11]) writeFile(join(course.results, `downloads/${first}.csv`), worksheet(first));
   expect(allExtensions(course)).toEqual([{ assignment: '00', when: afterDue(2) }]);

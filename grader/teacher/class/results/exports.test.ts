@@ -118,3 +118,17 @@ test('without a platform, nothing is exported and the history stays', () => {
     history,
   });
 });
+
+test('a corrected grade is exported if the platform has none, or has only its comment', () => {
+  const run = exporter('moodle');
+  run({ a: 10, b: 5 });
+  const b = { grade: '5' };
+  for (const a of [{}, { grade: '7', comment: 'Grade: 20 of 100.' }])
+    expect(run({ a: 20, b: 5 }, { a, b }).changed).toBe(1);
+});
+
+test("a newcomer's row is exported until it is known to have arrived", () => {
+  const run = exporter('canvas');
+  run({ a: 10 });
+  for (const b of [1, 2]) expect(run({ a: 10, b }).rows).toBe(`b ${b}+0`);
+});

@@ -33,10 +33,11 @@ test('a platform keeps the letters and digits of a name', () => {
 });
 
 test('the most specific column applies to an assignment', () => {
-  const head = ['Group', 'group 09A', 'group lab 9', 'group 9, parts CD', 'group 10'];
+  const head = ['Group', 'group 09A', 'group lab 9', 'group 9, parts CD', 'group 10', 'group 11B'];
   const table = { shown: '', head, rows: [] };
   expect(['01', '09A', '09B', '09', '09CD', '10'].map((name) => labColumnOf(table, 'group', name))).toEqual([
     0, 1, 2, 2, 3, 4,
   ]);
+  expect(labColumnOf(table, 'group', '01B')).toBe(0);
   expect(labColumnOf(table, 'submitted', '01')).toBe(-1);
 });

@@ -36,16 +36,18 @@ const plain = rosterOf([
   member('55551', 'Sam Roe', { aliases: ['sam@uni'] }),
   member('55552', 'Sam Roe'),
   member('55553', 'Max Late'),
+  member('ab12', 'Hopper', { aliases: ['ab12v2'] }),
 ]);
 
 function expectOwner(platform: Platform, first: Uploader, others: Uploader[], expected: string, why?: string): void {
   const owner = ownershipOn(plain, platform, [first, ...others])(first);
   expect(summaryOf(owner), first.name).toBe(expected);
-  if (why !== undefined) expect(owner, first.name).toMatchObject({ why: expect.stringContaining(why) });
+  if (why !== undefined)
+    expect(owner, first.name).toMatchObject({ kind: 'guessed', why: expect.stringContaining(why) });
 }
 
 test("a folder's name is certain only if it cannot be somebody else's", () => {
-  const convention = ['lab-1-grace (2)', 'lab-1-20261234'];
+  const convention = ['lab-1-grace (2)_late', 'lab-1-20261234'];
   const cases: [name: string, others: string[], expected: string, why?: string][] = [
     ['martin_late (2)', [], 'martin'],
     ['PM', [], 'martin'],
@@ -69,6 +71,12 @@ test("a folder's name is certain only if it cannot be somebody else's", () => {
     ['Sam Roe 55552', [], '55552'],
     ['Tom Ash 20261234', [], '20261234,tom?'],
     ['Tom v2', [], 'tom,t2?'],
+    ['ash', ['Grace Hopper', 'tom'], 'ash'],
+    ['hopper', [], 'ab12'],
+    ['Hopper grace', [], 'grace,ab12?'],
+    ['ab12 v2', [], 'ab12'],
+    ['lab ab12', [], 'ab12?'],
+    ['55551 sam@uni', [], '55551'],
     ['Ada', [], 'unknown'],
   ];
   for (const [name, others, ...expected] of cases)

@@ -19,7 +19,7 @@ interface Details extends Partial<Upload> {
 function foundOf(program: string): Found {
   if (program === 'refused') return { kind: 'refused', why: 'It is empty.' };
   const handIn = { files: [['a.ts', program] as const], problems: [] };
-  return { kind: 'found', handIn, choices: [], remarks: [], isSkeleton: program === 'skeleton' };
+  return { kind: 'found', handIn, choices: [], remarks: [], isSkeleton: program.startsWith('skeleton') };
 }
 
 /** `label`: the uploaders, joined by +, and then perhaps a space and anything else. */
@@ -101,6 +101,11 @@ describe('the attempt that counts', () => {
       expect(submissions).toMatchObject([{ upload: 'ada A', entries: { used: ['ada A'], superseded: ['ada B'] } }]);
       expect(submissions.map(sentencesOf)).toEqual([sentences]);
     }
+  });
+
+  test('is the last if all are the skeleton', () => {
+    const attempts = [1, 2, 3].map((number) => attempt(`ada ${number}`, { number, programs: [`skeleton ${number}`] }));
+    expect(summaryOf(attempts, [ada])).toBe('ada: ada 3');
   });
 
   test('is open if different programs are equally old', () => {
@@ -200,6 +205,13 @@ describe('without a roster', () => {
     );
   });
 
+  test('an account keeps its uploads, even if a folder has taken its id too', () => {
+    const moodle = { platform: 'moodle' } as const;
+    expect(summaryOf([attempt('a 1', moodle), attempt('a 2'), attempt('a 3', { ...moodle, batch: 1 })])).toBe(
+      'a: a 3; a #2: a 2',
+    );
+  });
+
   test("a folder with a similar name is pointed out, but a platform's accounts are not", () => {
     const moodle = { platform: 'moodle' } as const;
     const attempts = [attempt('a', moodle), attempt('a-v2'), attempt('B', moodle), attempt('b', moodle)];
@@ -247,6 +259,22 @@ describe('an adjustment that names an upload', () => {
     expect(() => choosing('ada/neww')).toThrow(/^a.csv:2: No upload.*Did you mean "ada\/new".*in a folder first/);
     expect(() => choosing('bob')).toThrow('No upload');
     expect(isBelow('ada', 'adam/a.ts')).toBe(false);
+  });
+
+  test('may choose one of the files that were handed in together', () => {
+    const first = attempt('ada 1');
+    const second = attempt('ada 2');
+    const both: ReadAttempt = {
+      ...first,
+      parts: [...first.parts, ...second.parts],
+      versions: [...first.versions, ...second.versions],
+    };
+    expect(submit([both], [ada], { ada: 'ada 2' })).toMatchObject([{ found: foundOf('ada 2'), versions: undefined }]);
+  });
+
+  test('leaves a guess open if any of those who get the upload is a partner', () => {
+    const claims = { ada: 'ada?bob?', cy: 'ada?bob?' };
+    expect(summaryOf([attempt('ada?bob?')], [ada, bob, member('cy')], claims)).toContain('bob: - [ada?bob?]');
   });
 
   test('may name any file of an attempt, even one without a program', () => {
