@@ -50,7 +50,8 @@ const faultProfile = (timeout: number, timeouts: number): FaultProfile => ({
   pauses: { among: ['s1'], count: timeouts / 10, duration: { oneOf: [0.3, 1, 10] } },
 });
 
-function amongPlayed(draw: Draw, has: Mixture, hasOptions = false): PlannedWorld {
+/** With `opensWithPreVotes`, every peer asks for a pre-vote at once, while the log of s1 may still end in its term. */
+function amongPlayed(draw: Draw, has: Mixture, { hasOptions = false, opensWithPreVotes = false } = {}): PlannedWorld {
   const isLarge = draw.chance('large') < 0.2;
   const drawnSize = isLarge
     ? within(draw, { from: 8, to: promises.servers.to }, 'size')
@@ -84,11 +85,17 @@ function amongPlayed(draw: Draw, has: Mixture, hasOptions = false): PlannedWorld
   const until = 80 * length * max;
   const { faults, filters } = drawFaults(draw, faultProfile(max, 80), { nodes: ['s1'], before: until });
   const messages = length * (215 + 5 * size);
+  const preVotes = peers.map(({ id, end }) => ({
+    at: 1,
+    node: id,
+    request: { to: 's1', message: { type: 'preVote', term: term + 1, ...end } },
+  }));
   return {
     plan: {
       nodes: [...nodes.slice(0, place), own, ...nodes.slice(place)],
       network: { delay: [min / 100, min / 20], filters },
       faults,
+      ...(opensWithPreVotes && { requests: preVotes }),
       until,
       endsWhen: { holds: (_, play) => (play as Play).count >= messages, for: 0 },
     },
@@ -124,6 +131,14 @@ export const playedStorms: readonly Test[] = [
     properties: [...optionRules, ...inAnyRun],
     features: ['preVote', 'checkQuorum', 'logs'],
     seeds: 130,
-    world: (draw, has) => amongPlayed(draw, has, true),
+    world: (draw, has) => amongPlayed(draw, has, { hasOptions: true }),
+  }),
+  raft.partD.storm({
+    id: 'played-pre-votes',
+    title: `${title}, and they begin by asking for pre-votes`,
+    properties: [raft.preVoteAnswered, raft.preVoteFirst],
+    features: ['preVote', 'logs'],
+    seeds: 30,
+    world: (draw) => amongPlayed(draw, (feature) => feature !== 'checkQuorum', { opensWithPreVotes: true }),
   }),
 ];
