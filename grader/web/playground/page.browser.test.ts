@@ -107,6 +107,7 @@ test('a student finds a bug by keyboard, saves the run, and fixes the bug', asyn
   const runScenario = () => {
     cpSync(join(mine, 'client.ts'), join(course, 'labs', lab, 'client.ts'));
     const words = [join(courseRoot, 'node_modules/vitest/vitest.mjs'), 'run', `labs/${lab}/tests/saved`];
+    words.push('--testTimeout=600000'); // the copy has no configuration, and the default 5 s fail on a busy machine
     return spawnSync(process.execPath, words, { cwd: course, encoding: 'utf8' });
   };
   expect(runScenario()).toMatchObject({ status: 1, stderr: expect.stringContaining('reported the answer') });
