@@ -54,7 +54,7 @@ test.each([
 test('reports wait for the deadline, or for --full-feedback', async () => {
   const report = '00/feedback/ada/report.json';
   const open = newCourse('2099-01-01');
-  expect(await open.run('class 00 lab')).toContain('2 students has no report yet');
+  expect(await open.run('class 00 lab')).toContain('The feedback for 2 students has no report yet');
   expect(open.has(report)).toBe(false);
   await open.run('class 00 lab --full-feedback');
   const closed = newCourse();

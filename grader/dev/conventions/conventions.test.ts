@@ -217,6 +217,11 @@ describe('documentation', () => {
     expect(broken).toEqual([]);
   });
 
+  test("the grader's pages do not link into dev/, which the tarball lacks", () => {
+    const packed = markdown.filter((file) => /^grader\/(?!dev\/)/.test(file));
+    expect(packed.filter((file) => /\]\((\.\.\/)*dev\//.test(text(file)))).toEqual([]);
+  });
+
   test('source files that comments and guides name exist', () => {
     const exists = (name: string) => files.some((file) => `/${file}`.endsWith(`/${name}`));
     const missing = [

@@ -2,7 +2,7 @@ import { describe } from 'vitest';
 import { secondMajor } from '#dev/other-node';
 import { otherMachineTests, repeatedRunTests, skeletonAndSolution, variantCases } from './determinism.fixture.ts';
 
-/** With lab 00 in `determinism.test.ts`, these have every kind of test. The slow test takes all labs. */
+/** With lab 00 in `determinism.test.ts`, these have every kind of test. The slow test covers all labs. */
 const labs = ['01-lamport-clock', '03-gossip', '05-raft-election'];
 
 describe.for(labs)('%s', async (lab) => {

@@ -68,10 +68,11 @@ describe('the README', () => {
     await expect(await svgFile(run, shown.because)).toMatchFileSnapshot(docs('counterexample.svg'));
   });
 
-  test('quotes the totals of the blind trials', () => {
+  test('quotes the totals of the latest blind trial', () => {
     const figure = /\*\*\d+ of \d+\*\*/g;
-    const rows = read('solutions/README.md').match(/^\| all \|.*/gm) ?? [];
-    expect(readme.match(figure)).toEqual(rows.flatMap((row) => row.match(figure)));
+    const sections = read('solutions/README.md').split('\n## ');
+    const latest = sections.findLast((section) => section.startsWith('The trial for version'));
+    expect(readme.match(figure)).toEqual(latest?.match(figure) ?? []);
   });
 });
 

@@ -56,7 +56,7 @@ function launch(command: string) {
   return running;
 }
 
-/** `expected` is about the exit code, followed by the output. */
+/** `expected` must match the exit code, followed by the output. */
 async function run(command: string, expected = /^0 /): Promise<string> {
   const running = launch(command);
   const result = oneLine(`${await running.ended} ${running.printed()}`);

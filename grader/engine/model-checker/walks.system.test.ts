@@ -1,7 +1,7 @@
 import { describe } from 'vitest';
 import { walkTests } from './walks.fixture.ts';
 
-/** The slow test takes every known program of every lab. */
+/** The slow test covers every known program of every lab. */
 const labs = ['01-lamport-clock', '04-single-decree-paxos', '05-raft-election'];
 
 describe.for(labs)('%s', (lab) => walkTests(lab, [{ kind: 'solution' }]));

@@ -26,14 +26,6 @@ test('it contains no solution, no hidden test source, and nothing that gives awa
   expect([...leftOut(files, whole.labs, courseRoot).values()].flat()).toContain('grader/dev/support/models/paxos.ts');
 });
 
-test('shared code that is left out is not called a lab', () => {
-  const root = courseOf({ 'labs/04-later/lab.json': '{}', 'labs/shared/raft.ts': '' });
-  expect(Object.fromEntries(leftOut(new Map(), [], root))).toEqual({
-    'files of labs that are not handed out yet': ['labs/04-later/lab.json'],
-    'other files in labs/, which the copy does not need': ['labs/shared/raft.ts'],
-  });
-});
-
 test('every alias that its code imports leads to one of its files', () => {
   const { imports } = JSON.parse(source('package.json'));
   const aliases = [...files]

@@ -59,7 +59,8 @@ test('students get what they open, run or import, but nothing secret, even if it
     ...handedOut,
     ...solution,
     ...empty(LAB, 'old/tests/steps.ts', 'tests/steps.ts.old', 'tests/rules/domain.ts.old'),
-    ...empty('labs/04-next', 'solved.ts', 'messages.ts'),
+    ...empty('labs/04-next', 'lab.json', 'solved.ts', 'messages.ts'),
+    'labs/shared/unused.ts': '',
     ...empty('solutions', '04-next/solved.ts', '04-next/tests/rules.ts', '03-tiny/tests/more.ts'),
     ...empty(
       'grader',

@@ -151,7 +151,7 @@ function figure(token: Directive, context: Rendering): string {
   const url = hrefOf(source.page, data);
   const marks =
     panels?.map((panel, place) => ({ place, sign: panel.caption })) ??
-    run.rows.flatMap(({ mark }, place) => (mark === undefined ? [] : { place, sign: circled.charAt(mark - 1) }));
+    run.rows.flatMap((row, place) => (row.marks ?? []).map((mark) => ({ place, sign: circled.charAt(mark - 1) })));
   const kind = panels === undefined ? 'run' : 'panels';
   const { length } = panels ?? run.rows;
   context.out.published.set(name, { kind, id, label, caption, alt: described, isIncorrect, data: url, length, marks });

@@ -33,11 +33,13 @@ function coveringPages(): string[] {
   }
 }
 
-/** A page takes seconds, so only `site.slow.test.ts` opens all of them. */
-const sample = coveringPages();
+/**
+ * A page takes seconds, so only `site.slow.test.ts` opens all of them. The test on a phone needs an English chapter,
+ * which the cover may lack.
+ */
+const sample = [...new Set([...coveringPages(), '06-raft-replication/index.html'])];
 
 test.each([
-  ['a chapter', /^\d\d[^/]+\/index[.\w]*\.html$/],
   ['slides', /\/slides/],
   ['a challenge', /^challenges\/(?!index)/],
   ['a lab', /^labs\/\d\d-/],

@@ -1,5 +1,4 @@
-/** The course's own site on disk, and Chromium to open it. It declares hooks, so one file per tier can import it. */
-
+/** The course's own site on disk, and Chromium to open it. It has hooks, so only one file per tier may import it. */
 import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';

@@ -17,7 +17,6 @@ export function explanationOf(
   { verdict, folder }: { readonly verdict?: Verdict | undefined; readonly folder?: string },
 ): ExplanationRow[] {
   const { rule, source, because, where, facts, cause, spec, lecture, wait } = counterexample;
-  const marks = [...new Set(facts.map(({ event }) => event))];
   const row = (term: string, text: string | null | undefined) => (text ? [{ term, text }] : []);
   return [
     ...row('Rule', rule && ruleWords(rule, source)),
@@ -26,7 +25,7 @@ export function explanationOf(
     ...row('Instead', wait?.instead),
     ...row('Where', where && `${folder ? `${folder}/` : ''}${where.file}:${where.line}`),
     ...row('Diagnosis', counterexample.diagnosis),
-    ...facts.map(({ event, text }) => ({ term: '①②'.charAt(marks.indexOf(event)), text, event })),
+    ...facts.map(({ event, text }, index) => ({ term: '①②'.charAt(index), text, event })),
     ...row('Likely cause', cause),
     ...row('Setup', counterexample.caveat),
     ...row('Exact rule', spec && `labs/${spec}`),

@@ -28,18 +28,17 @@ export function counterexampleFigures(given: Counterexample, room?: number): str
     `<figure tabindex="0" style="--width:${/ width="([\d.]+)"/.exec(svg)?.[1]}">${svg}` +
     `<figcaption>${caption}</figcaption></figure>`;
   const waiting = wait && waitEvents(counterexample, wait);
-  const marks = [...new Set(facts.map(({ event }) => event))];
   const run = spaceTimeOf({
     nodes,
     events,
-    marks,
+    marks: facts.map(({ event }) => event),
     ...namedIn(counterexample),
     isUntimed,
     shown: kept.size < events.length ? kept : undefined,
   });
   const alt = `Space-time diagram. ${run.rows.map(({ lines }) => lines.join(', ')).join('. ')}.`;
   const captions = [
-    ...facts.map(({ event, text }) => `${'①②'.charAt(marks.indexOf(event))} #${event}: ${escaped(text)}`),
+    ...facts.map(({ event, text }, index) => `${'①②'.charAt(index)} #${event}: ${escaped(text)}`),
     ...(waiting?.round.size ? [`${roundCaption(waiting.isWholeRound)}: #${[...waiting.round].join(', #')}.`] : []),
     ...(kept.size < events.length ? [`The diagram shows ${kept.size} of ${events.length} events.`] : []),
     ...(caveat === undefined ? [] : [escaped(caveat)]),

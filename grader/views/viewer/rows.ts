@@ -27,8 +27,8 @@ export interface Row {
   /** What happened and what resulted, in brief. */
   readonly cause: string;
   readonly result: string;
-  /** 1 for ①. */
-  readonly mark?: number;
+  /** 1 for ①. Both facts of a violation may be in one event. Never empty. */
+  readonly marks?: readonly number[];
   /** The message that ends here. `row` lies between two rows if the send is not shown. */
   readonly arrow?: { readonly lane: number; readonly row: number; readonly label: string };
   /** Messages that leave here and do not arrive: the network drops them, or the run ends first. */

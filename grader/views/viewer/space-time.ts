@@ -10,7 +10,7 @@ import { type Language, sidesOf, type Words, wordsIn } from './words.ts';
 export interface ShownRun {
   readonly nodes: readonly NodeId[];
   readonly events: readonly TraceEvent[];
-  /** The numbers of the events that are marked ①, ②, … */
+  /** The numbers of the events that are marked ①, ②, … An event may be listed twice. */
   readonly marks: readonly number[];
   /** The numbers of the events that get a row. Default: all. */
   readonly shown?: ReadonlySet<number> | undefined;
@@ -112,7 +112,7 @@ class Builder {
     const changed = this.updateFields(event);
     this.updateSpans(event, place);
     if (!isShown) return;
-    const mark = this.run.marks.indexOf(event.n) + 1;
+    const marks = this.run.marks.flatMap((marked, index) => (marked === event.n ? index + 1 : []));
     const arrow = this.arrowOf(event);
     const [sign, cause] = this.causeOf(event);
     const results = event.kind === 'handler' ? this.resultsOf(event, changed) : [];
@@ -127,7 +127,7 @@ class Builder {
       sign,
       cause: this.fitted(event, isShared ? `${event.node}: ${cause}` : cause, textMax ?? ROW_MAX - widthOf(result)),
       result,
-      ...(mark > 0 && { mark }),
+      ...(marks.length > 0 && { marks }),
       ...(arrow && { arrow }),
       stubs: this.unarrived(event).map(({ to, fate }) => ({ lane: this.laneOf(to), isDropped: fate === 'dropped' })),
       after,

@@ -49,7 +49,7 @@ export function rowShapes(run: SpaceTime, layout: Layout, from: number, to: numb
       arrows.push(...group(isEarly ? 'concurrent' : relation, arrow));
     }
     if (place >= to) continue;
-    if (row.mark !== undefined || relation === 'now') {
+    if (row.marks !== undefined || relation === 'now') {
       const kind = relation === 'now' ? 'chosen' : 'marked';
       const y = yOf(layout, place - 0.5);
       bands.push(shape('rect', { class: kind, y, width: '100%', height: yOf(layout, place + 0.5) - y, rx: 5 }));
@@ -81,11 +81,17 @@ function lifelineOf(spans: readonly Span[], lane: number, layout: Layout, top: n
   return [path('lifeline', `${line}M${x} ${y}V${bottom}`), ...parts];
 }
 
+/** The distance between two marks of one event. They overlap a little, so that they fit in a narrow diagram. */
+const MARK_SPACING = 15;
+
+/** An event's marks are centred on its lifeline. */
+const outerMarkOffset = (marks: readonly number[]): number => (MARK_SPACING * (marks.length - 1)) / 2;
+
 const messageArrow = (row: Row, arrow: NonNullable<Row['arrow']>, place: number, layout: Layout): Arrow => ({
   from: [xOf(layout, arrow.lane), yOf(layout, arrow.row)],
   to: [xOf(layout, row.lane), yOf(layout, place)],
   crosses: Math.abs(arrow.lane - row.lane) - 1,
-  clearance: row.mark === undefined ? 5 : 10,
+  clearance: row.marks === undefined ? 5 : 10 + outerMarkOffset(row.marks),
   isLost: row.sign === 'lost',
   label: arrow.label,
   room: pixelWidth(arrow.label, 11),
@@ -117,6 +123,13 @@ function symbolShapes({ sign }: Row, x: number, y: number, { left, words }: Layo
   }
 }
 
+function markShapes({ marks = [] }: Row, x: number, y: number): Shape[] {
+  return marks.flatMap((mark, index) => {
+    const centre = x - outerMarkOffset(marks) + MARK_SPACING * index;
+    return [circle('mark', centre, y, 9.5), textShape('number', centre, y + 4.5, String(mark))];
+  });
+}
+
 function eventShapes(row: Row, place: number, layout: Layout, isLater: boolean): Shape[] {
   const x = row.lane < 0 ? layout.left - 14 : xOf(layout, row.lane);
   const y = yOf(layout, place);
@@ -127,7 +140,7 @@ function eventShapes(row: Row, place: number, layout: Layout, isLater: boolean):
     if (isDropped) shapes.push(cross(end, y + 11, 3));
   }
   shapes.push(...symbolShapes(row, x, y, layout));
-  if (row.mark !== undefined) shapes.push(circle('mark', x, y, 9.5), textShape('number', x, y + 4.5, String(row.mark)));
+  shapes.push(...markShapes(row, x, y));
   shapes.push(textShape('n', layout.numbers, y + 4, `#${row.n}`));
   if (isLater) shapes.push(textShape('ms', layout.times, y + 4, row.ms));
   const isFault = row.sign === 'crash' || row.sign === 'lost' || row.sign === 'network';

@@ -68,7 +68,7 @@ test("the playground and the viewer show a node's fields as a tree, and what it 
   expect(await accessibilityViolations(page)).toEqual([]);
 });
 
-// `page.slow.test.ts` takes all labs. Without a browser, `lockstep check` plays every world and challenge.
+// `page.slow.test.ts` covers all labs. Without a browser, `lockstep check` plays every world and challenge.
 testPlaygrounds(['02-two-phase-commit', '06-raft-replication']);
 
 test('a student finds a bug by keyboard, saves the run, and fixes the bug', async () => {

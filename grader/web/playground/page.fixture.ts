@@ -1,4 +1,4 @@
-/** Opens playgrounds in Chromium. It declares hooks, so one file per tier can import it. */
+/** Opens playgrounds in Chromium. It has hooks, so only one file per tier may import it. */
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

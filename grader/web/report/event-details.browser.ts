@@ -27,15 +27,14 @@ import { clickable, type LinkContext, placeLink, prose, sourceOf } from './words
 const EFFECTS_MAX = 140;
 
 /** The numbers of the events that are marked ① and ②. */
-export const marksOf = (run: Run): number[] => [...new Set(factsOf(run).map(({ event }) => event))];
+export const marksOf = (run: Run): number[] => factsOf(run).map(({ event }) => event);
 
-export const markBadge = (run: Run, event: number) =>
-  html`<span class="badge">${marksOf(run).indexOf(event) + 1}</span>`;
+export const markBadge = (factIndex: number) => html`<span class="badge">${factIndex + 1}</span>`;
 
 export function eventAccount(run: Run, event: TraceEvent, ms: string, context: LinkContext) {
-  const isMarked = marksOf(run).includes(event.n);
+  const badges = marksOf(run).map((marked, index) => (marked === event.n ? markBadge(index) : nothing));
   return html`<div class="event" aria-live="polite">
-    <h2>${isMarked ? markBadge(run, event.n) : nothing}<span class="when">#${event.n}${ms === '' ? '' : ` · ${ms} ms`}</span>
+    <h2>${badges}<span class="when">#${event.n}${ms === '' ? '' : ` · ${ms} ms`}</span>
       ${describeFact(event, 0)}</h2>
     ${event.kind === 'handler' ? effectList(run, event, context) : nothing}
   </div>`;

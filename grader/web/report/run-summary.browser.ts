@@ -17,9 +17,9 @@ export type GoTo = (event: number) => void;
 export function factList(run: Run, goTo: GoTo) {
   if (run.events.length === 0) return nothing;
   const facts = factsOf(run).map(
-    ({ event, text }) =>
+    ({ event, text }, index) =>
       html`<li><button type="button" class="fact" title="Go to this event" @click=${() => goTo(event)}>
-        ${markBadge(run, event)}<span><b>#${event}</b> ${prose(text)}</span>
+        ${markBadge(index)}<span><b>#${event}</b> ${prose(text)}</span>
       </button></li>`,
   );
   return facts.length === 0 ? nothing : html`<ul class="fact-list">${facts}</ul>`;

@@ -367,7 +367,7 @@ describe('a test that could not see everything leaves the verdict to the others'
   });
 });
 
-test('bonus points are added up apart from the others, and a rule lists each of its tests once', () => {
+test('bonus points are added up separately, and a rule lists each of its tests once', () => {
   const scored = score({ a1: { status: wrong }, d: { commit: wrong } });
   expect(totals(scored)).toEqual({ points: 96, of: 100, bonus: 5, bonusOf: 15 });
   expect(scored[0]?.bonus).toBe(false);

@@ -19,7 +19,7 @@ test('a file counts for the student whose code and id it has', () => {
     });
 });
 
-test('any other file counts for nobody, but is mentioned for those whose it may be', async () => {
+test('any other file counts for nobody, but is listed for each possible owner', async () => {
   const cases: [string, Partial<ReceivedFile>, (typeof ada)[]][] = [
     ['the page', { label: 'a.HTM', text: `<p>${bob.code}` }, [bob]],
     ['unread', { label: 'a.html.json', text: '', problem: 'is too large' }, []],

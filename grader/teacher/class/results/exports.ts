@@ -50,7 +50,7 @@ function exportedMark({ grade, score }: Result, { platform, maximum }: Sheet): M
   const sentences = [score && grade.status === 'graded' ? `${scoreWords(score)}.` : [], grade.notes].flat();
   if (grade.points !== undefined && (maximum !== 100 || (grade.points !== score?.points && !grade.isOverridden)))
     sentences.push(`Grade: ${scaled(grade.points)} of ${maximum}.`);
-  // Moodle has no column for the bonus, so the comment must not leave the reader with that of the tests.
+  // Moodle has no column for the bonus, so a student would otherwise see only the bonus that the tests gave.
   if (grade.points !== undefined && score !== undefined && grade.bonus !== score.bonus)
     sentences.push(`Bonus points that count: ${grade.bonus}.`);
   return {

@@ -1,4 +1,4 @@
-/** Whose an upload is. `owners.test.ts` follows the answer through the commands. */
+/** Who owns an upload. `owners.test.ts` follows the answer through the commands. */
 import { describe, expect, test } from 'vitest';
 import type { Member, Roster, Sheet } from '../roster/roster.ts';
 import type { Attempt, Platform, Uploader } from './layouts.ts';
