@@ -39,3 +39,10 @@ jobs:
           name: strength-${{ matrix.stage }}
           path: .lockstep/strength/*.md
           include-hidden-files: true
+      # A failure points to these pages.
+      - if: always() && matrix.stage == 'mutation'
+        uses: actions/upload-artifact@v4
+        with:
+          name: mutation
+          path: .lockstep/mutation/*/*.html
+          include-hidden-files: true
