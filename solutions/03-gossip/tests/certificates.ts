@@ -4,7 +4,7 @@ import * as gossip from '#lab/03-gossip';
 import { missedDeletion, oldCertificate } from './duties.ts';
 import { lateMessages } from './late-messages.ts';
 
-const { workload, steps } = typed<gossip.CertificateTypes>();
+const { workload, steps, whereMessage } = typed<gossip.CertificateTypes>();
 
 const { scenario } = gossip.partD;
 const two = ['n2', 'n10'];
@@ -135,7 +135,13 @@ const tiedChanges = gossip.partD.storm({
       );
     });
     const meetAt = draw.pick([100, 800, 1100], 'meet at');
-    const copies: MessageFilter = { type: 'checksum', then: { kind: 'duplicate', copies: 2, spread: [0, 5] } };
+    // Only the start of an exchange is duplicated. A design may trade checksums for many rounds, and copies of each
+    // would multiply.
+    const copies: MessageFilter = {
+      type: 'checksum',
+      where: whereMessage(({ reply }) => reply === false),
+      then: { kind: 'duplicate', copies: 2, spread: [0, 5] },
+    };
     return gossip.calm(
       two,
       { ...options, exchange: draw.pick(gossip.exchangeForms, 'exchange') },

@@ -36,7 +36,8 @@ export const stableLeaderTests: readonly Test[] = [
     title: 'a server whose log ends in its current term is asked for pre-votes with shorter, equal and longer logs',
     ownRule: raft.preVoteAnswered,
     properties: [raft.preVoteAnswered],
-    world: amongScripted(6, 50, { preVote: true, term: 2, log: [1, 2, 2] }),
+    // Five servers say nothing. Without their votes, nobody could have led term 3 and appended p5's last entry.
+    world: amongScripted(11, 50, { preVote: true, term: 2, log: [1, 2, 2] }),
     script: [
       ...says('p1', preVote(3, [1, 2])),
       ...says('p2', preVote(3, [1, 2, 2])),

@@ -32,7 +32,7 @@ interface Due {
 }
 
 /** Follows the certificate for the key at one site, up to the first handler that falls short of it. */
-function shortfallAt(run: Run, node: NodeId, key: string): string | undefined {
+export function shortfallAt(run: Run, node: NodeId, key: string): string | undefined {
   const { tau1 = 0, tau2 = 0, retention = 0 } = optionsOf(run);
   const ids = run.nodes.map((it) => it.node);
   const sent = run.handlers.flatMap(sentIn).filter((it) => it.key === key && it.value === null);

@@ -1,6 +1,7 @@
 /** Findings about how entries travel by mail and by anti-entropy. */
 import { eventOf, firstOf, type NodeId, showName } from '#course';
 import { compare, entriesOf, isSame, named, show, type Told } from '../entries.ts';
+import { shortfallAt } from './certificates.ts';
 import { lostInRestart } from './copies.ts';
 import {
   blamed,
@@ -109,6 +110,9 @@ export function notExchanged(run: Run): string | undefined {
   }
   // The first, because a certificate may rightly be left out of later ones.
   const sender = toNode.find(({ message }) => message.type === 'contents')?.from;
+  // Only an active certificate may be sent, so the mistake may be that it is not active.
+  const shortfall = sender && wanted.value === null ? shortfallAt(run, sender.node, wanted.key) : undefined;
+  if (shortfall !== undefined) return shortfall;
   if (sender !== undefined)
     return (
       `${sender.node} stores the entry in #${stores.find((it) => it.node === sender.node)?.n}, but leaves it out of ` +
