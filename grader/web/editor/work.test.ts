@@ -38,6 +38,19 @@ test('what another tab has typed unnoticed becomes a backup, unless it is the sa
   expect(other.backups[0]).toMatchObject({ reason: 'you restored a backup', files: { 'b.ts': 'theirs' } });
 });
 
+test('backups that only this tab has are listed by age, and are shared once there is room', () => {
+  const shared = new FakeArea();
+  const { own, load } = tabOf(shared, lab);
+  const stored = (...times: number[]) =>
+    JSON.stringify(times.map((at) => ({ at, reason: '', files: { 'a.ts': `${at}` } })));
+  own.setItem('lockstep / 01-a backups', stored(2));
+  shared.setItem('lockstep / 01-a backups', stored(3, 1));
+  const work = load();
+  expect(work.lifetime).toBe('tab');
+  work.edit('a.ts', 'mine');
+  expect(tabOf(shared, lab).load()).toMatchObject({ files: work.files, backups: [{ at: 3 }, { at: 2 }, { at: 1 }] });
+});
+
 test('a tab loads what another has typed, without making backups', () => {
   const shared = new FakeArea();
   const one = tabOf(shared, lab).load();
@@ -221,6 +234,16 @@ describe('a lab that continues another', () => {
     expect([next.start, load(nextLab(false)).notices]).toEqual([{ ...next.skeleton, ...files }, []]);
     expect(next.carryOver()).toContain('Carried over a.ts, util.ts.');
     expect(next.backups).toMatchObject([{ reason: 'you carried over your code', files: { 'a.ts': 'later' } }]);
+  });
+
+  test("keeps its copy of the program if the earlier lab's is lost", () => {
+    const shared = new FakeArea();
+    const { load } = tabOf(shared, lab);
+    load(nextLab(true)).edit('log.ts', 'mine');
+    load().edit('a.ts', 'earlier');
+    load(nextLab(true));
+    shared.removeItem('lockstep / 01-a');
+    expect(load(nextLab(true)).files).toEqual({ 'a.ts': 'earlier', 'log.ts': 'mine' });
   });
 
   test('gets later work on a program that it uses unchanged, even after an edit', () => {

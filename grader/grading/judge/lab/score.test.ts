@@ -16,7 +16,7 @@ import {
   withError,
   worstOf,
 } from '../verdict.ts';
-import { isAtStake, isOpen, type JudgedTest, openPoints, scoreParts, totals } from './score.ts';
+import { hasEndlessRun, isAtStake, isOpen, type JudgedTest, openPoints, scoreParts, totals } from './score.ts';
 
 const parts = [
   { id: 'A', points: { vote: 6, elect: 20, status: 4, style: 0 } },
@@ -271,6 +271,10 @@ describe('a flood', () => {
     const findings = { a1: flood, b: { ...flood, rate: wrong } };
     expect(cappedBy(findings, labWith(false), tests)).toEqual(['B']);
     expect(cappedBy(findings, labWith(true), tests)).toEqual(['A']);
+  });
+
+  test('counts even if its test has no failing run to show', () => {
+    expect(hasEndlessRun({ result: endless, failures: [] } as unknown as JudgedTest)).toBe(true);
   });
 
   test('is found in any test of a part, and in any of its files', () => {

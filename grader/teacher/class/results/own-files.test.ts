@@ -54,6 +54,7 @@ test('a power failure loses no edit, and makes no file look edited', async () =>
   for await (const { where, isFinished } of losingPowerAtEveryWrite(out, () => run('2'), { stride: 5 })) {
     if (isFinished) expect(contentsOf(out), where).toEqual(after('2'));
     run('3');
+    expect(Object.keys(writtenIn(out)), where).toContain('in/stays');
     expect(contentsOf(out), where).toEqual(after('3'));
   }
 });
