@@ -132,3 +132,9 @@ test("a newcomer's row is exported until it is known to have arrived", () => {
   run({ a: 10 });
   for (const b of [1, 2]) expect(run({ a: 10, b }).rows).toBe(`b ${b}+0`);
 });
+
+test("Moodle's comment has the bonus that counts if it differs from the tests'", () => {
+  const run = exporter('moodle', 100, { points: 80, of: 100, bonus: 10, bonusOf: 20 });
+  const { rows } = run({ a: gradeWith(72, { bonus: 9 }), b: gradeWith(80, { bonus: 10 }), c: 'excused' });
+  expect(String(rows).match(/Bonus points that count: \d+/g)).toEqual(['Bonus points that count: 9']);
+});
