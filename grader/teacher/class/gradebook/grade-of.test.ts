@@ -95,6 +95,19 @@ test('the student gets every reason, and the teacher gets the line that settles 
   await expect(transcript).toMatchFileSnapshot('golden/grades.txt');
 });
 
+test('under an override, the notes mention the penalty exactly if it reduces the bonus', () => {
+  for (const days of [0, 1, 2, 9])
+    for (const earned of [0, 10])
+      for (const set of [undefined, 0, 3]) {
+        const work = { submitted: afterDue(days), score: scoreOf(80, earned) };
+        const { bonus, notes } = gradeFor(work, [override(90, set)], oneFreeDay);
+        expect(/costs \d+ %.*only to the bonus/.test(notes.join(' '))).toBe(bonus < (set ?? earned));
+        expect(notes.filter((it) => it.includes('uses 1 free late day'))).toHaveLength(
+          days === 1 || days === 2 ? 1 : 0,
+        );
+      }
+});
+
 test('an excuse returns the free late days, but an override does not', () => {
   const daysUsed = (work: Partial<Work>, changes: Partial<Terms>) =>
     [[], [override(90)], [excuse]].map((own) => gradeFor(work, own, changes).freeDays);

@@ -148,7 +148,9 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
   if (decision !== undefined) {
     const points = rounded(decision.points);
     notes.push(`Grade set to ${points} of 100: ${withFullStop(decision.reason)}`);
-    if (lateness.freeDays > 0) notes.push(`This lab still uses ${plural(lateness.freeDays, 'free late day')}.`);
+    if (overriddenBonus === undefined && bonus < (tested?.bonus ?? 0))
+      notes.push(...lateness.penalty, 'That penalty applies only to the bonus.');
+    else if (lateness.freeDays > 0) notes.push(`This lab still uses ${plural(lateness.freeDays, 'free late day')}.`);
     if (earned !== undefined && earned > points)
       doubts.push({ kind: 'overridden', text: `${decision.place} gives ${points}, but the tests give ${earned}.` });
     return conclude('graded', points);
