@@ -1,14 +1,10 @@
-/** Which storms get extra runs in a made-up lab, and what they do to a real program's points. */
+/** Which storms get extra runs in a made-up lab. `rare-bugs.test.ts` grades a real program. */
 import fc from 'fast-check';
-import { describe, expect, onTestFinished, test } from 'vitest';
-import { gradingOf } from '#dev/edited-solution';
-import { scaledToMachine } from '#dev/machine-speed';
-import { scoreSentences } from '../../../views/reports/deductions.ts';
+import { describe, expect, test } from 'vitest';
 import type { Rule, Storm, Suite } from '../../course/suite.ts';
-import type { Asked, CachedResults } from '../api.ts';
+import type { Asked } from '../api.ts';
 import { limitFailure, nodeErrorFailure, ruleFailure, type TestFailure } from '../kinds/test-failure.ts';
 import { notEstablished, passed, violated, worstOf } from '../verdict.ts';
-import { openJudge } from '../workers/open-judge.ts';
 import { withExtraRuns } from './extra-runs.ts';
 import type { LabJob } from './lab-job.ts';
 import { type JudgedTest, scoreParts } from './score.ts';
@@ -55,7 +51,7 @@ describe('in a made-up lab', () => {
       return judgedOf(storm, failures[storm.id + batch], notEstablished('never-happened', ''));
     });
     const points = scoreParts(job.manifest, storms, [...judged.values()]).map((part) => part.points);
-    return { points, batches, searched: [...new Set(batches.map((it) => it.charAt(0)))] };
+    return { judged, points, batches, searched: [...new Set(batches.map((it) => it.charAt(0)))] };
   }
 
   test('a correct program gets none', () => {
@@ -126,44 +122,81 @@ describe('in a made-up lab', () => {
     expect(grade({ a: [exception], a3: [seen(safe)] }).points).toEqual([10, 20, 40]);
   });
 
+  test('a result counts the extra runs, and has the seed of its most serious failure', () => {
+    const unsafe = { ...seen(safe), run: { seed: 7, choices: [] } };
+    expect(grade({ c: [seen(live)], c2: [unsafe] }).judged.get('c')).toMatchObject({
+      failures: [seen(live), unsafe],
+      result: { verdict: 'violated', failingSeed: 7, runs: { tried: 3 * SEEDS, failed: 2, extra: 2 * SEEDS } },
+    });
+  });
+
+  test('every extra run is counted, whichever batches find something', () => {
+    fc.assert(
+      fc.property(fc.subarray(['a1', 'a4', 'b2', 'b3', 'b8']), (failing) => {
+        const found = Object.fromEntries(failing.map((batch) => [batch, [seen(live)]]));
+        const { judged, batches } = grade({ ...found, b: [seen(tidy)] });
+        const counted = [...judged.values()].reduce((sum, { result }) => sum + (result.runs.extra ?? 0), 0);
+        expect(counted).toBe(SEEDS * batches.length);
+      }),
+      { numRuns: 10 },
+    );
+  });
+
+  /** The storms that get extra runs if only this test of part B fails. */
+  function searchedAfter(kind: string, failures: TestFailure[], changes: object = {}, changesInA: object = {}) {
+    const failing = { ...stormOf('b', safe, live, tidy), id: 'failing', kind, ownRule: tidy } as Storm;
+    const tests = [...storms, failing];
+    const own = new Map(tests.map((it) => [it.id, judgedOf(it, it === failing ? failures : [])]));
+    Object.assign(own.get('failing')?.result ?? {}, changes);
+    Object.assign(own.get('a')?.result ?? {}, changesInA);
+    const searched = new Set<string>();
+    withExtraRuns(own, job, { ...suite, public: tests }, (storm) => {
+      searched.add(storm.id);
+      return judgedOf(storm);
+    });
+    return [...searched].join();
+  }
+
+  test('a failure is common from a fifth of the runs, which is estimated if its storm ended early', () => {
+    expect(searchedAfter('storm', [seen(tidy, 19), seen(tidy, 19)])).toBe('a,b,failing');
+    expect(searchedAfter('storm', [seen(tidy, 20)])).toBe('');
+    expect(searchedAfter('storm', [seen(tidy, 2)], { runs: { tried: 5 } })).toBe('');
+    expect(searchedAfter('scenario', [seen(live)], { runs: { tried: 1 } })).toBe('a,b');
+  });
+
+  test('a cost that a scenario measures causes none, and neither does an endless scenario', () => {
+    const endless = { ...limitFailure('endless', ''), length: 1 };
+    expect(searchedAfter('scenario', [seen(tidy)])).toBe('');
+    expect(searchedAfter('scenario', [endless], { why: 'endless' })).toBe('');
+    expect(searchedAfter('scenario', [endless, seen(live)], { why: 'endless' })).toBe('a,b');
+    expect(searchedAfter('storm', [endless], { why: 'endless' })).toBe('a,b');
+  });
+
+  test("a storm's rare endless run causes them if the scenarios of its code end", () => {
+    const scenario = { ...stormOf('a', safe), id: 'calm', kind: 'scenario', ownRule: safe } as unknown as Storm;
+    const tests = [...storms, scenario];
+    const endless = { ...limitFailure('endless', ''), length: 1 };
+    const batchesIf = (isFlooded: boolean) => {
+      const own = new Map(tests.map((it) => [it.id, judgedOf(it, it.id === 'b' ? [endless] : [])]));
+      Object.assign(own.get('calm')?.result ?? {}, { isFlooded });
+      const judged = withExtraRuns(own, job, { ...suite, public: tests }, (storm) => judgedOf(storm));
+      return (judged.get('a')?.result.runs.extra ?? 0) / SEEDS;
+    };
+    expect([batchesIf(false), batchesIf(true)]).toEqual([8, 0]);
+  });
+
+  test("only storms count towards a part's runs, and a rare failure that a liberty explains causes none", () => {
+    const excused = { id: 'safe', verdict: 'violated', diagnosis: '' } as const;
+    expect(searchedAfter('scenario', [seen(live, 10)])).toBe('a');
+    expect(searchedAfter('storm', [{ ...seen(tidy), excused, unexplainedShares: [0.2] }])).toBe('');
+  });
+
+  test('a storm that has flooded, or has not run, gets none', () => {
+    for (const changes of [{ isFlooded: true }, { runs: { tried: 0 } }])
+      expect(searchedAfter('scenario', [seen(live)], {}, changes)).toBe('b');
+  });
+
   test.each<Asked>([{ quick: true }, { seed: 1 }, { seeds: 9 }, { test: 'b' }])('there are none with %j', (asked) => {
     expect(grade({ b: [seen(tidy)] }, asked).batches).toEqual([]);
   });
-});
-
-test('a real program with rare bugs gets the same points under any key, with or without the cache', async () => {
-  const lab = '00-warm-up';
-  const { programOf, reportOf } = gradingOf(lab);
-  const bugs = `
-    if (this.random() < 1 / 1000) this.waiting.add('ghost');
-    this.output({ type: 'answered', id, ticket: this.random() < 1 / 5000 ? ticket + 1 : ticket });`;
-  const program = programOf(
-    { kind: 'solution' },
-    { 'client.ts': [["this.output({ type: 'answered', id, ticket });", bugs]] },
-  );
-  const judge = openJudge({ warm: true, silentSecondsMax: scaledToMachine(20) });
-  onTestFinished(() => judge.close());
-  const cached: CachedResults = new Map();
-  const grade = async (asked: Asked) => {
-    const outcome = await judge.grade({ lab, program, cached, part: 'A', ...asked });
-    if (outcome.kind !== 'graded') throw new Error(outcome.kind);
-    return outcome.report;
-  };
-
-  const points = { withExtraRuns: new Set<number>(), without: new Set<number>() };
-  for (const key of ['one', 'two', 'three', 'four', 'five']) {
-    const official = { key, student: 'ada' };
-    const report = await grade({ official });
-    points.withExtraRuns.add(report.points);
-    points.without.add((await grade({ official, tests: report.tests.map(({ id }) => id) })).points);
-  }
-  expect(points.without.size).toBeGreaterThan(1);
-  expect([...points.withExtraRuns]).toEqual([10]);
-
-  const local = await grade({});
-  expect(local).toEqual(await reportOf({ program, part: 'A' }));
-  expect(await grade({})).toEqual(local);
-  expect(scoreSentences(local).at(-1)).toMatch(/the storms of part A did \d+ extra runs/);
-  for (const { id, test, seed } of local.failures)
-    expect((await grade({ test, seed, show: 'none' })).failures.map((it) => it.id)).toContain(id);
 });

@@ -57,9 +57,11 @@ export function withExtraRuns(
         if (before === undefined || !canContinue(before)) continue;
         if (!isInDoubt(storm, triggers, current.parts, job)) continue;
         const extra = judgeBatch(storm, batch);
-        merged.set(storm.id, withBatch(before, extra));
+        const after = withBatch(before, extra);
+        merged.set(storm.id, after);
         if (isStopped(extra)) return merged;
         if (extra.failures.length > 0) current = score();
+        else current.counted.set(storm.id, after); // the points are the same, but the next batch adds to these runs
       }
     }
   }
