@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
-import { contentsOf } from '#dev/commands';
+import { contentsOf, testKey } from '#dev/commands';
 import { failingEveryWrite } from '#dev/failing-writes';
 import { courseOf, manifest } from '#dev/tiny-course';
 import { writeFiles } from '../../student/hand-in/files.ts';
@@ -82,4 +82,28 @@ describe.each([
     const before = contentsOf(root);
     expect([await buildPart('B'), contentsOf(root)]).toEqual([2, before]);
   });
+});
+
+test.each([
+  ['03', 'A,B'],
+  ['03A', 'A'],
+  ['03B', 'A,B'],
+])("`autograder %s` has the parts %s and the course key, and keeps the teacher's question", async (name, parts) => {
+  const root = courseOf({
+    'labs/03-tiny/lab.json': JSON.stringify(manifest),
+    'course.yaml': 'results: results\nlabs: [{ lab: 3, weight: 1, parts: [A] }, { lab: 3, weight: 1, parts: [B] }]',
+  });
+  const course = async () => ({ ...sampleCourse, root, lab: async () => manifest as typeof sampleManifest });
+  for (const text of ['old', 'new']) {
+    vi.mocked(autograderFiles).mockResolvedValue(
+      new Map(['info.json', 'question.html', 'other'].map((it) => [it, text])),
+    );
+    await main(
+      ['autograder', name, 'prairielearn', '--out', 'out'],
+      fakeContext({ cwd: root, course, env: { LOCKSTEP_KEY: testKey } }),
+    );
+  }
+  const [platform, lab, key] = vi.mocked(autograderFiles).mock.lastCall ?? [];
+  expect([platform, lab?.parts.map(({ id }) => id).join(), key?.()]).toEqual(['prairielearn', parts, testKey]);
+  expect(contentsOf(join(root, 'out'))).toMatchObject({ 'info.json': 'old', 'question.html': 'old', other: 'new' });
 });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { testKey } from '#dev/commands';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
-import { courseWith, graders, uploads, write } from '../../teacher/class/gradebook/fake-class.fixture.ts';
+import { adjustments, courseWith, graders, uploads, write } from '../../teacher/class/gradebook/fake-class.fixture.ts';
 import { localGraders } from '../../teacher/class/grading/graders.ts';
 import { versionOf } from '../../teacher/class/grading/version.ts';
 import { RECORDS } from '../../teacher/class/records/store.ts';
@@ -112,4 +112,54 @@ test("results never go into a folder that has the teacher's own files", async ()
   const { root, run } = newCourse();
   write(root, { 'mine/grades.csv': 'mine' });
   expect(await run('class 00 lab --out mine', exit.usage)).toContain('contains other files');
+});
+
+test.each([
+  ['lab --out lab/results', 'is inside the submissions folder'],
+  ['lab --out out --roster out/grades.csv', 'also one of its inputs'],
+  ['lab --add', 'has no results to add'],
+  ['lab --due 2020-01-02', 'remove --due'],
+  ['lab --adjustments mistyped.csv', 'mistyped.csv cannot be read'],
+  ['old', 'is this the right export?'],
+])('`class 00 %s` is refused before anything is graded', async (rest, words) => {
+  const { root, run, grade } = newCourse();
+  write(root, {
+    'out/grades.csv': 'id\nada\nbob',
+    'old/submission_metadata.yml': "submission_1: { ':submitters': [{}], ':created_at': 2019-01-01 12:00 }",
+    ...uploads('old', { submission_1: 1 }),
+  });
+  expect(await run(`class 00 ${rest}`, exit.usage)).toContain(words);
+  expect(grade).not.toHaveBeenCalled();
+});
+
+test('a later run remembers the roster and the adjustments, and refuses to read an upload twice', async () => {
+  const { root, run, read } = newCourse();
+  write(root, {
+    ...uploads('groups', { Team: 90 }),
+    'roster.csv': 'id,group,submitted\nada,Team,2020-01-02\nbob,Team,2020-01-02',
+    'mine.csv': adjustments('0,bob,extension,2 days,Ill'),
+  });
+  await run('class 00 groups --roster roster.csv --adjustments mine.csv');
+  await run('class 00 groups');
+  expect(read('00/review.txt')).toContain('on time for bob');
+  expect(await run('class 00 groups/Team --add', exit.usage)).toContain('read twice');
+});
+
+test('every student of a large class gets their own report and their own source', async () => {
+  const { root, run, read } = newCourse();
+  const numbers = Array.from({ length: 52 }, (_, nth) => nth + 10);
+  write(root, uploads('many', Object.fromEntries(numbers.map((it) => [`s${it}`, `${it}+0+source-${it}`]))));
+  await run('class 00 many');
+  for (const number of numbers) {
+    expect(JSON.parse(read(`00/feedback/s${number}/report.json`)).points).toBe(number);
+    expect(read(`00/feedback/s${number}/feedback.html`).match(/source-\d+/g)).toEqual([`source-${number}`]);
+  }
+});
+
+test('results are refused if their folder is for another lab', async () => {
+  const { root, run } = newCourse();
+  await run('class 00 lab --out out');
+  write(root, uploads('lab', { ada: 1 }, '01'));
+  const course = async () => ({ ...sampleCourse, root: join(root, 'lab') });
+  expect(await run('class 01 lab --out out', exit.usage, { course })).toContain('the results of lab 00');
 });

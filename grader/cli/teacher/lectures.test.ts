@@ -10,7 +10,7 @@ import { given, notes, smallCourse } from '../../teacher/site/course.fixture.ts'
 import { fakeContext, fakeJudge, graded } from '../fakes.fixture.ts';
 import { main } from '../main.ts';
 import { thisCourse } from '../this-course.ts';
-import { type EditionFlags, serveLectures } from './lectures.ts';
+import { builtSite, type EditionFlags, serveLectures } from './lectures.ts';
 import { assertSiteFolder } from './site-folder.ts';
 
 async function run(root: string, line: string) {
@@ -153,4 +153,29 @@ test('--url takes a full address, and puts it in the link previews', async () =>
   expect(await run(root, `${command} example.org`)).toEqual([2, says('full address')]);
   await run(root, `${command} https://example.org/a`);
   expect(readFileSync(join(root, 'site/index.html'), 'utf8')).toContain('https://example.org/a/assets/preview.png');
+});
+
+test("a students' edition that contains the course key is not written", async () => {
+  const { root } = smallCourse({ '.course-key': testKey, [notes]: `${given[notes]}\n${testKey}\n` });
+  expect(await run(root, 'lectures build --editor none --out site')).toEqual([3, says('contains the course key')]);
+  expect(existsSync(join(root, 'site'))).toBe(false);
+});
+
+test("the instructors' edition has a folder of its own by default", async () => {
+  const { root } = smallCourse();
+  await run(root, 'lectures build --editor none --edition instructors');
+  expect(['site', 'site-for-instructors'].map((it) => existsSync(join(root, '.lockstep', it)))).toEqual([false, true]);
+});
+
+test('a date in the wrong year releases nothing', async () => {
+  const { root } = smallCourse({ 'course.yaml': 'results: out\nlabs: [{ lab: 4, weight: 1, release: 2027-03-01 }]' });
+  expect(await run(root, 'lectures build --date 2028-03-01')).toEqual([2, says('2028-03-01 is far from')]);
+});
+
+test('the site for a student copy has only the labs that are in the copy', async () => {
+  const { root } = smallCourse();
+  const context = fakeContext({ course: async () => ({ ...thisCourse(root), root }) });
+  const { files } =
+    (await builtSite({ edition: 'students', editor: 'none', labs: [] }, context)) ?? expect.unreachable();
+  expect([...files.keys()].filter((path) => path.startsWith('labs/04'))).toEqual([]);
 });

@@ -23,6 +23,18 @@ export const areas: Readonly<Record<string, Readonly<Record<string, Batch>>>> = 
       ],
       tests: ['grading/course/rules-of.test.ts', 'grading/judge/verdict.test.ts', 'grading/judge/runs/tally.test.ts'],
     },
+    runs: {
+      files: ['grading/judge/kinds/metrics.ts', 'grading/judge/lab/reliance.ts', 'grading/judge/lab/extra-runs.ts'],
+      tests: [
+        'grading/judge/kinds/metrics.test.ts',
+        'grading/judge/lab/reliance.test.ts',
+        'grading/judge/lab/extra-runs.test.ts',
+      ],
+    },
+    results: {
+      files: ['teacher/class/results/result.ts'],
+      tests: ['teacher/class/results/result.test.ts'],
+    },
     grades: {
       files: [
         'teacher/class/gradebook/grade.ts',
@@ -60,6 +72,19 @@ export const areas: Readonly<Record<string, Readonly<Record<string, Batch>>>> = 
         'teacher/class/submissions/owners-on.test.ts',
       ],
     },
+    rosters: {
+      files: [
+        'teacher/class/roster/read-roster.ts',
+        'teacher/class/roster/canvas.ts',
+        'teacher/class/roster/moodle.ts',
+        'teacher/class/csv.ts',
+      ],
+      tests: ['teacher/class/roster/read-roster.test.ts'],
+    },
+    uploads: {
+      files: ['grading/work/versions.ts', 'grading/work/uploaded-files.ts', 'teacher/class/submissions/batch.ts'],
+      tests: ['grading/work/versions.test.ts', 'teacher/class/submissions/batch.test.ts'],
+    },
     layouts: {
       files: ['teacher/class/submissions/layouts.ts'],
       tests: ['teacher/class/submissions/layouts.test.ts'],
@@ -84,6 +109,10 @@ export const areas: Readonly<Record<string, Readonly<Record<string, Batch>>>> = 
         'teacher/class/roster/moodle-time.test.ts',
       ],
     },
+    'course-file': {
+      files: ['teacher/course/course-file.ts', 'teacher/course/assignments.ts', 'teacher/course/period.ts'],
+      tests: ['teacher/course/assignments.test.ts'],
+    },
     'free-days': {
       files: ['teacher/class/gradebook/people.ts'],
       tests: ['teacher/class/gradebook/people.test.ts'],
@@ -106,6 +135,10 @@ export const areas: Readonly<Record<string, Readonly<Record<string, Batch>>>> = 
         'teacher/class/results/own-files.test.ts',
       ],
     },
+    writes: {
+      files: ['grading/loader/save.ts', 'student/update/write-steps.mjs'],
+      tests: ['student/update/write-steps.test.ts', 'grading/loader/save-faults.test.ts'],
+    },
     updates: {
       files: ['student/update/update.ts', 'grading/work/merge.ts', 'grading/work/carry-plan.ts'],
       tests: ['grading/work/merge.test.ts', 'grading/work/carry-plan.test.ts', 'student/update/plans.test.ts'],
@@ -124,6 +157,10 @@ export const areas: Readonly<Record<string, Readonly<Record<string, Batch>>>> = 
         'grading/judge/lab/official.ts',
       ],
       tests: ['teacher/class/results/withheld.test.ts', 'teacher/class/gradebook/released.test.ts'],
+    },
+    site: {
+      files: ['teacher/site/leaks.ts', 'teacher/site/edition.ts'],
+      tests: ['teacher/site/leaks.test.ts', 'teacher/site/edition.test.ts'],
     },
     handout: {
       files: ['teacher/handout/canaries.ts', 'teacher/handout/contents.ts'],

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { sampleReport } from '#dev/sample-reports';
 import { courseOf } from '#dev/tiny-course';
 import type { CachedResults } from './api.ts';
-import { readCache, writeCache } from './cache.ts';
+import { readCache, readOutcome, writeCache, writeOutcome } from './cache.ts';
 
 const result = { result: { ...sampleReport({}).tests[0]!, because: 'one\ntwo' }, ruleVerdicts: [], failures: [] };
 const resultsOf = (many: number): CachedResults =>
@@ -23,4 +23,10 @@ test('a file that is damaged, or cannot be written, gives an empty cache', () =>
   writeFileSync(file, readFileSync(file, 'utf8').replace('"passed"', '7'));
   writeCache(join(folder, 'blocked'), 'lab', resultsOf(1));
   expect([readCache(folder, 'lab').size, readCache(join(folder, 'blocked'), 'lab').size]).toEqual([0, 0]);
+});
+
+test('an outcome counts only under its own key', () => {
+  const folder = courseOf({});
+  writeOutcome(folder, 'name', 'key', 7);
+  expect(['key', 'other'].map((key) => readOutcome(folder, 'name', key))).toEqual([7, undefined]);
 });

@@ -48,10 +48,14 @@ describe.skipIf(process.platform === 'win32')('links, devices and pipes are not 
     expect(readdirSync(at('elsewhere'))).toEqual(['report']);
   });
 
-  test('a device', () => {
-    symlinkSync('/dev/null', at('link')); // never the device itself: a failure would replace it
+  // A pipe stands in for a device. If root ran broken code on a link to /dev/null, that would replace the device.
+  test('a link to a special file', () => {
+    execFileSync('mkfifo', [at('pipe')]);
+    symlinkSync('pipe', at('link'));
+    const reader = openSync(at('pipe'), constants.O_RDONLY | constants.O_NONBLOCK);
     expect(save(at('link'), 'new')).toEqual({ kind: 'saved' });
-    expect(lstatSync('/dev/null').isCharacterDevice()).toBe(true);
+    closeSync(reader);
+    expect([lstatSync(at('link')).isSymbolicLink(), lstatSync(at('pipe')).isFIFO()]).toEqual([true, true]);
   });
 
   test('a pipe: its reader gets the text', () => {

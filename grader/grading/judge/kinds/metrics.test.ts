@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { type Metric, type Rule, type StatisticalTest, statisticalTest } from '../../course/suite.ts';
 import type { Tally } from '../runs/tally.ts';
 import { passed, withError } from '../verdict.ts';
-import { Metrics } from './metrics.ts';
+import { Metrics, reproducedBy } from './metrics.ts';
 
 const rule = (id: string): Rule => ({
   id,
@@ -111,4 +111,61 @@ test.each([
   expect(judged(states, ran(4), { ...two, metrics }).ruleVerdicts.get('time')).toMatchObject({
     because: `The mean of 4 runs is ${words}. It should be between 2 and 4.`,
   });
+});
+
+/** After the first runs of 121, with one metric. That many runs allow a spread of twice the tolerance. */
+function after(values: (number | undefined)[], metric: Partial<Metric>, changes: Partial<StatisticalTest> = {}) {
+  const metrics = new Metrics({ ...two, runs: 121, metrics: [{ of: () => 0, unit: 'ms', ...metric }], ...changes });
+  for (const value of values) metrics.add({ state: value, metrics: [value] });
+  return metrics;
+}
+const aboutTen = held('time', 10, 2);
+const atMostTen = held('time', 10, 2, true);
+const withMedian = { held: { rule: rule('time'), reference: { mean: 10, median: 10, tolerance: 2, runs: 4000 } } };
+const row = { table: 'Table 1', name: '', published: { p5: 3, p50: 3, p90: 3, p99: 3, max: 3, mean: 3 }, cutOff: 200 };
+
+// Each run adds 2 · tolerance · (distance − tolerance) / variance to the log odds. For an exact mean, that is −0.5.
+test.each<[string, (number | undefined)[], Partial<Metric>, (number | undefined)[]]>([
+  ['an exact mean', [10], aboutTen, [10, 36, undefined]],
+  ['a high mean', [14], aboutTen, [28, 36, 36]],
+  ['a low mean', [6], aboutTen, [28, 36, 36]],
+  ['a mean below an upper limit', [8], atMostTen, [5, 18, undefined]],
+  ['a wide spread', [2, 18], aboutTen, [38, undefined, undefined]],
+  ['a mean at the limit', [12], aboutTen, [undefined, undefined, undefined]],
+  ['a missing value', [undefined], aboutTen, [1, 4, 4]],
+  ['a metric that is only shown', [1], {}, [1, 4, undefined]],
+  ['a missing value that is only shown', [undefined], {}, [1, 4, undefined]],
+  ['a median', [10], withMedian, [undefined, undefined, undefined]],
+  ['a row of percentiles', [10], { row }, [undefined, undefined, undefined]],
+])('the runs that %s needs in a quick run, if only means matter, and otherwise', (_, pattern, metric, expected) => {
+  const counts = Array.from({ length: 40 }, (_, nth) => nth + 1);
+  const valuesOf = (length: number) => Array.from({ length }, (_, nth) => pattern[nth % pattern.length]);
+  expect([
+    counts.find((runs) => after(valuesOf(runs), metric).areClear(runs)),
+    counts.find((runs) => after(valuesOf(runs), metric, { onlyMeansMatter: true }).areFinal(runs)),
+    counts.find((runs) => after(valuesOf(runs), metric).areFinal(runs)),
+  ]).toEqual(expected);
+});
+
+test('the limits themselves pass, and the student is told what is outside them', () => {
+  const verdictOn = (metric: Partial<Metric>, ...values: (number | undefined)[]) =>
+    after(values, metric).judge(ran(values.length)).ruleVerdicts.get('time');
+  expect([verdictOn(aboutTen, 8), verdictOn(aboutTen, 12), verdictOn(atMostTen, 0)]).toEqual([passed, passed, passed]);
+  expect(verdictOn(atMostTen, 12.001)?.because).toBe('The mean of 1 run is 12.001 ms. It should be at most 12.');
+  expect(verdictOn(withMedian, 1, 28, 1)?.because).toMatch(/^The median of 3 runs is 1 ms\./);
+  expect(verdictOn({ ...withMedian, row: { ...row, cutOff: 14 } }, 2, 14, 14)?.because).toContain('at least 14 ms');
+  expect(verdictOn(aboutTen)?.verdict).toBe('not-established');
+  expect(verdictOn(aboutTen, 10, 10, undefined)?.because).toMatch(/1 of .*3/);
+});
+
+test('percentiles and tables are shown only if every run has every value', () => {
+  const values = Array.from({ length: 100 }, (_, nth) => 100 - nth);
+  const table = (states: unknown) => states as never; // it is only passed on
+  expect(after(values, { row }, { table }).judge(ran(100))).toMatchObject({
+    shown: [{ row: { found: { p5: 5, p50: 50, p90: 90, p99: 99, max: 100, mean: 50.5 } } }],
+    table: values,
+  });
+  expect([judged([{ m: 3 }, { s: 1, m: 3 }]).shown, judged([]).shown]).toEqual([null, null]);
+  expect(reproducedBy(two)).toStrictEqual({});
+  expect(reproducedBy({ ...two, metrics: [{ of: () => 0, unit: '', row }] })).toEqual({ reproduces: 'Table 1' });
 });

@@ -137,3 +137,46 @@ test('a stopped verdict is not cached', async () => {
   ]);
   expect(cached.size).toBe(0);
 });
+
+test('a result is not cached if it depends on more than its key, and goes with the text if it names a line', () => {
+  const keysFor = (changes: object) => {
+    const cached: CachedResults = new Map();
+    const judged = { result: { id: 'relay' }, ruleVerdicts: new Map(), failures: [], ...changes };
+    cacheResults(cached, new Map([['relay', { text: 'text', code: 'code' }]]), [judged as never]);
+    return [...cached.keys()];
+  };
+  expect([{}, { failures: [{ verdict: 'threw' }] }].flatMap(keysFor)).toEqual(['code', 'text']);
+  expect([{ isUncacheable: true }, { result: { id: 'relay', why: 'skipped' } }, { batch: 1 }].flatMap(keysFor)).toEqual(
+    [],
+  );
+});
+
+test('every option and limit that can change a result is part of its key, and so is the batch', () => {
+  const manifest = loadManifest(lab);
+  const built = { code: '', positions: [], own: [], prints: {}, files: [], imports: {}, stateless: true };
+  const keysWith = (changes: object, stateless = true) => {
+    const job = { manifest, unusable: new Map(), ...changes } as unknown as LabJob;
+    return keysOf(
+      job,
+      [{ id: 'test', part: 'A', kind: 'storm', files: [] }],
+      solution,
+      { ...built, stateless },
+      () => '',
+    );
+  };
+  const withPoints = (rule: number) => ({ manifest: { ...manifest, parts: [{ id: 'A', points: { rule } }] } });
+  const changes = [
+    { runs: 1 },
+    { choices: [{ identity: 'a' }] },
+    { failedBefore: [{ test: 'test', seed: 1 }] },
+    { manifest: { ...manifest, bounds: { steps: 1 } } },
+    withPoints(0),
+    withPoints(1),
+  ];
+  const keys = [
+    ...keysWith({}).values(),
+    keysWith({}, false).get('test'),
+    ...changes.map((it) => keysWith(it).get('test')),
+  ];
+  expect(new Set(keys.map((it) => it?.code)).size).toBe(keys.length);
+});

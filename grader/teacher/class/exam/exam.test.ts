@@ -1,9 +1,11 @@
 /** Sets and marks exams on disk. Each flaw is won by one list of moves; `exam.browser.test.ts` has real ones. */
+
 import { readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { zipSync } from 'fflate';
 import { beforeEach, expect, test, vi } from 'vitest';
+import { contentsOf } from '#dev/commands';
 import { winningHandIn } from '#dev/hand-in';
 import { loadManifest } from '../../../grading/loader/load-manifest.ts';
 import type { HandIn } from '../../../web/exam/page-data.ts';
@@ -367,4 +369,42 @@ test('a file does not count if somebody without an exam uploaded it', async () =
   const { mark, rowOf, ada, bob } = await newExam();
   await mark('in', { 'lovelaceada_11_901_a.json': ada, 'strangersam_12_902_a.json': bob });
   expect(['ada', 'bob'].map(rowOf)).toEqual(['3,,3,', ',,,']);
+});
+
+test("a student's file has their own code, numbers and flaws, and nothing from the key", async () => {
+  flaws = flaws.map((it, nth) => ({ ...it, flaw: `Flaw number ${nth}.` }));
+  const { record, read } = await newExam();
+  for (const exam of record.exams) {
+    const page = read(`students/${exam.file}.html`);
+    const version = (exam.seat - 1) % record.versions.length;
+    expect(page.match(/Flaw number \d\./g)).toEqual(record.versions[version]?.map(({ flaw }) => flaw));
+    expect(record.exams.filter(({ code }) => page.includes(code))).toEqual([exam]);
+    expect(page).toContain(JSON.stringify(exam.numbers));
+    expect(page).not.toMatch(/The cause\.|fire s1|"A-\d"/);
+    expect(read('seating.csv')).toContain(`${exam.seat},${exam.name},${exam.id},${'AB'[version]},`);
+  }
+  expect(read('key.html')).toContain('The cause.');
+});
+
+test('the flaws are paired by the course key, and a resit has other flaws than the first round', async () => {
+  flaws = flawsWith('election', 'AAAAAAAA');
+  const { open } = await newExam('id,name\nada,Ada\nbob,Bob\ncy,Cy\n4\n5\n6');
+  const set = async (out: string, key: string, round = 1) =>
+    (await setExam(open({ out, round, roster: 'roster.csv' }), key)).record;
+  const first = await set('exam-05', 'the key');
+  expect((await set('other', 'another key')).versions).not.toEqual(first.versions);
+  const resit = await set('exam-05-round-2', 'the key', 2);
+  const seen = [first, resit].flatMap(({ exams, versions }) =>
+    exams.flatMap(({ id, seat }) => versions[(seat - 1) % versions.length]?.map(({ variant }) => `${id} ${variant}`)),
+  );
+  expect(seen).toEqual([...new Set(seen)]);
+});
+
+test("a roster without lasting ids is refused, and so are hand-ins that include the exam's own folder", async () => {
+  const { root, open, mark } = await newExam();
+  const before = contentsOf(join(root, 'exam'));
+  write(root, { 'sheet.csv': worksheet([{ id: 1, name: 'Ada' }]).replace('s1@example.invalid', '') });
+  await expect(setExam(open({ roster: 'sheet.csv' }), 'the key')).rejects.toThrow('participant numbers');
+  await expect(mark('exam')).rejects.toThrow('is inside the submissions folder');
+  expect(contentsOf(join(root, 'exam'))).toEqual(before);
 });

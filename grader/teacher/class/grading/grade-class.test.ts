@@ -1,8 +1,10 @@
 import { rmSync } from 'node:fs';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { GAVE_UP } from '../../../grading/compiler/source-file.ts';
+import type { CachedResult } from '../../../grading/judge/api.ts';
 import type { GradeReport } from '../../../grading/judge/report.ts';
 import { gradeLocally } from '../../../grading/judge/workers/grade-locally.ts';
+import { testKeysOf } from '../../../grading/loader/cache-key.ts';
 import { loadManifest } from '../../../grading/loader/load-manifest.ts';
 import { readProgram } from '../../../grading/loader/read-program.ts';
 import { makeTempFolder } from '../../../grading/sandbox/process/temp-folder.ts';
@@ -10,7 +12,7 @@ import { underFolder, writeFiles } from '../../../student/hand-in/files.ts';
 import { gradeOf, type Work } from '../gradebook/grade.ts';
 import { collect } from '../submissions/collect.ts';
 import { overLimit } from './cpu-limit.ts';
-import { gradeClass } from './grade-class.ts';
+import { type ClassRequest, gradeClass } from './grade-class.ts';
 import type { Graders } from './graders.ts';
 
 const lab = loadManifest('00-warm-up');
@@ -75,4 +77,31 @@ test('a slow program is named while it runs, gets no grade, and runs again only 
   }
   expect(kinds).toEqual(['slow', 'slow', 'slow', 'graded', 'graded']);
   expect(limits).toEqual([10, 100]);
+});
+
+test("other seeds or parts need a new report, which starts from the student's cached tests", async () => {
+  const results = [['key', {} as CachedResult]] as const;
+  const grade = vi.fn<Graders['grade']>(async () => ({ kind: 'graded', report: outcome.report, results }));
+  let request: ClassRequest = await requestFor(grade);
+  const partB = { ...assignment, parts: ['B'] };
+  for (const change of [{}, { key: 'other' }, { seeds: { sameSeeds: false } }, { assignment: partB }]) {
+    request = { ...request, ...change };
+    await gradeClass(request);
+  }
+  const [ada] = (await gradeClass(request)) ?? [];
+  expect(grade).toHaveBeenCalledTimes(4);
+  expect(grade.mock.lastCall?.[0]).toMatchObject({ parts: ['A', 'B'], results, testKeys: await testKeysOf(lab) });
+  expect(ada?.score?.parts).toMatchObject([{ id: 'B' }]); // part A is tested, but does not count
+});
+
+test('a group is graded once, even with seeds for each student', async () => {
+  const grade = vi.fn<Graders['grade']>(async () => ({ kind: 'graded', report: outcome.report, results: [] }));
+  const request = await requestFor(grade);
+  const submissions = request.submissions.flatMap((ada) => [ada, { ...ada, id: 'bob' }]);
+  const results = await gradeClass({ ...request, submissions, seeds: { sameSeeds: false } });
+  expect([grade.mock.calls.length, results?.map((it) => it.grade.status)]).toEqual([1, ['graded', 'graded']]);
+});
+
+test('an error that would affect every student is not taken for an interruption', async () => {
+  await expect(gradeClass(await requestFor(() => Promise.reject(new Error('No judge.'))))).rejects.toThrow('No judge.');
 });

@@ -3,13 +3,16 @@ import '../gradebook/fake-class.fixture.ts';
 import { vi } from 'vitest';
 import type { Judge } from '../../../grading/judge/api.ts';
 import { loadManifest } from '../../../grading/loader/load-manifest.ts';
+import type { makeQuiz } from './make-quiz.ts';
 import type { Question } from './questions.ts';
 import { openQuiz, type QuizOptions, writeQuiz } from './quiz.ts';
 
 vi.mock(import('../../check/mutants.ts'), () => ({ mutationsOf: async () => [] }));
 vi.mock(import('./make-quiz.ts'), () => ({
   quizJudgeOptions: {},
-  makeQuiz: async ({ program, seed }) => [questionAbout(`${seed}: ${[...program.files.values()]}`)],
+  makeQuiz: vi.fn<typeof makeQuiz>(async ({ program, seed }) => [
+    questionAbout(`${seed}: ${[...program.files.values()]}`),
+  ]),
 }));
 
 const questionAbout = (cause: string): Question => ({
@@ -20,7 +23,7 @@ const questionAbout = (cause: string): Question => ({
   fields: [],
   storage: [],
   cause,
-  effects: [],
+  effects: ['THE ANSWER'],
   changes: [],
   functions: [],
   event: 1,
