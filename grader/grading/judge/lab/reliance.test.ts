@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { forgoing } from '../../course/liberties.ts';
 import type { Liberty } from '../../course/liberty.ts';
+import { worldOf } from '../../course/make-world.ts';
 import { timersUpTo } from '../../course/prunes.ts';
 import { Type } from '../../course/schemas.ts';
 import { type Rule, type Storm, testsOf } from '../../course/suite.ts';
@@ -160,6 +161,19 @@ describe('with a made-up judge', () => {
     expect(idsWith({ world: alone.world })).toBe('safe');
     expect(idsWith({ world: alone.world, kind: 'model-check' })).toBe('copes-with-a');
     expect(idsWith({ world: undefined, kind: 'property-test' })).toBe('safe');
+  });
+
+  test('if only some worlds have our peers, a failure is excused in exactly those', () => {
+    const storms = [stormOf('main'), stormOf('main', 'node.ts', ['node'])];
+    const mixed: Storm = {
+      ...stormOf('main'),
+      world: (draw, mixture) => draw.pick(storms, 'peers').world(draw, mixture),
+    };
+    const seeds = [1, 2, 3, 4, 5, 6, 7, 8];
+    const expected = seeds.map((seed) => (worldOf(mixed, seed).plan.nodes.length > 1 ? 'copes-with-a' : 'safe'));
+    const idsAt = (seed: number) => judged({ main: [{ ...unsafe, run: { seed, choices: [] } }] }, { test: mixed }).ids;
+    expect(new Set(expected).size).toBe(2);
+    expect(seeds.map(idsAt)).toEqual(expected);
   });
 
   test('liberties that share a scenario are tried one at a time', () => {
