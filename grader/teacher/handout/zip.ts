@@ -1,4 +1,5 @@
 /** Writes zip archives. They have no dates, so the same entries give the same bytes on every run. */
+import { once } from 'node:events';
 import { createWriteStream, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -61,7 +62,10 @@ export async function writeZip(path: string, entries: Iterable<ZipEntry>): Promi
   try {
     mkdirSync(dirname(path), { recursive: true });
     draft = draftFor(path);
-    await pipeline(chunksOf(entries), createWriteStream(draft));
+    const stream = createWriteStream(draft);
+    // Otherwise, after an early error, the stream could create the draft when it has already been discarded.
+    await once(stream, 'open');
+    await pipeline(chunksOf(entries), stream);
     renameDurably(draft, path);
   } catch (error) {
     if (draft !== undefined) discard(draft);
