@@ -9,6 +9,7 @@ import { isStudentCopy } from '../grading/loader/student-copy.ts';
 import { openInBrowser } from './browser.ts';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';
+import { explain } from './explain.ts';
 import { main } from './main.ts';
 import { terminalOf } from './terminal.ts';
 
@@ -32,6 +33,10 @@ export async function start(): Promise<void> {
   onSignals(interrupted, context);
   // The reader has closed the pipe (`| head`): nothing more can be printed.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => process.exit(exit.ok));
+  // If a promise never settles, Node runs out of work and exits without a word.
+  process.once('beforeExit', () => {
+    process.exitCode = explain(new Error('the command was waiting for something that can no longer happen.'), context);
+  });
   const ended = await main(process.argv.slice(2), context);
   const code = codeOfSignal ?? ended;
   process.exitCode = code;

@@ -66,7 +66,9 @@ function passedTestsFile(): string {
 /** Returns whether it succeeded. */
 function run(command: string): boolean {
   console.log(`\n$ ${command}`);
-  return spawnSync(command, { cwd: kitRoot, shell: true, stdio: 'inherit' }).status === 0;
+  const { status, signal } = spawnSync(command, { cwd: kitRoot, shell: true, stdio: 'inherit' });
+  if (status !== 0) console.log(`The command ended with ${signal ?? `exit code ${status}`}.`);
+  return status === 0;
 }
 
 /** Returns what went wrong, if anything. A command that fails does not stop the others. */

@@ -7,6 +7,7 @@
 import { createHash } from 'node:crypto';
 import type { Instrumenter } from '@stryker-mutator/instrumenter';
 import { transform } from 'esbuild';
+import { inTurn } from '../../grading/compiler/compiler.ts';
 import { CourseError } from '../../grading/course/errors.ts';
 import type { Program } from '../../grading/loader/program.ts';
 import { linesOf, type Mutation } from './mutation.ts';
@@ -130,8 +131,8 @@ function mutantOf(program: Program, file: string, text: string, change: Change):
  */
 export async function normalForm(text: string): Promise<string> {
   try {
-    return (await transform(text, { loader: 'ts', minifyWhitespace: true, minifySyntax: true, logLevel: 'silent' }))
-      .code;
+    const options = { loader: 'ts', minifyWhitespace: true, minifySyntax: true, logLevel: 'silent' } as const;
+    return (await inTurn(() => transform(text, options))).code;
   } catch {
     return text;
   }

@@ -5,6 +5,7 @@
  */
 import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, realpathSync, renameSync, rm, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
@@ -103,6 +104,26 @@ const nodeOptions = {
 /** @type {import('esbuild').BuildOptions} */
 const browserOptions = { minify: true, charset: 'utf8', format: 'iife' };
 
+/** @type {typeof import('esbuild') | undefined} */
+let esbuild;
+
+/**
+ * Loads a second instance of the package, which starts its own process. `compiler.ts` stops the shared process when
+ * student code takes too long, and a build that is running in it then neither resolves nor rejects.
+ *
+ * @returns {typeof import('esbuild')}
+ */
+function privateEsbuild() {
+  const load = createRequire(import.meta.url);
+  const path = load.resolve('esbuild');
+  const shared = load.cache[path];
+  delete load.cache[path];
+  const instance = load(path);
+  if (shared === undefined) delete load.cache[path];
+  else load.cache[path] = shared;
+  return instance;
+}
+
 /** @param {BundleRequest} request */
 async function build({ entry, resolveDir, outFile, external = [], alias = {}, forBrowser = false }) {
   const sources = Object.fromEntries(settings.map((path) => [path, hashOfFile(path)]));
@@ -123,7 +144,7 @@ async function build({ entry, resolveDir, outFile, external = [], alias = {}, fo
     return { contents, loader: 'default' };
   };
 
-  const esbuild = await import('esbuild');
+  esbuild ??= privateEsbuild();
   const { outputFiles, metafile } = await esbuild.build({
     stdin: {
       contents: entry,

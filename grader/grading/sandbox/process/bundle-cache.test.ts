@@ -13,6 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { stop } from 'esbuild';
 import { expect, onTestFinished, test } from 'vitest';
 import { cachedBundle } from './bundle-cache.mjs';
 
@@ -89,4 +90,10 @@ test('a module in a bundle knows where its source is', async () => {
   const { part, write, run } = project();
   write('import.meta.url');
   expect(await run()).toBe(pathToFileURL(part).href);
+});
+
+test('stopping the compiler of student code, at any moment, does not disturb a bundle', async () => {
+  const stopping = setInterval(stop, 1);
+  onTestFinished(() => clearInterval(stopping));
+  expect(await project().run()).toBe('one');
 });
