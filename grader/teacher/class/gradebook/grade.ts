@@ -151,6 +151,10 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
     if (overriddenBonus === undefined && bonus < (tested?.bonus ?? 0))
       notes.push(...lateness.penalty, 'That penalty applies only to the bonus.');
     else if (lateness.freeDays > 0) notes.push(`This lab still uses ${plural(lateness.freeDays, 'free late day')}.`);
+    if (overriddenBonus === undefined && bonus > 0 && lateness.lacks !== undefined) {
+      const text = `The bonus of ${bonus} counts in full, because its late penalty is not known. To set it yourself,`;
+      advise('deadline', text, 'override', `${points} + BONUS`);
+    }
     if (earned !== undefined && earned > points)
       doubts.push({ kind: 'overridden', text: `${decision.place} gives ${points}, but the tests give ${earned}.` });
     return conclude('graded', points);
