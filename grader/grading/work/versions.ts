@@ -159,7 +159,7 @@ function foundIn({ entries, files }: Search, selection: ReturnType<typeof select
   const remarks = [
     ...(isHuge ? [`The upload ${tooLarge}. Only the hand-in files were read.`] : []),
     ...problems.map((it) => `${it} It was ignored.`),
-    ...(unread.length > REMARKS_MAX ? [`${unread.length - REMARKS_MAX} more such files were ignored.`] : []),
+    ...(unread.length > REMARKS_MAX ? [`In all, ${unread.length} such files were ignored.`] : []),
   ];
   const choices = [...describeChoices(chosen, usable, best, lab), ...program.choices];
   return { kind: 'found', handIn: handInFrom(program.files, chosen, files, lab), choices, remarks, isSkeleton };

@@ -73,7 +73,7 @@ describe('an unrelated file is a remark', async () => {
     const found = await find({ ...own, 'venv/lib/site-packages/web/server.ts': 'x' }, links);
     expect(found).toMatchObject({ files: own, choices: [], remarks: { length: 6 } });
     expect(found).toHaveProperty('remarks.0', '.#client.ts is a link or a special file. It was ignored.');
-    expect(found).toHaveProperty('remarks.5', '6 more such files were ignored.');
+    expect(found).toHaveProperty('remarks.5', 'In all, 11 such files were ignored.');
   });
 
   test('but a hand-in file that is a link is refused, even if there is an older version', async () => {

@@ -146,9 +146,8 @@ test('a result is not cached if it depends on more than its key, and goes with t
     return [...cached.keys()];
   };
   expect([{}, { failures: [{ verdict: 'threw' }] }].flatMap(keysFor)).toEqual(['code', 'text']);
-  expect([{ isUncacheable: true }, { result: { id: 'relay', why: 'skipped' } }, { batch: 1 }].flatMap(keysFor)).toEqual(
-    [],
-  );
+  expect([{ isUncacheable: true }, { result: { id: 'relay', why: 'skipped' } }].flatMap(keysFor)).toEqual([]);
+  expect(keysFor({ batch: 1 }), "a batch must not take the place of the test's own runs").toEqual([]);
 });
 
 test('every option and limit that can change a result is part of its key, and so is the batch', () => {
