@@ -107,3 +107,14 @@ test.each([
   expect([platform, lab?.parts.map(({ id }) => id).join(), key?.()]).toEqual(['prairielearn', parts, testKey]);
   expect(contentsOf(join(root, 'out'))).toMatchObject({ 'info.json': 'old', 'question.html': 'old', other: 'new' });
 });
+
+test.each<[string, Record<string, string>, Record<string, string>]>([
+  ['its file', { '.course-key': testKey }, {}],
+  ['the environment', {}, { LOCKSTEP_KEY: testKey }],
+])('an autograder is scanned for the course key from %s', async (_, files, env) => {
+  vi.mocked(autograderFiles).mockResolvedValue(new Map());
+  const root = courseOf(files);
+  const context = fakeContext({ cwd: root, env, course: async () => ({ ...sampleCourse, root }) });
+  expect(await main(['autograder', '01', 'classroom50'], context)).toBe(0);
+  expect(autograderFiles).toHaveBeenLastCalledWith('classroom50', expect.anything(), expect.anything(), testKey);
+});

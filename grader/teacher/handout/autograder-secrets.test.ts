@@ -11,16 +11,12 @@ import { courseFiles } from './contents.ts';
 
 vi.mock(import('./contents.ts'), () => ({ courseFiles: vi.fn(), filesOfCourse: () => [] }));
 vi.mock(import('../../grading/loader/hash.ts'), async (original) => ({ ...(await original()), suiteHash: () => '' }));
-vi.mock(import('../../grading/loader/course-key.ts'), async (original) => ({
-  ...(await original()),
-  readCourseKey: () => testKey,
-}));
 
 const lab = withParts(loadManifest('00-warm-up'), ['A']);
 
 function build(platform: Platform, readme = '', key = () => testKey) {
   vi.mocked(courseFiles).mockResolvedValue(new Map([['README.md', readme]]));
-  return autograderFiles(platform, lab, key);
+  return autograderFiles(platform, lab, key, testKey);
 }
 
 test.each([

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CourseError } from '../../grading/course/errors.ts';
 import type { Manifest } from '../../grading/course/manifest.ts';
-import { KEY_FILE, readCourseKey } from '../../grading/loader/course-key.ts';
+import { KEY_FILE } from '../../grading/loader/course-key.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
 import { type Content, type Files, underFolder } from '../../student/hand-in/files.ts';
 import { json, ourNodes, type Platform } from '../../student/hand-in/hosted.ts';
@@ -35,12 +35,18 @@ const derivedKey = (key: string): string =>
 /**
  * The files to upload: the student copy of this lab and the scripts that start it. Students see counterexamples on
  * every upload, so the seeds come from a derived key that does not reveal `key`. Classroom 50 publishes the files, so
- * it gets neither a key nor the solution's nodes. `lab`: with only the parts to grade.
+ * it gets neither a key nor the solution's nodes. `lab`: with only the parts to grade. `known`: the course key to scan
+ * for, if there is one yet; calling `key` would create one.
  */
-export async function autograderFiles(platform: Platform, lab: Manifest, key: () => string): Promise<Files> {
+export async function autograderFiles(
+  platform: Platform,
+  lab: Manifest,
+  key: () => string,
+  known?: string,
+): Promise<Files> {
   const selection = { labs: [lab.id], solutions: [], parts: { [lab.id]: lab.parts.map(({ id }) => id) } };
   const gathered = await courseFiles(selection, courseRoot);
-  const { leaks } = scanForLeaks(gathered, selection, readCourseKey(courseRoot, {}), courseRoot);
+  const { leaks } = scanForLeaks(gathered, selection, known, courseRoot);
   if (leaks.length > 0) throw new CourseError(`The autograder would leak secret material:\n  ${leaks.join('\n  ')}`);
   const secret = ourNodes(lab).map((path) => [path, readFileSync(join(courseRoot, path))] as const);
   const withKey = () => {
