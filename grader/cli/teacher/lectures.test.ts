@@ -13,8 +13,9 @@ import { thisCourse } from '../this-course.ts';
 import { builtSite, type EditionFlags, serveLectures } from './lectures.ts';
 import { assertSiteFolder } from './site-folder.ts';
 
-async function run(root: string, line: string) {
+async function run(root: string, line: string, env = {}) {
   const context = fakeContext({
+    env,
     cwd: root,
     course: async () => ({ ...thisCourse(root), root }),
   });
@@ -155,9 +156,12 @@ test('--url takes a full address, and puts it in the link previews', async () =>
   expect(readFileSync(join(root, 'site/index.html'), 'utf8')).toContain('https://example.org/a/assets/preview.png');
 });
 
-test("a students' edition that contains the course key is not written", async () => {
-  const { root } = smallCourse({ '.course-key': testKey, [notes]: `${given[notes]}\n${testKey}\n` });
-  expect(await run(root, 'lectures build --editor none --out site')).toEqual([3, says('contains the course key')]);
+test.each<[string, Record<string, string>, Record<string, string>]>([
+  ['its file', { '.course-key': testKey }, {}],
+  ['the environment', {}, { LOCKSTEP_KEY: testKey }],
+])("a students' edition that contains the course key from %s is not written", async (_, files, env) => {
+  const { root } = smallCourse({ ...files, [notes]: `${given[notes]}\n${testKey}\n` });
+  expect(await run(root, 'lectures build --editor none --out site', env)).toEqual([3, says('contains the course key')]);
   expect(existsSync(join(root, 'site'))).toBe(false);
 });
 

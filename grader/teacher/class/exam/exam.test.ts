@@ -408,3 +408,29 @@ test("a roster without lasting ids is refused, and so are hand-ins that include 
   await expect(mark('exam')).rejects.toThrow('is inside the submissions folder');
   expect(contentsOf(join(root, 'exam'))).toEqual(before);
 });
+
+test('every key and marking page that is replaced is kept, as evidence for appeals', async () => {
+  const { root, open, mark, read, ada, bob, cy } = await newExam();
+  const replaced = [read('key.html')];
+  await mark('in', { ada });
+  replaced.push(read('marking.html'));
+  await mark('late', { bob });
+  replaced.push(read('marking.html'));
+  await mark('other', { cy }, { replace: true });
+  flaws = flaws.map((it) => ({ ...it, cause: 'Another cause.' }));
+  await setExam(open(), 'the key');
+  const kept = Object.keys(contentsOf(join(root, 'exam/earlier'))).map((name) => read(`earlier/${name}`));
+  expect(kept.sort()).toEqual(replaced.sort());
+});
+
+test('setting or marking it again passes the remembered options on to the next run', async () => {
+  const { root, open, mark, ada } = await newExam();
+  write(root, { 'uploaders.csv': ROSTER });
+  await mark('in', { 'ada/a.json': ada }, { roster: 'uploaders.csv', layout: 'folders' });
+  await mark('in');
+  await setExam(open(), 'the key');
+  expect(open().record).toMatchObject({
+    roster: join('..', 'roster.csv'),
+    batches: [{ path: join('..', 'in'), roster: join('..', 'uploaders.csv'), layout: 'folders' }],
+  });
+});

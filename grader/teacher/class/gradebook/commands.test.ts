@@ -6,7 +6,8 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { contentsOf } from '#dev/commands';
 import { type CourseFile, loadCourseFile } from '../../course/course-file.ts';
-import { outputs } from '../results/folder.ts';
+import { parseTime } from '../../course/time.ts';
+import { outputs, rememberedIn } from '../results/folder.ts';
 import { adjustments, courseWith, graded, termIn, uploads, worksheet, write } from './fake-class.fixture.ts';
 import { releasedBy } from './released.ts';
 
@@ -215,4 +216,31 @@ labs: [{ lab: 05, weight: 1, due: 2026-12-23, solution: 2026-12-25 }, { lab: 06,
     expect([on(lastDay), on(lastDay + 1)]).toEqual([0, 2]);
   });
   await fc.assert(property, { numRuns: 15 });
+});
+
+test('every option that `class` remembers lasts until it is given again', async () => {
+  const root = courseWith({
+    ...uploads('lab', { ada: 90, bob: 80 }),
+    ...uploads('late', { cy: 70 }),
+    'list.csv': rosterOf(),
+    'mine.csv': adjustments('0,bob,override,85,Appeal'),
+  });
+  const plain = { ...lab, out: 'out' };
+  const due = parseTime('2026-10-10T23:59');
+  await graded(root, { ...plain, layout: 'folders', roster: 'list.csv', adjustments: 'mine.csv', due });
+  await graded(root, { ...plain, submissions: 'late', add: true });
+  expect((await graded(root, plain)).lines).toEqual([
+    'ada: 90, 2 days late',
+    'bob: 85, 2 days late',
+    'cy: 70, 2 days late',
+  ]);
+  // A run must also pass on what it has only recalled.
+  expect(rememberedIn(join(root, 'out'))).toMatchObject({
+    batches: [{ path: join('..', 'lab'), layout: 'folders' }, { path: join('..', 'late') }],
+    roster: join('..', 'list.csv'),
+    adjustments: join('..', 'mine.csv'),
+    due: { clock: due?.clock },
+  });
+  await graded(root, { ...plain, due: parseTime('2026-10-11T23:59') });
+  expect((await graded(root, plain)).lines[0]).toBe('ada: 90, 1 day late');
 });

@@ -166,3 +166,16 @@ test('neither another extension nor handing in earlier ever costs points', () =>
     }),
   );
 });
+
+test('an extension moves the deadline, and the whole late policy with it', () => {
+  const costOf = (...given: Parameters<typeof latenessFor>) => ({ ...latenessFor(...given), notes: [] });
+  const until = afterDue(2);
+  const works = [1, 2, 3, 5].flatMap((days) => [0, 1, 15, 16].map((minutes) => handedIn(days, minutes)));
+  for (const policy of [{}, grace, { ...grace, ...free(1) }, free(1, 2)])
+    for (const work of works) {
+      const moved = costOf(work, { ...policy, due: until.clock });
+      expect(costOf(work, policy, [extension(until)])).toEqual(moved);
+      expect(costOf(work, policy, [extension({ after: 2 * DAY })])).toEqual(moved);
+      expect(costOf({ ...work, extension: until }, policy)).toEqual(moved);
+    }
+});
