@@ -44,7 +44,9 @@ test('a usage error goes to stderr, and stdout stays empty', async () => {
 });
 
 test('a graded skeleton: points are missing, and the report says where to begin', async () => {
-  const { code, out, err } = await lockstep('grade 00 --part A');
+  // Grading the lab's own folder would write a logbook into the checkout.
+  cpSync(join(bin, '../../../labs/00-warm-up'), join(cwd, 'mine'), { recursive: true });
+  const { code, out, err } = await lockstep('grade 00 --part A --path mine');
   expect({ code, err }).toEqual({ code: 1, err: '' });
   expect(out).toContain('1. Read    labs/00-warm-up/README.md');
 });
