@@ -42,7 +42,7 @@ export async function autograderFiles(
   platform: Platform,
   lab: Manifest,
   key: () => string,
-  known?: string,
+  known: string | undefined,
 ): Promise<Files> {
   const selection = { labs: [lab.id], solutions: [], parts: { [lab.id]: lab.parts.map(({ id }) => id) } };
   const gathered = await courseFiles(selection, courseRoot);

@@ -88,12 +88,12 @@ test.each([
 
 test("a secret autograder has the solution's nodes, and a public one does not", async () => {
   const lab = loadManifest('00-warm-up');
-  const secret = await autograderFiles('gradescope', lab, () => 'a key');
+  const secret = await autograderFiles('gradescope', lab, () => 'a key', undefined);
   const folder = makeTempFolder();
   writeFiles(folder, secret);
   const { files } = readProgram(lab.id, { kind: 'skeleton' }, folder, join(folder, 'course'));
   expect(files.get('reference-client.ts')).toBe(source('solutions/00-warm-up/client.ts'));
-  const open = await autograderFiles('classroom50', lab, () => 'a key');
+  const open = await autograderFiles('classroom50', lab, () => 'a key', undefined);
   expect(String(open.get('course.zip'))).toContain('labs/00-warm-up/client.ts');
   expect(String(open.get('course.zip'))).not.toContain('solutions/00-warm-up');
 });
