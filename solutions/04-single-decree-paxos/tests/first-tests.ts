@@ -1,15 +1,15 @@
 /** Lab 04, the simplest tests in which proposers meet real acceptors. */
-import { steps, type Test } from '#course';
+import { steps, type Test, unscored } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { DELTA, eventually, learns, persuades } = paxos;
-const { ask, expect, given, never } = steps;
+const { ask, expect, given, wait } = steps;
 
 export const firstTests: readonly Test[] = [
   paxos.partB.scenario({
     id: 'lone-proposer',
     title: 'one proposer, and then another one, on a network that loses nothing',
-    properties: [paxos.onlyProposed, paxos.uniqueNumbers],
+    properties: [paxos.onlyProposed, paxos.uniqueNumbers, unscored(paxos.p2c)],
     ownRule: paxos.chosenInTheEnd,
     world: paxos.calm({ proposers: 2 }, 500),
     script: [
@@ -21,11 +21,7 @@ export const firstTests: readonly Test[] = [
         40 * DELTA,
         'p2 was asked to propose y, but sent no prepare.',
       ),
-      never(
-        steps.sends('p2', 'a1', { type: 'accept', value: 'y' }),
-        100 * DELTA,
-        'An acceptor has accepted x, and nothing is lost, but when p2 was asked to propose y, it asked a1 to accept y.',
-      ),
+      wait(100 * DELTA), // if p2 sends y, that violates p2c, and not this scenario's own rule
     ],
   }),
 

@@ -2,7 +2,7 @@
  * Lab 04 B, hand-written schedules. s1 is a scripted proposer. A proposer may use any numbers, so the scripts wait for
  * the outcome of an attempt rather than for a particular number.
  */
-import { type NodeId, type Step, steps, type Test, typed } from '#course';
+import { type NodeId, type Step, steps, type Test, typed, unscored } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 type ProposerStatus = paxos.ProposerStatus;
@@ -114,7 +114,7 @@ export const proposerScenarios: readonly Test[] = [
   scenario({
     id: 'four-acceptors',
     title: 'two of four acceptors are down: no majority; then one comes back',
-    properties: [paxos.p2c],
+    properties: [unscored(paxos.p2c)], // it allows x too: a2 and a3, half of the acceptors, report nothing
     ownRule: paxos.chosenInTheEnd,
     world: calm({ acceptors: 4, proposers: 1, scripted: 1 }, 500),
     script: [
@@ -127,9 +127,9 @@ export const proposerScenarios: readonly Test[] = [
       restart('a3'),
       releaseAll,
       expect(
-        persuades('p1', 'w', 4),
+        sends(paxos.anyAcceptor(4), 'p1', { type: 'accepted' }), // p2c checks the value
         eventually,
-        'a1, a2 and a3 are up, which is a majority of four. a1 has accepted w, but no acceptor accepted it from p1.',
+        'a1, a2 and a3 are up, which is a majority of four, but no acceptor accepted a proposal from p1.',
       ),
     ],
   }),

@@ -76,15 +76,13 @@ export function resultOf(outcome: Exclude<GradeOutcome, { kind: 'interrupted' }>
         ({ points, of, why }) =>
           points < of && why !== 'not-run' && why !== 'cut-short' && !(fewRuns && why === 'never-happened'),
       );
-      // A cap is no rule's loss, but a program that throws must count as caught.
-      const errors = outcome.report.parts.flatMap(({ cap }) =>
-        cap === null || cap.rule !== null ? [] : [[cap.cause, 0]],
-      );
+      // A cap is no rule's loss, but a program that throws or gives up must count as caught.
+      const caps = outcome.report.parts.flatMap(({ cap }) => (cap === null ? [] : [[cap.cause, 0]]));
       return {
         kind: 'graded',
         verdicts: Object.fromEntries(run.map(({ id, verdict }) => [id, verdict])),
         runs: Object.fromEntries(run.map(({ id, runs }) => [id, runs])),
-        lost: Object.fromEntries([...failed.map(({ id, of }) => [id, of]), ...errors]),
+        lost: Object.fromEntries([...failed.map(({ id, of }) => [id, of]), ...caps]),
       };
     }
     default:

@@ -9,7 +9,7 @@ import { verdictsFile } from '../verdicts.ts';
 import { gradeAll } from './grade-all.ts';
 import { renderPage, strengthFile } from './page.ts';
 import { loadPrograms, type Programs } from './programs.ts';
-import { type Results, resultKey, resultOf } from './results.ts';
+import { type Results, resultKey, resultOf, survives } from './results.ts';
 import { markedPage, measurementOf, staleness } from './staleness.ts';
 import { type Statistics, statisticsOf } from './statistics.ts';
 import { entry, LAB, LINE, numbersJudge, strengthCourse, variantEntries } from './strength.fixture.ts';
@@ -240,6 +240,15 @@ test('a test that was not run, or was cut short, has no verdict', () => {
     runs: { a: runs, b: runs },
     lost: { broken: 5 },
   });
+});
+
+test.each([
+  { cause: 'exception', rule: null },
+  { cause: 'gives-up', rule: 'kept' },
+])('a program that loses points only to a cap does not survive: $cause', (cap) => {
+  const properties = [{ id: 'kept', verdict: 'passed', why: null, points: 5, of: 5 }];
+  const outcome = { kind: 'graded', report: { problems: [], parts: [{ properties, charges: [], cap }], tests: [] } };
+  expect(survives(resultOf(outcome as unknown as Parameters<typeof resultOf>[0]))).toBe(false);
 });
 
 test('an explanation that matches no mutant, gives no reason, or matches no source text', async () => {
