@@ -24,13 +24,35 @@ const patterns: readonly ((a: string, b: string) => readonly Writes[])[] = [
   (a, b) => [Object.entries({ x: a, y: b }), Object.entries({ x: b, y: a })],
 ];
 
+interface Updates {
+  readonly title: string;
+  readonly keys: readonly string[];
+  readonly rounds: readonly (readonly Writes[])[];
+}
+
 /** Each pattern is repeated, so that it also replaces entries that are alike. */
-const changes = patterns
-  .flatMap((pattern) => [1, 2, 3, 4, 5, 6].map((value) => pattern(`${value}`, `${value + 1}`)))
-  .map((writes, n) =>
-    ids.flatMap((site, place) =>
-      (writes[place] ?? []).map(([key, value], at) => gossip.update(at, site, key, value, `u${n + 1}-${site}-${key}`)),
-    ),
+const ofTwoKeys: Updates = {
+  title: 'whenever two sites have equal copies, they make similar updates at the same instant, and exchange again',
+  keys: ['x', 'y'],
+  rounds: patterns.flatMap((pattern) => [1, 2, 3, 4, 5, 6].map((value) => pattern(`${value}`, `${value + 1}`))),
+};
+
+/**
+ * If a design has a sum for each part of its copy, only changes within one part can collide. With up to eight parts,
+ * two of nine keys must share one. The codes of a and q are also equal modulo 16.
+ */
+const nine = [...'abcdefghq'];
+const ofEveryPair: Updates = {
+  title: 'for every pair of nine keys, two sites make the same change to one key each, and exchange again',
+  keys: nine,
+  rounds: nine.flatMap((left, i) =>
+    nine.slice(i + 1).flatMap((right) => ['1', '2'].map((value): Writes[] => [[[left, value]], [[right, value]]])),
+  ),
+};
+
+const requestsOf = (writes: readonly Writes[], n: number) =>
+  ids.flatMap((site, place) =>
+    (writes[place] ?? []).map(([key, value], at) => gossip.update(at, site, key, value, `u${n + 1}-${site}-${key}`)),
   );
 
 const scenarioOf = (
@@ -38,10 +60,11 @@ const scenarioOf = (
   id: string,
   rule: AnyProperty,
   options: { readonly [name: string]: Json },
+  { title, keys, rounds }: Updates = ofTwoKeys,
 ) =>
   tests.scenario({
     id,
-    title: 'whenever two sites have equal copies, they make similar updates at the same instant, and exchange again',
+    title,
     properties: [rule],
     ownRule: rule,
     world: {
@@ -51,7 +74,7 @@ const scenarioOf = (
         until: start + reconciledWithin,
         endsWhen: endsWhenReconciled,
       },
-      workload: reconciled(start, changes, ['x', 'y'], ids),
+      workload: reconciled(start, rounds.map(requestsOf), keys, ids),
     },
     script: [],
   });
@@ -60,6 +83,7 @@ const backed = gossip.table1(1, { antiEntropy: 1 });
 
 export const equalUpdates = {
   contents: scenarioOf(gossip.partB, 'equal-updates', gossip.converges, {}),
+  pairs: scenarioOf(gossip.partB, 'equal-updates-in-pairs', gossip.converges, {}, ofEveryPair),
   rumours: scenarioOf(gossip.partC, 'equal-updates-behind', gossip.everywhereInTheEnd, backed),
   certificates: scenarioOf(gossip.partD, 'equal-items', gossip.converges, gossip.lifetimes),
 };
