@@ -29,6 +29,14 @@ import { loadUnsandboxed } from '../../grading/sandbox/guest/load-unsandboxed.ts
 const SEEDS = 60;
 /** States per model check: enough to catch most variants in some world. */
 const STATES = 40_000;
+/**
+ * Variants whose counterexample is known to be too long (see docs/known-limits.md). This one needs a stamp that is
+ * ahead of the clock. In a storm, that takes an update for each millisecond that passes, while in a model check only
+ * timers move the clock. Shrinking also keeps more of these updates than it needs.
+ */
+const TOO_LONG = ['ties-after-a-restart'];
+/** Labs in which no model check finds the bug of any variant that names a storm, so no shortest run is known. */
+const NOTHING_TO_COMPARE = ['09-mapreduce-gfs-bigtable', '10-sharded-store'];
 
 const suites = await Promise.all(labFolders().map((lab) => loadSuite(lab)));
 export const labsWithModelChecks = suites
@@ -123,17 +131,23 @@ export async function modelCheckTests(lab: string, only?: readonly string[]): Pr
     const shortest = shortestOf(modelCheck, breaks, await built({ kind: 'variant', id }));
     return shortest === undefined ? undefined : { events, shortest };
   };
-  // A test for the whole lab, because not every pair can be compared and at least one must be.
+  // A test for the whole lab, because not every pair can be compared. It also fails if the lists above are stale.
   if (compared.length === 0) return;
-  test('the counterexample of a storm is at most three times the shortest', { timeout: 1_800_000 }, async () => {
+  const isComparable = !NOTHING_TO_COMPARE.includes(lab);
+  const name = isComparable
+    ? 'the counterexample of a storm is at most three times the shortest, unless it is known to be too long'
+    : 'there is still no counterexample of a storm to compare with the shortest';
+  test(name, { timeout: 1_800_000 }, async () => {
     let count = 0;
     for (const it of compared) {
       const lengths = await lengthsOf(it);
       if (lengths === undefined) continue;
       count++;
-      expect.soft(lengths.events, `variant ${it.id} in ${it.world}`).toBeLessThanOrEqual(3 * lengths.shortest);
+      const events = expect.soft(lengths.events, `variant ${it.id} in ${it.world}`);
+      if (TOO_LONG.includes(it.id)) events.toBeGreaterThan(3 * lengths.shortest);
+      else events.toBeLessThanOrEqual(3 * lengths.shortest);
     }
-    expect(count, 'variants compared').toBeGreaterThan(0);
+    expect(count > 0, `${count} variants compared`).toBe(isComparable);
   });
 
   /**
