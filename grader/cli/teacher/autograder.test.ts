@@ -116,5 +116,5 @@ test.each<[string, Record<string, string>, Record<string, string>]>([
   const root = courseOf(files);
   const context = fakeContext({ cwd: root, env, course: async () => ({ ...sampleCourse, root }) });
   expect(await main(['autograder', '01', 'classroom50'], context)).toBe(0);
-  expect(autograderFiles).toHaveBeenLastCalledWith('classroom50', expect.anything(), expect.anything(), testKey);
+  expect(autograderFiles).toHaveBeenLastCalledWith('classroom50', expect.anything(), expect.anything(), [testKey]);
 });

@@ -3,13 +3,13 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { UsageError } from '../../grading/course/errors.ts';
 import { listFolder } from '../../grading/loader/clutter.ts';
-import { readCourseKey } from '../../grading/loader/course-key.ts';
 import { withParts } from '../../grading/loader/student-copy.ts';
 import { contentAt, writeFiles } from '../../student/hand-in/files.ts';
 import type { Platform } from '../../student/hand-in/hosted.ts';
 import { assignmentOf, testedParts } from '../../teacher/course/assignments.ts';
 import { loadCourseFile, partsIn } from '../../teacher/course/course-file.ts';
 import { autograderFiles } from '../../teacher/handout/autograder.ts';
+import { keysToScanFor } from '../../teacher/handout/canaries.ts';
 import { writeZip } from '../../teacher/handout/zip.ts';
 import { shortLab } from '../../views/reports/commands.ts';
 import type { Context } from '../context.ts';
@@ -88,7 +88,7 @@ export async function autograder(args: Arguments, context: Context): Promise<Exi
       `${out} already exists and is not a ${args.platform} autograder for lab ${name}. ` +
         `Use --out to choose ${mark === undefined ? 'another file' : 'a new or empty folder'}.`,
     );
-  const known = readCourseKey(course.root, context.env);
+  const known = keysToScanFor(course.root, context.env);
   const built = await autograderFiles(args.platform, lab, () => courseKey(course.root, context), known);
   const files = new Map([[label, ''], ...built]);
   // The teacher may have edited the question, and PrairieLearn identifies it by the id it contains.

@@ -2,7 +2,6 @@
 
 import { resolve } from 'node:path';
 import { UsageError } from '../../grading/course/errors.ts';
-import { readCourseKey } from '../../grading/loader/course-key.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { courseRoot, shownInKit } from '../../grading/loader/root.ts';
 import type { Selection } from '../../grading/loader/student-copy.ts';
@@ -11,6 +10,7 @@ import { noteReleases } from '../../teacher/class/similarity/released.ts';
 import { type CourseFile, loadCourseFile, partsIn } from '../../teacher/course/course-file.ts';
 import { scheduleOf } from '../../teacher/course/schedule.ts';
 import { today } from '../../teacher/course/time.ts';
+import { keysToScanFor } from '../../teacher/handout/canaries.ts';
 import { courseFiles } from '../../teacher/handout/contents.ts';
 import { attemptsAt } from '../../teacher/handout/destination.ts';
 import { earlierCopy, makeStudentCopy } from '../../teacher/handout/make.ts';
@@ -52,7 +52,7 @@ export async function handout(args: HandoutArguments, context: Context): Promise
   const site = await builtSite({ edition: 'students', date: args.date, labs: selection.labs }, context);
   if (site === undefined) return exit.course;
   const onStep = (words: string) => terminal.status(`Testing the copy: ${words} …`);
-  const key = readCourseKey(course.root, env);
+  const keys = keysToScanFor(course.root, env);
   const made = await makeStudentCopy({
     path,
     shown,
@@ -61,7 +61,7 @@ export async function handout(args: HandoutArguments, context: Context): Promise
     contents,
     site: site.files,
     schedule: plan && scheduleOf(plan),
-    key,
+    keys,
     signal,
     onStep,
   });

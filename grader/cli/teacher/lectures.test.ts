@@ -159,6 +159,8 @@ test('--url takes a full address, and puts it in the link previews', async () =>
 test.each<[string, Record<string, string>, Record<string, string>]>([
   ['its file', { '.course-key': testKey }, {}],
   ['the environment', {}, { LOCKSTEP_KEY: testKey }],
+  ['a file that the environment overrides', { '.course-key': testKey }, { LOCKSTEP_KEY: `another-${testKey}` }],
+  ['an environment that overrides the file', { '.course-key': `another-${testKey}` }, { LOCKSTEP_KEY: testKey }],
 ])("a students' edition that contains the course key from %s is not written", async (_, files, env) => {
   const { root } = smallCourse({ ...files, [notes]: `${given[notes]}\n${testKey}\n` });
   expect(await run(root, 'lectures build --editor none --out site', env)).toEqual([3, says('contains the course key')]);

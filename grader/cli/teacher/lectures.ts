@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { didYouMean } from '../../engine/base/nearest.ts';
 import { describeInFull } from '../../engine/trace/describe.ts';
 import { CourseError, UsageError } from '../../grading/course/errors.ts';
-import { readCourseKey } from '../../grading/loader/course-key.ts';
+import { keysToScanFor } from '../../teacher/handout/canaries.ts';
 import type { Edition } from '../../teacher/site/edition.ts';
 import { canariesIn } from '../../teacher/site/leaks.ts';
 import { Publisher } from '../../teacher/site/publisher.ts';
@@ -61,7 +61,7 @@ export async function serveLectures(
   const serving = await serve(publisher, {
     edition: () => editionOf(flags),
     port: flags.port,
-    courseKey: isForStudents ? readCourseKey(publisher.root, context.env) : undefined,
+    courseKeys: isForStudents ? keysToScanFor(publisher.root, context.env) : [],
     onProgress: (progress) => terminal.status(describeProgress(progress)),
     onRemark: (remark) => tell({ problems: [], remarks: [remark] }),
     onBuilt(now) {
@@ -122,7 +122,7 @@ export async function buildLectures(
 /** Throws a CourseError. */
 async function refuseLeaks(built: Built, { course, env }: Context): Promise<void> {
   const { root } = await course();
-  const leaks = canariesIn(built, readCourseKey(root, env), root);
+  const leaks = canariesIn(built, keysToScanFor(root, env), root);
   if (leaks.length > 0)
     throw new CourseError(`The site was not written, because it would leak secret material:\n  ${leaks.join('\n  ')}`);
 }

@@ -16,7 +16,7 @@ const lab = withParts(loadManifest('00-warm-up'), ['A']);
 
 function build(platform: Platform, readme = '', key = () => testKey) {
   vi.mocked(courseFiles).mockResolvedValue(new Map([['README.md', readme]]));
-  return autograderFiles(platform, lab, key, testKey);
+  return autograderFiles(platform, lab, key, [testKey]);
 }
 
 test.each([

@@ -9,7 +9,7 @@ import { autograderFiles } from './autograder.ts';
 
 test('without the key, Gradescope fails when the teacher uploads the autograder', async () => {
   const setup = String(
-    (await autograderFiles('gradescope', loadManifest('00-warm-up'), () => testKey, testKey)).get('setup.sh'),
+    (await autograderFiles('gradescope', loadManifest('00-warm-up'), () => testKey, [testKey])).get('setup.sh'),
   );
   const env = { ...process.env, AUTOGRADER: courseOf({ 'source/course/package.json': '{}' }) };
   const { status, stderr } = spawnSync('bash', ['-c', setup], { env, encoding: 'utf8' });

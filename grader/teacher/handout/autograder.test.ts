@@ -32,7 +32,7 @@ test.each(['prairielearn', 'classroom50'] as const)(
       '.gitignore': '.*\nbuild/\nlib/\n*.gz\n*.zip\n*.js\n*.sh\npackage-lock.json\ncourse/\n',
       '.gitattributes': '*.gz filter=large\n*.zip filter=large\n*.sh text eol=crlf\n',
     });
-    const files = await autograderFiles(platform, lab, () => key, key);
+    const files = await autograderFiles(platform, lab, () => key, [key]);
     const folder = join(repository, 'questions/lab00');
     writeFiles(folder, files);
     const env = { PATH: process.env.PATH, GIT_CONFIG_GLOBAL: devNull, GIT_CONFIG_NOSYSTEM: '1' };

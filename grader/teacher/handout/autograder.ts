@@ -35,14 +35,14 @@ const derivedKey = (key: string): string =>
 /**
  * The files to upload: the student copy of this lab and the scripts that start it. Students see counterexamples on
  * every upload, so the seeds come from a derived key that does not reveal `key`. Classroom 50 publishes the files, so
- * it gets neither a key nor the solution's nodes. `lab`: with only the parts to grade. `known`: the course key to scan
- * for, if there is one yet; calling `key` would create one.
+ * it gets neither a key nor the solution's nodes. `lab`: with only the parts to grade. `known`: the course keys to scan
+ * for, if there are any yet; calling `key` would create one.
  */
 export async function autograderFiles(
   platform: Platform,
   lab: Manifest,
   key: () => string,
-  known: string | undefined,
+  known: readonly string[],
 ): Promise<Files> {
   const selection = { labs: [lab.id], solutions: [], parts: { [lab.id]: lab.parts.map(({ id }) => id) } };
   const gathered = await courseFiles(selection, courseRoot);

@@ -12,10 +12,10 @@ function leaksIn(
   files: Record<string, string>,
   course: Record<string, string> = { [SOLUTION]: code(5) },
   solutions: string[] = [],
-  key?: string,
+  keys: readonly string[] = [],
 ) {
   const root = courseOf({ 'labs/03-tiny/lab.json': JSON.stringify(manifest), ...course });
-  return scanForLeaks(new Map(Object.entries(files)), { solutions }, key, root).leaks;
+  return scanForLeaks(new Map(Object.entries(files)), { solutions }, keys, root).leaks;
 }
 
 test('five lines of a solution are a leak, however they are laid out', () => {
@@ -64,6 +64,6 @@ test('only a skeleton or a solution that is handed out makes a passage public', 
 
 test('the mark is found, and so is a key that is too long to occur by chance', () => {
   const files = { a: '// NOT-FOR-STUDENTS', b: 'key=12345678', c: '' };
-  expect(leaksIn(files, {}, [], '12345678')).toEqual(['a is marked NOT-FOR-STUDENTS.', 'b contains the course key.']);
-  expect(leaksIn(files, {}, [], '1234567')).toHaveLength(1);
+  expect(leaksIn(files, {}, [], ['12345678'])).toEqual(['a is marked NOT-FOR-STUDENTS.', 'b contains the course key.']);
+  expect(leaksIn(files, {}, [], ['1234567'])).toHaveLength(1);
 });

@@ -6,6 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { solutionPath } from '../../grading/course/manifest.ts';
+import { readCourseKey } from '../../grading/loader/course-key.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import type { Selection } from '../../grading/loader/student-copy.ts';
 import type { Files } from '../../student/hand-in/files.ts';
@@ -45,11 +46,15 @@ function readCode(path: string, root: string): string {
   return path.endsWith('.diff') ? text.replace(/^(?:\+|.*)/gm, '') : text;
 }
 
+/** The key in the file is still a secret when LOCKSTEP_KEY overrides it. */
+export const keysToScanFor = (root: string, env: Readonly<Record<string, string | undefined>>): string[] =>
+  [...new Set([readCourseKey(root, env), readCourseKey(root, {})])].filter((key) => key !== undefined);
+
 /** Returns how many `canaries` were searched for, and in `leaks` a sentence for each file that contains one. */
 export function scanForLeaks(
   files: Files,
   { solutions }: Pick<Selection, 'solutions'>,
-  key: string | undefined,
+  keys: readonly string[],
   root: string,
 ) {
   const course = filesOfCourse(root);
@@ -73,7 +78,7 @@ export function scanForLeaks(
   const leaks = [...files].flatMap(([path, content]) => {
     const text = path.endsWith('.html') ? withoutTags(String(content)) : String(content);
     if (text.includes(MARK)) return `${path} is marked ${MARK}.`;
-    if (key !== undefined && key.length >= 8 && text.includes(key)) return `${path} contains the course key.`;
+    if (keys.some((key) => key.length >= 8 && text.includes(key))) return `${path} contains the course key.`;
     // Public and hidden tests naturally share some code, but any passage from a solution is a leak.
     const found = passagesOf(text).filter(([passage]) => canaries.has(passage));
     const [passage = '', line] =

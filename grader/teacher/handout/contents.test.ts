@@ -22,7 +22,7 @@ test('it contains no solution, no hidden test source, and nothing that gives awa
   const secret =
     /^(solutions|lectures|findings|\.git)\/|^grader\/(dev\/|(cli\/)?teacher\/|.*\.(test|fixture)\.ts$)|STRENGTH|rules\.txt/;
   expect([...files.keys()].filter((path) => secret.test(path))).toEqual([]);
-  expect(scanForLeaks(files, whole, 'the-course-key', courseRoot).leaks).toEqual([]);
+  expect(scanForLeaks(files, whole, ['the-course-key'], courseRoot).leaks).toEqual([]);
   expect([...leftOut(files, whole.labs, courseRoot).values()].flat()).toContain('grader/dev/support/models/paxos.ts');
 });
 
@@ -81,19 +81,19 @@ test.each([
   ['README.md', 'key: the-course-key', 'contains the course key'],
   ['labs/exam.md', '<!-- NOT-FOR-STUDENTS -->', 'is marked NOT-FOR-STUDENTS'],
 ])('a leak in %s is found', (path, text, words) => {
-  expect(scanForLeaks(new Map([[path, text]]), whole, 'the-course-key', courseRoot).leaks).toEqual([
+  expect(scanForLeaks(new Map([[path, text]]), whole, ['the-course-key'], courseRoot).leaks).toEqual([
     expect.stringContaining(words),
   ]);
 });
 
 test("a secret autograder has the solution's nodes, and a public one does not", async () => {
   const lab = loadManifest('00-warm-up');
-  const secret = await autograderFiles('gradescope', lab, () => 'a key', undefined);
+  const secret = await autograderFiles('gradescope', lab, () => 'a key', []);
   const folder = makeTempFolder();
   writeFiles(folder, secret);
   const { files } = readProgram(lab.id, { kind: 'skeleton' }, folder, join(folder, 'course'));
   expect(files.get('reference-client.ts')).toBe(source('solutions/00-warm-up/client.ts'));
-  const open = await autograderFiles('classroom50', lab, () => 'a key', undefined);
+  const open = await autograderFiles('classroom50', lab, () => 'a key', []);
   expect(String(open.get('course.zip'))).toContain('labs/00-warm-up/client.ts');
   expect(String(open.get('course.zip'))).not.toContain('solutions/00-warm-up');
 });

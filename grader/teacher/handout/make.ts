@@ -36,7 +36,7 @@ export interface StudentCopyRequest extends Destination, TrialOptions {
   readonly site: ReadonlyMap<string, string | Uint8Array>;
   /** Markdown for the end of the README. */
   readonly schedule?: string | undefined;
-  readonly key: string | undefined;
+  readonly keys: readonly string[];
 }
 
 export interface StudentCopy {
@@ -56,7 +56,7 @@ export async function makeStudentCopy(request: StudentCopyRequest): Promise<Stud
     ...underFolder('lectures', withPointers(request.site)),
   ]);
   if (request.schedule) gathered.set('README.md', `${gathered.get('README.md')}\n${request.schedule}`);
-  const { canaries, leaks } = scanForLeaks(gathered, selection, request.key, courseRoot);
+  const { canaries, leaks } = scanForLeaks(gathered, selection, request.keys, courseRoot);
   if (leaks.length > 0)
     throw new CourseError(
       `The student copy was not written, because it would leak secret material:\n  ${leaks.join('\n  ')}`,

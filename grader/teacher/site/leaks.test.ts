@@ -67,7 +67,7 @@ test('a line that is short or public is no leak, but a whole answer of 40 letter
 
 test('both the pages and the code behind them are searched for the course key', () => {
   const built = { files: new Map([['a.html', testKey]]), code: new Map([['b.js', testKey]]) };
-  expect(canariesIn(built, testKey, courseOf({})).join()).toMatch(/a\.html.*course key.*b\.js.*course key/);
+  expect(canariesIn(built, [testKey], courseOf({})).join()).toMatch(/a\.html.*course key.*b\.js.*course key/);
 });
 
 test('formulas and lists on several lines do not hide a whole answer, and neither does an attribute', () => {

@@ -125,9 +125,9 @@ export function leaksIn(
  */
 export function canariesIn(
   { files, code }: Record<'files' | 'code', ReadonlyMap<string, string | Uint8Array>>,
-  key: string | undefined,
+  keys: readonly string[],
   root: string,
 ): string[] {
   const texts = [...files, ...code].flatMap(([path, it]) => (typeof it === 'string' ? [[path, it] as const] : []));
-  return scanForLeaks(new Map(texts), { solutions: [] }, key, root).leaks;
+  return scanForLeaks(new Map(texts), { solutions: [] }, keys, root).leaks;
 }

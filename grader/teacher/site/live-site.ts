@@ -14,8 +14,8 @@ import { describeProblem, type Problem } from './sources.ts';
 export interface LiveOptions {
   /** Called for each build, because the day may have changed. The readers must stay the same. */
   readonly edition: () => Edition;
-  /** The students' edition must not contain it. */
-  readonly courseKey?: string | undefined;
+  /** The students' edition must not contain them. */
+  readonly courseKeys?: readonly string[];
   /** Called before each step of a whole build, until one has succeeded. The build waits for it. */
   readonly onProgress?: (progress: Progress) => unknown;
   /** Called after each whole build, and when a requested file cannot be built. */
@@ -131,7 +131,7 @@ export class LiveSite {
     const built = await build.whole((progress) => this.beforeStep(build, progress));
     if (build !== this.latest) return;
     const needsScan = this.isForStudents && built.problems.length === 0;
-    const leaks = needsScan ? canariesIn(built, this.options.courseKey, this.publisher.root) : [];
+    const leaks = needsScan ? canariesIn(built, this.options.courseKeys ?? [], this.publisher.root) : [];
     const problems = [
       ...built.problems,
       ...leaks.map((it) => generalProblem(`The site would leak secret material: ${it}`)),

@@ -23,7 +23,7 @@ async function served(readers: Edition['readers'], files: Parameters<typeof smal
   const builds: string[] = [];
   const { address, close } = await serve(new Publisher(root), {
     edition: () => ({ readers, day: '2027-01-01' }),
-    courseKey,
+    courseKeys: [courseKey],
     onProgress: () => released,
     onBuilt: ({ problems }) => builds.push(problems.map(describeProblem).join('\n')),
   });

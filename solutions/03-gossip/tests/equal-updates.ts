@@ -39,16 +39,24 @@ const ofTwoKeys: Updates = {
 
 /**
  * If a design has a sum for each part of its copy, only changes within one part can collide. With up to eight parts,
- * two of nine keys must share one. The codes of a and q are also equal modulo 16.
+ * two of nine keys must share one. The ninth is q, whose character code equals a's modulo 16, so that these two also
+ * share a part in a design that picks one of 16 parts by that code.
  */
 const nine = [...'abcdefghq'];
-const ofEveryPair: Updates = {
-  title: 'for every pair of nine keys, two sites make the same change to one key each, and exchange again',
-  keys: nine,
-  rounds: nine.flatMap((left, i) =>
-    nine.slice(i + 1).flatMap((right) => ['1', '2'].map((value): Writes[] => [[[left, value]], [[right, value]]])),
-  ),
-};
+const pairs = nine.flatMap((left, i) => nine.slice(i + 1).map((right) => [left, right] as const));
+
+/** A slow but correct design would run out of turns if one scenario had all 36 pairs. */
+const ofPairs = [0, 12, 24].map(
+  (from): Updates => ({
+    title:
+      `for pairs ${from + 1} to ${from + 12} among nine keys, ` +
+      'two sites make the same change to one key each, and exchange again',
+    keys: nine,
+    rounds: pairs
+      .slice(from, from + 12)
+      .flatMap(([left, right]) => ['1', '2'].map((value): Writes[] => [[[left, value]], [[right, value]]])),
+  }),
+);
 
 const requestsOf = (writes: readonly Writes[], n: number) =>
   ids.flatMap((site, place) =>
@@ -83,7 +91,7 @@ const backed = gossip.table1(1, { antiEntropy: 1 });
 
 export const equalUpdates = {
   contents: scenarioOf(gossip.partB, 'equal-updates', gossip.converges, {}),
-  pairs: scenarioOf(gossip.partB, 'equal-updates-in-pairs', gossip.converges, {}, ofEveryPair),
+  pairs: ofPairs.map((it, i) => scenarioOf(gossip.partB, `equal-updates-in-pairs-${i + 1}`, gossip.converges, {}, it)),
   rumours: scenarioOf(gossip.partC, 'equal-updates-behind', gossip.everywhereInTheEnd, backed),
   certificates: scenarioOf(gossip.partD, 'equal-items', gossip.converges, gossip.lifetimes),
 };

@@ -21,7 +21,7 @@ export const hiddenTests: readonly Test[] = [
   ...sizes.mail,
   ...antiEntropyTests,
   equalUpdates.contents,
-  equalUpdates.pairs,
+  ...equalUpdates.pairs,
   ...bursts.contents,
   ...lastUpdates.contents,
   scriptedStorms.contents,

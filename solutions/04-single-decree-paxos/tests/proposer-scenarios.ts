@@ -114,7 +114,7 @@ export const proposerScenarios: readonly Test[] = [
   scenario({
     id: 'four-acceptors',
     title: 'two of four acceptors are down: no majority; then one comes back',
-    properties: [unscored(paxos.p2c)], // it allows x too: a2 and a3, half of the acceptors, report nothing
+    properties: [unscored(paxos.p2c)], // p2c allows x too: a2 and a3, half of the acceptors, report nothing
     ownRule: paxos.chosenInTheEnd,
     world: calm({ acceptors: 4, proposers: 1, scripted: 1 }, 500),
     script: [
