@@ -183,7 +183,7 @@ test('a paragraph that reads like a measurement has a date and a commit', () => 
   const paragraphs = guides
     .flatMap((guide) => readInKit(guide).split(/\n(?:\n|- )/))
     .map((it) => it.replace(/\s+/g, ' '));
-  const measured = paragraphs.filter((it) => measurement.test(it) && !it.includes('npm test'));
+  const measured = paragraphs.filter((it) => measurement.test(it));
   expect(measured.filter((it) => !dateAndCommit.test(it))).toEqual([]);
   expect(measured).not.toEqual([]);
 });
