@@ -128,6 +128,28 @@ const unfinishedAbort = ({ id, title, change }: Change) =>
     },
   });
 
+/** The same for wound-wait, where c1 would wait for that lock. Here c1 holds the lock, and the older c2 wants it. */
+const unfinishedWound = storeScenario('D', {
+  id: 'unfinished-wound',
+  title: 'a transaction wants the key of a younger one that is stuck, and replies are lost before a failover',
+  owners: threeGroups,
+  script(s) {
+    s.cut({ from: 'g3', to: 'g1' });
+    s.start('c2', append('b/x'), append('a/x'));
+    s.waitForHops(1);
+    s.start('c1', append('a/x'), append('c/x'));
+    s.startNext('c1', append('a/y'));
+    s.wait(0.3);
+    s.cut({ to: 'c1' });
+    s.waitForHops(2);
+    s.restart('g1');
+    s.heal();
+    s.wait(DEADLINE); // `finish` allows for only one of c1's requests
+    s.finish();
+    s.commit('c2', get('a/y'));
+  },
+});
+
 /** g1 never hears that shard a has reached g2. The shard changes there, comes back by way of g3, and leaves again. */
 const oldCopy = (part: 'B' | 'D', id: string, what: string, begin: (script: Script) => void) =>
   storeScenario(part, {
@@ -209,6 +231,7 @@ export const oldMessages = [
   }),
   ...changesTo('a').map(oldAttempts),
   ...changesTo('a').map(unfinishedAbort),
+  unfinishedWound,
   ...changesTo('b').map(oldRequestOfSameClient),
   longAgo('A', ['a']),
   longAgo('C', ['a', 'b']),
