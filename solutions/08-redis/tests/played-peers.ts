@@ -3,7 +3,7 @@
  * correct node could.
  *
  * Most draws here and in the two storms come from a sequence, so reordering them changes the pinned worlds of
- * `index.ts`.
+ * `storms.ts`.
  */
 import type { Draw, Fault, MessageFilter, NodeId, NodePlan, PlannedWorld, Player, Strategy } from '#course';
 import { played, times, typed } from '#course';
