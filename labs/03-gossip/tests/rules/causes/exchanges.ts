@@ -132,7 +132,11 @@ export function notExchanged(run: Run): string | undefined {
   // In push, it is not up to the site that lacks the entry to go on.
   if (message.type === 'checksum' && message.reply && last.node === node) return undefined;
   const what = message.type === 'checksum' ? 'a checksum' : 'contents with `reply: true`';
-  return `In #${last.n}, ${last.node} receives ${what} from ${last.from}, whose copy differs, but sends nothing back.`;
+  const hint = message.type === 'checksum' ? ' Check whether the two copies have the same sum.' : '';
+  return (
+    `In #${last.n}, ${last.node} receives ${what} from ${last.from}, whose copy differs, ` +
+    `but sends nothing back.${hint}`
+  );
 }
 
 /** The two sites that the violation says have one sum, each with the event at which it had it. */
