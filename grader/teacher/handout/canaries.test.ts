@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { courseOf, manifest } from '#dev/tiny-course';
-import { scanForLeaks } from './canaries.ts';
+import { keysToScanFor, scanForLeaks } from './canaries.ts';
 
 const SOLUTION = 'solutions/03-tiny/one.ts';
 
@@ -66,4 +66,14 @@ test('the mark is found, and so is a key that is too long to occur by chance', (
   const files = { a: '// NOT-FOR-STUDENTS', b: 'key=12345678', c: '' };
   expect(leaksIn(files, {}, [], ['12345678'])).toEqual(['a is marked NOT-FOR-STUDENTS.', 'b contains the course key.']);
   expect(leaksIn(files, {}, [], ['1234567'])).toHaveLength(1);
+});
+
+test.each<[string, Record<string, string>, string[]]>([
+  ['weak', { '.course-key': 'last-term\n' }, ['last-term']],
+  ['unreadable', { '.course-key/a-folder-instead': '' }, []],
+])('a key file that is %s is an error only if it is in use', (_, files, fromFile) => {
+  const root = courseOf(files);
+  const key = 'c4f1e07b9a2d48e6b35f70d19c8a';
+  expect(keysToScanFor(root, { LOCKSTEP_KEY: key })).toEqual([key, ...fromFile]);
+  expect(() => keysToScanFor(root, {})).toThrow('.course-key');
 });

@@ -6,8 +6,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { solutionPath } from '../../grading/course/manifest.ts';
-import { readCourseKey } from '../../grading/loader/course-key.ts';
+import { KEY_FILE, readCourseKey } from '../../grading/loader/course-key.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
+import { readText } from '../../grading/loader/read-text.ts';
 import type { Selection } from '../../grading/loader/student-copy.ts';
 import type { Files } from '../../student/hand-in/files.ts';
 import { filesOfCourse } from './contents.ts';
@@ -46,9 +47,16 @@ function readCode(path: string, root: string): string {
   return path.endsWith('.diff') ? text.replace(/^(?:\+|.*)/gm, '') : text;
 }
 
-/** The key in the file is still a secret when LOCKSTEP_KEY overrides it. */
-export const keysToScanFor = (root: string, env: Readonly<Record<string, string | undefined>>): string[] =>
-  [...new Set([readCourseKey(root, env), readCourseKey(root, {})])].filter((key) => key !== undefined);
+/**
+ * The key in the file is still a secret when LOCKSTEP_KEY overrides it. But only the key in use has to be valid: an
+ * assistant who sets the variable may not be allowed to read the file. Throws whatever `readCourseKey` does.
+ */
+export function keysToScanFor(root: string, env: Readonly<Record<string, string | undefined>>): string[] {
+  const inUse = readCourseKey(root, env) ?? '';
+  const file = readText(join(root, KEY_FILE));
+  const inFile = file.kind === 'text' ? file.text.trim() : '';
+  return [...new Set([inUse, inFile])].filter((key) => key !== '');
+}
 
 /** Returns how many `canaries` were searched for, and in `leaks` a sentence for each file that contains one. */
 export function scanForLeaks(
