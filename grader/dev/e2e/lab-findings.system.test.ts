@@ -11,6 +11,7 @@ async function causeOf(lab: string, id: string, test: string, edits: { [file: st
 }
 
 test.each([
+  ['03-gossip', 'linear-sums-of-parts', 'equal-updates-in-pairs-1', 'the same sum for every part'],
   [MEMBERSHIP, 'learners-keep-leader', 'learners-are-no-quorum', 's1 must not count the non-voters {s3}'],
   [MEMBERSHIP, 'new-voters-confirm-reads', 'old-voter-falls-silent', 'of the old voters and a majority of the new'],
   [MEMBERSHIP, 'promoted-stays-learner', 'one-thing-changes', 's2 must leave the learners'],
@@ -24,4 +25,10 @@ test('a timeout that was cancelled is not said to be still to come', async () =>
   const edit: [string, string] = [beats, `this.cancelTimer('operator'); ${beats}`];
   const cause = await causeOf(MEMBERSHIP, 'waits-for-ever', 'one-adds-a-dead-one', { 'server.ts': [edit] });
   expect(cause).toMatch(/`operator` from #\d+ is cancelled in #\d+/);
+});
+
+test('a site that ignores a different checksum is not told to look at its hash', async () => {
+  const edit: [string, string] = ['else this.handleDifference(from, message.reply);', ''];
+  const cause = await causeOf('03-gossip', 'contents-at-every-checksum', 'merge', { 'anti-entropy.ts': [edit] });
+  expect(cause).toMatch(/receives a checksum .* but sends nothing back\.$/);
 });

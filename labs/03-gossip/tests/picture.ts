@@ -21,7 +21,8 @@ export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
   const latest = new Map(counted.map((it) => [it.key, it]));
   const known = [...updates.map(({ key }) => key).reverse(), ...nodes.flatMap(keysAt)];
   const named = keyIn(violation, new Set(known));
-  const keys = [...new Set(named === undefined ? known : [named, ...known])].slice(0, KEYS_MAX).sort();
+  const allKeys = [...new Set(named === undefined ? known : [named, ...known])];
+  const keys = allKeys.slice(0, KEYS_MAX).sort();
   const colours = new Map([...new Set(updates.map(nameOf))].map((name, i) => [name, i]));
   const hasCounts = violation.includes('certificate') && nodes.some((site) => countsAt(site) !== undefined);
 
@@ -76,7 +77,11 @@ export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
   const rows = nodes.map(rowOf);
   // Two keys may differ only by a space at the end.
   const columns = keys.map((key) => (key === key.trim() ? key : `"${key}"`));
-  return { legend: legendFor(rows, violation), columns: hasCounts ? [...columns, 'status'] : columns, rows };
+  const legend = legendOf(
+    legendFor(rows, violation),
+    keys.length < allKeys.length && `Only ${keys.length} of the keys are shown.`,
+  );
+  return { legend, columns: hasCounts ? [...columns, 'status'] : columns, rows };
 };
 
 /** In a report, it explains only what the boxes use. Elsewhere, one legend serves a whole run. */

@@ -26,3 +26,8 @@ test('after a tie, the violation and the picture agree about which site is out o
     { node: 'n10', summary: 'has the latest values' },
   ]);
 });
+
+test('the picture says when it leaves out keys', async () => {
+  const { failures } = await reportOf('linear-sums-of-parts', { test: 'equal-updates-in-pairs-1' });
+  expect(failures[0]?.counterexample?.pictures.at(-1)?.picture.legend).toContain('Only 6 of the keys are shown.');
+});

@@ -128,7 +128,10 @@ const unfinishedAbort = ({ id, title, change }: Change) =>
     },
   });
 
-/** The same for wound-wait, where c1 would wait for that lock. Here c1 holds the lock, and the older c2 wants it. */
+/**
+ * Under wound-wait, `unfinishedAbort` aborts nothing, because c1 waits. Here c1 holds the lock, and the older c2 wounds
+ * it.
+ */
 const unfinishedWound = storeScenario('D', {
   id: 'unfinished-wound',
   title: 'a transaction wants the key of a younger one that is stuck, and replies are lost before a failover',

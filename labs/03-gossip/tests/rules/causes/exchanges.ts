@@ -132,11 +132,16 @@ export function notExchanged(run: Run): string | undefined {
   // In push, it is not up to the site that lacks the entry to go on.
   if (message.type === 'checksum' && message.reply && last.node === node) return undefined;
   const what = message.type === 'checksum' ? 'a checksum' : 'contents with `reply: true`';
-  const hint = message.type === 'checksum' ? ' Check whether the two copies have the same sum.' : '';
-  return (
-    `In #${last.n}, ${last.node} receives ${what} from ${last.from}, whose copy differs, ` +
-    `but sends nothing back.${hint}`
-  );
+  const facts = `In #${last.n}, ${last.node} receives ${what} from ${last.from}, whose copy differs`;
+  const hint = message.type === 'checksum' ? collisionHint(message, last) : '';
+  return `${facts}, but sends nothing back.${hint}`;
+}
+
+/** Empty if the sums visibly differ, because the receiver then just failed to reply. */
+function collisionHint({ sum, parts }: { readonly sum: string; readonly parts?: object }, receiver: Handler): string {
+  // A status does not show the sums of parts.
+  if (parts !== undefined) return ' If it found the same sum for every part, your hash is too weak.';
+  return sum === sumOf(receiver.after) ? ' The two sums are equal, so your checksum misses the difference.' : '';
 }
 
 /** The two sites that the violation says have one sum, each with the event at which it had it. */
