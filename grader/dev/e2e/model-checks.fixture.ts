@@ -29,13 +29,20 @@ import { loadUnsandboxed } from '../../grading/sandbox/guest/load-unsandboxed.ts
 const SEEDS = 60;
 /** States per model check: enough to catch most variants in some world. */
 const STATES = 40_000;
+/** A storm's counterexample may be this many times as long as the shortest. */
+const FACTOR_MAX = 3;
 /**
- * Variants whose counterexample is known to be too long (see docs/known-limits.md). This one needs a stamp that is
- * ahead of the clock. In a storm, that takes an update for each millisecond that passes, while in a model check only
- * timers move the clock. Shrinking also keeps more of these updates than it needs.
+ * Lab → variant → its factor, for the counterexamples that are known to be too long (see docs/known-limits.md).
+ *
+ * `ties-after-a-restart` needs a stamp that is ahead of the clock. In a storm, that takes an update for each
+ * millisecond that passes, while in a model check only timers move the clock. Shrinking also keeps more of these
+ * updates than it needs.
  */
-const TOO_LONG = ['ties-after-a-restart'];
-/** Labs in which no model check finds the bug of any variant that names a storm, so no shortest run is known. */
+const TOO_LONG: Record<string, Record<string, number>> = { '03-gossip': { 'ties-after-a-restart': 6 } };
+/**
+ * Labs in which no model check finds the bug of any variant that names a storm, so no shortest run is known. Lab 09's
+ * figure in the known limits was measured by hand, on variants that name other tests.
+ */
 const NOTHING_TO_COMPARE = ['09-mapreduce-gfs-bigtable', '10-sharded-store'];
 
 const suites = await Promise.all(labFolders().map((lab) => loadSuite(lab)));
@@ -131,23 +138,27 @@ export async function modelCheckTests(lab: string, only?: readonly string[]): Pr
     const shortest = shortestOf(modelCheck, breaks, await built({ kind: 'variant', id }));
     return shortest === undefined ? undefined : { events, shortest };
   };
-  // A test for the whole lab, because not every pair can be compared. It also fails if the lists above are stale.
-  if (compared.length === 0) return;
+  const tooLong = TOO_LONG[lab] ?? {};
+  if (compared.length === 0 && (only !== undefined || Object.keys(tooLong).length === 0)) return;
+  // A test for the whole lab, because not every pair can be compared.
   const isComparable = !NOTHING_TO_COMPARE.includes(lab);
   const name = isComparable
     ? 'the counterexample of a storm is at most three times the shortest, unless it is known to be too long'
     : 'there is still no counterexample of a storm to compare with the shortest';
   test(name, { timeout: 1_800_000 }, async () => {
     let count = 0;
+    const foundTooLong = new Set<string>();
     for (const it of compared) {
       const lengths = await lengthsOf(it);
       if (lengths === undefined) continue;
       count++;
-      const events = expect.soft(lengths.events, `variant ${it.id} in ${it.world}`);
-      if (TOO_LONG.includes(it.id)) events.toBeGreaterThan(3 * lengths.shortest);
-      else events.toBeLessThanOrEqual(3 * lengths.shortest);
+      const factor = lengths.events / lengths.shortest;
+      expect.soft(factor, `variant ${it.id} in ${it.world}`).toBeLessThanOrEqual(tooLong[it.id] ?? FACTOR_MAX);
+      if (factor > FACTOR_MAX) foundTooLong.add(it.id);
     }
     expect(count > 0, `${count} variants compared`).toBe(isComparable);
+    const stale = Object.keys(tooLong).filter((id) => (only?.includes(id) ?? true) && !foundTooLong.has(id));
+    expect(stale, 'Remove these from TOO_LONG').toEqual([]);
   });
 
   /**
