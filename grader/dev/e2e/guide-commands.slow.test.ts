@@ -1,6 +1,6 @@
 /**
  * Runs the commands of the guides as they are written, in a copy of the kit. `guide-commands.test.ts` looks for them in
- * this file, so write each one out. They use the guides' ports, and some need Redis, Go or a package registry.
+ * this file, so write each one out. They use the guides' ports, and some need Redis, Go, Python or a registry.
  */
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,6 +8,7 @@ import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { startedProgram } from '#dev/commands';
 import { copyCourse, solve } from '#dev/course-copy';
 import { linkKit } from '#dev/course-folder';
+import { examplesIn } from '#dev/examples';
 import { freePort, startRedis } from '#dev/redis';
 import { kitVersion } from '../../grading/loader/kit.ts';
 import { resolveLab } from '../../grading/loader/labs.ts';
@@ -69,6 +70,7 @@ async function start(command: string, ready: RegExp) {
   const running = launch(command);
   await expect.poll(() => oneLine(running.printed()), { timeout: 180_000, message: command }).toMatch(ready);
   return {
+    printed: () => running.printed(),
     stop: () => running.kill('SIGINT'),
     /** Repeats the line until it has that effect, because a real cluster may be between leaders. */
     type(line: string, reply: RegExp) {
@@ -162,6 +164,7 @@ describe('a student', () => {
 describe('a cluster', () => {
   test('of lab 06 takes commands', async () => {
     await startAndStop('npx lockstep cluster 06 --solution', READY);
+    await startAndStop('npx lockstep cluster 06 --solution --option compactAfter=null', READY);
     solveLab('06');
     const { type } = await start('npx lockstep cluster 06', READY);
     await type('put greeting hello', /OK/);
@@ -197,6 +200,7 @@ describe('a cluster', () => {
     for (const number of ['01', '04', '07', '09']) solveLab(number);
     await startAndStop('npx lockstep cluster 01', READY);
     const paxos = await start('npx lockstep cluster 04', READY);
+    await paxos.type('help', /propose/);
     await paxos.type('p1 propose value=red', /outputs.*red/);
     await paxos.stop();
     const raft = await start('npx lockstep cluster 07', READY);
@@ -218,12 +222,24 @@ describe('a cluster', () => {
     await replicas.stop();
     const sentinels = await start('npx lockstep cluster 08 --part B', READY);
     await sentinels.type('s1 SENTINEL MASTERS', /mymaster/);
-    await sentinels.type('kill master', /Killed/);
     await sentinels.stop();
     const shards = await start('npx lockstep cluster 08 --part C', READY);
     const client = await start('redis-cli -p 7379 -c', /^/);
     await client.type('SET foo 1', /OK/);
     await shards.type('a2 CLUSTER FAILOVER TAKEOVER', /a2 is now a master/);
+  });
+
+  test('of lab 08 fails over under the Python client', async () => {
+    solveLab('08');
+    // These keep the package out of this machine's Python.
+    vi.stubEnv('PIP_TARGET', at('../python'));
+    vi.stubEnv('PYTHONPATH', at('../python'));
+    await run('pip install redis');
+    writeFile(at('../client.py'), examplesIn('labs/cluster.md', 'python').join(''));
+    const sentinels = await start('npx lockstep cluster 08 --part B', READY);
+    const client = await start('python3 -u ../client.py', /written; .*7379/);
+    await sentinels.type('kill master', /Killed/);
+    await expect.poll(client.printed, { timeout: 60_000 }).toMatch(/written; .*738[01]/);
   });
 
   test('of lab 10', async () => {
@@ -277,6 +293,9 @@ describe('a teacher', () => {
     await run('npx lockstep class 01 ../lab1.zip --roster ../lab1.csv', /^0 .*Ada/);
     cpSync(at('../lab1.zip'), at('../submissions.zip'));
     await run('npx lockstep class 01 ../submissions.zip --diff');
+    writeFiles(top, handInOf('01', skeleton, '2025/cy'));
+    await writeZip(at('../2026.zip'), handInOf('01', skeleton, 'dee'));
+    await run('npx lockstep class 01 ../lab1.zip --earlier ../2025 ../2026.zip --released none', /^0 .*Ada/);
     writeFiles(top, handInOf('01', skeleton, 'lab1-late/bob'));
     await run('npx lockstep class 01 ../lab1-late --add', /^0 .*Bob/);
     await writeZip(at('../gfs.zip'), handInOf('09', skeleton, 'ada'));
@@ -310,6 +329,8 @@ describe('a teacher', () => {
     await run('npx lockstep autograder 01 gradescope');
     await run('npx lockstep autograder 01 prairielearn');
     await run('npx lockstep autograder 01 classroom50');
+    await run('npx lockstep handout ../raft --up-to 06 --solutions 05');
+    expect(existsSync(at('../raft/solutions/05-raft-election/server.ts'))).toBe(true);
     await run('npx lockstep handout ../students --up-to 01');
     writeFile(at('labs/points.md'), `${read('labs/points.md')}\nA correction.\n`);
     await run('npx lockstep handout ../students.zip --up-to 01');

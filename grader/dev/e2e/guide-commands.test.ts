@@ -9,13 +9,15 @@ import { guides, readInKit } from './guides.fixture.ts';
 const notRun = {
   'git clone ADDRESS lockstep': 'The address depends on where Lockstep is published.',
   'git pull': "It needs a teacher's repository, and runs none of our code.",
-  'pip install redis': "It would change this machine's Python.",
   'Set-ExecutionPolicy -Scope CurrentUser RemoteSigned': "It would change a Windows user's security settings.",
   '(redis-cli -p 7379 GET counter).Length': 'It needs PowerShell. We run the POSIX command beside it.',
   '.ci/run': 'It runs the tests. The workflow runs the same stages as separate jobs.',
   'npm run test:all': 'It runs the tests. .ci/run starts each of its stages.',
   'npm run test:slow': 'It would run itself. The weekly workflow starts each of its stages.',
   'npm run test:mutation -- lateness points/score': 'It would repeat a long part of the stage that runs all areas.',
+  'npx vitest run --mode slow prediction': 'It runs a file of the slow tier.',
+  'npm run bench -- nemesis': 'It runs dozens of real clusters, for a minute each. We run one for lab 06.',
+  'npm run bench -- nemesis-wrong': 'It runs a real cluster for each of hundreds of variants, for a minute each.',
 };
 
 /** The command, the file that runs it, and how it is written there, if that differs. */

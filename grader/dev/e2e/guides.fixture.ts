@@ -11,7 +11,7 @@ const pagesIn = (folder: string) =>
 
 export const guides = [
   'README.md',
-  'lectures/README.md',
+  ...['lectures', 'solutions', 'findings'].map((folder) => `${folder}/README.md`),
   ...['grader/docs', 'labs', '.github'].flatMap(pagesIn),
   ...groups.map((group) => `grader/${group}/README.md`).filter((path) => existsSync(join(kitRoot, path))),
 ];

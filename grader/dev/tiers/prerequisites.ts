@@ -63,6 +63,13 @@ export const python: Prerequisite = {
   ...fromDebian('python3', 'On macOS: brew install python'),
 };
 
+/** A guide has its reader install a Redis client with it. */
+export const pip: Prerequisite = {
+  name: 'Python 3 with pip',
+  isPresent: () => ['python3', 'pip'].every((name) => onPath(name) !== undefined),
+  ...fromDebian('python3-pip', 'Elsewhere: put `python3` and `pip` on the PATH'),
+};
+
 export const wine: Prerequisite = {
   name: 'Wine and binutils',
   isPresent: () =>
