@@ -11,7 +11,7 @@ async function causeOf(lab: string, id: string, test: string, edits: { [file: st
 }
 
 test.each([
-  ['03-gossip', 'linear-sums-of-parts', 'equal-updates-in-pairs-1', 'the same sum for every part'],
+  ['03-gossip', 'linear-sums-of-parts', 'equal-updates-in-pairs-1', 'do not collide easily'],
   [MEMBERSHIP, 'learners-keep-leader', 'learners-are-no-quorum', 's1 must not count the non-voters {s3}'],
   [MEMBERSHIP, 'new-voters-confirm-reads', 'old-voter-falls-silent', 'of the old voters and a majority of the new'],
   [MEMBERSHIP, 'promoted-stays-learner', 'one-thing-changes', 's2 must leave the learners'],

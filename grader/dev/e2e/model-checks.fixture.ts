@@ -41,7 +41,7 @@ const FACTOR_MAX = 3;
 const TOO_LONG: Record<string, Record<string, number>> = { '03-gossip': { 'ties-after-a-restart': 6 } };
 /**
  * Labs in which no model check finds the bug of any variant that names a storm, so no shortest run is known. Lab 09's
- * figure in the known limits was measured by hand, on variants that name other tests.
+ * figure in the known limits was measured by hand, on variants whose `caughtBy` is not a storm.
  */
 const NOTHING_TO_COMPARE = ['09-mapreduce-gfs-bigtable', '10-sharded-store'];
 

@@ -63,7 +63,7 @@ export const python: Prerequisite = {
   ...fromDebian('python3', 'On macOS: brew install python'),
 };
 
-/** A guide has its reader install a Redis client with it. */
+/** For `pip install redis` in labs/cluster.md. */
 export const pip: Prerequisite = {
   name: 'Python 3 with pip',
   isPresent: () => ['python3', 'pip'].every((name) => onPath(name) !== undefined),

@@ -39,7 +39,7 @@ export function makeCourseKey(root: string): string {
 }
 
 export const howToMakeOne = 'This command prints a good key: node -p "crypto.randomUUID()"';
-const LENGTH_MIN = 20;
+export const LENGTH_MIN = 20;
 const UNPREDICTABLE_MIN = 10;
 
 /**

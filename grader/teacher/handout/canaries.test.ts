@@ -69,7 +69,8 @@ test('the mark is found, and so is a key that is too long to occur by chance', (
 });
 
 test.each<[string, Record<string, string>, string[]]>([
-  ['weak', { '.course-key': 'last-term\n' }, ['last-term']],
+  ['an ordinary word', { '.course-key': 'distributed\n' }, []],
+  ['weak', { '.course-key': `${'ab'.repeat(10)}\n` }, ['ab'.repeat(10)]],
   ['unreadable', { '.course-key/a-folder-instead': '' }, []],
 ])('a key file that is %s is an error only if it is in use', (_, files, fromFile) => {
   const root = courseOf(files);

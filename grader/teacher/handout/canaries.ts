@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { solutionPath } from '../../grading/course/manifest.ts';
-import { KEY_FILE, readCourseKey } from '../../grading/loader/course-key.ts';
+import { KEY_FILE, LENGTH_MIN, readCourseKey } from '../../grading/loader/course-key.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { readText } from '../../grading/loader/read-text.ts';
 import type { Selection } from '../../grading/loader/student-copy.ts';
@@ -55,7 +55,8 @@ export function keysToScanFor(root: string, env: Readonly<Record<string, string 
   const inUse = readCourseKey(root, env) ?? '';
   const file = readText(join(root, KEY_FILE));
   const inFile = file.kind === 'text' ? file.text.trim() : '';
-  return [...new Set([inUse, inFile])].filter((key) => key !== '');
+  // A shorter text is not a valid key, and may be an ordinary word.
+  return [...new Set([inUse, inFile])].filter((key) => key.length >= LENGTH_MIN);
 }
 
 /** Returns how many `canaries` were searched for, and in `leaks` a sentence for each file that contains one. */

@@ -77,19 +77,17 @@ export const picture: DrawPicture<GossipTypes> = (nodes, violation) => {
   const rows = nodes.map(rowOf);
   // Two keys may differ only by a space at the end.
   const columns = keys.map((key) => (key === key.trim() ? key : `"${key}"`));
-  const legend = legendOf(
-    legendFor(rows, violation),
-    keys.length < allKeys.length && `Only ${keys.length} of the keys are shown.`,
-  );
+  const legend = legendFor(rows, violation, keys.length < allKeys.length);
   return { legend, columns: hasCounts ? [...columns, 'status'] : columns, rows };
 };
 
-/** In a report, it explains only what the boxes use. Elsewhere, one legend serves a whole run. */
-function legendFor(rows: readonly PictureRow[], violation: string): string {
+/** In a report, it explains only what the boxes use. Elsewhere, it changes as little as possible in a run. */
+function legendFor(rows: readonly PictureRow[], violation: string, omitsKeys: boolean): string {
   const boxes = rows.flatMap((row) => row.boxes);
   const hasSources = violation === '' || boxes.some(({ detail }) => detail?.startsWith('from'));
   return legendOf(
     "Each site's copy, according to its outputs.",
+    omitsKeys && `Only ${KEYS_MAX} of the keys are shown.`,
     hasSources && '"From" names the first sender.',
     boxes.some(({ text }) => text === DOUBTFUL) && '"Certificate?": may be gone, since the status counts fewer.',
     boxes.some(({ text }) => text === DISCARDED) && '"Discarded?": the status counts no certificate.',

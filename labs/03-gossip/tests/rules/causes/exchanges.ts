@@ -131,17 +131,23 @@ export function notExchanged(run: Run): string | undefined {
   if (message.type === 'contents' && !message.reply) return undefined;
   // In push, it is not up to the site that lacks the entry to go on.
   if (message.type === 'checksum' && message.reply && last.node === node) return undefined;
+  // If the other site has lost the entry in a restart, the two copies may well be equal.
+  const holder = last.node === node ? last.from : last.node;
+  const stored = stores.find((it) => it.node === holder);
+  const current = run.handlers.findLast((it) => it.node === holder && it.n <= last.n);
+  if (stored && current && restartSince(run, stored, current, (it) => has([it], wanted)) !== undefined)
+    return undefined;
   const what = message.type === 'checksum' ? 'a checksum' : 'contents with `reply: true`';
   const facts = `In #${last.n}, ${last.node} receives ${what} from ${last.from}, whose copy differs`;
   const hint = message.type === 'checksum' ? collisionHint(message, last) : '';
   return `${facts}, but sends nothing back.${hint}`;
 }
 
-/** Empty if the sums visibly differ, because the receiver then just failed to reply. */
+/** Empty if the receiver's status shows a different sum. It never shows the sums of parts. */
 function collisionHint({ sum, parts }: { readonly sum: string; readonly parts?: object }, receiver: Handler): string {
-  // A status does not show the sums of parts.
-  if (parts !== undefined) return ' If it found the same sum for every part, your hash is too weak.';
-  return sum === sumOf(receiver.after) ? ' The two sums are equal, so your checksum misses the difference.' : '';
+  const own = sumOf(receiver.after);
+  if (parts === undefined && own !== undefined && own !== sum) return '';
+  return ' If the sums matched, check that they are up to date, cover whole entries and do not collide easily.';
 }
 
 /** The two sites that the violation says have one sum, each with the event at which it had it. */
