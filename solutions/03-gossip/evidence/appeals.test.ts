@@ -29,5 +29,5 @@ test('after a tie, the violation and the picture agree about which site is out o
 
 test('the picture says when it leaves out keys', async () => {
   const { failures } = await reportOf('linear-sums-of-parts', { test: 'equal-updates-in-pairs-1' });
-  expect(failures[0]?.counterexample?.pictures.at(-1)?.picture.legend).toContain('Only 6 of the keys are shown.');
+  expect(failures[0]?.counterexample?.pictures?.at(-1)?.picture.legend).toContain('Only 6 of the keys are shown.');
 });
