@@ -136,6 +136,30 @@ const cluster = [
   }),
 ];
 
+const marksMissed = (id: string, title: string, ...rebooted: NodeId[]) =>
+  recovery('D', {
+    id,
+    title,
+    nodes: clusterOf([1, 2, 1], { backlog: 1 }),
+    script: [
+      startServing,
+      ...write('a1', 1, keyOf(0)),
+      hold(copiesTo('b2')),
+      ...reboot(...rebooted),
+      ask('a1', setSlot(2, 1, 'importing', 'b1')),
+      upTo(steps.output('a1', { type: 'ok', id: 2 })),
+      ask('b1', setSlot(3, 1, 'migrating', 'a1')),
+      ask('b1', setSlot(4, 0, 'importing', 'a1')),
+      wait(PERIOD / 4),
+      ...heal,
+      hold({ type: ['restore', 'handOver'] }),
+      synchronise,
+      ...startMove(0, 'a1', 'b1'),
+      crash('b1'),
+      ...heal,
+    ],
+  });
+
 const moves = [
   recovery('D', {
     id: 'empty-slot-moves',
@@ -195,27 +219,16 @@ const moves = [
       ask('a2', get(7, keyOf(6))),
     ],
   }),
-  recovery('D', {
-    id: 'snapshot-of-marks',
-    title: 'a replica without keys misses the start of two moves, has time to catch up, and then loses its master',
-    nodes: clusterOf([1, 2, 1], { backlog: 1 }),
-    script: [
-      startServing,
-      ...write('a1', 1, keyOf(0)),
-      hold(copiesTo('b2')),
-      ask('a1', setSlot(2, 1, 'importing', 'b1')),
-      upTo(steps.output('a1', { type: 'ok', id: 2 })),
-      ask('b1', setSlot(3, 1, 'migrating', 'a1')),
-      ask('b1', setSlot(4, 0, 'importing', 'a1')),
-      wait(PERIOD / 4),
-      ...heal,
-      hold({ type: ['restore', 'handOver'] }),
-      synchronise,
-      ...startMove(0, 'a1', 'b1'),
-      crash('b1'),
-      ...heal,
-    ],
-  }),
+  marksMissed(
+    'snapshot-of-marks',
+    'a replica without keys misses the start of two moves, has time to catch up, and then loses its master',
+  ),
+  // A master that keeps a longer backlog sends no snapshot in the scenario above.
+  marksMissed(
+    'marks-after-restart',
+    'a replica without keys restarts, misses the start of two moves, has time to catch up, and then loses its master',
+    'b2',
+  ),
   recovery('D', {
     id: 'slots-move-together',
     title: 'a full and an empty slot leave one shard at once, and the first target imports a slot with one key too',
