@@ -1,6 +1,8 @@
 /** Runs in which lab 08's rules once accused a correct program. A quick run does not reach them. */
 import { describe, expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
+import { allTests } from '../../../grader/grading/course/suite.ts';
+import { loadSuite } from '../../../grader/grading/loader/load-suite.ts';
 
 const { programOf, reportOf } = gradingOf('08-redis');
 
@@ -68,4 +70,49 @@ describe('a node may take the steps that are due before it reads a message', () 
   ] as const)('such a %s passes %s', async ([role, test]) => {
     expect(await reportOf({ program: programs[role](), test, seeds: 50 })).toMatchObject(passes(50));
   });
+});
+
+test('a node whose heartbeats are as rare as the specification allows passes part D', async () => {
+  const program = programOf(
+    { kind: 'solution' },
+    {
+      'cluster-node.ts': [
+        ['private bootedAt = 0;', 'private bootedAt = 0; private reported: NodeId[] = [];'],
+        [
+          "this.setTimer('tick', this.random() * this.options.period);",
+          "this.setTimer('tick', 1.49 * this.options.period); this.setTimer('look', this.options.period / 4);",
+        ],
+        ["this.setTimer('tick', this.options.period);", "this.setTimer('tick', 1.49 * this.options.period);"],
+        ['> this.options.period + this.options.nodeTimeout;', '> this.options.nodeTimeout;'],
+        [
+          "else if (name === 'stand') this.stand();",
+          `else if (name === 'stand') this.stand();
+          else if (name === 'look') {
+            const suspects = this.peers.filter((peer) => this.suspects(peer));
+            if (suspects.some((peer) => !this.reported.includes(peer))) this.sendHeartbeats();
+            this.reported = suspects;
+            this.setTimer('look', this.options.period / 4);
+          }`,
+        ],
+      ],
+    },
+  );
+  expect(await reportOf({ program, part: 'D', seeds: 1 })).toMatchObject({ problems: [], failures: [] });
+});
+
+test("part D's scenarios crash at most one node in each shard, and restart none while a slot moves", async () => {
+  const scenarios = allTests(await loadSuite('08-redis')).flatMap((it) =>
+    it.kind === 'scenario' && it.part === 'D' ? it : [],
+  );
+  expect(scenarios).not.toEqual([]);
+  for (const { id, script } of scenarios) {
+    const shards = script.flatMap((step) => (step.kind === 'crash' ? step.node.charAt(0) : []));
+    expect(shards, id).toEqual([...new Set(shards)]);
+    const restart = script.findIndex(({ kind }) => kind === 'restart');
+    if (restart === -1) continue;
+    const lastMark = script.findLastIndex((step) => step.kind === 'request' && Object(step.request).type === 'setSlot');
+    // A script learns that a move has ended by waiting for the target's heartbeat.
+    const awaited = script.slice(lastMark, restart).flatMap((step) => (step.kind === 'expect' ? step.what.kind : []));
+    expect(awaited, id).toContain('sent');
+  }
 });

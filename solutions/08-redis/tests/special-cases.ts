@@ -1,5 +1,5 @@
 /** Operations that have nothing to do, or just one item, followed by a restart or a failover and by more work. */
-import { type NodeId, steps, times } from '#course';
+import { type NodeId, type Step, steps, times } from '#course';
 import * as redis from '#lab/08-redis';
 
 const { ask, crash, hold, restart, wait } = steps;
@@ -136,16 +136,16 @@ const cluster = [
   }),
 ];
 
-const marksMissed = (id: string, title: string, ...rebooted: NodeId[]) =>
+const marksMissed = (id: string, title: string, atBoot: readonly Step[]) =>
   recovery('D', {
     id,
     title,
     nodes: clusterOf([1, 2, 1], { backlog: 1 }),
     script: [
+      ...atBoot,
       startServing,
       ...write('a1', 1, keyOf(0)),
       hold(copiesTo('b2')),
-      ...reboot(...rebooted),
       ask('a1', setSlot(2, 1, 'importing', 'b1')),
       upTo(steps.output('a1', { type: 'ok', id: 2 })),
       ask('b1', setSlot(3, 1, 'migrating', 'a1')),
@@ -222,12 +222,13 @@ const moves = [
   marksMissed(
     'snapshot-of-marks',
     'a replica without keys misses the start of two moves, has time to catch up, and then loses its master',
+    [],
   ),
   // A master that keeps a longer backlog sends no snapshot in the scenario above.
   marksMissed(
-    'marks-after-restart',
-    'a replica without keys restarts, misses the start of two moves, has time to catch up, and then loses its master',
-    'b2',
+    'marks-in-first-snapshot',
+    'a replica copies nothing until two moves have started, has time to catch up, and then loses its master',
+    [hold(copiesTo('b2'))],
   ),
   recovery('D', {
     id: 'slots-move-together',
