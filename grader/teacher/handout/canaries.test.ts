@@ -62,10 +62,10 @@ test('only a skeleton or a solution that is handed out makes a passage public', 
   expect(leaksIn({ [SOLUTION]: notes })).toHaveLength(1);
 });
 
-test('the mark is found, and so is a key that is too long to occur by chance', () => {
+test('the mark is found, and so is a key', () => {
   const files = { a: '// NOT-FOR-STUDENTS', b: 'key=12345678', c: '' };
   expect(leaksIn(files, {}, [], ['12345678'])).toEqual(['a is marked NOT-FOR-STUDENTS.', 'b contains the course key.']);
-  expect(leaksIn(files, {}, [], ['1234567'])).toHaveLength(1);
+  expect(leaksIn(files, {}, [], ['87654321'])).toHaveLength(1);
 });
 
 test.each<[string, Record<string, string>, string[]]>([

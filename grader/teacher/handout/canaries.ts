@@ -52,11 +52,13 @@ function readCode(path: string, root: string): string {
  * assistant who sets the variable may not be allowed to read the file. Throws whatever `readCourseKey` does.
  */
 export function keysToScanFor(root: string, env: Readonly<Record<string, string | undefined>>): string[] {
-  const inUse = readCourseKey(root, env) ?? '';
+  const inUse = readCourseKey(root, env);
+  const keys = new Set(inUse === undefined ? [] : [inUse]);
   const file = readText(join(root, KEY_FILE));
   const inFile = file.kind === 'text' ? file.text.trim() : '';
   // A shorter text is not a valid key, and may be an ordinary word.
-  return [...new Set([inUse, inFile])].filter((key) => key.length >= LENGTH_MIN);
+  if (inFile.length >= LENGTH_MIN) keys.add(inFile);
+  return [...keys];
 }
 
 /** Returns how many `canaries` were searched for, and in `leaks` a sentence for each file that contains one. */
@@ -87,7 +89,7 @@ export function scanForLeaks(
   const leaks = [...files].flatMap(([path, content]) => {
     const text = path.endsWith('.html') ? withoutTags(String(content)) : String(content);
     if (text.includes(MARK)) return `${path} is marked ${MARK}.`;
-    if (keys.some((key) => key.length >= 8 && text.includes(key))) return `${path} contains the course key.`;
+    if (keys.some((key) => text.includes(key))) return `${path} contains the course key.`;
     // Public and hidden tests naturally share some code, but any passage from a solution is a leak.
     const found = passagesOf(text).filter(([passage]) => canaries.has(passage));
     const [passage = '', line] =
