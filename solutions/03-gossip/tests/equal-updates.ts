@@ -47,9 +47,9 @@ const pairs = nine.flatMap((left, i) => nine.slice(i + 1).map((right) => [left, 
 
 /** A slow but correct design would run out of turns if one scenario had all 36 pairs. */
 const ofPairs = [0, 12, 24].map(
-  (from, third): Updates => ({
+  (from, i): Updates => ({
     title:
-      `for the ${['first', 'second', 'last'][third]} 12 of the 36 pairs of nine keys, ` +
+      `for the ${['first', 'second', 'last'][i]} 12 of the 36 pairs of nine keys, ` +
       'two sites make the same change to one key each, and exchange again',
     keys: nine,
     rounds: pairs

@@ -132,10 +132,11 @@ export function notExchanged(run: Run): string | undefined {
   // In push, it is not up to the site that lacks the entry to go on.
   if (message.type === 'checksum' && message.reply && last.node === node) return undefined;
   // If the other site has lost the entry in a restart, the two copies may well be equal.
-  const holder = last.node === node ? last.from : last.node;
-  const stored = stores.find((it) => it.node === holder);
-  const current = run.handlers.findLast((it) => it.node === holder && it.n <= last.n);
-  if (stored && current && restartSince(run, stored, current, (it) => has([it], wanted)) !== undefined)
+  const { cause } = last.event;
+  const sending = cause.kind === 'deliver' ? run.handlers.find(({ n }) => n === eventOf(cause.sent)) : undefined;
+  const atHolder = last.node === node ? sending : last;
+  const stored = stores.find((it) => it.node === atHolder?.node);
+  if (stored && atHolder && restartSince(run, stored, atHolder, (it) => has([it], wanted)) !== undefined)
     return undefined;
   const what = message.type === 'checksum' ? 'a checksum' : 'contents with `reply: true`';
   const facts = `In #${last.n}, ${last.node} receives ${what} from ${last.from}, whose copy differs`;
@@ -143,7 +144,7 @@ export function notExchanged(run: Run): string | undefined {
   return `${facts}, but sends nothing back.${hint}`;
 }
 
-/** Empty if the receiver's status shows a different sum. It never shows the sums of parts. */
+/** Empty if the message has no parts and the receiver's status shows a different sum. No status shows parts. */
 function collisionHint({ sum, parts }: { readonly sum: string; readonly parts?: object }, receiver: Handler): string {
   const own = sumOf(receiver.after);
   if (parts === undefined && own !== undefined && own !== sum) return '';
