@@ -63,11 +63,11 @@ export function checkGoals({ manifest, tests, isFull, say }: LabCheck, correct: 
         for (const it of rare) if (folds.reached(it.rule)) it.runs++;
         rare = rare.filter(({ runs }) => runs < (runs === seed ? IN_A_ROW : needed));
       }
-      for (const { rule, runs } of rare)
-        say(
-          false,
-          `${label}: only ${runs} of ${seeds} runs of ${storm.id} reach the goal of ${rule.id} (needs ${needed})`,
-        );
+      // The rules that a lab inherits share an id, and often a goal.
+      const problems = new Set(
+        rare.map(({ rule, runs }) => `only ${runs} of ${seeds} runs of ${storm.id} reach the goal of ${rule.id}`),
+      );
+      for (const problem of problems) say(false, `${label}: ${problem} (needs ${needed})`);
     }
   }
 }

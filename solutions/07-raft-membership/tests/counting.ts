@@ -215,7 +215,8 @@ export const countingTests: readonly Test[] = [
     id: 'shrinking-storm',
     title: 'servers are added, promoted and removed while others crash and messages are lost',
     properties: raft.stormRules.shrinking,
-    seeds: 6,
+    // With a leader that repeats its configuration, about one run in ten reaches no goal.
+    seeds: 9,
     features: ['promotions', 'removals', 'reads'],
     world: (draw) =>
       raft.stormy(draw, { kinds: ['addLearner', 'promote', 'removeOther'], checkQuorum: false, heals: false }),
