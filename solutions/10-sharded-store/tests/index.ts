@@ -1,5 +1,7 @@
 /** Lab 10's hidden tests: more storms and model checks, and situations that a storm is too short or too small for. */
 import type { Test } from '#course';
+import { bystanders } from './bystanders.ts';
+import { lastingFaults } from './episodes.ts';
 import { modelChecks } from './model-checks.ts';
 import { oldMessages } from './old-messages.ts';
 import { outages } from './outages.ts';
@@ -16,4 +18,6 @@ export const hiddenTests: readonly Test[] = [
   ...sizes,
   ...modelChecks,
   ...storms,
+  lastingFaults,
+  bystanders,
 ];

@@ -3,16 +3,14 @@
  * Meanwhile the groups fail over, shards move, and other clients use the same keys. In the other storms a lock is held
  * for only a few messages, so a failover or a move rarely meets two holders.
  */
-import type { Draw, Fault, MessageFilter, NodeId, PlannedWorld } from '#course';
-import { crashOf, numbered, within } from '#course';
+import { type Draw, type NodeId, numbered, type PlannedWorld } from '#course';
 import * as store from '#lab/10-sharded-store';
-import type { Op, StoreOptions } from '../../../labs/10-sharded-store/messages.ts';
+import type { Op } from '../../../labs/10-sharded-store/messages.ts';
+import { groups, HOP, shards, Timeline } from './timeline.ts';
 
 const { append, get, remove } = store;
 
-/** These are in periods, like all times in this file. */
-const HOP = 1 / 20;
-/** The time for each thing that happens during the stalls. */
+/** The time for each thing that happens during the stalls. It is in periods, like all times in this file. */
 const SLOT = 0.45;
 /** Nothing is requested for this long after the last stall has ended. */
 const QUIET = 5;
@@ -21,7 +19,6 @@ const QUIET = 5;
 const LONG_STALL = 22;
 
 const EPISODES = 3;
-const shards = ['a', 'b', 'c'];
 const stalledClients = ['c1', 'c2', 'c3'];
 const otherClients = ['c4', 'c5'];
 
@@ -50,62 +47,37 @@ export const stalledCommits = store.testsFor('D', true).storm({
 class StalledStore {
   private readonly draw: Draw;
   private readonly changes: readonly Change[];
-  private readonly options: StoreOptions;
-  /** Where the shards will be if all moves so far take place. */
-  private readonly owners: { [shard: string]: NodeId };
-  private readonly load: store.Planned[] = [];
-  private readonly faults: Fault[] = [];
-  private readonly filters: MessageFilter[] = [];
-  private requests = 0;
-  /** How far the plan has got. */
-  private time = 0;
+  private readonly timeline: Timeline;
   /** Each episode has a new key in every shard, so that counters of its versions start low and may repeat. */
   private name = '';
 
   constructor(source: Draw) {
     this.draw = source.sequence('stalls');
     this.changes = this.draw.pick(changeLists);
-    this.owners = { a: 'g1', b: this.draw.pick(['g1', 'g2', 'g2']), c: 'g3' };
-    this.options = store.storeOptions({ ...this.owners }, 3, within(source, store.promises.period, 'period'));
+    this.timeline = new Timeline(source, { a: 'g1', b: this.draw.pick(['g1', 'g2', 'g2']), c: 'g3' });
   }
 
   world(): PlannedWorld {
-    const { options, load, faults, filters } = this;
-    const { period } = options;
     const names = numbered('x', EPISODES);
     for (const name of names) this.episode(name);
-    const healAt = this.time * period;
-    const callers = [...stalledClients, ...otherClients, ...numbered('o', shards.length)];
-    const nodes = store.storeNodes(options, callers, true);
-    // One shard at a time, because a commit across shards would make an idle group tick again.
-    const audit = shards.map((shard) => [
-      this.transaction(
-        'c5',
-        [...names, 'y'].map((name) => append(`${shard}/${name}`)),
-      ),
-    ]);
-    const network = { delay: HOP * period, filters };
-    return {
-      plan: { nodes, network, faults, ...store.endingOf(healAt, period, store.SETTLING) },
-      workload: store.inPhases([load, ...audit], { healAt, period, dead: [] }),
-    };
+    return this.timeline.world([...names, 'y']);
   }
 
   private episode(name: string): void {
-    const { draw } = this;
+    const { draw, timeline } = this;
     this.name = name;
     const clients = stalledClients.slice(0, draw.pick([1, 2, 2, 2, 3]));
     // With stale routes, the first hops would only be redirects.
     for (const [i, client] of [...clients, 'c4'].entries()) {
-      this.request(client, shards, i === 0 ? [append] : [get], this.time + i);
+      this.request(client, shards, i === 0 ? [append] : [get], timeline.time + i);
     }
-    this.time += clients.length + 2;
+    timeline.time += clients.length + 2;
 
     // Only readers can all have the same lock.
     const kinds = draw.pick([[get], [get], [append], [append], [append, get, remove]]);
     const [shared = 'a', ...others] = draw.shuffle(shards);
     const stalls = clients.map((client) => this.stall(client, [shared, ...draw.shuffle(others)], kinds));
-    this.time += SLOT;
+    timeline.time += SLOT;
     if (draw.oneIn(6)) this.outwait(clients, shared);
     for (const resume of draw.shuffle(stalls)) {
       this.change(shared);
@@ -115,85 +87,59 @@ class StalledStore {
       }
       if (draw.happens(0.8)) this.use(draw.shuffle(shards), [draw.pick([append, append, append, get])]);
       resume();
-      this.time += draw.pick([0.5, 1.5]);
+      timeline.time += draw.pick([0.5, 1.5]);
     }
-    this.time += QUIET;
+    timeline.time += QUIET;
   }
 
   /** Starts a transaction whose messages get stuck from one of its hops. Returns the function that ends that. */
   private stall(client: NodeId, order: readonly string[], kinds: readonly Kind[]): () => void {
-    const { draw, owners } = this;
-    const { groups, period } = this.options;
+    const { draw, timeline } = this;
     const used = order.slice(0, draw.pick([2, 2, 3]));
-    const last = owners[used.at(-1) ?? ''] as NodeId; // every shard has one
-    const id = this.request(client, draw.oneIn(3) ? used.toReversed() : used, kinds, this.time);
-    const from = (this.time + (draw.pick([1, 1, 1, 1, 2, 3, 3, 4, 5]) - 0.5) * HOP) * period;
+    const last = timeline.ownerOf(used.at(-1) ?? '');
+    const id = this.request(client, draw.oneIn(3) ? used.toReversed() : used, kinds, timeline.time);
+    const from = timeline.time + (draw.pick([1, 1, 1, 1, 2, 3, 3, 4, 5]) - 0.5) * HOP;
     const match = { to: draw.oneIn(4) ? groups : last, where: store.mentionsAny([client, id]) };
-    this.time += draw.pick([0, 1, 4]) * HOP;
-    return () => {
-      const until = this.time * period;
-      this.filters.push({
-        ...match,
-        window: [from, until],
-        then: draw.oneIn(4) ? { kind: 'drop' } : { kind: 'hold', until },
-      });
-    };
+    timeline.time += draw.pick([0, 1, 4]) * HOP;
+    return () => timeline.cut(match, draw.oneIn(4) ? 'lost' : 'late', from);
   }
 
   /** The stalls last until their clients may give up. Each then has another request, whose first replies are lost. */
   private outwait(clients: readonly NodeId[], shared: string): void {
-    const { period } = this.options;
-    for (const client of clients) this.load.push(this.transaction(client, [append(`${shared}/y`)]));
-    const window = [(this.time + 10) * period, (this.time + LONG_STALL + 4) * period] as const;
-    this.filters.push({ to: clients, window, then: { kind: 'drop' } });
-    this.time += LONG_STALL;
+    const { timeline } = this;
+    for (const client of clients) timeline.startNext(client, [append(`${shared}/y`)]);
+    timeline.cut({ to: clients }, 'lost', timeline.time + 10, timeline.time + LONG_STALL + 4);
+    timeline.time += LONG_STALL;
   }
 
   private change(shared: string): void {
-    const { draw } = this;
+    const { draw, timeline } = this;
     for (const kind of this.changes) {
       if (draw.oneIn(4)) continue;
-      if (kind === 'failover') this.failOver();
+      if (kind === 'failover') timeline.failOver();
       else this.move(draw.pick([[shared], [shared], shards]), kind === 'return');
     }
   }
 
   private use(used: readonly string[], kinds: readonly Kind[]): void {
-    this.request(this.draw.pick(otherClients), used, kinds, this.time);
-    this.time += SLOT;
+    const { draw, timeline } = this;
+    this.request(draw.pick(otherClients), used, kinds, timeline.time);
+    timeline.time += SLOT;
   }
 
   private move(moved: readonly string[], returns: boolean): void {
-    const { groups, period } = this.options;
+    const { draw, timeline } = this;
     for (const shard of moved) {
-      const node = `o${1 + shards.indexOf(shard)}`;
-      const from = this.owners[shard] as NodeId; // every shard has one
-      const to = this.draw.pick(groups.filter((group) => group !== from));
-      this.load.push({ node, request: store.move(++this.requests, shard, to), at: this.time * period });
-      if (returns) this.load.push({ node, request: store.move(++this.requests, shard, from) });
-      else this.owners[shard] = to;
+      const from = timeline.ownerOf(shard);
+      timeline.startMove(shard, draw.pick(groups.filter((group) => group !== from)));
+      if (returns) timeline.startNextMove(shard, from);
     }
-    this.time += returns ? 2 * SLOT : SLOT;
-  }
-
-  private failOver(): void {
-    const { groups, period } = this.options;
-    const { faults = [] } = crashOf(groups, period / 1000)(this.time * period);
-    this.faults.push(...faults);
-    this.time += HOP;
+    timeline.time += returns ? 2 * SLOT : SLOT;
   }
 
   /** Plans a transaction on this episode's key in each of the shards, and returns its id. */
   private request(client: NodeId, used: readonly string[], kinds: readonly Kind[], at: number): string {
-    const planned = this.transaction(
-      client,
-      used.map((shard) => this.draw.pick(kinds)(`${shard}/${this.name}`)),
-    );
-    this.load.push({ ...planned, at: at * this.options.period });
-    return planned.request.id;
-  }
-
-  private transaction(node: NodeId, ops: readonly Op[]): store.Planned {
-    return { node, request: store.transaction(++this.requests, ops) };
+    const ops = used.map((shard) => this.draw.pick(kinds)(`${shard}/${this.name}`));
+    return this.timeline.start(client, ops, at);
   }
 }
