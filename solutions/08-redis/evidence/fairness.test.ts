@@ -100,6 +100,49 @@ test('a node whose heartbeats are as rare as the specification allows passes par
   expect(await reportOf({ program, part: 'D', seeds: 1 })).toMatchObject({ problems: [], failures: [] });
 });
 
+describe.for([0.01, 0.5, 1])('a master that adds a mark %d P after setSlot', (periods) => {
+  const edits: Record<string, [string, string][]> = {
+    'migrating-node.ts': [
+      [
+        'const { id, slot, state, shard } = command;',
+        `  this.queued.set('mark ' + command.id, command);
+          this.setTimer('mark ' + command.id, ${periods} * this.options.period);
+        }
+
+        private readonly queued = new Map<string, CommandOf<'setSlot'>>();
+
+        override onTimer(name: string): void {
+          const command = this.queued.get(name);
+          if (command === undefined) return super.onTimer(name);
+          if (this.master !== null) return;
+          const { id, slot, state, shard } = command;`,
+      ],
+    ],
+  };
+
+  test('passes part D', async () => {
+    const program = programOf({ kind: 'solution' }, edits);
+    expect(await reportOf({ program, part: 'D', seeds: 10 })).toMatchObject({ problems: [], failures: [] });
+  });
+
+  test.for([
+    ['snapshot-without-marks', 'marks-in-first-snapshot'],
+    ['mark-not-replicated', 'source-fails-over'],
+  ] as const)('is still caught if it has the bug %s', async ([id, test]) => {
+    const { failures } = await reportOf({ program: programOf({ kind: 'variant', id }, edits), test, show: 'none' });
+    expect(failures.map((it) => it.id)).toContain('steps-replicated');
+  });
+
+  test('is caught if a snapshot without the mark is all that its replica gets', async () => {
+    const program = programOf(
+      { kind: 'variant', id: 'snapshot-without-marks' },
+      { ...edits, 'server.ts': [['of this.replicas) this.send', 'of this.reports.keys()) this.send']] },
+    );
+    const { failures } = await reportOf({ program, test: 'marks-in-first-snapshot', show: 'none' });
+    expect(failures.map((it) => it.id)).toContain('steps-replicated');
+  });
+});
+
 test("part D's scenarios crash at most one node in each shard, and restart none while a slot moves", async () => {
   const scenarios = allTests(await loadSuite('08-redis')).flatMap((it) =>
     it.kind === 'scenario' && it.part === 'D' ? it : [],

@@ -150,7 +150,7 @@ const marksMissed = (id: string, title: string, atBoot: readonly Step[]) =>
       upTo(steps.output('a1', { type: 'ok', id: 2 })),
       ask('b1', setSlot(3, 1, 'migrating', 'a1')),
       ask('b1', setSlot(4, 0, 'importing', 'a1')),
-      wait(PERIOD / 4),
+      wait(2 * PERIOD), // a master may add the marks on its next tick
       ...heal,
       hold({ type: ['restore', 'handOver'] }),
       synchronise,

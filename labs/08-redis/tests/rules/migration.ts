@@ -1,6 +1,6 @@
 /** Part D: what clients see of a slot that moves, and what the replicas have at each step. */
 import { type Handler, type Moment, type NodeId, NodeMonitor, showName, showValue } from '#course';
-import type { ClusterStatus, CommandOf, Mark, Reply } from '../../messages.ts';
+import type { ClusterStatus, CommandOf, Mark, Message, Reply } from '../../messages.ts';
 import { showReply } from './commands.ts';
 import { valueIn } from './common.ts';
 import { mastersOf } from './failure-detection.ts';
@@ -16,11 +16,26 @@ interface Added extends Moment {
   isLost?: boolean;
 }
 
+interface AddedMark extends Added {
+  /** A replica has the mark once it reaches this offset. While the mark is pending, this is only a lower bound. */
+  offset: number;
+  /** The master added nothing on `setSlot`, and has neither sent nor announced the mark. It might add it later. */
+  isPending: boolean;
+}
+
+/** The marks in a message to a replica, each with the offset that the replica reaches by applying it. */
+function marksIn(message: Message): (Mark & { readonly offset: number })[] {
+  if (message.type === 'fullResync') return message.marks.map((mark) => ({ ...mark, offset: message.offset }));
+  if (message.type !== 'stream' && message.type !== 'partialResync') return [];
+  const start = message.type === 'stream' ? message.offset : message.asked.offset;
+  return message.entries.flatMap((entry, i) => (entry.type === 'mark' ? { ...entry, offset: start + i + 1 } : []));
+}
+
 export class Moves {
   /** By slot: the shard that it moves to. */
   readonly targets = new Map<number, number>();
   /** By slot and state. */
-  readonly marks = new Map<string, Added>();
+  readonly marks = new Map<string, AddedMark>();
   readonly writes = new Map<string, (Added & { readonly value: string })[]>();
   /** When the target first served each key. */
   readonly arrived = new Map<string, Moment>();
@@ -48,14 +63,17 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
       failovers.push(shard);
       for (const it of [...marks.values(), ...[...writes.values()].flat()])
         it.isLost ||= it.shard === shard && it.offset > before.offset;
+      for (const it of marks.values()) it.isLost ||= it.shard === shard && it.isPending;
     }
     if (request?.type === 'setSlot') {
       const { id, slot, state } = request;
       this.commands.set(id, request);
       if (state === 'importing') targets.set(slot, shard);
+      const isPending = after.offset === before.offset;
       if (after.master === null && !this.markOf(slot, state))
-        marks.set(`${slot} ${state}`, { ...this.now, shard, offset: before.offset + 1 });
+        marks.set(`${slot} ${state}`, { ...this.now, shard, offset: before.offset + 1, isPending });
     }
+    for (const { message } of sends) this.locateMarks(message);
     // Two replicas can win elections at nearly the same time. The shard then has two masters, and no guarantee.
     if (new Set(failovers).size < failovers.length) return;
     for (const { value } of outputs) {
@@ -90,9 +108,19 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
     return slotOf(key, this.options.slots.length);
   }
 
-  private markOf(slot: number, state: Mark['state']): Added | undefined {
+  private markOf(slot: number, state: Mark['state']): AddedMark | undefined {
     const mark = this.shared.marks.get(`${slot} ${state}`);
     return mark?.shard === this.shard && !mark.isLost ? mark : undefined;
+  }
+
+  /** The status does not include marks, so only messages to replicas reveal the offset of a delayed mark. */
+  private locateMarks(message: Message): void {
+    for (const { slot, state, offset } of marksIn(message)) {
+      const mark = this.markOf(slot, state);
+      if (mark === undefined) continue;
+      mark.offset = mark.isPending ? offset : Math.min(mark.offset, offset);
+      mark.isPending = false;
+    }
   }
 
   private judgeSnapshot(marks: readonly Mark[]): void {
@@ -101,7 +129,7 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
       const mark = this.markOf(slot, state);
       // Any later owner may have got the slot after the move had seemed finished.
       const isUnfinished = this.after.slots[slot]?.owner === this.options.slots[slot]?.owner;
-      if (mark && isUnfinished && !marks.some((it) => it.slot === slot && it.state === state))
+      if (mark && !mark.isPending && isUnfinished && !marks.some((it) => it.slot === slot && it.state === state))
         this.fail('steps-replicated', `sent a snapshot without the mark "${slot} ${state}"`, mark);
     }
   }
@@ -121,9 +149,11 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
     this.needs(
       did,
       `did not have the mark on slot ${slot} in its history`,
-      (it) => it.offset >= (mark?.offset ?? Infinity),
+      // Whatever its offset, a replica cannot have a mark that was never sent.
+      (it) => mark !== undefined && it.offset >= mark.offset && (it === this.after || !mark.isPending),
       mark,
     );
+    if (mark) mark.isPending = false;
   }
 
   private needsGone(did: string, slot: number, what: string, isGone: (key: string) => boolean): void {

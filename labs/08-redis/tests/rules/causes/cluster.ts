@@ -193,10 +193,10 @@ export function overwritten({ second }: Run): Finding {
   return `${second.node} already had ${showName(key)}, and the restore in #${second.n} overwrote it.`;
 }
 
-/** `first` is the `setSlot` that should have added the mark. */
-export function markNotAnEntry({ first }: Run): Finding {
+/** `first` is the `setSlot` that asked for the mark. The master may add it later, but before `second`. */
+export function markNotAnEntry({ first, second }: Run): Finding {
   if (first?.request?.type !== 'setSlot' || first.after?.master !== null) return undefined;
-  if (first.after.offset !== first.before?.offset) return undefined;
+  if ((second ?? first).after?.offset !== first.before?.offset) return undefined;
   return `The setSlot in #${first.n} did not raise ${first.node}'s offset. A mark must be an entry in the history.`;
 }
 
