@@ -2,8 +2,11 @@
  * Runs the commands of the guides as they are written, in a copy of the kit. `guide-commands.test.ts` looks for them in
  * this file, so write each one out. They use the guides' ports, and some need Redis, Go, Python or a registry.
  */
+import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { connect } from 'node:net';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { startedProgram } from '#dev/commands';
 import { copyCourse, solve } from '#dev/course-copy';
@@ -32,6 +35,7 @@ const binOf = (root: string, name: string) => join(root, 'node_modules/.bin', na
 for (const name of ['biome', 'tsx', 'vitest']) symlinkSync(binOf(kitRoot, name), binOf(clone, name));
 rmSync(binOf(clone, 'lockstep'));
 symlinkSync(join(clone, 'grader/cli/bin.mjs'), binOf(clone, 'lockstep'));
+const originalNames = readdirSync(clone);
 
 let cwd = clone;
 const at = (path: string) => join(cwd, path);
@@ -42,6 +46,7 @@ const remove = (path: string) => rmSync(at(path), { recursive: true, force: true
 beforeEach(() => {
   cwd = clone;
   for (const name of readdirSync(top)) if (name !== 'lockstep') remove(`../${name}`);
+  for (const name of readdirSync(clone)) if (!originalNames.includes(name)) remove(name);
   for (const name of ['.lockstep', 'course.yaml', 'labs', 'solutions']) remove(name);
   for (const name of ['labs', 'solutions']) cpSync(join(kitRoot, name), at(name), { recursive: true });
   remove('labs/logbook.txt');
@@ -270,6 +275,18 @@ describe('a cluster', () => {
     await startAndStop('npx lockstep node cluster.json s2 --replace', /Copied the data/);
   });
 
+  test('of one server that listens on another address', async () => {
+    solveLab('07');
+    const port = await freePort();
+    const addresses = { s1: `127.0.0.2:${port}` };
+    writeFile(at('cluster.json'), JSON.stringify({ name: 'behind-nat', lab: '07', servers: 1, addresses }));
+    // The guide has 0.0.0.0, but tests listen only on loopback.
+    await start('npx lockstep node cluster.json s1 --listen 127.0.0.1', READY);
+    const socket = connect(port, '127.0.0.1');
+    onTestFinished(() => void socket.destroy());
+    await once(socket, 'connect');
+  });
+
   test('under faults', async () => {
     for (const number of ['06', '08', '10']) solveLab(number);
     await run('npx lockstep cluster 06 --nemesis 60');
@@ -382,14 +399,27 @@ describe('a teacher', () => {
     cwd = at('../downloads');
     mkdirSync(cwd);
     renameSync(join(clone, `lockstep-${version}.tgz`), at(`lockstep-${version}.tgz`));
-    // Our own .npmrc tells npx to install nothing, and npm passes that on to the tests.
-    vi.stubEnv('npm_config_yes', undefined);
+    // Our own .npmrc tells npx to install nothing, and npm passes that on to the tests. A teacher would say yes.
+    vi.stubEnv('npm_config_yes', 'true');
     await run(`npx --package ./lockstep-${version}.tgz lockstep init my-course`);
     cwd = at('my-course');
     await run('npm install');
     await run('npx lockstep list', /^0 .*Warm-up/);
     symlinkSync(clone, at('../lockstep'));
     await run('npm install ../lockstep');
+    await run('npx lockstep list', /^0 .*Warm-up/);
+  });
+
+  test.for(['a folder', 'a tarball', 'a Git address'] as const)('starts a course from %s', async (kind) => {
+    const sources = {
+      'a folder': '../lockstep',
+      'a tarball': `lockstep-${kitVersion()}.tgz`,
+      'a Git address': `git+${pathToFileURL(kitRoot).href}#HEAD`, // the last commit, not the working tree
+    };
+    if (kind === 'a tarball') await run('npm pack');
+    await run(`npx lockstep init ../my-course --from "${sources[kind]}"`);
+    cwd = at('../my-course');
+    await run('npm install');
     await run('npx lockstep list', /^0 .*Warm-up/);
   });
 });
