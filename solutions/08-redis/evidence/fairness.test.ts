@@ -143,6 +143,73 @@ describe.for([0.01, 0.5, 1])('a master that adds a mark %d P after setSlot', (pe
   });
 });
 
+describe('a master that queues a mark for up to 1.5 P', () => {
+  /** It also adds the mark as soon as it has handled one of these messages, or gets another `setSlot`. */
+  const flushingOn = (types: readonly string[]) =>
+    programOf(
+      { kind: 'solution' },
+      {
+        'migrating-node.ts': [
+          [
+            'const { id, slot, state, shard } = command;',
+            `  this.flush();
+              this.queued = command;
+              this.setTimer('flush', 1.5 * this.options.period);
+            }
+
+            override onTimer(name: string): void {
+              if (name === 'flush') this.flush();
+              else super.onTimer(name);
+            }
+
+            private queued: CommandOf<'setSlot'> | undefined;
+
+            private flush(): void {
+              const command = this.queued;
+              this.queued = undefined;
+              if (command === undefined || this.master !== null) return;
+              const { id, slot, state, shard } = command;`,
+          ],
+          // The second copy does no harm, and overflows a short backlog, so that a replica needs a snapshot.
+          ['this.commands.add(id);', "this.step({ type: 'mark', slot, state, shard }); this.commands.add(id);"],
+          [
+            '} else super.onMessage(from, message);',
+            `} else super.onMessage(from, message);
+            if (${JSON.stringify(types)}.includes(message.type)) this.flush();`,
+          ],
+        ],
+      },
+    );
+
+  test.for([
+    ['may add it just after it has sent a snapshot', ['psync']],
+    ['may add it on the setSlot for another slot', []],
+  ] as const)('%s', async ([, types]) => {
+    const report = await reportOf({ program: flushingOn(types), part: 'D', seeds: 10 });
+    expect(report).toMatchObject({ problems: [], failures: [] });
+  });
+});
+
+test('a master is caught if it sends its marks in snapshots, and never adds them to its history', async () => {
+  const program = programOf(
+    { kind: 'variant', id: 'mark-not-replicated' },
+    {
+      'migrating-node.ts': [
+        [
+          'this.commands.add(id);',
+          `this.commands.add(id);
+          const position = { replId: this.replId as string, offset: this.offset };
+          const snapshot = { ...position, asked: position, data: [...this.data], marks: [...this.marks.values()] };
+          for (const replica of this.reports.keys()) this.send(replica, { type: 'fullResync', ...snapshot });`,
+        ],
+      ],
+    },
+  );
+  const { failures } = await reportOf({ program, test: 'source-fails-over', show: 'none' });
+  const because = expect.stringMatching(/confirmed setSlot while it did not have the mark/);
+  expect(failures).toContainEqual(expect.objectContaining({ id: 'steps-replicated', because }));
+});
+
 test("part D's scenarios crash at most one node in each shard, and restart none while a slot moves", async () => {
   const scenarios = allTests(await loadSuite('08-redis')).flatMap((it) =>
     it.kind === 'scenario' && it.part === 'D' ? it : [],

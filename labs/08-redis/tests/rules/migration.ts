@@ -17,9 +17,11 @@ interface Added extends Moment {
 }
 
 interface AddedMark extends Added {
-  /** A replica has the mark once it reaches this offset. While the mark is pending, this is only a lower bound. */
+  /** The offset that the mark has if the master adds it at once. */
+  readonly earliest: number;
+  /** A replica has the mark once it reaches this offset. It is `earliest` until a message shows otherwise. */
   offset: number;
-  /** The master added nothing on `setSlot`, and has neither sent nor announced the mark. It might add it later. */
+  /** The master may not have added the mark on `setSlot`, and has neither sent nor announced it since. */
   isPending: boolean;
 }
 
@@ -69,9 +71,7 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
       const { id, slot, state } = request;
       this.commands.set(id, request);
       if (state === 'importing') targets.set(slot, shard);
-      const isPending = after.offset === before.offset;
-      if (after.master === null && !this.markOf(slot, state))
-        marks.set(`${slot} ${state}`, { ...this.now, shard, offset: before.offset + 1, isPending });
+      if (after.master === null && !this.markOf(slot, state)) this.expectMark(slot, state);
     }
     for (const { message } of sends) this.locateMarks(message);
     // Two replicas can win elections at nearly the same time. The shard then has two masters, and no guarantee.
@@ -86,7 +86,7 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
       if (message.type === 'restore') {
         this.needsMark(`sent a copy of ${showName(message.key)}`, this.slotOf(message.key), 'migrating');
         this.copied.set(message.key, this.now);
-      } else if (message.type === 'fullResync') this.judgeSnapshot(message.marks);
+      } else if (message.type === 'fullResync') this.judgeSnapshot(message.offset, message.marks);
       else if (message.type === 'restored')
         this.needs(
           `said that ${showName(message.key)} had arrived`,
@@ -113,23 +113,35 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
     return mark?.shard === this.shard && !mark.isLost ? mark : undefined;
   }
 
+  private expectMark(slot: number, state: Mark['state']): void {
+    const { before, after, shard } = this;
+    const { marks } = this.shared;
+    // A new entry may be the mark for an earlier command.
+    const isBehind = [...marks.values()].some((it) => it.shard === shard && it.isPending && !it.isLost);
+    const isPending = isBehind || after.offset === before.offset;
+    const earliest = before.offset + 1;
+    marks.set(`${slot} ${state}`, { ...this.now, shard, earliest, offset: earliest, isPending });
+  }
+
   /** The status does not include marks, so only messages to replicas reveal the offset of a delayed mark. */
   private locateMarks(message: Message): void {
     for (const { slot, state, offset } of marksIn(message)) {
       const mark = this.markOf(slot, state);
-      if (mark === undefined) continue;
+      // A snapshot from before that offset may list the mark, but not as an entry in the history.
+      if (mark === undefined || offset < mark.earliest) continue;
       mark.offset = mark.isPending ? offset : Math.min(mark.offset, offset);
       mark.isPending = false;
     }
   }
 
-  private judgeSnapshot(marks: readonly Mark[]): void {
+  private judgeSnapshot(offset: number, marks: readonly Mark[]): void {
     for (const [slot, target] of this.shared.targets) {
       const state = target === this.shard ? 'importing' : 'migrating';
       const mark = this.markOf(slot, state);
+      if (mark === undefined || mark.isPending || offset < mark.offset) continue;
       // Any later owner may have got the slot after the move had seemed finished.
       const isUnfinished = this.after.slots[slot]?.owner === this.options.slots[slot]?.owner;
-      if (mark && !mark.isPending && isUnfinished && !marks.some((it) => it.slot === slot && it.state === state))
+      if (isUnfinished && !marks.some((it) => it.slot === slot && it.state === state))
         this.fail('steps-replicated', `sent a snapshot without the mark "${slot} ${state}"`, mark);
     }
   }
