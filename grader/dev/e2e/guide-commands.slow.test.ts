@@ -400,7 +400,9 @@ describe('a teacher', () => {
     mkdirSync(cwd);
     renameSync(join(clone, `lockstep-${version}.tgz`), at(`lockstep-${version}.tgz`));
     // Our own .npmrc tells npx to install nothing, and npm passes that on to the tests. A teacher would say yes.
+    const { npm_config_yes: original } = process.env;
     vi.stubEnv('npm_config_yes', 'true');
+    onTestFinished(() => void vi.stubEnv('npm_config_yes', original));
     await run(`npx --package ./lockstep-${version}.tgz lockstep init my-course`);
     cwd = at('my-course');
     await run('npm install');
