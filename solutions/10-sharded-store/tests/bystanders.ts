@@ -8,8 +8,9 @@ import { groups, HOP } from './timeline.ts';
 const { append, attemptAt, attemptIn, transaction } = store;
 const { endsWhen, property, workload } = typed<store.StoreTypes>();
 
-/** It uses only shards c and d. The group that is cut off may be their former owner. */
+/** This client uses only shards c and d. */
 const BYSTANDER = 'c1';
+/** This group may once have owned those shards. */
 const CUT_OFF = 'g2';
 
 const WARM_UP_COMMITS = 36;
