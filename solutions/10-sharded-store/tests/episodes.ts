@@ -5,7 +5,7 @@
 import { type Draw, type NodeId, numbered, times, unscored } from '#course';
 import * as store from '#lab/10-sharded-store';
 import { threeGroups } from './changes.ts';
-import { groups, HOP, shards, Timeline } from './timeline.ts';
+import { groups, HOP, otherGroup, shards, Timeline } from './timeline.ts';
 
 const { append, get, remove } = store;
 
@@ -15,8 +15,6 @@ const betweenGroups = { from: groups, to: groups };
 type Episode = (draw: Draw, timeline: Timeline, name: string) => void;
 
 const appendsTo = (used: readonly string[], name: string) => used.map((shard) => append(`${shard}/${name}`));
-
-const otherGroup = (draw: Draw, group: NodeId): NodeId => draw.pick(groups.filter((it) => it !== group));
 
 /** How far an operation gets before a fault. Some designs send at once, and others only on ticks. */
 const headStart = (draw: Draw): number =>

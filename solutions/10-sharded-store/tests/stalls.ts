@@ -6,7 +6,7 @@
 import { type Draw, type NodeId, numbered, type PlannedWorld } from '#course';
 import * as store from '#lab/10-sharded-store';
 import type { Op } from '../../../labs/10-sharded-store/messages.ts';
-import { groups, HOP, shards, Timeline } from './timeline.ts';
+import { groups, HOP, otherGroup, shards, Timeline } from './timeline.ts';
 
 const { append, get, remove } = store;
 
@@ -131,7 +131,7 @@ class StalledStore {
     const { draw, timeline } = this;
     for (const shard of moved) {
       const from = timeline.ownerOf(shard);
-      timeline.startMove(shard, draw.pick(groups.filter((group) => group !== from)));
+      timeline.startMove(shard, otherGroup(draw, from));
       if (returns) timeline.startNextMove(shard, from);
     }
     timeline.time += returns ? 2 * SLOT : SLOT;

@@ -11,6 +11,8 @@ export const shards = ['a', 'b', 'c'];
 export const groups = ['g1', 'g2', 'g3'];
 const clients = ['c1', 'c2', 'c3', 'c4', 'c5'];
 
+export const otherGroup = (draw: Draw, group: NodeId): NodeId => draw.pick(groups.filter((it) => it !== group));
+
 /** Each shard has one, so that two moves of a shard never overlap. */
 const operatorOf = (shard: string): NodeId => `o${1 + shards.indexOf(shard)}`;
 
