@@ -188,6 +188,10 @@ describe('a master that queues a mark for up to 1.5 P', () => {
     const report = await reportOf({ program: flushingOn(types), part: 'D', seeds: 10 });
     expect(report).toMatchObject({ problems: [], failures: [] });
   });
+
+  test('may add an earlier mark again on the setSlot for a new one', async () => {
+    expect(await reportOf({ program: flushingOn([]), test: 'more-moves', seed: 33 })).toMatchObject(passes(1));
+  });
 });
 
 test('a master is caught if it sends its marks in snapshots, and never adds them to its history', async () => {

@@ -81,7 +81,7 @@ function replayedMoves(draw: Draw, timeline: Timeline, name: string): void {
   timeline.cut(draw.oneIn(4) ? { to: cutOff } : { from: cutOff }, 'lost', start);
 }
 
-/** Starts a transaction on shard a and on a second shard, which it cannot reach. Returns a function that ends that. */
+/** Starts a transaction on shard a and on a shard that it cannot reach. Returns a function that ends the stall. */
 function stall(draw: Draw, timeline: Timeline, name: string, client: NodeId, kind: typeof get): () => void {
   const other = draw.pick(['b', 'c']);
   const start = timeline.time;

@@ -21,7 +21,7 @@ interface AddedMark extends Added {
   readonly earliest: number;
   /** A replica has the mark once it reaches this offset. It is `earliest` until a message shows otherwise. */
   offset: number;
-  /** The master may not have added the mark on `setSlot`, and has neither sent nor announced it since. */
+  /** The master has neither sent nor announced the mark, so it might not have added it yet. */
   isPending: boolean;
 }
 
@@ -71,7 +71,10 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
       const { id, slot, state } = request;
       this.commands.set(id, request);
       if (state === 'importing') targets.set(slot, shard);
-      if (after.master === null && !this.markOf(slot, state)) this.expectMark(slot, state);
+      // A higher offset does not show that the mark is there: the new entry may be for an earlier command.
+      const earliest = before.offset + 1;
+      if (after.master === null && !this.markOf(slot, state))
+        marks.set(`${slot} ${state}`, { ...this.now, shard, earliest, offset: earliest, isPending: true });
     }
     for (const { message } of sends) this.locateMarks(message);
     // Two replicas can win elections at nearly the same time. The shard then has two masters, and no guarantee.
@@ -113,21 +116,11 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
     return mark?.shard === this.shard && !mark.isLost ? mark : undefined;
   }
 
-  private expectMark(slot: number, state: Mark['state']): void {
-    const { before, after, shard } = this;
-    const { marks } = this.shared;
-    // A new entry may be the mark for an earlier command.
-    const isBehind = [...marks.values()].some((it) => it.shard === shard && it.isPending && !it.isLost);
-    const isPending = isBehind || after.offset === before.offset;
-    const earliest = before.offset + 1;
-    marks.set(`${slot} ${state}`, { ...this.now, shard, earliest, offset: earliest, isPending });
-  }
-
-  /** The status does not include marks, so only messages to replicas reveal the offset of a delayed mark. */
+  /** The status does not include marks, so only messages to replicas reveal the offset of a mark. */
   private locateMarks(message: Message): void {
     for (const { slot, state, offset } of marksIn(message)) {
       const mark = this.markOf(slot, state);
-      // A snapshot from before that offset may list the mark, but not as an entry in the history.
+      // A snapshot from before `earliest` cannot have the mark in its history, even if it lists it.
       if (mark === undefined || offset < mark.earliest) continue;
       mark.offset = mark.isPending ? offset : Math.min(mark.offset, offset);
       mark.isPending = false;
