@@ -38,17 +38,17 @@ const benchmarks: { readonly [name: string]: (every?: number) => Promise<Benchma
 
 export const benchNames: readonly string[] = Object.keys(benchmarks);
 
-/** These take minutes. */
-const onlyByName =
-  /^(floods|sufficiency|lottery|suspects|rumours|class|quiz|exam|cluster|outage|nemesis|play|page|printing|check)\b/;
+/** The quick benchmarks. The others run only by name. */
+const defaultNames = ['step', 'linearizability', 'serializability', 'porcupine', 'explore'];
 
 /**
- * Runs the benchmarks with these names. Without names it runs all, except those of `onlyByName`. `every`: a benchmark
- * that samples the variants takes one in this many.
+ * Runs the benchmarks with these names, or those of `defaultNames` if there are none. `every`: a benchmark that samples
+ * the variants takes one in this many.
  */
 export async function runBench(names: readonly string[], say: Say, every?: number): Promise<void> {
+  const chosen = names.length === 0 ? defaultNames : names;
   for (const [name, load] of Object.entries(benchmarks)) {
-    if (names.length === 0 ? onlyByName.test(name) : !names.includes(name)) continue;
+    if (!chosen.includes(name)) continue;
     const { what, run } = await load(every);
     say(`${name}: ${what}`);
     await run((line) => say(`  ${line}`));
