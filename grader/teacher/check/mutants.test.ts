@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { readProgram } from '../../grading/loader/read-program.ts';
+import { courseRoot } from '../../grading/loader/root.ts';
 import { mutantsOf, normalForm } from './mutants.ts';
 import { mutantTypeErrors } from './strength/type-errors.ts';
 
@@ -95,5 +96,13 @@ test('exactly the mutants with type errors are found', async () => {
   const broken = with_('00000004', 'this.waiting.size', '""').program;
   await expect(mutantTypeErrors(lab, broken, mutants, never)).rejects.toThrow(
     /^The solution itself has a type error: client\.ts:33 /,
+  );
+});
+
+test('a type check that runs out of time does not blame the installation', async () => {
+  const lab = '00-warm-up';
+  const solution = readProgram(lab, { kind: 'solution' });
+  await expect(mutantTypeErrors(lab, solution, [], never, courseRoot, 0.001)).rejects.toThrow(
+    /^TypeScript did not finish checking the mutants within 0\.001 seconds\./,
   );
 });

@@ -3,6 +3,7 @@
  * checker covers all mutants.
  */
 
+import type { ExecFileException } from 'node:child_process';
 import { CourseError } from '../../../grading/course/errors.ts';
 import { diagnoseAll, type TypeProblem } from '../../../grading/diagnostics/type-checker.ts';
 import type { Program } from '../../../grading/loader/program.ts';
@@ -18,14 +19,20 @@ export async function mutantTypeErrors(
   mutants: readonly Pick<Mutant, 'id' | 'program'>[],
   signal: AbortSignal,
   root: string = courseRoot,
+  secondsMax = 600,
 ): Promise<ReadonlyMap<string, string>> {
   const programs = new Map([
     [UNCHANGED, solution],
     ...mutants.map(({ id, program }) => [id, { ...solution, files: program.files }] as const),
   ]);
-  const checked = await diagnoseAll(lab, programs, root, { signal, secondsMax: 600, warns: false }).catch(
-    (error: Error) => {
+  const checked = await diagnoseAll(lab, programs, root, { signal, secondsMax, warns: false }).catch(
+    (error: ExecFileException) => {
       if (signal.aborted) return undefined;
+      if (error.killed)
+        throw new CourseError(
+          `TypeScript did not finish checking the mutants within ${secondsMax} seconds. The usual cause is a busy ` +
+            'machine. Run the command again when the machine is idle.',
+        );
       throw new CourseError(
         `TypeScript is needed to type-check the mutants, but it does not run. Run \`npm ci\`. ${error.message}`,
       );
