@@ -78,3 +78,7 @@ test.each<[string, Record<string, string>, string[]]>([
   expect(keysToScanFor(root, { LOCKSTEP_KEY: key })).toEqual([key, ...fromFile]);
   expect(() => keysToScanFor(root, {})).toThrow('.course-key');
 });
+
+test('a course without a key has none to scan for', () => {
+  expect(keysToScanFor(courseOf({}), {})).toEqual([]);
+});
