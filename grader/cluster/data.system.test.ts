@@ -51,7 +51,10 @@ test('a server finds its data from any folder, is refused without them, and can 
   await first.kill('SIGINT');
   expect(await insist(replaced, 'GET', 'k')).toBe('new');
   await replaced.kill('SIGINT');
-  expect(await outputOf(cwd, `${command('s2')} --port 0`)).toMatch(/^2 s2 refuses to start: s3 remembers writes/);
+  // The launcher may hear from the leader before its own server has been refused.
+  expect(await outputOf(cwd, `${command('s2')} --port 0`)).toMatch(
+    /^2 (s3 is the leader in term \d+\. )?s2 refuses to start: s3 remembers writes/,
+  );
 });
 
 test.skipIf(process.platform === 'win32')(
