@@ -1,5 +1,5 @@
 /** Whatever an operator does to the files of a cluster, a correct Raft loses no acknowledged write unnoticed. */
-import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { eventually } from '#dev/real-cluster';
@@ -67,7 +67,9 @@ test.skipIf(process.platform === 'win32')(
     // The spare server will remember an earlier boot of s2 than the others do.
     await cluster.ask('kill s4', /Killed/);
     await cluster.ask('restart s2', /Restarted/);
-    cpSync(join(cwd, 'd/s3.wal'), join(cwd, 'd/s2.wal'));
+    // A rename is atomic. `cpSync` deletes its destination first, and s2 could see that its log is missing.
+    cpSync(join(cwd, 'd/s3.wal'), join(cwd, 'copy.wal'));
+    renameSync(join(cwd, 'copy.wal'), join(cwd, 'd/s2.wal'));
     await cluster.see(/s2 has stopped: \S+ was changed by another program while it was in use.*"replace s2"/);
     await insist(cluster, 'SET', 'a', '2');
     await cluster.ask('kill s3', /Killed/);
