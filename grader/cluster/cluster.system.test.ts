@@ -15,6 +15,7 @@ import { isAlive, makeTempFolder } from '../grading/sandbox/process/temp-folder.
 import { Cluster } from './cluster.ts';
 import { insist, outputOf, start } from './commands.fixture.ts';
 import { loadDeployments, planCluster } from './plan.ts';
+import { freePorts } from './redis/ports.ts';
 import { Shell } from './shell.ts';
 import { dial } from './wire.ts';
 
@@ -49,7 +50,7 @@ test('no APPEND is lost or doubled when leaders are killed under load, and data 
       const value = `${count++};`;
       await append(value).then(
         () => acknowledged.push(value),
-        (error) => expect(String(error)).toMatch(/ERR outcome/),
+        (error) => expect(String(error)).toMatch(/ERR (outcome unknown|not executed)/),
       );
     }
   });
@@ -148,7 +149,7 @@ test('a handler that throws or never returns stops its node at its line, and res
 
 test('servers with different programs form one cluster, and keep strangers out', async () => {
   const cwd = makeTempFolder();
-  const ports = [await freePort(), await freePort(), await freePort()];
+  const ports = await freePorts(0, 3);
   const addresses = Object.fromEntries(ports.map((port, n) => [`s${n + 1}`, `127.0.0.1:${port}`]));
   const secret = 'a secret for this test';
   writeFileSync(join(cwd, 'c.json'), JSON.stringify({ name: 'class', lab: '07', servers: 3, addresses, secret }));

@@ -1,12 +1,13 @@
 /** Whatever an operator does to the files of a cluster, a correct Raft loses no acknowledged write unnoticed. */
-import { cpSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { eventually } from '#dev/real-cluster';
-import { freePort, redisCli } from '#dev/redis';
+import { redisCli } from '#dev/redis';
 import { courseRoot } from '../grading/loader/root.ts';
 import { makeTempFolder } from '../grading/sandbox/process/temp-folder.ts';
 import { insist, outputOf, start } from './commands.fixture.ts';
+import { freePorts } from './redis/ports.ts';
 import { testSlips } from './slips.fixture.ts';
 
 testSlips(4);
@@ -18,8 +19,9 @@ test('a server finds its data from any folder, is refused without them, and can 
   const name = `test-${process.pid}`;
   const dataOf = (node: string) => join(courseRoot, '.lockstep/cluster', `${name}-${node}`);
   const addresses: { [node: string]: string } = {};
-  for (const node of ['s1', 's2', 's3']) {
-    addresses[node] = `127.0.0.1:${await freePort()}`;
+  for (const [index, port] of (await freePorts(0, 3)).entries()) {
+    const node = `s${index + 1}`;
+    addresses[node] = `127.0.0.1:${port}`;
     onTestFinished(() => rmSync(dataOf(node), { recursive: true, force: true }));
   }
   writeFileSync(join(cwd, 'c.json'), JSON.stringify({ name, lab: '07', servers: 3, addresses }));
@@ -30,6 +32,8 @@ test('a server finds its data from any folder, is refused without them, and can 
     start(cwd, command('s3')),
   ]);
   for (const each of [s1, s2, s3]) await insist(each, 'SET', 'k', 'old');
+  // Any two servers can commit those writes, so s3 may not have logged a position of s2 yet.
+  await eventually(() => readFileSync(join(dataOf('s3'), 's3.wal')).includes('"s2":{"boot"'));
   await s3.kill('SIGINT');
   await insist(s1, 'SET', 'k', 'new');
   await Promise.all([s1.kill('SIGINT'), s2.kill('SIGINT')]);
@@ -47,7 +51,10 @@ test('a server finds its data from any folder, is refused without them, and can 
   expect(await outputOf(cwd, `${empty} --replace --port 0`)).toMatch(/^2 .*s2 cannot be replaced now/);
   await moved.kill('SIGINT');
   await insist(first, 'GET', 'k');
-  const replaced = await start(cwd, `${empty} --replace`);
+  // If an election interrupts the replacement, the command tells its user to try again.
+  const replaced = await eventually(() =>
+    start(cwd, `${empty} --replace`).catch((error) => void expect(String(error)).toMatch(/try\s+again/)),
+  );
   await first.kill('SIGINT');
   expect(await insist(replaced, 'GET', 'k')).toBe('new');
   await replaced.kill('SIGINT');
@@ -67,7 +74,7 @@ test.skipIf(process.platform === 'win32')(
     // The spare server will remember an earlier boot of s2 than the others do.
     await cluster.ask('kill s4', /Killed/);
     await cluster.ask('restart s2', /Restarted/);
-    // A rename is atomic. `cpSync` deletes its destination first, and s2 could see that its log is missing.
+    // Copying onto the log would delete it first, and s2 might find it missing. A rename is atomic.
     cpSync(join(cwd, 'd/s3.wal'), join(cwd, 'copy.wal'));
     renameSync(join(cwd, 'copy.wal'), join(cwd, 'd/s2.wal'));
     await cluster.see(/s2 has stopped: \S+ was changed by another program while it was in use.*"replace s2"/);

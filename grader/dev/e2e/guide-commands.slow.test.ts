@@ -13,6 +13,7 @@ import { copyCourse, solve } from '#dev/course-copy';
 import { linkKit } from '#dev/course-folder';
 import { examplesIn } from '#dev/examples';
 import { freePort, startRedis } from '#dev/redis';
+import { freePorts } from '../../cluster/redis/ports.ts';
 import { kitVersion } from '../../grading/loader/kit.ts';
 import { resolveLab } from '../../grading/loader/labs.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
@@ -265,8 +266,8 @@ describe('a cluster', () => {
 
   test('of separate servers', async () => {
     solveLab('07');
-    const addresses: Record<string, string> = {};
-    for (const id of ['s1', 's2', 's3']) addresses[id] = `127.0.0.1:${await freePort()}`;
+    const ports = await freePorts(0, 3);
+    const addresses = Object.fromEntries(ports.map((port, n) => [`s${n + 1}`, `127.0.0.1:${port}`]));
     writeFile(at('cluster.json'), JSON.stringify({ name: 'table-four', lab: '07', servers: 3, addresses }));
     const first = await start('npx lockstep node cluster.json s1 --port 0', READY);
     await start('npx lockstep node cluster.json s3 --port 0', READY);

@@ -6,7 +6,10 @@ import { type Running, started } from './commands.ts';
 export interface RealCluster extends Running {
   /** The gateway's port. */
   readonly port: number;
-  /** Waits for output that matches, after the last typed command. Line breaks count as spaces. */
+  /**
+   * Waits for output that matches, after the last typed command. Line breaks count as spaces. Rejects, with all the
+   * output, if the process ends first.
+   */
   see(pattern: RegExp): Promise<string[]>;
   /** Types a command, and waits for such output. */
   ask(line: string, pattern: RegExp): Promise<string[]>;
@@ -30,11 +33,16 @@ export async function startCluster(cwd: string, words: string, before: readonly 
   const running = started(courseRoot, [...words.split(' '), '--port', '0'], before, cwd);
   let from = 0;
   const since = () => running.printed().slice(from);
-  const see = (pattern: RegExp) =>
-    eventually(
-      () => pattern.exec(since().replace(/\s+/g, ' ')),
-      () => `${pattern} in:\n${running.printed()}`,
-    );
+  let hasEnded = false;
+  void running.ended.then(() => (hasEnded = true));
+  const see = (pattern: RegExp) => {
+    const wanted = () => `${pattern} in:\n${running.printed()}`;
+    return eventually(() => {
+      const match = pattern.exec(since().replace(/\s+/g, ' '));
+      if (match === null && hasEnded) throw new Error(`The process ended without printing ${wanted()}`);
+      return match;
+    }, wanted);
+  };
   const ask = (line: string, pattern: RegExp) => {
     from = running.printed().length;
     running.type(line);

@@ -1,9 +1,9 @@
 /** A real Valkey or Redis that keeps nothing on the disk, for tests of the queue, and its command-line client. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { promisify } from 'node:util';
+import { freePorts } from '../../cluster/redis/ports.ts';
 import { notInstalled, onPath } from './system-program.ts';
 
 export interface RedisServer {
@@ -12,11 +12,9 @@ export interface RedisServer {
   stop(): Promise<void>;
 }
 
+/** Outside the range that `listen(0)` draws from, so that no such server takes it before the test uses it. */
 export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo; // it listens on TCP
-  await once(server.close(), 'close');
+  const [port = 0] = await freePorts(0, 1);
   return port;
 }
 
