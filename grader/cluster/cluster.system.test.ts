@@ -43,6 +43,7 @@ test('no APPEND is lost or doubled when leaders are killed under load, and data 
       redisCli(cluster.port, 'APPEND', 'k', value).then((reply) => reply === '0' || Promise.reject(reply)),
   ];
   const acknowledged: string[] = [];
+  const refused: string[] = [];
   let count = 0;
   let isOver = false;
   const load = appends.map(async (append) => {
@@ -50,7 +51,10 @@ test('no APPEND is lost or doubled when leaders are killed under load, and data 
       const value = `${count++};`;
       await append(value).then(
         () => acknowledged.push(value),
-        (error) => expect(String(error)).toMatch(/ERR (outcome unknown|not executed)/),
+        (error) => {
+          if (String(error).includes('ERR not executed')) refused.push(value);
+          else expect(String(error)).toMatch(/ERR outcome unknown/);
+        },
       );
     }
   });
@@ -79,6 +83,7 @@ test('no APPEND is lost or doubled when leaders are killed under load, and data 
   const values: string[] = (await insist(again, 'GET', 'k')).match(/\d+;/g) ?? [];
   expect(values).toHaveLength(new Set(values).size);
   expect(acknowledged.filter((it) => !values.includes(it))).toEqual([]);
+  expect(refused.filter((it) => values.includes(it))).toEqual([]);
   const later = await pidsOf(again);
   expect([await again.kill('SIGINT'), later.length, later.filter(isRunning)]).toEqual([130, 3, []]);
   expect(await outputOf(cwd, `${command} --port 0 --servers 5`)).toMatch(/^2 .*belongs to another cluster.*servers 3/);
