@@ -18,9 +18,9 @@ import { rootFor } from '../../grading/loader/root.ts';
 import { shippedSkeleton, skeletonPath, staleSkeletons } from '../../grading/loader/skeletons.ts';
 import { builtTests, type Selection } from '../../grading/loader/student-copy.ts';
 import type { Content } from '../../student/hand-in/files.ts';
+import { bundledLibraries } from './bundled-libraries.ts';
 import { forwarders } from './forwarders.ts';
 import { packageFiles } from './packages.ts';
-import { builtPolyfills, POLYFILLS } from './polyfills.ts';
 import { topFiles } from './top-files.ts';
 
 /** The command, and what a lab or a student's own tests may import. */
@@ -40,7 +40,7 @@ const TEACHER_COMMANDS = 'grader/cli/teacher/';
 /** Throws a CourseError. */
 export async function courseFiles(selection: Selection, root: string): Promise<Map<string, Content>> {
   const labs = selection.labs.map((id) => loadManifest(id, root));
-  const files = new Map<string, Content>(topFiles(labs, root)).set(POLYFILLS, await builtPolyfills());
+  const files = new Map<string, Content>([...topFiles(labs, root), ...(await bundledLibraries())]);
   const read = (path: string) => readFileSync(join(rootFor(path, root), path));
   /** Adds these files and all that they import. */
   const follow = (paths: readonly string[], mayEnter: (path: string) => boolean) => {

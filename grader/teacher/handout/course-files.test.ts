@@ -8,7 +8,10 @@ import { builtSuite, courseFiles, leftOut } from './contents.ts';
 vi.mock(import('./top-files.ts'), () => ({ topFiles: () => new Map() }));
 vi.mock(import('./packages.ts'), () => ({ packageFiles: () => new Map() }));
 vi.mock(import('./forwarders.ts'), () => ({ forwarders: new Map() }));
-vi.mock('./polyfills.ts', () => ({ POLYFILLS: 'polyfills', builtPolyfills: async () => '' }));
+vi.mock('./bundled-libraries.ts', () => ({
+  POLYFILLS: 'polyfills',
+  bundledLibraries: async () => new Map([['polyfills', '']]),
+}));
 
 const LAB = 'labs/03-tiny';
 const empty = (folder: string, ...names: string[]) => Object.fromEntries(names.map((it) => [`${folder}/${it}`, '']));

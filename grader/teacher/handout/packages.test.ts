@@ -72,6 +72,10 @@ describe('a copy with every lab', () => {
     expect(names.filter((name) => folders.includes(name))).toEqual(['esbuild']);
   });
 
+  test('does not install the libraries that it has as bundles', () => {
+    expect(packages.map(([folder]) => folder).filter((folder) => /core-js|@stdlib/.test(folder))).toEqual([]);
+  });
+
   test("is tried out without the teacher's packages", () => {
     const copy = courseOf({ 'package.json': files.get('package.json') ?? '' });
     linkPackages(copy);

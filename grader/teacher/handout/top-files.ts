@@ -7,7 +7,7 @@ import { kitOf, rootFor } from '../../grading/loader/root.ts';
 import { builtTests } from '../../grading/loader/student-copy.ts';
 import type { Files } from '../../student/hand-in/files.ts';
 import { guideFiles, releasedGuide } from '../course/guides.ts';
-import { POLYFILLS } from './polyfills.ts';
+import { POLYFILLS } from './bundled-libraries.ts';
 
 export function topFiles(labs: readonly Manifest[], root: string): Files {
   const read = (name: string, folder = kitOf(root)) => readFileSync(join(folder, name), 'utf8').replace(/\r\n/g, '\n');

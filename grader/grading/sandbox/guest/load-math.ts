@@ -3,9 +3,8 @@
  * algorithms, and change them between versions. So only the functions that IEEE 754 or the language defines exactly
  * come from the engine.
  */
-import ln from '@stdlib/math-base-special-ln';
-import stdlibPow from '@stdlib/math-base-special-pow';
 import { mathConstants, mathExact } from '../../compiler/globals.ts';
+import { ln, pow as stdlibPow } from './load-stdlib.ts';
 
 /** `**`. Big integers are exact in every engine. */
 export function pow(base: unknown, power: unknown): unknown {
