@@ -224,6 +224,7 @@ export class Cluster extends EventEmitter<Events> {
     const { member } = this.placement;
     const { nodes, deployment, file, texts } = this.plan;
     const own = member?.file.addresses[self] ?? { host: '127.0.0.1', port: 0 };
+    const { sharded } = deployment;
     const setup: NodeSetup = {
       ...this.credentials,
       self,
@@ -233,6 +234,10 @@ export class Cluster extends EventEmitter<Events> {
       texts,
       redisPorts: deployment.redis && this.redisPorts,
       repliesOnly: deployment.store !== undefined || deployment.redis !== undefined,
+      duplicates: sharded && {
+        windowMs: sharded.duplicateWindowMs,
+        group: this.links.groups.get(sharded.groupOf(self)) ?? [],
+      },
       protocol: deployment.protocol,
       unsent: deployment.store?.unsent ?? [],
       listen: { host: member?.listen ?? own.host, port: own.port },

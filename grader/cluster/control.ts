@@ -5,6 +5,7 @@ import type { NodeError } from '../engine/trace/events.ts';
 import type { BuiltProgram } from '../grading/compiler/program.ts';
 import type { Protocol } from '../grading/course/suite.ts';
 import type { DeploymentFile } from './deployment-file.ts';
+import type { DuplicateFilter } from './node/duplicates.ts';
 import type { Address, Credentials } from './wire.ts';
 
 /** The first message. */
@@ -24,6 +25,8 @@ export interface NodeSetup extends Credentials {
   readonly unsent: readonly string[];
   /** Whether the other outputs are all replies, which only those who send requests need. */
   readonly repliesOnly: boolean;
+  /** Only a sharded store has one. */
+  readonly duplicates: DuplicateFilter | undefined;
   readonly deployment: DeploymentFile;
   /** The input of a batch job. */
   readonly texts: readonly string[] | undefined;

@@ -11,9 +11,11 @@ import { codecsOf } from '../../grading/course/compile-protocol.ts';
 import { describeFileError } from '../../grading/loader/save.ts';
 import { loadUnsandboxed } from '../../grading/sandbox/guest/load-unsandboxed.ts';
 import { whereIn } from '../../grading/sandbox/guest/where.ts';
+import { tuneEngine } from '../../grading/sandbox/process/tune-engine.ts';
 import { bounds, type NodeCommand, type NodeEvent, type NodeSetup, SIZE_MAX } from '../control.ts';
 import { loadDeployment } from '../deployment-file.ts';
 import { listen } from '../wire.ts';
+import { withoutDuplicates } from './duplicates.ts';
 import { startHeartbeat } from './heartbeat.ts';
 import { printing } from './printing.ts';
 import { RedisPort } from './redis-port.ts';
@@ -66,7 +68,7 @@ function summarising(protocol: ProtocolCodecs, summarise: ((status: unknown) => 
 }
 
 async function run(setup: NodeSetup): Promise<void> {
-  const { self, nodes, program, texts, redisPorts } = setup;
+  const { self, nodes, program, texts, redisPorts, duplicates } = setup;
   // Only these two need the lab's own code, which takes a while to load.
   const { batch, redis } = (texts ?? redisPorts) ? loadDeployment(setup.deployment) : {};
   const protocol = summarising(codecsOf(setup.protocol, SIZE_MAX), redis?.summarise);
@@ -101,7 +103,9 @@ async function run(setup: NodeSetup): Promise<void> {
   } catch (error) {
     return stopForLog(error);
   }
-  const runtime = new Runtime(printing(node, notice), {
+  const handlers = printing(node, notice);
+  const ids = nodes.map(({ id }) => id);
+  const runtime = new Runtime(duplicates ? withoutDuplicates(handlers, ids, duplicates) : handlers, {
     wal,
     afterHandler: noteProgress,
     release(effects) {
@@ -174,6 +178,7 @@ async function run(setup: NodeSetup): Promise<void> {
   );
 }
 
+tuneEngine();
 process.once('message', run);
 process.on('disconnect', die);
 process.on('SIGINT', () => {}); // Ctrl-C reaches every process of the terminal, and the launcher stops the nodes

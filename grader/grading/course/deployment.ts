@@ -100,6 +100,11 @@ export interface ShardedStore<Status = any> {
   readonly keyIn: (shard: string, name: string) => string;
   /** In ms: how long a correct store may take to commit or move something, once the faults have stopped. */
   readonly recoveryMs: number;
+  /**
+   * In ms: once a server has stored a message from a client or another group, it drops the sender's copies for this
+   * long, because the answer is most likely on the way. A message that is really lost is delayed by as much.
+   */
+  readonly duplicateWindowMs: number;
   /** As for a `KeyValueStore`. */
   readonly rule: Rule;
 }

@@ -52,6 +52,7 @@ const sharded: ShardedStore<Status> = {
   shardFor,
   keyIn: (shard, name) => `${shard}/${name}`,
   recoveryMs: 200 * PERIOD, // as in `succeeds-alone`
+  duplicateWindowMs: 4 * PERIOD,
   rule: { ...strictlySerializable, lecture: `10-sharded-store/notes.md#${strictlySerializable.lecture}` },
 };
 

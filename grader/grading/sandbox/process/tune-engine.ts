@@ -1,4 +1,4 @@
-/** V8 settings for the judge's process and for guests. No verdict depends on them. */
+/** V8 settings for the judge's process, guests and the nodes of a real cluster. No verdict depends on them. */
 import { setFlagsFromString } from 'node:v8';
 
 /**
