@@ -139,10 +139,8 @@ test('a handler that throws or never returns stops its node at its line, and res
   writeFileSync(join(cwd, 'store.ts'), store.replace(head, `${head} ${bugs}`));
   const cluster = await start(cwd, 'cluster 06 --path . --servers 1 --data d');
   await insist(cluster, 'SET', 'k', 'v');
-  await cluster.ask(
-    'get throw',
-    RegExp(`s1 stopped at ./store.ts:${line}: onRequest of s1 threw a TypeError .*'x'.*unknown`),
-  );
+  await cluster.ask('get throw', RegExp(`s1 stopped at ./store.ts:${line}: onRequest of s1 threw a TypeError .*'x'`));
+  await cluster.see(/outcome unknown/); // before or after that
   await cluster.ask('restart s1', /is the leader/);
   await cluster.ask('get loop', RegExp(`store.ts:${line}: .*Look for a loop that never ends`));
   writeFileSync(join(cwd, 'store.ts'), store.replace(head, `${head} (`));
@@ -193,7 +191,8 @@ test('servers with different programs form one cluster, and keep strangers out',
 test.skipIf(process.platform === 'win32')('nothing in the console holds up the gateway', async () => {
   const cluster = await start(makeTempFolder(), 'cluster 06 --solution --servers 1 --data d');
   await insist(cluster, 'SET', 'long', 'x'.repeat(100_000));
-  await cluster.ask('get long', /^"[x ]{999,1100}… \(100000 bytes in all\)/);
+  const shown = /^("[x ]{999,1100}… \(100000 bytes in all\))|outcome unknown/;
+  await eventually(async () => (await cluster.ask('get long', shown))[1]);
   await cluster.ask('put k M\uFFFDller', /Not run: the line is not valid UTF-8/);
   // As Ctrl-S does, or anything else that keeps the launcher busy.
   process.kill(cluster.pid, 'SIGSTOP');
@@ -203,8 +202,18 @@ test.skipIf(process.platform === 'win32')('nothing in the console holds up the g
 test('redis-cli --pipe gets 10,000 commands through, each once', async () => {
   const cluster = await start(makeTempFolder(), 'cluster 06 --solution --servers 1 --data d');
   await insist(cluster, 'SET', 'ready', 'yes');
-  expect(await redisPipe(cluster.port, 'APPEND k x\r\n'.repeat(10_000))).toMatch('errors: 0, replies: 10000');
-  expect(await insist(cluster, 'GET', 'k')).toHaveLength(10_000);
+  // If the server stalls, the rest of the pipeline is refused. So each attempt has a key of its own.
+  let attempts = 0;
+  await eventually(async () => {
+    const key = `k${++attempts}`;
+    const summary = await redisPipe(cluster.port, `APPEND ${key} x\r\n`.repeat(10_000));
+    expect(summary).toMatch('replies: 10000');
+    const errors = Number(/errors: (\d+)/.exec(summary)?.[1]);
+    const { length } = await insist(cluster, 'GET', key);
+    // The command that timed out may have taken effect.
+    expect(errors === 0 ? [0] : [0, 1]).toContain(length - (10_000 - errors));
+    return errors === 0;
+  });
 });
 
 test('a taken port is refused', async () => {
@@ -274,10 +283,17 @@ test('keys keep their order over a socket, in the log, and in a compacted log', 
 
 test('the nemesis passes the solution, and catches a store that forgets', async () => {
   const cwd = makeTempFolder();
-  expect(await outputOf(cwd, 'cluster 07 --solution --nemesis 3')).toMatch(/^0 .*The history is linearizable/);
-  const page = readFileSync(join(cwd, '.lockstep/cluster/raft-membership-solution-3-nemesis/report.html'), 'utf8');
-  expect(page).toMatch(/Operations per second.*<rect class="\w+ band"/s);
+  // These runs are so short that a stall can leave one without a fault, or without a read after a write.
+  await eventually(async () => {
+    expect(await outputOf(cwd, 'cluster 07 --solution --nemesis 3')).toMatch(/^0 .*The history is linearizable/);
+    const page = readFileSync(join(cwd, '.lockstep/cluster/raft-membership-solution-3-nemesis/report.html'), 'utf8');
+    return /Operations per second.*<rect class="\w+ band"/s.test(page);
+  });
   for (const [name, text] of readProgram('06-raft-replication', { kind: 'solution' }).files)
     writeFileSync(join(cwd, name), text.replace("this.values.get(key) ?? ''", "''"));
-  expect(await outputOf(cwd, 'cluster 06 --path . --nemesis 1')).toMatch(/^1 .*not linearizable.*Rule .*Violation .*②/);
+  const caught = await eventually(async () => {
+    const output = await outputOf(cwd, 'cluster 06 --path . --nemesis 1');
+    return output.startsWith('0 ') ? undefined : output;
+  });
+  expect(caught).toMatch(/^1 .*not linearizable.*Rule .*Violation .*②/);
 });

@@ -1,8 +1,11 @@
-/** Lab 08 on real processes, behind real clients with their default options. */
+/**
+ * Lab 08 on real processes, behind real clients with their default options. A master that stalls for a second is
+ * replaced, so the tests of Sentinel and Cluster ask who the master is instead of assuming it.
+ */
 import { createCluster, createSentinel } from '@redis/client';
 import { Cluster, Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
-import { eventually } from '#dev/real-cluster';
+import { eventually, type RealCluster } from '#dev/real-cluster';
 import { redisCli, redisPipe } from '#dev/redis';
 import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
 import { start } from '../commands.fixture.ts';
@@ -22,9 +25,32 @@ const write = (client: Client, key: string, value: string) =>
 const read = (client: Client, key: string, value: string) =>
   eventually(async () => (await client.get(key).catch(ignore)) === value);
 
-/** Resolves once that many replicas have everything that the master on this port has. It must own the key "bar". */
-const replicated = (port: number, replicas: number) =>
-  eventually(async () => (await callRedis(port, ['SET', '{bar}', ''], ['WAIT', `${replicas}`, '100'])) === replicas);
+interface Server {
+  readonly name: string;
+  readonly port: number;
+}
+
+const isMaster = async ({ port }: Server) => (await redisCli(port, 'ROLE')).startsWith('master');
+
+/** Waits until exactly one of these servers is a master. */
+const masterAmong = (servers: readonly Server[]) =>
+  eventually(async () => {
+    const roles = await Promise.all(servers.map(isMaster));
+    const masters = servers.filter((_, place) => roles[place]);
+    return masters.length === 1 ? masters[0] : undefined;
+  });
+
+/** Resolves to the master, once the others have everything that it has. It must own the key "bar". */
+const replicated = (servers: readonly Server[]) =>
+  eventually(async () => {
+    const master = await masterAmong(servers);
+    const replicas = servers.length - 1;
+    const reached = await callRedis(master.port, ['SET', '{bar}', ''], ['WAIT', `${replicas}`, '100']);
+    return reached === replicas ? master : undefined;
+  });
+
+/** Waits until the console has printed this, at any time. */
+const announced = ({ printed }: RealCluster, text: string) => eventually(() => printed().includes(text), printed);
 
 /** `program`: the flags that name it. */
 export function testRedis(program: string): void {
@@ -69,16 +95,27 @@ export function testRedis(program: string): void {
         });
     };
     expect(await redisCli(cluster.port + 1, 'REPLICAOF', host, `${cluster.port + 3}`)).toMatch(/^ERR/);
-    await io.set('kept', 'yes');
-    expect(await io.wait(2, 0)).toBe(2);
+    await eventually(async () => {
+      await write(io, 'kept', 'yes');
+      return (await io.wait(2, 1000).catch(ignore)) === 2;
+    });
     await writeEverywhere('first');
 
-    const [, second] = await cluster.ask('partition a', /(\w) is now a master/);
-    await eventually(async () => (await masterPort()) !== cluster.port);
-    await cluster.ask('heal', /a is now a replica/);
+    const servers = ['a', 'b', 'c'].map((name, place) => ({ name, port: cluster.port + place }));
+    const successorOf = async (old: Server) => {
+      await eventually(async () => (await masterPort()) !== old.port);
+      const successor = await masterAmong(servers.filter((it) => it !== old));
+      await announced(cluster, `${successor.name} is now a master`);
+    };
+    const first = await replicated(servers);
+    await cluster.ask(`partition ${first.name}`, /Cut off/);
+    await successorOf(first);
+    await cluster.ask('heal', /No node/);
+    await announced(cluster, `${first.name} is now a replica`);
     await writeEverywhere('second');
-    await replicated(await masterPort(), 2);
-    await cluster.ask(`kill ${second}`, /is now a master/);
+    const second = await replicated(servers);
+    await cluster.ask(`kill ${second.name}`, /Killed/);
+    await successorOf(second);
     await writeEverywhere('third');
     for (const client of [io, node]) await read(client, 'kept', 'yes');
   });
@@ -111,20 +148,37 @@ export function testRedis(program: string): void {
           await read(reader, key, value);
         }
     };
-    await write(cli, '{bar}kept', 'yes');
+    const shard = (letter: string, firstPort: number) =>
+      [0, 1].map((place) => ({ name: `${letter}${place + 1}`, port: firstPort + place }));
+    const a = shard('a', port);
+    const otherThan = (server: Server) => a.find((it) => it !== server) as Server; // there are two
     await writeAll('first');
-    expect(await redisCli(port, 'GET', 'foo')).toBe(`MOVED 12182 ${host}:${port + 4}`);
-    expect(await redisCli(port, 'CLUSTER', 'NODES')).toMatch(
-      /myself,master .* 0-5460\n.* 5461-10922\n.* 10923-16383\n/s,
-    );
+    await eventually(async () => {
+      const [own, owner] = [await masterAmong(a), await masterAmong(shard('c', port + 4))];
+      return (await redisCli(own.port, 'GET', 'foo')) === `MOVED 12182 ${host}:${owner.port}`;
+    });
+    await expect
+      .poll(async () => redisCli((await masterAmong(a)).port, 'CLUSTER', 'NODES'), { timeout: 60_000 })
+      .toMatch(/myself,master .* 0-5460\n.* 5461-10922\n.* 10923-16383(\n|$)/s);
 
-    await replicated(port, 1);
-    await cluster.ask('kill a1', /a2 is now a master/);
+    // Until the replica has the key, a failover may lose it.
+    const first = await eventually(async () => {
+      await write(cli, '{bar}kept', 'yes');
+      const master = await replicated(a);
+      return (await redisCli(master.port, 'GET', '{bar}kept')) === 'yes' ? master : undefined;
+    });
+    const second = otherThan(first);
+    await cluster.ask(`kill ${first.name}`, /Killed/);
+    await announced(cluster, `${second.name} is now a master`);
     await writeAll('second');
     await read(io, '{bar}kept', 'yes');
-    await cluster.ask('restart a1', /a1 is now a replica of a2/);
-    await replicated(port + 1, 1);
-    await cluster.ask('a1 CLUSTER FAILOVER TAKEOVER', /a2 is now a replica of a1/);
+    await cluster.ask(`restart ${first.name}`, RegExp(`${first.name} is now a replica of ${second.name}`));
+    const master = await replicated(a);
+    const replica = otherThan(master);
+    await cluster.ask(
+      `${replica.name} CLUSTER FAILOVER TAKEOVER`,
+      RegExp(`${master.name} is now a replica of ${replica.name}`),
+    );
     await writeAll('third');
   });
 }

@@ -38,7 +38,9 @@ export const redisCli = async (port: number, ...words: string[]): Promise<string
 export async function redisPipe(port: number, commands: string): Promise<string> {
   const running = runCli(port, ['--pipe']);
   running.child.stdin?.end(commands);
-  return (await running).stdout;
+  // It exits with 1 if any reply is an error.
+  const { stdout } = await running.catch((error) => (/errors: \d/.test(error.stdout) ? error : Promise.reject(error)));
+  return stdout;
 }
 
 /** Types these commands into one `redis-cli`, and resolves to the lines that it prints. */
