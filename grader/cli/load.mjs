@@ -3,14 +3,14 @@
  * imports it.
  */
 import { existsSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { cachedBundle } from '../grading/sandbox/process/bundle-cache.mjs';
+import { evaluateBundle, IMPORT_FUNCTION } from './code-cache.mjs';
 
 /** These packages look for files next to their own, so they cannot be bundled. */
 const unbundled = ['esbuild', 'open', '@stryker-mutator/instrumenter', 'bullmq'];
 
 /** Few commands need these, and every command would have to read them. */
-const large = ['ioredis', 'katex', 'highlight.js', 'fast-check', 'yaml', 'tar'];
+const large = ['ioredis', 'katex', 'highlight.js', 'fast-check', 'yaml', 'tar', 'ses', 'core-js', '@stdlib/*'];
 
 /** @returns {Promise<typeof import('./start.ts')>} */
 export async function loadStart() {
@@ -22,8 +22,9 @@ export async function loadStart() {
     resolveDir: import.meta.dirname,
     outFile: 'cli.cjs',
     external: [...unbundled, ...large, ...absent],
+    importFunction: IMPORT_FUNCTION,
   }).catch(() => undefined); // one missing package stops the build, but `doctor` can still run and name it
-  return bundle?.file === undefined ? loadSources() : createRequire(import.meta.url)(bundle.file);
+  return bundle?.file === undefined ? loadSources() : evaluateBundle({ ...bundle, file: bundle.file });
 }
 
 async function loadSources() {

@@ -52,6 +52,14 @@ test('a graded skeleton: points are missing, and the report says where to begin'
 });
 
 // These commands load a suite into the main thread, where it must share the classes of the CLI's bundle.
+// If the command cannot be bundled, it falls back to its sources, and is merely slow.
+test('the command starts from a bundle, and keeps its bytecode', async () => {
+  await lockstep('--version');
+  expect(readdirSync(join(bin, '../../../node_modules/.cache/lockstep'))).toContainEqual(
+    expect.stringMatching(/-cli\.cjs\.v8$/),
+  );
+});
+
 test('a counterexample is replayed in another process', async () => {
   const graded = await lockstep('grade 05 --variant nothing-stored --test votes-after-a-crash');
   const replayed = await lockstep(/replay \.lockstep\S+/.exec(graded.out)?.[0] ?? graded.err);
@@ -63,8 +71,8 @@ test('a counterexample is replayed in another process', async () => {
 test('before `npm ci`, the command says so', () => {
   const copy = mkdtempSync(join(tmpdir(), 'lockstep-bare-'));
   onTestFinished(() => rmSync(copy, { recursive: true }));
-  for (const name of ['../package.json', 'cli/bin.mjs', 'cli/load.mjs', 'grading/sandbox/process/bundle-cache.mjs'])
-    cpSync(join(bin, '../..', name), join(copy, 'grader', name));
+  const scripts = ['cli/bin.mjs', 'cli/load.mjs', 'cli/code-cache.mjs', 'grading/sandbox/process/bundle-cache.mjs'];
+  for (const name of ['../package.json', ...scripts]) cpSync(join(bin, '../..', name), join(copy, 'grader', name));
   const ended = spawnSync(process.execPath, [join(copy, 'grader/cli/bin.mjs'), 'list'], {
     encoding: 'utf8',
     env: {},

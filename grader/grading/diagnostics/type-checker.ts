@@ -69,7 +69,7 @@ export async function diagnoseAll(
   options: Options,
 ): Promise<Diagnostics> {
   if (!existsSync(join(root, 'tsconfig.json'))) throw new Error('The course has no tsconfig.json.');
-  const binary = await compilerIn(kitOf(root));
+  const locator = compilerLocatorIn(kitOf(root));
   const script = await bundleEntry({
     entry,
     resolveDir: dirname(fileURLToPath(import.meta.url)),
@@ -94,7 +94,7 @@ export async function diagnoseAll(
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
     writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
     const result = join(folder, 'diagnostics.json');
-    const args = [script.file, binary, folder, String(options.warns ?? true), result];
+    const args = [script.file, locator, folder, String(options.warns ?? true), result];
     await promisify(execFile)(process.execPath, args, { signal: options.signal, timeout: options.secondsMax * 1000 });
     return JSON.parse(readFileSync(result, 'utf8'));
   } finally {
@@ -118,14 +118,15 @@ function nodeTypesFor(programs: readonly Program[]) {
 const entry = `
   import { writeFileSync } from 'node:fs';
   import { diagnoseFolder } from ${specifierOf(new URL('./diagnose-folder.ts', import.meta.url))};
-  const [binary, folder, warns, result] = process.argv.slice(2);
-  writeFileSync(result, JSON.stringify(diagnoseFolder(binary, folder, warns === 'true')));
+  const [locator, folder, warns, result] = process.argv.slice(2);
+  import(locator).then(({ getDefaultExePath }) => {
+    writeFileSync(result, JSON.stringify(diagnoseFolder(getDefaultExePath(), folder, warns === 'true')));
+  });
 `;
 
-/** The path of the TypeScript binary that is installed in `root`. */
-async function compilerIn(root: string): Promise<string> {
+/** The URL of the module with which the TypeScript that is installed in `root` finds its binary. */
+function compilerLocatorIn(root: string): string {
   const home = dirname(createRequire(join(root, 'package.json')).resolve('typescript/package.json'));
-  // TypeScript's own way of locating its binary. It is not exported, so check this call whenever TypeScript is updated.
-  const { getDefaultExePath } = await import(pathToFileURL(join(home, 'dist/api/nodeProcess.js')).href);
-  return getDefaultExePath();
+  // The package does not export it, so check this path whenever TypeScript is updated.
+  return pathToFileURL(join(home, 'dist/api/nodeProcess.js')).href;
 }

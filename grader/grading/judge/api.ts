@@ -81,7 +81,7 @@ export interface GradeRequest extends Asked {
    * the points count.
    */
   readonly cached?: Pick<CachedResults, 'get' | 'set' | 'delete'>;
-  /** The result of `testKeysOf`, so that fewer results in `cached` expire. Default: `cacheKeyOf` for every test. */
+  /** The result of `testKeysOf`, so that fewer results in `cached` expire. Default: one key for all tests. */
   readonly testKeys?: { readonly [test: string]: string };
   /** Receives the process id of each guest that starts to run the program. */
   readonly onGuest?: (pid: number) => void;

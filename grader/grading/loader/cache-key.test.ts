@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { courseOf, tiny } from '#dev/tiny-course';
-import { cacheKeyOf, codeHash, graderSources, JUDGING, testKeysOf } from './cache-key.ts';
+import { bundlesKeyOf, cacheKeyOf, codeHash, graderSources, JUDGING, JUDGING_GROUPS, testKeysOf } from './cache-key.ts';
 import { loadManifest } from './load-manifest.ts';
 
 const LAB = '03-tiny';
@@ -99,4 +99,30 @@ test('the key covers the judge, the guest and their packages, but not the slides
   for (const end of ['/score.ts', '/guest/serve.ts', '/instrument.ts', '/world.ts', 'ses version', 'esbuild version'])
     expect(names.filter((name) => name.endsWith(end))).toHaveLength(1);
   expect(names.filter((name) => /reveal|quiz|\/views\/|\.test\.ts$/.test(name))).toEqual([]);
+});
+
+test("a key of bundles follows each bundle, and the code and packages of the judge's main thread", () => {
+  const kit = {
+    'package.json': '{}',
+    'grader/contract/index.ts': '',
+    'grader/engine/base/hash.ts': '',
+    'grader/grading/compiler/instrument.ts': '',
+    'grader/grading/sandbox/process/bundle-cache.mjs': '',
+  };
+  const keyWith = (changed: Record<string, string>, bundles = ['guest', 'judge']) =>
+    bundlesKeyOf(bundles, courseOf({ ...kit, ...changed }));
+  const keys = [
+    keyWith({}),
+    keyWith({}, ['guest', 'other']),
+    keyWith({}, ['other', 'judge']),
+    ...Object.keys(kit).map((path) => keyWith({ [path]: 'changed' })),
+  ];
+  expect(new Set(keys).size).toBe(keys.length);
+  expect(keyWith({ 'grader/views/text.ts': 'new', 'grader/engine/base/hash.test.ts': 'new' })).toBe(keys[0]);
+});
+
+test('`bundlesKeyOf` reads every group that the judge imports', () => {
+  const paths = [...graderSources(JUDGING).keys()].filter((name) => name.startsWith('grader/'));
+  expect(new Set(paths.map((path) => path.split('/')[1]))).toEqual(new Set(JUDGING_GROUPS));
+  expect(paths.filter((path) => !/\.(ts|mjs)$/.test(path))).toEqual([]);
 });

@@ -1,8 +1,10 @@
+import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { libertiesOf } from '../course/liberties.ts';
 import type { Manifest } from '../course/manifest.ts';
 import type { Test } from '../course/suite.ts';
+import { listFolder } from './clutter.ts';
 import { importFromCourse } from './course-modules.ts';
 import { hashFiles, modulesOf } from './hash.ts';
 import { codeHashesOf, dependenciesOf } from './imports.ts';
@@ -21,9 +23,29 @@ export const JUDGING = [
 export const cacheKeyOf = (lab: Manifest, root = courseRoot): string =>
   keyOf(graderHash(), suiteEntries(lab.id, root), lab, root);
 
+/** The groups of `grader/` that the judge's main thread can import. */
+export const JUDGING_GROUPS = ['contract', 'engine', 'grading'];
+
 /**
- * Test id → the same key, narrowed to the module that defines the test and what that module imports. A change to one
- * file of a suite then keeps the results of the tests in its other files. Unlike `cacheKeyOf`, this loads the suite.
+ * A key for the results that a judge and a guest give when they run these bundles. It changes whenever `cacheKeyOf`
+ * must, but a comment may change it too. In return it compiles nothing, which saves a first grading a second.
+ */
+export function bundlesKeyOf(bundles: readonly string[], kit = kitRoot): string {
+  const hash = createHash('sha256');
+  for (const code of bundles) hash.update(code).update('\0');
+  // The program is compiled in the main thread, whose code and packages are in neither bundle.
+  const sources = JUDGING_GROUPS.flatMap((group) =>
+    listFolder(join(kit, 'grader', group), { recursive: true })
+      .filter((name) => /(?<!\.test|\.fixture)\.(ts|mjs)$/.test(name))
+      .map((name) => `grader/${group}/${name}`),
+  );
+  for (const path of ['package.json', ...sources]) hash.update(readFileSync(join(kit, path))).update('\0');
+  return hash.digest('hex');
+}
+
+/**
+ * Test id → the key of `cacheKeyOf`, narrowed to the module that defines the test and what that module imports. A
+ * change to one file of a suite then keeps the results of the tests in its other files. This loads the suite.
  */
 export async function testKeysOf(lab: Manifest, root = courseRoot): Promise<Record<string, string>> {
   await loadSuite(lab.id, root);

@@ -7,6 +7,8 @@ import { readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { join, posix } from 'node:path';
 import { type BuildFailure, buildSync, version } from 'esbuild';
+import { withLargerHeap } from '../sandbox/process/bundle-cache.mjs';
+import { oncePerText } from './per-text.ts';
 import { kitRoot } from './root.ts';
 import { save } from './save.ts';
 
@@ -47,14 +49,31 @@ export function dependenciesOf(
     const text = read(path);
     if (text === undefined) continue;
     files.set(path, text);
-    for (const specifier of importsOf(path, text, options)) {
-      const target = resolveImport(specifier, path);
-      if (target !== undefined) found.add(target);
-      else if (!isBuiltin(specifier)) packages.add(specifier.split('/', specifier.startsWith('@') ? 2 : 1).join('/'));
-    }
+    const imports = options.withTypes ? allImports(text, path) : runTimeImports(text, path);
+    for (const target of imports.paths) found.add(target);
+    for (const name of imports.packages) packages.add(name);
   }
   saveCache();
   return { files, packages };
+}
+
+interface DirectImports {
+  readonly paths: readonly string[];
+  readonly packages: readonly string[];
+}
+
+const runTimeImports = oncePerText((text, path) => resolveImports(importsOf(path, text, {}), path));
+const allImports = oncePerText((text, path) => resolveImports(importsOf(path, text, { withTypes: true }), path));
+
+function resolveImports(specifiers: readonly string[], from: string): DirectImports {
+  const paths: string[] = [];
+  const packages: string[] = [];
+  for (const specifier of specifiers) {
+    const target = resolveImport(specifier, from);
+    if (target !== undefined) paths.push(target);
+    else if (!isBuiltin(specifier)) packages.push(specifier.split('/', specifier.startsWith('@') ? 2 : 1).join('/'));
+  }
+  return { paths, packages };
 }
 
 const FILE_URL = /\bnew URL\(\s*(['"]\.[^'"\n]*\.\w+['"]),\s*import\.meta\.url,?\s*\)/g;
@@ -90,10 +109,12 @@ export function resolveImport(specifier: string, from: string): string | undefin
 
 /** Path → a hash of the file that, for code and style sheets, ignores comments, layout and types. */
 export function codeHashesOf(files: ReadonlyMap<string, string>): Map<string, string> {
-  const hashes = new Map([...files].map(([path, text]) => [path, compile(path, text).code]));
+  const hashes = new Map([...files].map(([path, text]) => [path, codeHashOf(text, path)]));
   saveCache();
   return hashes;
 }
+
+const codeHashOf = oncePerText((text, path) => compile(path, text).code);
 
 const shortHash = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 24);
 
@@ -104,7 +125,7 @@ function compile(path: string, text: string): Compiled {
   cache ??= readCache();
   let compiled = cache.get(key);
   if (compiled === undefined) {
-    compiled = askBundler(text, loader);
+    compiled = withLargerHeap(() => askBundler(text, loader));
     isCacheSaved = false;
   }
   cache.delete(key); // so that the most recently used come last

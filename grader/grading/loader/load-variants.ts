@@ -6,6 +6,7 @@ import { rulesOf } from '../course/rules-of.ts';
 import { allTests, type Suite } from '../course/suite.ts';
 import { listFolder } from './clutter.ts';
 import { loadManifest } from './load-manifest.ts';
+import { oncePerText } from './per-text.ts';
 import { type Edit, type Entry, parseEntries } from './program-edits.ts';
 import { readText } from './read-text.ts';
 import { courseRoot } from './root.ts';
@@ -16,6 +17,8 @@ export interface Variants {
   readonly variants: readonly Variant[];
   readonly alternatives: readonly Alternative[];
 }
+
+const entriesIn = oncePerText(parseEntries);
 
 export function loadVariants(lab: string, root: string = courseRoot): Variants {
   const { parts, handIn } = loadManifest(lab, root);
@@ -128,7 +131,7 @@ function loadEntries<T extends { readonly id: string }>(
   const { handIn } = loadManifest(lab, root);
   const problems: string[] = [];
   const found: T[] = [];
-  const entries = file.kind === 'text' ? parseEntries(file.text, path) : [];
+  const entries = file.kind === 'text' ? entriesIn(file.text, path) : [];
   for (const entry of entries) {
     const problem = (text: string) => void problems.push(`"${entry.head}" ${text}`);
     for (const edit of entry.edits) {

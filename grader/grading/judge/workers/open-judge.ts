@@ -3,13 +3,12 @@
  * share the tests.
  */
 
-import { randomUUID } from 'node:crypto';
 import { availableParallelism, totalmem } from 'node:os';
 import { type BuildCache, buildProgram } from '../../compiler/build-program.ts';
 import type { BuiltProgram } from '../../compiler/program.ts';
 import { CourseError } from '../../course/errors.ts';
 import { stepTodosIn } from '../../course/lesson-steps.ts';
-import { cacheKeyOf } from '../../loader/cache-key.ts';
+import { bundlesKeyOf } from '../../loader/cache-key.ts';
 import { sourceHash, suiteHash } from '../../loader/hash.ts';
 import { loadManifest } from '../../loader/load-manifest.ts';
 import { suiteSource } from '../../loader/load-suite.ts';
@@ -33,8 +32,10 @@ interface WorkerPool {
   readonly workers: readonly [JudgeWorker, ...JudgeWorker[]];
   /** See `WorkerData`. */
   readonly cancelled: Int32Array;
-  /** The cache key of the code that these workers and their guests run. */
-  readonly key: string;
+  /** The code that these workers and their guests run. */
+  readonly bundles: readonly string[];
+  /** Their cache key, once it has been needed. */
+  key?: string;
   /** The number of jobs so far. */
   jobs: number;
 }
@@ -59,8 +60,8 @@ export interface JudgeOptions {
  */
 export const defaultWorkers = (): number => Math.min(Math.ceil(availableParallelism() / 2), 4);
 
-/** The bytes that a judge and its guest need for the largest model check. */
-const BYTES_PER_JUDGE = 1_500_000_000;
+/** The bytes that a judge and its guest need for the largest model check on Node 24, which needs more than 20. */
+const BYTES_PER_JUDGE = 1_900_000_000;
 
 /** How many judges to run at once: one per core, as far as memory allows. */
 export function defaultJobs(): number {
@@ -122,7 +123,7 @@ export function openJudge(options: JudgeOptions = {}): Judge {
         parts: withParts(manifest, asked.parts).parts.map(({ id }) => id),
         ...rejected,
       };
-      const codeOf = (test: string) => testKeys?.[test] ?? chosen.key;
+      const codeOf = (test: string) => testKeys?.[test] ?? keyOfPool(chosen);
       const keys = results ? keysOf(job, tests, program, built, codeOf, cache) : new Map<string, Keys>();
       const cached = results && findResults(results, keys);
       const { outcome, isPoolDead, judged } = await judgeTogether(chosen, { ...job, cached }, built, request);
@@ -248,8 +249,6 @@ async function openPool(
   size: number,
   { silentSecondsMax, workerEntry }: JudgeOptions,
 ): Promise<WorkerPool> {
-  const manifest = loadManifest(lab);
-  const keyBefore = cacheKeyOf(manifest);
   const [guest, judge] = await Promise.all([
     bundleFor(lab, 'guest', guestEntry),
     bundleFor(lab, 'judge', workerEntry ?? judgeEntry),
@@ -257,10 +256,7 @@ async function openPool(
   const cancelled = new SharedArrayBuffer(4);
   const patience = silentSecondsMax === undefined ? {} : { silentSecondsMax };
   const open = () => openWorker({ guestFile: guest.file, workerFile: judge.file, patience, cancelled });
-  const starting = Promise.allSettled(Array.from({ length: size }, open));
-  // If a file was saved in the meantime, the bundles may have either version, so their results must not be reused.
-  const key = cacheKeyOf(manifest) === keyBefore ? keyBefore : randomUUID();
-  const opening = await starting;
+  const opening = await Promise.allSettled(Array.from({ length: size }, open));
   const opened = opening.flatMap((it) => (it.status === 'fulfilled' ? [it.value] : []));
   const [first, ...others] = opened;
   if (first === undefined || opened.length < size) {
@@ -268,7 +264,13 @@ async function openPool(
     throw opening.find((it) => it.status === 'rejected')?.reason;
   }
   tuneEngine();
-  return { lab, workers: [first, ...others], key, cancelled: new Int32Array(cancelled), jobs: 0 };
+  const bundles = [guest.code, judge.code];
+  return { lab, workers: [first, ...others], bundles, cancelled: new Int32Array(cancelled), jobs: 0 };
+}
+
+function keyOfPool(pool: WorkerPool): string {
+  pool.key ??= bundlesKeyOf(pool.bundles);
+  return pool.key;
 }
 
 const guestEntry = new URL('../../sandbox/guest/serve.ts', import.meta.url);

@@ -16,6 +16,8 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
  * @property {string} outFile Name of the bundle, such as "guest.cjs": stack traces show it.
  * @property {readonly string[]} [external] Packages to leave out.
  * @property {Record<string, string>} [alias] Package → the package to use instead.
+ * @property {string} [importFunction] The name of a function that the bundle calls in place of `import()`. Then the
+ * argument of every `import()` must be a literal.
  * @property {boolean} [forBrowser] A minified script, or a style sheet if `outFile` ends in .css. Default: CommonJS.
  */
 
@@ -37,17 +39,17 @@ const mark = '\n// built from ';
  * Returns the bundle. Rejects with esbuild's error if a source is wrong, but never because of the cache.
  *
  * @param {BundleRequest} request
- * @returns {Promise<{ code: string, file: string | undefined }>} `file`: undefined if the bundle was not cached.
- * Another process may replace it with a newer bundle at any time.
+ * @returns {Promise<{ code: string, hash: string, file: string | undefined }>} `hash`: that of the code. `file`:
+ * undefined if the bundle was not cached. Another process may replace it with a newer bundle at any time.
  */
 export async function cachedBundle(request, cache = join(root, 'node_modules/.cache/lockstep')) {
   const file = join(cache, `${hashOf(JSON.stringify(request))}-${request.outFile}`);
   const cached = readIfCurrent(file);
-  if (cached !== undefined) return { code: cached, file };
+  if (cached !== undefined) return { ...cached, file };
   const { code, sources, metafile } = await build(request);
-  const isWritten =
-    !followsLink(metafile) && tryToWrite(file, code + mark + JSON.stringify({ hash: hashOf(code), sources }));
-  return { code, file: isWritten ? file : undefined };
+  const hash = hashOf(code);
+  const isWritten = !followsLink(metafile) && tryToWrite(file, code + mark + JSON.stringify({ hash, sources }));
+  return { code, hash, file: isWritten ? file : undefined };
 }
 
 /** @param {string | Buffer} content */
@@ -63,23 +65,23 @@ function readIfCurrent(file) {
     const code = bytes.subarray(0, bytes.lastIndexOf(mark));
     const { hash, sources } = JSON.parse(bytes.toString('utf8', code.length + mark.length));
     const isCurrent = hash === hashOf(code) && Object.keys(sources).every((path) => hashOfFile(path) === sources[path]);
-    return isCurrent ? code.toString() : undefined;
+    return isCurrent ? { code: code.toString(), hash: String(hash) } : undefined;
   } catch {
     return undefined; // missing or damaged
   }
 }
 
 /**
- * Other processes see the old file or the new one, never a partial one.
+ * Returns whether it succeeded. Other processes see the old file or the new one, never a partial one.
  *
  * @param {string} file
- * @param {string} text
+ * @param {string | Buffer} content
  */
-function tryToWrite(file, text) {
+export function tryToWrite(file, content) {
   const draft = `${file}.${randomUUID()}`;
   try {
     mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(draft, text);
+    writeFileSync(draft, content);
     renameSync(draft, file);
     return true;
   } catch {
@@ -124,8 +126,49 @@ function privateEsbuild() {
   return instance;
 }
 
+/**
+ * esbuild is written in Go, whose garbage collector takes a third of its time by default. With these settings it first
+ * runs at 80 MB instead of 4, and tries to stay under the limit.
+ */
+const goSettings = { GOGC: '2000', GOMEMLIMIT: '400MiB' };
+
+/**
+ * If `call` starts a process of esbuild before it returns, that process collects its garbage less often. No other
+ * process gets these settings: not the type checker, which is written in Go too, nor the compiler of student code.
+ *
+ * @template T
+ * @param {() => T} call
+ */
+export function withLargerHeap(call) {
+  const added = Object.entries(goSettings).filter(([name]) => process.env[name] === undefined);
+  for (const [name, value] of added) process.env[name] = value;
+  try {
+    return call();
+  } finally {
+    for (const [name] of added) delete process.env[name];
+  }
+}
+
+let buildsRunning = 0;
+
+/**
+ * Stops the process after the last build, because it would hold on to its heap for as long as a command runs.
+ *
+ * @param {import('esbuild').BuildOptions} options
+ */
+async function buildPrivately(options) {
+  esbuild ??= privateEsbuild();
+  const instance = esbuild;
+  buildsRunning++;
+  try {
+    return await withLargerHeap(() => instance.build({ ...options, metafile: true, write: false }));
+  } finally {
+    if (--buildsRunning === 0) await instance.stop();
+  }
+}
+
 /** @param {BundleRequest} request */
-async function build({ entry, resolveDir, outFile, external = [], alias = {}, forBrowser = false }) {
+async function build({ entry, resolveDir, outFile, external = [], alias = {}, importFunction, forBrowser = false }) {
   const sources = Object.fromEntries(settings.map((path) => [path, hashOfFile(path)]));
 
   /**
@@ -144,8 +187,7 @@ async function build({ entry, resolveDir, outFile, external = [], alias = {}, fo
     return { contents, loader: 'default' };
   };
 
-  esbuild ??= privateEsbuild();
-  const { outputFiles, metafile } = await esbuild.build({
+  const { outputFiles, metafile } = await buildPrivately({
     stdin: {
       contents: entry,
       resolveDir,
@@ -158,11 +200,28 @@ async function build({ entry, resolveDir, outFile, external = [], alias = {}, fo
     ...(forBrowser ? browserOptions : nodeOptions),
     external: [...external],
     alias,
-    metafile: true,
-    write: false,
     logLevel: 'silent',
+    logOverride: importFunction === undefined ? {} : { 'unsupported-dynamic-import': 'error' },
   });
-  return { code: outputFiles.map(({ text }) => text).join(''), sources, metafile };
+  const code = outputFiles.map(({ text }) => text).join('');
+  return {
+    code: importFunction === undefined ? code : redirectImports(code, metafile, importFunction),
+    sources,
+    metafile,
+  };
+}
+
+/**
+ * @param {string} code
+ * @param {import('esbuild').Metafile} metafile
+ * @param {string} importFunction
+ */
+function redirectImports(code, { outputs }, importFunction) {
+  const imports = Object.values(outputs).flatMap((output) => output.imports);
+  const imported = new Set(imports.filter(({ kind }) => kind === 'dynamic-import').map(({ path }) => path));
+  return code.replace(/\bimport\("([^"]+)"\)/g, (call, path) =>
+    imported.has(path) ? `${importFunction}("${path}")` : call,
+  );
 }
 
 /**
@@ -171,11 +230,12 @@ async function build({ entry, resolveDir, outFile, external = [], alias = {}, fo
  *
  * @param {import('esbuild').Metafile} metafile
  */
-const followsLink = ({ inputs }) =>
-  Object.entries(inputs).some(([importer, { imports }]) =>
-    imports.some(({ original = '' }) => {
-      if (isInPackage(importer) || !original.startsWith('.')) return false;
-      const path = resolve(root, importer, '..', original);
-      return existsSync(path) && realpathSync(path) !== path;
-    }),
-  );
+function followsLink({ inputs }) {
+  const paths = new Set();
+  for (const [importer, { imports }] of Object.entries(inputs)) {
+    if (isInPackage(importer)) continue;
+    for (const { original } of imports)
+      if (original?.startsWith('.')) paths.add(resolve(root, importer, '..', original));
+  }
+  return [...paths].some((path) => existsSync(path) && realpathSync(path) !== path);
+}

@@ -83,7 +83,7 @@ test.each([
 test('a cache that cannot be written costs only time', async () => {
   const { cache, bundle } = project();
   writeFileSync(cache, 'not a folder');
-  expect(await bundle()).toEqual({ code: expect.stringContaining('"one"'), file: undefined });
+  expect(await bundle()).toMatchObject({ code: expect.stringContaining('"one"'), file: undefined });
 });
 
 test('a module in a bundle knows where its source is', async () => {

@@ -9,6 +9,7 @@ import { effectOf, type TraceEvent } from '../../../engine/trace/events.ts';
 import type { Manifest } from '../../../grading/course/manifest.ts';
 import type { Counterexample, Wait } from '../../../grading/judge/report.ts';
 import { ownPathsOf } from '../../../grading/loader/own-files.ts';
+import { oncePerText } from '../../../grading/loader/per-text.ts';
 import { rootFor } from '../../../grading/loader/root.ts';
 
 export interface Vocabulary {
@@ -24,6 +25,9 @@ const WORD = /[^\s!-/:-@[-`{-~…→←·×−–—≤≥≠’“”①②✓�
 /** Numbers, and the names that tests make up for nodes and values: `s2`, `q16`. */
 const isLabel = (word: string): boolean => /^[a-z]?\d{0,4}$/i.test(word);
 
+/** A word with hyphens, such as a rule's id, also counts as a whole. */
+const wordsOfSource = oncePerText((text) => new Set([...splitWords(text), ...(text.match(/[a-z]+(-[a-z]+)+/g) ?? [])]));
+
 /** `people`: the students' names and ids. `root`: the folder of the course. */
 export function vocabularyOf(lab: Manifest, people: readonly string[], root: string): Vocabulary {
   const folders = ['labs', `solutions/${lab.id}/tests`, 'grader/engine', 'grader/grading/course'];
@@ -34,8 +38,8 @@ export function vocabularyOf(lab: Manifest, people: readonly string[], root: str
       // The teacher may have copied a student's file into the lab, to try it.
       if (!/(?<!\.test|\.fixture)\.ts$/.test(path) || lab.handIn.includes(basename(path))) continue;
       if (isOwnPath(relative(join(root, 'labs', lab.id), join(folder, path)).replaceAll('\\', '/'))) continue;
-      const text = readFileSync(join(folder, path), 'utf8');
-      for (const word of [...splitWords(text), ...(text.match(/[a-z]+(-[a-z]+)+/g) ?? [])]) course.add(word);
+      const file = join(folder, path);
+      for (const word of wordsOfSource(readFileSync(file, 'utf8'), file)) course.add(word);
     }
   const words = people.flatMap((it) => splitWords(it.toLowerCase()));
   return { course, people: new Set(words.filter((it) => it.length > 2 && !/^\d{0,4}$/.test(it))) };
