@@ -39,8 +39,18 @@ const moduleOf = (file: string): string => file.split('/').slice(1, 3).join('/')
 const groupNames: readonly string[] = groups;
 const rankOf = (file: string): number => groupNames.indexOf(groupOf(file));
 
-/** All files go through one run of the bundler, which is much faster than one run for each. */
+/** Each run of the bundler has a fixed cost, but its time and memory grow with the square of the number of files. */
+const BATCH_SIZE = 50;
+
 async function askBundler(tree: Tree, options: ImportOptions): Promise<Import[]> {
+  const code = [...tree].filter(([path]) => isCode(path));
+  const imports: Import[] = [];
+  for (let from = 0; from < code.length; from += BATCH_SIZE)
+    imports.push(...(await importsOfBatch(new Map(code.slice(from, from + BATCH_SIZE)), options)));
+  return imports;
+}
+
+async function importsOfBatch(tree: Tree, options: ImportOptions): Promise<Import[]> {
   const setup = ({ onResolve, onLoad }: PluginBuild) => {
     onResolve({ filter: /./ }, ({ path }) => ({ path, namespace: 'tree' }));
     onLoad({ filter: /./ }, ({ path }) => ({
@@ -49,7 +59,7 @@ async function askBundler(tree: Tree, options: ImportOptions): Promise<Import[]>
     }));
   };
   const { metafile } = await build({
-    entryPoints: [...tree.keys()].filter(isCode).map((path) => ({ in: path, out: path })),
+    entryPoints: [...tree.keys()].map((path) => ({ in: path, out: path })),
     absWorkingDir: join(kitRoot, 'grader/dev'), // where no such paths exist, so that they reach the plugin as they are
     plugins: [{ name: 'tree', setup }],
     tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: true } },
