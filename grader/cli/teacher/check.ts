@@ -10,7 +10,7 @@ import { markedPage, staleness } from '../../teacher/check/strength/staleness.ts
 import { summaryPage } from '../../teacher/check/strength/summary.ts';
 import { verdictsFile } from '../../teacher/check/verdicts.ts';
 import { isOnlyADependency } from '../../teacher/course/install.ts';
-import { shortLab } from '../../views/reports/commands.ts';
+import { quoted, shortLab } from '../../views/reports/commands.ts';
 import { hang } from '../../views/reports/layout.ts';
 import { plural, styleOf } from '../../views/reports/style.ts';
 import type { Context } from '../context.ts';
@@ -20,6 +20,7 @@ export interface CheckArguments {
   readonly lab?: string | undefined;
   readonly update?: boolean | undefined;
   readonly full?: boolean | undefined;
+  readonly sample?: string | undefined;
   readonly verbose?: boolean | undefined;
   readonly jobs?: number | undefined;
 }
@@ -65,6 +66,7 @@ export async function check(args: CheckArguments, context: Context): Promise<Exi
   const checked = checkLabs({
     labs: labs.map(({ id }) => id),
     isFull: args.full ?? false,
+    sample: args.sample,
     jobs: args.jobs ?? defaultJobs(),
     openJudge: context.openJudge,
     signal,
@@ -97,8 +99,7 @@ export async function check(args: CheckArguments, context: Context): Promise<Exi
     return exit.interrupted;
   }
   compare(summaryPage(course.root), args.lab && labs[0]?.id);
-  terminal.out(
-    `\n${problems === 0 ? 'No problems found in the course.' : `${plural(problems, 'problem')} in the course.`}\n`,
-  );
+  const scope = args.sample === undefined ? 'the course' : `the course, with --sample ${quoted(args.sample)}`;
+  terminal.out(`\n${problems === 0 ? 'No problems found' : plural(problems, 'problem')} in ${scope}.\n`);
   return problems === 0 ? exit.ok : exit.course;
 }

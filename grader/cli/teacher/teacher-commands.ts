@@ -1,5 +1,5 @@
 /** Defines the teachers' commands. The student copy has neither this file nor anything that only it imports. */
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { type Commands, labHelp, outputFile, positive } from '../flags.ts';
 import type { CheckArguments } from './check.ts';
 import { classroomCommands } from './classroom-commands.ts';
@@ -20,6 +20,10 @@ function authorCommands({ add, context, end }: Commands): void {
     .argument('[lab]', 'only this lab')
     .option('--update', 'rewrite verdicts.txt and the other generated files, but never with a wrong verdict')
     .option('--full', 'also grade the alternatives in full, and measure the storms on more runs (much slower)')
+    .addOption(
+      new Option('--sample <seed>', 'check only a third of the variants and alternatives, chosen by this string') //
+        .conflicts(['update', 'full']),
+    )
     .option('--verbose', 'also list everything that passes')
     .option('--jobs <n>', 'how many labs to check in parallel (default: one per core)', positive)
     .action(async (lab: string | undefined, flags: Omit<CheckArguments, 'lab'>) => {

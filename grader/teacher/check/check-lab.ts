@@ -14,10 +14,16 @@ import { courseText, type Generated } from './generated.ts';
 import { judgedText } from './histories/check-histories.ts';
 import type { CheckLine } from './lab-check.ts';
 import { lintLab } from './lint-lab.ts';
+import { type Skipped, skippedBy } from './sample.ts';
 import { refreshedSpec } from './specification.ts';
 import { verdictsFile } from './verdicts.ts';
 
-export interface CheckRequest extends Omit<ProgramsRequest, 'judge' | 'key'> {
+interface LabRequest extends Omit<ProgramsRequest, 'skipped'> {
+  /** Check only the variants and alternatives that this seed chooses. Default: all of them. */
+  readonly sample?: string | undefined;
+}
+
+export interface CheckRequest extends Omit<LabRequest, 'judge' | 'key'> {
   readonly labs: readonly string[];
   /** How many labs are checked at the same time. */
   readonly jobs: number;
@@ -69,23 +75,24 @@ export async function* checkLabs(request: CheckRequest): AsyncGenerator<CheckedL
   }
 }
 
-async function checkLab(lab: string, request: ProgramsRequest): Promise<CheckedLab> {
+async function checkLab(lab: string, { sample, ...request }: LabRequest): Promise<CheckedLab> {
   const generated = new Map<string, string>();
   try {
     const problems = [...(await lintLab(lab)), ...(await refreshedPages(lab)).problems];
     if (problems.length > 0) return { lines: failed(problems), generated }; // an incomplete lab cannot be graded
 
-    const { lines, verdicts, example, isCached } = await checkPrograms(loadManifest(lab), request);
+    const known = loadVariants(lab);
+    const skipped = sample === undefined ? new Map() : skippedBy(sample, known, courseText(verdictsFile(lab)) ?? '');
+    const { lines, verdicts, example, isCached } = await checkPrograms(loadManifest(lab), { ...request, skipped });
     if (lines.some(({ ok }) => !ok)) return { lines, generated, verdicts };
     const picture = `labs/${lab}/run.svg`;
     if (example === undefined && courseText(picture) !== undefined)
       return { lines: failed([`${picture} cannot be drawn, because the playground has no example.`]), generated };
     generated.set(verdictsFile(lab), verdicts);
     if (example !== undefined) generated.set(picture, example);
-    const { variants, alternatives } = loadVariants(lab);
     const summary =
-      `Accepted: the solution and ${plural(alternatives.length, 'alternative')}. ` +
-      `Caught: ${plural(variants.length, 'variant')}.${isCached ? ' (cached)' : ''}`;
+      `Accepted: the solution and ${checkedOf('alternative', known.alternatives, skipped)}. ` +
+      `Caught: ${checkedOf('variant', known.variants, skipped)}.${isCached ? ' (cached)' : ''}`;
     return { lines, summary, generated, verdicts };
   } catch (error) {
     // The other labs can still be checked. A lab's bundle has its own class of this name.
@@ -93,6 +100,13 @@ async function checkLab(lab: string, request: ProgramsRequest): Promise<CheckedL
       return { lines: failed([error.message]), generated, isUnreadable: true };
     throw error;
   }
+}
+
+/** "12 variants", or for a sample, "a sample of 2 out of 5 variants (no-vote, stale-term)". */
+function checkedOf(kind: string, programs: readonly { readonly id: string }[], skipped: Skipped): string {
+  const all = plural(programs.length, kind);
+  const ids = programs.map(({ id }) => id).filter((id) => !skipped.has(`${kind} ${id}`));
+  return ids.length === programs.length ? all : `a sample of ${ids.length} out of ${all} (${ids.join(', ')})`;
 }
 
 /** The files that are partly written by hand, brought up to date, and the problems that their author must fix. */

@@ -46,6 +46,8 @@ export function weightProblems(manifest: Manifest, tests: readonly Test[], varia
 
 export interface PointsCheck extends LabCheck {
   readonly caught: readonly Caught[];
+  /** The variants that a sample leaves out. */
+  readonly unchecked: readonly Variant[];
 }
 
 const isUnjudged = ({ why }: PropertyResult): boolean =>
@@ -89,15 +91,17 @@ function pointsWithRareBug({ manifest, tests }: PointsCheck, { points }: Manifes
 
 /** Every duty needs a variant that gives up on it, and every such variant must rank below a rare safety bug. */
 async function checkGivingUp(check: PointsCheck): Promise<void> {
-  const { manifest, tests, caught, grade, say } = check;
+  const { manifest, tests, caught, unchecked, grade, say } = check;
   if (manifest.safetyCap === 100) return;
   for (const part of manifest.parts) {
     const duties = (part.duties ?? []).filter(({ rule }) => part.points[rule] !== 0);
     const limit = pointsWithRareBug(check, part);
-    const abandoned = new Set<Duty>();
-    for (const { variant } of caught) {
-      const isOfPart = tests.some((test) => test.id === variant.caughtBy && test.part === part.id);
-      if (!variant.givesUp || !isOfPart || part.points[variant.breaks] === 0) continue;
+    const givesUpHere = ({ givesUp, caughtBy, breaks }: Variant) =>
+      givesUp && part.points[breaks] !== 0 && tests.some((test) => test.id === caughtBy && test.part === part.id);
+    // A variant that was not run is taken at its word.
+    const claimed = unchecked.filter(givesUpHere).map(({ breaks }) => breaks);
+    const abandoned = new Set<Duty>(duties.filter(({ rule }) => claimed.includes(rule)));
+    for (const { variant } of caught.filter((it) => givesUpHere(it.variant))) {
       const scores: number[] = [];
       // One duty at a time, because a report names only the one that costs most.
       for (const duty of duties.filter(({ rule }) => rule === variant.breaks)) {

@@ -14,6 +14,7 @@ import { domainEntry, loadSuite } from '../../grading/loader/load-suite.ts';
 import { loadMistakes, loadStepEdits, loadVariants } from '../../grading/loader/load-variants.ts';
 import { knownPrograms, type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
+import type { Variant } from '../../grading/loader/variants.ts';
 import { checkAlternative, checkSkeleton, checkSolution } from './check-correct.ts';
 import { checkExam } from './check-exam.ts';
 import { checkPlayground } from './check-playground.ts';
@@ -23,6 +24,7 @@ import { checkSteps } from './check-steps.ts';
 import { checkVariant } from './check-variant.ts';
 import { flawsEntry, worldsEntry } from './flaws.ts';
 import type { Caught, CheckLine, LabCheck } from './lab-check.ts';
+import type { Skipped } from './sample.ts';
 import { renderVerdicts } from './verdicts.ts';
 
 export interface ProgramsRequest {
@@ -30,6 +32,8 @@ export interface ProgramsRequest {
   readonly isFull: boolean;
   /** The result of `outcomeKey` when the command started. */
   readonly key: string | undefined;
+  /** The programs that are not run. Empty unless this is `check --sample`. */
+  readonly skipped: Skipped;
   readonly judge: Pick<Judge, 'grade'>;
   readonly signal: AbortSignal;
   /** Called with a program's name before it is graded. */
@@ -56,11 +60,12 @@ const CHECKPOINT_MS = 180_000;
  */
 export async function checkPrograms(
   manifest: Manifest,
-  { isFull, key, judge, signal, onProgram }: ProgramsRequest,
+  { isFull, key, skipped, judge, signal, onProgram }: ProgramsRequest,
 ): Promise<Outcome & { readonly isCached: boolean }> {
   const lab = manifest.id;
   const outcomeName = `check/${lab}${isFull ? '-full' : ''}`;
-  const known = key === undefined ? undefined : readOutcome<Outcome>(courseRoot, outcomeName, key);
+  const wholeKey = skipped.size === 0 ? key : undefined; // a sample's outcome must never pass for the whole lab's
+  const known = wholeKey === undefined ? undefined : readOutcome<Outcome>(courseRoot, outcomeName, wholeKey);
   if (known !== undefined) return { ...known, isCached: true };
 
   const resultsName = `check/${lab}-results`;
@@ -92,17 +97,18 @@ export async function checkPrograms(
   const say = (ok: boolean, text: string) => void lines.push({ ok, text });
   let outcome: Outcome | undefined;
   try {
-    outcome = { lines, ...(await runSteps({ manifest, tests: allTests(await loadSuite(lab)), isFull, grade, say })) };
+    const tests = allTests(await loadSuite(lab));
+    outcome = { lines, ...(await runSteps({ manifest, tests, isFull, grade, say }, skipped)) };
     return { ...outcome, isCached: false };
   } finally {
     const isSaved = saveResults();
     // A problem is not cached, because it may name a line, which a comment can move.
-    if (isSaved && key !== undefined && outcome?.lines.every(({ ok }) => ok))
-      writeOutcome(courseRoot, outcomeName, key, outcome);
+    if (isSaved && wholeKey !== undefined && outcome?.lines.every(({ ok }) => ok))
+      writeOutcome(courseRoot, outcomeName, wholeKey, outcome);
   }
 }
 
-async function runSteps(check: LabCheck): Promise<Omit<Outcome, 'lines'>> {
+async function runSteps(check: LabCheck, skipped: Skipped): Promise<Omit<Outcome, 'lines'>> {
   const lab = check.manifest.id;
   const { variants, alternatives } = loadVariants(lab);
   await checkWorlds(check);
@@ -112,17 +118,27 @@ async function runSteps(check: LabCheck): Promise<Omit<Outcome, 'lines'>> {
   if (solution.length === 0) return { verdicts: renderVerdicts(lab, verdicts), example: undefined };
   verdicts.push(...solution);
   await checkSteps(check);
-  for (const alternative of alternatives) verdicts.push(...(await checkAlternative(check, alternative)));
+  for (const alternative of alternatives) {
+    const recorded = skipped.get(`alternative ${alternative.id}`);
+    verdicts.push(...(recorded === undefined ? await checkAlternative(check, alternative) : [recorded]));
+  }
 
   const correct = await correctPrograms(lab);
   const caught: Caught[] = [];
+  const unchecked: Variant[] = [];
   for (const variant of variants) {
+    const recorded = skipped.get(`variant ${variant.id}`);
+    if (recorded !== undefined) {
+      unchecked.push(variant);
+      verdicts.push(recorded);
+      continue;
+    }
     const found = await checkVariant(check, variant, correct);
     if (found === undefined) continue;
     caught.push(found);
     verdicts.push(found.line);
   }
-  await checkPoints({ ...check, caught });
+  await checkPoints({ ...check, caught, unchecked });
   checkGoals(check, correct);
   if (check.isFull) await checkEscapes(variants, check);
   await checkExam(check);

@@ -58,6 +58,7 @@ async function problemsOf(...caught: (readonly [Variant, GradeReport])[]): Promi
     caught: caught.map(([it, report]) => ({ variant: it, report })),
     grade: async (source) => caught.find(([{ id }]) => id === idOf(source))?.[1] ?? 'unknown',
     isFull: false,
+    unchecked: [],
     say: (ok, text) => void (ok || problems.push(text)),
   });
   return problems;
@@ -74,7 +75,7 @@ describe('the scores', () => {
 
   test('every duty has a variant that gives up, and that ranks below a rare safety bug', async () => {
     const duties = [{ does: 'recovers', rule: 'progress', scenarios: ['scenario'] }];
-    const problemsWith = async (cap: object | null, givesUp = true) => {
+    const problemsWith = async (cap: object | null, givesUp = true, unchecked: Variant[] = []) => {
       const report = { parts: [{ ...reportOf(0, 'progress').parts[0], id: 'A', cap }] } as GradeReport;
       const problems: string[] = [];
       await checkPoints({
@@ -82,6 +83,7 @@ describe('the scores', () => {
         tests,
         isFull: false,
         caught: [{ variant: variant('progress', { caughtBy: 'scenario', givesUp }), report }],
+        unchecked,
         grade: async () => report,
         say: (ok, text) => void (ok || problems.push(text)),
       });
@@ -94,6 +96,11 @@ describe('the scores', () => {
     ]);
     expect(await problemsWith(null)).toEqual([expect.stringContaining('it should give up'), unshown]);
     expect(await problemsWith(null, false)).toEqual([unshown]);
+    // A sample may leave out the variant that the duty needs, but it still notices if there is none.
+    const leftOut = (breaks: string, givesUp: boolean) => [variant(breaks, { caughtBy: 'scenario', givesUp })];
+    expect(await problemsWith(null, false, leftOut('progress', true))).toEqual([]);
+    expect(await problemsWith(null, false, leftOut('progress', false))).toEqual([unshown]);
+    expect(await problemsWith(null, false, leftOut('vote', true))).toEqual([unshown]);
   });
 
   test('a variant that violates only a convention scores at least 90, and pays once', async () => {
@@ -115,6 +122,7 @@ describe('the scores', () => {
       tests,
       isFull,
       caught: [{ variant: variant('status', { caughtBy: 'scenario' }), report: reportOf(95, 'status') }],
+      unchecked: [],
       grade: async (_, { longTests = ['storm'] }) =>
         longTests.includes('storm') ? reportOf(95, 'status', 'progress') : reportOf(95, 'status'),
       say: (ok, text) => void (ok || problems.push(text)),

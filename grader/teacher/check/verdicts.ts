@@ -26,6 +26,12 @@ ${lines.join('\n')}
 const verdictLine = (program: string, ...cells: readonly string[]): string =>
   [program.padEnd(44), ...cells].join('   ');
 
+/** The label of each variant and alternative in the text of a verdicts.txt → its line. */
+export function recordedLines(verdicts: string): Map<string, string> {
+  const matches = verdicts.matchAll(/^((?:variant|alternative) \S+) .*/gm);
+  return new Map([...matches].map(([line, label = '']) => [label, line]));
+}
+
 export function skeletonLine({ points, tests }: GradeReport): string {
   const todos = tests.filter(({ verdict }) => verdict === 'todo').length;
   return verdictLine(

@@ -176,6 +176,17 @@ describe('an author', () => {
     expect(read(VERDICTS)).toBe(before);
   });
 
+  test('check --sample says what it has checked, and never passes for the whole check', async () => {
+    await checked();
+    edit('solutions/20-ring/evidence/variants.diff', 'number !== own', 'own < number');
+    expect(await run('check --sample a')).toMatch(
+      /^0 .*a sample of 1 out of 2 variants \((?!passes-all)\S+\).*No problems found in the course, with --sample a/,
+    );
+    expect(await run('check')).toMatch(/^3 .*variant passes-all: NOT caught/);
+    expect(await run('check --sample c')).toMatch(/^3 .*variant passes-all: NOT caught/);
+    expect(await run('check --sample a --update')).toMatch(/^2 .*--sample.*--update/);
+  });
+
   test('play', async () => {
     await created();
     expect(await run('play 20 --solution --out play.html')).toMatch(/^0 /);
