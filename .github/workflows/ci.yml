@@ -8,7 +8,8 @@ on:
 permissions:
   contents: read
 
-# The first two jobs run what `.ci/run` does, in parallel. Each limit is twice what a slow machine with two cores needs.
+# The first two jobs run what `.ci/run` does, in parallel, but with all variants and alternatives. Each limit is at least
+# twice what a slow machine with two cores needs.
 jobs:
   # The README's two commands.
   kit:

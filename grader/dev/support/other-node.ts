@@ -21,7 +21,9 @@ const thisSystem = `node-${process.platform === 'win32' ? 'win' : process.platfo
 
 const folderOf = (major: Major, name: string): string =>
   join(cache, otherVersions[major] + (name === thisSystem ? '' : `-${name}`));
-const executableOf = (major: Major, name = thisSystem): string =>
+
+/** Where the executable is, or will be once it is installed. */
+export const executableOf = (major: Major, name = thisSystem): string =>
   join(folderOf(major, name), 'node_modules', name, 'bin', name.startsWith('node-win') ? 'node.exe' : 'node');
 
 /** `name`: the package, which may be for another system. */

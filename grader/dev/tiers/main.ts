@@ -1,17 +1,19 @@
 /**
  * The entry point of `npm run test:all` and `npm run test:slow`. It provides what the tests need before it runs any of
  * them. Each takes the names of some of its stages, as in `npm run test:slow -- 05`; the default is all of them.
+ * `test:all` passes `--sample SEED` on to `lockstep check`.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import { labFolders } from '../../grading/loader/labs.ts';
 import { kitRoot } from '../../grading/loader/root.ts';
 import { courseText } from '../../teacher/check/generated.ts';
 import { strengthFile } from '../../teacher/check/strength/page.ts';
-import { shortLab } from '../../views/reports/commands.ts';
-import { majors, secondMajor } from '../support/other-node.ts';
+import { quoted, shortLab } from '../../views/reports/commands.ts';
+import { executableOf, majors, secondMajor } from '../support/other-node.ts';
 import { projectFiles } from '../support/project-files.ts';
 import {
   browser,
@@ -33,10 +35,10 @@ interface Stage {
   readonly commands: readonly string[];
 }
 
-const all: readonly Stage[] = [
+const all = (sample: string | undefined): readonly Stage[] => [
   { name: 'kit', needs: [], commands: ['npm test'] },
   { name: 'lint', needs: [], commands: ['npm run check'] },
-  { name: 'course', needs: [], commands: ['npx lockstep check'] },
+  courseStage(sample),
   {
     name: 'system',
     needs: [browser, fonts, redis, python, node(secondMajor)],
@@ -63,6 +65,14 @@ const slow: readonly Stage[] = [
   { name: 'mutation', needs: [], commands: ['npm run test:mutation'] },
   ...labFolders().map(labStage),
 ];
+
+/** It runs on Node 24, which simulates the larger labs in two thirds of the time that Node 20 needs. */
+function courseStage(sample: string | undefined): Stage {
+  const check = sample === undefined ? 'check' : `check --sample ${quoted(sample)}`;
+  if (process.versions.node.startsWith('24.'))
+    return { name: 'course', needs: [], commands: [`npx lockstep ${check}`] };
+  return { name: 'course', needs: [node(24)], commands: [`"${executableOf(24)}" grader/cli/bin.mjs ${check}`] };
+}
 
 /** It repeats the measurement on the lab's strength page, with the same number of seeds. */
 function labStage(lab: string): Stage {
@@ -112,9 +122,10 @@ async function runStages(stages: readonly Stage[], names: readonly string[]): Pr
   return failed.length === 0 ? undefined : `These commands failed:\n  ${failed.join('\n  ')}`;
 }
 
-const [tier, ...names] = process.argv.slice(2);
+const { positionals, values } = parseArgs({ allowPositionals: true, options: { sample: { type: 'string' } } });
+const [tier, ...names] = positionals;
 if (tier === 'slow') process.env.LOCKSTEP_PASSED = passedTestsFile();
-const problem = await runStages(tier === 'slow' ? slow : all, names);
+const problem = await runStages(tier === 'slow' ? slow : all(values.sample), names);
 if (problem !== undefined) {
   console.error(`\n${problem}`);
   process.exitCode = 1;
