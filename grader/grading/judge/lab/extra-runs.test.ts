@@ -1,4 +1,4 @@
-/** Which storms get extra runs in a made-up lab. `rare-bugs.test.ts` grades a real program. */
+/** Which storms get extra runs in a made-up lab. `rare-bugs.system.test.ts` grades a real program. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Rule, Storm, Suite } from '../../course/suite.ts';
