@@ -5,14 +5,21 @@
  */
 import type { Benchmark, Say } from './timing.ts';
 
-const benchmarks: { readonly [name: string]: (every?: number) => Promise<Benchmark> } = {
+export interface BenchOptions {
+  /** A benchmark that samples the variants takes one in this many. */
+  readonly every?: number | undefined;
+  /** The commit with which `cost` compares the current one. */
+  readonly against?: string | undefined;
+}
+
+const benchmarks: { readonly [name: string]: (options: BenchOptions) => Promise<Benchmark> } = {
   step: async () => (await import('./step.ts')).step,
   pipeline: async () => (await import('./pipeline.ts')).pipeline,
   watch: async () => (await import('./watching.ts')).watching,
   breaking: async () => (await import('./watching.ts')).breaking,
   floods: async () => (await import('./flooding.ts')).flooding,
-  sufficiency: async (every) => (await import('./sufficiency.ts')).sufficiency(every),
-  lottery: async (every) => (await import('./lottery.ts')).lottery(every),
+  sufficiency: async ({ every }) => (await import('./sufficiency.ts')).sufficiency(every),
+  lottery: async ({ every }) => (await import('./lottery.ts')).lottery(every),
   linearizability: async () => (await import('./linearizability.ts')).linearizability,
   serializability: async () => (await import('./serializability.ts')).serializability,
   porcupine: async () => (await import('./porcupine.ts')).porcupine,
@@ -34,6 +41,8 @@ const benchmarks: { readonly [name: string]: (every?: number) => Promise<Benchma
   class: async () => (await import('./classes.ts')).wholeClass,
   quiz: async () => (await import('./classes.ts')).quiz,
   exam: async () => (await import('./classes.ts')).exam,
+  cost: async ({ against }) => (await import('./cost.ts')).cost('whole', against),
+  'cost-short': async ({ against }) => (await import('./cost.ts')).cost('short', against),
 };
 
 export const benchNames: readonly string[] = Object.keys(benchmarks);
@@ -41,15 +50,12 @@ export const benchNames: readonly string[] = Object.keys(benchmarks);
 /** The quick benchmarks. The others run only by name. */
 const defaultNames = ['step', 'linearizability', 'serializability', 'porcupine', 'explore'];
 
-/**
- * Runs the benchmarks with these names, or those of `defaultNames` if there are none. `every`: a benchmark that samples
- * the variants takes one in this many.
- */
-export async function runBench(names: readonly string[], say: Say, every?: number): Promise<void> {
+/** Runs the benchmarks with these names, or those of `defaultNames` if there are none. */
+export async function runBench(names: readonly string[], say: Say, options: BenchOptions = {}): Promise<void> {
   const chosen = names.length === 0 ? defaultNames : names;
   for (const [name, load] of Object.entries(benchmarks)) {
     if (!chosen.includes(name)) continue;
-    const { what, run } = await load(every);
+    const { what, run } = await load(options);
     say(`${name}: ${what}`);
     await run((line) => say(`  ${line}`));
   }

@@ -75,7 +75,7 @@ async function countWrongInLedgers({ name, redis, outcomes }: Writer): Promise<n
 const checkLedgers = async (writers: readonly Writer[]) => sum(await Promise.all(writers.map(countWrongInLedgers)));
 
 /** An MSET of the connection's own keys. Doing that twice would not show, so the transaction also appends. */
-function setInShards(...shards: string[]): Write {
+export function setInShards(...shards: string[]): Write {
   return ({ name, redis }, nth) => {
     const pairs = shards.flatMap((shard) => [`${shard}/${name}`, `${nth}`]);
     return redis.multi().mset(pairs).append(ledgerOf(name, nth), `${nth};`).exec();
@@ -114,7 +114,7 @@ const workloads = {
 } satisfies { readonly [lab: string]: Workload };
 
 /** Connections that each make one write after another, and never back off. */
-class Load {
+export class Load {
   readonly writers: Writer[] = [];
   private readonly loops: Promise<void>[] = [];
   private isOver = false;

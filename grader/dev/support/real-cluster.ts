@@ -28,9 +28,14 @@ export async function eventually<T>(find: () => T | Promise<T>, what = () => Str
   throw new Error(`Timed out waiting for ${what()}`);
 }
 
-/** Resolves once it is ready. `before` is as for `started`. */
-export async function startCluster(cwd: string, words: string, before: readonly string[] = []): Promise<RealCluster> {
-  const running = started(courseRoot, [...words.split(' '), '--port', '0'], before, cwd);
+/** Resolves once it is ready. `before` and `root` are as for `started`. */
+export async function startCluster(
+  cwd: string,
+  words: string,
+  before: readonly string[] = [],
+  root = courseRoot,
+): Promise<RealCluster> {
+  const running = started(root, [...words.split(' '), '--port', '0'], before, cwd);
   let from = 0;
   const since = () => running.printed().slice(from);
   let hasEnded = false;
