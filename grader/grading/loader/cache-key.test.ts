@@ -101,21 +101,26 @@ test('the key covers the judge, the guest and their packages, but not the slides
   expect(names.filter((name) => /reveal|quiz|\/views\/|\.test\.ts$/.test(name))).toEqual([]);
 });
 
-test("a key of bundles follows each bundle, and the code and packages of the judge's main thread", () => {
-  const kit = {
+test("a key of bundles follows each bundle, a test's data, and the code and packages of the judge's main thread", () => {
+  const table = `${suite}/table.json`;
+  const read = {
+    [table]: '[]',
     'package.json': '{}',
     'grader/contract/index.ts': '',
     'grader/engine/base/hash.ts': '',
     'grader/grading/compiler/instrument.ts': '',
     'grader/grading/sandbox/process/bundle-cache.mjs': '',
   };
-  const keyWith = (changed: Record<string, string>, bundles = ['guest', 'judge']) =>
-    bundlesKeyOf(bundles, courseOf({ ...kit, ...changed }));
+  const course = tiny({ [`${suite}/index.ts`]: `${whole}\nnew URL('./table.json', import.meta.url);` });
+  const keyWith = (changed: Record<string, string>, bundles = ['guest', 'judge']) => {
+    const root = courseOf({ ...course, ...read, ...changed });
+    return bundlesKeyOf(bundles, loadManifest(LAB, root), root, root);
+  };
   const keys = [
     keyWith({}),
     keyWith({}, ['guest', 'other']),
     keyWith({}, ['other', 'judge']),
-    ...Object.keys(kit).map((path) => keyWith({ [path]: 'changed' })),
+    ...Object.keys(read).map((path) => keyWith({ [path]: 'changed' })),
   ];
   expect(new Set(keys).size).toBe(keys.length);
   expect(keyWith({ 'grader/views/text.ts': 'new', 'grader/engine/base/hash.test.ts': 'new' })).toBe(keys[0]);

@@ -28,11 +28,13 @@ export const JUDGING_GROUPS = ['contract', 'engine', 'grading'];
 
 /**
  * A key for the results that a judge and a guest give when they run these bundles. It changes whenever `cacheKeyOf`
- * must, but a comment may change it too. In return it compiles nothing, which saves a first grading a second.
+ * must, but a comment changes it too. In return, the grader need not be compiled, which would take a second.
  */
-export function bundlesKeyOf(bundles: readonly string[], kit = kitRoot): string {
+export function bundlesKeyOf(bundles: readonly string[], lab: Manifest, root = courseRoot, kit = kitRoot): string {
   const hash = createHash('sha256');
   for (const code of bundles) hash.update(code).update('\0');
+  // A bundle lacks the files that a test reads at run time.
+  hash.update(hashFiles(modulesWithPicture(suiteEntries(lab.id, root), lab, root)));
   // The program is compiled in the main thread, whose code and packages are in neither bundle.
   const sources = JUDGING_GROUPS.flatMap((group) =>
     listFolder(join(kit, 'grader', group), { recursive: true })
@@ -74,9 +76,12 @@ export async function testKeysOf(lab: Manifest, root = courseRoot): Promise<Reco
   return keys;
 }
 
+/** The lab's picture counts too, because counterexamples contain pictures. */
+const modulesWithPicture = (entries: readonly string[], lab: Manifest, root: string) =>
+  modulesOf(entries.concat(pictureEntry(lab.id, root) ?? []), lab, root);
+
 function keyOf(grader: string, entries: readonly string[], lab: Manifest, root: string): string {
-  const picture = pictureEntry(lab.id, root) ?? []; // counterexamples contain pictures
-  const modules = modulesOf(entries.concat(picture), lab, root);
+  const modules = modulesWithPicture(entries, lab, root);
   const { packages } = dependenciesOf(modules.keys(), (path) => modules.get(path));
   return codeHash(new Map([...modules, ...versionsOf(packages, kitOf(root)), ['grader', grader]]));
 }

@@ -32,10 +32,8 @@ interface WorkerPool {
   readonly workers: readonly [JudgeWorker, ...JudgeWorker[]];
   /** See `WorkerData`. */
   readonly cancelled: Int32Array;
-  /** The code that these workers and their guests run. */
-  readonly bundles: readonly string[];
-  /** Their cache key, once it has been needed. */
-  key?: string;
+  /** The cache key of the code that these workers and their guests run. */
+  readonly key: string;
   /** The number of jobs so far. */
   jobs: number;
 }
@@ -60,8 +58,8 @@ export interface JudgeOptions {
  */
 export const defaultWorkers = (): number => Math.min(Math.ceil(availableParallelism() / 2), 4);
 
-/** The bytes that a judge and its guest need for the largest model check on Node 24, which needs more than 20. */
-const BYTES_PER_JUDGE = 1_900_000_000;
+/** The bytes that a judge and its guest need for the largest model check. Node 24 lets its heaps grow further. */
+const BYTES_PER_JUDGE = Number.parseInt(process.versions.node, 10) >= 24 ? 1_900_000_000 : 1_500_000_000;
 
 /** How many judges to run at once: one per core, as far as memory allows. */
 export function defaultJobs(): number {
@@ -123,7 +121,7 @@ export function openJudge(options: JudgeOptions = {}): Judge {
         parts: withParts(manifest, asked.parts).parts.map(({ id }) => id),
         ...rejected,
       };
-      const codeOf = (test: string) => testKeys?.[test] ?? keyOfPool(chosen);
+      const codeOf = (test: string) => testKeys?.[test] ?? chosen.key;
       const keys = results ? keysOf(job, tests, program, built, codeOf, cache) : new Map<string, Keys>();
       const cached = results && findResults(results, keys);
       const { outcome, isPoolDead, judged } = await judgeTogether(chosen, { ...job, cached }, built, request);
@@ -249,10 +247,12 @@ async function openPool(
   size: number,
   { silentSecondsMax, workerEntry }: JudgeOptions,
 ): Promise<WorkerPool> {
+  const manifest = loadManifest(lab);
   const [guest, judge] = await Promise.all([
     bundleFor(lab, 'guest', guestEntry),
     bundleFor(lab, 'judge', workerEntry ?? judgeEntry),
   ]);
+  const key = bundlesKeyOf([guest.code, judge.code], manifest);
   const cancelled = new SharedArrayBuffer(4);
   const patience = silentSecondsMax === undefined ? {} : { silentSecondsMax };
   const open = () => openWorker({ guestFile: guest.file, workerFile: judge.file, patience, cancelled });
@@ -264,13 +264,7 @@ async function openPool(
     throw opening.find((it) => it.status === 'rejected')?.reason;
   }
   tuneEngine();
-  const bundles = [guest.code, judge.code];
-  return { lab, workers: [first, ...others], bundles, cancelled: new Int32Array(cancelled), jobs: 0 };
-}
-
-function keyOfPool(pool: WorkerPool): string {
-  pool.key ??= bundlesKeyOf(pool.bundles);
-  return pool.key;
+  return { lab, workers: [first, ...others], key, cancelled: new Int32Array(cancelled), jobs: 0 };
 }
 
 const guestEntry = new URL('../../sandbox/guest/serve.ts', import.meta.url);
