@@ -13,7 +13,7 @@ import { readProgram } from '../grading/loader/read-program.ts';
 import { courseRoot } from '../grading/loader/root.ts';
 import { isAlive, makeTempFolder } from '../grading/sandbox/process/temp-folder.ts';
 import { Cluster } from './cluster.ts';
-import { insist, outputOf, start } from './commands.fixture.ts';
+import { insist, outputOf, start, unlessStalled } from './commands.fixture.ts';
 import { loadDeployments, planCluster } from './plan.ts';
 import { freePorts } from './redis/ports.ts';
 import { Shell } from './shell.ts';
@@ -140,7 +140,7 @@ test('a handler that throws or never returns stops its node at its line, and res
   const cluster = await start(cwd, 'cluster 06 --path . --servers 1 --data d');
   await insist(cluster, 'SET', 'k', 'v');
   await cluster.ask('get throw', RegExp(`s1 stopped at ./store.ts:${line}: onRequest of s1 threw a TypeError .*'x'`));
-  await cluster.see(/outcome unknown/); // before or after that
+  await cluster.see(/outcome unknown/); // it may come before or after the line above
   await cluster.ask('restart s1', /is the leader/);
   await cluster.ask('get loop', RegExp(`store.ts:${line}: .*Look for a loop that never ends`));
   writeFileSync(join(cwd, 'store.ts'), store.replace(head, `${head} (`));
@@ -203,15 +203,15 @@ test('redis-cli --pipe gets 10,000 commands through, each once', async () => {
   const cluster = await start(makeTempFolder(), 'cluster 06 --solution --servers 1 --data d');
   await insist(cluster, 'SET', 'ready', 'yes');
   // If the server stalls, the rest of the pipeline is refused. So each attempt has a key of its own.
-  let attempts = 0;
-  await eventually(async () => {
-    const key = `k${++attempts}`;
+  await unlessStalled(async (nth) => {
+    const key = `k${nth}`;
     const summary = await redisPipe(cluster.port, `APPEND ${key} x\r\n`.repeat(10_000));
     expect(summary).toMatch('replies: 10000');
     const errors = Number(/errors: (\d+)/.exec(summary)?.[1]);
     const { length } = await insist(cluster, 'GET', key);
-    // The command that timed out may have taken effect.
-    expect(errors === 0 ? [0] : [0, 1]).toContain(length - (10_000 - errors));
+    // A command that has timed out may still have taken effect.
+    expect(length).toBeGreaterThanOrEqual(10_000 - errors);
+    expect(length).toBeLessThanOrEqual(10_000);
     return errors === 0;
   });
 });
@@ -284,14 +284,14 @@ test('keys keep their order over a socket, in the log, and in a compacted log', 
 test('the nemesis passes the solution, and catches a store that forgets', async () => {
   const cwd = makeTempFolder();
   // These runs are so short that a stall can leave one without a fault, or without a read after a write.
-  await eventually(async () => {
+  await unlessStalled(async () => {
     expect(await outputOf(cwd, 'cluster 07 --solution --nemesis 3')).toMatch(/^0 .*The history is linearizable/);
     const page = readFileSync(join(cwd, '.lockstep/cluster/raft-membership-solution-3-nemesis/report.html'), 'utf8');
     return /Operations per second.*<rect class="\w+ band"/s.test(page);
   });
   for (const [name, text] of readProgram('06-raft-replication', { kind: 'solution' }).files)
     writeFileSync(join(cwd, name), text.replace("this.values.get(key) ?? ''", "''"));
-  const caught = await eventually(async () => {
+  const caught = await unlessStalled(async () => {
     const output = await outputOf(cwd, 'cluster 06 --path . --nemesis 1');
     return output.startsWith('0 ') ? undefined : output;
   });

@@ -17,6 +17,15 @@ export async function outputOf(cwd: string, words: string): Promise<string> {
   return `${await running.ended} ${running.printed().replace(/\s+/g, ' ')}`;
 }
 
+/** For a run that a stalled process can spoil. It gets three attempts, so that one that usually fails is noticed. */
+export async function unlessStalled<T>(attempt: (nth: number) => Promise<T>): Promise<NonNullable<T>> {
+  for (const nth of [1, 2, 3]) {
+    const found = await attempt(nth);
+    if (found) return found;
+  }
+  throw new Error(`Three attempts have failed: ${attempt}`);
+}
+
 /** Only for commands that may be repeated. */
 export const insist = async ({ port }: Pick<RealCluster, 'port'>, ...words: string[]) =>
   eventually(async () => /^(?!ERR).*/s.exec(await redisCli(port, ...words))).then(([reply]) => reply);

@@ -49,6 +49,14 @@ const replicated = (servers: readonly Server[]) =>
     return reached === replicas ? master : undefined;
   });
 
+/** Sets the key to "yes" so that no failover can lose it, and resolves to the master. */
+const keep = (client: Client, key: string, servers: readonly Server[]) =>
+  eventually(async () => {
+    await write(client, key, 'yes');
+    const master = await replicated(servers);
+    return (await redisCli(master.port, 'GET', key)) === 'yes' ? master : undefined;
+  });
+
 /** Waits until the console has printed this, at any time. */
 const announced = ({ printed }: RealCluster, text: string) => eventually(() => printed().includes(text), printed);
 
@@ -95,13 +103,11 @@ export function testRedis(program: string): void {
         });
     };
     expect(await redisCli(cluster.port + 1, 'REPLICAOF', host, `${cluster.port + 3}`)).toMatch(/^ERR/);
-    await eventually(async () => {
-      await write(io, 'kept', 'yes');
-      return (await io.wait(2, 1000).catch(ignore)) === 2;
-    });
+    const servers = ['a', 'b', 'c'].map((name, place) => ({ name, port: cluster.port + place }));
+    await eventually(async () => (await io.wait(2, 1000).catch(ignore)) === 2);
+    await keep(io, 'kept', servers);
     await writeEverywhere('first');
 
-    const servers = ['a', 'b', 'c'].map((name, place) => ({ name, port: cluster.port + place }));
     const successorOf = async (old: Server) => {
       await eventually(async () => (await masterPort()) !== old.port);
       const successor = await masterAmong(servers.filter((it) => it !== old));
@@ -161,18 +167,14 @@ export function testRedis(program: string): void {
       .poll(async () => redisCli((await masterAmong(a)).port, 'CLUSTER', 'NODES'), { timeout: 60_000 })
       .toMatch(/myself,master .* 0-5460\n.* 5461-10922\n.* 10923-16383(\n|$)/s);
 
-    // Until the replica has the key, a failover may lose it.
-    const first = await eventually(async () => {
-      await write(cli, '{bar}kept', 'yes');
-      const master = await replicated(a);
-      return (await redisCli(master.port, 'GET', '{bar}kept')) === 'yes' ? master : undefined;
-    });
+    const first = await keep(cli, '{bar}kept', a);
     const second = otherThan(first);
     await cluster.ask(`kill ${first.name}`, /Killed/);
     await announced(cluster, `${second.name} is now a master`);
     await writeAll('second');
     await read(io, '{bar}kept', 'yes');
-    await cluster.ask(`restart ${first.name}`, RegExp(`${first.name} is now a replica of ${second.name}`));
+    await cluster.ask(`restart ${first.name}`, /Restarted/);
+    await announced(cluster, `${first.name} is now a replica of ${second.name}`);
     const master = await replicated(a);
     const replica = otherThan(master);
     await cluster.ask(
