@@ -8,18 +8,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { logbookPath } from '../../grading/loader/logbook.ts';
 import { kitRoot } from '../../grading/loader/root.ts';
 import { costPerCommit } from './shard-load.ts';
-import { type Benchmark, fixed, median, type Say } from './timing.ts';
+import { type Benchmark, fixed, median, type Say, sum } from './timing.ts';
 
 /** The commit to which the aims refer. */
 const BASELINE = 'b127a1a9';
 
-/** How often a short measurement is made in each clone. The median counts. */
+/** How often a short measurement is made in each clone. */
 const ROUNDS = { grading: 7, cluster: 3 } as const;
 
 const LOCKSTEP = 'node grader/cli/bin.mjs';
-const EXIT_NOT_ALL_POINTS = 1;
 
 interface Usage {
   /** Of the command and all its descendants. */
@@ -39,16 +39,35 @@ async function run(clone: string, command: string, expected = 0): Promise<Usage>
   return usage;
 }
 
+/** The CPU seconds of grading a skeleton. It exits with 1, as a crash does, so this also looks for the report. */
+async function gradeSkeleton(clone: string, lab: string): Promise<number> {
+  const report = `${clone}-report.txt`;
+  const { cpuSeconds } = await run(clone, `${LOCKSTEP} grade ${lab} > "${report}"`, 1);
+  if (!readFileSync(report, 'utf8').includes(`Lab ${lab}`))
+    throw new Error(`Lab ${lab} was not graded. See ${clone}.log.`);
+  return cpuSeconds;
+}
+
 const remove = (clone: string, ...paths: string[]) => {
   for (const path of paths) rmSync(join(clone, path), { recursive: true, force: true });
 };
 
+/** What a grading remembers about the student. */
+const PROGRESS = ['.lockstep', logbookPath];
+
 /** Leaves the clone as `npm ci` made it. */
-const removeCaches = (clone: string) => remove(clone, '.lockstep', 'node_modules/.cache', 'node_modules/.vite');
+const removeCaches = (clone: string) => remove(clone, ...PROGRESS, 'node_modules/.cache', 'node_modules/.vite');
 
 /** One or more rows of the table, which are measured together. */
 interface Work {
-  readonly rows: readonly { readonly name: string; readonly unit: string; readonly aim?: number }[];
+  readonly rows: readonly {
+    readonly name: string;
+    readonly unit: string;
+    /** The highest ratio that we want. */
+    readonly aim?: number;
+    /** Makes one number of those from all rounds. Default: the median. */
+    readonly combine?: (values: readonly number[]) => number;
+  }[];
   readonly rounds?: number;
   /** A number for each row. */
   readonly measure: (clone: string) => Promise<readonly number[]>;
@@ -59,7 +78,7 @@ const firstGrading: Work = {
   rounds: ROUNDS.grading,
   async measure(clone) {
     removeCaches(clone);
-    return [(await run(clone, `${LOCKSTEP} grade 00`, EXIT_NOT_ALL_POINTS)).cpuSeconds];
+    return [await gradeSkeleton(clone, '00')];
   },
 };
 
@@ -67,10 +86,9 @@ const warmGrading: Work = {
   rows: [{ name: '`grade 06` of the skeleton, warm', unit: 'CPU s', aim: 0.8 }],
   rounds: ROUNDS.grading,
   async measure(clone) {
-    const grade = () => run(clone, `${LOCKSTEP} grade 06`, EXIT_NOT_ALL_POINTS);
-    await grade();
-    remove(clone, '.lockstep'); // the bundles stay, but every test runs again
-    return [(await grade()).cpuSeconds];
+    await gradeSkeleton(clone, '06');
+    remove(clone, ...PROGRESS); // the bundles stay, but every test runs again
+    return [await gradeSkeleton(clone, '06')];
   },
 };
 
@@ -89,7 +107,7 @@ const realCluster: Work = {
   rows: [
     { name: "lab 10's real cluster, per commit", unit: 'CPU ms', aim: 0.75 },
     { name: '  its log entries per commit', unit: 'entries' },
-    { name: '  its failed commands', unit: 'commands' },
+    { name: '  its failed commands', unit: 'commands', combine: sum },
   ],
   rounds: ROUNDS.cluster,
   async measure(clone) {
@@ -154,9 +172,9 @@ async function compare(works: readonly Work[], against: string, say: Say): Promi
     const pairs: { ours: readonly number[]; theirs: readonly number[] }[] = [];
     // They take turns, so that a change in the machine's speed affects both.
     while (pairs.length < rounds) pairs.push({ ours: await measure(ours), theirs: await measure(theirs) });
-    for (const [place, { name, unit, aim }] of rows.entries()) {
-      const now = median(pairs.map((pair) => pair.ours[place] ?? Number.NaN));
-      const before = median(pairs.map((pair) => pair.theirs[place] ?? Number.NaN));
+    for (const [place, { name, unit, aim, combine = median }] of rows.entries()) {
+      const now = combine(pairs.map((pair) => pair.ours[place] ?? Number.NaN));
+      const before = combine(pairs.map((pair) => pair.theirs[place] ?? Number.NaN));
       const ratio = before === 0 ? '-' : fixed(now / before);
       const shownAim = hasAims && aim !== undefined ? `≤ ${aim}` : '';
       say(line(`${name} (${unit})`, rounded(now), rounded(before), ratio, shownAim).trimEnd());
