@@ -37,6 +37,14 @@ test('in a pipe: plain text on stdout, nothing on stderr', async () => {
   expect(out).toContain(': npx lockstep watch 0');
 });
 
+// If the command cannot be bundled, it falls back to its sources, and is merely slow.
+test('the command starts from a bundle, and keeps its bytecode', async () => {
+  await lockstep('--version');
+  expect(readdirSync(join(bin, '../../../node_modules/.cache/lockstep'))).toContainEqual(
+    expect.stringMatching(/-cli\.cjs\.v8$/),
+  );
+});
+
 test('a usage error goes to stderr, and stdout stays empty', async () => {
   const { code, out, err } = await lockstep('grade 00 --seeed 42');
   expect({ code, out }).toEqual({ code: 2, out: '' });
@@ -52,14 +60,6 @@ test('a graded skeleton: points are missing, and the report says where to begin'
 });
 
 // These commands load a suite into the main thread, where it must share the classes of the CLI's bundle.
-// If the command cannot be bundled, it falls back to its sources, and is merely slow.
-test('the command starts from a bundle, and keeps its bytecode', async () => {
-  await lockstep('--version');
-  expect(readdirSync(join(bin, '../../../node_modules/.cache/lockstep'))).toContainEqual(
-    expect.stringMatching(/-cli\.cjs\.v8$/),
-  );
-});
-
 test('a counterexample is replayed in another process', async () => {
   const graded = await lockstep('grade 05 --variant nothing-stored --test votes-after-a-crash');
   const replayed = await lockstep(/replay \.lockstep\S+/.exec(graded.out)?.[0] ?? graded.err);

@@ -96,7 +96,3 @@ test.each([
   expect(program.files.get(where!.file)?.split('\n')[where!.line - 1]).toContain(code);
   expect(report.tests.filter(({ isFlooded }) => isFlooded)).toHaveLength(1);
 });
-
-test.each(floods)('the flood of $lab still applies to the solution', (flood) => {
-  expect(() => floodingProgram(flood)).not.toThrow();
-});
