@@ -2,6 +2,9 @@
  * Keeps duplicate messages out of the log of a sharded store's group. Clients and coordinators repeat themselves at
  * fixed intervals, and under load that is sooner than the answer can arrive. Each copy would cost the group another
  * entry and another answer, which makes it slower still. Dropping one is safe, because the network may lose it too.
+ *
+ * A lab's own code may drop more copies, such as those of an entry that cannot be committed. This filter is not part of
+ * it, because a change to the files that a lab gives its students changes the hash of every program.
  */
 import type { NodeId } from '#contract';
 import { MESSAGE, REQUEST } from '../../engine/simulator/effects.ts';

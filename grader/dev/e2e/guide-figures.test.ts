@@ -123,7 +123,9 @@ const figures: Record<string, Record<string, number>> = {
     'limit of up to #,': constant('cluster/gateway/admission', 'QUEUE_LOAD_MAX'),
     'least # s to answer': seconds('cluster/gateway/admission', 'RESERVE_MS'),
     'a leader # s': seconds('cluster/gateway/sessions', 'RESEND_MS'),
-    'last # periods': constant('../labs/10-sharded-store/tests/cluster', 'duplicateWindowMs'),
+    'than # ms ago':
+      constant('../labs/10-sharded-store/tests/cluster', 'duplicateWindowMs') *
+      constant('../labs/10-sharded-store/tests/cluster', 'PERIOD'),
     'if # entries': constant('../labs/10-sharded-store/tests/raft-host', 'PENDING_MAX'),
     'killed after # s': constant('cluster/node-process', 'SILENCE_MAX'),
     'warns you after # s': constant('cluster/node/heartbeat', 'BEATS_BEHIND'),

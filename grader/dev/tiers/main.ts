@@ -66,7 +66,7 @@ const slow: readonly Stage[] = [
   ...labFolders().map(labStage),
 ];
 
-/** It runs on Node 24, which simulates the larger labs in two thirds of the time that Node 20 needs. */
+/** `check` runs on Node 24, which simulates the larger labs in two thirds of the time that Node 20 needs. */
 function courseStage(sample: string | undefined): Stage {
   const check = sample === undefined ? 'check' : `check --sample ${quoted(sample)}`;
   if (process.versions.node.startsWith('24.'))
