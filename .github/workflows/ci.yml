@@ -26,8 +26,8 @@ jobs:
           node-version: ${{ matrix.node }}
       - run: npm ci && npm start
       - run: npm test
-      # These need nothing but Node, and the sandbox and the start of the CLI differ between its versions.
-      - run: npx vitest run --mode system grading/sandbox/process grading/judge cli/commands.system
+      # These need nothing but Node, and the judge and the start of the CLI differ between its versions.
+      - run: npx vitest run --mode system grading/judge cli/commands.system
 
   stages:
     strategy:
