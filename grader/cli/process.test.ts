@@ -38,11 +38,11 @@ test('in a pipe: plain text on stdout, nothing on stderr', async () => {
 });
 
 // If the command cannot be bundled, it falls back to its sources, and is merely slow.
-test('the command starts from a bundle, and keeps its bytecode', async () => {
-  await lockstep('--version');
-  expect(readdirSync(join(bin, '../../../node_modules/.cache/lockstep'))).toContainEqual(
-    expect.stringMatching(/-cli\.cjs\.v8$/),
-  );
+test('the command starts from a bundle, and keeps its bytecode', () => {
+  const traceOutput = 'data:text/javascript,process.stdout.write = () => console.trace()';
+  const { stderr } = spawnSync(process.execPath, ['--import', traceOutput, bin, '--version'], { encoding: 'utf8' });
+  const bundle = /\((.*-cli\.cjs):\d+/.exec(stderr)?.[1];
+  expect(existsSync(`${bundle}.v8`), stderr).toBe(true);
 });
 
 test('a usage error goes to stderr, and stdout stays empty', async () => {

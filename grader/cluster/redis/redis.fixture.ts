@@ -104,7 +104,10 @@ export function testRedis(program: string): void {
     };
     expect(await redisCli(cluster.port + 1, 'REPLICAOF', host, `${cluster.port + 3}`)).toMatch(/^ERR/);
     const servers = ['a', 'b', 'c'].map((name, place) => ({ name, port: cluster.port + place }));
-    await eventually(async () => (await io.wait(2, 1000).catch(ignore)) === 2);
+    await eventually(async () => {
+      await write(io, 'kept', 'yes'); // WAIT counts the replicas that have this connection's last write
+      return (await io.wait(2, 1000).catch(ignore)) === 2;
+    });
     await keep(io, 'kept', servers);
     await writeEverywhere('first');
 
