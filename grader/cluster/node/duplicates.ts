@@ -3,8 +3,8 @@
  * fixed intervals, and under load that is sooner than the answer can arrive. Each copy would cost the group another
  * entry and another answer, which makes it slower still. Dropping one is safe, because the network may lose it too.
  *
- * A lab's own code may drop more copies, such as those of an entry that cannot be committed. This filter is not part of
- * it, because a change to the files that a lab gives its students changes the hash of every program.
+ * A lab's own code may drop more copies, such as those of an entry that cannot be committed. This filter lives in the
+ * kit rather than in the lab, because changing a lab's given files changes the hash of every program.
  */
 import type { NodeId } from '#contract';
 import { MESSAGE, REQUEST } from '../../engine/simulator/effects.ts';

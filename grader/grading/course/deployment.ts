@@ -102,7 +102,7 @@ export interface ShardedStore<Status = any> {
   readonly recoveryMs: number;
   /**
    * In ms: once a server has stored a message from a client or another group, it drops the sender's copies for this
-   * long, because the answer is most likely on the way. A retry that is really needed waits just as long.
+   * long, because the answer is most likely on the way. A necessary retry may be delayed by up to this long.
    */
   readonly duplicateWindowMs: number;
   /** As for a `KeyValueStore`. */
