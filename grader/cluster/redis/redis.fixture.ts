@@ -163,8 +163,9 @@ export function testRedis(program: string): void {
     const otherThan = (server: Server) => a.find((it) => it !== server) as Server; // there are two
     await writeAll('first');
     await eventually(async () => {
-      const [own, owner] = [await masterAmong(a), await masterAmong(shard('c', port + 4))];
-      return (await redisCli(own.port, 'GET', 'foo')) === `MOVED 12182 ${host}:${owner.port}`;
+      const asked = await masterAmong(a);
+      const owner = await masterAmong(shard('c', port + 4));
+      return (await redisCli(asked.port, 'GET', 'foo')) === `MOVED 12182 ${host}:${owner.port}`;
     });
     await expect
       .poll(async () => redisCli((await masterAmong(a)).port, 'CLUSTER', 'NODES'), { timeout: 60_000 })

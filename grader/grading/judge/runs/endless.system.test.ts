@@ -29,7 +29,8 @@ test('a storm ends with its first endless run, and another guest answers in the 
   const request = { lab: LAB, program: await restless(), tests: [storm, propertyTest], seeds: 60 };
   const outcome = await judge.grade(request);
   if (outcome.kind !== 'graded') throw new Error(outcome.kind);
-  const [endless, other] = [storm, propertyTest].map((id) => outcome.report.tests.find((it) => it.id === id));
+  const endless = outcome.report.tests.find(({ id }) => id === storm);
+  const other = outcome.report.tests.find(({ id }) => id === propertyTest);
   expect(endless).toMatchObject({ verdict: 'not-established', runs: { tried: 1, failed: 0 } });
   expect(endless?.because).toBe(outcome.report.failures[0]?.counterexample?.because);
   expect(other).toMatchObject({ verdict: 'passed' });
