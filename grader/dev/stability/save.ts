@@ -5,6 +5,7 @@
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { linkKit } from '#dev/course-folder';
+import { GradeReport } from '../../grading/judge/report.ts';
 import { kitVersion } from '../../grading/loader/kit.ts';
 import { labFolders } from '../../grading/loader/labs.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
@@ -46,7 +47,7 @@ function saveContract(): void {
 }
 
 async function savePointsAndReports(): Promise<void> {
-  cpSync(join(kitRoot, 'grader/views/reports/grade-report.schema.json'), at('report.schema.json'));
+  saveJson('report.schema.json', GradeReport); // without the published schema's `$ref`s, which we would have to follow
   saveJson('seeds.json', someSecretSeeds());
   for (const lab of labFolders()) {
     saveJson(`labs/${lab}/points.json`, await pointsOfLab(lab));

@@ -15,8 +15,7 @@ const BYTES_MAX = 1_000_000;
 export function renderJson(given: GradeReport): string {
   const report = { ...given, failures: given.failures.map((it) => ({ ...it, command: failureCommand(given, it) })) };
   for (let size = BYTES_MAX; ; size = Math.floor(size / 2)) {
-    // Any JSON Schema is a `SchemaNode`, but TypeScript rejects a leaf that has none of its optional fields.
-    const text = `${harmlessJson(print(shortened(report, size), schema as SchemaNode, ''))}\n`;
+    const text = `${harmlessJson(print(shortened(report, size), reportShape, ''))}\n`;
     if (size === 0 || new TextEncoder().encode(text).length <= BYTES_MAX) return text;
   }
 }
@@ -26,10 +25,19 @@ interface SchemaNode {
   readonly properties?: Readonly<Record<string, SchemaNode>>;
   readonly items?: SchemaNode;
   readonly anyOf?: readonly SchemaNode[];
+  readonly $ref?: string;
 }
 
+// Any JSON Schema is a `SchemaNode`, but TypeScript rejects a leaf that has none of its optional fields.
+const reportShape = schema as SchemaNode;
+const definitions = schema.$defs as Readonly<Record<string, SchemaNode>>;
+
+const resolved = (shape: SchemaNode | undefined): SchemaNode | undefined =>
+  shape?.$ref === undefined ? shape : definitions[shape.$ref.replace('#/$defs/', '')];
+
 function print(value: unknown, shape: SchemaNode | undefined, indent: string): string {
-  const known = shape?.anyOf?.find((option) => option.properties !== undefined || option.items !== undefined) ?? shape;
+  const options = (shape?.anyOf ?? [shape]).map(resolved);
+  const known = options.find((option) => option?.properties !== undefined || option?.items !== undefined);
   if (Array.isArray(value)) return printList(value, known, indent);
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
   const object = value as Readonly<Record<string, unknown>>; // neither an array nor null
@@ -43,10 +51,10 @@ function print(value: unknown, shape: SchemaNode | undefined, indent: string): s
 function printList(list: readonly unknown[], shape: SchemaNode | undefined, indent: string): string {
   if (list.length === 0) return '[]';
   const deeper = `${indent}  `;
+  const items = resolved(shape?.items);
   // Each leaf and each event gets its own line, so a run of 300 events takes 300 lines.
-  const flat =
-    shape?.items?.properties === undefined || 'n' in shape.items.properties || 'event' in shape.items.properties;
-  const lines = list.map((item) => deeper + (flat ? inline(item, shape?.items) : print(item, shape?.items, deeper)));
+  const flat = items?.properties === undefined || 'n' in items.properties || 'event' in items.properties;
+  const lines = list.map((item) => deeper + (flat ? inline(item, items) : print(item, items, deeper)));
   return `[\n${lines.join(',\n')}\n${indent}]`;
 }
 

@@ -14,6 +14,7 @@ import {
   unusable,
 } from '#dev/sample-endings';
 import { type Ending, sampleReport, withDeductions } from '#dev/sample-reports';
+import { withDefinitions } from '#dev/schema-definitions';
 import { widthOf } from '../../engine/trace/text.ts';
 import { GradeReport } from '../../grading/judge/report.ts';
 import { renderHtml } from '../../web/report/html.ts';
@@ -217,7 +218,11 @@ test('a model check shows no times', () => {
 
 describe('as JSON', () => {
   test('the published schema matches judge/report.ts', async () => {
-    const schema = { $schema: 'http://json-schema.org/draft-07/schema#', ...JSON.parse(JSON.stringify(GradeReport)) };
+    const schema = {
+      $schema: 'http://json-schema.org/draft-07/schema#',
+      $comment: 'Generated from grader/grading/judge/report.ts by `npx vitest run views/reports/reports.test.ts -u`.',
+      ...withDefinitions(JSON.parse(JSON.stringify(GradeReport))),
+    };
     await expect(`${JSON.stringify(schema, null, 2)}\n`).toMatchFileSnapshot('./grade-report.schema.json');
   });
 
