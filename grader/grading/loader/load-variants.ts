@@ -21,7 +21,7 @@ export interface Variants {
 const entriesIn = oncePerText(parseEntries);
 
 export function loadVariants(lab: string, root: string = courseRoot): Variants {
-  const { parts, handIn } = loadManifest(lab, root);
+  const { parts, handIn, continues: carriedOver } = loadManifest(lab, root);
   const variantHead = /^(\S+)(?: of (\S+))? breaks (\S+) in (\S+) \((.*)\)$/;
   return {
     variants: loadEntries(lab, root, 'variants', variantHead, (words, { description, edits }, problem) => {
@@ -36,20 +36,44 @@ export function loadVariants(lab: string, root: string = courseRoot): Variants {
       lab,
       root,
       'alternatives',
-      /^(\S+), part (\S+)$/,
+      /^(\S+)(?: continues (\S+))?, part (\S+)$/,
       (words, { description: title, edits }, problem) => {
-        const [id = '', part = ''] = words;
+        const [id = '', earlier, part = ''] = words;
+        const continues = earlier === undefined ? undefined : earlierProgram(carriedOver?.lab, earlier, root, problem);
         const folder = join(root, 'solutions', lab, 'evidence/alternatives', id);
-        const whole = existsSync(folder) ? listFolder(folder) : [];
+        if (continues !== undefined && existsSync(folder))
+          problem(`continues another program, so it must be only edits. Remove the folder alternatives/${id}.`);
+        const whole = existsSync(folder) ? listFolder(folder) : (continues?.alternative?.files ?? []);
         const files = [...new Set([...whole, ...edits.map(({ file }) => file)])].sort();
         if (files.length === 0) problem('changes nothing: it is the solution.');
         for (const file of whole) if (!handIn.includes(file)) problem(`replaces ${file}, which is not handed in.`);
         if (!parts.some((one) => one.id === part)) problem(`is for part ${part}, which the lab does not have.`);
         const skips = [...title.matchAll(/Skips step ([A-Z]\d)\./g)].map(([, step = '']) => step);
-        return { id, title, part, files, edits, skips };
+        return { id, title, part, files, continues, edits, skips };
       },
     ),
   };
+}
+
+/** The program that `continues ID` names in the head of an alternative. `lab`: the one that its lab continues. */
+function earlierProgram(
+  lab: string | undefined,
+  id: string,
+  root: string,
+  problem: (text: string) => void,
+): Alternative['continues'] {
+  if (lab === undefined) {
+    problem(`continues ${id}, but lab.json names no lab that this one continues.`);
+    return undefined;
+  }
+  if (id === 'solution') return { lab, alternative: undefined };
+  const { alternatives } = loadVariants(lab, root);
+  const alternative = alternatives.find((one) => one.id === id);
+  if (alternative === undefined) {
+    const ids = ['solution', ...alternatives.map((one) => one.id)];
+    problem(`continues ${id}, which lab ${lab} does not have. Available: ${ids.join(', ')}.`);
+  }
+  return { lab, alternative };
 }
 
 /** Splits a variant's description into its title and the sentences with a fixed form. */

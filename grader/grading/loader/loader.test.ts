@@ -1,7 +1,7 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { courseOf, manifest, propertyTest, tiny } from '#dev/tiny-course';
+import { courseOf, type Files, manifest, propertyTest, tiny } from '#dev/tiny-course';
 import { CourseError, UsageError } from '../course/errors.ts';
 import { sourceHash, suiteHash } from './hash.ts';
 import { labFolders, listLabs, resolveLab } from './labs.ts';
@@ -234,7 +234,7 @@ describe('programs', () => {
     [
       { kind: 'variant', id: 'stale' },
       'CourseError: The edit of variant "stale" looks for "export const one = 7;\\n", which does not occur in ' +
-        'solutions/03-tiny/one.ts. Has the solution changed?',
+        'solutions/03-tiny/one.ts. Has that file changed?',
     ],
     [
       { kind: 'variant', id: 'twice' },
@@ -418,6 +418,50 @@ describe('suites and variants', () => {
     expect(await refusal(() => loadVariants(LAB, of('variants', '=== a breaks x in y ()\n@@ one.ts\nx\n')))).toContain(
       'has the line "x", which does not start with -, + or a space.',
     );
+  });
+});
+
+describe("an alternative that continues an earlier lab's program", () => {
+  const NEXT = '04-next';
+  const next = { ...manifest, id: NEXT, handIn: ['one.ts', 'two.ts', 'new.ts'] };
+  const continues = { lab: LAB, files: ['one.ts', 'two.ts'] };
+  const read = (entry: string, changes: Files = {}) => {
+    const root = courseOf(
+      tiny({
+        'labs/04-next/lab.json': JSON.stringify({ ...next, continues }),
+        ...Object.fromEntries(next.handIn.map((name) => [`solutions/04-next/${name}`, 'next\n'])),
+        'solutions/04-next/evidence/alternatives.diff': `=== a continues ${entry}`,
+        ...changes,
+      }),
+    );
+    return Object.fromEntries(readProgram(NEXT, { kind: 'alternative', id: 'a' }, root, root).files);
+  };
+
+  test("has that alternative's files, its own new ones, and otherwise this lab's solution", () => {
+    expect(read('other, part A\n@@ new.ts\n+first\n+\n+second\n')).toEqual({
+      'one.ts': 'next\n',
+      'two.ts': 'export const two = 1 + 1;\n',
+      'new.ts': 'first\n\nsecond\n',
+    });
+  });
+
+  test("edits the earlier lab's files", () => {
+    expect(read('other, part A\n@@ two.ts\n-export const two = 1 + 1;\n+2\n')['two.ts']).toBe('2\n');
+    expect(read('solution, part A\n@@ one.ts\n-export const more = 1;\n')['one.ts']).toBe('export const one = 1;\n');
+  });
+
+  test.each<[entry: string, words: string, changes?: Files]>([
+    ['others, part A\n', 'continues others, which lab 03-tiny does not have. Available: solution, other.'],
+    ['other, part A\n@@ two.ts\n-next\n', 'does not occur in lab 03-tiny, alternative "other", two.ts.'],
+    ['solution, part A\n@@ two.ts\n+more\n', 'looks for "", which does not occur in solutions/03-tiny/two.ts.'],
+    ['other, part A\n', 'names no lab that this one continues', { 'labs/04-next/lab.json': JSON.stringify(next) }],
+    [
+      'other, part A\n',
+      'Remove the folder alternatives/a.',
+      { 'solutions/04-next/evidence/alternatives/a/new.ts': '' },
+    ],
+  ])('%j is refused: %s', async (entry, words, changes) => {
+    expect(await refusal(() => read(entry, changes))).toContain(words);
   });
 });
 

@@ -12,6 +12,9 @@
  * solution. A second place in the same file needs a second `@@`. Text before the first entry is a comment. A variant
  * whose head starts with `ID of ALTERNATIVE breaks` changes that alternative instead of the solution. A blank line is
  * a `+` or `-` on its own.
+ *
+ * An alternative whose head starts with `ID continues EARLIER` changes a program of the lab that this one continues:
+ * its `solution`, or the alternative with that id. A file that this program lacks is given as only `+` lines.
  */
 import { CourseError } from '../course/errors.ts';
 
@@ -68,10 +71,11 @@ export function applyEdits(
   const places = edits
     .filter((edit) => edit.file === file)
     .map(({ find, put }) => {
+      if (text === '' && find === '') return { at: 0, end: 0, put }; // a new file
       const [at, again] = offsetsOf(find, text);
       const what = `The edit of ${owner} looks for ${JSON.stringify(find)}`;
       if (at === undefined) {
-        throw new CourseError(`${what}, which does not occur in ${shownPath}. Has the solution changed?`);
+        throw new CourseError(`${what}, which does not occur in ${shownPath}. Has that file changed?`);
       }
       if (again !== undefined) {
         throw new CourseError(

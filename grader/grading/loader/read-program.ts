@@ -197,11 +197,19 @@ function readAlternative(manifest: Manifest, id: string, root: string): Map<stri
   const { alternatives: known } = loadVariants(manifest.id, root);
   const alternative = known.find((one) => one.id === id);
   if (alternative === undefined) throw unknownProgramError('alternative', id, manifest.id, known);
+  const { continues, edits } = alternative;
+  if (continues !== undefined) {
+    const lab = loadManifest(continues.lab, root);
+    const earlierId = continues.alternative?.id;
+    const earlier = earlierId === undefined ? readSolution(lab, root) : readAlternative(lab, earlierId, root);
+    for (const name of alternative.files) files.set(name, earlier.get(name) ?? '');
+    const prefix = earlierId === undefined ? `solutions/${lab.id}/` : `lab ${lab.id}, alternative "${earlierId}", `;
+    return edited(files, edits, `alternative "${id}" of lab ${manifest.id}`, prefix);
+  }
   const folder = `solutions/${manifest.id}/evidence/alternatives/${id}`;
   // In solutions/, an alternative is three folders below the solution files that it reuses. When it is graded, it is
   // next to them.
   const withLocalImports = (text: string) => text.replaceAll(/(from ')(?:\.\.\/){3}/g, '$1./');
-  const { edits } = alternative;
   for (const name of alternative.files)
     if (!edits.some(({ file }) => file === name))
       files.set(name, withLocalImports(courseFile(join(root, folder, name), `${folder}/${name}`)));

@@ -41,8 +41,13 @@ export interface Alternative {
   readonly title: string;
   /** The part it applies to: "A". */
   readonly part: string;
-  /** The hand-in files that differ from the solution. Unedited ones come from `alternatives/<id>/`. */
+  /** The hand-in files that differ from the solution. Unedited ones come from `continues`, or `alternatives/<id>/`. */
   readonly files: readonly string[];
+  /**
+   * The earlier lab's program that the edits change (`=== ID continues EARLIER, part A`): an alternative, or without
+   * one its solution. Default: the edits change this lab's solution.
+   */
+  readonly continues?: { readonly lab: string; readonly alternative: Alternative | undefined } | undefined;
   readonly edits: readonly Edit[];
   /** The steps of the lesson that this design does without: "Skips step B2." */
   readonly skips: readonly string[];
