@@ -33,8 +33,8 @@ export function contentsOf(graded: GradedClass, opened: OpenClass): Line[] {
   ];
 }
 
-function feedbackAdvice({ withheld }: GradedClass, { terms }: OpenClass): string {
-  if (withheld.size > 0) return ', but reports are withheld (see below)';
+function feedbackAdvice({ withheldUntil }: GradedClass, { terms }: OpenClass): string {
+  if (withheldUntil !== undefined) return ', but reports are withheld (see below)';
   const unknown = terms.due === undefined ? ', and Lockstep knows of no deadline' : '';
   return `. It reveals seeds${unknown}, so return it only when nobody can hand in any more`;
 }

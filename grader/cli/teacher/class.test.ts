@@ -7,8 +7,8 @@ import { testKey } from '#dev/commands';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { adjustments, courseWith, graders, uploads, write } from '../../teacher/class/gradebook/fake-class.fixture.ts';
 import { localGraders } from '../../teacher/class/grading/graders.ts';
-import { versionOf } from '../../teacher/class/grading/version.ts';
-import { RECORDS } from '../../teacher/class/records/store.ts';
+import { hashOf, versionOf } from '../../teacher/class/grading/version.ts';
+import { RECORDS, writeRecords } from '../../teacher/class/records/store.ts';
 import type { Context } from '../context.ts';
 import { exit } from '../exit.ts';
 import { fakeContext, sampleCourse } from '../fakes.fixture.ts';
@@ -38,17 +38,27 @@ function newCourse(due = '2020-01-01') {
   return { root, run, has, read, grade, close };
 }
 
-test.each([
-  ['', ['everybody', 'everybody']],
-  [' --seeds-per-student', ['ada', 'bob']],
-])('`class%s` grades with the course key, and the seeds of %j', async (flag, students) => {
+test('`class` grades everybody with the course key and the same seeds', async () => {
   const { run, grade, close } = newCourse();
-  await run(`class 00 lab --cpu-limit 77${flag}`);
+  await run('class 00 lab --cpu-limit 77');
   expect(grade.mock.calls.map(([task]) => task)).toMatchObject(
-    students.map((student) => ({ official: { key: testKey, student }, cpuLimit: 77 })),
+    ['everybody', 'everybody'].map((student) => ({ official: { key: testKey, student }, cpuLimit: 77 })),
   );
   expect(close).toHaveBeenCalled();
   await run('class 00 lab', exit.usage, { env: { LOCKSTEP_KEY: `another-${testKey}` } });
+});
+
+test.each(['--seeds-per-student', '--same-seeds'])('%s is refused before anything is written', async (flag) => {
+  const { run, has } = newCourse();
+  expect(await run(`class 00 lab ${flag}`, exit.usage)).toContain(`${flag} no longer exists`);
+  expect(has('00')).toBe(false);
+});
+
+test('an older folder in which each student has their own seeds keeps them, and says so', async () => {
+  const { root, run, grade } = newCourse();
+  writeRecords(join(root, 'results/00'), { grading: { lab: '00-warm-up', sameSeeds: false, key: hashOf(testKey) } });
+  expect(await run('class 00 lab')).toMatch(/each student has their own seeds.*--official --student ID/s);
+  expect(grade.mock.calls.map(([task]) => task.official.student)).toEqual(['ada', 'bob']);
 });
 
 test('reports wait for the deadline, or for --full-feedback', async () => {

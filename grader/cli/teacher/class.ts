@@ -1,6 +1,7 @@
 /** `lockstep class <lab> <submissions>`: grades a class, prints its table, and says where the results are. */
 import { join } from 'node:path';
 import { shorten } from '../../engine/trace/text.ts';
+import { UsageError } from '../../grading/course/errors.ts';
 import { EVERYBODY } from '../../grading/judge/lab/official.ts';
 import { defaultJobs } from '../../grading/judge/workers/open-judge.ts';
 import { readCourseKey } from '../../grading/loader/course-key.ts';
@@ -13,7 +14,6 @@ import { type ClassOptions, openClass } from '../../teacher/class/open-class.ts'
 import { claimFolder } from '../../teacher/class/results/folder.ts';
 import { diffLines, overviewLines, pointsOf, reviewLines, tableLines } from '../../teacher/class/results/tables.ts';
 import { accountWords } from '../../teacher/class/results/uploads.ts';
-import type { Withheld } from '../../teacher/class/results/withheld.ts';
 import { formatTime } from '../../teacher/course/time.ts';
 import { shortLab } from '../../views/reports/commands.ts';
 import { plural, sanitised, styleOf } from '../../views/reports/style.ts';
@@ -29,6 +29,7 @@ import { courseKey } from './official-key.ts';
 export interface ClassArguments extends ClassOptions {
   readonly lab: string;
   readonly diff?: boolean;
+  /** These two are known only in order to say that they were removed. */
   readonly sameSeeds?: boolean;
   readonly seedsPerStudent?: boolean;
   readonly fullFeedback?: boolean;
@@ -41,6 +42,11 @@ export interface ClassArguments extends ClassOptions {
 const platformNames = { moodle: 'the Moodle export', canvas: 'the Canvas export', gradescope: 'the Gradescope export' };
 
 export async function gradeClass(args: ClassArguments, context: Context): Promise<ExitCode> {
+  if (args.seedsPerStudent || args.sameSeeds)
+    throw new UsageError(
+      `${args.sameSeeds ? '--same-seeds' : '--seeds-per-student'} no longer exists: a class shares its seeds, so that ` +
+        'equal programs get equal points. Run the command without it. Existing results keep their seeds.',
+    );
   const { terminal, cwd, signal } = context;
   const warn = (text: string) => terminal.err(paragraph(terminal, text));
   const course = await context.course();
@@ -48,12 +54,9 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
   terminal.status('Reading the submissions …');
   const opened = await openClass(lab, args, { root: course.root, cwd });
   const { platform, submissions, batches, roster, out, assignment } = opened;
-  const sameSeeds = args.seedsPerStudent ? false : args.sameSeeds;
   const shownOut = args.out ?? shownFrom(cwd, out);
   const known = readCourseKey(course.root, context.env);
-  const { key, seeds } = claimFolder(out, shownOut, { assignment, sameSeeds }, known, () =>
-    courseKey(course.root, context),
-  );
+  const { key, seeds } = claimFolder(out, shownOut, assignment, known, () => courseKey(course.root, context));
   const from = batches
     .map((it) =>
       it.platform === 'folders' ? join(it.shown, ...it.wrappers) : `${platformNames[it.platform]} ${it.shown}`,
@@ -144,7 +147,8 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
     `\n${paragraph(terminal, `For overrides, extensions and comments, edit ${adjustments} and run this again.`)}`,
   );
   terminal.out(`\n${paragraph(terminal, seedWords(seeds))}  ${reproducingCommand(lab.id, seeds)}\n`);
-  if (graded.withheld.size > 0) terminal.out(`\n${paragraph(terminal, withheldWords(graded.withheld))}`);
+  if (graded.withheldUntil !== undefined)
+    terminal.out(`\n${paragraph(terminal, withheldWords(submissions.length, graded.withheldUntil))}`);
   mentionEdited(out, context);
   mentionMissingTests(lab.id, course.root, context);
   return results.some(({ concerns }) => concerns.some(({ kind }) => kind === 'failed')) ? exit.course : exit.ok;
@@ -161,10 +165,10 @@ function reproducingCommand(lab: string, seeds: Seeds): string {
   return `npx lockstep grade ${shortLab(lab)} --path DIR --official${id === EVERYBODY ? '' : ` --student ${id}`}`;
 }
 
-const withheldWords = (withheld: Withheld): string =>
-  `The feedback for ${plural(withheld.size, 'student')} has no report yet, and class.html has none of their runs. ` +
+const withheldWords = (students: number, until: number): string =>
+  `The feedback for ${plural(students, 'student')} has no report yet, and class.html has none of their runs. ` +
   'Those would reveal seeds, and with late days and extensions, work can be handed in until ' +
-  `${formatTime(Math.max(...withheld.values()))}. Run this again after that; nothing is tested twice. ` +
+  `${formatTime(until)}. Run this again after that; nothing is tested twice. ` +
   'If nobody will hand in any more, add --full-feedback.';
 
 /** Reports each problem once when it starts, not repeatedly while it lasts. */

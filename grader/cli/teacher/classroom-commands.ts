@@ -53,8 +53,8 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .addOption(adjustments())
     .option('--out <folder>', 'where to write the results (default: as course.yaml says, or in NAME-results/NN)')
     .option('--diff', 'instead of the table, show who gained or lost points when the results last changed')
-    .option('--seeds-per-student', 'give each student their own seeds; equal programs may then get different points')
-    .addOption(new Option('--same-seeds', 'the default for new results').hideHelp().conflicts('seedsPerStudent'))
+    .addOption(new Option('--seeds-per-student').hideHelp()) // `class` says that these two were removed
+    .addOption(new Option('--same-seeds').hideHelp())
     .option('--full-feedback', 'include the reports, which reveal seeds, even if someone can still hand in')
     .option('--due <time>', 'flag submissions made after this time, if course.yaml sets no deadline', moment)
     .option('--earlier <folders...>', 'also compare the programs with these folders or exports from earlier terms')

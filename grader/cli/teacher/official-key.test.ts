@@ -13,7 +13,7 @@ test('a key that has been used and is gone is not replaced by a new one', () => 
   const out = join(root, 'out');
   const key = () => courseKey(root, fakeContext({ cwd: root }), [out]);
   const assignment = { name: '00', lab: loadManifest('00-warm-up'), weight: 1 };
-  claimFolder(out, 'out', { assignment }, undefined, key);
+  claimFolder(out, 'out', assignment, undefined, key);
   rmSync(join(root, KEY_FILE));
   expect(key).toThrow('.course-key is missing or empty, but out was made with a course key');
   expect(readCourseKey(root, {})).toBeUndefined();

@@ -129,15 +129,10 @@ describe('a class', () => {
     );
   });
 
-  test('two students with one mistake get the same counterexample, except with --seeds-per-student', async () => {
-    const seedsIn = (folder: string) =>
-      ['Bob-Wrong-2', '学生-6-6'].map((it) => read(folder, 'feedback', it, 'report.json').match(/"failingSeed": \d+/g));
-    expect(await run('class 20 class.zip --out own --seeds-per-student')).toMatch(/^0 .*--official --student ID/);
-    const [one, other] = seedsIn(out);
-    const [own, others] = seedsIn('own');
-    expect(one).toEqual(other);
-    expect(own).not.toEqual(others);
-    expect(await run('class 20 class.zip --out own --same-seeds')).toContain("with each student's own seeds");
+  test('two students with one mistake get the same counterexample', () => {
+    const seedsOf = (name: string) => read(out, 'feedback', name, 'report.json').match(/"failingSeed": \d+/g);
+    expect(seedsOf('Bob-Wrong-2')).not.toBeNull();
+    expect(seedsOf('Bob-Wrong-2')).toEqual(seedsOf('学生-6-6'));
   });
 
   test.runIf(existsSync('/dev/full'))('still gets its table on a full disk', async () => {

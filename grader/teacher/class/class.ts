@@ -27,7 +27,7 @@ import { type Changed, withPoints, writeResults } from './results/folder.ts';
 import { EARLIER, EDITED } from './results/own-files.ts';
 import { type Policy, type Result, withGroupsChecked } from './results/result.ts';
 import { type Account, accountsOf } from './results/uploads.ts';
-import { type Withheld, withheldAt } from './results/withheld.ts';
+import { withheldUntil } from './results/withheld.ts';
 import type { Similarity } from './similarity/compare.ts';
 import { compareClass } from './similarity/compare-class.ts';
 
@@ -36,7 +36,8 @@ export interface GradedClass extends Changed {
   readonly accounts: readonly Account[];
   readonly similarity: Similarity;
   readonly exported: Exported;
-  readonly withheld: Withheld;
+  /** Set if the reports must wait: the last minute, on the course's clock, in which someone can hand in. */
+  readonly withheldUntil: number | undefined;
   /** Whether files that the teacher edited have been moved to edited/, in this run or an earlier one. */
   readonly hasEdited: boolean;
   /** The same for earlier/, and the feedback for students who have left the class. */
@@ -84,7 +85,8 @@ export async function runClass(request: RunRequest): Promise<GradedClass | undef
   const works = graded.map(({ work, grade }) => ({ work: completed(work), grade }));
   const grades = works.flatMap((it) => (it.work.isEnrolled ? { ...it, column: `lab ${assignment.name}` } : []));
   if (!request.allowLower) refuseLossesIn(request, lossesBetween(recorded, grades));
-  const withheld: Withheld = request.fullFeedback ? new Map() : withheldAt(request.now, request, request.seeds);
+  const until = request.fullFeedback ? undefined : withheldUntil(request.now, request);
+  const isWithheld = until !== undefined;
 
   const { results, similarity, text } = await compareClass(request, withGroupsChecked(graded));
   if (signal.aborted) return undefined;
@@ -102,8 +104,8 @@ export async function runClass(request: RunRequest): Promise<GradedClass | undef
   if (history !== undefined) {
     await writing(() => noteRevision(request));
     // After a failed write, the cache may still have the report of an earlier program.
-    if (isCacheComplete) await writing(() => writeFeedbackFromCache(request, graded, withheld));
-    const page = await classPage(lab, results, (it) => (withheld.has(it.id) ? undefined : cachedReport(out, it)));
+    if (isCacheComplete) await writing(() => writeFeedbackFromCache(request, graded, isWithheld));
+    const page = await classPage(lab, results, (it) => (isWithheld ? undefined : cachedReport(out, it)));
     const others = new Map([...history, ...exported.files, ['class.html', page], ['similarity.txt', text]]);
     await writing(() => writeResults(out, { ...request, lab: request.counted, results, accounts, others }));
   }
@@ -112,18 +114,18 @@ export async function runClass(request: RunRequest): Promise<GradedClass | undef
     accounts,
     similarity,
     exported,
-    withheld,
+    withheldUntil: until,
     ...changed,
     hasEdited: existsSync(join(out, EDITED)),
     hasEarlier: existsSync(join(out, EARLIER)),
   };
 }
 
-function writeFeedbackFromCache(request: RunRequest, graded: readonly Result[], withheld: Withheld): Promise<void> {
+function writeFeedbackFromCache(request: RunRequest, graded: readonly Result[], isWithheld: boolean): Promise<void> {
   const { out, lab, submissions, onFeedback } = request;
   return writeFeedback(out, lab, graded, (result, nth) => {
     onFeedback?.(nth);
-    if (withheld.has(result.id)) return { report: undefined, program: undefined };
+    if (isWithheld) return { report: undefined, program: undefined };
     const report = result.score && cachedReport(out, result);
     if (result.score && !report) throw new Unwritten(out, 'its cache was deleted while it was in use');
     const { found } = submissions[nth] ?? {};

@@ -73,20 +73,15 @@ export function uploads(folder: string, points: Record<string, string | number>,
   return Object.fromEntries(Object.entries(points).map(([name, it]) => [pathOf(name), String(it)]));
 }
 
-export interface FakeOptions
-  extends ClassOptions,
-    Partial<Pick<RunRequest, 'key' | 'now' | 'fullFeedback' | 'graders'>> {
-  readonly sameSeeds?: boolean;
-}
+export type FakeOptions = ClassOptions & Partial<Pick<RunRequest, 'key' | 'now' | 'fullFeedback' | 'graders'>>;
 
 const AFTER_EVERY_DEADLINE = new Date('2100-01-01');
 
 export async function graded(root: string, options: FakeOptions, lab = '00') {
   const opened = await openClass(loadManifest(resolveLab(lab)), options, { root, cwd: root });
-  const settings = { assignment: opened.assignment, sameSeeds: options.sameSeeds };
   const done = await runClass({
     ...opened,
-    ...claimFolder(opened.out, 'out', settings, options.key ?? 'the-key-of-a-test-class', () => ''),
+    ...claimFolder(opened.out, 'out', opened.assignment, options.key ?? 'the-key-of-a-test-class', () => ''),
     now: options.now ?? AFTER_EVERY_DEADLINE,
     fullFeedback: options.fullFeedback,
     allowLower: options.allowLower,

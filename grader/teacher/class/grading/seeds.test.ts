@@ -68,7 +68,6 @@ describe('the seeds of a class', () => {
     writeRecords(join(root, out), { grading: { lab: '00-warm-up', sameSeeds, key: hashOf(key) } });
     expect((await run(root, { out })).ids).toEqual(first);
     expect((await run(root, { out, submissions: 'more', add: true })).ids).toEqual(late);
-    await expect(run(root, { out, sameSeeds: !sameSeeds })).rejects.toThrow('may give different points');
   });
 
   test('a part that is tested again for a later deadline gets new seeds', async () => {
@@ -118,7 +117,6 @@ describe('reports', () => {
 
   test.each([
     [{}, []],
-    [{ sameSeeds: false }, ['Ada']],
     [{ fullFeedback: true }, ['Ada', 'Bob']],
   ])("with %j, during Bob's extension, go to %j", async (options, names) => {
     const root = courseOf(0, { 'out/adjustments.csv': extended });

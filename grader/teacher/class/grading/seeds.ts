@@ -4,17 +4,17 @@ import { type Assignment, testedParts } from '../../course/assignments.ts';
 
 /** A folder of results records this at its first run, so that a regrade uses the same seeds. */
 export interface Seeds {
-  /** Otherwise each student or group has their own. */
+  /** False only in a folder that version 1.0 or earlier began, in which each student or group keeps their own. */
   readonly sameSeeds: boolean;
   /** Takes the place of every student's id if the seeds are shared. Default: `EVERYBODY`. */
   readonly sharedId?: string | undefined;
 }
 
 /** For an assignment that has not been graded yet. */
-export function newSeeds(assignment: Assignment, sameSeeds = true): Seeds {
+export function newSeeds(assignment: Assignment): Seeds {
   // The feedback on an earlier part of a split lab has revealed seeds of that part's tests.
   const testsEarlierParts = testedParts(assignment)?.length !== assignment.parts?.length;
-  return sameSeeds && testsEarlierParts ? { sameSeeds, sharedId: `${EVERYBODY}-${assignment.name}` } : { sameSeeds };
+  return { sameSeeds: true, ...(testsEarlierParts && { sharedId: `${EVERYBODY}-${assignment.name}` }) };
 }
 
 /** The id that a team's seeds are derived from, as `grade --official --student` takes it. */

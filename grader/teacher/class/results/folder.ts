@@ -26,13 +26,13 @@ export const rememberedIn = (out: string): Remembered => readRecords(out)?.gradi
 
 /**
  * Returns the course key and the seeds. Throws a UsageError unless the folder is new, is empty, or contains results for
- * this lab and these seeds. Without `sameSeeds`, a folder keeps its setting. `shown` is the path as the user typed it.
+ * this lab and this key. A folder keeps the seeds of its first run. `shown` is the path as the user typed it.
  * `makeKey` is called if there is no key and the folder's contents do not require one.
  */
 export function claimFolder(
   out: string,
   shown: string,
-  { assignment, sameSeeds }: { readonly assignment: Assignment; readonly sameSeeds?: boolean | undefined },
+  assignment: Assignment,
   known: string | undefined,
   makeKey: () => string,
 ): { readonly key: string; readonly seeds: Seeds } {
@@ -49,13 +49,7 @@ export function claimFolder(
       `The results in ${shown} were graded with a different course key, and different seeds may give different ` +
         `points. Put that key in ${KEY_FILE} or LOCKSTEP_KEY, or choose a new folder with --out.`,
     );
-  const seeds = grading ?? newSeeds(assignment, sameSeeds);
-  if (sameSeeds !== undefined && sameSeeds !== seeds.sameSeeds)
-    throw new UsageError(
-      `The results in ${shown} were graded with ${sameSeeds ? "each student's own" : 'shared'} seeds, and different ` +
-        `seeds may give different points. Remove ${sameSeeds ? '--same-seeds' : '--seeds-per-student'}, or choose a ` +
-        'new folder with --out.',
-    );
+  const seeds = grading ?? newSeeds(assignment);
   const key = known ?? makeKey();
   if (grading === undefined) writeRecords(out, { grading: { lab, ...seeds, key: hashOf(key.trim()) } });
   return { key, seeds };

@@ -8,60 +8,41 @@ import { afterDue, assignmentNamed, courseFileWith, extension, submitted, terms 
 import { newSeeds, seedIdOf } from '../grading/seeds.ts';
 import type { OpenUploads } from '../open-uploads.ts';
 import { writeRecords } from '../records/store.ts';
-import { withheldAt } from './withheld.ts';
+import { withheldUntil } from './withheld.ts';
 
 const opened = {
   assignment: assignmentNamed('00'),
   terms: { ...terms, zone: 0 },
-  submissions: [
-    { id: 'ada', team: 'ada' },
-    { id: 'bob', team: 'bob', extension: afterDue(1) },
-    { id: 'cy', team: 'bob' },
-    { id: 'di', team: 'di' },
-  ],
+  submissions: [{ id: 'ada' }, { id: 'bob', extension: afterDue(1) }, { id: 'di' }],
   adjustments: new Map([['di', [extension(afterDue(2)), submitted(afterDue(9))]]]),
 } as unknown as OpenUploads;
 
-const waitingAt = ({ clock }: Time, sameSeeds: boolean, changes: Partial<OpenUploads> = {}) =>
-  [...withheldAt(new Date(clock), { ...opened, ...changes }, { sameSeeds }).keys()].join(' ');
+const isWaitingAt = ({ clock }: Time, changes: Partial<OpenUploads> = {}) =>
+  withheldUntil(new Date(clock), { ...opened, ...changes }) !== undefined;
 
-test.each([
-  [3, 0.99, 'ada bob cy di'],
-  [3, 1, 'bob cy di'],
-  [4, 1, 'di'],
-  [5, 1, ''],
-])(
-  '%d days and %d minutes after the deadline, "%s" must wait, and so must all who share their seeds',
-  (days, minutes, ids) => {
-    expect(waitingAt(afterDue(days, minutes), false)).toBe(ids);
-    expect(waitingAt(afterDue(days, minutes), true)).toBe(ids && 'ada bob cy di');
-  },
-);
-
-test("the deadline passes on the course's clock", () => {
-  expect(waitingAt(afterDue(5, 1), false, { terms: { ...terms, zone: -3_600_000 } })).toBe('di');
+test('reports wait until the end of the last late day of the last extension', () => {
+  expect(isWaitingAt(afterDue(5, 0.99))).toBe(true);
+  expect(isWaitingAt(afterDue(5, 1))).toBe(false);
 });
 
-test('shared seeds also wait for the other sections, but not for other labs', () => {
+test("the deadline passes on the course's clock", () => {
+  expect(isWaitingAt(afterDue(5, 1), { terms: { ...terms, zone: -3_600_000 } })).toBe(true);
+});
+
+test('reports also wait for the other sections, but not for other labs', () => {
   const course = courseFileWith({ results: courseOf({}) });
   const rosters = {
     '00 ed': { assignment: '00', when: afterDue(7) },
     '01 ed': { assignment: '01', when: afterDue(30) },
   };
   writeRecords(course.results, { extensions: { files: {}, rosters, worksheets: {} } });
-  expect(withheldAt(new Date(0), { ...opened, course }, { sameSeeds: true }).get('ada')).toBe(afterDue(10).clock);
-  expect(waitingAt(afterDue(6), false, { course })).toBe('');
+  expect(withheldUntil(new Date(0), { ...opened, course })).toBe(afterDue(10).clock);
 });
 
 test('a part that repeats the tests of an earlier one gets new seeds', () => {
   const later = assignmentNamed('00B', { parts: ['B'] });
-  const all = [
-    newSeeds(opened.assignment),
-    newSeeds({ ...later, parts: ['A'] }),
-    newSeeds(later),
-    newSeeds(later, false),
-  ];
-  expect(all.map((seeds) => seedIdOf(seeds, 'ada'))).toEqual(['everybody', 'everybody', 'everybody-00B', 'ada']);
+  const all = [newSeeds(opened.assignment), newSeeds({ ...later, parts: ['A'] }), newSeeds(later)];
+  expect(all.map((seeds) => seedIdOf(seeds, 'ada'))).toEqual(['everybody', 'everybody', 'everybody-00B']);
 });
 
 test('the derivation of a seed never changes, because recorded grades depend on it', () => {

@@ -294,7 +294,7 @@ describe('an adjustment that names an upload', () => {
     expect(choosing('ada', { submitted: { clock: 1 } })?.hasLater).toBe(false);
   });
 
-  test('gives confirmed co-authors the same seeds, and changes those of nobody else', () => {
+  test('puts confirmed co-authors in one team, and changes the team of nobody else', () => {
     const teams = (label: string, members?: Member[]) =>
       submit(
         [label, 'ada', 'cy+di'].map((it) => attempt(it, { platform: 'gradescope' })),

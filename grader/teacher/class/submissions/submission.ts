@@ -29,7 +29,7 @@ export interface Submission extends Member, Pick<Work, 'unclaimed' | 'guesses' |
   readonly isDefaultGroup?: boolean;
   /** The name of this student's feedback folder: safe on every file system, and unique even if case is ignored. */
   readonly folder: string;
-  /** The same for all members of a group. Seeds that the class does not share are derived from it. */
+  /** The same for all members of a group. If an older folder has seeds for each student, they come from it. */
   readonly team: string;
   /**
    * The feedback to upload to the platform: the `feedbackName` of the upload, and the folder that it comes from. In a
@@ -110,7 +110,7 @@ export function submissionsOf(attempts: readonly ReadAttempt[], options: Options
       return { ...student, ...doubts, team: teamOf([member.id]), returned: undefined, found };
     }
     const { attempt, found, versions, contenders } = chosen;
-    // Once a co-author has been confirmed, the whole group has the same seeds.
+    // Once a co-author has been confirmed, the whole group is one team.
     const confirmed = all.find((it) => it.isBorrowed && it.claimed?.label === attempt.label)?.claimed;
     const { students } = options.owners && confirmed && attempt.upload.students.length > 1 ? confirmed : attempt;
     // Work that came by email is still answered through the platform, if there is an earlier upload there.
