@@ -1,11 +1,11 @@
 import * as fs from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import fc from 'fast-check';
 import { beforeEach, expect, test } from 'vitest';
-import { losingPowerAtEveryWrite, writesOf } from '#dev/failing-writes';
+import { losingPowerAtEveryWrite } from '#dev/failing-writes';
 import type { StoredWrite } from '../../engine/simulator/standalone.ts';
 import { makeTempFolder } from '../../grading/sandbox/process/temp-folder.ts';
-import { dropUnsynced, noMetadata, positionFileOf, replay, UnusableLog, Wal } from './wal.ts';
+import { dropUnsynced, noMetadata, type Position, positionFileOf, replay, UnusableLog, Wal } from './wal.ts';
 
 const folder = makeTempFolder();
 const path = join(folder, 's1.wal');
@@ -40,55 +40,88 @@ beforeEach(() => {
   for (const file of [path, positionFileOf(path)]) fs.rmSync(file, { force: true });
 });
 
-test('a new log is synced before and after it gets its name, and a durable write before it is marked', () => {
-  const callsFor = (...durabilities: boolean[]) =>
-    writesOf(folder, () => {
-      const wal = open(() => []);
-      for (const isDurable of durabilities) wal.append([set('a')], isDurable);
-      wal.close();
-    }).flatMap((name) => /write|rename|sync/.exec(name)?.[0] ?? []);
-  const ofFolder = process.platform === 'win32' ? [] : ['sync'];
-  expect(callsFor()).toEqual(['write', 'write', 'write', 'sync', 'rename', ...ofFolder, 'write']);
-  expect(callsFor(false)).toEqual([...callsFor(), 'write']);
-  // The first durable write also pads the file.
-  expect(callsFor(false, true, true)).toEqual([...callsFor(false, true), 'write', 'sync', 'write', 'write']);
+test('whenever the power fails, a new log is missing or complete, and it is there once it has been opened', async () => {
+  const create = () => open(() => [set('a')]).close();
+  for await (const { where, isFinished } of losingPowerAtEveryWrite(folder, create))
+    if (isFinished || fs.existsSync(path)) expect(contents(), where).toEqual([set('a')]);
 });
 
-test('whenever the power fails, the log has a prefix of the writes that includes every acknowledged one', async () => {
-  const histories = fc.array(fc.constantFrom('durable', 'unsynced', 'restart'), { minLength: 2, maxLength: 5 });
-  const reopen = () =>
-    new Wal(
-      path,
-      identity,
-      replay(path, identity, () => {}),
-      contents,
-    );
-  const property = fc.asyncProperty(histories, async (steps) => {
-    open(() => []).close();
-    const writes: StoredWrite[] = [];
-    let acknowledged = 0;
-    const run = () => {
-      let wal = reopen();
-      for (const step of steps) {
-        if (step === 'restart') {
-          wal.close();
-          wal = reopen();
-        } else {
-          writes.push(set(`k${writes.length}`));
-          wal.append(writes.slice(-1), step === 'durable');
-        }
-        if (step !== 'unsynced') acknowledged = writes.length;
+const steps = ['durable', 'unsynced', 'peer boots', 'restart'] as const;
+type Step = (typeof steps)[number] | 'compaction';
+
+/** Whenever the power fails during these steps, the log must be usable and have all that it has acknowledged. */
+async function expectDurability(history: readonly Step[]): Promise<void> {
+  // It makes the log long enough to be compacted, and no checkpoint has it.
+  const filler = set('filler', 'x'.repeat(4 << 20));
+  const writes: StoredWrite[] = [];
+  const reopen = () => {
+    const earlier = replay(path, identity, () => {});
+    return new Wal(path, identity, earlier, () => writes);
+  };
+  let acknowledged: { writes: number; position?: Position; peerBoots: number } = { writes: 0, peerBoots: 0 };
+  const run = () => {
+    let wal = reopen();
+    let peerBoots = 0;
+    for (const step of history) {
+      if (step === 'restart') {
+        wal.close();
+        wal = reopen();
+      } else if (step === 'peer boots') {
+        wal.remember('s2', { boot: `b${++peerBoots}`, nth: peerBoots, records: 0 });
+        wal.append([], false);
+      } else {
+        if (step === 'compaction') wal.append([filler], false);
+        writes.push(set(`k${writes.length}`));
+        wal.append(writes.slice(-1), step !== 'unsynced');
+        if (step === 'compaction') expect(fs.statSync(path).size).toBeLessThan(1 << 20);
       }
-      wal.close();
-    };
-    for await (const { where, progress = 0 } of losingPowerAtEveryWrite(folder, run, {
-      progress: () => acknowledged,
-    })) {
-      const restored = contents();
-      expect(restored, where).toEqual(writes.slice(0, Math.max(progress, restored.length)));
+      // The node tells its peers `synced` at any time, even after an unsynced write.
+      const durable = step === 'unsynced' ? acknowledged.writes : writes.length;
+      acknowledged = { writes: durable, position: wal.synced, peerBoots };
     }
+    wal.close();
+  };
+  open(() => []).close();
+  for await (const { where, progress } of losingPowerAtEveryWrite(folder, run, { progress: () => acknowledged })) {
+    const { writes: durable = 0, position, peerBoots = 0 } = progress ?? {};
+    const restored: StoredWrite[] = [];
+    const { boots, peers } = replay(path, identity, (write) => {
+      if (!('key' in write && write.key === 'filler')) restored.push(write);
+    });
+    expect(restored, where).toEqual(writes.slice(0, Math.max(durable, restored.length)));
+    expect(peers.s2?.nth ?? 0, where).toBeGreaterThanOrEqual(peerBoots);
+    if (position !== undefined) expect(boots[position.boot], where).toBeGreaterThanOrEqual(position.records);
+  }
+}
+
+test('whenever the power fails, the log has a prefix of the writes that includes every acknowledged one', async () => {
+  const histories = fc.array(fc.constantFrom(...steps), { minLength: 2, maxLength: 5 });
+  await fc.assert(fc.asyncProperty(histories, expectDurability), {
+    numRuns: 3,
+    examples: [[['durable', 'unsynced', 'restart', 'durable', 'peer boots', 'unsynced']]],
   });
-  await fc.assert(property, { numRuns: 4, examples: [[['durable', 'unsynced', 'restart', 'durable']]] });
+});
+
+test('a power failure during or after a compaction loses no acknowledged write', () =>
+  expectDurability(['unsynced', 'compaction', 'durable']));
+
+test('a log that lacks a required position is still refused after a power failure', async () => {
+  open(() => []).close();
+  const earlier = replay(path, identity, () => {});
+  fs.rmSync(dirname(positionFileOf(path)), { recursive: true }); // as in a backup of the logs alone
+  const run = () => {
+    const wal = new Wal(path, identity, earlier, () => []);
+    wal.require({ boot: 'forgotten', nth: 2, records: 1 });
+    wal.close();
+  };
+  for await (const { where, isFinished } of losingPowerAtEveryWrite(folder, run))
+    if (isFinished) expect(contents, where).toThrow(/lacks writes/);
+});
+
+test('a power failure does not bring back the position of the log that a new one has replaced', async () => {
+  written();
+  for await (const { where, isFinished } of losingPowerAtEveryWrite(folder, () => open(() => [set('new')]).close()))
+    if (isFinished) expect(contents(), where).toEqual([set('new')]);
 });
 
 test('unsynced writes survive kill -9, and a restart syncs them before it uses them', () => {

@@ -189,6 +189,8 @@ export class Wal {
     mkdirSync(dirname(positionFileOf(path)), { recursive: true });
     this.positionFd = openSync(positionFileOf(path), 'w');
     this.notePosition();
+    // A power failure must not bring back the position of a log that this one replaces. `replay` would insist on it.
+    if (Object.keys(earlier.boots).length === 0) fsyncSync(this.positionFd);
   }
 
   /** Whether the log has everything up to a position that somebody remembers. */
@@ -200,6 +202,9 @@ export class Wal {
   require(position: Position): void {
     this.writePosition(position);
     fsyncSync(this.positionFd);
+    // The file and its folder may be as new as this boot.
+    syncFolder(dirname(positionFileOf(this.path)));
+    syncFolder(dirname(this.path));
   }
 
   positionOf(peer: NodeId): Position | undefined {

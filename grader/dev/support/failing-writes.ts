@@ -122,17 +122,24 @@ function makeFates(): Record<string, Fate> {
     'only the names survive': { keepsName: () => true, contentsOf: (synced) => synced },
     'some names survive, and writes are torn': {
       keepsName: () => coins[tosses++ % coins.length] === true,
-      contentsOf: torn,
+      contentsOf: (synced, current) => spliced(current, synced, middleOfChange(synced, current)),
+    },
+    'writes reach the disk out of order': {
+      keepsName: () => true,
+      contentsOf: (synced, current) => spliced(synced, current, middleOfChange(synced, current)),
     },
   };
 }
 
-/** Only the first half of what has changed reaches the disk. */
-function torn(synced: Buffer, current: Buffer): Buffer {
+/** The offset halfway between the first and the last byte that have changed. */
+function middleOfChange(synced: Buffer, current: Buffer): number {
   const differs = (byte: number, at: number) => byte !== (synced[at] ?? 0);
-  const middle = Math.max(0, current.findIndex(differs) + current.findLastIndex(differs)) >> 1;
-  return Buffer.concat([current.subarray(0, middle), synced.subarray(middle)]);
+  return Math.max(0, current.findIndex(differs) + current.findLastIndex(differs)) >> 1;
 }
+
+/** `start` up to the offset, with zeros if it is shorter, and `end` from there on. */
+const spliced = (start: Buffer, end: Buffer, offset: number): Buffer =>
+  Buffer.concat([Buffer.concat([start], offset), end.subarray(offset)]);
 
 const syncs = ['fsyncSync', 'fdatasyncSync'];
 const removals = ['rmSync', 'rmdirSync', 'unlinkSync'];
