@@ -1,11 +1,11 @@
 /** The folder that holds a cluster's write-ahead logs. One cluster owns it, and one launcher uses it at a time. */
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { NodeId } from '#contract';
 import { UsageError } from '../grading/course/errors.ts';
 import { listFolder } from '../grading/loader/clutter.ts';
-import { describeFileError, syncFolder } from '../grading/loader/save.ts';
+import { describeFileError, makeFolderDurably, renameDurably, syncFolder } from '../grading/loader/save.ts';
 import { isAlive } from '../grading/sandbox/process/temp-folder.ts';
 import { noMetadata, positionFileOf, Wal } from './node/wal.ts';
 
@@ -35,6 +35,7 @@ export function claimFolder(folder: string, description: string, nodes: readonly
   };
   let oldOwner: string | undefined;
   try {
+    makeFolderDurably(dirname(folder));
     mkdirSync(folder, { recursive: true });
     // Each launcher first announces itself and then looks for others, so two can never both succeed.
     writeFileSync(lock, '');
@@ -95,8 +96,9 @@ function initialise(folder: string, owner: string, createLogs: () => void): void
     );
   if (others.length > 0)
     throw new UsageError(`The data folder ${folder} contains other files. Choose a new or empty folder with --data.`);
-  writeFileSync(draft, `${owner}\n`, { flush: true });
+  syncFolder(dirname(folder));
+  writeFileSync(draft, `${owner}\n`);
+  syncFolder(folder); // logs that survive a power failure without the draft would be refused
   createLogs();
-  renameSync(draft, file);
-  for (const each of [folder, dirname(folder)]) syncFolder(each);
+  renameDurably(draft, file);
 }

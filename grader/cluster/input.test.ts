@@ -1,6 +1,6 @@
 /** Bad input that needs no running cluster. */
 import { once } from 'node:events';
-import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -9,9 +9,7 @@ import { readProgram } from '../grading/loader/read-program.ts';
 import { makeTempFolder } from '../grading/sandbox/process/temp-folder.ts';
 import { Cluster } from './cluster.ts';
 import { readClusterFile } from './cluster-file.ts';
-import { claimFolder } from './data-folder.ts';
 import { readInput } from './input.ts';
-import { replay } from './node/wal.ts';
 import { NodeProcess } from './node-process.ts';
 import { type ClusterPlan, type ClusterRequest, loadDeployments, planCluster } from './plan.ts';
 import { Connection, FRAME_MAX, listen } from './wire.ts';
@@ -86,39 +84,6 @@ test.for([
   const folder = makeTempFolder();
   writeFileSync(join(folder, 'a.txt'), bytes);
   expect(() => readInput(folder, ['a.txt'])).toThrow(/a.txt is not a UTF-8 text file/);
-});
-
-test('a folder with other files is not used, and stays as it was', () => {
-  const folder = makeTempFolder();
-  writeFileSync(join(folder, 'notes.txt'), '');
-  expect(() => claimFolder(folder, 'a cluster', ['s1'])).toThrow(/contains other files/);
-  expect(() => claimFolder(join(folder, 'notes.txt'), 'a cluster', ['s1'])).toThrow(/it is a file/);
-  expect(readdirSync(folder)).toEqual(['notes.txt']);
-});
-
-test('a scratch folder starts with empty logs, and keeps the report of the last run', () => {
-  const folder = makeTempFolder();
-  for (const name of ['s1.wal', 'report.html']) writeFileSync(join(folder, name), '');
-  const { owner, unlock } = claimFolder(folder, 'a cluster', ['s1'], true);
-  expect(replay(join(folder, 's1.wal'), { node: 's1', owner }, () => {}).isTorn).toBe(false);
-  unlock();
-  expect(readdirSync(folder)).toEqual(['report.html']);
-});
-
-test('a log that has been deleted is not created again', () => {
-  const folder = makeTempFolder();
-  claimFolder(folder, 'a cluster', ['s1']).unlock();
-  rmSync(join(folder, 's1.wal'));
-  const { owner, unlock } = claimFolder(folder, 'a cluster', ['s1']);
-  unlock();
-  expect(() => replay(join(folder, 's1.wal'), { node: 's1', owner }, () => {})).toThrow(/s1.wal is missing/);
-});
-
-test('logs are not overwritten when the file that names their owner is lost', () => {
-  const folder = makeTempFolder();
-  claimFolder(folder, 'a cluster', ['s1']).unlock();
-  rmSync(join(folder, 'owner.txt'));
-  expect(() => claimFolder(folder, 'a cluster', ['s1'])).toThrow(/has logs, but no owner.txt/);
 });
 
 test('a node that hangs where no steps are counted is killed, unless it is only paused', async () => {

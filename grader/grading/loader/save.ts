@@ -56,7 +56,8 @@ export function save(path: string, data: string | Uint8Array, options: SaveOptio
   }
 }
 
-function makeFolderDurably(folder: string): void {
+/** Creates the folder and its missing parents so that they survive a power failure. Throws as `mkdirSync` does. */
+export function makeFolderDurably(folder: string): void {
   const parent = dirname(folder);
   if (existsSync(folder) || parent === folder) return;
   makeFolderDurably(parent);
