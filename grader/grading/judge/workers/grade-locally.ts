@@ -23,10 +23,19 @@ interface LocalOptions {
   readonly load?: typeof loadUnsandboxed;
 }
 
-export async function gradeLocally(
-  { lab, program: given, ...asked }: Pick<GradeRequest, 'lab' | 'program'> & Asked,
+type LocalRequest = Pick<GradeRequest, 'lab' | 'program'> & Asked;
+
+export async function gradeLocally(request: LocalRequest, options?: LocalOptions): Promise<GradeOutcome> {
+  const { job, suite, session } = await prepareLocally(request, options);
+  const { report, engineNotes } = reportOf(job, suite, judgeTests(job, suite, session), session);
+  return { kind: 'graded', report, engineNotes };
+}
+
+/** Builds and loads the program, but judges no test yet. */
+export async function prepareLocally(
+  { lab, program: given, ...asked }: LocalRequest,
   { load = loadUnsandboxed, ...build }: LocalOptions = {},
-): Promise<GradeOutcome> {
+) {
   const manifest = loadManifest(lab);
   const suite = await loadSuite(lab);
   const built = await buildProgram({
@@ -51,7 +60,5 @@ export async function gradeLocally(
   };
   const runner = localRunner(program, manifest, load);
   const session = { runner: () => runner, cancelled: () => false, progress: () => {}, officialSeed };
-  const judged = judgeTests(job, suite, session);
-  const { report, engineNotes } = reportOf(job, suite, judged, session);
-  return { kind: 'graded', report, engineNotes };
+  return { job, suite, session };
 }
