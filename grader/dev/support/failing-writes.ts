@@ -116,14 +116,16 @@ export async function* losingPowerAtEveryWrite<Progress>(
 function makeFates(): Record<string, Fate> {
   const coins = fc.sample(fc.boolean(), { seed: 1, numRuns: 1009 });
   let tosses = 0;
+  const toss = () => coins[tosses++ % coins.length] === true;
   return {
     'nothing unsynced survives': { keepsName: () => false, contentsOf: (synced) => synced },
     'everything survives': { keepsName: () => true, contentsOf: (_, current) => current },
     'only the names survive': { keepsName: () => true, contentsOf: (synced) => synced },
     'some names survive, and writes are torn': {
-      keepsName: () => coins[tosses++ % coins.length] === true,
+      keepsName: toss,
       contentsOf: (synced, current) => spliced(current, synced, middleOfChange(synced, current)),
     },
+    'some files survive': { keepsName: () => true, contentsOf: (synced, current) => (toss() ? current : synced) },
     'writes reach the disk out of order': {
       keepsName: () => true,
       contentsOf: (synced, current) => spliced(synced, current, middleOfChange(synced, current)),

@@ -134,6 +134,7 @@ describe('for a client that reports an answer twice', () => {
     const batches = added.filter(({ batch }) => batch !== undefined);
     const shown = added.flatMap(({ failures }) => failures.flatMap((it) => it.shown?.counterexample.because ?? []));
     expect(batches).not.toEqual([]);
+    expect(idsOf(report.tests.filter(({ runs }) => runs.extra))).toContain(batches[0]?.result.id);
     expect(shown).toContain(report.failures[0]?.counterexample?.because);
     const again = wrong.reported({}, [...judged, ...added]);
     expect(again.report).toEqual(report);
