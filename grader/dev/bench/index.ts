@@ -1,7 +1,8 @@
 /**
- * Benchmarks of the grader. Most print the ratio between two ways to do the same work, next to the absolute numbers,
- * because ratios vary less between machines. They run on demand (`npm run bench -- NAME`), never as tests. To add one,
- * export a `Benchmark` and list it here.
+ * Benchmarks of the grader. Each repeats a figure that a guide, a lab or a chapter publishes, except `cost`, which
+ * measures a change. Most print the ratio between two ways to do the same work, next to the absolute numbers, because
+ * ratios vary less between machines. They run on demand (`npm run bench -- NAME`), never as tests. To add one, export a
+ * `Benchmark` and list it here.
  */
 import type { Benchmark, Say } from './timing.ts';
 
@@ -15,32 +16,14 @@ export interface BenchOptions {
 const benchmarks: { readonly [name: string]: (options: BenchOptions) => Promise<Benchmark> } = {
   step: async () => (await import('./step.ts')).step,
   pipeline: async () => (await import('./pipeline.ts')).pipeline,
-  watch: async () => (await import('./watching.ts')).watching,
-  breaking: async () => (await import('./watching.ts')).breaking,
-  floods: async () => (await import('./flooding.ts')).flooding,
-  sufficiency: async ({ every }) => (await import('./sufficiency.ts')).sufficiency(every),
-  lottery: async ({ every }) => (await import('./lottery.ts')).lottery(every),
-  linearizability: async () => (await import('./linearizability.ts')).linearizability,
-  serializability: async () => (await import('./serializability.ts')).serializability,
-  porcupine: async () => (await import('./porcupine.ts')).porcupine,
   explore: async () => (await import('./exploring.ts')).exploring,
   rumours: async () => (await import('./rumours.ts')).rumours,
-  cluster: async () => (await import('./cluster-speed.ts')).besideEtcd,
-  'cluster-size': async () => (await import('./cluster-speed.ts')).millionWrites,
-  'outage-06': async () => (await import('./outage.ts')).outageOf('06'),
-  'outage-08': async () => (await import('./outage.ts')).outageOf('08'),
-  'outage-10': async () => (await import('./outage.ts')).outageOf('10'),
+  'outage-10': async () => (await import('./outage.ts')).outage,
   nemesis: async () => (await import('./nemesis.ts')).correctPrograms,
   'nemesis-wrong': async () => (await import('./nemesis.ts')).wrongPrograms,
-  check: async () => (await import('./incremental.ts')).check,
-  suspects: async () => (await import('./suspects.ts')).suspects(1),
-  'suspects-sample': async () => (await import('./suspects.ts')).suspects(17),
-  printing: async () => (await import('./printing.ts')).printing,
-  play: async () => (await import('./playground.ts')).playground,
-  page: async () => (await import('./lab-page.ts')).labPage,
+  suspects: async ({ every }) => (await import('./suspects.ts')).suspects(every),
   class: async () => (await import('./classes.ts')).wholeClass,
   quiz: async () => (await import('./classes.ts')).quiz,
-  exam: async () => (await import('./classes.ts')).exam,
   cost: async ({ against }) => (await import('./cost.ts')).cost('whole', against),
   'cost-short': async ({ against }) => (await import('./cost.ts')).cost('short', against),
 };
@@ -48,7 +31,7 @@ const benchmarks: { readonly [name: string]: (options: BenchOptions) => Promise<
 export const benchNames: readonly string[] = Object.keys(benchmarks);
 
 /** The quick benchmarks. The others run only by name. */
-const defaultNames = ['step', 'linearizability', 'serializability', 'porcupine', 'explore'];
+const defaultNames = ['step', 'explore'];
 
 /** Runs the benchmarks with these names, or those of `defaultNames` if there are none. */
 export async function runBench(names: readonly string[], say: Say, options: BenchOptions = {}): Promise<void> {

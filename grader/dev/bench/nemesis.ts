@@ -41,16 +41,16 @@ async function runAll(programs: Iterator<string[]> & Iterable<string[]>, results
       const file = join(folder, readdirSync(folder)[0] ?? '', 'history.json');
       const { faults, history } = JSON.parse(readFileSync(file, 'utf8'));
       removeTempFolder(cwd);
-      const [theirs] = await porcupine([history], 1);
+      const theirs = await porcupine(history);
       const [, headline = '', rest = ''] = /^\S (The .*|A node .*)\n([\s\S]*)/m.exec(running.printed()) ?? [];
       const ours = headline.includes('not linearizable') ? 'Illegal' : 'Ok';
       const kills = faults.flatMap(({ kind, nodes }: FaultSpan) => (/kill|power/.test(kind) ? nodes : [])).length;
-      const isUndecided = theirs?.verdict === 'Unknown' || headline.includes('inconclusive');
-      results.push({ lab, headline, kills, agrees: isUndecided ? undefined : theirs?.verdict === ours });
+      const isUndecided = theirs === 'Unknown' || headline.includes('inconclusive');
+      results.push({ lab, headline, kills, agrees: isUndecided ? undefined : theirs === ours });
       const why = /^ {2}(?:Exception|Problem) +(.*)/m.exec(rest)?.[1] ?? '';
       say(
         `${lab.slice(0, 2)} ${flags.at(-1)}: ${`${headline} ${why}`.trim()} ` +
-          `(${history.length} operations, ${kills} kills; Porcupine: ${theirs?.verdict})`,
+          `(${history.length} operations, ${kills} kills; Porcupine: ${theirs})`,
       );
     }
   };

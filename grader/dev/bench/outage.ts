@@ -1,6 +1,6 @@
 /**
- * A real cluster loses two servers of one group under load, and gets them back. The leader survives, because that is
- * the hard case: it goes on accepting work that it cannot finish. Each trial takes about a minute, on loopback.
+ * Lab 10's real cluster loses two servers of one group under load, and gets them back. The leader survives, because
+ * that is the hard case: it goes on accepting work that it cannot finish. A trial takes about a minute, on loopback.
  */
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -42,18 +42,9 @@ interface Writer {
 /** Makes a connection's nth write. Rejects unless it has succeeded. */
 type Write = (writer: Writer, nth: number) => Promise<unknown>;
 
-interface Workload {
-  /** Matches the rows of the table of nodes whose servers are killed. */
-  readonly victims: RegExp;
-  readonly write: Write;
-  /** A write that needs none of the victims, if there is one. */
-  readonly writeElsewhere?: Write;
-  /** Counts the writes that were lost, were doubled, or took effect although they were refused. */
-  readonly countWrong: (writers: readonly Writer[], cluster: RealCluster) => Promise<number>;
-}
-
 const ledgerOf = (name: string, nth: number) => `${name}-ledger-${Math.floor(nth / PER_LEDGER)}`;
 
+/** Counts the writes that were lost, were doubled, or took effect although they were refused. */
 async function countWrongInLedgers({ name, redis, outcomes }: Writer): Promise<number> {
   const allowedCopies = { succeeded: [1], refused: [0], unknown: [0, 1] };
   let wrong = 0;
@@ -72,8 +63,6 @@ async function countWrongInLedgers({ name, redis, outcomes }: Writer): Promise<n
   return wrong;
 }
 
-const checkLedgers = async (writers: readonly Writer[]) => sum(await Promise.all(writers.map(countWrongInLedgers)));
-
 /** An MSET of the connection's own keys. Doing that twice would not show, so the transaction also appends. */
 export function setInShards(...shards: string[]): Write {
   return ({ name, redis }, nth) => {
@@ -81,37 +70,6 @@ export function setInShards(...shards: string[]): Write {
     return redis.multi().mset(pairs).append(ledgerOf(name, nth), `${nth};`).exec();
   };
 }
-
-/** Lab 08 has no APPEND. But each SET advances the offset by one, on every server that gets it. */
-async function checkOffsets(writers: readonly Writer[], cluster: RealCluster): Promise<number> {
-  await sleep(1000); // replication is asynchronous
-  const sets = sum(writers.map(({ outcomes }) => outcomes.length));
-  const offsets = (await cluster.table()).map((row) => Number(row.at(-2)));
-  return Math.max(...offsets.map((offset) => Math.abs(offset - sets)));
-}
-
-const workloads = {
-  '06': {
-    victims: /follower/,
-    write: ({ name, redis }, nth) => redis.append(ledgerOf(name, nth), `${nth};`),
-    countWrong: checkLedgers,
-  },
-  '08': {
-    victims: /replica/,
-    async write({ name, redis }, nth) {
-      const [, replicas] = await Promise.all([redis.set(name, nth), redis.wait(1, 1000)]);
-      if (replicas === 0) throw new Error('No replica has the write.');
-    },
-    writeElsewhere: ({ name, redis }, nth) => redis.set(name, nth),
-    countWrong: checkOffsets,
-  },
-  '10': {
-    victims: /^g3.*follower/,
-    write: setInShards('a', 'b', 'c', 'd'),
-    writeElsewhere: setInShards('a', 'b'),
-    countWrong: checkLedgers,
-  },
-} satisfies { readonly [lab: string]: Workload };
 
 /** Connections that each make one write after another, and never back off. */
 export class Load {
@@ -152,13 +110,13 @@ function perSecond(writers: readonly Writer[], from: number, seconds: number): n
   return Array.from({ length: seconds }, (_, second) => all.filter((it) => it === second).length);
 }
 
-async function measure(cluster: RealCluster, load: Load, workload: Workload, connections: number, say: Say) {
-  const { write, writeElsewhere } = workload;
-  // In lab 10, the first letter of a name puts its ledgers in the group that fails, or in one that does not.
+async function measure(cluster: RealCluster, load: Load, connections: number, say: Say) {
+  const write = setInShards('a', 'b', 'c', 'd');
+  // The first letter of a name puts its ledgers in the group that fails, or in one that does not.
   const writers = await Promise.all(
     Array.from({ length: connections }, (_, place) => load.add(cluster.port, `c/writer${place}`, write)),
   );
-  const bystander = writeElsewhere && (await load.add(cluster.port, 'b/bystander', writeElsewhere, BYSTANDER_PAUSE_MS));
+  const bystander = await load.add(cluster.port, 'b/bystander', setInShards('a', 'b'), BYSTANDER_PAUSE_MS);
   await sleep(1000 * (WARM_UP + HEALTHY));
   const healthy = mean(perSecond(writers, performance.now() - 1000 * HEALTHY, HEALTHY));
   const failed = writers.flatMap(({ outcomes }) => outcomes).filter((outcome) => outcome !== 'succeeded').length;
@@ -166,16 +124,14 @@ async function measure(cluster: RealCluster, load: Load, workload: Workload, con
   if (healthy === 0) return say('There is nothing to compare with. Try again when this machine is less busy.');
 
   const victims = await eventually(async () => {
-    const rows = (await cluster.table()).filter((row) => workload.victims.test(row.join(' ')));
+    const rows = (await cluster.table()).filter((row) => /^g3.*follower/.test(row.join(' ')));
     return rows.length === 2 ? rows.map(([id]) => id).join(' ') : undefined;
   });
   await cluster.ask(`kill ${victims}`, /Killed/);
   const killedAt = performance.now();
   await sleep(1000 * OUTAGE);
-  if (bystander !== undefined) {
-    const served = perSecond([bystander], killedAt, OUTAGE).filter((writes) => writes > 0).length;
-    say(`without ${victims}: a connection that does not need them was served in ${served} of ${OUTAGE} seconds`);
-  }
+  const served = perSecond([bystander], killedAt, OUTAGE).filter((writes) => writes > 0).length;
+  say(`without ${victims}: a connection that does not need them was served in ${served} of ${OUTAGE} seconds`);
 
   // The time that the servers need to start counts towards the recovery.
   const repairedAt = performance.now();
@@ -194,21 +150,22 @@ async function measure(cluster: RealCluster, load: Load, workload: Workload, con
   const counts = ['succeeded', 'refused', 'unknown'].map(
     (it) => `${outcomes.filter((one) => one === it).length} ${it}`,
   );
-  const wrong = await workload.countWrong(load.writers, cluster).catch((error) => `cannot tell (${error.message})`);
+  const wrong = await Promise.all(load.writers.map(countWrongInLedgers)).then(
+    sum,
+    (error) => `cannot tell (${error.message})`,
+  );
   say(`${counts.join(', ')}; lost or doubled: ${wrong}`);
 }
 
-type Lab = keyof typeof workloads;
-
-async function trial(lab: Lab, connections: number, say: Say): Promise<void> {
+async function trial(connections: number, say: Say): Promise<void> {
   // The temporary folder may be in memory, where fsync is free.
   mkdirSync(join(courseRoot, '.lockstep'), { recursive: true });
   const folder = mkdtempSync(join(courseRoot, '.lockstep/bench-'));
   const load = new Load();
   let cluster: RealCluster | undefined;
   try {
-    cluster = await startCluster(folder, `cluster ${lab} --solution --data data`);
-    await measure(cluster, load, workloads[lab], connections, say);
+    cluster = await startCluster(folder, 'cluster 10 --solution --data data');
+    await measure(cluster, load, connections, say);
     const sizes = readdirSync(join(folder, 'data')).map((name) => statSync(join(folder, 'data', name)).size);
     say(`data: ${fixed(sum(sizes) / 2 ** 20, 0)} MB`);
     const terms = (await cluster.table()).flatMap(
@@ -223,12 +180,12 @@ async function trial(lab: Lab, connections: number, say: Say): Promise<void> {
   }
 }
 
-export const outageOf = (lab: Lab): Benchmark => ({
-  what: `lab ${lab}'s cluster under load, before and after it loses two servers for ${OUTAGE} s`,
+export const outage: Benchmark = {
+  what: `lab 10's cluster under load, before and after it loses two servers for ${OUTAGE} s`,
   async run(say) {
     for (const connections of CONNECTIONS) {
       say(`${connections} connections`);
-      await trial(lab, connections, (line) => say(`  ${line}`));
+      await trial(connections, (line) => say(`  ${line}`));
     }
   },
-});
+};

@@ -18,7 +18,7 @@ interface Result {
 }
 
 /** `every`: 1 for all variants, which takes about an hour. */
-export const suspects = (every: number): Benchmark => ({
+export const suspects = (every = 1): Benchmark => ({
   what: `how often an edited function is among the suspects, for ${every === 1 ? 'every' : `every ${every}th`} variant`,
   async run(say) {
     const judge = openJudge({ warm: true });

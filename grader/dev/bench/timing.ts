@@ -13,7 +13,7 @@ export const median = (values: readonly number[]): number =>
   [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN;
 
 /** The duration of one call, in milliseconds of real time. */
-export async function wallTimeMs(work: () => unknown): Promise<number> {
+async function wallTimeMs(work: () => unknown): Promise<number> {
   const from = process.hrtime.bigint();
   await work();
   return Number(process.hrtime.bigint() - from) / 1e6;

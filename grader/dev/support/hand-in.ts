@@ -1,4 +1,4 @@
-/** What a student hands in after winning their whole exam. Used by benchmarks and tests. */
+/** What a student hands in after winning their whole exam. */
 
 import type { ProvenFlaw } from '../../teacher/check/flaws.ts';
 import { flawsAt } from '../../teacher/class/exam/deal.ts';

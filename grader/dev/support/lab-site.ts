@@ -1,4 +1,4 @@
-/** The labs' pages on a plain web server, and the student copy to compare them with. For tests and benchmarks. */
+/** The labs' pages on a plain web server, and the student copy to compare them with. */
 import { once } from 'node:events';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';

@@ -1,4 +1,4 @@
-/** For the tests and the benchmark of printing. */
+/** For the tests of printing. */
 import type { Program } from '../../grading/loader/program.ts';
 
 /** Adds a statement to the start of every handler in the hand-in files, without moving any line. */

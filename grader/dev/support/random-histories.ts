@@ -1,4 +1,4 @@
-/** Histories for benchmarks and tests of the consistency checkers: legal ones, and the same with one value moved. */
+/** Histories for tests of the consistency checkers: legal ones, and the same with one value moved. */
 
 import { drawFrom } from '../../engine/base/draw.ts';
 import { answeredAt, type History, type Operation } from '../../engine/checkers/consistency/history.ts';

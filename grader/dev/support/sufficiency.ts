@@ -5,7 +5,7 @@
 import type { TraceEvent } from '../../engine/trace/events.ts';
 import { type BuildCache, buildProgram } from '../../grading/compiler/build-program.ts';
 import { backendOf, boundsOf, type WorldTest } from '../../grading/course/make-world.ts';
-import { rulesOf, withOnly } from '../../grading/course/rules-of.ts';
+import { withOnly } from '../../grading/course/rules-of.ts';
 import { allTests } from '../../grading/course/suite.ts';
 import { entriesIn } from '../../grading/judge/lab/lab-files.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
@@ -22,8 +22,6 @@ import { whereIn } from '../../grading/sandbox/guest/where.ts';
 
 export interface VariantFailure {
   readonly counterexample: Counterexample;
-  /** It violates a safety rule, or it is an exception. */
-  readonly isSafety: boolean;
   readonly isSufficient: (drawn: ReadonlySet<number>) => Promise<boolean>;
 }
 
@@ -50,7 +48,6 @@ export async function failureOfVariant(
     (played.includes(event.node) || (event.cause.kind === 'start' && event.cause.boot === 1));
   return {
     counterexample,
-    isSafety: property === null || rulesOf(test).some((rule) => rule.id === property && rule.class === 'safety'),
     async isSufficient(drawn) {
       const wrong = await backendsOf(lab, { kind: 'variant', id }, test, cache);
       const correct = await backendsOf(lab, of ? { kind: 'alternative', id: of } : { kind: 'solution' }, test, cache);

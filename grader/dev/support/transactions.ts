@@ -1,4 +1,4 @@
-/** Generated histories of transactions, for the tests and the benchmark of the checker. */
+/** Generated histories of transactions, for the tests of the checker. */
 import { drawFrom } from '../../engine/base/draw.ts';
 import type { Transaction } from '../../engine/checkers/serializability/history.ts';
 

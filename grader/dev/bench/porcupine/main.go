@@ -1,11 +1,10 @@
-// Judges the histories on its standard input with Porcupine, and prints each one's verdict and shortest time in
-// milliseconds. See ../porcupine.ts.
+// Judges the history on its standard input with Porcupine, and prints the verdict. See ../porcupine.ts.
 package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"hash/fnv"
-	"math"
 	"os"
 	"time"
 
@@ -21,11 +20,6 @@ type event struct {
 	ID     int
 	Input  *input
 	Output *string
-}
-
-type result struct {
-	Verdict string  `json:"verdict"`
-	Ms      float64 `json:"ms"`
 }
 
 func perKey(events []porcupine.Event) [][]porcupine.Event {
@@ -78,33 +72,16 @@ var store = porcupine.Model{
 }
 
 func main() {
-	var request struct {
-		Rounds    int
-		Enough    float64
-		Histories [][]event
-	}
-	if err := json.NewDecoder(os.Stdin).Decode(&request); err != nil {
+	var history []event
+	if err := json.NewDecoder(os.Stdin).Decode(&history); err != nil {
 		panic(err)
 	}
-	results := []result{}
-	for _, history := range request.Histories {
-		events := make([]porcupine.Event, len(history))
-		for i, it := range history {
-			events[i] = porcupine.Event{Kind: porcupine.ReturnEvent, Value: it.Output, Id: it.ID}
-			if it.Input != nil {
-				events[i].Kind, events[i].Value = porcupine.CallEvent, *it.Input
-			}
+	events := make([]porcupine.Event, len(history))
+	for i, it := range history {
+		events[i] = porcupine.Event{Kind: porcupine.ReturnEvent, Value: it.Output, Id: it.ID}
+		if it.Input != nil {
+			events[i].Kind, events[i].Value = porcupine.CallEvent, *it.Input
 		}
-		verdict, best, spent := porcupine.Unknown, math.Inf(1), 0.0
-		for round := 0; round < request.Rounds && spent < request.Enough; round++ {
-			from := time.Now()
-			verdict = porcupine.CheckEventsTimeout(store, events, time.Minute)
-			ms := float64(time.Since(from).Nanoseconds()) / 1e6
-			best, spent = math.Min(best, ms), spent+ms
-		}
-		results = append(results, result{string(verdict), best})
 	}
-	if err := json.NewEncoder(os.Stdout).Encode(results); err != nil {
-		panic(err)
-	}
+	fmt.Println(porcupine.CheckEventsTimeout(store, events, time.Minute))
 }
