@@ -36,7 +36,7 @@ export interface Operations<S, I> extends Rule {
   /**
    * `end` (default): once, when the run has ended. `answers`: at each answer, so that the run ends at the first wrong
    * one; for small worlds. `doubling`: also whenever the history has doubled, so that a long run which fails early can
-   * be shrunk.
+   * be shrunk. A model check judges every prefix, whatever this says.
    */
   readonly judged?: 'end' | 'answers' | 'doubling';
 }

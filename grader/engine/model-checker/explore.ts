@@ -41,10 +41,7 @@ export interface ModelCheck {
   readonly depth: number;
   /** States that only a crash can change. A `set` may still deliver messages that every node ignores. */
   readonly resting: number;
-  /**
-   * Whether some fair schedule continues forever. Known only if there is an `eventually` property, and no state is at
-   * rest.
-   */
+  /** Whether some fair schedule continues forever. Known only if some property needs a whole run. */
   readonly lasts: boolean;
   /** The largest number of crashes on the path to any state. */
   readonly crashes: number;
@@ -56,6 +53,8 @@ export interface ModelCheck {
   readonly missed: readonly Goal[];
   /** The first path found that violates each property. The search is breadth-first, so it is a shortest one. */
   readonly violated: readonly ViolatedProperty[];
+  /** The properties that are not violated, but could not be judged on some schedule, each with the reason. */
+  readonly undecided: ReadonlyMap<AnyProperty, string>;
   readonly end:
     | { readonly kind: 'exhausted' }
     /** The search stopped early: every property was violated or, for `sometimes`, reached. */
@@ -106,6 +105,8 @@ class ModelChecker {
   private readonly hooks: ExploreHooks;
   private readonly violated: ViolatedProperty[] = [];
   private readonly totals = { states: 0, transitions: 0, depth: 0, resting: 0, lasts: false, crashes: 0 };
+  /** Those of the latest stage: an earlier one only looks for where to begin, and does not cover every schedule. */
+  private undecided: ModelCheck['undecided'] = new Map();
   private reached = 0;
   private collision = 0;
   private readonly audited = new Set<string>();
@@ -207,6 +208,7 @@ class ModelChecker {
     totals.depth = Math.max(totals.depth, search.depth);
     totals.crashes = Math.max(totals.crashes, search.crashes);
     this.reached |= search.reached;
+    this.undecided = search.violations.undecided;
     this.collision += collisionBound(search.states);
     const reach = (path: Path): ReachedState =>
       follow(this.machine, roots[path.root] as ReachedState, path, options.crashesMax); // a root
@@ -266,6 +268,8 @@ class ModelChecker {
   private result(end: ModelCheck['end']): ModelCheck {
     const { properties, prunes = [] } = this.model;
     const isReached = (place: number) => (this.reached & (1 << place)) !== 0;
+    const undecided = new Map([...this.undecided, ...this.machine.observers.undecided]);
+    for (const { property } of this.violated) undecided.delete(property);
     if (end.kind === 'not-established' && this.clocked)
       end = {
         ...end,
@@ -279,6 +283,7 @@ class ModelChecker {
       reached: new Set(properties.filter((_, place) => isReached(place))),
       missed: prunes.flatMap(({ goal }, i) => (goal === undefined || isReached(properties.length + i) ? [] : [goal])),
       violated: this.violated,
+      undecided,
       end,
     };
   }

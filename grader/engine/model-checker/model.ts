@@ -1,6 +1,7 @@
 /** A model check as data: what is explored, and how. Bounds are counts, not times. Default values are in `defaults`. */
 import type { NodeId } from '#contract';
 import type { AnyProperty, Fold } from '../checkers/property.ts';
+import { needsWholeRun } from '../checkers/when-judged.ts';
 import type { AnyWorkload, NodePlan, RequestPlan } from '../simulator/plan.ts';
 import type { JsonTypes, ProtocolTypes } from '../trace/facts.ts';
 
@@ -14,7 +15,10 @@ import type { JsonTypes, ProtocolTypes } from '../trace/facts.ts';
  */
 export type ExploredNetwork = 'set' | 'multiset' | 'fifo';
 
-/** Ends a path where `when` holds. The last step is still judged, but its state is neither counted nor explored. */
+/**
+ * Ends a path where `when` holds. The last step is still judged, but its state is neither counted nor explored. If an
+ * `eventually` property is still missing something there, the model check does not establish it.
+ */
 // biome-ignore lint/suspicious/noExplicitAny: only the fold knows the type of its state
 export type Prune<S = any, T extends ProtocolTypes = JsonTypes> = Fold<S, T> & {
   readonly when: (state: S) => boolean;
@@ -103,9 +107,8 @@ export function isCut({ nodes, partition }: WorldModel, from: number, to: number
 
 export const defaults = { states: 5_000_000, keep: 1 } as const;
 
-/** Whether `eventually` properties are judged on cycles too (`search/cycles.ts`). */
-export const judgesCycles = ({ properties }: WorldModel): boolean =>
-  properties.some(({ kind }) => kind === 'eventually');
+/** Whether the search must look for schedules that never end (`search/cycles.ts`). */
+export const judgesCycles = ({ properties }: WorldModel): boolean => properties.some(needsWholeRun);
 
 /** What is wrong with a model, as sentences: names that do not exist, and bounds that are invalid or unreachable. */
 export function modelErrors(model: WorldModel): string[] {

@@ -143,6 +143,12 @@ export interface Flaw {
   readonly cause: string;
 }
 
+function withoutAtEnd(goal: AnyProperty): AnyProperty {
+  if (!('atEnd' in goal)) return goal;
+  const { atEnd, ...rest } = goal;
+  return rest;
+}
+
 /** The model check whose steps are a challenge's moves. It is not part of any suite. */
 export const modelCheckOf = ({ goal, crashes, ...world }: ChallengeWorld): ModelCheck => ({
   ...world,
@@ -151,7 +157,7 @@ export const modelCheckOf = ({ goal, crashes, ...world }: ChallengeWorld): Model
   part: '',
   // Otherwise a move beyond the limits would be allowed exactly when it wins.
   ignoresPrunedSteps: true,
-  properties: [goal.kind === 'always' ? { ...goal, atEnd: () => undefined } : goal],
+  properties: [withoutAtEnd(goal)],
   ...(crashes && { crashes: { ...crashes, betweenHandlers: true } }),
 });
 

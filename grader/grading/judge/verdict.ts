@@ -50,7 +50,10 @@ const openReasons = [
   'flood',
   /** A model check reached a bound (states, depth, memory) before it had explored everything. */
   'bound',
-  /** The history checker could not decide whether some order explains the answers. */
+  /**
+   * The history checker could not decide whether some order explains the answers, or a model check could not judge the
+   * rule on a schedule that does not come to rest.
+   */
   'undecided',
   /** The model checker cannot see or cannot serialise all of a node's state. */
   'hidden-state',

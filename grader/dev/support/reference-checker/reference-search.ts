@@ -68,7 +68,8 @@ class ReferenceSearch {
       threw = visit(state);
     }
     if (threw === undefined)
-      for (let depth = 0; depth < this.later.length; depth++) for (const state of this.later[depth] ?? []) visit(state);
+      for (let depth = 0; depth < this.later.length && this.visited.size < statesMax; depth++)
+        for (const state of this.later[depth] ?? []) visit(state);
     if (threw === undefined && judgesCycles(this.model)) this.judgeCycles();
     const { violated, reached } = this;
     const missed = (this.model.prunes ?? []).flatMap(({ goal }) => (goal && !this.goals.has(goal) ? [goal] : []));

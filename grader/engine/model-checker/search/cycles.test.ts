@@ -25,7 +25,9 @@ test('the same sets as the reference search finds, and a cycle through all that 
       reference.set(`${state}`, steps);
     }
     const wanted = [...fairStates(reference, new Set([...reference.keys()].slice(1)))].map(Number);
-    const fair = graph.fair((state) => state > 0);
+    const sets = graph.fair((state) => state > 0);
+    expect(sets.flat().sort(), `seed ${seed}`).toEqual(wanted.toSorted());
+    const [fair] = sets;
     expect(fair === undefined ? undefined : least(fair), `seed ${seed}`).toBe(
       wanted.length === 0 ? undefined : least(wanted),
     );

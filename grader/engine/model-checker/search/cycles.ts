@@ -49,22 +49,19 @@ export class StepGraph {
     this.to.data[this.current] = this.steps.length;
   }
 
-  /**
-   * The states of a fair schedule that stays where `holds` is true. If there are several such sets, the one with the
-   * earliest state.
-   */
-  fair(holds: (state: number) => boolean): readonly number[] | undefined {
+  /** The largest sets of states in which a fair schedule can stay forever, where `holds` is true. Earliest first. */
+  fair(holds: (state: number) => boolean): readonly (readonly number[])[] {
     const components = new Components(this.from.data, this.to.data, this.steps.data, this.size);
-    let first: readonly number[] | undefined;
+    const found: { readonly states: readonly number[]; readonly first: number }[] = [];
     const waiting: (readonly number[])[] = [Array.from({ length: this.size }, (_, state) => state).filter(holds)];
     for (let states = waiting.pop(); states !== undefined; states = waiting.pop()) {
       for (const component of components.within(states)) {
         const left = this.withoutExits(component);
         if (left.length < states.length) waiting.push(left);
-        else if (first === undefined || least(left) < least(first)) first = left;
+        else found.push({ states: left, first: least(left) });
       }
     }
-    return first;
+    return found.sort((a, b) => a.first - b.first).map(({ states }) => states);
   }
 
   /** Removes the states in which some possible event always leads out of the set. */

@@ -17,8 +17,8 @@ export interface SearchOptions {
   /** Continue even when every property is decided. */
   readonly isExhaustive?: boolean;
   /**
-   * `judged`: `eventually` properties are judged on cycles too. That takes more memory, so a first search may only
-   * notice them.
+   * `judged`: the properties that need a whole run are judged on cycles too. That takes more memory, so a first search
+   * may only notice them.
    */
   readonly cycles: 'ignored' | 'noticed' | 'judged';
   readonly onProgress: ((states: number) => void) | undefined;
@@ -28,11 +28,10 @@ export interface SearchOptions {
 export interface Unfinished {
   readonly kind: 'not-established';
   /**
-   * `undecided`: a history at rest could not be judged. `hidden-state`: some state of a node cannot be seen or
-   * serialised. `other-rule-violated`: only schedules that violate another property were left. `script-unfinished`: a
-   * stage missed its goal.
+   * `hidden-state`: some state of a node cannot be seen or serialised. `other-rule-violated`: only schedules that
+   * violate another property were left. `script-unfinished`: a stage missed its goal.
    */
-  readonly why: 'bound' | 'undecided' | 'hidden-state' | 'script-unfinished' | 'other-rule-violated';
+  readonly why: 'bound' | 'hidden-state' | 'script-unfinished' | 'other-rule-violated';
   readonly because: string;
   /** The bound on states, if the search ended because of it. */
   readonly statesMax?: number;

@@ -75,7 +75,7 @@ export class Search {
       const end = this.exploreAll();
       if (end.kind !== 'exhausted' && end.kind !== 'too-many-violated') return end;
       if (this.options.cycles === 'noticed' && this.leadsBack) return { kind: 'cycles-noticed' };
-      if (this.graph !== undefined) this.violations.onCycles(this.graph, this.resting > 0);
+      if (this.graph !== undefined) this.violations.onCycles(this.graph);
       return end;
     } catch (error) {
       // Engines throw a RangeError when an array or a map cannot grow.
@@ -127,7 +127,11 @@ export class Search {
       frontier.take(state);
       const depth = state[machine.stateLength] as number; // set by `addRoot` or `visit`
       if (depth > this.depth) this.depth = depth;
-      if (machine.observers.isPruned(state[machine.observersAt] as number)) continue; // inside the state
+      const observers = state[machine.observersAt] as number; // inside the state
+      if (machine.observers.isPruned(observers)) {
+        this.violations.atCutOff(observers);
+        continue;
+      }
       if (depth >= options.depthMax) {
         this.tooDeepCount++;
         continue;
@@ -142,9 +146,8 @@ export class Search {
 
   /** The result of the search when no states are left. */
   private endWhenEmpty(): SearchEnd {
-    const { options, violations } = this;
-    if (this.tooDeepCount > 0) return depthBoundReached(options.depthMax, this.tooDeepCount, this.states);
-    return violations.unjudged === undefined ? { kind: 'exhausted' } : notEstablished('undecided', violations.unjudged);
+    if (this.tooDeepCount > 0) return depthBoundReached(this.options.depthMax, this.tooDeepCount, this.states);
+    return { kind: 'exhausted' };
   }
 
   private expand(state: Int32Array, count: number, depth: number): SearchEnd | undefined {
@@ -205,13 +208,16 @@ export class Search {
           }
           this.transitions++;
           this.reached |= observers.reached(next);
+          this.violations.atCutOff(next);
           continue;
         }
       }
       const local = rows[row + NEXT] as number;
       if (local < 0) {
         if (observers.isAfterViolation(next)) {
+          if (steps[at + CRASHES] === 0) this.moved = true;
           graph?.step(-1, bare[rows[row + EVENT] as number] as number, place);
+          this.violations.atCutOff(next);
           continue;
         }
         return failed(transitions.failures[rows[row + FAILURE] as number] as Failure, this.pathTo(ordinal, place));

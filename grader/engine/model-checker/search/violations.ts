@@ -1,5 +1,12 @@
-/** The first counterexample that a search finds for each property. */
+/**
+ * The first counterexample that a search finds for each property, and the properties that it leaves undecided.
+ *
+ * Most properties are judged at every step. Those that need a whole run are judged where a schedule ends, and each one
+ * ends in one of three ways: it comes to rest, it is cut off, or it stays on a fair cycle. An unfair cycle needs no
+ * verdict, because every prefix of it continues to one of those three.
+ */
 import type { AnyProperty } from '../../checkers/property.ts';
+import { needsWholeRun } from '../../checkers/when-judged.ts';
 import type { FoldViolation } from '../states/numbered-fold.ts';
 import type { Observers } from '../states/observers.ts';
 import type { Ancestry, Path } from './ancestry.ts';
@@ -15,11 +22,14 @@ export interface FoundViolation {
   readonly cycle: readonly number[];
 }
 
+const CUT_OFF = 'This rule is judged at the end of a run, but the search had to cut some schedules short.';
+const NEVER_AT_REST = 'This rule is judged at the end of a run, but some schedules never come to rest.';
+
 export class Violations {
   readonly all: FoundViolation[] = [];
-  /** Why a property could not be judged at rest. */
-  unjudged: string | undefined;
-  /** Whether some fair schedule continues forever. Known only if cycles are judged, and no state is at rest. */
+  /** The properties that could not be judged on some schedule, each with the first reason. */
+  readonly undecided = new Map<AnyProperty, string>();
+  /** Whether some fair schedule continues forever. Known only if cycles are judged. */
   lasts = false;
   /** Bits of the properties in `all`. */
   bits = 0;
@@ -31,6 +41,8 @@ export class Violations {
   private readonly everything: number;
   /** Indexes of the properties that are judged where nothing more can happen. */
   private readonly judgedAtRest: readonly number[];
+  /** The states of the observers that `atCutOff` has judged. */
+  private readonly cutOff = new Set<number>();
 
   constructor(observers: Observers, ancestry: Ancestry, decided: number) {
     this.observers = observers;
@@ -41,9 +53,7 @@ export class Violations {
     this.sometimes = bitsOf(({ kind }) => kind === 'sometimes');
     this.everything = observers.properties.length === 0 ? -1 : bitsOf(() => true);
     const { properties } = observers;
-    const places = properties.flatMap((property, place) =>
-      property.kind === 'eventually' || 'atEnd' in property ? [place] : [],
-    );
+    const places = properties.flatMap((property, place) => (needsWholeRun(property) ? [place] : []));
     // `eventually` properties come last, as at the end of a run.
     const isLast = (place: number) => Number(properties[place]?.kind === 'eventually');
     this.judgedAtRest = places.sort((a, b) => isLast(a) - isLast(b));
@@ -66,29 +76,47 @@ export class Violations {
       if ((this.bits & (1 << place)) !== 0) continue;
       const found = this.observers.atRest(observers, place);
       if (typeof found === 'string') this.add(place, found, ordinal, []);
-      else this.unjudged ??= found?.because;
+      else if (found !== undefined) this.leaveUndecided(place, found.because);
     }
   }
 
-  /** Judges infinite schedules: an `eventually` property is violated if a fair one never reaches its goal. */
-  onCycles(graph: StepGraph, someRest: boolean): void {
-    this.lasts = !someRest && graph.fair(() => true) !== undefined;
+  /** A path is not followed beyond this state of the observers, although more could happen. */
+  atCutOff(observers: number): void {
+    if (this.judgedAtRest.length === 0 || this.cutOff.has(observers)) return;
+    this.cutOff.add(observers);
+    for (const place of this.judgedAtRest) if (!this.wouldHold(observers, place)) this.leaveUndecided(place, CUT_OFF);
+  }
+
+  /** Judges the fair schedules that never end. */
+  onCycles(graph: StepGraph): void {
+    const observersIn = (state: number) => graph.observers.data[state] as number; // a known state
+    const cycling = new Set(graph.fair(() => true).flatMap((states) => states.map(observersIn)));
+    this.lasts = cycling.size > 0;
     for (const place of this.judgedAtRest) {
-      if (this.observers.properties[place]?.kind !== 'eventually' || (this.bits & (1 << place)) !== 0) continue;
-      const missing = new Map<number, string | undefined>();
-      const missingIn = (state: number): string | undefined => {
-        const observers = graph.observers.data[state] as number; // a known state
-        if (!missing.has(observers)) {
-          const found = this.observers.atRest(observers, place);
-          missing.set(observers, typeof found === 'string' ? found : undefined);
-        }
-        return missing.get(observers);
-      };
-      const states = graph.fair((state) => missingIn(state) !== undefined);
+      if ((this.bits & (1 << place)) !== 0) continue;
+      const unmet = new Set([...cycling].filter((observers) => !this.wouldHold(observers, place)));
+      if (unmet.size === 0) continue;
+      if (this.observers.properties[place]?.kind !== 'eventually') {
+        this.leaveUndecided(place, NEVER_AT_REST);
+        continue;
+      }
+      // An `eventually` property is violated if a fair schedule never reaches its goal.
+      const [states] = graph.fair((state) => unmet.has(observersIn(state)));
       if (states === undefined) continue;
       const first = least(states);
-      this.add(place, missingIn(first) as string, first, [], graph.cycle(states)); // the goal is unmet in all of them
+      const missing = this.observers.atRest(observersIn(first), place);
+      if (typeof missing === 'string') this.add(place, missing, first, [], graph.cycle(states));
     }
+  }
+
+  /** Whether the property would hold if a run ended here. If not, that is no violation yet: the run could continue. */
+  private wouldHold(observers: number, place: number): boolean {
+    return !this.observers.isDropped(observers, place) && this.observers.atRest(observers, place) === undefined;
+  }
+
+  private leaveUndecided(place: number, because: string): void {
+    const property = this.observers.properties[place] as AnyProperty; // an index of `properties`
+    if (!this.undecided.has(property)) this.undecided.set(property, because);
   }
 
   private add(

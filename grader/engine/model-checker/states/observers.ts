@@ -4,6 +4,7 @@
  */
 import type { Json } from '#contract';
 import { type AnyProperty, contextOf, type RanOut, Violation } from '../../checkers/property.ts';
+import { onEveryPrefix } from '../../checkers/when-judged.ts';
 import type { ProtocolCodecs } from '../../simulator/effects.ts';
 import type { FactKind } from '../../trace/facts.ts';
 import type { WorldModel } from '../model.ts';
@@ -41,6 +42,8 @@ export class Observers {
   /** The kinds of facts that some observer uses. */
   readonly wants: ReadonlySet<FactKind>;
   readonly properties: readonly AnyProperty[];
+  /** The properties that could not decide some prefix of a schedule, each with the first reason. */
+  readonly undecided = new Map<AnyProperty, string>();
   private readonly folds: readonly NumberedFold[];
   private readonly ignoresPrunedSteps: boolean;
   /** The workload's state, then each fold's. */
@@ -64,7 +67,9 @@ export class Observers {
       ...model.properties.map((fold, i) => {
         if (fold.inherits) throw new Error(`A model check cannot judge ${fold.id}. List the rules that it inherits.`);
         const isReached = reachedBy(fold);
-        return new NumberedFold(fold, fold, `The property ${fold.id}`, (state) => (isReached(state) ? 1 << i : 0));
+        const on = onEveryPrefix(fold, ({ because }) => this.undecided.set(fold, this.undecided.get(fold) ?? because));
+        const flagsOf = (state: Json) => (isReached(state) ? 1 << i : 0);
+        return new NumberedFold({ ...fold, on }, fold, `The property ${fold.id}`, flagsOf);
       }),
       ...prunes.map((fold, i) => {
         const goal = 1 << (model.properties.length + i);
@@ -134,10 +139,15 @@ export class Observers {
     return (this.flags.data[observers] as number) < 0; // as above
   }
 
+  /** Whether the property at index `place` is no longer judged on this path. */
+  isDropped(observers: number, place: number): boolean {
+    return this.partOf(observers, place) === VIOLATED;
+  }
+
   /** Judges the property at index `place` where nothing more can happen: why it is violated, or undefined. */
   atRest(observers: number, place: number): string | RanOut | undefined {
     const property = this.properties[place] as AnyProperty; // an index of `properties`
-    if (this.partOf(observers, place) === VIOLATED) return undefined;
+    if (this.isDropped(observers, place)) return undefined;
     return guarded(`The property ${property.id}`, 'the end', () => {
       if (property.kind === 'eventually') return property.missing(this.foldState(observers, place))?.because;
       const found = 'atEnd' in property ? property.atEnd?.(this.foldState(observers, place)) : undefined;

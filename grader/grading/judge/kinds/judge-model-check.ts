@@ -50,16 +50,17 @@ export function judgeModelCheck(
     return explore(bounded, compileProtocol(test.protocol), nodeRunner, { onProgress, statesAfterViolation });
   };
   const { explored, ...restricted } = searchWithFallbacks(test, search, statesMax);
-  const { states, transitions, depth, resting, crashes, collisionBound, end } = explored;
+  const { states, transitions, depth, resting, crashes, collisionBound, undecided, end } = explored;
   const metrics = { states, transitions, depth, resting, crashes, collisionBound };
   const counterexample = replayFirstFailure(test, explored, nodeRunner, bounds, origin);
   // A violation that cannot be reproduced is not a counterexample, and makes the whole search unreliable.
   const because = typeof counterexample === 'string' ? counterexample : undefined;
   const ruleVerdict = (property: AnyProperty): RuleVerdict =>
     because === undefined ? verdictOn(property, explored, statesMax) : notEstablished('hidden-state', because);
+  const exhausted = end.kind === 'exhausted' && undecided.size === 0 && because === undefined;
   return {
     ruleVerdicts: byRule(test.properties, ruleVerdict),
-    explored: { exhausted: end.kind === 'exhausted' && because === undefined, ...restricted, ...metrics },
+    explored: { exhausted, ...restricted, ...metrics },
     failures:
       typeof counterexample === 'string' || counterexample === null ? [] : failuresOfSearch(explored, counterexample),
   };
@@ -99,11 +100,12 @@ function failuresOfSearch({ end, violated }: Explored, counterexample: Counterex
 /** `statesMax`: the limit set by the grade request. */
 function verdictOn(
   property: AnyProperty,
-  { end, violated, reached, missed, states, resting, lasts }: Explored,
+  { end, violated, undecided, reached, missed, states, resting, lasts }: Explored,
   statesMax: number,
 ): RuleVerdict {
   const lasting = property.kind === 'eventually';
   const [goal] = missed;
+  const unjudged = undecided.get(property);
   return judgeRule({
     nodeError: end.kind === 'threw' ? end.nodeError : undefined,
     violation: violated.find((it) => it.property === property)?.because,
@@ -112,8 +114,11 @@ function verdictOn(
         ? notEstablished(end.statesMax === statesMax ? 'cut-short' : end.why, end.because)
         : goal && neverReached(states, goal.what),
     // An exception ends the search, so what it has seen so far establishes nothing.
-    tested: end.kind !== 'threw' && (lasting ? resting > 0 || lasts : reached.has(property)),
-    untested: () => (lasting ? neverAtRest(states) : neverHappened(`${states} states`, property)),
+    tested: end.kind !== 'threw' && unjudged === undefined && (lasting ? resting > 0 || lasts : reached.has(property)),
+    untested() {
+      if (unjudged !== undefined) return notEstablished('undecided', unjudged);
+      return lasting ? neverAtRest(states) : neverHappened(`${states} states`, property);
+    },
   });
 }
 

@@ -277,7 +277,7 @@ function leavesToOthers(test: Test, rule: string, found: RuleVerdict, isExcused:
     case 'quick':
     case 'skipped':
     case 'waiting':
-    case 'undecided': // many overlapping operations are not a mistake
+    case 'undecided': // many overlapping operations are not a mistake, nor is a schedule that never rests
     case 'bound': // having more states than a model check can visit is not a mistake
     case 'hidden-state': // nor is a state that it cannot read
       return true;
