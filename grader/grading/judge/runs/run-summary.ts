@@ -1,5 +1,6 @@
 /** What a test keeps of a run that it has judged. It refers to no world, so it is small enough to cache. */
 import type { AnyProperty } from '../../../engine/checkers/property.ts';
+import { judgesPrefixes, needsWholeRun } from '../../../engine/checkers/when-judged.ts';
 import type { Outcome } from '../../../engine/simulator/world-state.ts';
 import type { WorldTest } from '../../course/make-world.ts';
 import { type Judged, propertiesOf } from './judge-run.ts';
@@ -33,6 +34,13 @@ function heldIn(test: WorldTest, { world: { outcome }, folds, violations, undeci
   if (outcome?.kind === 'node-error' || outcome?.kind === 'events-max') return [];
   return propertiesOf(test).filter((property) => {
     if (undecided.has(property) || violations.some((it) => it.property === property)) return false;
-    return property.kind === 'eventually' ? outcome?.kind === 'finished' : folds.reached(property);
+    const rules = [property, ...(property.inherits?.properties ?? [])];
+    return rules.every((rule) => wasJudged(rule, outcome)) && folds.reached(property);
   });
+}
+
+/** Whether a run with this outcome has asked the rule all that it has to say. */
+function wasJudged(rule: AnyProperty, outcome: Outcome | undefined): boolean {
+  if (outcome?.kind === 'finished') return true;
+  return judgesPrefixes(rule) ? outcome?.kind === 'overdue' : !needsWholeRun(rule);
 }
