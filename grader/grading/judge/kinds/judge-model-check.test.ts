@@ -5,7 +5,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { about } from '#dev/model-checking/about';
-import { exploreModel, nodeRunnerOf } from '#dev/model-checking/explored';
+import { exploreModel, exploreReference, nodeRunnerOf } from '#dev/model-checking/explored';
 import { bounds, ending, modelCheckOf } from '#dev/model-checking/explored-run';
 import { before, nodes, type Part, program } from '#dev/model-checking/parts';
 import type { SmallProgram } from '#dev/model-checking/small-worlds';
@@ -14,7 +14,7 @@ import type { WorldModel } from '../../../engine/model-checker/model.ts';
 import type { Answer, NodeRunner } from '../../../engine/model-checker/nodes/node-runner.ts';
 import type { PathStep } from '../../../engine/model-checker/paths/path.ts';
 import type { Fallback } from '../../course/suite.ts';
-import { notEstablished, passed, violated } from '../verdict.ts';
+import { neverAtRest, notEstablished, passed, violated } from '../verdict.ts';
 import { judgeModelCheck } from './judge-model-check.ts';
 
 /** Eventually some node outputs the word. */
@@ -291,5 +291,151 @@ describe('fallbacks', () => {
     const { explored, failures } = judgeModelCheck({ test, bounds }, nodeRunnerOf(model, pingPong), origin, () => {});
     expect(explored.restriction).toBe('without duplicates');
     expect(failures[0]?.shown?.counterexample?.property).toBe('silent');
+  });
+});
+
+describe('what a search reports', () => {
+  const quiet = { ...before('x', 'y'), id: 'quiet', exercised: () => true };
+  const ticking = program({
+    a: {
+      start: (node) => node.setTimer('t', 1),
+      timer(node) {
+        node.stored = Number(node.stored) + 1;
+        if (node.stored === 2) node.output('y');
+        node.setTimer('t', 1);
+      },
+    },
+  });
+  const alone = (...properties: AnyProperty[]): WorldModel => ({
+    nodes: nodes('a'),
+    network: 'fifo',
+    requests: asked,
+    properties,
+  });
+  const saying = (...words: string[]) =>
+    program({
+      a: {
+        request(node) {
+          for (const word of words) node.output(word);
+        },
+      },
+    });
+  const limited = (model: WorldModel, limits: { statesMax?: number; statesAfterViolation?: number }) =>
+    judgeModelCheck(
+      { test: modelCheckOf(ticking, model), bounds, ...limits },
+      nodeRunnerOf(model, ticking),
+      origin,
+      () => {},
+    );
+  const harmless = { ...quiet, on: {} };
+
+  test('the size of a search that has seen everything', () => {
+    const model = { ...alone(quiet), crashes: { most: 1, betweenHandlers: true } };
+    const { explored, failures } = judged(model, saying('x'));
+    const { states, depth, resting, crashes } = exploreReference(model, saying('x'));
+    const { transitions, collisionBound } = exploreModel(model, saying('x'));
+    expect(explored).toEqual({ exhausted: true, states, transitions, depth, resting, crashes, collisionBound });
+    expect(failures).toEqual([]);
+  });
+
+  test('a rule whose goal is never reached is not established', () => {
+    expect(judged(alone(before('x', 'y')), saying('x')).ruleVerdicts.get('x-before-y')).toEqual(
+      notEstablished('never-happened', 'In 2 states this never happened: y is output'),
+    );
+  });
+
+  test('liveness is not established if every schedule is pruned', () => {
+    const prunes = [{ initial: () => false, on: { output: () => true }, when: (is: boolean) => is }];
+    expect(judged({ ...alone(said('x')), prunes }, saying('x')).ruleVerdicts.get('x-said')).toEqual(neverAtRest(1));
+  });
+
+  test.each([
+    ["the test's own bound", 20, 1000, 'bound'],
+    ["the request's limit", 1000, 20, 'cut-short'],
+  ])('the lower limit on states applies: %s', (_, states, statesMax, why) => {
+    const { ruleVerdicts, explored } = limited({ ...alone(harmless), bounds: { states } }, { statesMax });
+    expect(ruleVerdicts.get('quiet')).toMatchObject({ why, because: expect.stringContaining('bound of 20 states') });
+    expect(explored.exhausted).toBe(false);
+  });
+
+  test('a `sometimes` property that was reached is established even if the search is not finished', () => {
+    const sometimes = (word: string) =>
+      property<boolean>({
+        ...about(word),
+        kind: 'sometimes',
+        initial: () => false,
+        on: { output: (is, { value }) => is || value === word },
+        reached: (is) => is,
+      });
+    const { ruleVerdicts } = limited(alone(sometimes('y'), sometimes('z')), { statesMax: 20 });
+    expect([ruleVerdicts.get('y'), ruleVerdicts.get('z')?.why]).toEqual([passed, 'cut-short']);
+  });
+
+  test('after a violation, the search stops sooner if it is asked to', () => {
+    const model = alone(before('x', 'y'), harmless);
+    expect(limited(model, { statesMax: 500, statesAfterViolation: 20 }).explored.states).toBeLessThan(30);
+  });
+
+  test('progress is reported in states', () => {
+    // Many nodes make the search wide rather than deep, which is much faster.
+    const many = ['a', 'b', 'c', 'd', 'e', 'f'].map((id) => ({ id, role: 'a' }));
+    const model = { ...alone(harmless), nodes: many, bounds: { states: 1 << 14 } };
+    const reported: number[] = [];
+    const job = { test: modelCheckOf(ticking, model), bounds };
+    judgeModelCheck(job, nodeRunnerOf(model, ticking), origin, (states) => reported.push(states));
+    expect(reported).toEqual([1 << 14]);
+  });
+
+  test('each violated rule is a failure with its own path, and only the first is shown', () => {
+    const { failures } = judged(alone(said('done'), before('x', 'y')), saying('y'));
+    const request = { identity: 'step 1', deviation: { kind: 'request', node: 'a' } };
+    expect(failures).toMatchObject([
+      { id: 'x-before-y', because: 'y came first', length: 2, run: { seed: 0, choices: [request] } },
+      { id: 'done-said', because: 'nobody said done', length: 2 },
+    ]);
+    expect(failures.map(({ shown }) => shown?.counterexample.property)).toEqual(['x-before-y', undefined]);
+  });
+
+  test('the path of a liveness failure includes the steps that change nothing', () => {
+    const model: WorldModel = { ...alone(said('done')), nodes: nodes('a', 'b'), network: 'set' };
+    const [failure] = judged(model, program({ a: { request: (node) => node.send('b', 'it') }, b: {} })).failures;
+    expect(failure?.run?.choices).toMatchObject([
+      { deviation: { kind: 'request' } },
+      { deviation: { kind: 'deliver' } },
+    ]);
+    expect(failure?.length).toBe(4);
+  });
+
+  describe('an exception', () => {
+    const broken = program({
+      a: {
+        start: (node) => node.setTimer('t', 1),
+        request: (node) => node.output('y'),
+        timer(node) {
+          if (node.stored) throw new Error('broken');
+          node.stored = true;
+          node.setTimer('t', 1);
+        },
+      },
+    });
+
+    test('is shown before a violation that was found earlier, and establishes no other rule', () => {
+      const { ruleVerdicts, failures, counterexample, explored } = judged(alone(before('x', 'y'), harmless), broken);
+      expect([...ruleVerdicts.values()].map(({ verdict }) => verdict)).toEqual(['violated', 'threw']);
+      expect(failures.map(({ verdict, length }) => [verdict, length])).toEqual([
+        ['threw', 3],
+        ['violated', 2],
+      ]);
+      expect(counterexample).toMatchObject({ property: null, because: expect.stringContaining('broken') });
+      expect(explored.exhausted).toBe(false);
+    });
+
+    test('counts if only a fallback finds it', () => {
+      const model = { ...alone(harmless), bounds: { states: 1 } };
+      const fallbacks = [{ restriction: 'without requests', requests: [], bounds: { states: 50 } }];
+      const job = { test: { ...modelCheckOf(broken, model), fallbacks }, bounds };
+      const { ruleVerdicts, explored } = judgeModelCheck(job, nodeRunnerOf(model, broken), origin, () => {});
+      expect([ruleVerdicts.get('quiet')?.verdict, explored.restriction]).toEqual(['threw', 'without requests']);
+    });
   });
 });
