@@ -4,6 +4,7 @@ import { shorten } from '../../engine/trace/text.ts';
 import { defaultJobs } from '../../grading/judge/workers/open-judge.ts';
 import { isInstalledLab } from '../../grading/loader/installed.ts';
 import { saveOrThrow } from '../../grading/loader/save.ts';
+import { causesFile } from '../../teacher/check/causes.ts';
 import { checkLabs } from '../../teacher/check/check-lab.ts';
 import { type Generated, outdatedIn } from '../../teacher/check/generated.ts';
 import { markedPage, staleness } from '../../teacher/check/strength/staleness.ts';
@@ -51,7 +52,7 @@ export async function check(args: CheckArguments, context: Context): Promise<Exi
       if (args.update) {
         saveOrThrow(join(course.root, path), text, path);
         pass(`Updated ${path}.`);
-      } else if (changes === undefined && path === verdictsFile(lab ?? '')) {
+      } else if (changes === undefined && [verdictsFile(lab ?? ''), causesFile(lab ?? '')].includes(path)) {
         print('!', `The results are not recorded yet. To write ${path}, run: ${command}`);
       } else {
         fail(`${path} is ${changes ? 'out of date' : 'missing'}. If you meant to change the lab, run: ${command}`);

@@ -7,8 +7,9 @@ import type { Judge } from '../../grading/judge/api.ts';
 import type { JudgeOptions } from '../../grading/judge/workers/open-judge.ts';
 import { loadManifest } from '../../grading/loader/load-manifest.ts';
 import { loadSuite } from '../../grading/loader/load-suite.ts';
-import { loadVariants } from '../../grading/loader/load-variants.ts';
+import { loadVariants, type Variants } from '../../grading/loader/load-variants.ts';
 import { plural } from '../../views/reports/style.ts';
+import { causesFile, recordedCauses } from './causes.ts';
 import { checkPrograms, outcomeKey, type ProgramsRequest } from './check-programs.ts';
 import { courseText, type Generated } from './generated.ts';
 import { judgedText } from './histories/check-histories.ts';
@@ -85,13 +86,15 @@ async function checkLab(lab: string, { sample, ...request }: LabRequest): Promis
     if (problems.length > 0) return { lines: failed(problems), generated }; // an incomplete lab cannot be graded
 
     const known = loadVariants(lab);
-    const skipped = sample === undefined ? new Map() : skippedBy(sample, known, courseText(verdictsFile(lab)) ?? '');
-    const { lines, verdicts, example, isCached } = await checkPrograms(loadManifest(lab), { ...request, skipped });
+    const skipped = sample === undefined ? new Map() : skippedIn(lab, known, sample);
+    const outcome = await checkPrograms(loadManifest(lab), { ...request, skipped });
+    const { lines, verdicts, causes, example, isCached } = outcome;
     if (lines.some(({ ok }) => !ok)) return { lines, generated, verdicts };
     const picture = `labs/${lab}/run.svg`;
     if (example === undefined && courseText(picture) !== undefined)
       return { lines: failed([`${picture} cannot be drawn, because the playground has no example.`]), generated };
     generated.set(verdictsFile(lab), verdicts);
+    generated.set(causesFile(lab), causes);
     if (example !== undefined) generated.set(picture, PICTURE_HEADER + example);
     const summary =
       `Accepted: the solution and ${checkedOf('alternative', known.alternatives, skipped)}. ` +
@@ -103,6 +106,14 @@ async function checkLab(lab: string, { sample, ...request }: LabRequest): Promis
       return { lines: failed([error.message]), generated, isUnreadable: true };
     throw error;
   }
+}
+
+/** A variant whose causes are not recorded yet always runs, like a program without a verdict. */
+function skippedIn(lab: string, known: Variants, sample: string): Skipped {
+  const causes = courseText(causesFile(lab)) ?? '';
+  const isRecorded = (label: string) => !label.startsWith('variant ') || recordedCauses(causes, label).length > 0;
+  const skipped = skippedBy(sample, known, courseText(verdictsFile(lab)) ?? '');
+  return new Map([...skipped].filter(([label]) => isRecorded(label)));
 }
 
 /** "12 variants", or for a sample, "a sample of 2 out of 5 variants (no-vote, stale-term)". */

@@ -15,6 +15,7 @@ import { loadMistakes, loadStepEdits, loadVariants } from '../../grading/loader/
 import { knownPrograms, type ProgramSource, readProgram } from '../../grading/loader/read-program.ts';
 import { courseRoot } from '../../grading/loader/root.ts';
 import type { Variant } from '../../grading/loader/variants.ts';
+import { causesFile, recordedCauses, renderCauses } from './causes.ts';
 import { checkAlternative, checkSkeleton, checkSolution } from './check-correct.ts';
 import { checkExam } from './check-exam.ts';
 import { checkPlayground } from './check-playground.ts';
@@ -23,6 +24,7 @@ import { checkEscapes, checkGoals, checkWorlds } from './check-reach.ts';
 import { checkSteps } from './check-steps.ts';
 import { checkVariant } from './check-variant.ts';
 import { flawsEntry, worldsEntry } from './flaws.ts';
+import { courseText } from './generated.ts';
 import type { Caught, CheckLine, LabCheck } from './lab-check.ts';
 import type { Skipped } from './sample.ts';
 import { renderVerdicts } from './verdicts.ts';
@@ -44,6 +46,8 @@ interface Outcome {
   readonly lines: readonly CheckLine[];
   /** The text of verdicts.txt. A program that got the wrong verdict has no line. */
   readonly verdicts: string;
+  /** The text of causes.txt. */
+  readonly causes: string;
   /** The text of run.svg, if the lab has an example run. */
   readonly example: string | undefined;
 }
@@ -115,9 +119,9 @@ async function runSteps(check: LabCheck, skipped: Skipped): Promise<Omit<Outcome
   const verdicts = await checkSkeleton(check);
   const solution = await checkSolution(check);
   // The other programs are edits of the solution, so they would only repeat its problem.
-  if (solution.length === 0) return { verdicts: renderVerdicts(lab, verdicts), example: undefined };
+  if (solution.length === 0) return { verdicts: renderVerdicts(lab, verdicts), causes: '', example: undefined };
   verdicts.push(...solution);
-  await checkSteps(check);
+  const causes = await checkSteps(check);
   for (const alternative of alternatives) {
     const recorded = skipped.get(`alternative ${alternative.id}`);
     verdicts.push(...(recorded === undefined ? await checkAlternative(check, alternative) : [recorded]));
@@ -126,23 +130,27 @@ async function runSteps(check: LabCheck, skipped: Skipped): Promise<Omit<Outcome
   const correct = await correctPrograms(lab);
   const caught: Caught[] = [];
   const unchecked: Variant[] = [];
+  const oldCauses = courseText(causesFile(lab)) ?? '';
   for (const variant of variants) {
     const recorded = skipped.get(`variant ${variant.id}`);
     if (recorded !== undefined) {
       unchecked.push(variant);
       verdicts.push(recorded);
+      causes.push(...recordedCauses(oldCauses, `variant ${variant.id}`));
       continue;
     }
     const found = await checkVariant(check, variant, correct);
     if (found === undefined) continue;
     caught.push(found);
     verdicts.push(found.line);
+    causes.push(...found.causes);
   }
   await checkPoints({ ...check, caught, unchecked });
   checkGoals(check, correct);
   if (check.isFull) await checkEscapes(variants, check);
   await checkExam(check);
-  return { verdicts: renderVerdicts(lab, verdicts), example: await checkPlayground(check, alternatives) };
+  const example = await checkPlayground(check, alternatives);
+  return { verdicts: renderVerdicts(lab, verdicts), causes: renderCauses(lab, causes), example };
 }
 
 /** The lab's cache key, extended with everything else that `runSteps` reads. Undefined if that cannot be read. */

@@ -9,6 +9,7 @@ import type { Alternative } from '../../grading/loader/variants.ts';
 import { isDone } from '../../views/reports/headline.ts';
 import { standingOfPart } from '../../views/reports/overview.ts';
 import { topicsOf } from '../../views/reports/topics.ts';
+import { causeLines } from './causes.ts';
 import type { LabCheck } from './lab-check.ts';
 
 type StepsCheck = Omit<LabCheck, 'tests'>;
@@ -16,19 +17,25 @@ type StepsCheck = Omit<LabCheck, 'tests'>;
 /** What a student's own grading asks for. */
 const asStudent = { quick: true, failFast: true, show: undefined };
 
-/** `check --full` grades as a student does. Otherwise only the checks of the steps run. */
-export async function checkSteps(check: StepsCheck): Promise<void> {
+/**
+ * `check --full` grades as a student does. Otherwise only the checks of the steps run. Returns the common mistakes'
+ * lines of causes.txt.
+ */
+export async function checkSteps(check: StepsCheck): Promise<string[]> {
   const lab = check.manifest.id;
   const ids = stepsOf((await loadSuite(lab)).stepChecks ?? []).map(({ id }) => id);
-  if (ids.length === 0) return;
+  if (ids.length === 0) return [];
   await checkAccepted(check);
   for (const alternative of loadVariants(lab).alternatives) await checkAccepted(check, alternative);
   for (let count = 0; count <= ids.length; count++) await checkProgress(check, ids, count);
+  const causes: string[] = [];
   for (const mistake of loadMistakes(lab)) {
+    causes.push(...(await checkMistake(check, mistake)));
     // Until its last step, a part has todos, so its checks run whatever its tests find.
     const isLast = mistake.step === ids.findLast((id) => partOfStep(id) === partOfStep(mistake.step));
-    await checkMistake({ ...check, isFull: check.isFull && isLast }, mistake);
+    if (check.isFull && isLast) await checkMistakeAsStudent(check, mistake);
   }
+  return causes;
 }
 
 function nextWords({ nextSteps: [next] = [] }: GradeReport): string {
@@ -83,20 +90,34 @@ function shownProblem(report: GradeReport): string | undefined {
   return failing && `part ${failing.id} is shown as failing.`;
 }
 
-/** A common mistake fails its own step, and the first hint is about it. */
-export async function checkMistake({ grade, say, isFull }: StepsCheck, { id, step, title }: Mistake): Promise<void> {
-  const label = `mistake "${id}"`;
-  const asked = isFull ? asStudent : { onlySteps: true, part: partOfStep(step) };
-  let report = await grade({ kind: 'mistake', id }, asked);
+/** A common mistake fails its own step, and the first hint is about it. Returns its lines of causes.txt. */
+export async function checkMistake({ grade, say }: StepsCheck, mistake: Mistake): Promise<string[]> {
+  const { id, step } = mistake;
+  const report = await grade({ kind: 'mistake', id }, { onlySteps: true, part: partOfStep(step), show: undefined });
+  sayOfMistake(say, mistake, report);
+  return typeof report === 'string' ? [] : causeLines(`mistake ${id}`, report.nextSteps?.[0]?.failure);
+}
+
+/** The same holds when all tests run, and the report starts with that step. */
+async function checkMistakeAsStudent({ grade, say }: StepsCheck, mistake: Mistake): Promise<void> {
+  const { id, step } = mistake;
+  let report = await grade({ kind: 'mistake', id }, asStudent);
   // At the end of a lab, a part is checked only if it loses points, and that can take the full run that follows.
-  if (isFull && typeof report !== 'string' && isDone(report))
+  if (typeof report !== 'string' && isDone(report))
     report = await grade({ kind: 'mistake', id }, { part: partOfStep(step), show: undefined });
+  sayOfMistake(say, mistake, report);
+  if (typeof report === 'string') return;
+  const [first] = topicsOf(report);
+  const [next] = report.nextSteps ?? [];
+  if (next?.id === step && next.comesFirst && first?.id !== step)
+    say(false, `mistake "${id}": the report starts with ${first?.id}, not with ${step}.`);
+}
+
+function sayOfMistake(say: StepsCheck['say'], { id, step, title }: Mistake, report: GradeReport | string): void {
+  const label = `mistake "${id}"`;
   if (typeof report === 'string') return say(false, `${label}: ${report}`);
   const [next] = report.nextSteps ?? [];
   if (next?.id !== step) return say(false, `${label}: ${step} should be next, but ${nextWords(report)}`);
-  const [first] = topicsOf(report);
-  if (isFull && next.comesFirst && first?.id !== step)
-    return say(false, `${label}: the report starts with ${first?.id}, not with ${step}.`);
   const hint = next.about === title ? '' : `its first hint is "${next.about ?? 'the usual one'}". `;
   say(hint === '', `${label}: ${hint}${nextWords(report)}`);
 }

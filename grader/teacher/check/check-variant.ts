@@ -16,6 +16,7 @@ import { gradeCommand } from '../../views/reports/commands.ts';
 import { countRepeats } from '../../views/reports/layout.ts';
 import { plainPage, sanitised } from '../../views/reports/style.ts';
 import { renderText } from '../../views/reports/text.ts';
+import { causeLines } from './causes.ts';
 import { type Caught, type LabCheck, rulesIn, sourceOf } from './lab-check.ts';
 import { untruthsIn } from './report-invariants.ts';
 import { variantLine } from './verdicts.ts';
@@ -38,12 +39,19 @@ const isCaughtQuickly = ({ breaks, caughtBy }: Variant, report: GradeReport): bo
   (rulesIn(report).some(({ id, why }) => id === breaks && why === 'cut-short') &&
     report.tests.some(({ id, verdict }) => id === caughtBy && verdict === 'violated'));
 
-/** `line` is its line of verdicts.txt. Returns undefined if the variant escapes. */
+interface CheckedVariant extends Caught {
+  /** Its line of verdicts.txt. */
+  readonly line: string;
+  /** Its lines of causes.txt. */
+  readonly causes: readonly string[];
+}
+
+/** Returns undefined if the variant escapes. */
 export async function checkVariant(
   check: LabCheck,
   variant: Variant,
   correct: CorrectPrograms,
-): Promise<(Caught & { readonly line: string }) | undefined> {
+): Promise<CheckedVariant | undefined> {
   const { manifest, tests, grade, say } = check;
   const { id, caughtBy, breaks, edits } = variant;
   const source = sourceOf(variant);
@@ -85,7 +93,8 @@ export async function checkVariant(
       fail(problem);
   }
   const caught = { variant, report: quick };
-  return { ...caught, line: variantLine(caught, result, counterexample) };
+  const shown = failure ?? own.failures.find((it) => it.id === breaks) ?? own.failures[0];
+  return { ...caught, line: variantLine(caught, result, counterexample), causes: causeLines(own.program, shown) };
 }
 
 function reportProblems(text: string, { because }: Counterexample): string[] {

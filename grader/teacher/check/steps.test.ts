@@ -71,7 +71,7 @@ describe('in lab 00', () => {
   const ids = ['A1', 'B1', 'B2', 'C1', 'D1', 'D2'];
 
   /** The problems that `run` reports, if it is given `instead` of the program that it asks for. */
-  async function problemsOf(run: (check: Omit<LabCheck, 'tests'>) => Promise<void>, instead?: ProgramSource) {
+  async function problemsOf(run: (check: Omit<LabCheck, 'tests'>) => Promise<unknown>, instead?: ProgramSource) {
     const problems: string[] = [];
     await run({
       manifest: loadManifest('00-warm-up'),
