@@ -42,10 +42,8 @@ export { type Moment, NodeMonitor, PerNode, ROUNDING } from './checkers/node-mon
 export {
   type AnyProperty,
   contextOf,
-  type Drawing,
   type EarlierRule,
   type Fold,
-  Overdue,
   type Property,
   type PropertyContext,
   property,
@@ -53,10 +51,10 @@ export {
   type RuleClass,
   ruleClasses,
   unscored,
-  Violation,
 } from './checkers/property.ts';
 export { checkStrictlySerializable } from './checkers/serializability/check.ts';
 export { type List, type ListOp, showOp, type Transaction } from './checkers/serializability/history.ts';
+export { type Drawing, Overdue, Violation } from './checkers/violation.ts';
 export { Votes } from './checkers/votes.ts';
 export { type ExploreHooks, explore, type ModelCheck } from './model-checker/explore.ts';
 export { defaults, type Goal, isCut, judgesCycles, type Prune, type WorldModel } from './model-checker/model.ts';
@@ -116,13 +114,13 @@ export type {
   RequestPlan,
   TriggeredFault,
   Workload,
+  WorkloadReaction,
   WorkloadRequest,
-  WorkloadStep,
   WorldPlan,
 } from './simulator/plan.ts';
 export { listening, programConsole } from './simulator/printing.ts';
 export { picturesAfter, RunState } from './simulator/run-state.ts';
-export type { Step, Watch } from './simulator/script.ts';
+export type { Instruction, Watch } from './simulator/script.ts';
 export { ScriptRunner } from './simulator/script-runner.ts';
 export { Standalone, type StoredWrite } from './simulator/standalone.ts';
 export { World } from './simulator/world.ts';

@@ -56,7 +56,7 @@ export type {
 } from './course/redis-service.ts';
 export { basesOf, isRemark, partOf, rulesOf, withOnly, withoutRemarks } from './course/rules-of.ts';
 export { record } from './course/schemas.ts';
-export * as steps from './course/steps.ts';
+export * as script from './course/script.ts';
 export {
   allTests,
   type LessonStep,

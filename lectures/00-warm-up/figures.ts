@@ -1,7 +1,7 @@
-import { figure, steps } from '#figure';
+import { figure, script } from '#figure';
 import { answeredOnce, asks, cast, executedAtMostOnce } from '#lab/00-warm-up';
 
-const { wait } = steps;
+const { wait } = script;
 
 const tickets = {
   lab: '00',
@@ -53,7 +53,7 @@ export const twoWrites = figure({
     { kind: 'crash-inside', node: 's', keep: 1 },
     asks('c1', 'q1'),
     wait(20),
-    steps.restart('s'),
+    script.restart('s'),
     wait(10),
     asks('c2', 'q2'),
   ],

@@ -19,7 +19,10 @@ const neverGoesBack = property<{ sawWrite: NodeId | null }>({
       const done = value as Done; // these nodes output nothing else
       if (node !== 'c' && done.value === 7) return { sawWrite: node };
       if (sawWrite === null || done.value !== 0) return { sawWrite };
-      return new Violation(`Replica ${sawWrite} returned x = 7, and then replica ${node} returned x = 0.`, ref, ref);
+      return new Violation(
+        { facts: [ref] },
+        `Replica ${sawWrite} returned x = 7, and then replica ${node} returned x = 0.`,
+      );
     },
   },
 });

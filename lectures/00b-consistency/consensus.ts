@@ -47,7 +47,7 @@ export const agreement = property<{ readonly value: number; readonly ref: Ref }[
     output(decisions, { value: output, ref }) {
       const { value } = output as Decision; // there is no other output
       const other = decisions.find((it) => it.value !== value);
-      if (other) return new Violation(`The decisions are ${other.value} and ${value}.`, other.ref, ref);
+      if (other) return new Violation({ facts: [other.ref, ref] }, `The decisions are ${other.value} and ${value}.`);
       return [...decisions, { value, ref }];
     },
   },

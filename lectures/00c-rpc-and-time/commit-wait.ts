@@ -60,7 +60,7 @@ export const realTimeOrder = property<{ readonly stamp: number; readonly ref: Re
       if (reply.type !== 'done') return writes;
       const previous = writes.at(-1);
       if (previous && previous.stamp >= reply.stamp)
-        return new Violation(`Timestamp ${reply.stamp} follows ${previous.stamp}.`, previous.ref, ref);
+        return new Violation({ facts: [previous.ref, ref] }, `Timestamp ${reply.stamp} follows ${previous.stamp}.`);
       return [...writes, { stamp: reply.stamp, ref }];
     },
   },

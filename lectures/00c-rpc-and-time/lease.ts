@@ -56,7 +56,7 @@ export const oneHolder = property<{ readonly to: NodeId; readonly ref: Ref }[]>(
       const { type } = value as Verdict; // there is no other output
       const latest = grants.at(-1);
       if (type === 'expired' || latest?.to === node) return grants;
-      return new Violation(`${node} relies on a lease that it does not hold.`, latest?.ref ?? ref, ref);
+      return new Violation({ facts: [latest?.ref ?? ref, ref] }, `${node} relies on a lease that it does not hold.`);
     },
   },
 });

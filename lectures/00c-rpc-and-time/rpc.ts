@@ -97,7 +97,7 @@ export const atMostOnce = property<{ [seq: number]: Ref }>({
     output(executions, { value, ref }) {
       const { seq } = value as Executed; // the server has no other output
       const first = executions[seq];
-      if (first !== undefined) return new Violation(`Call ${seq} was executed twice.`, first, ref);
+      if (first !== undefined) return new Violation({ facts: [first, ref] }, `Call ${seq} was executed twice.`);
       return { ...executions, [seq]: ref };
     },
   },

@@ -1,8 +1,8 @@
 /** Chapter 1's figures: lab 01's solution and two of its known-wrong variants, in small hand-written worlds. */
-import { type Figure, figure, type NodeId, steps } from '#figure';
+import { type Figure, figure, type NodeId, script } from '#figure';
 import { asks, gc1OneHolder, named, type PhysicalOptions, processes, type Stamped } from '#lab/01-lamport-clock';
 
-const { wait } = steps;
+const { wait } = script;
 
 /** Every message takes 2 ms, unless the script holds it. */
 const world = (count: number, fifo = false) => ({
@@ -97,12 +97,12 @@ export const majority = figure({
   breaks: 'gc1-one-holder',
   world: world(3, true),
   script: [
-    steps.hold({ from: 'p1', to: 'p3' }),
+    script.hold({ from: 'p1', to: 'p3' }),
     asks('p1', 'request', 'r1'),
     wait(5),
     asks('p3', 'request', 'r3'),
     wait(8),
-    steps.releaseAll,
+    script.releaseAll,
   ],
   state: queue,
   from: 'p1 is asked',
@@ -123,12 +123,12 @@ export const overtaken = figure({
   isIncorrect: false,
   world: world(2),
   script: [
-    steps.hold({ from: 'p1', type: 'request' }),
+    script.hold({ from: 'p1', type: 'request' }),
     asks('p1', 'request', 'r1'),
     wait(1),
     asks('p2', 'request', 'r2'),
     wait(6),
-    steps.releaseAll,
+    script.releaseAll,
   ],
   state: queue,
   from: 'p1 is asked',
@@ -163,12 +163,12 @@ export const earlyAnswer = figure({
   test: 'overtaken',
   world: world(3),
   script: [
-    steps.hold({ from: 'p2', to: 'p3' }),
+    script.hold({ from: 'p2', to: 'p3' }),
     asks('p2', 'broadcast', 'Q'),
     wait(3),
     asks('p1', 'broadcast', 'A'),
     wait(4),
-    steps.releaseAll,
+    script.releaseAll,
   ],
   from: 'p2 is asked',
   hide: ['p2 receives'],

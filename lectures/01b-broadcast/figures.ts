@@ -1,13 +1,13 @@
 /** Most scenarios appear twice: with a program that violates a rule in it, and with one that keeps the rule. */
 import type { MessageFilter, MessageMatch } from '#course';
-import { type Figure, figure, type NodeId, steps } from '#figure';
+import { type Figure, figure, type NodeId, script } from '#figure';
 import { BalanceOnlyBranch, Branch } from './bank.ts';
 import { Batched, Consensus } from './batches.ts';
 import { BestEffort, Fifo, Reliable, Uniform } from './broadcasts.ts';
 import { agreement, noMoneyCreated, noMoneyLost, totalOrder, uniformAgreement, validity } from './rules.ts';
 import { Sequenced } from './sequencer.ts';
 
-const { ask, crash, wait } = steps;
+const { ask, crash, wait } = script;
 
 type Scenario = Omit<Figure, 'marks'>;
 

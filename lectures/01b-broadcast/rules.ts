@@ -36,7 +36,7 @@ const deliveredEverywhere = (id: string, rule: string, due: (history: History) =
       for (const event of due(history)) {
         const reached = history.deliveries.filter(({ id }) => id === event.id).map(({ node }) => node);
         const missed = history.correct.find((node) => !reached.includes(node));
-        if (missed) return new Violation(`${missed} never delivers ${event.id}.`, event.ref, event.ref);
+        if (missed) return new Violation({ facts: [event.ref] }, `${missed} never delivers ${event.id}.`);
       }
       return undefined;
     },
@@ -77,7 +77,7 @@ export const totalOrder = property<{ longest: string[]; counts: Record<NodeId, n
       const position = state.counts[node] ?? 0;
       const expected = state.longest[position] ?? id;
       if (id !== expected)
-        return new Violation(`${node} delivers ${id} where another process delivered ${expected}.`, ref, ref);
+        return new Violation({ facts: [ref] }, `${node} delivers ${id} where another process delivered ${expected}.`);
       state.longest[position] = id;
       state.counts[node] = position + 1;
       return state;
@@ -103,7 +103,10 @@ const audit = (id: string, rule: string, holds: (counted: number, actual: number
         state.counted += balance + inFlight;
         state.reportsDue -= 1;
         if (state.reportsDue > 0 || holds(state.counted, state.actual)) return state;
-        return new Violation(`The snapshot shows ${state.counted}, but the bank has ${state.actual}.`, ref, ref);
+        return new Violation(
+          { facts: [ref] },
+          `The snapshot shows ${state.counted}, but the bank has ${state.actual}.`,
+        );
       },
     },
   });

@@ -1,4 +1,4 @@
-import { type Figure, figure, steps } from '#figure';
+import { type Figure, figure, script } from '#figure';
 import * as lab from '#lab/02-two-phase-commit';
 
 /** Shows the last log record, and the balance of the account used in the transfers. */
@@ -23,16 +23,16 @@ export const halfWritten = figure({
   world: { nodes: [lab.storage({ pairs: 1 }, 500)], network: { delay: 1 }, until: 50 },
   script: [
     ...lab.ask(lab.put('r1', 0, 'old')),
-    steps.wait(5),
+    script.wait(5),
     { kind: 'crash-inside', node: 'd1', keep: 1, torn: 'old' },
-    steps.ask('d1', lab.put('r2', 0, 'new')),
-    steps.wait(5),
-    steps.restart('d1'),
-    steps.wait(5),
+    script.ask('d1', lab.put('r2', 0, 'new')),
+    script.wait(5),
+    script.restart('d1'),
+    script.wait(5),
     ...lab.ask(lab.get('r3', 0)),
-    steps.wait(5),
+    script.wait(5),
     { kind: 'decay', node: 'd1', copy: 0, page: 0 },
-    steps.wait(5),
+    script.wait(5),
     ...lab.ask(lab.get('r4', 0)),
   ],
   state: () => ({}),

@@ -28,7 +28,10 @@ export const realTimeOrder = property<Answered>({
       const { id, applied } = value as Output;
       const earlier = state.atSubmission[id];
       if (earlier && applied < earlier.applied) {
-        return new Violation(`${node} answers without having applied slot ${earlier.applied}.`, earlier.ref, ref);
+        return new Violation(
+          { facts: [earlier.ref, ref] },
+          `${node} answers without having applied slot ${earlier.applied}.`,
+        );
       }
       if (applied > (state.latest?.applied ?? 0)) state.latest = { applied, ref };
       return state;

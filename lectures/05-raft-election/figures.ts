@@ -1,5 +1,5 @@
 /** Runs of lab 05's solution and of its known-wrong variants, among three servers. */
-import { figure, type NodeView, steps } from '#figure';
+import { figure, type NodeView, script } from '#figure';
 import * as raft from '#lab/05-raft-election';
 
 const { calm, cluster, timeout } = raft;
@@ -73,7 +73,7 @@ export const forgottenVote = figure({
       ],
     },
   }),
-  script: [steps.wait(170), steps.crash('s2'), steps.wait(10), steps.restart('s2')],
+  script: [script.wait(170), script.crash('s2'), script.wait(10), script.restart('s2')],
   state: withVote,
   breaks: 'election-safety',
   marks: [
@@ -98,7 +98,7 @@ export const starvedCandidate = figure({
     ),
     500,
   ),
-  script: [steps.crash('s3')],
+  script: [script.crash('s3')],
   starts: true,
   state: withLog,
   label: withLastEntry,
@@ -115,7 +115,7 @@ export const starvedCandidate = figure({
 export const splitVote = figure({
   ...lab05,
   world: calm(cluster({}, {}, {}), 600, { network: { delay: 10 } }),
-  script: [steps.crash('s3')],
+  script: [script.crash('s3')],
   state: withVote,
   hide: ['… is lost'],
   seed: 41,

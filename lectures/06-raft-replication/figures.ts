@@ -1,11 +1,11 @@
 /** The figures of chapter 06: the lab's solution and its known-wrong variants, in small scenarios. */
-import { figure, steps } from '#figure';
+import { figure, script } from '#figure';
 import * as raft from '#lab/06-raft-replication';
 import { termsOfLogs } from '../../labs/shared/raft/tests/picture.ts';
 import { label, logs, terms, termsAndLogs, withCommit, withHints } from './labels.ts';
 
 const { asks, cutOff, leads, put, reconnect, servers, settles, timeout } = raft;
-const { ask, crash, hold, may, wait } = steps;
+const { ask, crash, hold, may, wait } = script;
 
 const cluster = (until: number, ...setups: raft.Setup[]) => raft.calm(servers(setups), until);
 
@@ -15,7 +15,7 @@ const lab = { lab: '06', test: 'each-operation', state: logs, label };
 export const oneCommand = figure({
   ...lab,
   world: cluster(310, {}, {}, {}),
-  script: [...settles('s1'), hold({ to: 's3' }), ask('s1', put('ann', 1, 'a')), wait(10), steps.releaseAll],
+  script: [...settles('s1'), hold({ to: 's3' }), ask('s1', put('ann', 1, 'a')), wait(10), script.releaseAll],
   label: withCommit,
   from: 's1 is asked',
   marks: [
@@ -37,7 +37,7 @@ export const lateRequest = figure({
     hold({ to: 's2', nth: 2, type: 'appendEntries' }),
     ...asks('s1', put('ann', 1, 'a')),
     ...asks('s1', put('ann', 2, 'b')),
-    steps.releaseAll,
+    script.releaseAll,
   ],
   from: 's1 is asked',
   marks: [
@@ -66,8 +66,8 @@ const upToC = {
     crash('s5'),
     ...reconnect,
     hold({ ...appends, to: ['s2', 's4'] }),
-    steps.restart('s1'),
-    may(steps.sends('s3', 's1', { type: 'appendReply', matchIndex: 2 }), 600),
+    script.restart('s1'),
+    may(script.sends('s3', 's1', { type: 'appendReply', matchIndex: 2 }), 600),
     hold(appends),
     wait(3),
   ],
@@ -76,7 +76,7 @@ const stepC = 's1 receives … matchIndex=2) from s3';
 
 export const figure8 = figure({
   ...upToC,
-  script: [...upToC.script, crash('s1'), ...reconnect, steps.restart('s5'), leads('s5'), steps.restart('s1')],
+  script: [...upToC.script, crash('s1'), ...reconnect, script.restart('s5'), leads('s5'), script.restart('s1')],
   marks: ['s2 receives … appends log[2]', 's5 receives … role=leader, term=3', stepC, 's5: timer heartbeat'],
   panels: ['(a)', '(b)', '(c)', '(d)'],
   never: ['… applied(index=2, term=2'],
@@ -84,7 +84,7 @@ export const figure8 = figure({
 
 export const figure8Committed = figure({
   ...upToC,
-  script: [...upToC.script, steps.releaseAll, hold({ to: 's4' })],
+  script: [...upToC.script, script.releaseAll, hold({ to: 's4' })],
   marks: [stepC, 's1 receives … commitIndex=3'],
   panels: ['(c)', '(e)'],
 });
@@ -100,7 +100,7 @@ const rivals = cluster(
 /** s1 wins term 4, and crashes when it hears that s2 has this index. */
 const copiesUpTo = (matchIndex: number) => [
   ...cutOff('s3'),
-  may(steps.sends('s2', 's1', { type: 'appendReply', matchIndex }), 300),
+  may(script.sends('s2', 's1', { type: 'appendReply', matchIndex }), 300),
   hold({ from: 's1' }),
   wait(3),
   crash('s1'),

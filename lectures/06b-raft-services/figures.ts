@@ -1,10 +1,10 @@
 /** The figures of chapter 06b: lab 06's solution and its known-wrong variants, in small scenarios. */
-import { type Figure, figure, steps } from '#figure';
+import { type Figure, figure, script } from '#figure';
 import * as raft from '#lab/06-raft-replication';
 import { label, logs, terms, withRounds } from './labels.ts';
 
 const { append, asks, cutOff, leads, put, read, reconnect, settles, timeout } = raft;
-const { ask, crash, hold, restart, wait } = steps;
+const { ask, crash, hold, restart, wait } = script;
 
 const cluster = (until: number, ...setups: raft.Setup[]) => raft.calm(raft.servers(setups), until);
 

@@ -1,9 +1,9 @@
 import type { MessageFilter, MessageMatch } from '#course';
-import { type Figure, figure, type NodeId, steps } from '#figure';
+import { type Figure, figure, type NodeId, script } from '#figure';
 import { electionSafety, leaderCompleteness } from './safety.ts';
 import { type Message, nameOf, type Output, type Request, type Rules, Server, type Status } from './server.ts';
 
-const { ask, wait } = steps;
+const { ask, wait } = script;
 
 /** `servers('13')` is s1 and s3. */
 const servers = (digits: string): NodeId[] => [...digits].map((digit) => `s${digit}`);
@@ -92,18 +92,18 @@ export const rollBack = figure({
 export const promotedTooSoon = figure({
   ...cluster({ all: '1234', voters: '123', show: ['config', 'commit'] }),
   script: [
-    steps.crash('s3'),
-    steps.hold({ to: 's4' }),
+    script.crash('s3'),
+    script.hold({ to: 's4' }),
     ask('s1', { type: 'addLearner', server: 's4' }),
     wait(10),
     write('s1', 'x'),
     wait(10),
     change('s1', '1234'),
     wait(10),
-    steps.discard({ to: 's4' }),
+    script.discard({ to: 's4' }),
     write('s1', 'y'),
     wait(370),
-    steps.releaseAll,
+    script.releaseAll,
   ],
   hide: ['… is lost'],
   marks: [
@@ -192,14 +192,14 @@ export const halfCommits = figure({
 export const jointConsensus = figure({
   ...cluster({ all: '12345', voters: '123', rules: { several: 'joint' }, show: ['role', 'config', 'commit'] }),
   script: [
-    steps.crash('s3'),
-    steps.hold({ to: 's2' }),
+    script.crash('s3'),
+    script.hold({ to: 's2' }),
     change('s1', '345'),
     wait(10),
-    steps.hold({ to: 's5' }),
-    steps.release({ to: 's2' }),
+    script.hold({ to: 's5' }),
+    script.release({ to: 's2' }),
     wait(10),
-    steps.releaseAll,
+    script.releaseAll,
   ],
   hide: ['… is lost'],
   marks: [

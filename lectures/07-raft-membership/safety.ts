@@ -21,7 +21,7 @@ export const electionSafety = property<Sighting[]>({
       const { role, term, log } = after as Status;
       if (role !== 'leader') return leaders;
       const rival = leaders.find((it) => it.term === term && it.node !== node);
-      if (rival) return new Violation(`${rival.node} and ${node} both lead term ${term}.`, rival.ref, ref);
+      if (rival) return new Violation({ facts: [rival.ref, ref] }, `${rival.node} and ${node} both lead term ${term}.`);
       return [...leaders, { node, term, log, ref }];
     },
   },
@@ -46,7 +46,8 @@ export const leaderCompleteness = property<{ leaders: Sighting[]; commits: Sight
       for (const leader of state.leaders) {
         const earlier = state.commits.filter((it) => it.term < leader.term);
         const lost = earlier.find((it) => it.log.some((entry, i) => entry !== leader.log[i]));
-        if (lost) return new Violation(`${leader.node} leads without an entry that is committed.`, lost.ref, ref);
+        if (lost)
+          return new Violation({ facts: [lost.ref, ref] }, `${leader.node} leads without an entry that is committed.`);
       }
       return state;
     },

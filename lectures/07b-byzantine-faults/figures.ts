@@ -1,10 +1,10 @@
 import type { MessageFilter, MessageMatch } from '#course';
-import { type Figure, figure, Node, type NodeId, steps } from '#figure';
+import { type Figure, figure, Node, type NodeId, script } from '#figure';
 import { Commander, OralLieutenant, type Message as OrderMessage, SignedLieutenant } from './generals.ts';
 import { type LastPhase, type Message, Replica } from './pbft.ts';
 import { agreement, validity } from './rules.ts';
 
-const { ask, wait } = steps;
+const { ask, wait } = script;
 
 type Lies = { [receiver: NodeId]: Message | OrderMessage };
 

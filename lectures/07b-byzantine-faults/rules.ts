@@ -20,7 +20,10 @@ export const agreement = property<Sighting | null>({
     output(first, { node, value: { value }, ref }) {
       if (first === null) return { node, value, ref };
       if (first.value === value) return first;
-      return new Violation(`${first.node} outputs ${first.value}, but ${node} outputs ${value}.`, first.ref, ref);
+      return new Violation(
+        { facts: [first.ref, ref] },
+        `${first.node} outputs ${first.value}, but ${node} outputs ${value}.`,
+      );
     },
   },
 });
@@ -39,7 +42,10 @@ export const validity = property<Sighting | null>({
     request: (order, { node, request: { type, value }, ref }) => (type === 'order' ? { node, value, ref } : order),
     output(order, { node, value: { value }, ref }) {
       if (order === null || order.value === value) return order;
-      return new Violation(`The order was to ${order.value}, but ${node} decides to ${value}.`, order.ref, ref);
+      return new Violation(
+        { facts: [order.ref, ref] },
+        `The order was to ${order.value}, but ${node} decides to ${value}.`,
+      );
     },
   },
 });

@@ -1,12 +1,12 @@
 /** The figures of chapter 08: the lab's solution and one known-wrong variant, in small scenarios. */
 import type { AnyProperty, Fault } from '#course';
-import { type Figure, figure, type NodeId, steps } from '#figure';
+import { type Figure, figure, type NodeId, script } from '#figure';
 import * as redis from '#lab/08-redis';
 import type { Command, Entry, Message, Reply, ServerStatus } from '../../labs/08-redis/messages.ts';
 import { acknowledgedKept, confirmedKept } from './rules.ts';
 
 const { calm, get, sentinels, servers, set } = redis;
-const { ask, crash, discard, hold, pause, restart, resume, wait } = steps;
+const { ask, crash, discard, hold, pause, restart, resume, wait } = script;
 
 type State = NonNullable<Figure['state']>;
 
@@ -133,7 +133,7 @@ export const replicaReads = figure({
     wait(2),
     ask('b', get(3, 'x')),
     wait(2),
-    steps.releaseAll,
+    script.releaseAll,
   ],
   from: 'a is asked set',
   marks: ['a is asked set … outputs ok', 'c is asked get … value=v1', 'b is asked get … value=null'],

@@ -30,7 +30,7 @@ const kept = (id: string, rule: string, needsWait: boolean) =>
         const lost = writes.find(
           ({ value, isPromised }) => isPromised && (isPromoted || had.includes(value)) && !has.includes(value),
         );
-        return lost ? new Violation(`${node} continues without ${lost.value}.`, lost.ref, ref) : writes;
+        return lost ? new Violation({ facts: [lost.ref, ref] }, `${node} continues without ${lost.value}.`) : writes;
       },
     },
   });

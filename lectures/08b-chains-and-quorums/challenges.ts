@@ -20,7 +20,7 @@ function judge(progress: Progress, ref: Ref): Progress | Violation {
   const { acknowledged, earlier, held } = progress;
   const isLost = earlier !== null && acknowledged.length === 2 && servers.every((id) => held[id] === earlier);
   return isLost
-    ? new Violation(`Every server holds ${earlier}, although a later write has finished.`, ref, ref)
+    ? new Violation({ facts: [ref] }, `Every server holds ${earlier}, although a later write has finished.`)
     : progress;
 }
 

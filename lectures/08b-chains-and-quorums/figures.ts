@@ -1,13 +1,13 @@
 /** The figures of chapter 08b. Most scenarios run twice: with a rule of the algorithm, and without it. */
 import type { MessageFilter, MessageMatch, WorldPlan } from '#course';
-import { type Figure, figure, type NodeId, steps } from '#figure';
+import { type Figure, figure, type NodeId, script } from '#figure';
 import { AbdServer, ReadsInOnePhase } from './abd.ts';
 import { AnyServerReads, ChainServer } from './chain.ts';
 import { DynamoServer, StrictQuorumServer, type Version } from './dynamo.ts';
 import { PrimaryBackup, PrimaryReadsAlone } from './primary-backup.ts';
 import { isLinearizable, read, view, write } from './register.ts';
 
-const { ask, crash, wait } = steps;
+const { ask, crash, wait } = script;
 
 const label: NonNullable<Figure['label']> = (it) => {
   if (it.copy) return `${it.type} ${it.copy.value}, tag ${it.copy.counter}${it.copy.writer}`;

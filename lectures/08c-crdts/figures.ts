@@ -1,4 +1,4 @@
-import { type Figure, figure, type NodeId, steps } from '#figure';
+import { type Figure, figure, type NodeId, script } from '#figure';
 import { MerkleReplica } from './merkle.ts';
 import { exactCount, readYourWrites, strongConvergence } from './rules.ts';
 import { Client, Register } from './sessions.ts';
@@ -6,7 +6,7 @@ import { ObservedRemoveSet, PlainSet } from './sets.ts';
 import { growOnlyCounter, mergedByAddition, mergedByMaximum, multiValueRegister, replicaOf } from './state-based.ts';
 import { describeVector } from './vectors.ts';
 
-const { ask, wait } = steps;
+const { ask, wait } = script;
 
 const replicas = ['a', 'b'].map((id) => ({ id, role: 'replica' }));
 const network = { delay: 5, fifo: true };

@@ -25,9 +25,8 @@ export const strongConvergence = property<{ [replica: NodeId]: Status & { ref: R
         const hasSameUpdates = isAtMost(received, other.received) && isAtMost(other.received, received);
         if (!hasSameUpdates || other.value === value) continue;
         return new Violation(
+          { facts: [other.ref, ref] },
           `After the same updates, ${name} has ${other.value} and ${node} ${value}.`,
-          other.ref,
-          ref,
         );
       }
       return replicas;
@@ -49,7 +48,7 @@ export const exactCount = property<boolean>({
     status(hasCounted, { node, after: { value, received }, ref }) {
       const increments = total(received);
       if (value === increments) return hasCounted || increments > 0;
-      return new Violation(`${node} reads ${value} after ${increments} increments.`, ref, ref);
+      return new Violation({ facts: [ref] }, `${node} reads ${value} after ${increments} increments.`);
     },
   },
 });
@@ -69,7 +68,7 @@ export const readYourWrites = property<Vector>({
     deliver(writes, { from, message, sent, ref }) {
       if (message.type === 'written') return maximum(writes, message.has);
       if (message.type !== 'result' || isAtMost(writes, message.has)) return writes;
-      return new Violation(`${from} answers a read without the client's own write.`, sent, ref);
+      return new Violation({ facts: [sent, ref] }, `${from} answers a read without the client's own write.`);
     },
   },
 });

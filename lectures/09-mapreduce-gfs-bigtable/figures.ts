@@ -1,11 +1,11 @@
 /** The figures of chapter 09: the lab's solution and a known-wrong variant, in small scenarios. */
 import type { MessageFilter } from '#course';
-import { figure, type NodeId, steps } from '#figure';
+import { figure, type NodeId, script } from '#figure';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 import type { Replica } from '../../labs/09-mapreduce-gfs-bigtable/messages.ts';
 import { chunkLabel, jobLabel } from './labels.ts';
 
-const { ask, crash, hold, pause, restart, resume, wait } = steps;
+const { ask, crash, hold, pause, restart, resume, wait } = script;
 const { append } = lab;
 
 const routine = ['… starts', '… timer heartbeat fires', '… timer tick fires', '… lost'];

@@ -1,5 +1,5 @@
 /** The appendix's figures: counterexamples to lab 00's known-wrong variants, and two histories of a register. */
-import { figure, steps } from '#figure';
+import { figure, script } from '#figure';
 import * as warmUp from '#lab/00-warm-up';
 import { Client, Copy, isLinearizable } from './register.ts';
 
@@ -62,13 +62,13 @@ const halfWritten = (bobsCopy: string, cysCopy: string) => ({
     until: 30,
   } as const,
   script: [
-    steps.ask('ann', { type: 'write', value: 1 }),
-    steps.wait(3),
-    steps.crash('ann'),
-    steps.wait(2),
-    steps.ask('bob', { type: 'read' }),
-    steps.wait(6),
-    steps.ask('cy', { type: 'read' }),
+    script.ask('ann', { type: 'write', value: 1 }),
+    script.wait(3),
+    script.crash('ann'),
+    script.wait(2),
+    script.ask('bob', { type: 'read' }),
+    script.wait(6),
+    script.ask('cy', { type: 'read' }),
   ],
   operations: true,
 });

@@ -1,7 +1,8 @@
 /** Runs a workload and the nemesis against a real cluster, and then judges the history. */
 import type { NodeId } from '#contract';
 import { type Circumstance, likelyCause } from '../../engine/checkers/likely-cause.ts';
-import type { Rule, Violation } from '../../engine/checkers/property.ts';
+import type { Rule } from '../../engine/checkers/property.ts';
+import type { Drawing } from '../../engine/checkers/violation.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
 import type { FaultSpan } from '../../views/reports/timeline.ts';
 import type { Cluster } from '../cluster.ts';
@@ -17,7 +18,7 @@ export type Finding =
       readonly kind: 'violated';
       readonly because: string;
       readonly facts: readonly { readonly at: number; readonly text: string }[];
-      readonly drawing: Violation['drawing'];
+      readonly drawing: Drawing | undefined;
     };
 
 /** What a cluster failed to do after the last fault, and the usual cause. */
@@ -96,7 +97,13 @@ function judge(
 ): Pick<NemesisRun, 'verdict' | 'counterexample'> {
   if (result.kind === 'violated') {
     const facts = result.facts.map(({ at, text }, n) => ({ ref: n, event: n, atMicros: 1000 * Math.round(at), text }));
-    const cause = likelyCause(causes, result.because, new Set(faults.flatMap(({ kind }) => circumstances[kind] ?? [])));
+    const cause = likelyCause(
+      causes,
+      undefined,
+      new Set(faults.flatMap(({ kind }) => circumstances[kind] ?? [])),
+      undefined,
+      result.because,
+    );
     const about = { property: id, rule, source, cause, lecture: lecture ?? null, because: result.because };
     // The two types differ only in `readonly`.
     const drawing = result.drawing as Counterexample['drawing'];

@@ -3,7 +3,8 @@
  * Times are user CPU time, because the machine may be busy.
  */
 
-import { property, Violation } from '../../engine/checkers/property.ts';
+import { property } from '../../engine/checkers/property.ts';
+import { Violation } from '../../engine/checkers/violation.ts';
 import type { ModelCheck } from '../../engine/model-checker/explore.ts';
 import type { WorldModel } from '../../engine/model-checker/model.ts';
 import { exploreModel, exploreReference } from '../support/model-checking/explored.ts';
@@ -25,7 +26,7 @@ const oneValue = property({
   on: {
     output: ({ chosen }, { value }) =>
       chosen !== null && chosen !== value
-        ? new Violation(`${String(value)} after ${chosen}`, 0, 0)
+        ? new Violation({ facts: [0] }, `${String(value)} after ${chosen}`)
         : { chosen: String(value) },
   },
   exercised: ({ chosen }) => chosen !== null,

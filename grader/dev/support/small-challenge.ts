@@ -48,7 +48,7 @@ export const totalIsNever = (total: number) =>
     goal: '',
     exercised: () => true,
     initial: () => null,
-    on: { output: (_, { value, ref }) => (value === total ? new Violation('It is now.', ref, ref) : null) },
+    on: { output: (_, { value, ref }) => (value === total ? new Violation({ facts: [ref] }, 'It is now.') : null) },
   });
 
 export function search(changes: Partial<Challenge> = {}, client = Client) {

@@ -63,7 +63,7 @@ describe.each([
     const violation = run(property, factsOf(wrong)).atEnd(99).violated[0]!.violation;
     expect(violation.because).toMatch(/x=0/);
     expect(violation.first).toBeLessThan(violation.second);
-    expect(violation.drawing).toHaveProperty(
+    expect(violation.evidence.drawing).toHaveProperty(
       'operations',
       expect.arrayContaining([expect.objectContaining({ mark: 1 })]),
     );
@@ -80,7 +80,7 @@ test('the two facts are the two answers, and the drawing marks them', () => {
     first: 9,
     second: 19,
   });
-  expect(violation.drawing).toEqual({
+  expect(violation.evidence.drawing).toEqual({
     operations: [
       { client: 'A', text: 'w x=1', asked: 0, answered: 1, mark: 1 },
       { client: 'B', text: 'r x=0', asked: 2, answered: 3, mark: 2 },

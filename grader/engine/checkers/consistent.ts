@@ -5,6 +5,7 @@
 import type { Json } from '#contract';
 import type { Ref } from '../trace/events.ts';
 import type { Facts } from '../trace/facts.ts';
+import { violationKind } from '../trace/violation-data.ts';
 import { checkLinearizable, checkSequential } from './consistency/check.ts';
 import { drawingOf } from './consistency/drawing.ts';
 import {
@@ -17,7 +18,8 @@ import {
 } from './consistency/history.ts';
 import type { AnyModel, Model } from './consistency/model.ts';
 import { checkSessions, type Guarantee } from './consistency/sessions.ts';
-import { type Property, property, type RanOut, type Rule, Violation } from './property.ts';
+import { type Property, property, type RanOut, type Rule } from './property.ts';
+import { Violation } from './violation.ts';
 
 /** How a suite reads operations out of a run, and when they are judged. */
 export interface Operations<S, I> extends Rule {
@@ -55,6 +57,15 @@ export interface Recorded<I> {
   /** For a rule that judges parts of the history along the way: set once one of them could not be decided. */
   ranOut?: RanOut;
 }
+
+/**
+ * How these rules are violated if no order explains a history. The two operations cannot both be correct, and are the
+ * same if nothing explains that one. `second` has an answer.
+ */
+export const conflictingOperations = violationKind(
+  ({ first, second }: { readonly first: Operation<unknown>; readonly second: Operation<unknown> }) =>
+    `No order explains the operations of both ${first.client} and ${second.client}.`,
+);
 
 export const linearizable = <S, I>(definition: Operations<S, I> & Limits): Property<Recorded<I>> =>
   consistent(definition, (history) => checkLinearizable(history, definition.model, definition));
@@ -133,11 +144,14 @@ function recordAnswer<I>(
   const place = places[operationKey(answered)];
   const operation = place === undefined ? undefined : operations[place];
   if (place === undefined || operation === undefined)
-    return new Violation(`${client} received an answer to ${id}, a request that it never made.`, ref, ref);
+    return new Violation({ facts: [ref] }, `${client} received an answer to ${id}, a request that it never made.`);
   const { answer } = operation;
   if (answer === undefined) operations[place] = { ...operation, answer: { at: refs.push(ref) - 1, output } };
   else if (JSON.stringify(answer.output) !== JSON.stringify(output))
-    return new Violation(`${client} received two different answers to ${id}.`, refs[answer.at] ?? ref, ref);
+    return new Violation(
+      { facts: [refs[answer.at] ?? ref, ref] },
+      `${client} received two different answers to ${id}.`,
+    );
   return undefined;
 }
 
@@ -150,10 +164,16 @@ function violationOf(
   if (verdict.kind === 'not-established') return { kind: 'ran-out', because: verdict.because };
   // The times in this history are indices into `refs`.
   const [first, second] = momentsToCite(history, verdict).map((moment) => refs[moment] as Ref) as [Ref, Ref];
-  if (first <= second) return new Violation(verdict.because, first, second, drawingOf(history, model, verdict));
+  const operations = { first: operationAt(history, verdict.first), second: operationAt(history, verdict.second) };
+  // The checker has worded it, from its proof.
+  const description = { ...conflictingOperations(operations), sentence: verdict.because };
+  const subject = { kind: 'output', in: second } as const;
+  if (first <= second)
+    return new Violation({ facts: [first, second], subject, drawing: drawingOf(history, model, verdict) }, description);
   // Orders are drawn as "without the second". The operation they lack is now the first, so none are drawn.
   const turned = { ...verdict, first: verdict.second, second: verdict.first };
-  return new Violation(verdict.because, second, first, { ...drawingOf(history, model, turned), orders: [] });
+  const drawing = { ...drawingOf(history, model, turned), orders: [] };
+  return new Violation({ facts: [second, first], subject, drawing }, description);
 }
 
 /** When the two operations were answered; if the first was not answered before the second, when the first was asked. */

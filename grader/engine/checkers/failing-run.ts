@@ -3,10 +3,12 @@ import type { NodeId } from '#contract';
 import type { Fate, HandlerEvent, TraceEvent, WriteOp } from '../trace/events.ts';
 import type { JsonTypes, ProtocolTypes } from '../trace/facts.ts';
 import type { NodeView } from '../trace/picture.ts';
+import type { DetailedViolation } from '../trace/violation-data.ts';
 
 export interface FailingRun<T extends ProtocolTypes = JsonTypes> {
-  /** The violation's sentence. */
+  /** @deprecated TRANSITION */
   readonly because: string;
+  readonly violation: DetailedViolation;
   readonly events: readonly TraceEvent[];
   /** Every handler that ran, in order. */
   readonly handlers: readonly RanHandler<T>[];
@@ -17,6 +19,20 @@ export interface FailingRun<T extends ProtocolTypes = JsonTypes> {
   readonly nodes: readonly NodeView<T>[];
   /** Set if something did not happen. */
   readonly wait: Waiting | undefined;
+  /** One of `nodes`. */
+  viewOf(node: NodeId | null | undefined): NodeView<T> | undefined;
+  /** The handlers of one node, in all of its boots. */
+  handlersOf(node: NodeId | null | undefined): RanHandler<T>[];
+  /** The handlers of a node since it last booted, even if it has crashed since. */
+  lastBoot(node: NodeId | null | undefined): RanHandler<T>[];
+  /** The handlers of the same node and boot, up to and including this one. */
+  bootUpTo(handler: Pick<RanHandler, 'n' | 'node' | 'boot'>): RanHandler<T>[];
+  /** The handlers of the node of ②, from ① to ②, both included. Empty unless both are handlers. */
+  betweenFacts(): RanHandler<T>[];
+  /** The handler that sent the message which this one received. */
+  senderOf(handler: Pick<RanHandler, 'event'> | undefined): RanHandler<T> | undefined;
+  /** The numbers of the events in which a node crashes. */
+  crashesOf(node: NodeId | null | undefined): number[];
 }
 
 /** A part of `Wait` in the report's schema. */
@@ -35,6 +51,7 @@ export interface RanHandler<T extends ProtocolTypes = JsonTypes> {
   readonly node: NodeId;
   /** Counts from 1. */
   readonly boot: number;
+  readonly isBoot: boolean;
   /** Why it ran. At a boot, none of these is set. */
   readonly request?: T['request'];
   readonly from?: NodeId;
@@ -47,6 +64,8 @@ export interface RanHandler<T extends ProtocolTypes = JsonTypes> {
   /** The node's status. At a restart, `before` is its last one before the crash. */
   readonly before: T['status'] | null;
   readonly after: T['status'] | null;
+  /** A crash kept some of its effects from happening. */
+  readonly isCutShort: boolean;
   /** For everything else, such as cancelled timers and the order of the effects. */
   readonly event: HandlerEvent;
 }

@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { micros } from '../base/time.ts';
 import { Folds } from './folds.ts';
 import { inherited, keptRules } from './inherited.ts';
-import { type AnyProperty, contextOf, property, Violation } from './property.ts';
+import { type AnyProperty, contextOf, property } from './property.ts';
+import { Violation } from './violation.ts';
 
 const about = { source: '', cause: '', lecture: '' };
 
@@ -18,7 +19,7 @@ const atMost = (nth: number): AnyProperty =>
     watches: (node) => node === 's1',
     initial: () => 0,
     on: {
-      crash: (count, { ref }) => (count + 1 >= nth ? new Violation('Crashed.', ref, ref) : count + 1),
+      crash: (count, { ref }) => (count + 1 >= nth ? new Violation({ facts: [ref] }, 'Crashed.') : count + 1),
     },
     exercised: (count) => count > 0,
   });

@@ -1,7 +1,8 @@
 /** Chooses, among the usual causes of a rule's violations, those that fit one violation in one run. */
 import type { Ref, TraceEffect, TraceEvent } from '../trace/events.ts';
-import type { JsonTypes, ProtocolTypes } from '../trace/facts.ts';
+import type { ProtocolTypes } from '../trace/facts.ts';
 import { typeOf } from '../trace/short.ts';
+import type { AnyViolationKind, KindWith } from '../trace/violation-data.ts';
 import type { FailingRun } from './failing-run.ts';
 
 /**
@@ -26,44 +27,63 @@ export type Circumstance =
   | 'disk fault'
   | `${'request' | 'message' | 'second' | 'duplicate'} ${string}`;
 
-export interface LikelyCause<T extends ProtocolTypes = JsonTypes> {
-  /**
-   * A string is a guess: one or two sentences, which must read well after "Or" if another guess can come first. A
-   * function looks for evidence in the run, and describes what it finds. A finding is shown alone, without any guess.
-   */
-  readonly text: string | ((run: FailingRun<T>) => string | undefined);
-  /**
-   * It explains only the violations whose sentence contains one of these phrases. The causes without `saying` explain
-   * all the remaining violations.
-   */
-  readonly saying?: readonly string[];
+/**
+ * Looks for evidence in the run, and describes what it finds. A finding is shown alone, without any guess. Annotate
+ * `run` as a `FailingRun` of your protocol's types.
+ */
+export type Finder<Details = unknown> = Question<Details, string | undefined>;
+
+/** This is a method's type, so that it accepts a function that knows the types of its protocol. */
+type Question<Details, Answer> = { ask(run: FailingRun<ProtocolTypes>, details: Details): Answer }['ask'];
+
+export interface Conditions<Details = unknown> {
   /** The run must contain at least one of these … */
   readonly when?: readonly Circumstance[];
   /** … and none of these. */
   readonly unless?: readonly Circumstance[];
   /** Any other condition. It must be false if the run refutes the cause. */
-  readonly if?: (run: FailingRun<T>) => boolean;
+  readonly if?: Question<Details, boolean>;
 }
 
-/** The most likely comes first. A string is a cause without conditions. */
-export type LikelyCauses = string | readonly (string | LikelyCause)[];
+export interface LikelyCause extends Conditions {
+  /** A string is a guess: one or two sentences, which must read well after "Or" if another guess can come first. */
+  readonly text: string | Finder;
+  /** It explains only violations of these kinds. The causes without `kinds` explain all the others. See `causeOf`. */
+  readonly kinds?: readonly AnyViolationKind[];
+  /** @deprecated TRANSITION */
+  readonly saying?: readonly string[];
+}
+
+/** The most likely comes first. A string or a function is a cause without conditions. */
+export type LikelyCauses = string | readonly (string | Finder | LikelyCause)[];
+
+/** A cause of violations of these kinds. Its functions get the violation's details as their second argument. */
+export function causeOf<Details, Run extends FailingRun<ProtocolTypes> = FailingRun<ProtocolTypes>>(
+  kinds: KindWith<Details> | readonly KindWith<Details>[],
+  text: string | ((run: Run, details: Details) => string | undefined),
+  conditions: Omit<Conditions, 'if'> & { readonly if?: (run: Run, details: Details) => boolean } = {},
+): LikelyCause {
+  return { ...conditions, kinds: [kinds].flat(), text };
+}
 
 export const listOfCauses = (causes: LikelyCauses): LikelyCause[] =>
-  [causes].flat().map((it) => (typeof it === 'string' ? { text: it } : it));
+  [causes].flat().map((it) => (typeof it === 'object' ? it : { text: it }));
 
 /**
- * The first finding, or else the guesses that fit as one paragraph; null if there is neither. `because` is the
- * violation's sentence. A cause that depends on `circumstances` or on the `run` does not fit without them.
+ * The first finding, or else the guesses that fit as one paragraph; null if there is neither. `kind`: that of the
+ * violation. A cause that depends on `circumstances` or on the `run` does not fit without them.
  */
 export function likelyCause(
   causes: LikelyCauses,
-  because: string,
+  kind: AnyViolationKind | undefined,
   circumstances?: ReadonlySet<Circumstance>,
   run?: FailingRun,
+  because = run?.because ?? '', // TRANSITION
 ): string | null {
   const all = listOfCauses(causes);
-  const specific = all.filter(({ saying }) => saying?.some((phrase) => because.includes(phrase)));
-  const candidates = specific.length > 0 ? specific : all.filter(({ saying }) => saying === undefined);
+  let specific = all.filter(({ kinds }) => kind !== undefined && kinds?.includes(kind));
+  if (specific.length === 0) specific = all.filter(({ saying }) => saying?.some((it) => because.includes(it))); // TRANSITION
+  const candidates = specific.length > 0 ? specific : all.filter(({ kinds, saying }) => !kinds && !saying);
   const fitting = candidates.filter((it) => fits(it, circumstances) && (it.if === undefined || askSafely(run, it.if)));
   const guesses: string[] = [];
   for (const { text } of fitting) {
@@ -81,9 +101,9 @@ function fits({ when, unless }: LikelyCause, circumstances: ReadonlySet<Circumst
 }
 
 /** A wrong program may do what the question's author never expected. That must not cost the student the report. */
-function askSafely<Answer>(run: FailingRun | undefined, question: (run: FailingRun) => Answer): Answer | undefined {
+function askSafely<Answer>(run: FailingRun | undefined, question: Question<unknown, Answer>): Answer | undefined {
   try {
-    return run && question(run);
+    return run && question(run, run.violation.details);
   } catch {
     return undefined;
   }

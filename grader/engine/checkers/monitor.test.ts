@@ -5,13 +5,14 @@ import type { JsonTypes } from '../trace/facts.ts';
 import { Folds } from './folds.ts';
 import { type Handler, monitored } from './monitor.ts';
 import { NodeMonitor } from './node-monitor.ts';
-import { contextOf, Violation } from './property.ts';
+import { contextOf } from './property.ts';
+import { Violation } from './violation.ts';
 
 const about = { class: 'safety', rule: '', source: '', cause: '', goal: '' } as const;
 const at = (ms: number, node = 'a') => ({ ref: ms, at: toMicros(ms), node });
 const handled = (ms: number, node = 'a') => ({
   ...at(ms, node),
-  place: 0,
+  nodeIndex: 0,
   began: toMicros(0),
   from: null,
   message: null,
@@ -28,9 +29,9 @@ test.for([true, false])(
         let count = 0;
         return {
           handled({ ref }) {
-            if (++count >= 2500) findings.violated('early', new Violation('', ref, ref));
-            if (count >= 4500) findings.violated('late', new Violation('', ref, ref));
-            findings.violated('unused', new Violation('', ref, ref));
+            if (++count >= 2500) findings.violated('early', new Violation({ facts: [ref] }, ''));
+            if (count >= 4500) findings.violated('late', new Violation({ facts: [ref] }, ''));
+            findings.violated('unused', new Violation({ facts: [ref] }, ''));
             findings.exercised('kept');
           },
           crashed() {},

@@ -7,7 +7,8 @@ import { type Millis, millis, type OrPlain, showMs, toMillis } from '../base/tim
 import { eventOf, type Ref, refOf } from '../trace/events.ts';
 import type { Facts, ProtocolTypes } from '../trace/facts.ts';
 import type { Findings, Handler, Monitor } from './monitor.ts';
-import { Overdue, type PropertyContext, Violation } from './property.ts';
+import type { PropertyContext } from './property.ts';
+import { Overdue, Violation } from './violation.ts';
 
 /** The margin for comparing times, because timers and clocks round to microseconds. */
 export const ROUNDING = 0.01;
@@ -96,13 +97,13 @@ export abstract class NodeMonitor<
 
   /** `predicate` follows the node's name. `since`: the event that this handler contradicts. */
   protected fail(rule: RuleId, predicate: string, since = this.now): void {
-    this.findings.violated(rule, new Violation(`${this.self} ${predicate}.`, since.ref, this.now.ref));
+    this.findings.violated(rule, new Violation({ facts: [since.ref, this.now.ref] }, `${this.self} ${predicate}.`));
   }
 
   /** Like `fail`, for something that the node has not done. See `Awaited` for `duty`. */
   protected overdue(rule: RuleId, predicate: string, duty: string, since: Moment): void {
-    const awaited = { nodes: [this.self], duty, since: since.ref };
-    this.findings.violated(rule, new Overdue(`${this.self} ${predicate}.`, awaited));
+    const awaited = { nodes: [this.self], must: duty, since: since.ref };
+    this.findings.violated(rule, new Overdue(awaited, `${this.self} ${predicate}.`));
   }
 
   protected exercised(rule: RuleId): void {

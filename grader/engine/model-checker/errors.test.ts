@@ -6,7 +6,8 @@ import * as odd from '#dev/model-checking/odd-models';
 import * as small from '#dev/model-checking/small-models';
 import { counter } from '#dev/model-checking/small-worlds';
 import { modelProgram } from '#dev/models/program';
-import { property, Violation } from '../checkers/property.ts';
+import { property } from '../checkers/property.ts';
+import { Violation } from '../checkers/violation.ts';
 import type { ModelCheck } from './explore.ts';
 import { modelErrors, type WorldModel } from './model.ts';
 import { LocalStates } from './nodes/local-states.ts';
@@ -124,7 +125,7 @@ describe('the error names what is wrong in', () => {
       goal: 'asked',
       exercised: () => true,
       initial: () => 0,
-      on: { request: (asked) => (asked === 2 ? new Violation('asked a third time', 0, 0) : asked + 1) },
+      on: { request: (asked) => (asked === 2 ? new Violation({ facts: [0] }, 'asked a third time') : asked + 1) },
     });
     const model: WorldModel = { ...one, requests, properties: [thrice] };
     const bounds = { stepsMax: 1e6, effectsMax: 1e4 };

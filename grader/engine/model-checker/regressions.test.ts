@@ -6,7 +6,8 @@ import { before, nodes, program } from '#dev/model-checking/parts';
 import type { SmallProgram } from '#dev/model-checking/small-worlds';
 import { type RegisterInput, register } from '../checkers/consistency/models.ts';
 import { linearizable } from '../checkers/consistent.ts';
-import { type AnyProperty, property, Violation } from '../checkers/property.ts';
+import { type AnyProperty, property } from '../checkers/property.ts';
+import { Violation } from '../checkers/violation.ts';
 import { modelErrors, type WorldModel } from './model.ts';
 
 /** Both searches agree on the rules that can be violated. */
@@ -42,7 +43,8 @@ test('while a message to oneself waits, no timer fires, not even one that a cras
       request: (state) => ({ ...state, asked: true }),
       boot: () => ({ asked: false, own: false }),
       output: (state, { value }) => {
-        if (value === 'timer' && state.asked && !state.own) return new Violation('the timer came first', 0, 0);
+        if (value === 'timer' && state.asked && !state.own)
+          return new Violation({ facts: [0] }, 'the timer came first');
         return { ...state, own: state.own || value === 'own' };
       },
     },
@@ -96,7 +98,7 @@ test('a fold may be in the state null', () => {
     on: {
       output: (holder, { node, value }) => {
         if (value === 'drop') return null;
-        return holder === null ? node : new Violation(`held already by ${holder}`, 0, 0);
+        return holder === null ? node : new Violation({ facts: [0] }, `held already by ${holder}`);
       },
     },
   });

@@ -14,7 +14,7 @@ import type { ProtocolCodecs } from './effects.ts';
 import { LiveBackend } from './live-backend.ts';
 import { wanting } from './observer.ts';
 import type { DiskPlan, Fault, WorldPlan } from './plan.ts';
-import type { Step } from './script.ts';
+import type { Instruction } from './script.ts';
 import { ScriptRunner } from './script-runner.ts';
 import { World } from './world.ts';
 
@@ -51,7 +51,7 @@ interface Case {
   readonly disk?: DiskPlan;
   readonly say: readonly string[];
   readonly faults?: readonly Fault[];
-  readonly script?: readonly Step[];
+  readonly script?: readonly Instruction[];
   readonly choices?: readonly Choice[];
   readonly seed?: number;
 }

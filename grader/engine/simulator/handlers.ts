@@ -159,9 +159,9 @@ function emitHandled(world: WorldState, node: NodeState, before: Json): void {
   // An index into `nodes`.
   for (const effect of node.run.effects)
     if (effect.kind === 'send') sends.push({ to: nodes[effect.to] as NodeId, message: effect.message });
-  const { id, index: place, began, sender, message, status: after } = node;
+  const { id, index: nodeIndex, began, sender, message, status: after } = node;
   const from = sender < 0 ? null : (nodes[sender] as NodeId); // as above
-  world.emit('handled', { ref: refOf(event, 0), at, node: id, place, began, from, message, sends, before, after });
+  world.emit('handled', { ref: refOf(event, 0), at, node: id, nodeIndex, began, from, message, sends, before, after });
 }
 
 function emitStatus(world: WorldState, node: NodeState, before: Json): void {

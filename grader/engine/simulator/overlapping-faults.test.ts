@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { program } from '#dev/model-checking/parts';
 import type { Fault, MessageFilter, WorldPlan } from './plan.ts';
-import type { Step } from './script.ts';
+import type { Instruction } from './script.ts';
 import { simulate } from './simulate.fixture.ts';
 
 const ids = ['a', 'b', 'c'];
@@ -23,7 +23,7 @@ const beacons = program({
   },
 });
 
-function beatsIn(changes: Partial<WorldPlan>, script?: readonly Step[]) {
+function beatsIn(changes: Partial<WorldPlan>, script?: readonly Instruction[]) {
   const plan = { nodes: ids.map((id) => ({ id, role: 'beacon' })), network: { delay: 0.1 }, until: UNTIL, ...changes };
   return simulate(beacons, plan, 1, script).map(({ node, at, value }) => ({
     ...(value as { from: string; sent: number }),
@@ -92,7 +92,7 @@ test('a short pause ends neither a longer one nor that of a script', () => {
 test('the end of an earlier crash does not restart a node that must stay down', () => {
   const faults: Fault[] = [{ kind: 'crash', node: 'a', at: 2, restartAfter: 10 }];
   expect(lastBeatOfA({ faults, healAt: 5, up: ['b', 'c'] })).toBeLessThan(2);
-  const crashAgain: Step[] = [
+  const crashAgain: Instruction[] = [
     { kind: 'wait', ms: 5 },
     { kind: 'restart', node: 'a' },
     { kind: 'crash', node: 'a' },

@@ -1,6 +1,6 @@
 /** Follows the events of a run, and keeps what they say about each node. */
 import type { Json, NodeId } from '#contract';
-import { pictureOf } from '../trace/draw-picture.ts';
+import { type PicturedFailure, pictureOf } from '../trace/draw-picture.ts';
 import type { HandlerEvent, TraceEffect, TraceEvent } from '../trace/events.ts';
 import type { Damage, DrawPicture, NodeView, Picture } from '../trace/picture.ts';
 import type { NodePlan } from './plan.ts';
@@ -24,23 +24,23 @@ export class RunState {
   }
 
   /** Never throws: if `draw` does, the result is the default picture, with the error as its legend. */
-  picture(draw?: DrawPicture, violation?: string): Picture {
-    return pictureOf(this.nodes, draw, violation);
+  picture(draw?: DrawPicture, failure?: PicturedFailure): Picture {
+    return pictureOf(this.nodes, draw, failure);
   }
 }
 
-/** The picture after each of the `wanted` events, which are given by number. `violation`: see `DrawPicture`. */
+/** The picture after each of the `wanted` events, which are given by number. */
 export function picturesAfter(
   wanted: ReadonlySet<number>,
   draw: DrawPicture | undefined,
   plans: readonly NodePlan[],
   events: readonly TraceEvent[],
-  violation?: string,
+  failure?: PicturedFailure,
 ): { event: number; picture: Picture }[] {
   const state = new RunState(plans);
   return events.flatMap((event) => {
     state.add(event);
-    return wanted.has(event.n) ? { event: event.n, picture: state.picture(draw, violation) } : [];
+    return wanted.has(event.n) ? { event: event.n, picture: state.picture(draw, failure) } : [];
   });
 }
 

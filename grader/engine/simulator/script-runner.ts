@@ -1,46 +1,54 @@
 /**
- * Executes a script while the world runs. A step that waits for a fact looks back to the last action, so that the order
+ * Executes a script while the world runs. An instruction that waits for a fact looks back to the last action, so that the order
  * of two effects of one handler does not matter.
  */
 import type { Json } from '#contract';
 import { toMicros } from '../base/time.ts';
-import type { Awaited, Expected } from '../trace/awaited.ts';
+import { Overdue, type Subject, Violation } from '../checkers/violation.ts';
+import type { Awaited, Watched } from '../trace/awaited.ts';
 import { type Ref, refOf } from '../trace/events.ts';
 import type { Facts } from '../trace/facts.ts';
 import { isRecord, short, status, typeOf } from '../trace/short.ts';
 import { listOf } from '../trace/text.ts';
+import { followedBy, sentenceOf } from '../trace/violation-data.ts';
 import { release } from './apply-effect.ts';
 import { crash, restart } from './crashes.ts';
 import { changePage, pause, resume } from './faults.ts';
 import { type HeldMessage, type Matcher, matcher, type Sent } from './messages.ts';
 import type { NodeState } from './node-state.ts';
 import { controlEntry, type Entry } from './queue.ts';
-import type { Leeway, ScriptAction, Step, Watch } from './script.ts';
+import type { Instruction, Leeway, ScriptAction, Watch } from './script.ts';
 import { request } from './workload.ts';
 import type { Director, WorldState } from './world-state.ts';
 
 type Seen =
-  | { readonly kind: 'sent' | 'delivered'; readonly ref: Ref; readonly sent: Sent; readonly at: number }
+  | {
+      readonly kind: 'sent' | 'delivered';
+      readonly ref: Ref;
+      readonly sent: Sent;
+      readonly at: number;
+      readonly send: Ref;
+    }
   | { readonly kind: 'output' | 'status'; readonly ref: Ref; readonly node: string; readonly value: Json };
 
 export class ScriptRunner implements Director {
   readonly finalFates = new Map<Ref, 'sent' | 'dropped'>();
-  private readonly steps: readonly Step[];
+  private readonly instructions: readonly Instruction[];
   private world!: WorldState; // set by `begin`, before anything happens
-  private stepIndex = 0;
-  /** Facts since the last action that no step has consumed. */
+  private current = 0;
+  /** Facts since the last action that no instruction has consumed. */
   private seen: Seen[] = [];
   /** By node: its outputs and statuses that have left `seen` unconsumed, since the last action on that node. */
   private readonly early = new Map<string, Seen[]>();
   private showsProgress: ReturnType<NonNullable<Leeway['progress']>> | undefined;
-  /** When the current step last saw progress, in virtual µs. */
+  /** When the current instruction last saw progress, in virtual µs. */
   private progressAt = -Infinity;
-  /** How many of `seen` the current step has looked at; −1: it has not started. */
+  /** How many of `seen` the current instruction has looked at; −1: it has not started. */
   private looked = -1;
-  /** When the current step started waiting, in virtual µs. */
+  /** When the current instruction started waiting, in virtual µs. */
   private waitsSince = 0;
   private fits: (seen: Seen) => boolean = () => false;
-  /** The last action or fact that a step consumed; the current step waits from that point. */
+  /** The last action or fact that an instruction consumed; the current instruction waits from that point. */
   private lastRef: Ref = 0;
   private readonly lastRequests = new Map<string | undefined, Ref>();
   private deadline: Entry | undefined;
@@ -48,8 +56,8 @@ export class ScriptRunner implements Director {
   private heldBack: (HeldMessage & { readonly at: number })[] = [];
   private readonly identities = new Map<Ref, Sent>();
 
-  constructor(steps: readonly Step[]) {
-    this.steps = steps;
+  constructor(instructions: readonly Instruction[]) {
+    this.instructions = instructions;
   }
 
   begin(world: WorldState): void {
@@ -60,16 +68,16 @@ export class ScriptRunner implements Director {
   settle(): void {
     const { world } = this;
     while (world.outcome === undefined) {
-      const step = this.steps[this.stepIndex];
-      if (step === undefined || world.now === 0) return;
-      if (step.kind === 'wait') {
-        return this.after(step.ms, () => this.next());
-      } else if ('what' in step) {
-        if (!this.look(step)) return;
+      const instruction = this.instructions[this.current];
+      if (instruction === undefined || world.now === 0) return;
+      if (instruction.kind === 'wait') {
+        return this.after(instruction.ms, () => this.next());
+      } else if ('what' in instruction) {
+        if (!this.look(instruction)) return;
       } else {
-        this.setAside(step);
+        this.setAside(instruction);
         const before = world.event;
-        this.act(step);
+        this.act(instruction);
         if (world.event > before) this.lastRef = refOf(world.event, 0);
         this.next();
       }
@@ -77,20 +85,21 @@ export class ScriptRunner implements Director {
   }
 
   /**
-   * A request that arrives while a step is already waiting is unrelated to that step, unless nothing has happened yet
-   * and the step does not watch some other node.
+   * A request that arrives while an instruction is already waiting is unrelated to that instruction, unless nothing has happened yet
+   * and the instruction does not watch some other node.
    */
   requested(node: string): void {
     this.lastRequests.set(node, refOf(this.world.event, 0));
     const isWaiting = this.looked >= 0 && this.world.now > this.waitsSince;
-    const step = this.steps[this.stepIndex];
-    const watched = step?.kind === 'expect' && 'node' in step.what ? (step.what.node ?? node) : node;
+    const instruction = this.instructions[this.current];
+    const watched =
+      instruction?.kind === 'expect' && 'node' in instruction.what ? (instruction.what.node ?? node) : node;
     if (!isWaiting || (this.lastRef === 0 && watched === node)) this.lastRef = refOf(this.world.event, 0);
   }
 
   sent(sent: Sent, fact: Facts['send']): 'held' | undefined {
     this.identities.set(fact.ref, sent);
-    this.seen.push({ kind: 'sent', ref: fact.ref, sent, at: fact.at });
+    this.seen.push({ kind: 'sent', ref: fact.ref, sent, at: fact.at, send: fact.ref });
     if (this.showsProgress?.(fact.node, fact.to, fact.message)) this.progressAt = fact.at;
     if (sent.from === sent.to || !this.holds.some((holds) => holds(sent, fact.at))) return undefined;
     this.heldBack.push({ sent, ref: fact.ref, at: fact.at });
@@ -103,7 +112,7 @@ export class ScriptRunner implements Director {
 
   delivered(_from: NodeState, _to: NodeState, fact: Facts['deliver']): void {
     const sent = this.identities.get(fact.sent);
-    if (sent !== undefined) this.seen.push({ kind: 'delivered', ref: fact.ref, sent, at: fact.at });
+    if (sent !== undefined) this.seen.push({ kind: 'delivered', ref: fact.ref, sent, at: fact.at, send: fact.sent });
   }
 
   output(fact: Facts['output']): void {
@@ -115,12 +124,12 @@ export class ScriptRunner implements Director {
   }
 
   unfinished(): ReturnType<Director['unfinished']> {
-    const left = this.steps.length - this.stepIndex;
+    const left = this.instructions.length - this.current;
     return left === 0
       ? undefined
       : {
           kind: 'not-given',
-          because: `The run ended with ${left} of the script's ${this.steps.length} steps remaining.`,
+          because: `The run ended with ${left} of the script's ${this.instructions.length} steps remaining.`,
         };
   }
 
@@ -135,7 +144,7 @@ export class ScriptRunner implements Director {
     if ('node' in action) this.early.delete(action.node);
   }
 
-  /** Consumes a fact in `early` that fits the current step, if there is one. */
+  /** Consumes a fact in `early` that fits the current instruction, if there is one. */
   private takeEarly(): boolean {
     for (const facts of this.early.values()) {
       const place = facts.findIndex(this.fits);
@@ -147,7 +156,7 @@ export class ScriptRunner implements Director {
   }
 
   private next(): void {
-    this.stepIndex++;
+    this.current++;
     this.showsProgress = undefined;
     this.progressAt = -Infinity;
     this.looked = -1;
@@ -155,24 +164,24 @@ export class ScriptRunner implements Director {
     this.deadline = undefined;
   }
 
-  /** Calls `then` `ms` after the step started, if the step is still the current one. */
+  /** Calls `then` `ms` after the instruction started, if the instruction is still the current one. */
   private after(ms: number, then: () => void): void {
     if (this.deadline !== undefined) return;
-    const { stepIndex } = this;
+    const { current } = this;
     this.deadline = controlEntry(this.world.now + toMicros(ms), () => {
-      if (this.stepIndex === stepIndex) then();
+      if (this.current === current) then();
     });
     this.world.queue.push(this.deadline);
   }
 
-  /** True when the fact that the step waits for was seen. */
-  private look(step: Exclude<Step, ScriptAction>): boolean {
+  /** True when the fact that the instruction waits for was seen. */
+  private look(instruction: Exclude<Instruction, ScriptAction>): boolean {
     if (this.looked < 0) {
       this.looked = 0;
       this.waitsSince = this.world.now;
-      this.fits = predicateFor(step.what);
-      if (step.kind === 'expect') this.showsProgress = step.progress?.();
-      if (step.kind === 'expect' && step.mayBeEarly && this.takeEarly()) {
+      this.fits = predicateFor(instruction.what);
+      if (instruction.kind === 'expect') this.showsProgress = instruction.progress?.();
+      if (instruction.kind === 'expect' && instruction.mayBeEarly && this.takeEarly()) {
         this.next();
         return true;
       }
@@ -183,35 +192,37 @@ export class ScriptRunner implements Director {
     const found = this.seen[place];
     if (found !== undefined) {
       this.seen.splice(place, 1);
-      if (step.kind === 'never')
-        this.world.outcome = { kind: 'unexpected', because: step.sentence, first: this.lastRef, second: found.ref };
+      if (instruction.kind === 'never') {
+        const evidence = { facts: [this.lastRef, found.ref], subject: subjectOf(found) } as const;
+        this.world.outcome = { kind: 'unexpected', violation: new Violation(evidence, instruction.description) };
+      }
       this.lastRef = found.ref;
       this.next();
       return true;
     }
-    this.after(step.within, () => this.timeOut(step));
+    this.after(instruction.within, () => this.timeOut(instruction));
     return false;
   }
 
-  private timeOut(step: Exclude<Step, ScriptAction>): void {
+  private timeOut(instruction: Exclude<Instruction, ScriptAction>): void {
     const { world } = this;
-    const extension = this.progressAt + toMicros(step.within / 2) - world.now;
+    const extension = this.progressAt + toMicros(instruction.within / 2) - world.now;
     if (extension > 0) {
       this.deadline = undefined;
-      return this.after(extension / 1000, () => this.timeOut(step));
+      return this.after(extension / 1000, () => this.timeOut(instruction));
     }
-    if (step.kind === 'expect') {
-      const since = this.lastRequests.get(step.sinceRequestTo) ?? this.lastRef;
-      const unmatched = this.seen.flatMap(({ kind, ref }) => (kind === step.what.kind ? ref : []));
-      const awaited = awaitedBy(step.what, since === 0 ? 'start' : since, { after: this.lastRef, unmatched });
-      const wasEarly = step.what.kind === 'output' && this.takeEarly();
+    if (instruction.kind === 'expect') {
+      const since = this.lastRequests.get(instruction.sinceRequestTo) ?? this.lastRef;
+      const unmatched = this.seen.flatMap(({ kind, ref }) => (kind === instruction.what.kind ? ref : []));
+      const awaited = awaitedBy(instruction.what, since === 0 ? 'start' : since, { after: this.lastRef, unmatched });
+      const wasEarly = instruction.what.kind === 'output' && this.takeEarly();
       const note = wasEarly ? ' There was such an output before the test began to wait, which does not count.' : '';
       const statuses = world.states.filter(({ up }) => up).map(({ id, status }) => [id, status]);
-      const explanation = step.explain?.(Object.fromEntries(statuses));
-      const because = step.sentence + note + (explanation ? ` ${explanation}` : '');
-      world.outcome = { kind: 'overdue', because, awaited };
-    } else if (step.kind === 'given') {
-      world.outcome = { kind: 'not-given', because: step.sentence };
+      const explanation = instruction.explain?.(Object.fromEntries(statuses));
+      const description = followedBy(instruction.description, note + (explanation ? ` ${explanation}` : ''));
+      world.outcome = { kind: 'overdue', violation: new Overdue(awaited, description) };
+    } else if (instruction.kind === 'assume') {
+      world.outcome = { kind: 'not-given', because: sentenceOf(instruction.description) };
     }
     this.next();
   }
@@ -282,10 +293,10 @@ export class ScriptRunner implements Director {
 }
 
 /**
- * A predicate cannot be put into words, and `fields` may be only a part of it. So the step's sentence has to say what
+ * A predicate cannot be put into words, and `fields` may be only a part of it. So the instruction's sentence has to say what
  * "the expected" means.
  */
-function awaitedBy(what: Watch, since: Awaited['since'], window: Pick<Expected, 'after' | 'unmatched'>): Awaited {
+function awaitedBy(what: Watch, since: Awaited['since'], watched: Watched): Awaited {
   switch (what.kind) {
     case 'sent':
     case 'delivered': {
@@ -295,27 +306,37 @@ function awaitedBy(what: Watch, since: Awaited['since'], window: Pick<Expected, 
       const types = [match.type ?? []].flat();
       const wanted =
         fields !== undefined && hasDetails(fields) ? short(fields, 80) : `${listOf(types, 'or')} message`.trim();
-      const duty = `send the expected ${wanted}${to.length === 0 ? '' : ` to ${listOf(to, 'or')}`}`;
-      const awaited = { nodes, ...(nodes.length > 1 && { isAny: true }), duty, since };
+      const must = `send the expected ${wanted}${to.length === 0 ? '' : ` to ${listOf(to, 'or')}`}`;
+      const absent = {
+        kind: 'send',
+        pattern: fields,
+        ...(types.length > 0 && { types }),
+        ...(to.length > 0 && { to }),
+      } as const;
+      const awaited = { nodes, ...(nodes.length > 1 && { isAny: true }), must, absent, since };
       // A message that is not delivered may well have been sent.
       if (what.kind === 'delivered') return awaited;
-      return { ...awaited, expected: { kind: 'send', types, to, fields, ...window } };
+      return { ...awaited, watched };
     }
     case 'output': {
       const { node, fields } = what;
       const nodes = node === undefined ? [] : [node];
-      return { nodes, duty: outputDuty(fields), since, expected: { kind: 'output', fields, ...window } };
+      return { nodes, must: outputWords(fields), absent: { kind: 'output', pattern: fields }, since, watched };
     }
-    case 'status':
-      return { nodes: [what.node], duty: 'reach the expected status', since, expected: { kind: 'status', ...window } };
+    case 'status': {
+      const absent = { kind: 'status', pattern: what.fields } as const;
+      return { nodes: [what.node], must: 'reach the expected status', absent, since, watched };
+    }
     default:
       return what satisfies never;
   }
 }
 
+const subjectOf = (seen: Seen): Subject => ('send' in seen ? { kind: 'send', in: seen.send } : { kind: seen.kind });
+
 const hasDetails = (fields: Json): boolean => isRecord(fields) && Object.keys(fields).some((key) => key !== 'type');
 
-function outputDuty(fields: Json = null): string {
+function outputWords(fields: Json = null): string {
   const type = isRecord(fields) ? typeOf(fields) : '';
   if (!hasDetails(fields)) return `produce the expected ${`${type} output`.trim()}`;
   return type === ''

@@ -1,14 +1,15 @@
 /**
- * A script: the schedule of a scenario, written step by step. It names messages by link, type, predicate and nth, and
+ * A script: the schedule of a scenario, as a list of instructions. It names messages by link, type, predicate and nth, and
  * waits up to a bound in virtual time. `ScriptRunner` executes it.
  */
 import type { Json, NodeId } from '#contract';
+import type { Description } from '../trace/violation-data.ts';
 import type { MessageMatch } from './plan.ts';
 
 /**
- * What a step waits for: a fact since the last action, or within the bound. Each fact satisfies at most one step.
- * `fields`: what every message or output that fits has in common, such as `{ type: 'reply', seq: 4 }`. It only tells a
- * report what was expected, and which request was waiting for it.
+ * What an instruction waits for: a fact since the last action, or within the bound. Each fact satisfies at most one
+ * instruction. `fields`: what every value that fits has in common, such as `{ type: 'reply', seq: 4 }`. It only tells
+ * a report what was expected, and which request was waiting for it.
  */
 export type Watch =
   | { readonly kind: 'sent' | 'delivered'; readonly match: MessageMatch; readonly fields?: Json }
@@ -18,7 +19,12 @@ export type Watch =
       readonly where?: (value: Json) => boolean;
       readonly fields?: Json;
     }
-  | { readonly kind: 'status'; readonly node: NodeId; readonly where: (status: Json) => boolean };
+  | {
+      readonly kind: 'status';
+      readonly node: NodeId;
+      readonly where: (status: Json) => boolean;
+      readonly fields?: Json;
+    };
 
 export type ScriptAction =
   | { readonly kind: 'request'; readonly node: NodeId; readonly request: Json }
@@ -63,21 +69,33 @@ export interface Leeway {
 }
 
 /** Ways for an `expect` to say more when it fails. */
-interface Diagnosis {
+export interface Diagnosis {
   /** A report follows the last request to this node, instead of the script's last action or match. */
   readonly sinceRequestTo?: NodeId;
   /** Adds to the sentence, from the last status of each node that is up. It returns '' if it has nothing to add. */
   readonly explain?: (statuses: { readonly [node: NodeId]: Json }) => string;
 }
 
-export type Step =
+export type Instruction =
   | ScriptAction
-  /** Must happen within `within` ms: otherwise the scenario's own rule is violated, and `sentence` explains how. */
-  | ({ readonly kind: 'expect'; readonly what: Watch; readonly within: number; readonly sentence: string } & Leeway &
-      Diagnosis)
-  /** Must not happen within `within` ms: otherwise that rule is violated, and `sentence` explains how. */
-  | { readonly kind: 'never'; readonly what: Watch; readonly within: number; readonly sentence: string }
+  /** Must happen within `within` ms: otherwise the scenario's own rule is violated, as described. */
+  | ({ readonly kind: 'expect'; readonly description: Description } & Waiting & Leeway & Diagnosis)
+  /** Must not happen within `within` ms: otherwise that rule is violated, as described. */
+  | ({ readonly kind: 'never'; readonly description: Description } & Waiting)
   /** May happen within `within` ms: an alternative design may leave it out. */
-  | { readonly kind: 'may'; readonly what: Watch; readonly within: number }
-  /** If it does not happen, the scenario is `not established`; `sentence` says what never happened. */
-  | { readonly kind: 'given'; readonly what: Watch; readonly within: number; readonly sentence: string };
+  | ({ readonly kind: 'may' } & Waiting)
+  /** If it does not happen, the scenario is `not established`. The description says what never happened. */
+  | ({ readonly kind: 'assume'; readonly description: Description } & Waiting);
+
+interface Waiting {
+  readonly what: Watch;
+  /** In ms. */
+  readonly within: number;
+}
+
+/** A script as its author writes it: any list of instructions can stand for one. */
+export type Script = readonly (Instruction | Script)[];
+
+/** The script as one flat list. Anything that is not a list is kept, so that a suite's validation can name it. */
+export const instructionsOf = (script: Script | Instruction): Instruction[] =>
+  Array.isArray(script) ? script.flatMap(instructionsOf) : [script as Instruction]; // it is not a list

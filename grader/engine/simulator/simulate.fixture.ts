@@ -8,7 +8,7 @@ import type { Facts } from '../trace/facts.ts';
 import { LiveBackend } from './live-backend.ts';
 import { wanting } from './observer.ts';
 import type { WorldPlan } from './plan.ts';
-import type { Step } from './script.ts';
+import type { Instruction } from './script.ts';
 import { ScriptRunner } from './script-runner.ts';
 import { World } from './world.ts';
 
@@ -17,7 +17,7 @@ export function simulate(
   program: SmallProgram,
   plan: WorldPlan,
   seed = 1,
-  script?: readonly Step[],
+  script?: readonly Instruction[],
 ): Facts['output'][] {
   const outputs: Facts['output'][] = [];
   const outcome = new World({

@@ -7,7 +7,8 @@ import { nodes, program } from '#dev/model-checking/parts';
 import { backendOf } from '../../grading/course/make-world.ts';
 import type { Scenario } from '../../grading/course/suite.ts';
 import { judgeRun } from '../../grading/judge/runs/judge-run.ts';
-import { property, Violation } from '../checkers/property.ts';
+import { property } from '../checkers/property.ts';
+import { Violation } from '../checkers/violation.ts';
 import type { WorldModel } from '../model-checker/model.ts';
 import type { Fault, Workload } from './plan.ts';
 
@@ -44,7 +45,9 @@ const onlyCurrent = property<{ count: number; current: string; hasArrived: boole
     output: (state, { value }) => ({ ...state, count: state.count + 1, current: `${value} ${state.count + 1}` }),
     crash: (state) => ({ ...state, current: '' }),
     request: (state, { request, ref }) =>
-      request === state.current ? { ...state, hasArrived: true } : new Violation(`${request} arrived`, ref, ref),
+      request === state.current
+        ? { ...state, hasArrived: true }
+        : new Violation({ facts: [ref] }, `${request} arrived`),
   },
 });
 
@@ -105,7 +108,10 @@ test('the path of a model check replays with the same results', () => {
     goal: '',
     exercised: () => true,
     initial: () => null,
-    on: { request: (state, { request, ref }) => (request === 'second 2' ? new Violation('it came', ref, ref) : state) },
+    on: {
+      request: (state, { request, ref }) =>
+        request === 'second 2' ? new Violation({ facts: [ref] }, 'it came') : state,
+    },
   });
   const model = { ...modelOf(true), properties: [second] };
   const steps = exploreModel(model, worker).violated[0]?.steps ?? [];

@@ -4,12 +4,12 @@ import { REFUSED } from '../base/codec.ts';
 import { mix, mixText } from '../base/draw.ts';
 import { toMicros } from '../base/time.ts';
 import { askedIdentity } from './deviations.ts';
-import type { RequestPlan, WorkloadRequest, WorkloadStep } from './plan.ts';
+import type { RequestPlan, WorkloadReaction, WorkloadRequest } from './plan.ts';
 import { controlEntry, Entry } from './queue.ts';
 import type { WorldState } from './world-state.ts';
 
 /** Stores the workload's next state and schedules its requests. */
-export function applyStep(world: WorldState, step: WorkloadStep<Json>): void {
+export function applyStep(world: WorldState, step: WorkloadReaction<Json>): void {
   world.workload = step.state;
   world.statusChanged = true;
   const { director } = world.setup;

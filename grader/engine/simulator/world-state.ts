@@ -6,7 +6,7 @@ import type { Json, NodeId } from '#contract';
 import { finish, mix, unit } from '../base/draw.ts';
 import { Heap } from '../base/heap.ts';
 import { type Micros, micros, toMicros } from '../base/time.ts';
-import type { Awaited } from '../trace/awaited.ts';
+import type { Overdue, Violation } from '../checkers/violation.ts';
 import type { HandlerEvent, NodeError, Ref, TraceEffect, TraceEvent } from '../trace/events.ts';
 import type { FactKind, Facts } from '../trace/facts.ts';
 import type { NodeBackend, WorldView } from './backend.ts';
@@ -21,7 +21,7 @@ import {
   defaults,
   type RequestPlan,
   type TriggeredFault,
-  type WorkloadStep,
+  type WorkloadReaction,
   type WorldPlan,
 } from './plan.ts';
 import { Entry } from './queue.ts';
@@ -72,10 +72,10 @@ export type Outcome =
   | { readonly kind: 'stopped' }
   | { readonly kind: 'node-error'; readonly node: NodeId; readonly event: number; readonly nodeError: NodeError }
   /** An `expect` of the script timed out. */
-  | { readonly kind: 'overdue'; readonly because: string; readonly awaited: Awaited }
+  | { readonly kind: 'overdue'; readonly violation: Overdue }
   /** A `never` of the script did not hold. */
-  | { readonly kind: 'unexpected'; readonly because: string; readonly first: Ref; readonly second: Ref }
-  /** A `given` of the script never happened. */
+  | { readonly kind: 'unexpected'; readonly violation: Violation }
+  /** An `assume` of the script never happened. */
   | { readonly kind: 'not-given'; readonly because: string }
   /** The run had more than `max` events, or more than `max` of something that leads to ever more events. */
   | { readonly kind: 'events-max'; readonly max: number; readonly of?: Counted };
@@ -112,7 +112,7 @@ export interface Director {
    */
   readonly takesOver?: {
     planned(requests: readonly RequestPlan[]): void;
-    applied(step: WorkloadStep<Json>): void;
+    applied(step: WorkloadReaction<Json>): void;
   };
 }
 

@@ -13,7 +13,7 @@ import type { ProtocolCodecs } from './effects.ts';
 import { LiveBackend } from './live-backend.ts';
 import { wanting } from './observer.ts';
 import type { AnyWorkload, TriggeredFault, WorldPlan } from './plan.ts';
-import type { Step } from './script.ts';
+import type { Instruction } from './script.ts';
 import { ScriptRunner } from './script-runner.ts';
 import { World } from './world.ts';
 
@@ -85,7 +85,7 @@ interface Case {
   readonly plan: Partial<WorldPlan>;
   readonly say?: readonly (readonly [at: number, node: string, text: string])[];
   readonly workload?: AnyWorkload;
-  readonly script?: readonly Step[];
+  readonly script?: readonly Instruction[];
   readonly seed?: number;
 }
 
@@ -564,7 +564,7 @@ describe('a world', () => {
 
 describe('a script', () => {
   const said = (text: string) => (message: Json) => (message as { text: string }).text === text;
-  const ask = (node: string, text: string): Step => ({ kind: 'request', node, request: { type: 'word', text } });
+  const ask = (node: string, text: string): Instruction => ({ kind: 'request', node, request: { type: 'word', text } });
   test('holds, waits, releases', () => {
     expect(
       traceOf({
@@ -572,19 +572,24 @@ describe('a script', () => {
         script: [
           { kind: 'hold', match: { to: 'p2' } },
           ask('p1', 'all x'),
-          { kind: 'expect', what: { kind: 'delivered', match: { to: 'p3' } }, within: 10, sentence: 'p3 must hear x' },
+          {
+            kind: 'expect',
+            what: { kind: 'delivered', match: { to: 'p3' } },
+            within: 10,
+            description: 'p3 must hear x',
+          },
           {
             kind: 'never',
             what: { kind: 'delivered', match: { to: 'p2' } },
             within: 20,
-            sentence: 'p2 must not hear x yet',
+            description: 'p2 must not hear x yet',
           },
           { kind: 'release', match: {} },
           {
             kind: 'expect',
             what: { kind: 'delivered', match: { to: 'p2', where: said('x') } },
             within: 10,
-            sentence: 'p2 must hear x',
+            description: 'p2 must hear x',
           },
         ],
       }),
@@ -604,7 +609,7 @@ describe('a script', () => {
     ['given', 'not-given'],
     ['may', undefined],
   ] as const)('a missing %s ends as %s', (kind, outcome) => {
-    const step = { kind, what: { kind: 'output' }, within: 10, sentence: 'something must be said' } as Step;
+    const step = { kind, what: { kind: 'output' }, within: 10, sentence: 'something must be said' } as Instruction;
     const { world } = play({ plan: {}, script: [step] }, live());
     expect(world.outcome?.kind).toBe(outcome ?? 'finished');
   });
@@ -613,11 +618,11 @@ describe('a script', () => {
     ['crashed, after its request', [ask('p1', 'random'), { kind: 'wait', ms: 2 }, { kind: 'crash', node: 'p1' }], 4],
     ['held, which is no event', [ask('p1', 'random'), { kind: 'wait', ms: 2 }, { kind: 'hold', match: {} }], 3],
   ] as const)('what is missing is waited for since the last deed: %s', (_, steps, event) => {
-    const missing: Step = {
+    const missing: Instruction = {
       kind: 'expect',
       what: { kind: 'sent', match: {} },
       within: 10,
-      sentence: 'nothing is sent',
+      description: 'nothing is sent',
     };
     const { world } = play({ plan: {}, script: [...steps, missing] }, live());
     expect(world.outcome).toMatchObject({ kind: 'overdue', awaited: { since: refOf(event, 0) } });
@@ -632,7 +637,13 @@ describe('a script', () => {
     ],
     ['is forgotten when its node crashes', true, { kind: 'crash', node: 'p1' }, { because: 'Silence.' }],
   ] as const)('an output before the wait %s', (_, mayBeEarly, action, outcome) => {
-    const step: Step = { kind: 'expect', what: { kind: 'output' }, within: 10, sentence: 'Silence.', mayBeEarly };
+    const step: Instruction = {
+      kind: 'expect',
+      what: { kind: 'output' },
+      within: 10,
+      description: 'Silence.',
+      mayBeEarly,
+    };
     const { world } = play({ plan: {}, script: [ask('p1', 'now'), { kind: 'wait', ms: 2 }, action, step] }, live());
     expect(world.outcome).toMatchObject(outcome);
   });
@@ -644,14 +655,20 @@ describe('a script', () => {
     const request = (at: number, text: string) => ({ at, node: 'p1', request: { type: 'word', text } });
     const requests = [...times.map((at) => request(at, 'send p2 x')), request(20, 'now')];
     const progress = () => () => true;
-    const step: Step = { kind: 'expect', what: { kind: 'output' }, within: 10, sentence: 'Silence.', progress };
+    const step: Instruction = {
+      kind: 'expect',
+      what: { kind: 'output' },
+      within: 10,
+      description: 'Silence.',
+      progress,
+    };
     expect(play({ plan: { requests }, script: [step] }, live()).world.outcome?.kind).toBe(outcome);
   });
   test('never: a violation when the fact happens', () => {
     const { world } = play(
       {
         plan: {},
-        script: [ask('p1', 'now'), { kind: 'never', what: { kind: 'output' }, within: 10, sentence: 'silence' }],
+        script: [ask('p1', 'now'), { kind: 'never', what: { kind: 'output' }, within: 10, description: 'silence' }],
       },
       live(),
     );

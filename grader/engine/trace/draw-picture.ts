@@ -3,16 +3,31 @@ import type { Json } from '#contract';
 import type { Box, Colour, DrawPicture, NodeView, Picture, PictureRow } from './picture.ts';
 import { short } from './short.ts';
 import { harmless, mentions, shorten } from './text.ts';
+import type { DetailedViolation } from './violation-data.ts';
 
 const ROWS_MAX = 32;
 const COLUMNS_MAX = 40;
 /** Views wrap a legend, so this only guards against one that quotes a program's huge value. */
 const LEGEND_MAX = 600;
 
-/** `violation`: as in `DrawPicture`. */
-export function pictureOf(nodes: readonly NodeView[], draw: DrawPicture | undefined, violation = ''): Picture {
+/** The failure of the counterexample that a picture belongs to. */
+export interface PicturedFailure {
+  readonly violation: DetailedViolation;
+  /** Its sentence. The lab's picture does not get it, but the reader must find the nodes that it names. */
+  readonly because: string;
+}
+
+export function pictureOf(
+  nodes: readonly NodeView[],
+  draw: DrawPicture | undefined,
+  failure?: PicturedFailure,
+): Picture {
   try {
-    return bounded(draw?.(nodes, violation) ?? defaultPicture(nodes), nodes, violation);
+    return bounded(
+      draw?.(nodes, failure?.because ?? '', failure?.violation) ?? defaultPicture(nodes),
+      nodes,
+      failure?.because,
+    );
   } catch (error) {
     // A picture is part of a report, and the messages of built-in errors depend on the version of Node.js.
     let reason = 'it threw';
@@ -79,14 +94,14 @@ export function someRows(rows: readonly PictureRow[], max: number, wanted: (node
   return rows.filter((row) => kept.has(row));
 }
 
-function bounded({ legend, columns, rows }: Picture, nodes: readonly NodeView[], violation = ''): Picture {
+function bounded({ legend, columns, rows }: Picture, nodes: readonly NodeView[], because = ''): Picture {
   const down = new Set(nodes.filter(({ isUp }) => !isUp).map(({ node }) => node));
   const width = Math.min(columns.length, COLUMNS_MAX);
   const more = rows.length > ROWS_MAX ? ` The run has ${rows.length} nodes, too many to show.` : '';
   return {
     legend: clipped(legend, LEGEND_MAX) + more,
     columns: columns.slice(0, width).map((heading) => clipped(heading, 24)),
-    rows: someRows(rows, ROWS_MAX, (node) => mentions(violation, node)).map(
+    rows: someRows(rows, ROWS_MAX, (node) => mentions(because, node)).map(
       ({ node, summary, badge, colour, isHighlighted, boxes }) => ({
         node: clipped(node, 24),
         summary: clipped(summary, 48),

@@ -55,7 +55,7 @@ export interface Facts<T extends ProtocolTypes = JsonTypes> {
      * The node's index in `nodes`. Every handler emits this fact, and looking a node up by name takes longer than most
      * rules do.
      */
-    readonly place: number;
+    readonly nodeIndex: number;
     /** Earlier than `at` if the handler waited for a write. */
     readonly began: Micros;
     readonly from: NodeId | null;

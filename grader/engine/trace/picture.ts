@@ -5,6 +5,7 @@
  */
 import type { Json, NodeId } from '#contract';
 import type { JsonTypes, ProtocolTypes } from './facts.ts';
+import type { DetailedViolation } from './violation-data.ts';
 
 export interface Picture {
   /** How to read the boxes, in a few short sentences. A terminal replaces "dashed" with "in round brackets". */
@@ -81,13 +82,14 @@ export interface NodeView<T extends ProtocolTypes = JsonTypes> {
 
 /**
  * A pure function that must cope with any program, however wrong, and with every protocol of its lab. It returns
- * undefined to get the default picture. `violation` is the sentence of a counterexample, or else ''. If not everything
- * fits, the picture must keep the keys or indices that this sentence names.
+ * undefined to get the default picture. `violation` is that of a counterexample, and undefined in any other run. If not
+ * everything fits, the picture must keep the keys or indices that it involves.
  */
 // biome-ignore lint/suspicious/noExplicitAny: only the lab knows the types of its protocols
 export type DrawPicture<T extends ProtocolTypes = any> = (
   nodes: readonly NodeView<T>[],
-  violation: string,
+  sentence: string, // TRANSITION
+  violation?: DetailedViolation,
 ) => Picture | undefined;
 
 /** A legend may explain only what its picture uses. So pictures that share one legend need the sentences of all. */
@@ -96,12 +98,20 @@ export const legendSentences = ({ legend }: Picture): string[] => legend.split(/
 /** Joins the sentences that apply. */
 export const legendOf = (...sentences: readonly (string | false)[]): string => sentences.filter(Boolean).join(' ');
 
-/** A report explains only what its picture shows. Elsewhere, `violation` is '', and one legend serves a whole run. */
-export const explainsDashes = (rows: readonly PictureRow[], violation: string): boolean =>
-  violation === '' || rows.some(({ boxes }) => boxes.some(({ isTentative }) => isTentative));
+/** A report explains only what its picture shows. Without a `violation`, one legend serves a whole run. */
+export const explainsDashes = (
+  rows: readonly PictureRow[],
+  violation: DetailedViolation | string | undefined,
+): boolean =>
+  // TRANSITION
+  !violation || rows.some(({ boxes }) => boxes.some(({ isTentative }) => isTentative));
 
 /** Adds what dashed boxes mean to the legend, if it `explainsDashes`. */
-export function withDashes(meaning: string, violation: string, picture: Picture): Picture {
+export function withDashes(
+  meaning: string,
+  violation: DetailedViolation | string | undefined,
+  picture: Picture,
+): Picture {
   const dashes = explainsDashes(picture.rows, violation) && `Dashed: ${meaning}.`;
   return { ...picture, legend: legendOf(picture.legend, dashes) };
 }

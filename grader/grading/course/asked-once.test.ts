@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { askedOnce } from './asked-once.ts';
-import { ask, crash, restart, wait } from './steps.ts';
+import { ask, crash, restart, wait } from './script.ts';
 
 const requests = ['read', 'write'].map((id) => ({ id, title: `a ${id}`, ask: [ask('a', id)], answer: [wait(1)] }));
 const changes = ['b', 'c'].map((id) => ({

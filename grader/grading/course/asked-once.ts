@@ -2,16 +2,16 @@
  * Scripts in which a client asks once and then stays silent, while its request waits across a change. A storm's clients
  * hide a forgotten request: they retry, and any later request makes the program look at its waiting ones again.
  */
-import type { Step } from '../../engine/simulator/script.ts';
+import type { Instruction } from '../../engine/simulator/script.ts';
 
 export interface SingleRequest {
   /** Starts the test's id: "read". */
   readonly id: string;
   /** "a read" */
   readonly title: string;
-  readonly ask: readonly Step[];
+  readonly ask: readonly Instruction[];
   /** Expects the answer. It may come during the change, so set `mayBeEarly`, or leave the verdict to a property. */
-  readonly answer: readonly Step[];
+  readonly answer: readonly Instruction[];
 }
 
 export interface ChangeWhileWaiting {
@@ -20,9 +20,9 @@ export interface ChangeWhileWaiting {
   /** Follows "while": "a dead voter is removed". */
   readonly title: string;
   /** Leads to a state in which a request has to wait. */
-  readonly stall: readonly Step[];
+  readonly stall: readonly Instruction[];
   /** After these steps, the request can be answered. No client may ask anything in them. */
-  readonly change: readonly Step[];
+  readonly change: readonly Instruction[];
 }
 
 /** The id, title and script of a scenario for each request and change. Any further fields of a change are kept. */

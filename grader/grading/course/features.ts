@@ -16,7 +16,7 @@ export interface Feature<T extends ProtocolTypes = JsonTypes> {
   readonly excludes?: readonly string[];
 }
 
-/** A lab exports these from `tests/rules/domain.ts`, as `features`. */
+/** A lab exports these from `tests/worlds/domain.ts`, as `features`. */
 export interface Features<T extends ProtocolTypes = JsonTypes> {
   readonly [name: string]: Feature<T>;
 }

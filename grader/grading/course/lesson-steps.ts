@@ -3,16 +3,19 @@
  * Checks earn no points. They only tell a student how far they have got (`judge/lab/next-steps.ts`).
  */
 import type { Json } from '#contract';
-import type { Step, Watch } from '../../engine/simulator/script.ts';
+import { type Instruction, instructionsOf, type Script, type Watch } from '../../engine/simulator/script.ts';
+import type { Description } from '../../engine/trace/violation-data.ts';
 import type { LessonStep, PropertyTest, Rule, Scenario, StepCheck, Test } from './suite.ts';
 
 /** A scenario that exists only to check a step. Its run ends when its script does. */
-type OwnScenario = Pick<Scenario, 'protocol' | 'world' | 'script'> & Partial<Pick<Scenario, 'properties'>>;
+type OwnScenario = Pick<Scenario, 'protocol' | 'world'> & { readonly script: Script } & Partial<
+    Pick<Scenario, 'properties'>
+  >;
 type OwnPropertyTest = Pick<PropertyTest, 'call' | 'cases' | 'check'>;
 type Check = (Scenario | OwnScenario | OwnPropertyTest) & Pick<StepCheck, 'about'>;
 
 /** Names the hint or common mistake, by its title in the lesson, that a student gets first if this check fails. */
-export const about = (title: string, check: Check): Check => ({ ...check, about: title });
+export const withHint = (title: string, check: Check): Check => ({ ...check, about: title });
 
 /**
  * The checks of one step, named `step-a4`, `step-a4-2`, … A check passes if its script finishes and none of its
@@ -27,9 +30,9 @@ export function lessonStep(id: string, title: string, file: string, checks: read
     source: 'the lesson',
     cause: [],
   };
-  return checks.map((check, place) => {
+  return checks.map((check, index) => {
     const common = {
-      id: place === 0 ? name : `${name}-${place + 1}`,
+      id: index === 0 ? name : `${name}-${index + 1}`,
       title: 'title' in check ? check.title : `a check of step ${id}`,
       part: partOfStep(id),
       step: { id, title, file },
@@ -39,7 +42,9 @@ export function lessonStep(id: string, title: string, file: string, checks: read
     if ('call' in check) return { ...check, ...common, kind: 'property-test' };
     const { protocol, world, properties = [] } = check;
     // Whatever keeps the script from finishing is a failure, with a run to look at.
-    const script = check.script.map((it): Step => (it.kind === 'given' ? { ...it, kind: 'expect' } : it));
+    const script = instructionsOf(check.script).map(
+      (it): Instruction => (it.kind === 'assume' ? { ...it, kind: 'expect' } : it),
+    );
     if (!('kind' in check)) script.push({ kind: 'end' });
     return { ...common, kind: 'scenario', protocol, world, properties, script };
   });
@@ -48,13 +53,13 @@ export function lessonStep(id: string, title: string, file: string, checks: read
 /** The fields that are the same in every property that exists only to check a step. */
 export const ofLesson = { kind: 'always', class: 'convention', source: 'the lesson', cause: [] } as const;
 
-/** A script in which a helper's list of steps can stand for one step. `flat()` turns it into a plain one. */
-export type NestedScript = readonly (Step | readonly Step[])[];
+/** @deprecated TRANSITION */
+export type NestedScript = readonly (Instruction | readonly Instruction[])[];
 
-/** `expect` and `never` for checks that always wait equally long. `within` is in ms. */
+/** @deprecated TRANSITION */
 export const expectations = (within: number) => ({
-  must: (what: Watch, sentence: string): Step => ({ kind: 'expect', what, within, sentence }),
-  mustNot: (what: Watch, sentence: string): Step => ({ kind: 'never', what, within, sentence }),
+  must: (what: Watch, description: Description): Instruction => ({ kind: 'expect', what, within, description }),
+  mustNot: (what: Watch, description: Description): Instruction => ({ kind: 'never', what, within, description }),
 });
 
 /** Two cases for a function that compares its first two arguments: one in each order. */

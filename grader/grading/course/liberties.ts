@@ -1,6 +1,7 @@
 /** Makes our peers forgo liberties, and watches whether a program's own nodes take one. */
 import type { Json, NodeId } from '#contract';
-import { type AnyProperty, property, Violation } from '../../engine/checkers/property.ts';
+import { type AnyProperty, property } from '../../engine/checkers/property.ts';
+import { Violation } from '../../engine/checkers/violation.ts';
 import type { Prune } from '../../engine/model-checker/model.ts';
 import type { NodePlan, WorldPlan } from '../../engine/simulator/plan.ts';
 import type { Interceptor, Send } from '../../engine/simulator/world-state.ts';
@@ -88,7 +89,7 @@ export const neverTaken = (liberty: Liberty, peers: readonly NodeId[]): AnyPrope
     on: {
       send(state, send) {
         const { isTaken } = watch(liberty, state, send, !peers.includes(send.node));
-        return isTaken ? new Violation(`${send.node} ${liberty.does}.`, send.ref, send.ref) : state;
+        return isTaken ? new Violation({ facts: [send.ref] }, `${send.node} ${liberty.does}.`) : state;
       },
     },
   });

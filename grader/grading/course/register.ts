@@ -6,7 +6,7 @@ import type { Json, NodeId } from '#contract';
 import { type RegisterInput, register } from '../../engine/checkers/consistency/models.ts';
 import { linearizable } from '../../engine/checkers/consistent.ts';
 import type { AnyProperty } from '../../engine/checkers/property.ts';
-import type { Workload, WorkloadStep } from '../../engine/simulator/plan.ts';
+import type { Workload, WorkloadReaction } from '../../engine/simulator/plan.ts';
 import type { RegisterReply, RegisterRequest } from './schemas.ts';
 import type { Rule } from './suite.ts';
 
@@ -35,7 +35,7 @@ export function registerClients(clients: readonly (readonly RegisterOperation[])
       return { node, after, request, optional: true };
     }),
   );
-  const finish = (progress: Progress, id: string): WorkloadStep<Progress> => {
+  const finish = (progress: Progress, id: string): WorkloadReaction<Progress> => {
     for (const [client, script] of scripts.entries()) {
       const current = progress[client] ?? 0;
       if (script[current]?.request.id !== id) continue;

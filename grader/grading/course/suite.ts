@@ -10,9 +10,10 @@ import { noSubstitutes, type Substitutes } from '../../engine/base/substitutes.t
 import { type AnyProperty, type PropertyContext, type Rule, unscored } from '../../engine/checkers/property.ts';
 import type { WorldModel } from '../../engine/model-checker/model.ts';
 import type { AnyWorkload, NodePlan, WorldPlan } from '../../engine/simulator/plan.ts';
-import type { Step } from '../../engine/simulator/script.ts';
+import { type Instruction, instructionsOf, type Script } from '../../engine/simulator/script.ts';
 import type { FactKind, Facts } from '../../engine/trace/facts.ts';
 import type { DrawPicture } from '../../engine/trace/picture.ts';
+import type { Description } from '../../engine/trace/violation-data.ts';
 import type { Liberty } from './liberty.ts';
 import { referenceName } from './manifest.ts';
 
@@ -137,10 +138,10 @@ export interface Scenario extends TestBase {
   readonly kind: 'scenario';
   readonly protocol: Protocol;
   readonly properties: readonly AnyProperty[];
-  /** The rule that the `expect` and `never` steps check. */
+  /** The rule that the `expect` and `never` instructions of its script check. */
   readonly ownRule: Rule;
   readonly world: PlannedWorld;
-  readonly script: readonly Step[];
+  readonly script: readonly Instruction[];
   /** Builds both again for a shrunk run; see `withSubstitutes`. */
   readonly rebuild?: (substitutes: Substitutes) => Pick<Scenario, 'world' | 'script'>;
   /**
@@ -160,8 +161,8 @@ export interface PropertyTest extends TestBase {
   readonly cases:
     | { readonly table: readonly (readonly Json[])[] }
     | { readonly arbitrary: Arbitrary<Json[]>; readonly runs: number };
-  /** What is wrong with the answer, as a sentence; undefined when it is correct. */
-  readonly check: (args: readonly Json[], answer: Json) => string | undefined;
+  /** What is wrong with the answer, if anything. */
+  readonly check: (args: readonly Json[], answer: Json) => Description | undefined;
 }
 
 /**
@@ -287,7 +288,7 @@ export interface Suite {
   readonly lab: string;
   readonly public: readonly Test[];
   readonly hidden: readonly Test[];
-  /** From the lab's `tests/steps.ts`, in the order of the lesson. */
+  /** From the lab's `tests/steps/index.ts`, in the order of the lesson. */
   readonly stepChecks?: readonly StepCheck[];
   /** From the lab's `tests/picture.ts`. No verdict depends on it, so it is not part of the suite's hash. */
   readonly picture?: DrawPicture | undefined;
@@ -307,11 +308,14 @@ export const testsOf = (part: string, protocol: Protocol) => ({
   part,
   protocol,
   storm: (test: Omit<Storm, 'kind' | 'part' | 'protocol'>): Storm => ({ kind: 'storm', part, protocol, ...test }),
-  scenario: (test: Omit<Scenario, 'kind' | 'part' | 'protocol'>): Scenario => ({
+  scenario: (
+    test: Omit<Scenario, 'kind' | 'part' | 'protocol' | 'script'> & { readonly script: Script },
+  ): Scenario => ({
     kind: 'scenario',
     part,
     protocol,
     ...test,
+    script: instructionsOf(test.script),
   }),
   /** A statistical test that earns no points, and only puts a table in the report. */
   experiment: (test: Omit<StatisticalTest, 'kind' | 'part' | 'protocol' | 'metrics'>): StatisticalTest =>

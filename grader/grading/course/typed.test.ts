@@ -2,7 +2,7 @@
 import { expect, expectTypeOf, test } from 'vitest';
 import { type Protocol, roleOf, Type } from './index.ts';
 import { record, tagged } from './schemas.ts';
-import * as steps from './steps.ts';
+import * as script from './script.ts';
 import { optionsAt, type TypesOf, typed } from './typed.ts';
 
 const protocol = {
@@ -41,15 +41,15 @@ expectTypeOf<Types['output']>().toEqualTypeOf<number | null>();
 expectTypeOf<TypesOf<typeof protocol, unknown, 'server'>['output']>().toEqualTypeOf<number>();
 
 // Checked by `tsc`: the steps of a script are typed too.
-const { ask, sent } = typed<Types>().steps;
-sent({ where: ({ round }) => round === 1 });
+const { ask, sendsMatching } = typed<Types>().script;
+sendsMatching({ where: ({ round }) => round === 1 });
 // @ts-expect-error: the field is called `round`
-sent({ where: ({ ruond }) => ruond === 1 });
+sendsMatching({ where: ({ ruond }) => ruond === 1 });
 // @ts-expect-error: no request has this type
 ask('c', { type: 'stop' });
 
 test('nothing is wrapped at run time', () => {
   const holds = () => true;
   expect(typed<Types>().whereMessage(holds)).toBe(holds);
-  expect(typed<Types>().steps).toBe(steps);
+  expect(typed<Types>().script).toBe(script);
 });

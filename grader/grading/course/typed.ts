@@ -5,15 +5,17 @@
  */
 import type { Static } from '@sinclair/typebox';
 import type { Json, NodeId } from '#contract';
+import type { FailingRun } from '../../engine/checkers/failing-run.ts';
 import type { LikelyCause } from '../../engine/checkers/likely-cause.ts';
-import { type Fold, type Property, property } from '../../engine/checkers/property.ts';
+import { type AnyProperty, type Fold, type Property, property } from '../../engine/checkers/property.ts';
 import type { Prune } from '../../engine/model-checker/model.ts';
 import type { MessageMatch, Workload, WorldPlan } from '../../engine/simulator/plan.ts';
-import type { Step, Watch } from '../../engine/simulator/script.ts';
+import type { Instruction, Watch } from '../../engine/simulator/script.ts';
 import type { ProtocolTypes } from '../../engine/trace/facts.ts';
 import { type Domain, domain } from './domain.ts';
 import type { Liberty } from './liberty.ts';
-import * as steps from './steps.ts';
+import { type NodeRule, nodeRule } from './node-rule.ts';
+import * as script from './script.ts';
 import type { Protocol, SingleMetricTest, StatisticalTest } from './suite.ts';
 
 type FieldOf<Union> = Union extends object ? keyof Union : never;
@@ -41,25 +43,31 @@ export interface TypesOf<P extends Protocol, Options = unknown, Name extends key
 type Predicate<Value> = (value: Value) => boolean;
 type Match<T extends ProtocolTypes> = Omit<MessageMatch, 'where'> & { readonly where?: Predicate<Loose<T['message']>> };
 
-interface TypedSteps<T extends ProtocolTypes> {
-  readonly ask: (node: NodeId, request: T['request']) => Step;
-  readonly hold: (match: Match<T>) => Step;
-  readonly release: (match: Match<T>) => Step;
-  readonly discard: (match: Match<T>) => Step;
-  readonly sent: (match: Match<T>) => Watch;
+interface TypedScript<T extends ProtocolTypes> {
+  readonly ask: (node: NodeId, request: T['request']) => Instruction;
+  readonly hold: (match: Match<T>) => Instruction;
+  readonly release: (match: Match<T>) => Instruction;
+  readonly discard: (match: Match<T>) => Instruction;
+  readonly sendsMatching: (match: Match<T>) => Watch;
   readonly delivered: (match: Match<T>) => Watch;
-  readonly status: (node: NodeId, where: Predicate<T['status']>) => Watch;
+  readonly status: (node: NodeId, wanted: Partial<T['status']> | Predicate<T['status']>) => Watch;
 }
 
 interface Typed<T extends ProtocolTypes> {
   readonly property: <S>(definition: Property<S, T>) => Property<S>;
+  readonly nodeRule: <Known = null, Shared = null>(definition: NodeRule<Known, Shared, T>) => AnyProperty;
   /** The `fold` of a statistical test, with `metric` if the test has a single metric. */
   readonly fold: {
     <S>(definition: Fold<S, T> & { readonly metric: (state: S) => number | undefined }): SingleMetricTest['fold'];
     <S>(definition: Fold<S, T>): StatisticalTest['fold'];
   };
-  /** A likely cause that looks at the run. */
-  readonly cause: (definition: LikelyCause<T>) => LikelyCause;
+  /** @deprecated TRANSITION */
+  readonly cause: (
+    definition: Omit<LikelyCause, 'text' | 'if'> & {
+      text: string | ((run: FailingRun<T>) => string | undefined);
+      if?: (run: FailingRun<T>) => boolean;
+    },
+  ) => LikelyCause;
   readonly liberty: <Memory>(definition: Liberty<Memory, T['message']>) => Liberty;
   readonly prune: <S>(definition: Prune<S, T>) => Prune;
   readonly workload: <S>(definition: Workload<S, T>) => Workload<S>;
@@ -68,8 +76,8 @@ interface Typed<T extends ProtocolTypes> {
     readonly holds: (statuses: readonly (T['status'] | null)[], workload: S) => boolean;
     readonly for: number;
   }) => NonNullable<WorldPlan['endsWhen']>;
-  readonly steps: Omit<typeof steps, keyof TypedSteps<T>> & TypedSteps<T>;
-  /** A predicate on messages that several steps or filters share. */
+  readonly script: Omit<typeof script, keyof TypedScript<T>> & TypedScript<T>;
+  /** A predicate on messages that several instructions or filters share. */
   readonly whereMessage: (predicate: Predicate<Loose<T['message']>>) => Predicate<Json>;
   readonly whereOutput: (predicate: Predicate<T['output']>) => Predicate<Json>;
   readonly domain: <D extends Domain<T>>(entries: D) => { readonly [Name in keyof D]: Untyped<D[Name]> };
@@ -88,13 +96,14 @@ const untyped: { readonly [Name in keyof Typed<ProtocolTypes>]: unknown } = {
   prune: same,
   workload: same,
   endsWhen: same,
-  steps,
+  script,
+  nodeRule,
   whereMessage: same,
   whereOutput: same,
   domain,
 };
 
-/** `const { property, steps } = typed<TypesOf<typeof protocol, Options>>();` */
+/** `const { property, script } = typed<TypesOf<typeof protocol, Options>>();` */
 export const typed = <T extends ProtocolTypes>() =>
   // Every value is checked against its schema before a rule sees it, and options come from the lab's own worlds.
   untyped as Typed<T>;

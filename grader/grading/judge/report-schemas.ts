@@ -6,6 +6,7 @@ import type { Cycle } from '../../engine/trace/cycle.ts';
 import type { TraceEvent } from '../../engine/trace/events.ts';
 import type { Picture } from '../../engine/trace/picture.ts';
 import type { Quorums } from '../../engine/trace/quorums.ts';
+import type { ViolationData } from '../../engine/trace/violation-data.ts';
 
 export const closed = { additionalProperties: false };
 export const nullable = <T extends Parameters<typeof Type.Union>[0][number]>(schema: T) =>
@@ -89,7 +90,7 @@ const Wait = Type.Object(
     since: nullable(Type.Integer()),
     /** The number of the event that ended the wait too late, if there is one. */
     until: Type.Optional(Type.Integer()),
-    /** For a step of a script: what the nodes did instead, as a sentence. */
+    /** For a script's `expect`: what the nodes did instead, as a sentence. */
     instead: Type.Optional(Type.String()),
     /** When the run ended; null if its timers do not follow the clock, as in a model check. */
     endMicros: nullable(Type.Number()),
@@ -102,6 +103,45 @@ const Wait = Type.Object(
   closed,
 );
 export type Wait = Static<typeof Wait>;
+
+const EffectKind = oneOf('send', 'output', 'write', 'put', 'set-timer', 'cancel-timer', 'status');
+
+/** See `engine/trace/violation-data.ts`. */
+const Violation = Type.Unsafe<ViolationData>(
+  Type.Object(
+    {
+      rule: nullable(Type.String()),
+      nodes: Ids,
+      effects: Type.Array(Type.Integer()),
+      subject: Type.Optional(
+        Type.Object(
+          {
+            kind: EffectKind,
+            node: Type.String(),
+            ref: Type.Integer(),
+            path: Type.Array(Type.Union([Type.String(), Type.Number()])),
+            value: Type.Optional(Type.Unknown()),
+            expected: Type.Optional(Type.Object({})),
+          },
+          closed,
+        ),
+      ),
+      absent: Type.Optional(
+        Type.Object(
+          {
+            kind: EffectKind,
+            pattern: Type.Optional(Type.Unknown()),
+            types: Type.Optional(Ids),
+            to: Type.Optional(Ids),
+            due: Type.Object({ from: Type.Integer(), to: Type.Integer() }, closed),
+          },
+          closed,
+        ),
+      ),
+    },
+    closed,
+  ),
+);
 
 export const Counterexample = Type.Object(
   {
@@ -122,6 +162,8 @@ export const Counterexample = Type.Object(
     /** How the run was shrunk; null if it was not. */
     shrunk: nullable(Type.Object({ fromEvents: Type.Integer(), replays: Type.Integer() }, closed)),
     facts: Type.Array(FactText),
+    /** What `because` says, as data. Absent if no run violates a rule or throws, as in a property test or a flood. */
+    violation: Type.Optional(Violation),
     /**
      * Set if the failure is that something did not happen. `facts` then cites where the wait began,
      * and what happened instead or too late.

@@ -36,7 +36,7 @@ export const publicEntry = (lab: string): string => `labs/${lab}/tests/public.su
 
 /** The module with the checks of the lesson's steps. Undefined if the lab has none. */
 export const stepsEntry = (lab: string, root: string): string | undefined =>
-  ifInCourse(`labs/${lab}/tests/steps.ts`, root);
+  ifInCourse(`labs/${lab}/tests/steps/index.ts`, root);
 
 export const suiteEntries = (lab: string, root: string): string[] =>
   [publicEntry(lab), hiddenEntry(lab, root) ?? [], stepsEntry(lab, root) ?? []].flat();
@@ -111,7 +111,7 @@ export async function loadSuite(lab: string, root: string = courseRoot): Promise
   return suite;
 }
 
-export const domainEntry = (lab: string): string => `labs/${lab}/tests/rules/domain.ts`;
+export const domainEntry = (lab: string): string => `labs/${lab}/tests/worlds/domain.ts`;
 
 /** What the lab promises about its worlds; undefined when it has no such file. */
 export async function loadDomain(

@@ -3,10 +3,13 @@
  * the report of every variant, so a lab's author hears of a test that would show a student something false.
  */
 
+import { isDeepStrictEqual } from 'node:util';
+import type { Json } from '#contract';
 import { citedEvents } from '../../engine/trace/describe.ts';
 import { effectOf, eventOf, type HandlerEvent, type Send, sentOf } from '../../engine/trace/events.ts';
 import { typeOf } from '../../engine/trace/short.ts';
 import { mentions } from '../../engine/trace/text.ts';
+import type { ExpectedValue } from '../../engine/trace/violation-data.ts';
 import type { Counterexample } from '../../grading/judge/report.ts';
 import { idsIn } from '../../views/diagram/ids.ts';
 import { drawnEvents } from '../../views/diagram/key-events.ts';
@@ -22,6 +25,7 @@ export function untruthsIn(run: Counterexample): string[] {
     ...undrawnCitations(run),
     ...hiddenNames(run),
     ...privateTerms(run),
+    ...unsoundData(run),
   ];
 }
 
@@ -29,6 +33,37 @@ const handlersOf = ({ events }: Counterexample): HandlerEvent[] => events.filter
 
 const sentencesOf = ({ rule, because, wait, diagnosis, cause }: Counterexample): string[] =>
   [rule, because, wait?.duty, wait?.instead, diagnosis, cause].filter((it) => typeof it === 'string');
+
+/** A violation says what it is about, and the run bears that out. */
+export function unsoundData({ violation, played = [] }: Counterexample): string[] {
+  if (!violation?.rule) return [];
+  const { rule, nodes, subject, absent } = violation;
+  const problem = (text: string) => [`its violation of ${rule} ${text}`];
+  if (subject === undefined && absent === undefined)
+    return problem('is about nothing in its run. Give it a `subject` that the run has, or say what is `absent`');
+  if (subject === undefined) return [];
+  const { kind, ref, path, value, expected } = subject;
+  const field = `${[kind, ...path].join('.')} in #${eventOf(ref)}`;
+  const blamed = nodes.find((node) => played.includes(node));
+  if (blamed !== undefined) return problem(`blames ${blamed}, which the test plays`);
+  if (value === undefined && expected === undefined) return problem(`names ${field}, but there is no such field`);
+  if (expected !== undefined && isAsExpected(value, expected)) return problem(`names ${field}, which is as expected`);
+  return [];
+}
+
+function isAsExpected(value: Json | undefined, expected: ExpectedValue<Json>): boolean {
+  const { is, isNot, oneOf, atLeast, atMost, above, below } = expected;
+  const number = typeof value === 'number' ? value : Number.NaN;
+  return (
+    (is === undefined || isDeepStrictEqual(value, is)) &&
+    (isNot === undefined || !isDeepStrictEqual(value, isNot)) &&
+    (oneOf === undefined || oneOf.some((it) => isDeepStrictEqual(value, it))) &&
+    (atLeast === undefined || number >= atLeast) &&
+    (atMost === undefined || number <= atMost) &&
+    (above === undefined || number > above) &&
+    (below === undefined || number < below)
+  );
+}
 
 /** A message has one fate. */
 function impossibleDeliveries(run: Counterexample): string[] {

@@ -122,4 +122,4 @@ class Shortener {
 }
 
 /** The optional fields of a run that are kept whole or not at all. */
-const indivisible = ['drawing', 'call', 'wait', 'needed', 'earlier'] as const;
+const indivisible = ['violation', 'drawing', 'call', 'wait', 'needed', 'earlier'] as const;

@@ -1,8 +1,8 @@
 /** How `lockstep cluster` runs this lab as real processes. */
 import { allow, type Deployment, numbered, type Protocol, roleOf } from '#course';
 import { Nothing, ServerStatus } from '../messages.ts';
-import { promises } from './rules/domain.ts';
 import { clientProtocol } from './rules/protocols.ts';
+import { promises } from './worlds/domain.ts';
 
 const deployment = (parts: string, protocol: Protocol): Deployment => ({
   parts,

@@ -11,7 +11,7 @@ import {
   typed,
 } from '#course';
 import { Answered, Nothing, Request, ServerStatus } from '../messages.ts';
-import * as warmUp from './rules/index.ts';
+import * as warmUp from './index.ts';
 
 const { prune } = typed<warmUp.WarmUpTypes>();
 const { clientProtocol, cast, question } = warmUp;

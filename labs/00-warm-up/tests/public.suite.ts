@@ -1,9 +1,9 @@
 /** The public tests. `npx lockstep grade 00` runs these and a few hidden ones. */
-import { type Fault, type MessageFilter, maybe, propertyTest, steps, type Test } from '#course';
-import * as warmUp from './rules/index.ts';
+import { type Fault, type MessageFilter, maybe, propertyTest, script, type Test } from '#course';
+import * as warmUp from './index.ts';
 
 const { answered, anyTicketBut, anyWorld, asks, end, GRACE, gives, partA, partB, reports, scriptedD, world } = warmUp;
-const { expect, given, hold, never, releaseAll, sent, wait } = steps;
+const { expect, assume, hold, never, releaseAll, sendsMatching, wait } = script;
 
 export const hello = partA.scenario({
   id: 'hello',
@@ -13,7 +13,7 @@ export const hello = partA.scenario({
   world: world(1, { until: 3 * GRACE }),
   script: [
     asks('c1', 'q1'),
-    given(answered('c1', 'q1'), GRACE, 'No ask for q1 reached the server, so no answer reached c1.'),
+    assume(answered('c1', 'q1'), GRACE, 'No ask for q1 reached the server, so no answer reached c1.'),
     expect(reports('c1', 'q1'), GRACE, 'The answer to q1 reached c1, but c1 did not report it.'),
     wait(1000),
     end,
@@ -35,7 +35,7 @@ const threeClients = partA.scenario({
   script: [
     wait(100),
     asks('c3', 'c3-q4'),
-    given(answered('c3', 'c3-q4'), GRACE, 'No ask for c3-q4 reached the server, so no answer reached c3.'),
+    assume(answered('c3', 'c3-q4'), GRACE, 'No ask for c3-q4 reached the server, so no answer reached c3.'),
     expect(reports('c3', 'c3-q4'), GRACE, 'The answer to c3-q4 reached c3, but c3 did not report it.'),
     wait(1000),
     end,
@@ -50,14 +50,14 @@ export const lostAsk = partB.scenario({
   world: world(1, { filters: [{ type: 'ask', window: [0, 20], then: { kind: 'drop' } }], until: 3000 }),
   script: [
     asks('c1', 'q1'),
-    given(sent({ from: 'c1', type: 'ask' }), 500, 'c1 sent no ask for q1.'),
+    assume(sendsMatching({ from: 'c1', type: 'ask' }), 500, 'c1 sent no ask for q1.'),
     wait(20),
     expect(
-      steps.sends('c1', 's', { type: 'ask' }),
+      script.sends('c1', 's', { type: 'ask' }),
       500,
       'The test drops any ask in the first 20 ms, and c1 did not repeat q1 to the server within the next 500 ms.',
     ),
-    given(answered('c1', 'q1'), 100, 'c1 sent another ask, but no answer to q1 arrived.'),
+    assume(answered('c1', 'q1'), 100, 'c1 sent another ask, but no answer to q1 arrived.'),
     expect(reports('c1', 'q1'), 100, 'The answer to q1 reached c1, but c1 did not report it.'),
   ],
 });
@@ -71,10 +71,10 @@ export const lateAnswers = partB.scenario({
   script: [
     hold({ from: 's', type: 'answer' }),
     asks('c1', 'q1'),
-    given(sent({ from: 's', type: 'answer' }), GRACE, 'No ask for q1 reached the server.'),
-    given(sent({ from: 's', type: 'answer' }), GRACE, 'No second ask for q1 reached the server.'),
+    assume(sendsMatching({ from: 's', type: 'answer' }), GRACE, 'No ask for q1 reached the server.'),
+    assume(sendsMatching({ from: 's', type: 'answer' }), GRACE, 'No second ask for q1 reached the server.'),
     releaseAll,
-    given(reports('c1', 'q1'), GRACE, 'The test released two answers, but c1 did not then report q1.'),
+    assume(reports('c1', 'q1'), GRACE, 'The test released two answers, but c1 did not then report q1.'),
     never(reports('c1', 'q1'), 500, 'c1 reported the answer to q1 twice.'),
     end,
   ],
@@ -138,20 +138,20 @@ const restartedServer = scriptedD.scenario({
   world: world(1, { until: 5 * GRACE }),
   script: [
     asks('c1', 'q1'),
-    given(gives('q1'), GRACE, 'The server never answered q1.'),
+    assume(gives('q1'), GRACE, 'The server never answered q1.'),
     asks('c1', 'q2'),
-    given(gives('q2', 2), GRACE, 'The server never gave q2 ticket 2.'),
-    steps.crash('s'),
+    assume(gives('q2', 2), GRACE, 'The server never gave q2 ticket 2.'),
+    script.crash('s'),
     wait(5),
-    steps.restart('s'),
+    script.restart('s'),
     asks('c1', 'q2'),
     never(anyTicketBut('q2', 2), 1000, 'After the crash, c1 asked q2 again and did not get ticket 2 again.'),
     asks('c1', 'q3'),
     never(anyTicketBut('q3', 3), 1000, 'After the crash, the next question (q3) did not get the next ticket (3).'),
     asks('c1', 'q2'),
-    given(gives('q2', 2), GRACE, 'After the crash, c1 asked q2 once more and did not get ticket 2.'),
+    assume(gives('q2', 2), GRACE, 'After the crash, c1 asked q2 once more and did not get ticket 2.'),
     asks('c1', 'q3'),
-    given(gives('q3', 3), GRACE, 'After the crash, c1 asked q3 once more and did not get ticket 3.'),
+    assume(gives('q3', 3), GRACE, 'After the crash, c1 asked q3 once more and did not get ticket 3.'),
     end,
   ],
 });

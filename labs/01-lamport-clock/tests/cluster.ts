@@ -1,7 +1,7 @@
 /** How `lockstep cluster` runs this lab as real processes. */
 import { allow, type Deployment, type Json, numbered, type Protocol } from '#course';
-import { promises } from './rules/domain.ts';
 import { clockProtocol, mutexProtocol, physicalProtocol, vectorProtocol } from './rules/protocols.ts';
+import { promises } from './worlds/domain.ts';
 
 const deployment = (parts: string, protocol: Protocol, example: string, options?: typeof physical): Deployment => ({
   parts,

@@ -1,6 +1,6 @@
 /** What `lockstep play 01` offers. */
 import { type NodeId, type Playground, type PlaygroundWorld, type RequestButton, typed } from '#course';
-import * as clocks from './rules/index.ts';
+import * as clocks from './index.ts';
 
 const three = clocks.named(3);
 const nodes = clocks.processes(three);

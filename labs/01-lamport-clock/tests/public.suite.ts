@@ -2,8 +2,8 @@
  * The public tests. Their rules are in `rules/`. `npx lockstep grade 01` also runs hidden tests, which check the same
  * rules with more schedules.
  */
-import { propertyTest, steps, type Test } from '#course';
-import * as clocks from './rules/index.ts';
+import { propertyTest, script, type Test } from '#course';
+import * as clocks from './index.ts';
 
 const { calm, calmFifo, expectReceipt, named, partA, partB, partC, partD } = clocks;
 
@@ -69,8 +69,8 @@ const equalTimes = partB.scenario({
     clocks.mutexWorkload({ n10: [turn], n2: [turn], n1: [turn] }, { optional: false }),
   ),
   script: ['n10', 'n2', 'n1'].map((node) =>
-    steps.expect(
-      steps.output(node, { type: 'granted' }),
+    script.expect(
+      script.output(node, { type: 'granted' }),
       200,
       `${node} requested the resource but was not granted it within 200 ms.`,
     ),
@@ -107,15 +107,15 @@ const overtaken = partC.scenario({
   ownRule: clocks.causalDelivery,
   world: clocks.unhurried(named(3)),
   script: [
-    steps.hold({ from: 'p1', to: 'p3' }),
+    script.hold({ from: 'p1', to: 'p3' }),
     ...clocks.broadcastAndReach('p1', 'b1', 'p2'),
     clocks.asks('p2', 'broadcast', 'b2'),
-    steps.never(
-      steps.output('p3', { type: 'deliver', id: 'b2' }),
+    script.never(
+      script.output('p3', { type: 'deliver', id: 'b2' }),
       100,
       'p2 had delivered b1 before it broadcast b2, but p3 delivered b2 while all messages from p1 were held back.',
     ),
-    steps.releaseAll,
+    script.releaseAll,
   ],
 });
 

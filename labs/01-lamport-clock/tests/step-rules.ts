@@ -1,6 +1,6 @@
 /** What the checks in `steps.ts` look for that a script cannot say, because it relates several moments of a run. */
 import { entry, type NodeId, ofLesson, type Ref, typed, Violation } from '#course';
-import type { LogicalTypes, MutexTypes } from './rules/index.ts';
+import type { LogicalTypes, MutexTypes } from './index.ts';
 
 /** By the id of a send: the stamp, as JSON, of its message or of its output, whichever came first. */
 type Stamps = { [id: string]: { readonly stamp: string; readonly ref: Ref } };
@@ -9,7 +9,10 @@ function withStamp(stamps: Stamps, event: { id: string; stamp: unknown }, ref: R
   const stamp = JSON.stringify(event.stamp);
   const first = entry(stamps, event.id, { stamp, ref });
   if (first.stamp === stamp) return stamps;
-  return new Violation(`The send of ${event.id} has two stamps: ${first.stamp} and ${stamp}.`, first.ref, ref);
+  return new Violation(
+    { facts: [first.ref, ref] },
+    `The send of ${event.id} has two stamps: ${first.stamp} and ${stamp}.`,
+  );
 }
 
 export const oneStamp = typed<LogicalTypes>().property<Stamps>({
@@ -59,7 +62,7 @@ export const acknowledgesLater = property<Received>({
       const last = received[node];
       if (message.type !== 'acknowledge' || last === undefined || message.time > last.time) return received;
       const because = `${node} received time ${last.time}, so it should answer with a later one, not ${message.time}.`;
-      return new Violation(because, last.ref, ref);
+      return new Violation({ facts: [last.ref, ref] }, because);
     },
   },
 });
@@ -78,7 +81,7 @@ export const queuesAsSent = property<{ [process: NodeId]: number }>({
       const wrong = after.queue.find(({ process, time }) => sent[process] !== time);
       if (wrong === undefined) return sent;
       const because = `${node} queued a request with time ${wrong.time}, which ${wrong.process} never sent.`;
-      return new Violation(because, ref, ref);
+      return new Violation({ facts: [ref] }, because);
     },
   },
 });
@@ -94,7 +97,10 @@ export const advancesClock = property<boolean>({
     handled(hasHappened, { node, message, sends, before, after, ref }) {
       if (before === null || (message === null && sends.length === 0)) return hasHappened;
       if (after.time > before.time) return true;
-      return new Violation(`This is an event, so ${node}'s clock should advance beyond ${before.time}.`, ref, ref);
+      return new Violation(
+        { facts: [ref] },
+        `This is an event, so ${node}'s clock should advance beyond ${before.time}.`,
+      );
     },
   },
 });

@@ -8,7 +8,7 @@ import {
   typed,
   Violation,
 } from '#course';
-import * as lab from './rules/index.ts';
+import * as lab from './index.ts';
 
 const { property } = typed<lab.CommitTypes>();
 
@@ -122,7 +122,7 @@ const block: Challenge = {
       deliver(state, { node, from, message, sent, ref }) {
         const isUncertain = message.type === 'answer' && message.outcome === 'uncertain';
         if (!isUncertain || state.isCoordinatorUp || !state.inDoubt[node] || !state.inDoubt[from]) return state;
-        return new Violation(`${node} and ${from} are both in doubt about t1, and c is down.`, sent, ref);
+        return new Violation({ facts: [sent, ref] }, `${node} and ${from} are both in doubt about t1, and c is down.`);
       },
     },
   }),

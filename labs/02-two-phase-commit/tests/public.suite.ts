@@ -2,8 +2,8 @@
  * The public tests. Their rules are in `rules/`. `npx lockstep grade 02` also runs hidden tests, which check the same
  * rules with more schedules.
  */
-import { type Step, steps, type Test, testsOf, unscored } from '#course';
-import * as lab from './rules/index.ts';
+import { type Instruction, script, type Test, testsOf, unscored } from '#course';
+import * as lab from './index.ts';
 
 const { delay } = lab;
 
@@ -25,8 +25,8 @@ const badLuck = storage.scenario({
     { kind: 'disk-outcomes', node: 'd1', puts: ['bad', 'null', 'good', 'good'] },
     ...lab.ask(lab.put('r2', 1, 'b')),
     { kind: 'disk-outcomes', node: 'd1', softGets: [true] },
-    steps.ask('d1', lab.get('r3', 1)),
-    steps.expect(steps.output('d1', { data: 'b' }), 10, 'r2 put "b" on page 1, but r3 does not return it.'),
+    script.ask('d1', lab.get('r3', 1)),
+    script.expect(script.output('d1', { data: 'b' }), 10, 'r2 put "b" on page 1, but r3 does not return it.'),
   ],
 });
 
@@ -67,7 +67,7 @@ const gentleCommit = commit.storm({
 });
 
 /** p1 has to ask for the outcome. Copies of its yes and of its inquiry arrive long after it has acknowledged. */
-const withLateCopies = (coordinator: 'yours' | 'played', meanwhile: readonly Step[] = []) => {
+const withLateCopies = (coordinator: 'yours' | 'played', meanwhile: readonly Instruction[] = []) => {
   const manner = { timeout: lab.patience * delay, asksWriters: false, forgetsCommits: true, lockedAt: {} };
   const mannerOf = (node: string) => (node === 'c' && coordinator === 'played' ? manner : undefined);
   const late = [lab.settle * delay, lab.settle * delay] as const;
@@ -116,14 +116,14 @@ const coordinatorReturns = recovery.scenario({
   ownRule: lab.ac5EverybodyDecides,
   world: lab.calm(2, 120),
   script: [
-    steps.hold({ from: 'c', type: ['decision', 'answer'] }),
+    script.hold({ from: 'c', type: ['decision', 'answer'] }),
     lab.begins('t1', lab.transfer(30, 'p1.a', 'p2.a')),
     lab.givenCommit('c', 't1', 10),
-    steps.crash('c'),
-    steps.discard({}),
-    steps.wait(5 * delay),
-    steps.releaseAll,
-    steps.restart('c'),
+    script.crash('c'),
+    script.discard({}),
+    script.wait(5 * delay),
+    script.releaseAll,
+    script.restart('c'),
     ...lab.expectDecided('c committed t1 and has since restarted', ['c', 'p1', 'p2'], 't1', 60, 'commit'),
   ],
 });
@@ -133,11 +133,11 @@ const questionsAfterRestart = recovery.scenario({
   id: 'questions-after-restart',
   title: 'decisions are lost at first; copies of the first vote and inquiry reach a restarted coordinator',
   ...withLateCopies('yours', [
-    steps.wait(5 * delay),
+    script.wait(5 * delay),
     lab.begins('t2', { p1: [lab.add('p1.a', 1)] }),
-    steps.wait(10 * delay),
-    steps.crash('c'),
-    steps.restart('c'),
+    script.wait(10 * delay),
+    script.crash('c'),
+    script.restart('c'),
   ]),
 });
 

@@ -1,6 +1,6 @@
 /** What the checks in `steps.ts` look for that a script cannot see: writes to the disks and to the log. */
 import { type NodeId, ofLesson, type Ref, typed, Violation } from '#course';
-import type { CommitTypes, StableTypes } from './rules/index.ts';
+import type { CommitTypes, StableTypes } from './index.ts';
 import { holding, onPut, type Pages } from './rules/pages.ts';
 
 /** The tests find this out with a get, which is a later step. */
@@ -22,7 +22,10 @@ export const dataWritten = typed<StableTypes>().property<{ readonly pages: Pages
       const stored = state.pages[state.page]?.[0].data ?? null;
       const hasData = stored !== null && JSON.stringify(stored).includes(state.data ?? '');
       if (value.type !== 'put' || hasData) return state;
-      return new Violation(`d1 says that "${state.data}" is stored on page ${state.page}, but ${found}.`, ref, ref);
+      return new Violation(
+        { facts: [ref] },
+        `d1 says that "${state.data}" is stored on page ${state.page}, but ${found}.`,
+      );
     },
   },
 });
@@ -45,7 +48,9 @@ export const forcesAtMost = (node: NodeId, most: number, sentence: string) =>
       request: (state) => ({ ...state, hasBegun: true }),
       write(state, fact) {
         if (!state.hasBegun || fact.node !== node || fact.lazy) return state;
-        return state.count < most ? { ...state, count: state.count + 1 } : new Violation(sentence, fact.ref, fact.ref);
+        return state.count < most
+          ? { ...state, count: state.count + 1 }
+          : new Violation({ facts: [fact.ref] }, sentence);
       },
     },
   });
@@ -63,7 +68,7 @@ export const hasWritten = (node: NodeId, test: (writes: readonly string[]) => bo
       write: (state, fact) =>
         fact.node === node ? { writes: [...state.writes, JSON.stringify(fact.op)], last: fact.ref } : state,
     },
-    atEnd: ({ writes, last }) => (test(writes) ? undefined : new Violation(sentence, last, last)),
+    atEnd: ({ writes, last }) => (test(writes) ? undefined : new Violation({ facts: [last] }, sentence)),
   });
 
 /**
@@ -87,9 +92,8 @@ export const resumesResending = property<{ before: number; after: number; crash:
   atEnd({ before, after, crash }) {
     if (crash === null || before < 3 || after > 1) return undefined;
     return new Violation(
+      { facts: [crash] },
       'No acknowledgement arrives, so c should keep resending the commit after its restart.',
-      crash,
-      crash,
     );
   },
 });

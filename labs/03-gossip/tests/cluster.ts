@@ -1,7 +1,7 @@
 /** How `lockstep cluster` runs this lab as real processes. */
 import { allow, type Deployment, type Json, numbered, type OptionRanges } from '#course';
-import { promises } from './rules/domain.ts';
 import { partA, partB, partC, partD } from './rules/protocols.ts';
+import { promises } from './worlds/domain.ts';
 
 const k = allow.between(promises.k);
 

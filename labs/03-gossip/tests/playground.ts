@@ -10,7 +10,7 @@ import {
   typed,
   Violation,
 } from '#course';
-import * as lab from './rules/index.ts';
+import * as lab from './index.ts';
 
 const { property, prune } = typed<lab.RumourTypes>();
 
@@ -127,7 +127,7 @@ const killARumour: Challenge = {
         state[node] = after.hot.length > 0 ? 'hot' : 'cold';
         const missed = threeSites.find((site) => state[site] === undefined);
         if (missed === undefined || Object.values(state).includes('hot')) return state;
-        return new Violation(`Nobody is spreading x any more, and ${missed} has never heard of it.`, ref, ref);
+        return new Violation({ facts: [ref] }, `Nobody is spreading x any more, and ${missed} has never heard of it.`);
       },
     },
   }),

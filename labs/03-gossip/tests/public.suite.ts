@@ -2,8 +2,8 @@
  * This lab's public tests. Their rules are in `rules/`. `npx lockstep grade 03` also runs hidden tests, which check the
  * same rules with more schedules.
  */
-import { propertyTest, steps, type Test } from '#course';
-import * as gossip from './rules/index.ts';
+import { propertyTest, script, type Test } from '#course';
+import * as gossip from './index.ts';
 
 // ── A. Direct mail ──────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -40,12 +40,12 @@ const mailOrder = gossip.partA.scenario({
     workload: gossip.owed(gossip.askAll(300, three, ['x'])),
   },
   script: [
-    steps.hold({ from: 'n2', to: 'n1' }),
+    script.hold({ from: 'n2', to: 'n1' }),
     gossip.ask(gossip.update(0, 'n2', 'x', 'old')),
-    steps.wait(20),
+    script.wait(20),
     gossip.ask(gossip.update(20, 'n10', 'x', 'new')),
-    steps.wait(20),
-    steps.releaseAll,
+    script.wait(20),
+    script.releaseAll,
   ],
 });
 
@@ -95,15 +95,15 @@ const direction = (exchange: gossip.Exchange) =>
       gossip.storesItsOwn('n2', 'v1'),
       gossip.ask(gossip.cycle(0, 'n2', 1)),
       exchange === 'pull'
-        ? steps.never(gossip.stores('n10', 'v1'), 100, 'n2 pulled, but its entry for x travelled to n10.')
-        : steps.expect(
+        ? script.never(gossip.stores('n10', 'v1'), 100, 'n2 pulled, but its entry for x travelled to n10.')
+        : script.expect(
             gossip.stores('n10', 'v1'),
             100,
             `n2 was asked to start an exchange (${exchange}), but n10 did not store n2's entry for x.`,
           ),
       exchange === 'push'
-        ? steps.never(gossip.stores('n2', 'v2'), 100, 'n2 pushed, but the entry for y travelled from n10 to n2.')
-        : steps.expect(
+        ? script.never(gossip.stores('n2', 'v2'), 100, 'n2 pushed, but the entry for y travelled from n10 to n2.')
+        : script.expect(
             gossip.stores('n2', 'v2'),
             100,
             `n2 was asked to start an exchange (${exchange}), but it did not store n10's entry for y.`,
@@ -143,7 +143,7 @@ const twoSites = gossip.partC.scenario({
   },
   script: ['v1', 'v2'].flatMap((value) => [
     gossip.storesItsOwn('a', value),
-    steps.expect(
+    script.expect(
       gossip.stores('b', value),
       150,
       `${value} was assigned at a, whose only partner is b, but b did not store it in cycle 1.`,

@@ -1,6 +1,6 @@
 /** What the checks in `steps.ts` look for that a script cannot say, because it relates several moments of a run. */
 import { type NodeId, ofLesson, type Ref, typed, Violation } from '#course';
-import type { ExchangeTypes, GossipTypes } from './rules/index.ts';
+import type { ExchangeTypes, GossipTypes } from './index.ts';
 
 const { property } = typed<GossipTypes>();
 
@@ -17,7 +17,7 @@ export const sumStays = typed<ExchangeTypes>().property<{ first?: { sum: string;
       state.first ??= { sum, ref };
       if (sum === state.first.sum) return state;
       const because = `The shared entries are equal, but the sum was ${state.first.sum}, and is ${sum} at ${node}.`;
-      return new Violation(because, state.first.ref, ref);
+      return new Violation({ facts: [state.first.ref, ref] }, because);
     },
   },
 });
@@ -35,7 +35,10 @@ export const checksumsDiffer = property<{ last?: { text: string; ref: Ref } }>({
       if (message.type !== 'checksum') return state;
       const text = JSON.stringify(message);
       if (text !== state.last?.text) return { last: { text, ref } };
-      return new Violation(`An entry at ${node} changed, but it sent the same checksum again.`, state.last.ref, ref);
+      return new Violation(
+        { facts: [state.last.ref, ref] },
+        `An entry at ${node} changed, but it sent the same checksum again.`,
+      );
     },
   },
 });
@@ -51,7 +54,10 @@ export const partnersRepeat = property<{ last: NodeId | null; changes: number }>
   on: {
     send({ last, changes }, { node, to, ref }) {
       if (changes < 60) return { last: to, changes: to === last ? 0 : changes + 1 };
-      return new Violation(`In 60 cycles, ${node} never chose the same one of its 3 peers twice in a row.`, ref, ref);
+      return new Violation(
+        { facts: [ref] },
+        `In 60 cycles, ${node} never chose the same one of its 3 peers twice in a row.`,
+      );
     },
   },
 });
@@ -76,6 +82,9 @@ export const leavesStorage = (key: string) =>
       const [left] = Object.entries(mentions);
       if (left === undefined) return undefined;
       const [name, ref] = left;
-      return new Violation(`The certificate has expired, but it is still in storage, under "${name}".`, ref, ref);
+      return new Violation(
+        { facts: [ref] },
+        `The certificate has expired, but it is still in storage, under "${name}".`,
+      );
     },
   });

@@ -1,7 +1,7 @@
 /** How `lockstep cluster` runs this lab as real processes. */
 import { allow, type Deployment, numbered } from '#course';
-import { promises } from './rules/domain.ts';
 import { protocol } from './rules/protocol.ts';
+import { promises } from './worlds/domain.ts';
 
 export const deployments: Deployment[] = [
   {

@@ -9,7 +9,7 @@ import {
   Violation,
 } from '#course';
 import type { PaxosMessage, PaxosOptions } from '../messages.ts';
-import * as paxos from './rules/index.ts';
+import * as paxos from './index.ts';
 
 const { accept, agents, DELTA, lead, prepare, propose, protocol } = paxos;
 const { property, prune } = typed<paxos.PaxosTypes>();
@@ -148,9 +148,8 @@ const noDuel = property<{ readonly promised: { [acceptor: NodeId]: number }; los
       state.loser ??= from;
       if (state.loser === from) return state;
       return new Violation(
+        { facts: [ref] },
         `${from} pre-empted ${state.loser}, and now ${state.loser} has pre-empted ${from}.`,
-        ref,
-        ref,
       );
     },
   },

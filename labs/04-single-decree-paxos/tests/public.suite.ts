@@ -3,11 +3,11 @@
  * rules are in `rules/`. `npx lockstep grade 04` also runs hidden tests, which check the same rules with more
  * schedules.
  */
-import { steps, type Test, unscored } from '#course';
-import * as paxos from './rules/index.ts';
+import { script, type Test, unscored } from '#course';
+import * as paxos from './index.ts';
 
 const { accepted, DELTA, eventually, learns, persuades, says } = paxos;
-const { ask, expect, never } = steps;
+const { ask, expect, never } = script;
 
 /** Says yes, whatever the number. */
 export const agreement = (message: paxos.Asking, reported: paxos.Proposal | null): paxos.PaxosMessage =>
@@ -44,9 +44,9 @@ export const publicTests: readonly Test[] = [
       ...['a1', 'a2'].flatMap((acceptor) => paxos.expectPromise('s1', 1, acceptor)),
       ...['a2', 'a3'].flatMap((acceptor) => paxos.expectPromise('s2', 2, acceptor)),
       ...['a2', 'a3'].flatMap((acceptor) => paxos.expectAcceptance('s2', 2, 'y', ['s2'], acceptor)),
-      ...['a2', 'a3'].flatMap((acceptor) => [steps.crash(acceptor), steps.wait(DELTA), steps.restart(acceptor)]),
+      ...['a2', 'a3'].flatMap((acceptor) => [script.crash(acceptor), script.wait(DELTA), script.restart(acceptor)]),
       ...['a1', 'a2', 'a3'].map((acceptor) => says('s1', acceptor, paxos.accept(1, 'x'))),
-      steps.wait(paxos.reaction),
+      script.wait(paxos.reaction),
     ],
   }),
 
@@ -61,15 +61,15 @@ export const publicTests: readonly Test[] = [
       ...['a1', 'a2', 'a3'].flatMap((acceptor) => paxos.expectPromise('s1', 1, acceptor)),
       ...['a2', 'a3'].flatMap((acceptor) => paxos.expectPromise('s2', 4, acceptor)),
       says('s2', 'a1', paxos.accept(4, 'y')),
-      steps.wait(paxos.reaction),
+      script.wait(paxos.reaction),
       says('s1', 'a1', paxos.accept(1, 'x')),
-      steps.wait(paxos.reaction),
+      script.wait(paxos.reaction),
       ...paxos.expectPromise('s1', 5),
       says('s1', 'a1', paxos.prepare(5)),
       says('s1', 'a1', paxos.accept(1, 'x')),
       says('s2', 'a1', paxos.prepare(4)),
       says('s2', 'a1', paxos.accept(4, 'y')),
-      steps.wait(paxos.reaction),
+      script.wait(paxos.reaction),
     ],
   }),
 
@@ -104,7 +104,7 @@ export const publicTests: readonly Test[] = [
     script: [
       ask('p1', paxos.propose('z')),
       expect(
-        steps.sends(paxos.anyAcceptor(), 'p1', { type: 'accepted' }),
+        script.sends(paxos.anyAcceptor(), 'p1', { type: 'accepted' }),
         eventually,
         'a1 and a2 refuse every number up to 7 and agree to any higher one, but p1 never got a proposal accepted.',
       ),
@@ -118,13 +118,13 @@ export const publicTests: readonly Test[] = [
     ownRule: paxos.chosenInTheEnd,
     world: paxos.withReplies({ proposers: 1 }, 500, (_, message) => agreement(message, null)),
     script: [
-      steps.hold({ to: 'a3' }),
-      steps.hold({ type: 'accept' }),
+      script.hold({ to: 'a3' }),
+      script.hold({ type: 'accept' }),
       ask('p1', paxos.propose('x')),
-      steps.wait(40 * DELTA),
-      steps.crash('a1'),
-      steps.discard({}),
-      steps.releaseAll,
+      script.wait(40 * DELTA),
+      script.crash('a1'),
+      script.discard({}),
+      script.releaseAll,
       expect(persuades('p1', 'x'), eventually, 'a2 and a3 agree to everything, but p1 never got x accepted.'),
     ],
   }),
@@ -168,10 +168,10 @@ export const publicTests: readonly Test[] = [
     script: [
       ask('p1', paxos.lead),
       expect(paxos.prepares('p1'), 4 * DELTA, 'p1 was told to lead, but sent no prepare.'),
-      steps.wait(2 * DELTA),
+      script.wait(2 * DELTA),
       ask('p1', paxos.propose('x')),
       expect(
-        steps.sends('p1', paxos.anyAcceptor(), { type: 'accept', value: 'x' }),
+        script.sends('p1', paxos.anyAcceptor(), { type: 'accept', value: 'x' }),
         DELTA / 2,
         'p1 was told to lead, and every prepare is answered with a promise within Δ. When p1 was asked to propose x, ' +
           `${paxos.deltas(2)} after its first prepare, it did not send an accept for x at once.`,
@@ -189,7 +189,7 @@ export const publicTests: readonly Test[] = [
     ),
     script: [
       ask('p1', paxos.lead),
-      steps.wait(6 * DELTA),
+      script.wait(6 * DELTA),
       ask('p1', paxos.propose('x')),
       expect(persuades('p1', 'x'), eventually, 'a1 and a2 agree to everything, but p1 never got x accepted.'),
     ],

@@ -1,8 +1,8 @@
 /** How `lockstep cluster` runs this lab as real processes. */
 import { allow, type Deployment, type Json, numbered, type OptionRanges, type Replacement } from '#course';
 import type { Options, Status } from '../messages.ts';
-import { promises } from './rules/domain.ts';
-import { protocol } from './rules/protocol.ts';
+import { protocol } from './protocol.ts';
+import { promises } from './worlds/domain.ts';
 
 /** A split vote still ends before a client of lab 06's gateway runs out of time. */
 const timing: Options = {

@@ -1,6 +1,6 @@
 /** What `lockstep play 05` offers. */
 import { type Challenge, type NodeId, type Playground, type PlaygroundWorld, typed, Violation } from '#course';
-import * as raft from './rules/index.ts';
+import * as raft from './index.ts';
 
 const { cluster, protocol, timeout } = raft;
 const { property, prune } = typed<raft.RaftTypes>();
@@ -82,7 +82,10 @@ const oneLeaderAtATime = property<{ leader: NodeId | null }>({
     status({ leader }, { node, after, ref }) {
       if (after?.role !== 'leader') return { leader: leader === node ? null : leader };
       if (leader === null || leader === node) return { leader: node };
-      return new Violation(`${node} leads term ${after.term}, and ${leader} still believes that it leads.`, ref, ref);
+      return new Violation(
+        { facts: [ref] },
+        `${node} leads term ${after.term}, and ${leader} still believes that it leads.`,
+      );
     },
   },
 });

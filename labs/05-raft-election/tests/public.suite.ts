@@ -3,8 +3,8 @@
  * tests, which check the same rules with more schedules. Your servers are s1, s2, …, and the scripted ones are p1, p2,
  * ….
  */
-import { steps, type Test, unscored } from '#course';
-import * as raft from './rules/index.ts';
+import { script, type Test, unscored } from '#course';
+import * as raft from './index.ts';
 
 const { amongScripted, heartbeat, requestVote, says, times } = raft;
 
@@ -79,12 +79,12 @@ export const publicTests: readonly Test[] = [
     properties: [raft.noEarlyElection, raft.noLateElection],
     world: amongScripted(3, 5000),
     script: [
-      steps.wait(120),
+      script.wait(120),
       ...says('p1', requestVote(1), 120),
       ...times(3, () => says('p1', heartbeat(1), 120)),
       raft.standsAgain('The leader fell silent'),
       raft.standsAgain('No server answered'),
-      steps.crash('s1'),
+      script.crash('s1'),
     ],
   }),
 

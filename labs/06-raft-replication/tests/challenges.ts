@@ -1,6 +1,6 @@
 /** Goals and requests for the challenges of labs 06 and 07. */
 import { type NodeId, type Ref, typed, Violation } from '#course';
-import * as raft from './rules/index.ts';
+import * as raft from './index.ts';
 
 const { property } = typed<raft.ReplicationTypes>();
 
@@ -55,7 +55,7 @@ function lossIn({ wins, commits }: Decisions, actingTerm: number): Violation | u
         `${commit.node} committed the entry at index ${commit.index} in term ${commit.term}, ` +
         `but ${win.node} won term ${win.term} without it.`;
       const [first, second] = win.term === actingTerm ? [commit, win] : [win, commit];
-      return new Violation(because, first.ref, second.ref);
+      return new Violation({ facts: [first.ref, second.ref] }, because);
     }
   return undefined;
 }
@@ -91,7 +91,7 @@ export const readSeesWrite = property<Order>({
       const because =
         `The put of "${VALUE}" was acknowledged before the read started, ` +
         `but ${node} answers the read with "${value.result}".`;
-      return new Violation(because, ref, ref);
+      return new Violation({ facts: [ref] }, because);
     },
   },
 });

@@ -2,9 +2,9 @@
 import { allow, type Deployment, type KeyValueStore, type OptionRanges } from '#course';
 import { leads, replacement, servers, timingRanges } from '../../05-raft-election/tests/cluster.ts';
 import type { Output, Status } from '../messages.ts';
-import { promises } from './rules/domain.ts';
+import { protocol } from './protocol.ts';
 import { linearizableStore } from './rules/linearizable.ts';
-import { protocol } from './rules/parts.ts';
+import { promises } from './worlds/domain.ts';
 
 export const replication = { maxEntries: 64, compactAfter: 10_000 };
 

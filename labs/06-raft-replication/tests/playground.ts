@@ -11,7 +11,7 @@ import {
 } from '#course';
 import { elections, firstLeader } from '../../shared/raft/tests/challenges.ts';
 import { nothingIsLost, put, read } from './challenges.ts';
-import * as raft from './rules/index.ts';
+import * as raft from './index.ts';
 
 // ── Shared with lab 07 ──────────────────────────────────────────────────────────────────────────────────────────────
 

@@ -3,8 +3,8 @@
  * also runs hidden tests, which check the same rules with more schedules. Your servers are s1, s2, …; the test
  * simulates p1, p2, ….
  */
-import { steps, type Test } from '#course';
-import * as raft from './rules/index.ts';
+import { script, type Test } from '#course';
+import * as raft from './index.ts';
 
 const { append, cas, commits, emptying, gets, mustApply, put, read, servers, settles } = raft;
 
@@ -29,9 +29,9 @@ export const publicTests: readonly Test[] = [
     nodes: servers([{}, {}, {}]),
     script: [
       ...settles('s1'),
-      steps.ask('s2', command),
-      steps.wait(1),
-      steps.ask('s1', command),
+      script.ask('s2', command),
+      script.wait(1),
+      script.ask('s1', command),
       ...['s1', 's2', 's3'].map((node) => mustApply(node, command)),
     ],
   }),
@@ -68,13 +68,13 @@ export const publicTests: readonly Test[] = [
     nodes: servers([{}, {}, {}]),
     script: [
       ...settles('s1'),
-      steps.crash('s3'),
+      script.crash('s3'),
       ...commits('s1', put('bob', 1, 'b')),
       ...commits('s1', command),
-      steps.wait(raft.MOMENT),
-      steps.restart('s3'),
+      script.wait(raft.MOMENT),
+      script.restart('s3'),
       mustApply('s3', command, raft.REPAIR),
-      steps.wait(2 * raft.INTERVAL),
+      script.wait(2 * raft.INTERVAL),
       ...raft.cutOff('s2'),
       ...raft.reboots('s3'),
       raft.catchesUp('s3', 2, raft.PATIENCE), // with a durable store, it has nothing to apply
@@ -107,7 +107,7 @@ export const publicTests: readonly Test[] = [
     about: raft.readConfirmed,
     nodes: servers([[1, 1, 1], [1, 1, 1], []].map((log) => ({ term: 1, log, maxEntries: 2 }))),
     script: [
-      ...raft.returnsToBacklog(raft.times(3, (nth) => [steps.ask('s1', read(`c${nth}`, 1)), steps.wait(raft.DELAY)])),
+      ...raft.returnsToBacklog(raft.times(3, (nth) => [script.ask('s1', read(`c${nth}`, 1)), script.wait(raft.DELAY)])),
       ...raft.asks('s1', read('bob', 1)),
     ],
   }),
@@ -140,13 +140,13 @@ export const publicTests: readonly Test[] = [
     script: [
       raft.leads('s1'),
       ...raft.asks('s1', raft.put('ann', 1, 'a')),
-      steps.wait(2 * raft.INTERVAL),
+      script.wait(2 * raft.INTERVAL),
       ...raft.cutOff('s2'),
       ...raft.times(3, (seq) => raft.asks('s1', raft.put('bob', seq, ''))),
       ...raft.reconnect,
-      steps.wait(2 * raft.INTERVAL),
+      script.wait(2 * raft.INTERVAL),
       ...raft.times(3, (seq) => raft.asks('s1', raft.put('cy', seq, 'c', 'y'))),
-      steps.wait(2 * raft.INTERVAL),
+      script.wait(2 * raft.INTERVAL),
     ],
   }),
 

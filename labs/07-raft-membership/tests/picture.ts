@@ -1,8 +1,8 @@
 /** The picture of state: the servers' logs, side by side. */
 import { type DrawPicture, type Json, legendOf, listOf, type NodeView } from '#course';
 import { logs } from '../../shared/raft/tests/picture.ts';
+import { fieldsOf } from '../../shared/raft/tests/protocol.ts';
 import { configurationFrom, describeConfiguration } from '../../shared/raft/tests/rules/configurations.ts';
-import { fieldsOf } from '../../shared/raft/tests/rules/servers.ts';
 
 /** A log does not show a configuration that comes from the options or a snapshot, so a report also states each one. */
 export const picture: DrawPicture = (nodes, violation) => {

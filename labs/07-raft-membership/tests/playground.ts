@@ -9,7 +9,7 @@ import {
 } from '#course';
 import { pace, putX, timesOf } from '../../06-raft-replication/tests/playground.ts';
 import { elections } from '../../shared/raft/tests/challenges.ts';
-import * as raft from './rules/index.ts';
+import * as raft from './index.ts';
 
 type Setups = NonNullable<Parameters<typeof raft.machines>[2]>;
 

@@ -3,8 +3,8 @@
  * also runs hidden tests, which check the same rules with more schedules. Your servers are s1, s2, …; the test
  * simulates p1, p2, ….
  */
-import { steps, type Test, times } from '#course';
-import * as raft from './rules/index.ts';
+import { script, type Test, times } from '#course';
+import * as raft from './index.ts';
 
 const { addLearner, change, configuration, machines, makes, promote, remove, serves, takesOffice } = raft;
 
@@ -23,7 +23,7 @@ export const publicTests: readonly Test[] = [
       ...leader(0, 3, 2),
       ...leader(0, 2, 1),
       ...raft.reboots('s1'),
-      steps.wait(1),
+      script.wait(1),
       ...leader(3, 5, 3),
       ...leader(5, 5, 5),
     ],
@@ -50,7 +50,7 @@ export const publicTests: readonly Test[] = [
       raft.learnersKeepUp,
       ...makes('s1', promote(2, 's3')),
       ...makes('s1', remove(3, 's2')),
-      steps.crash('s2'),
+      script.crash('s2'),
       ...serves('s1', 'bob'),
     ],
   }),
@@ -83,7 +83,7 @@ export const publicTests: readonly Test[] = [
     title: 'a leader is asked to hand over to a follower that has been reachable all along',
     about: raft.transferCompletes,
     nodes: machines('s1 s2 s3', configuration('s1 s2 s3'), { s1: raft.timeout(500) }),
-    script: [...takesOffice('s1'), steps.ask('s1', raft.transfer(1, 's3')), raft.mustLead('s3')],
+    script: [...takesOffice('s1'), script.ask('s1', raft.transfer(1, 's3')), raft.mustLead('s3')],
   }),
 
   raft.partB.scenario({
@@ -91,7 +91,7 @@ export const publicTests: readonly Test[] = [
     title: 'a leader is asked to hand over to a follower that lacks several batches of committed entries',
     about: raft.earlierRules.safety,
     nodes: withBacklog,
-    script: raft.returnsToBacklog([steps.ask('s1', raft.transfer(1, 's3'))]),
+    script: raft.returnsToBacklog([script.ask('s1', raft.transfer(1, 's3'))]),
   }),
 
   raft.partC.scenario({
@@ -106,7 +106,7 @@ export const publicTests: readonly Test[] = [
     about: raft.changesMade,
     nodes: machines('s1 s2 s3', configuration('s1 s2 s3'), { all: { checkQuorum: true } }),
     requests: raft.askingOthers(leaves, 's2 s3', 800),
-    script: [...takesOffice('s1'), steps.ask('s1', leaves), raft.mustBeMade(leaves, 2400), steps.wait(2000)],
+    script: [...takesOffice('s1'), script.ask('s1', leaves), raft.mustBeMade(leaves, 2400), script.wait(2000)],
   }),
 
   raft.partD.scenario({
@@ -132,7 +132,7 @@ export const publicTests: readonly Test[] = [
     script: [
       ...takesOffice('s1'),
       ...raft.orders('s1', remove(1, 's2')),
-      steps.crash('s2'),
+      script.crash('s2'),
       ...raft.times(3, (seq) => raft.commits('s1', raft.put('bob', seq, 'b'))),
       ...raft.reboots('s1'),
       ...takesOffice('s1', 'cy'),

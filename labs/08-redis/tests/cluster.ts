@@ -5,9 +5,9 @@ import { serveClusterNode } from './real/cluster-node.ts';
 import { MASTER_NAME, serveSentinel } from './real/sentinel.ts';
 import { serveServer } from './real/server.ts';
 import { type Summary, summarise, withSummaries } from './real/summary.ts';
-import { promises } from './rules/domain.ts';
 import { cluster, sentinels, servers, shardsOf } from './rules/nodes.ts';
 import { partA, partB, partC } from './rules/protocol.ts';
+import { promises } from './worlds/domain.ts';
 
 const SENTINELS = 3;
 

@@ -1,8 +1,8 @@
 /** The plainest cases of each part's jobs. `lab.json` caps a part that fails both scenarios of a duty. */
-import { steps, times } from '#course';
-import * as redis from './rules/index.ts';
+import { script, times } from '#course';
+import * as redis from './index.ts';
 
-const { ask, crash, expect, given, hold, output, pause, releaseAll, restart, resume, sent, wait } = steps;
+const { ask, crash, expect, assume, hold, output, pause, releaseAll, restart, resume, sendsMatching, wait } = script;
 const { clusterOf, copiesTo, heal, keyOf, names, recovery, startServing, synchronise, upTo, write } = redis;
 const { withoutDeadlines, IN_THE_END, PERIOD } = redis;
 
@@ -171,7 +171,7 @@ const serving = [
 
 const threeMasters = redis.shardsOf([1, 1, 1]);
 const takesOver = (replica: string) =>
-  given(redis.claimBy([replica]), IN_THE_END, `${replica} sent no heartbeat with a claim of its own.`);
+  assume(redis.claimBy([replica]), IN_THE_END, `${replica} sent no heartbeat with a claim of its own.`);
 
 const collisions = [
   recovery('C', {
@@ -212,7 +212,7 @@ const moves = [
       ...write('a1', 1, keyOf(0)),
       hold({ type: 'restored' }),
       ...redis.startMove(0, 'a1', 'b1'),
-      upTo(sent({ type: 'restored' })),
+      upTo(sendsMatching({ type: 'restored' })),
       crash(dying),
       ...heal,
     ],

@@ -1,7 +1,7 @@
 /** Each way in which a correct program loses an acknowledged write. The report draws them, but not as failures. */
 import { type Fault, type NodePlan, type Ref, typed, unscored, Violation } from '#course';
 import type { Command } from '../messages.ts';
-import * as redis from './rules/index.ts';
+import * as redis from './index.ts';
 
 const { PERIOD } = redis;
 
@@ -17,7 +17,10 @@ const durable = (cause: string) =>
         if (value.type === 'ok' && value.id === 1) return { ref, said: `${node} acknowledged the write of x` };
         if (value.type === 'waited' && value.replicas > 0) return { ref, said: `${state.said}, and WAIT confirmed it` };
         if (value.type !== 'value' || value.value !== null || state.said === '') return state;
-        return new Violation(`${state.said}. Now x is gone. Your program did nothing wrong.`, state.ref, ref);
+        return new Violation(
+          { facts: [state.ref, ref] },
+          `${state.said}. Now x is gone. Your program did nothing wrong.`,
+        );
       },
     },
   });

@@ -1,9 +1,9 @@
 /** The scenarios for the liberty `says-up`: in one, played sentinels take it, and in the other, the student's may. */
-import { type NodeId, type Rule, type Step, steps, type Test, unscored } from '#course';
+import { type Instruction, type NodeId, type Rule, script, type Test, unscored } from '#course';
 import type { Message } from '../messages.ts';
-import * as redis from './rules/index.ts';
+import * as redis from './index.ts';
 
-const { ask, crash, given, never, restart, sent, wait } = steps;
+const { ask, crash, assume, never, restart, sendsMatching, wait } = script;
 const { PERIOD } = redis;
 
 const servers = ['a', 'b', 'c'];
@@ -13,7 +13,7 @@ const nodes = [
   ...redis.sentinels(3, servers, { quorum: 3 }).map((it) => (it.id === 's1' ? it : redis.scripted(it.id))),
 ];
 
-const scenario = (id: string, title: string, ownRule: Rule, script: readonly Step[]): Test =>
+const scenario = (id: string, title: string, ownRule: Rule, script: readonly Instruction[]): Test =>
   redis.partB.scenario({
     id,
     title,
@@ -24,7 +24,7 @@ const scenario = (id: string, title: string, ownRule: Rule, script: readonly Ste
   });
 
 /** The peer answers s1's latest question about a, and every later one. */
-function says(peer: NodeId, isDown: boolean): Step[] {
+function says(peer: NodeId, isDown: boolean): Instruction[] {
   const message: Message = { type: 'downReply', master: 'a', isDown };
   return [ask(peer, redis.send('s1', message)), ask(peer, { type: 'reply', on: 'isDown', message })];
 }
@@ -43,8 +43,12 @@ export const opinions: readonly Test[] = [
       ...says('s2', false),
       ...says('s3', false),
       crash('a'),
-      given(sent({ type: 'isDown' }), 40 * PERIOD, 's1 never asked the others about a, which is down.'),
-      never(sent({ type: 'askVote' }), 4 * PERIOD, 's1 asked for votes, although the others say that a is up.'),
+      assume(sendsMatching({ type: 'isDown' }), 40 * PERIOD, 's1 never asked the others about a, which is down.'),
+      never(
+        sendsMatching({ type: 'askVote' }),
+        4 * PERIOD,
+        's1 asked for votes, although the others say that a is up.',
+      ),
       ...says('s2', true),
       wait(PERIOD),
       ...says('s2', false),

@@ -1,7 +1,7 @@
 /** The picture of state: each server's position, data and lost writes, and what sentinels and cluster nodes believe. */
 import { type Box, type DrawPicture, legendOf, mentions, type NodeView, type PictureRow, showValue } from '#course';
 import type { SentinelStatus } from '../messages.ts';
-import type { ClusterTypes, RedisTypes } from './rules/index.ts';
+import type { ClusterTypes, RedisTypes } from './index.ts';
 
 type Server = ReturnType<typeof serverOf>;
 type BoxOf = (server: Server) => Omit<Box, 'column'> | false | undefined;

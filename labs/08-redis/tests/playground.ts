@@ -2,7 +2,7 @@
 import type { Challenge, NodeId, Playground, PlaygroundWorld, Ref, RequestButton } from '#course';
 import { typed, Violation } from '#course';
 import type { Mark } from '../messages.ts';
-import * as redis from './rules/index.ts';
+import * as redis from './index.ts';
 
 const { property, prune, workload } = typed<redis.ServerTypes>();
 const { PERIOD } = redis;
@@ -134,9 +134,8 @@ const confirmedKept = property<{ holders: NodeId[]; isAwaited: boolean; confirme
       const holders = abc.filter((id) => (id === node ? after?.data.length : state.holders.includes(id)));
       if (holders.length > 0 || state.confirmed === null) return { ...state, holders };
       return new Violation(
+        { facts: [state.confirmed, ref] },
         `WAIT confirmed the write of x, but ${node} has now discarded the last copy.`,
-        state.confirmed,
-        ref,
       );
     },
   },

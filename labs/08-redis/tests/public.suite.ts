@@ -1,15 +1,15 @@
 /** Lab 08's public tests: for each part, short scenarios and a storm. */
-import { propertyTest, showValue, steps, type Test, times } from '#course';
+import { propertyTest, script, showValue, type Test, times } from '#course';
 import { cap } from './cap.ts';
+import { saying } from './causes/common.ts';
+import { unconfirmed } from './causes/replication.ts';
 import { duties } from './duties.ts';
 import { failoverTimes } from './failover-times.ts';
+import * as redis from './index.ts';
 import { losses } from './losses.ts';
 import { opinions } from './opinions.ts';
-import { saying } from './rules/causes/common.ts';
-import { unconfirmed } from './rules/causes/replication.ts';
-import * as redis from './rules/index.ts';
 
-const { ask, expect, output, wait } = steps;
+const { ask, expect, output, wait } = script;
 const { calm, get, set, judging, rules, PERIOD } = redis;
 
 const replies = (
@@ -90,12 +90,12 @@ export const publicTests: readonly Test[] = [
       ask('op', redis.replicaOf('c', 'b')),
       wait(2 * PERIOD),
       ...streams('b', 20),
-      steps.crash('c'),
+      script.crash('c'),
       wait(12 * PERIOD),
-      steps.restart('c'),
+      script.restart('c'),
       ...streams('b', 30),
-      steps.crash('b'),
-      steps.restart('b'),
+      script.crash('b'),
+      script.restart('b'),
       wait(2 * PERIOD),
       ...streams('b', 40),
     ],
@@ -109,7 +109,7 @@ export const publicTests: readonly Test[] = [
       requests: times(150, (i) => ({ at: 310 + i, node: 'a', request: set(i, `key ${i}`) })),
       faults: [{ kind: 'partition', at: 300, for: 200, sides: [['a'], ['b', 'c']] }],
     }),
-    script: [wait(400), steps.crash('c'), steps.restart('c')],
+    script: [wait(400), script.crash('c'), script.restart('c')],
   }),
   ...duties.A,
   redis.stormOf('A', 'replication', 10),
@@ -124,11 +124,11 @@ export const publicTests: readonly Test[] = [
       wait(2.5 * PERIOD),
       ask('a', set(1, 'x')),
       wait(10),
-      steps.crash('a'),
+      script.crash('a'),
       wait(14 * PERIOD),
-      steps.restart('a'),
+      script.restart('a'),
       expect(
-        steps.status('a', (it) => Object(it).master !== null),
+        script.status('a', (it) => Object(it).master !== null),
         13 * PERIOD,
         'a was down for 14 periods, and is still a master 13 periods after its return.',
       ),
@@ -170,10 +170,10 @@ export const publicTests: readonly Test[] = [
       ask('b1', get(1, x)),
       ask('a1', set(2, x)),
       wait(PERIOD),
-      steps.crash('a1'),
+      script.crash('a1'),
       wait(16 * PERIOD),
       ...replies('a2', get(3, x), { type: 'value', value: 'v2' }),
-      steps.restart('a1'),
+      script.restart('a1'),
     ],
   }),
   ...duties.C,
@@ -189,21 +189,21 @@ export const publicTests: readonly Test[] = [
       script: [
         wait(7 * PERIOD),
         ask('a1', set(1, x)),
-        steps.hold({ type: 'restore' }),
+        script.hold({ type: 'restore' }),
         ...redis.startMove(0, 'a1', 'b1'),
         ...replies('a1', set(4, y), { type: 'ask', node: 'b1' }),
         ask('b1', { ...set(5, y), asking: true }),
         wait(PERIOD),
-        steps.crash(dying),
+        script.crash(dying),
         redis.upTo(redis.claimBy(['a2', 'b2'])),
         redis.startServing,
         ...replies(source, get(6, y), { type: 'ask' }),
         ...replies(target, asking(7), { type: 'value', value: 'v5' }),
-        steps.releaseAll,
-        steps.hold({ type: 'handOver' }),
-        redis.upTo(steps.sent({ type: 'handOver' })),
+        script.releaseAll,
+        script.hold({ type: 'handOver' }),
+        redis.upTo(script.sendsMatching({ type: 'handOver' })),
         ...replies(source, get(8, x), { type: 'ask' }),
-        steps.releaseAll,
+        script.releaseAll,
       ],
     }),
   ),

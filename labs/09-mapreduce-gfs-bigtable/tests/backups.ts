@@ -1,6 +1,6 @@
 /** What backup tasks gain: the same job on two clusters with the same slow worker, with and without them. */
 import { type Draw, numbered, type PlannedWorld, statisticalTest, times, typed } from '#course';
-import * as lab from './rules/index.ts';
+import * as lab from './index.ts';
 
 const WORKERS = 8;
 /** The paper's example is a bad disk that is 30 times slower, but reading is only a part of a task. */

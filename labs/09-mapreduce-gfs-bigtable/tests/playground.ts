@@ -1,6 +1,6 @@
 /** What `lockstep play 09` offers. */
 import { type Challenge, type Playground, type PlaygroundWorld, type RequestButton, typed, Violation } from '#course';
-import * as lab from './rules/index.ts';
+import * as lab from './index.ts';
 import type { Operation } from './rules/tablet-clients.ts';
 
 const { PERIOD, append, get, put, remove, requestOf } = lab;
@@ -120,7 +120,10 @@ const putIsSeen = typed<lab.TabletTypes>().property<{ isAcknowledged: boolean; i
     output(state, { node, value: answer, ref }) {
       if (answer.type === 'ok') return { ...state, isAcknowledged: true };
       if (answer.type !== 'row' || answer.cells.length > 0 || !state.isGetLater) return state;
-      return new Violation(`The put was acknowledged, but a later get at ${node} found the row empty.`, ref, ref);
+      return new Violation(
+        { facts: [ref] },
+        `The put was acknowledged, but a later get at ${node} found the row empty.`,
+      );
     },
   },
 });

@@ -1,9 +1,9 @@
 /** Lab 09's public tests: for each part, short scenarios, a model check and a storm. */
-import { type Json, steps, type Test, times, typed, unscored } from '#course';
+import { type Json, script, type Test, times, typed, unscored } from '#course';
 import { backups } from './backups.ts';
-import * as lab from './rules/index.ts';
+import * as lab from './index.ts';
 
-const { ask, crash, expect, given, output, restart, wait } = steps;
+const { ask, crash, expect, assume, output, restart, wait } = script;
 const { PERIOD, append, appends, compact, get, put, reads, reboot, remove, split, partA, partB, partC, partD } = lab;
 
 export const words: lab.Job = { kind: 'word-count', splits: ['to be or', 'not to be', 'that is it'] };
@@ -35,7 +35,7 @@ const mapReduce = [
       ownRule: lab.jobFinishes,
       properties: [...lab.jobSafety.map(unscored), lab.jobFinishes],
       world: lab.calmJob(words, lab.jobOptions(words, 3, { reduces: 3 }), () => 3 * PERIOD),
-      script: [steps.may(output('w1', { type: phase }), 15 * PERIOD), wait(1.5 * PERIOD), crash('w1')],
+      script: [script.may(output('w1', { type: phase }), 15 * PERIOD), wait(1.5 * PERIOD), crash('w1')],
     }),
   ),
   partA.scenario({
@@ -48,7 +48,7 @@ const mapReduce = [
       lab.jobOptions(words, 3),
       (worker, { phase }) => (worker !== 'w1' && phase === 'map' ? 15 : 2) * PERIOD,
     ),
-    script: [steps.may(output('w1', { type: 'map' }), 9 * PERIOD), wait(4.5 * PERIOD), crash('w1')],
+    script: [script.may(output('w1', { type: 'map' }), 9 * PERIOD), wait(4.5 * PERIOD), crash('w1')],
   }),
   partA.scenario({
     id: 'output-lost',
@@ -56,7 +56,7 @@ const mapReduce = [
     ownRule: lab.jobFinishes,
     properties: [...lab.jobSafety, lab.jobFinishes],
     world: lab.calmJob(words, lab.jobOptions(words, 2), () => 3 * PERIOD),
-    script: [steps.may(output('w1', { type: 'map' }), 9 * PERIOD), wait(4.5 * PERIOD), crash('w1')],
+    script: [script.may(output('w1', { type: 'map' }), 9 * PERIOD), wait(4.5 * PERIOD), crash('w1')],
   }),
   ...(['map', 'reduce'] as const).map((slow) =>
     partA.scenario({
@@ -118,7 +118,7 @@ const gfs = [
     script: [
       wait(15 * PERIOD),
       ask('c1', append('a')),
-      given(output('c1', { type: 'appended', id: 'a' }), 15 * PERIOD, 'c1 did not answer its first append in time.'),
+      assume(output('c1', { type: 'appended', id: 'a' }), 15 * PERIOD, 'c1 did not answer its first append in time.'),
       ...times(30, (i) => [...appends('c1', `b${i}`, 0.9), wait(0.6 * PERIOD)]).flat(),
       { kind: 'end' },
     ],

@@ -1,7 +1,7 @@
 /** The figures to beat. They earn no points, and come from one run without faults, in which all delays are equal. */
 import { numbered, symmetric, times, toMillis, typed } from '#course';
 import type { Op } from '../messages.ts';
-import * as lab from './rules/index.ts';
+import * as lab from './index.ts';
 
 const { DELAY, PERIOD, append, get, move, transaction } = lab;
 

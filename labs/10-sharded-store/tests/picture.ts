@@ -1,6 +1,6 @@
 /** Which group serves which shard, who holds its locks, and what each client is waiting for. */
 import { type Box, type DrawPicture, mentions, type NodeView, type PictureRow } from '#course';
-import { attemptIn, idsIn, isSuccess, type StoreTypes, shardsIn } from './rules/index.ts';
+import { attemptIn, idsIn, isSuccess, type StoreTypes, shardsIn } from './index.ts';
 
 type View = NodeView<StoreTypes>;
 

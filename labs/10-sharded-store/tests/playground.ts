@@ -9,7 +9,7 @@ import {
   Violation,
 } from '#course';
 import type { Op } from '../messages.ts';
-import * as lab from './rules/index.ts';
+import * as lab from './index.ts';
 
 const { DELAY, append, get, move, transaction } = lab;
 
@@ -105,7 +105,10 @@ const noWriteSkew = typed<lab.StoreTypes>().property<{ readNothing: string | nul
       // Each transaction starts with its read.
       if (answer.type !== 'committed' || answer.results[0]?.length !== 0) return state;
       if (state.readNothing === null || state.readNothing === node) return { readNothing: node };
-      return new Violation('Both transactions committed, but c1 found a/x empty, and c2 found b/x empty.', ref, ref);
+      return new Violation(
+        { facts: [ref] },
+        'Both transactions committed, but c1 found a/x empty, and c2 found b/x empty.',
+      );
     },
   },
 });

@@ -2,7 +2,7 @@
  * Lab 00: the scenarios of `server-answers`. Even the skeleton answers every ask, so only `lost-ticket`, which it
  * cannot finish, earns that rule's points. The other two are the duties of part D, and accept any ticket.
  */
-import { steps, typed, unscored } from '#course';
+import { script, typed, unscored } from '#course';
 import * as warmUp from '#lab/00-warm-up';
 
 const { workload } = typed<warmUp.WarmUpTypes>();
@@ -28,11 +28,11 @@ function askedAfterCrash(id: string) {
       workload: workload({ init: () => ({ state: null, requests }) }),
     },
     script: [
-      steps.wait(CRASH_AT),
-      steps.crash('s'),
-      steps.wait(5),
-      steps.restart('s'),
-      steps.expect(
+      script.wait(CRASH_AT),
+      script.crash('s'),
+      script.wait(5),
+      script.restart('s'),
+      script.expect(
         gives(id),
         warmUp.GRACE,
         `After the restart, c1 asked ${id} ${ASKED_AGAIN_AT.length} times, but the server sent it no answer.`,
@@ -50,11 +50,11 @@ export const answerScenarios = [
     world: warmUp.world(1, { filters: [{ type: 'answer', nth: 1, then: { kind: 'drop' } }], until: 3 * warmUp.GRACE }),
     script: [
       warmUp.asks('c1', 'q1'),
-      steps.expect(gives('q1'), warmUp.GRACE, 'The server sent c1 no answer to q1.'),
+      script.expect(gives('q1'), warmUp.GRACE, 'The server sent c1 no answer to q1.'),
       // A server may take an ask that closely follows another for a duplicate, and ignore it.
-      steps.wait(warmUp.SERVER_GRACE),
+      script.wait(warmUp.SERVER_GRACE),
       warmUp.asks('c1', 'q1'),
-      steps.given(gives('q1', 1), warmUp.GRACE, 'c1 asked q1 again, but the server did not answer with ticket 1.'),
+      script.assume(gives('q1', 1), warmUp.GRACE, 'c1 asked q1 again, but the server did not answer with ticket 1.'),
       warmUp.end,
     ],
   }),

@@ -1,4 +1,4 @@
-import { steps } from '#course';
+import { script } from '#course';
 import * as warmUp from '#lab/00-warm-up';
 
 /**
@@ -19,8 +19,8 @@ export const longOutage = warmUp.partB.scenario({
   }),
   script: [
     warmUp.asks('c1', 'q1'),
-    steps.wait(outage),
-    steps.expect(
+    script.wait(outage),
+    script.expect(
       warmUp.reports('c1', 'q1'),
       grace,
       'Asks get through again after a minute, but c1 reported no answer to q1.',

@@ -1,4 +1,4 @@
-import { steps } from '#course';
+import { script } from '#course';
 import * as warmUp from '#lab/00-warm-up';
 
 const resendMs = warmUp.promises.resendMs.to;
@@ -25,8 +25,8 @@ export const neverQuiet = warmUp.partB.scenario({
   ),
   script: [
     warmUp.asks('c1', 'q1'),
-    steps.expect(
-      steps.output('c1', { id: 'q1' }),
+    script.expect(
+      script.output('c1', { id: 'q1' }),
       warmUp.GRACE,
       "c1 reported no answer to q1. The test drops only c1's first ask, if it sends one.",
     ),

@@ -1,14 +1,14 @@
 /** Hand-written schedules for causal broadcast. */
-import { steps, type Test, typed, unscored } from '#course';
+import { script, type Test, typed, unscored } from '#course';
 import * as clocks from '#lab/01-lamport-clock';
 
 const { asks, broadcastAndReach, calm, named, PATIENCE, partC, unhurried } = clocks;
-const { expect, given, hold, never, release, releaseAll, wait } = steps;
+const { expect, assume, hold, never, release, releaseAll, wait } = script;
 
 const { whereMessage, workload } = typed<clocks.VectorTypes>();
 
 const nothingYet = never(
-  steps.output('p3', { type: 'deliver' }),
+  script.output('p3', { type: 'deliver' }),
   200,
   'p3 delivered something before b1, on which everything else depends.',
 );
@@ -44,9 +44,13 @@ const neverQuiet = partC.scenario({
     }),
   },
   script: [
-    given(steps.output('p2', { type: 'deliver', id: 'b2' }), 25, 'p2 was slow to deliver b2 even on a quiet network.'),
+    assume(
+      script.output('p2', { type: 'deliver', id: 'b2' }),
+      25,
+      'p2 was slow to deliver b2 even on a quiet network.',
+    ),
     expect(
-      steps.output('p2', { type: 'deliver', id: 'b4' }),
+      script.output('p2', { type: 'deliver', id: 'b4' }),
       85,
       'p2 delivered b2 promptly on a quiet network. In the 85 ms after that, p1 was asked to broadcast b4, but p2 ' +
         'did not deliver it.',
@@ -92,7 +96,7 @@ export const broadcastScenarios: readonly Test[] = [
         asks(node, 'broadcast', `c${i + 1}`),
         ...['n', node === 'n1' ? '1n' : 'n1'].map((other) => {
           const sentence = `${other} did not deliver c${i + 1} from ${node}, although no message is lost or held back.`;
-          return expect(steps.output(other, { type: 'deliver', id: `c${i + 1}` }), PATIENCE, sentence);
+          return expect(script.output(other, { type: 'deliver', id: `c${i + 1}` }), PATIENCE, sentence);
         }),
       ]),
     ],
@@ -113,7 +117,7 @@ export const broadcastScenarios: readonly Test[] = [
       wait(10),
       releaseAll,
       expect(
-        steps.output('p3', { type: 'deliver', id: 'c1' }),
+        script.output('p3', { type: 'deliver', id: 'c1' }),
         PATIENCE,
         'No message is held back any more, but p3 did not deliver c1.',
       ),
@@ -134,8 +138,8 @@ export const broadcastScenarios: readonly Test[] = [
       ...['e1', 'e2', 'e3'].map((id) => asks('p1', 'local', id)),
       asks('p1', 'send', 'm1', 'p3'),
       asks('p1', 'send', 'm2', 'p2'),
-      given(
-        steps.output('p2', { type: 'event', kind: 'receive', id: 'm2' }),
+      assume(
+        script.output('p2', { type: 'event', kind: 'receive', id: 'm2' }),
         50,
         'p2 never output the receive event for m2.',
       ),
@@ -144,7 +148,7 @@ export const broadcastScenarios: readonly Test[] = [
       ...['p1', 'p2', 'p3'].flatMap((node) =>
         ['b1', 'b2'].map((id) => {
           const sentence = `${node} did not deliver ${id}, although no broadcast came before it.`;
-          return expect(steps.output(node, { type: 'deliver', id }), PATIENCE, sentence);
+          return expect(script.output(node, { type: 'deliver', id }), PATIENCE, sentence);
         }),
       ),
     ],

@@ -1,5 +1,5 @@
 /** Lab 01: the plainest scenarios of the duties in lab.json. They ask whether a job gets done at all, not how soon. */
-import { steps, type Test } from '#course';
+import { script, type Test } from '#course';
 import * as clocks from '#lab/01-lamport-clock';
 
 const two = clocks.named(2);
@@ -43,7 +43,7 @@ export const dutyScenarios: readonly Test[] = [
     }),
     script: [
       clocks.asks('p1', 'read', 'r1'),
-      steps.expect(steps.output('p1', { type: 'reading' }), PATIENCE, 'p1 never answered the read request r1.'),
+      script.expect(script.output('p1', { type: 'reading' }), PATIENCE, 'p1 never answered the read request r1.'),
     ],
   }),
 ];

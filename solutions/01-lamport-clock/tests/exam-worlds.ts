@@ -65,7 +65,7 @@ const requestOrder = property<RequestOrder>({
         const because =
           `${node} is granted ${showName(value.id)} while ${other} still waits for ${showName(earlier.id)}, ` +
           `although request ${showName(earlier.id)} happened before request ${showName(value.id)}.`;
-        return new Violation(because, earlier.ref, ref);
+        return new Violation({ facts: [earlier.ref, ref] }, because);
       }
       return state;
     },

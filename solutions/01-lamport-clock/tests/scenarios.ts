@@ -4,13 +4,13 @@
  * it.
  */
 
-import { steps, type Test, typed } from '#course';
+import { script, type Test, typed } from '#course';
 import * as clocks from '#lab/01-lamport-clock';
 import { broadcastScenarios } from './broadcast-scenarios.ts';
 import { dutyScenarios } from './duties.ts';
 
 const { asks, calm, calmFifo, expectReceipt, named, partA, partB } = clocks;
-const { expect, given, hold, never, release, releaseAll, wait } = steps;
+const { expect, assume, hold, never, release, releaseAll, wait } = script;
 
 const clockScenarios: readonly Test[] = [
   /**
@@ -81,9 +81,9 @@ const mutexScenarios: readonly Test[] = [
     world: calmFifo(named(5), 1000, clocks.mutexWorkload({ p1: [{ ...turn, think: 3 }], p3: [turn] })),
     script: [
       hold({ from: 'p1', to: 'p3' }),
-      given(steps.delivered({ from: 'p3', to: 'p5', type: 'request' }), 100, "p3's request never reached p5."),
+      assume(script.delivered({ from: 'p3', to: 'p5', type: 'request' }), 100, "p3's request never reached p5."),
       never(
-        steps.output('p3'),
+        script.output('p3'),
         300,
         'p3 was granted the resource although it had received nothing from p1, so an earlier request from p1 could ' +
           'still have been in flight (rule 5, ii).',
@@ -102,7 +102,7 @@ const mutexScenarios: readonly Test[] = [
     script: [
       hold({ from: 'p1', to: 'p3' }),
       asks('p1', 'request', 'a'),
-      given(steps.delivered({ from: 'p1', to: 'p2', type: 'request' }), 100, "p1's request never reached p2."),
+      assume(script.delivered({ from: 'p1', to: 'p2', type: 'request' }), 100, "p1's request never reached p2."),
       asks('p2', 'request', 'b'),
       wait(300),
       releaseAll,
@@ -120,7 +120,7 @@ const mutexScenarios: readonly Test[] = [
       hold({ from: 'p3', to: 'p2' }),
       wait(40),
       hold({ from: 'p1', to: 'p3' }),
-      given(steps.delivered({ from: 'p1', to: 'p2', type: 'request' }), 150, "p1's request never reached p2."),
+      assume(script.delivered({ from: 'p1', to: 'p2', type: 'request' }), 150, "p1's request never reached p2."),
       release({ from: 'p3', to: 'p2' }),
       wait(100),
       releaseAll,
@@ -141,8 +141,8 @@ const mutexScenarios: readonly Test[] = [
       { kind: 'pause', node: silent },
       asks(first, 'request', `${first}-asks`),
       asks(second, 'request', `${second}-asks`),
-      given(
-        steps.delivered({ from: first, to: second, type: 'request' }),
+      assume(
+        script.delivered({ from: first, to: second, type: 'request' }),
         100,
         `${first}'s request never reached ${second}.`,
       ),
@@ -169,20 +169,20 @@ const mutexScenarios: readonly Test[] = [
     world: calm(named(3), 1000, { network: { delay: 5, fifo: true } }),
     script: [
       asks('p2', 'request', 'b'),
-      given(steps.output('p2'), 100, 'p2, which made the first and only request, was never granted the resource.'),
+      assume(script.output('p2'), 100, 'p2, which made the first and only request, was never granted the resource.'),
       hold({ from: 'p2', to: 'p1' }),
       asks('p2', 'release', 'b'),
       wait(20),
       // p3 has seen the release, so its events from now on have later times, and p1 hears about them.
       asks('p3', 'request', 'c'),
-      given(steps.output('p3'), 100, 'p3 requested the resource after p2 had released it, but was never granted it.'),
+      assume(script.output('p3'), 100, 'p3 requested the resource after p2 had released it, but was never granted it.'),
       asks('p3', 'release', 'c'),
       wait(20),
       asks('p1', 'request', 'a'),
       wait(50),
       release({ from: 'p2', to: 'p1', type: 'release' }),
       never(
-        steps.output('p1'),
+        script.output('p1'),
         200,
         'p1 was granted the resource, but since its request the test has held back every message from p2 except ' +
           'the release of an older request (rule 5, ii).',
@@ -200,14 +200,14 @@ const mutexScenarios: readonly Test[] = [
     script: [
       asks('p1', 'request', 'a'),
       expect(
-        steps.output('p1', { type: 'granted' }),
+        script.output('p1', { type: 'granted' }),
         50,
         'p1 has no other process to wait for, but was not granted the resource.',
       ),
       wait(10),
       asks('p1', 'request', 'b'),
       expect(
-        steps.output('p1', { type: 'granted' }),
+        script.output('p1', { type: 'granted' }),
         50,
         'p1 released the resource and requested it again, but was not granted it.',
       ),

@@ -36,7 +36,7 @@ const noOverdraft = property<null>({
   on: {
     status(state, { node, after, ref }) {
       for (const [account, balance] of Object.entries(after.balances ?? {}))
-        if (balance < 0) return new Violation(`The balance of ${account} at ${node} is ${balance}.`, ref, ref);
+        if (balance < 0) return new Violation({ facts: [ref] }, `The balance of ${account} at ${node} is ${balance}.`);
       return state;
     },
   },

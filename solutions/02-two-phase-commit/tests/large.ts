@@ -8,7 +8,7 @@ import {
   type NodeId,
   type PlannedWorld,
   type Scenario,
-  steps,
+  script,
   testsOf,
   unscored,
 } from '#course';
@@ -59,7 +59,11 @@ const largeDiskScenario = testsOf('A', lab.stableProtocol).scenario({
   ownRule: lab.everyRequestAnswered,
   world: largeDisk(),
   script: [
-    steps.expect(steps.output('d1', { id: 'cleanup' }), 6 * lab.cleanupEvery, 'The cleanup was not answered in time.'),
+    script.expect(
+      script.output('d1', { id: 'cleanup' }),
+      6 * lab.cleanupEvery,
+      'The cleanup was not answered in time.',
+    ),
   ],
 });
 
@@ -154,7 +158,7 @@ function large(part: 'B' | 'C', id: string, title: string, size: Size): Scenario
     ownRule: lab.ac5EverybodyDecides,
     world,
     script: [
-      steps.expect(
+      script.expect(
         lab.decides('c', 'last'),
         world.plan.until - delay,
         'c did not report the outcome of last, the final transaction.',

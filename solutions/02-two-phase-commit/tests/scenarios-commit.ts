@@ -1,14 +1,14 @@
 /** Lab 02 B, hand-written schedules: missing, duplicated and late votes, and "no" votes. */
-import { type NodeId, type Step, testsOf, typed } from '#course';
+import { type Instruction, type NodeId, testsOf, typed } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
-const { steps } = typed<lab.CommitTypes>();
+const { script } = typed<lab.CommitTypes>();
 
 const { add, begins, calm, delay, expectDecided, read, transfer } = lab;
 const { scenario } = testsOf('B', lab.commitProtocol);
 
 const prepared = (node: NodeId, tx: string) =>
-  steps.delivered({ from: 'c', to: node, type: 'prepare', where: lab.isOf(tx) });
+  script.delivered({ from: 'c', to: node, type: 'prepare', where: lab.isOf(tx) });
 
 /** p1's vote arrives four times, well within 2Δ, and p3's never arrives. */
 const doubledVote = scenario({
@@ -27,15 +27,15 @@ const doubledVote = scenario({
     healAt: 60 * delay,
   }),
   script: [
-    steps.hold({ to: 'p3', type: 'prepare' }),
+    script.hold({ to: 'p3', type: 'prepare' }),
     begins('t1', transfer(30, 'p1.a', 'p2.a', 'p3.a')),
-    steps.given(steps.delivered({ from: 'p1', type: 'vote' }), 5 * delay, 'p1 did not vote.'),
-    steps.never(
-      steps.sent({ type: 'decision', where: ({ outcome }) => outcome === 'commit' }),
+    script.assume(script.delivered({ from: 'p1', type: 'vote' }), 5 * delay, 'p1 did not vote.'),
+    script.never(
+      script.sendsMatching({ type: 'decision', where: ({ outcome }) => outcome === 'commit' }),
       30 * delay,
       'A commit of t1 was sent, although no prepare has reached p3.',
     ),
-    steps.releaseAll,
+    script.releaseAll,
   ],
 });
 
@@ -52,7 +52,7 @@ const voteMissing = scenario({
     },
   }),
   script: [
-    steps.hold({ to: 'p2', type: 'prepare' }),
+    script.hold({ to: 'p2', type: 'prepare' }),
     begins('t1', transfer(30, 'p1.a', 'p2.a')),
     ...expectDecided('No prepare reaches p2', ['c'], 't1', 15.5, 'abort'),
     ...expectDecided('c has aborted t1', ['p1'], 't1', 20, 'abort'),
@@ -77,10 +77,10 @@ const preparedTwice = scenario({
   }),
   script: [
     begins('t1', transfer(30, 'p1.a', 'p2.a')),
-    steps.given(prepared('p1', 't1'), 2 * delay, 'c sent no prepare to p1.'),
-    steps.ask('p1', { type: 'refuse', tx: 't1' }),
-    steps.given(prepared('p1', 't1'), 2 * delay, 'The prepare of t1 did not arrive again.'),
-    steps.expect(
+    script.assume(prepared('p1', 't1'), 2 * delay, 'c sent no prepare to p1.'),
+    script.ask('p1', { type: 'refuse', tx: 't1' }),
+    script.assume(prepared('p1', 't1'), 2 * delay, 'The prepare of t1 did not arrive again.'),
+    script.expect(
       { kind: 'sent', match: { from: 'p1', to: 'c', type: 'vote', nth: 2 }, fields: { type: 'vote', tx: 't1' } },
       delay,
       'p1 received the prepare of t1 twice, but did not vote again.',
@@ -102,15 +102,15 @@ const lateNo = scenario({
     },
   }),
   script: [
-    steps.hold({ to: 'c', type: 'acknowledge' }),
-    steps.hold({ from: 'c', to: 'p3', type: ['decision', 'answer'] }),
+    script.hold({ to: 'c', type: 'acknowledge' }),
+    script.hold({ from: 'c', to: 'p3', type: ['decision', 'answer'] }),
     begins('t1', { ...transfer(30, 'p1.a', 'p2.a'), p3: [read('p3.a')] }),
-    steps.given(prepared('p3', 't1'), 2 * delay, 'c sent no prepare to p3.'),
+    script.assume(prepared('p3', 't1'), 2 * delay, 'c sent no prepare to p3.'),
     lab.givenCommit('c', 't1', 5),
     begins('t2', { p3: [add('p3.a', -10)], p2: [add('p2.b', 10)] }),
-    steps.given(prepared('p3', 't2'), 2 * delay, 'c sent no prepare to p3.'),
-    steps.given(prepared('p3', 't1'), 5 * delay, 'The prepare of t1 did not arrive again.'),
-    steps.never(
+    script.assume(prepared('p3', 't2'), 2 * delay, 'c sent no prepare to p3.'),
+    script.assume(prepared('p3', 't1'), 5 * delay, 'The prepare of t1 did not arrive again.'),
+    script.never(
       lab.decides('c', 't1', 'abort'),
       20 * delay,
       'c has committed t1, but aborts it after p3 has received its prepare again.',
@@ -119,11 +119,11 @@ const lateNo = scenario({
 });
 
 /** The rule on locks judges the votes, so either outcome will do here. */
-const decided = (tx: string): Step => steps.given(lab.decides('c', tx), 20 * delay, `c did not decide ${tx}.`);
+const decided = (tx: string): Instruction => script.assume(lab.decides('c', tx), 20 * delay, `c did not decide ${tx}.`);
 
 /** t1 is prepared at p1 and p2, and its decision is on the way; t2 wants one of its accounts. */
-const inDoubt: readonly Step[] = [
-  steps.hold({ from: 'c', type: ['decision', 'answer'] }),
+const inDoubt: readonly Instruction[] = [
+  script.hold({ from: 'c', type: ['decision', 'answer'] }),
   begins('t1', { p1: [add('p1.a', -30), read('p1.b')], p2: [add('p2.a', 30)] }),
   ...expectDecided('Every prepare and vote is delivered', ['c'], 't1', 20, 'commit'),
   begins('t2', { p1: [add('p1.a', 10)], p3: [add('p3.a', -10)] }),
@@ -145,7 +145,7 @@ const locked = scenario({
     decided('t4'),
     begins('t5', { p1: [add('p1', 10)], p3: [add('p3', -10)] }),
     ...expectDecided('No other transaction touches the accounts named "p1" and "p3"', ['c'], 't5', 20, 'commit'),
-    steps.releaseAll,
+    script.releaseAll,
   ],
 });
 
@@ -156,8 +156,8 @@ const unlocked = scenario({
   title: 'other transactions want the accounts of one that was in doubt and is now decided',
   script: [
     ...inDoubt,
-    steps.releaseAll,
-    steps.wait(20 * delay),
+    script.releaseAll,
+    script.wait(20 * delay),
     begins('t3', { p1: [add('p1.a', 10), read('p1.b')], p3: [add('p3.a', -10)] }),
     ...expectDecided('The earlier transactions have had 20Δ to finish', ['c'], 't3', 20, 'commit'),
   ],
@@ -174,13 +174,13 @@ const opsInOrder = scenario({
     begins('t1', { p1: [add('p1.a', -30), read('p1.a')], p2: [read('p2.a'), add('p2.a', 10), add('p2.a', 20)] }),
     ...expectDecided('Nothing failed', ['c'], 't1', 20, 'commit'),
     ...expectDecided('Nothing failed', ['p1'], 't1', 20, 'commit'),
-    steps.wait(5 * delay),
+    script.wait(5 * delay),
     begins('t2', { p1: [add('p1.a', -60), add('p1.a', -60)], p2: [add('p2.a', 120)] }),
     ...expectDecided('Nothing failed', ['c'], 't2', 20),
-    steps.wait(10 * delay),
+    script.wait(10 * delay),
     begins('t3', { p1: [add('p1.a', -80), add('p1.a', 80)], p2: [read('p2.a')] }),
     ...expectDecided('Nothing failed', ['c'], 't3', 20),
-    steps.wait(10 * delay),
+    script.wait(10 * delay),
   ],
 });
 

@@ -1,5 +1,5 @@
 /** Lab 02 B, hand-written schedules: what a transaction costs. */
-import { type NodeId, type Scenario, type Step, steps, testsOf } from '#course';
+import { type Instruction, type NodeId, type Scenario, script, testsOf } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
 const { add, begins, calm, delay, expectDecided, read, transfer } = lab;
@@ -26,10 +26,10 @@ const cost = ({ delays, late, also = [], ...test }: Cost): Scenario => {
   return scenario({ ...test, properties, world: calm(4, delays, { network: { delay: lab.brisk, filters } }) });
 };
 
-const committed = (tx: string, work: lab.Work, writers: readonly NodeId[]): Step[] => [
+const committed = (tx: string, work: lab.Work, writers: readonly NodeId[]): Instruction[] => [
   begins(tx, work),
   ...expectDecided('Nothing failed', ['c', ...writers], tx, lab.patience, 'commit'),
-  steps.wait(10 * delay),
+  script.wait(10 * delay),
 ];
 
 const costOfCommits = cost({
@@ -62,7 +62,7 @@ const costOfOnlyReading = cost({
     ...committed('t1', transfer(7, 'p1.a', 'p2.a'), ['p1', 'p2']),
     begins('t2', { p1: [read('p1.a')], p2: [read('p2.b'), read('p2.a')] }),
     ...expectDecided('Nothing failed', ['c'], 't2', lab.patience, 'commit'),
-    steps.wait(10 * delay),
+    script.wait(10 * delay),
     ...committed('t3', transfer(7, 'p1.a', 'p2.a'), ['p1', 'p2']), // the readers hold no locks
   ],
 });
@@ -76,16 +76,16 @@ const costOfAborts = cost({
   script: [
     begins('t1', transfer(500, 'p4.a', 'p1.a', 'p2.a')),
     ...expectDecided('p4 cannot pay', ['c', 'p1', 'p2'], 't1', 20, 'abort'),
-    steps.wait(10 * delay),
+    script.wait(10 * delay),
     begins('t2', { ...transfer(500, 'p4.a', 'p1.a'), p3: [read('p3.a')] }),
     ...expectDecided('p4 cannot pay', ['c', 'p1'], 't2', 20, 'abort'),
-    steps.wait(10 * delay),
+    script.wait(10 * delay),
     begins('t3', { ...transfer(500, 'p1.a', 'p2.a'), p4: [read('p4.a')] }),
     ...expectDecided('p1 cannot pay', ['c', 'p2'], 't3', 20, 'abort'),
-    steps.wait(10 * delay),
+    script.wait(10 * delay),
     begins('t4', { ...transfer(500, 'p1.a', 'p2.a'), p4: [add('p4.a', -500)] }),
     ...expectDecided('p1 and p4 cannot pay', ['c', 'p2'], 't4', 20, 'abort'),
-    steps.wait(10 * delay),
+    script.wait(10 * delay),
   ],
 });
 
@@ -104,7 +104,7 @@ const abortFirst = scenario({
   script: [
     begins('t1', transfer(500, 'p1.a', 'p2.a')),
     ...expectDecided('p1 cannot pay', ['c'], 't1', lab.patience, 'abort'),
-    steps.wait(40 * delay),
+    script.wait(40 * delay),
   ],
 });
 
@@ -116,16 +116,16 @@ const fallsSilent = scenario({
   ownRule: lab.messagesPerTransaction,
   world: calm(2, 150),
   script: [
-    steps.hold({ to: 'c', type: 'acknowledge' }),
+    script.hold({ to: 'c', type: 'acknowledge' }),
     begins('t1', { p1: [add('p1.a', -30)], p2: [read('p2.a')] }),
     lab.givenCommit('p1', 't1', 20),
-    steps.wait(delay),
-    steps.discard({}),
-    steps.releaseAll,
-    steps.wait(40 * delay),
-    steps.discard({}), // an action, so the `never` counts from here rather than from the previous action
-    steps.never(
-      steps.sent({ type: ['decision', 'inquire'] }),
+    script.wait(delay),
+    script.discard({}),
+    script.releaseAll,
+    script.wait(40 * delay),
+    script.discard({}), // an action, so the `never` counts from here rather than from the previous action
+    script.never(
+      script.sendsMatching({ type: ['decision', 'inquire'] }),
       40 * delay,
       `p1 has committed t1 and nothing was lost in the last 40Δ (${40 * delay} ms), but some process still sends ` +
         'messages about it.',

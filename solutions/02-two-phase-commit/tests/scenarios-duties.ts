@@ -2,7 +2,16 @@
  * Lab 02, the simplest situation for each duty in `lab.json`. A program that fails all the scenarios of a duty is
  * capped, so these allow far more time than any other test, and assume little about the order of its messages.
  */
-import { type MessageFilter, type NodeId, type Rule, type Scenario, type Step, steps, testsOf, typed } from '#course';
+import {
+  type Instruction,
+  type MessageFilter,
+  type NodeId,
+  type Rule,
+  type Scenario,
+  script,
+  testsOf,
+  typed,
+} from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
 const { begins, delay, transfer } = lab;
@@ -28,40 +37,40 @@ function situation(part: 'B' | 'C', { lost, script, ...test }: Situation): Scena
   });
 }
 
-const decides = (node: NodeId, why: string, outcome?: lab.Outcome): Step[] =>
+const decides = (node: NodeId, why: string, outcome?: lab.Outcome): Instruction[] =>
   lab.expectDecided(why, [node], 't1', eventually, outcome);
 
 const t1 = begins('t1', transfer(30, 'p1.a', 'p2.a'));
 
-const given = (what: Parameters<typeof steps.given>[0], sentence: string): Step =>
-  steps.given(what, eventually * delay, sentence);
+const given = (what: Parameters<typeof script.assume>[0], sentence: string): Instruction =>
+  script.assume(what, eventually * delay, sentence);
 
 const hasOutcome = typed<lab.CommitTypes>().whereMessage(({ outcome }) => outcome === 'abort' || outcome === 'commit');
 
 /** t1 is decided, and everything that would tell p1 is held back. */
-const p1MissesOutcome: readonly Step[] = [
-  steps.hold({ to: 'p1', where: hasOutcome }),
+const p1MissesOutcome: readonly Instruction[] = [
+  script.hold({ to: 'p1', where: hasOutcome }),
   t1,
-  given(steps.sent({ to: 'p1', where: hasOutcome }), 'Nothing failed, but nobody sent p1 the outcome of t1.'),
+  given(script.sendsMatching({ to: 'p1', where: hasOutcome }), 'Nothing failed, but nobody sent p1 the outcome of t1.'),
 ];
 
 /** p1 has voted yes on t1, and c crashes before it has heard any vote. */
-const crashBeforeVotes: readonly Step[] = [
-  steps.hold({ type: 'vote' }),
+const crashBeforeVotes: readonly Instruction[] = [
+  script.hold({ type: 'vote' }),
   t1,
-  given(steps.sent({ from: 'p1', type: 'vote', where: lab.isYes }), 'p1 did not vote yes on t1.'),
-  steps.wait(delay / 2),
-  steps.crash('c'),
+  given(script.sendsMatching({ from: 'p1', type: 'vote', where: lab.isYes }), 'p1 did not vote yes on t1.'),
+  script.wait(delay / 2),
+  script.crash('c'),
 ];
 
-const loseHeld: readonly Step[] = [steps.discard({}), steps.releaseAll];
+const loseHeld: readonly Instruction[] = [script.discard({}), script.releaseAll];
 
 /** In ms. */
 const answerWithin = 100 * lab.cleanupEvery;
 
-const answers = (request: lab.StableRequest): Step[] => [
-  steps.ask('d1', request),
-  steps.expect(steps.output('d1', { id: request.id }), answerWithin, `The request ${request.id} was not answered.`),
+const answers = (request: lab.StableRequest): Instruction[] => [
+  script.ask('d1', request),
+  script.expect(script.output('d1', { id: request.id }), answerWithin, `The request ${request.id} was not answered.`),
 ];
 
 export const dutyScenarios = [
@@ -73,8 +82,8 @@ export const dutyScenarios = [
     world: { plan: { nodes: [lab.storage({ pairs: 2 })], network: { delay: 1 }, until: 3 * answerWithin } },
     script: [
       ...answers(lab.put('r1', 1, 'a')),
-      steps.crash('d1'),
-      steps.restart('d1'),
+      script.crash('d1'),
+      script.restart('d1'),
       ...answers(lab.get('r2', 1)),
       { kind: 'end' },
     ],
@@ -112,9 +121,9 @@ export const dutyScenarios = [
     title: 'a participant crashes while it is in doubt, and restarts',
     script: [
       ...p1MissesOutcome,
-      steps.crash('p1'),
+      script.crash('p1'),
       ...loseHeld,
-      steps.restart('p1'),
+      script.restart('p1'),
       ...decides('p1', 'p1 missed the outcome and has since restarted'),
     ],
   }),
@@ -123,12 +132,12 @@ export const dutyScenarios = [
     id: 'returns-decided',
     title: 'the coordinator crashes while its decision is on the way, and restarts',
     script: [
-      steps.hold({ from: 'c', type: ['decision', 'answer'] }),
+      script.hold({ from: 'c', type: ['decision', 'answer'] }),
       t1,
-      given(steps.sent({ from: 'c', type: ['decision', 'answer'] }), 'c told nobody the outcome of t1.'),
-      steps.crash('c'),
+      given(script.sendsMatching({ from: 'c', type: ['decision', 'answer'] }), 'c told nobody the outcome of t1.'),
+      script.crash('c'),
       ...loseHeld,
-      steps.restart('c'),
+      script.restart('c'),
       ...decides('p1', 'c has restarted'),
     ],
   }),
@@ -140,9 +149,9 @@ export const dutyScenarios = [
     script: [
       ...crashBeforeVotes,
       ...loseHeld,
-      steps.restart('c'),
-      steps.expect(
-        steps.sent({ from: 'c', where: hasOutcome }),
+      script.restart('c'),
+      script.expect(
+        script.sendsMatching({ from: 'c', where: hasOutcome }),
         eventually * delay,
         'c crashed before any vote on t1 reached it. Since its restart, it has sent nobody an outcome.',
       ),
@@ -154,10 +163,10 @@ export const dutyScenarios = [
     title: 'the coordinator tells one of two participants, and never restarts',
     ownRule: lab.cooperativeTermination,
     script: [
-      steps.hold({ to: 'p2', where: hasOutcome }),
+      script.hold({ to: 'p2', where: hasOutcome }),
       t1,
       given(lab.decides('p1', 't1'), 'Nothing failed at p1, but it did not decide t1.'),
-      steps.crash('c'),
+      script.crash('c'),
       ...loseHeld,
       ...decides('p2', 'p1 knows the outcome and can be asked'),
     ],
@@ -168,7 +177,7 @@ export const dutyScenarios = [
     title: 'only one of two participants gets its prepare, and the coordinator never restarts',
     ownRule: lab.cooperativeTermination,
     script: [
-      steps.hold({ from: 'c', to: 'p2' }),
+      script.hold({ from: 'c', to: 'p2' }),
       ...crashBeforeVotes,
       ...loseHeld,
       ...decides('p1', 'p2 never received its prepare and can refuse'),

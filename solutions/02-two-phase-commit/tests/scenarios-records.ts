@@ -5,11 +5,11 @@
 import {
   type AnyProperty,
   type Fault,
+  type Instruction,
   type MessageMatch,
   type NodeId,
   type Scenario,
-  type Step,
-  steps,
+  script,
   testsOf,
   typed,
   unscored,
@@ -34,7 +34,7 @@ const recorded = (id: string, title: string, property: AnyProperty): Scenario =>
     script: ['t1', 't2'].flatMap((tx) => [
       begins(tx, transfer(30, 'p1.a', 'p2.a')),
       ...expectDecided('Nothing failed', ['c', 'p1', 'p2'], tx, 20),
-      steps.wait(10 * delay),
+      script.wait(10 * delay),
     ]),
   });
 
@@ -48,12 +48,12 @@ const outputCutOff = scenario({
   properties: [],
   ownRule: lab.ac5EverybodyDecides,
   world: calm(2, 200),
-  script: [1, 2, 3].flatMap((keep): Step[] => [
+  script: [1, 2, 3].flatMap((keep): Instruction[] => [
     begins(`t${keep}`, transfer(30, 'p1.a', 'p2.a')),
     givenYes('p1'),
     { kind: 'crash-inside', node: 'p1', keep },
-    steps.wait(5 * delay),
-    steps.restart('p1'),
+    script.wait(5 * delay),
+    script.restart('p1'),
     ...expectDecided('The test crashed p1 after its yes, and restarted it', ['p1'], `t${keep}`, lab.settle, 'commit'),
   ]),
 });
@@ -66,20 +66,20 @@ const leftBehind = scenario({
   ownRule: lab.ac5EverybodyDecides,
   world: calm(2, 200),
   script: [
-    steps.hold({ from: ['c', 'p1'], to: 'p2', type: ['decision', 'answer'], where: lab.isOf('t1') }),
+    script.hold({ from: ['c', 'p1'], to: 'p2', type: ['decision', 'answer'], where: lab.isOf('t1') }),
     t1,
     givenCommit('p1', 't1', 20),
     ...['t2', 't3', 't4', 't5'].flatMap((tx) => [
       begins(tx, transfer(1, 'p1.b', 'p2.b')),
       ...expectDecided('Only the outcome of t1 is held back', ['c', 'p1', 'p2'], tx, 20, 'commit'),
-      steps.wait(3 * delay),
+      script.wait(3 * delay),
     ]),
     begins('t6', transfer(1, 'p1', 'p2')),
     givenCommit('c', 't6', 20),
-    steps.crash('p2'),
-    steps.discard({}),
-    steps.releaseAll,
-    steps.restart('p2'),
+    script.crash('p2'),
+    script.discard({}),
+    script.releaseAll,
+    script.restart('p2'),
     ...expectDecided('p2 has restarted and can hear from every process', ['p2'], 't1', lab.settle, 'commit'),
   ],
 });
@@ -101,12 +101,12 @@ const lateCopy = scenario({
   script: [
     t1,
     givenCommit('p1', 't1', 20),
-    steps.wait(10 * delay),
+    script.wait(10 * delay),
     begins('t2', transfer(1, 'p1.b', 'p2.b')),
     givenYes('p1'),
-    steps.crash('p1'),
-    steps.restart('p1'),
-    steps.never(lab.decides('p1', 't1', 'abort'), 70 * delay, 'p1 committed t1, but aborts it after a restart.'),
+    script.crash('p1'),
+    script.restart('p1'),
+    script.never(lab.decides('p1', 't1', 'abort'), 70 * delay, 'p1 committed t1, but aborts it after a restart.'),
   ],
 });
 
@@ -130,7 +130,7 @@ interface Forgetting extends Pick<Scenario, 'id' | 'title'> {
   /** What p1 does not receive at first, so that it has to learn of the commit in another way. */
   readonly missed?: readonly MessageMatch[];
   /** What else happens while p1 is down. */
-  readonly meanwhile?: readonly Step[];
+  readonly meanwhile?: readonly Instruction[];
 }
 
 /**
@@ -144,15 +144,15 @@ const forgotten = ({ missed = [], meanwhile = [], ...test }: Forgetting): Scenar
     ownRule: lab.ac5EverybodyDecides,
     world: calm(2, outage + 3 * lab.settle, { faults: [crashAfterAcknowledging] }),
     script: [
-      ...missed.map((match) => steps.hold(match)),
+      ...missed.map((match) => script.hold(match)),
       t1,
       ...expectDecided('Nothing failed at c', ['c'], 't1', lab.settle),
-      steps.wait(lab.settle * delay),
-      ...['t2', 't3'].flatMap((tx) => [begins(tx, transfer(0, 'p2.b')), steps.wait(20 * delay)]),
+      script.wait(lab.settle * delay),
+      ...['t2', 't3'].flatMap((tx) => [begins(tx, transfer(0, 'p2.b')), script.wait(20 * delay)]),
       ...meanwhile,
-      steps.discard({}),
-      steps.releaseAll,
-      steps.hold({ from: 'p2', to: 'p1' }),
+      script.discard({}),
+      script.releaseAll,
+      script.hold({ from: 'p2', to: 'p1' }),
     ],
   });
 
@@ -161,7 +161,7 @@ const forgottenCommits = [
   forgotten({
     id: 'forgotten-in-a-restart',
     title: 'a participant that acknowledges crashes, and is down while the coordinator restarts',
-    meanwhile: [steps.crash('c'), steps.restart('c')],
+    meanwhile: [script.crash('c'), script.restart('c')],
   }),
   forgotten({
     id: 'forgotten-answer',
@@ -179,14 +179,14 @@ const forgottenCommits = [
 ];
 
 /** The node crashes, and crashes again after the first effect of its restart, then after the second, and so on. */
-const crashesWhileRestarting = (node: NodeId): Step[] => [
-  steps.crash(node),
-  ...[1, 2, 3, 4, 5, 6].flatMap((keep): Step[] => [
+const crashesWhileRestarting = (node: NodeId): Instruction[] => [
+  script.crash(node),
+  ...[1, 2, 3, 4, 5, 6].flatMap((keep): Instruction[] => [
     { kind: 'crash-inside', node, keep },
-    steps.restart(node),
-    steps.wait(1),
+    script.restart(node),
+    script.wait(1),
   ]),
-  steps.restart(node),
+  script.restart(node),
 ];
 
 /** A process that rewrites its log when it starts must have a complete one at every moment. */
@@ -199,13 +199,13 @@ const recoveryCutOff = scenario({
   script: [
     t1,
     givenCommit('p1', 't1', 20),
-    steps.wait(10 * delay),
-    steps.hold({ from: 'c', type: ['decision', 'answer'] }),
+    script.wait(10 * delay),
+    script.hold({ from: 'c', type: ['decision', 'answer'] }),
     begins('t2', transfer(1, 'p1.b', 'p2.b')),
     givenCommit('c', 't2', 20),
     ...['c', 'p1'].flatMap(crashesWhileRestarting),
-    steps.discard({}),
-    steps.releaseAll,
+    script.discard({}),
+    script.releaseAll,
     ...expectDecided('All processes are up again', ['p1', 'p2'], 't2', lab.settle),
   ],
 });
@@ -218,7 +218,7 @@ const smallest: readonly lab.Work[] = [
   { p1: [lab.add('p1', 5)], p2: [lab.read('p2.a')] },
 ];
 
-const everybodyRestarts = ['c', 'p1', 'p2'].flatMap((node) => [steps.crash(node), steps.restart(node)]);
+const everybodyRestarts = ['c', 'p1', 'p2'].flatMap((node) => [script.crash(node), script.restart(node)]);
 
 const littleToDo = scenario({
   id: 'little-to-do',
@@ -227,24 +227,24 @@ const littleToDo = scenario({
   ownRule: lab.ac5EverybodyDecides,
   world: calm(2, 150),
   script: [
-    steps.hold({ from: 'c', type: ['decision', 'answer'] }),
+    script.hold({ from: 'c', type: ['decision', 'answer'] }),
     ...everybodyRestarts,
     ...smallest.flatMap((work, i) => [
       begins(`t${i + 1}`, work),
       ...expectDecided('All processes are up', ['c'], `t${i + 1}`, lab.settle),
       ...everybodyRestarts,
     ]),
-    steps.discard({}),
-    steps.releaseAll,
-    steps.wait(20 * delay),
+    script.discard({}),
+    script.releaseAll,
+    script.wait(20 * delay),
     begins('t5', transfer(30, 'p1.a', 'p2.a')),
   ],
 });
 
-const runs = (tx: lab.Tx, work: lab.Work): Step[] => [
+const runs = (tx: lab.Tx, work: lab.Work): Instruction[] => [
   begins(tx, work),
   ...expectDecided('All processes are up', ['c'], tx, lab.settle),
-  steps.wait(20 * delay),
+  script.wait(20 * delay),
 ];
 
 /**

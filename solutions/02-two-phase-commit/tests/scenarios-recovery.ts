@@ -1,5 +1,5 @@
 /** Lab 02 C, hand-written schedules: who may decide what without the coordinator. */
-import { type NodeId, type Scenario, type Step, steps, testsOf } from '#course';
+import { type Instruction, type NodeId, type Scenario, script, testsOf } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
 const { begins, calm, delay, expectDecided, givenCommit, givenYes, settle, transfer } = lab;
@@ -10,19 +10,19 @@ const t1 = begins('t1', transfer(30, 'p1.a', 'p2.a'));
  * c decides, only one of three participants hears about it, and c crashes. Answers are held too, so the others learn
  * nothing.
  */
-const toldOnly = (told: NodeId): Step[] => {
+const toldOnly = (told: NodeId): Instruction[] => {
   const others = ['p1', 'p2', 'p3'].filter((node) => node !== told);
   return [
-    steps.hold({ from: 'c', to: others, type: ['decision', 'answer'] }),
-    steps.hold({ from: told, to: others }),
+    script.hold({ from: 'c', to: others, type: ['decision', 'answer'] }),
+    script.hold({ from: told, to: others }),
     begins('t1', transfer(30, 'p1.a', 'p2.a', 'p3.a')),
     givenCommit(told, 't1', 20),
-    steps.crash('c'),
+    script.crash('c'),
   ];
 };
 
-const staysInDoubt = (node: NodeId): Step =>
-  steps.never(
+const staysInDoubt = (node: NodeId): Instruction =>
+  script.never(
     lab.decides(node, 't1'),
     25 * delay,
     `${node} decided t1, although no process that knows the outcome has told it.`,
@@ -37,14 +37,14 @@ const allUncertain = scenario({
   world: calm(3, 150),
   script: [
     ...toldOnly('p1'),
-    steps.crash('p1'),
-    steps.discard({}),
-    steps.releaseAll,
+    script.crash('p1'),
+    script.discard({}),
+    script.releaseAll,
     staysInDoubt('p2'),
     staysInDoubt('p3'),
     // p1 alone may not be enough: it has not acknowledged, so it may have recorded the outcome lazily, and lost it.
-    steps.restart('p1'),
-    steps.restart('c'),
+    script.restart('p1'),
+    script.restart('c'),
   ],
 });
 
@@ -56,19 +56,19 @@ const coordinatorGone = scenario({
   ownRule: lab.waitsInDoubt,
   world: calm(2, 150),
   script: [
-    steps.hold({ from: 'c', type: ['decision', 'answer'] }),
+    script.hold({ from: 'c', type: ['decision', 'answer'] }),
     t1,
     givenCommit('c', 't1', 20),
-    steps.crash('c'),
-    steps.discard({}),
-    steps.releaseAll,
+    script.crash('c'),
+    script.discard({}),
+    script.releaseAll,
     staysInDoubt('p1'),
     staysInDoubt('p2'),
     // A restart changes nothing about what p1 has promised.
-    steps.crash('p1'),
-    steps.restart('p1'),
+    script.crash('p1'),
+    script.restart('p1'),
     staysInDoubt('p1'),
-    steps.restart('c'),
+    script.restart('c'),
   ],
 });
 
@@ -85,11 +85,11 @@ const askedByOne = (id: string, told: NodeId, asks: NodeId): Scenario =>
     world: calm(3, 150),
     script: [
       ...toldOnly(told),
-      steps.crash('p2'),
-      steps.discard({ from: 'c' }),
-      steps.releaseAll,
+      script.crash('p2'),
+      script.discard({ from: 'c' }),
+      script.releaseAll,
       ...expectDecided(`${told} has committed t1 and can be asked`, [asks], 't1', settle, 'commit'),
-      steps.restart('p2'),
+      script.restart('p2'),
       ...expectDecided('p2 has restarted and the others have committed t1', ['p2'], 't1', settle, 'commit'),
     ],
   });
@@ -98,7 +98,7 @@ const askedByOne = (id: string, told: NodeId, asks: NodeId): Scenario =>
  * c crashes before deciding t1, on which only p1 has voted yes. p2 refuses, and need not report that to the
  * application, so a second transaction provides a decision for all to agree on.
  */
-const refuses = (id: string, title: string, why: string, before: readonly Step[], work: lab.Work): Scenario =>
+const refuses = (id: string, title: string, why: string, before: readonly Instruction[], work: lab.Work): Scenario =>
   scenario({
     id,
     title,
@@ -106,23 +106,27 @@ const refuses = (id: string, title: string, why: string, before: readonly Step[]
     ownRule: lab.cooperativeTermination,
     world: calm(2, 150),
     script: [
-      steps.hold({ to: 'c', type: 'vote' }),
+      script.hold({ to: 'c', type: 'vote' }),
       ...before,
       begins('t1', work),
-      steps.given(steps.sent({ from: 'p1', type: 'vote', where: lab.isYes }), 20 * delay, 'p1 did not vote yes.'),
-      steps.wait(delay), // p2 has voted too, and c waits at least 2Δ for votes
-      steps.crash('c'),
-      steps.discard({ to: 'c' }),
+      script.assume(
+        script.sendsMatching({ from: 'p1', type: 'vote', where: lab.isYes }),
+        20 * delay,
+        'p1 did not vote yes.',
+      ),
+      script.wait(delay), // p2 has voted too, and c waits at least 2Δ for votes
+      script.crash('c'),
+      script.discard({ to: 'c' }),
       ...expectDecided(why, ['p1'], 't1', settle, 'abort'),
-      steps.releaseAll,
-      steps.restart('c'),
-      steps.wait(40 * delay),
+      script.releaseAll,
+      script.restart('c'),
+      script.wait(40 * delay),
       begins('t2', transfer(30, 'p1.b', 'p2.b')),
       ...expectDecided('All processes have been up for 40Δ', ['c', 'p1', 'p2'], 't2', 20, 'commit'),
     ],
   });
 
-const noPrepare = steps.hold({ to: 'p2', type: 'prepare' });
+const noPrepare = script.hold({ to: 'p2', type: 'prepare' });
 const small = transfer(30, 'p1.a', 'p2.a');
 
 const notPutOff = scenario({
@@ -139,11 +143,11 @@ const notPutOff = scenario({
     })),
   }),
   script: [
-    steps.hold({ from: 'c', to: 'p1', type: ['decision', 'answer'], where: lab.isOf('t1') }),
+    script.hold({ from: 'c', to: 'p1', type: ['decision', 'answer'], where: lab.isOf('t1') }),
     t1,
     givenYes('p1'),
-    steps.expect(
-      steps.sends('p1', 'p2', { type: 'inquire', tx: 't1' }),
+    script.expect(
+      script.sends('p1', 'p2', { type: 'inquire', tx: 't1' }),
       settle * delay,
       'p1 voted yes on t1, and no outcome from c reaches it. Other work keeps arriving, and p1 has not asked p2 ' +
         'since its vote.',
@@ -152,10 +156,10 @@ const notPutOff = scenario({
 });
 
 /** The wait for t2 begins only when the wait for t1 is over. */
-const asksAboutBoth = (why: string, since: string): Step[] =>
+const asksAboutBoth = (why: string, since: string): Instruction[] =>
   Object.entries({ t1: 'p2', t2: 'p3' }).map(([tx, to]) =>
-    steps.expect(
-      steps.sends('p1', to, { type: 'inquire', tx }),
+    script.expect(
+      script.sends('p1', to, { type: 'inquire', tx }),
       settle * delay,
       `${why}, but has not asked ${to} about ${tx} ${tx === 't1' ? since : 'since its inquiry to p2'}.`,
     ),
@@ -168,14 +172,14 @@ const twoDoubts = scenario({
   ownRule: lab.cooperativeTermination,
   world: calm(3, 100),
   script: [
-    steps.hold({ to: 'p1', type: ['decision', 'answer'] }),
+    script.hold({ to: 'p1', type: ['decision', 'answer'] }),
     t1,
     givenYes('p1'),
     begins('t2', transfer(30, 'p1.b', 'p3.b')),
     givenYes('p1'),
     ...asksAboutBoth('p1 voted yes on t1 and t2', 'since the second of those votes'),
-    steps.crash('p1'),
-    steps.restart('p1'),
+    script.crash('p1'),
+    script.restart('p1'),
     ...asksAboutBoth('p1 restarted before it was told the outcome of t1 or t2', 'since the restart'),
   ],
 });
@@ -190,15 +194,15 @@ const noRecord = scenario({
     network: { delay: lab.brisk, filters: [{ from: ['p1', 'p2'], to: ['p1', 'p2'], then: { kind: 'drop' } }] },
   }),
   script: [
-    steps.hold({ to: 'c', type: 'vote' }),
+    script.hold({ to: 'c', type: 'vote' }),
     t1,
-    steps.given(steps.sent({ from: 'p1', type: 'vote' }), 5 * delay, 'p1 did not vote.'),
-    steps.given(steps.sent({ from: 'p2', type: 'vote' }), 5 * delay, 'p2 did not vote.'),
-    steps.crash('c'),
-    steps.discard({}),
-    steps.releaseAll,
-    steps.wait(10 * delay),
-    steps.restart('c'),
+    script.assume(script.sendsMatching({ from: 'p1', type: 'vote' }), 5 * delay, 'p1 did not vote.'),
+    script.assume(script.sendsMatching({ from: 'p2', type: 'vote' }), 5 * delay, 'p2 did not vote.'),
+    script.crash('c'),
+    script.discard({}),
+    script.releaseAll,
+    script.wait(10 * delay),
+    script.restart('c'),
     ...expectDecided('c crashed before any vote reached it, and has restarted', ['p1', 'p2'], 't1', settle),
   ],
 });
@@ -219,7 +223,7 @@ export const recoveryScenarios = [
     'not-wanted',
     'the coordinator is gone, and the application of one participant refused before the prepare arrived',
     'c is down and p2 was told to refuse',
-    [noPrepare, steps.ask('p2', { type: 'refuse', tx: 't1' })],
+    [noPrepare, script.ask('p2', { type: 'refuse', tx: 't1' })],
     small,
   ),
   refuses(

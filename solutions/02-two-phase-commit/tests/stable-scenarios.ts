@@ -1,5 +1,5 @@
 /** Lab 02 A, hand-written schedules: ways in which a pair of pages can be lost, or can flip between two values. */
-import { type Scenario, type Step, steps, testsOf, unscored } from '#course';
+import { type Instruction, type Scenario, script, testsOf, unscored } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
 const { ask, cleanup, cleanupEvery, get, put } = lab;
@@ -21,10 +21,10 @@ const scenario = ({
       : [unscored(lab.stableValue), ...test.properties],
   });
 
-const decay = (copy: 0 | 1, page: number): Step => ({ kind: 'decay', node: 'd1', copy, page });
-const cleanupTime = steps.wait(2.5 * cleanupEvery);
+const decay = (copy: 0 | 1, page: number): Instruction => ({ kind: 'decay', node: 'd1', copy, page });
+const cleanupTime = script.wait(2.5 * cleanupEvery);
 /** Restarts the node shortly after a crash. */
-const restart = [steps.wait(5), steps.restart('d1'), steps.wait(1)];
+const restart = [script.wait(5), script.restart('d1'), script.wait(1)];
 
 const oneAfterTheOther = scenario({
   id: 'one-after-the-other',
@@ -55,16 +55,16 @@ const betweenTheCopies = (keep: number, torn: 'bad' | 'old', data = 'b'): Scenar
     script: [
       ...ask(put('r1', 1, 'a')),
       { kind: 'crash-inside', node: 'd1', keep, torn },
-      steps.ask('d1', put('r2', 1, data)),
+      script.ask('d1', put('r2', 1, data)),
       ...restart,
-      steps.ask('d1', get('r3', 1)),
-      steps.wait(1),
+      script.ask('d1', get('r3', 1)),
+      script.wait(1),
       decay(0, 1),
-      steps.ask('d1', get('r4', 1)),
+      script.ask('d1', get('r4', 1)),
       cleanupTime,
       decay(1, 1),
-      steps.ask('d1', get('r5', 1)),
-      steps.wait(1),
+      script.ask('d1', get('r5', 1)),
+      script.wait(1),
     ],
   });
 
@@ -122,7 +122,7 @@ const softReadErrors = scenario({
     ...ask(put('r1', 1, 'a')),
     ...ask(get('r2', 1)),
     ...ask(cleanup('r3')),
-    steps.crash('d1'),
+    script.crash('d1'),
     ...restart,
     ...ask(get('r4', 1)),
     ...ask(put('r5', 0, 'b')),
@@ -138,7 +138,7 @@ const firstPutLost = scenario({
   title: 'each unusual string is put on a page that was never written, and the first write changes nothing',
   properties: [lab.bothCopiesWritten],
   disk: { ...disk, pairs: oddStrings.length, badWrites: 2 },
-  script: oddStrings.flatMap((data, page): Step[] => [
+  script: oddStrings.flatMap((data, page): Instruction[] => [
     { kind: 'disk-outcomes', node: 'd1', puts: ['null', 'good', 'good'] },
     ...ask(put(`p${page}`, page, data)),
     ...ask(get(`g${page}`, page)),
@@ -150,9 +150,9 @@ const firstPutCutOff = scenario({
   title: 'each unusual string is put on a page that was never written, and a crash occurs between the copies',
   properties: [lab.cleanBeforeAnswer],
   disk: { ...disk, pairs: oddStrings.length },
-  script: oddStrings.flatMap((data, page): Step[] => [
+  script: oddStrings.flatMap((data, page): Instruction[] => [
     { kind: 'crash-inside', node: 'd1', keep: 1, torn: 'old' },
-    steps.ask('d1', put(`p${page}`, page, data)),
+    script.ask('d1', put(`p${page}`, page, data)),
     ...restart,
     ...ask(get(`g${page}`, page)),
   ]),

@@ -1,8 +1,8 @@
 /** A likely cause, on a run that is written by hand because our storms seldom produce it. */
 import { expect, test } from 'vitest';
 import { refOf } from '../../../grader/engine/trace/events.ts';
-import { notExchanged } from '../../../labs/03-gossip/tests/rules/causes/exchanges.ts';
-import type { Run } from '../../../labs/03-gossip/tests/rules/causes/runs.ts';
+import { notExchanged } from '../../../labs/03-gossip/tests/causes/exchanges.ts';
+import type { Run } from '../../../labs/03-gossip/tests/causes/runs.ts';
 
 /** n2 stores an entry and sends n1 a checksum, which n1 does not answer. `restart` is relative to the sending. */
 function runWith(restart: 'never' | 'before' | 'after'): Run {

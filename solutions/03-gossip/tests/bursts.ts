@@ -2,7 +2,7 @@
  * Lab 03, hidden: bursts of updates push the stamps ahead of every clock. A site that forgets its latest time in a
  * crash can then no longer rely on its clock to hide that. All sites run the program, so no stamp comes from the test.
  */
-import { type Draw, drawFaults, type Fault, type Json, type NodeId, steps, type testsOf, unscored } from '#course';
+import { type Draw, drawFaults, type Fault, type Json, type NodeId, script, type testsOf, unscored } from '#course';
 import * as gossip from '#lab/03-gossip';
 
 const two = ['n2', 'n10'];
@@ -113,7 +113,7 @@ const deletedAfterBurst = (id: string, when: string, retention: number, at: numb
         ...two.map((site) => gossip.update(at + 20.5, site, 'x', 'again', `u-${site}`)),
       ],
     ),
-    script: [steps.given(gossip.stores('n10', null), 500, 'n10 never stored the death certificate for x.')],
+    script: [script.assume(gossip.stores('n10', null), 500, 'n10 never stored the death certificate for x.')],
   });
 
 const betweenTwoWrites = two.map(

@@ -1,10 +1,10 @@
 /** Lab 03 D, hidden: obsolete copies that come back long after every site has forgotten the deletion. */
-import { type MessageFilter, type NodeId, type Step, typed, unscored } from '#course';
+import { type Instruction, type MessageFilter, type NodeId, typed, unscored } from '#course';
 import * as gossip from '#lab/03-gossip';
 import { missedDeletion, oldCertificate } from './duties.ts';
 import { lateMessages } from './late-messages.ts';
 
-const { workload, steps, whereMessage } = typed<gossip.CertificateTypes>();
+const { workload, script, whereMessage } = typed<gossip.CertificateTypes>();
 
 const { scenario } = gossip.partD;
 const two = ['n2', 'n10'];
@@ -18,9 +18,13 @@ const cycles = (from: number, each: number, ...nodes: readonly NodeId[]) =>
   );
 
 /** The precondition for a later copy to be obsolete. */
-const hasCopy = (node: NodeId, value: string | null, within: number): Step => {
+const hasCopy = (node: NodeId, value: string | null, within: number): Instruction => {
   const what = value === null ? 'a death certificate' : `x = ${value}`;
-  return steps.given(gossip.stores(node, value), within, `${node} never stored ${what}, so the test cannot continue.`);
+  return script.assume(
+    gossip.stores(node, value),
+    within,
+    `${node} never stored ${what}, so the test cannot continue.`,
+  );
 };
 
 /**
@@ -72,18 +76,18 @@ const twoStaleSites = scenario({
     gossip.ask(gossip.update(0, 'n2', 'x', 'v1')),
     hasCopy('n10', 'v1', 400),
     hasCopy('n1', 'v1', 400),
-    steps.crash('n10'),
-    steps.crash('n1'),
+    script.crash('n10'),
+    script.crash('n1'),
     gossip.ask(gossip.deletion(0, 'n2', 'x')),
-    steps.wait(800),
-    steps.restart('n10'),
-    steps.wait(450),
-    steps.crash('n2'),
-    steps.crash('n10'),
-    steps.wait(700),
-    steps.restart('n10'),
-    steps.restart('n1'),
-    steps.wait(450),
+    script.wait(800),
+    script.restart('n10'),
+    script.wait(450),
+    script.crash('n2'),
+    script.crash('n10'),
+    script.wait(700),
+    script.restart('n10'),
+    script.restart('n1'),
+    script.wait(450),
     ...gossip.askAll(0, ['n10', 'n1'], ['x']).map(gossip.ask),
   ],
 });
@@ -264,8 +268,8 @@ const justDeleted = scenario({
     gossip.ask(gossip.update(0, 'n2', 'x', 'v1')),
     gossip.storesItsOwn('n2', 'v1'),
     gossip.ask(gossip.deletion(0, 'n2', 'x')),
-    steps.expect(
-      steps.status('n2', (status) => {
+    script.expect(
+      script.status('n2', (status) => {
         const { items, certificates, dormant } = status;
         return items === 1 && certificates === 1 && dormant === 0;
       }),
@@ -289,15 +293,15 @@ const forgotten = scenario({
     gossip.ask(gossip.cycle(0, 'n2', 1)),
     gossip.ask(gossip.cycle(0, 'n10', 1)),
     hasCopy('n10', 'v1', 100),
-    steps.wait(20),
-    steps.crash('n10'),
+    script.wait(20),
+    script.crash('n10'),
     gossip.ask(gossip.deletion(0, 'n2', 'x')),
-    steps.wait(gossip.longAfter(gossip.lifetimes)),
-    steps.restart('n10'),
-    steps.wait(20),
+    script.wait(gossip.longAfter(gossip.lifetimes)),
+    script.restart('n10'),
+    script.wait(20),
     gossip.ask(gossip.cycle(0, 'n10', 2)),
     gossip.ask(gossip.cycle(0, 'n2', 2)),
-    steps.expect(
+    script.expect(
       gossip.stores('n2', 'v1'),
       100,
       'τ₁ has long passed, there are no retention sites, and n10 is back after missing the deletion. ' +

@@ -2,7 +2,7 @@
  * Lab 03, hidden: the plainest scenarios of the duties in lab.json. They need neither `updated` nor a get, so a program
  * that gets those wrong is not said to give up.
  */
-import { steps } from '#course';
+import { script } from '#course';
 import * as gossip from '#lab/03-gossip';
 
 const two = ['n2', 'n10'];
@@ -19,7 +19,7 @@ export const oneUpdate = gossip.partA.scenario({
   world: { plan: { nodes: gossip.sites([...three, 'n3']), network: { delay: 5 }, until: 5100 } },
   script: [
     gossip.ask(gossip.update(0, 'n2', 'x', 'v1')),
-    steps.expect(gossip.stores('n1', 'v1'), 5000, 'x was updated at n2, but n1 never stored x = v1.'),
+    script.expect(gossip.stores('n1', 'v1'), 5000, 'x was updated at n2, but n1 never stored x = v1.'),
   ],
 });
 
@@ -34,7 +34,7 @@ export const afterLosses = gossip.partB.scenario({
   }),
   script: [
     gossip.ask(gossip.update(0, 'n2', 'x', 'v1')),
-    steps.expect(gossip.stores('n10', 'v1'), 7500, 'x was updated at n2, but 7500 ms later n10 has not stored it.'),
+    script.expect(gossip.stores('n10', 'v1'), 7500, 'x was updated at n2, but 7500 ms later n10 has not stored it.'),
   ],
 });
 
@@ -49,7 +49,7 @@ export const rumoursLost = gossip.partC.scenario({
   }),
   script: [
     ...three.map((site, i) => gossip.ask(gossip.update(0, site, `k${i + 1}`, `v${i + 1}`))),
-    steps.expect(gossip.stores('n10', 'v1'), 5000, 'k1 was updated at n2, but 5000 ms later n10 has not stored it.'),
+    script.expect(gossip.stores('n10', 'v1'), 5000, 'k1 was updated at n2, but 5000 ms later n10 has not stored it.'),
   ],
 });
 
@@ -61,12 +61,12 @@ export const missedDeletion = gossip.partD.scenario({
   world: gossip.calm(three, { ...onTimers, ...gossip.lifetimes, tau1: 6000 }, { until: 6000 }),
   script: [
     gossip.ask(gossip.update(0, 'n2', 'x', 'v1')),
-    steps.wait(350),
-    steps.crash('n10'),
+    script.wait(350),
+    script.crash('n10'),
     gossip.ask(gossip.deletion(0, 'n2', 'x')),
-    steps.wait(200),
-    steps.restart('n10'),
-    steps.expect(
+    script.wait(200),
+    script.restart('n10'),
+    script.expect(
       gossip.stores('n10', null),
       5000,
       'x was deleted at n2, but 5000 ms after its restart n10 has not stored that.',

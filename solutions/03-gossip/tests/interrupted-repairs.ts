@@ -1,5 +1,5 @@
 /** Lab 03 B, hidden: a second fault strikes while a site catches up after a crash. */
-import { drawFaults, type FaultProfile, steps, typed, unscored } from '#course';
+import { drawFaults, type FaultProfile, script, typed, unscored } from '#course';
 import * as gossip from '#lab/03-gossip';
 
 const { whereMessage } = typed<gossip.GossipTypes>();
@@ -12,13 +12,13 @@ export const crashAfterRepair = gossip.partB.scenario({
   world: gossip.calm(['n2', 'n10'], { exchange: 'push-pull' }, { until: 5100 }),
   script: [
     gossip.ask(gossip.update(0, 'n2', 'x', 'v1')),
-    steps.wait(5),
+    script.wait(5),
     gossip.ask(gossip.cycle(0, 'n2', 1)),
-    steps.given(gossip.stores('n10', 'v1'), 5000, 'The exchange never brought x = v1 to n10.'),
-    steps.crash('n10'),
-    steps.restart('n10'),
+    script.assume(gossip.stores('n10', 'v1'), 5000, 'The exchange never brought x = v1 to n10.'),
+    script.crash('n10'),
+    script.restart('n10'),
     ...gossip.askAll(0, ['n10'], ['x']).map(gossip.ask),
-    steps.wait(5),
+    script.wait(5),
     { kind: 'end' },
   ],
 });

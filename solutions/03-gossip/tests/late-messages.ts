@@ -2,7 +2,7 @@
  * Lab 03 D, hidden: messages that arrive while certificates are dormant. An item awakens one, but a certificate does
  * not.
  */
-import { type MessageFilter, type NodeId, type Step, steps, typed, within } from '#course';
+import { type Instruction, type MessageFilter, type NodeId, script, typed, within } from '#course';
 import * as gossip from '#lab/03-gossip';
 
 const { whereMessage } = typed<gossip.GossipTypes>();
@@ -24,9 +24,13 @@ const held = (from: NodeId, window: readonly [number, number], until: number): M
 /** Drops an awakened certificate that is announced immediately, so the other site's copy awakens later, on its own. */
 const unheard: MessageFilter = { from: 'n2', window: [1450, 1890], then: { kind: 'drop' } };
 
-function sendsLate(from: NodeId, value: string, within: number): Step {
+function sendsLate(from: NodeId, value: string, within: number): Instruction {
   const where = whereMessage((message) => gossip.entriesOf(message).some((entry) => entry.value === value));
-  return steps.given(steps.sent({ from, where }), within, `${from} never sent x = ${value}, so it cannot arrive late.`);
+  return script.assume(
+    script.sendsMatching({ from, where }),
+    within,
+    `${from} never sent x = ${value}, so it cannot arrive late.`,
+  );
 }
 
 /**

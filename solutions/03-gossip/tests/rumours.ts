@@ -1,5 +1,5 @@
 /** Lab 03 C, hidden: storms of rounds, and anti-entropy backing up the rumours. */
-import { type MessageFilter, steps, type Test, typed, unscored, within } from '#course';
+import { type MessageFilter, script, type Test, typed, unscored, within } from '#course';
 import * as gossip from '#lab/03-gossip';
 import { rumoursLost } from './duties.ts';
 
@@ -35,7 +35,7 @@ const isAbout = (value: string) =>
 /** One in each cycle. */
 const tells = (site: string, value: string, times: number, why = 'k is 3') =>
   Array.from({ length: times }, (_, i) =>
-    steps.expect(
+    script.expect(
       {
         kind: 'sent',
         match: { from: site, type: 'rumours', where: isAbout(value) },
@@ -94,7 +94,7 @@ const knownForLong = scenario({
     filters: [{ from: 'a', type: 'rumours', nth: [1, 2, 3, 4], then: { kind: 'drop' } }],
     requests: [gossip.update(1, 'a', 'x', 'v1')],
   }),
-  script: [steps.given(gossip.stores('b', 'v1'), 350, 'Anti-entropy did not bring x = v1 to b within 350 ms.')],
+  script: [script.assume(gossip.stores('b', 'v1'), 350, 'Anti-entropy did not bring x = v1 to b within 350 ms.')],
 });
 
 /** Exchanges are three cycles apart, and the contents of the first one are lost too. */
@@ -119,10 +119,10 @@ const onlyAntiEntropy = scenario({
     },
   },
   script: [
-    steps.wait(5),
+    script.wait(5),
     gossip.ask(gossip.update(5, 'a', 'x', 'v1')),
     gossip.storesItsOwn('a', 'v1'),
-    steps.expect(
+    script.expect(
       gossip.stores('b', 'v1'),
       1000,
       'a has x = v1, and 1000 ms have passed, nearly all without losses, but b still has not stored it.',

@@ -1,10 +1,10 @@
 /** Lab 04 A, hand-written schedules. The proposers and learners are scripted, so no other part is needed. */
-import { steps, type Test } from '#course';
+import { script, type Test } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { accept, expectAcceptance, expectPromise, prepare, says, soon } = paxos;
 const { scenario } = paxos.partA;
-const { crash, restart, wait } = steps;
+const { crash, restart, wait } = script;
 
 /** A value that a program might split when it reads it back from storage. */
 const wine = 'red wine, dry';
@@ -53,8 +53,8 @@ export const acceptorScenarios: readonly Test[] = [
     script: [
       ...expectPromise('s1', 2),
       ...expectAcceptance('s1', 2, 'x', ['l1', 's1']),
-      steps.never(
-        steps.sends('a1', 'l2', { type: 'accepted' }),
+      script.never(
+        script.sends('a1', 'l2', { type: 'accepted' }),
         soon,
         'a1 told l2 that it accepted proposal 2 (x), but that is the job of the distinguished learner, l1.',
       ),

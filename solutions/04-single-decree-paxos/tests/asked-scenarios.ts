@@ -1,17 +1,21 @@
 /** Lab 04 C, hand-written schedules in which learners ask the student's proposer what was chosen. */
-import { type Step, steps, type Test, testsOf, unscored } from '#course';
+import { type Instruction, script, type Test, testsOf, unscored } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { calm, DELTA, eventually, learns, persuades, propose, says, soon } = paxos;
-const { ask, crash, discard, expect, given, hold, release, releaseAll, restart, sends, wait } = steps;
+const { ask, crash, discard, expect, assume, hold, release, releaseAll, restart, sends, wait } = script;
 /** Here the proposer is the student's, and the learner is not. */
 const asked = paxos.partCAsked.scenario;
 
 const query = { type: 'query' } as const;
 
 /** The acceptor accepts a proposal from p1. */
-const accepts = (acceptor: string, which: string): Step =>
-  given(sends(acceptor, 'p1', { type: 'accepted' }), 100 * DELTA, `${acceptor} never accepted p1's ${which} proposal.`);
+const accepts = (acceptor: string, which: string): Instruction =>
+  assume(
+    sends(acceptor, 'p1', { type: 'accepted' }),
+    100 * DELTA,
+    `${acceptor} never accepted p1's ${which} proposal.`,
+  );
 
 const crowd = paxos.named('l', 12);
 
@@ -29,7 +33,7 @@ const askedByCrowd = (lost: 'prepare' | 'accept'): Test =>
       ...[...crowd, ...crowd, ...crowd].flatMap((learner) => [wait(DELTA), says(learner, 'p1', query)]),
       discard({ type: lost }),
       releaseAll,
-      given(persuades('p1', 'x', 1), eventually, 'Messages get through again, but a1 never accepted x.'),
+      assume(persuades('p1', 'x', 1), eventually, 'Messages get through again, but a1 never accepted x.'),
     ],
   });
 
@@ -53,7 +57,7 @@ export const askedScenarios: readonly Test[] = [
       ...['a1', 'a2'].map((a) => accepts(a, 'first')),
       crash('a1'),
       crash('a2'),
-      given(paxos.prepares('p1', 5), 100 * DELTA, "Only a1 answered p1's accepts, but p1 made no second attempt."),
+      assume(paxos.prepares('p1', 5), 100 * DELTA, "Only a1 answered p1's accepts, but p1 made no second attempt."),
       restart('a3'),
       restart('a4'),
       ...['a3', 'a4'].map((a) => accepts(a, 'second')),
@@ -62,7 +66,7 @@ export const askedScenarios: readonly Test[] = [
       release({ from: 'a2' }),
       wait(1),
       releaseAll,
-      given(
+      assume(
         sends('p1', 'l1', { type: 'learned', value: 'x' }),
         100 * DELTA,
         `l1 asked p1, which is proposing x. Three of five acceptors are up, but after ${paxos.deltas(100)} p1 has ` +
@@ -83,7 +87,7 @@ export const askedScenarios: readonly Test[] = [
       ...paxos.proposesTo('a1', 1, 'x'),
       ...paxos.proposesTo('a2', 1, 'x'),
       ...['a1', 'a2'].map((a) =>
-        given(sends(a, 'l1', { type: 'accepted' }), 5 * DELTA, `${a} did not accept proposal 1 (x).`),
+        assume(sends(a, 'l1', { type: 'accepted' }), 5 * DELTA, `${a} did not accept proposal 1 (x).`),
       ),
       discard({ to: 'l1' }),
       releaseAll,
@@ -107,7 +111,7 @@ export const askedScenarios: readonly Test[] = [
       ask('p1', paxos.lead),
       wait(5 * DELTA),
       ask('p2', propose('x')),
-      given(persuades('p2', 'x', 1), 200 * DELTA, 'p2 was asked to propose x, but no acceptor ever accepted it.'),
+      assume(persuades('p2', 'x', 1), 200 * DELTA, 'p2 was asked to propose x, but no acceptor ever accepted it.'),
       wait(soon),
       crash('p2'),
       says('l1', 'p1', query),
@@ -129,15 +133,15 @@ export const askedScenarios: readonly Test[] = [
       ask('p1', paxos.lead),
       wait(5 * DELTA),
       says('l1', 'p1', query),
-      steps.may(paxos.prepares('p1'), soon),
+      script.may(paxos.prepares('p1'), soon),
       ask('p1', propose('x')),
-      steps.may(persuades('p1', 'x'), 10 * DELTA),
+      script.may(persuades('p1', 'x'), 10 * DELTA),
       crash('p1'),
       restart('p1'),
       ask('p1', propose('y')),
-      steps.may(paxos.prepares('p1'), 5 * DELTA),
+      script.may(paxos.prepares('p1'), 5 * DELTA),
       ask('p2', propose('z')), // so that there are two numbers in every design
-      steps.may(paxos.prepares('p2'), 5 * DELTA),
+      script.may(paxos.prepares('p2'), 5 * DELTA),
     ],
   }),
 
@@ -155,7 +159,7 @@ export const askedScenarios: readonly Test[] = [
     script: [
       crash('a3'),
       ...paxos.proposesTo('a1', 7, 'x'), // most designs are refused once, too
-      given(sends('a1', 's1', { type: 'accepted' }), soon, 'a1 did not accept proposal 7 (x).'),
+      assume(sends('a1', 's1', { type: 'accepted' }), soon, 'a1 did not accept proposal 7 (x).'),
       says('l1', 'p1', query),
       expect(
         sends('a2', 'p1', { type: 'accepted', value: 'x' }),
@@ -178,7 +182,7 @@ export const askedScenarios: readonly Test[] = [
     world: calm({ proposers: 1, learners: 1, alsoScripted: 'learners' }, 500),
     script: [
       says('l1', 'p1', query),
-      given(paxos.prepares('p1'), soon, 'l1 asked p1, which knows nothing, but p1 sent no prepare.'),
+      assume(paxos.prepares('p1'), soon, 'l1 asked p1, which knows nothing, but p1 sent no prepare.'),
       ask('p1', propose('x')),
       expect(
         persuades('p1', 'x'),
@@ -200,7 +204,7 @@ export const askedScenarios: readonly Test[] = [
       crash('a5'),
       ...['a1', 'a2'].flatMap((a) => [
         ...paxos.proposesTo(a, 1, 'x'),
-        given(sends(a, 's1', { type: 'accepted' }), 5 * DELTA, `${a} did not accept proposal 1 (x).`),
+        assume(sends(a, 's1', { type: 'accepted' }), 5 * DELTA, `${a} did not accept proposal 1 (x).`),
       ]),
       says('l1', 'p1', query),
       expect(
@@ -223,9 +227,9 @@ export const askedScenarios: readonly Test[] = [
       crash('a3'),
       ...paxos.proposesTo('a1', 1, 'x'),
       ...paxos.proposesTo('a2', 2, 'x'),
-      ...['a1', 'a2'].map((a) => given(sends(a, 's1', { type: 'accepted' }), soon, `${a} did not accept x.`)),
+      ...['a1', 'a2'].map((a) => assume(sends(a, 's1', { type: 'accepted' }), soon, `${a} did not accept x.`)),
       says('l1', 'p1', query),
-      given(
+      assume(
         sends('p1', 'l1', { type: 'learned', value: 'x' }),
         100 * DELTA,
         'a1 and a2 have accepted x. l1 asked p1, but p1 did not make sure that x is chosen and tell l1 within ' +
@@ -242,11 +246,11 @@ export const askedScenarios: readonly Test[] = [
     world: calm({ proposers: 1, learners: 1, alsoScripted: 'learners' }, 500),
     script: [
       ask('p1', propose('x')),
-      given(persuades('p1', 'x'), 10 * DELTA, 'p1 was asked to propose x, but no acceptor accepted it.'),
+      assume(persuades('p1', 'x'), 10 * DELTA, 'p1 was asked to propose x, but no acceptor accepted it.'),
       wait(2 * DELTA),
       ask('p1', propose('y')),
       says('l1', 'p1', query),
-      given(
+      assume(
         sends('p1', 'l1', { type: 'learned', value: 'x' }),
         soon,
         'An acceptor accepted x from p1, which was then asked to propose y. When l1 asked, p1 did not tell it ' +

@@ -1,11 +1,11 @@
 /** Lab 04, the simplest situations for those duties in `lab.json` that no other scenario tests in isolation. */
-import { type Step, steps, type Test } from '#course';
+import { type Instruction, script, type Test } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { calm, eventually, propose, says } = paxos;
-const { ask, crash, expect, given, restart, sends } = steps;
+const { ask, crash, expect, assume, restart, sends } = script;
 
-const promises = (n: number): Step[] => [
+const promises = (n: number): Instruction[] => [
   says('s1', 'a1', paxos.prepare(n)),
   expect(
     sends('a1', 's1', { type: 'promise' }),
@@ -33,12 +33,12 @@ export const dutyScenarios: readonly Test[] = [
     ownRule: paxos.chosenInTheEnd,
     world: calm({ proposers: 1 }, 900),
     script: [
-      steps.hold({ from: 'p1' }),
+      script.hold({ from: 'p1' }),
       ask('p1', propose('x')),
-      given(steps.sent({ from: 'p1' }), eventually, 'p1 was asked to propose x, but sent nothing.'),
+      assume(script.sendsMatching({ from: 'p1' }), eventually, 'p1 was asked to propose x, but sent nothing.'),
       crash('p1'),
-      steps.discard({}),
-      steps.releaseAll,
+      script.discard({}),
+      script.releaseAll,
       restart('p1'),
       ask('p1', propose('x')),
       expect(

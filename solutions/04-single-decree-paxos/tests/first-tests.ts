@@ -1,9 +1,9 @@
 /** Lab 04, the simplest tests in which proposers meet real acceptors. */
-import { steps, type Test, unscored } from '#course';
+import { script, type Test, unscored } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { DELTA, eventually, learns, persuades } = paxos;
-const { ask, expect, given, wait } = steps;
+const { ask, expect, assume, wait } = script;
 
 export const firstTests: readonly Test[] = [
   paxos.partB.scenario({
@@ -16,8 +16,8 @@ export const firstTests: readonly Test[] = [
       ask('p1', paxos.propose('x')),
       expect(persuades('p1', 'x'), eventually, 'p1 was asked to propose x, but no acceptor ever accepted it.'),
       ask('p2', paxos.propose('y')),
-      given(
-        steps.sends('p2', 'a1', { type: 'prepare' }),
+      assume(
+        script.sends('p2', 'a1', { type: 'prepare' }),
         40 * DELTA,
         'p2 was asked to propose y, but sent no prepare.',
       ),
@@ -69,7 +69,7 @@ export const firstTests: readonly Test[] = [
       ],
     }),
     script: [
-      given(paxos.prepares('p1'), 20 * DELTA, 'p1 never sent a prepare.'),
+      assume(paxos.prepares('p1'), 20 * DELTA, 'p1 never sent a prepare.'),
       expect(learns('l1'), eventually, `No message was lost, but l1 has learned nothing after ${paxos.deltas(400)}.`),
     ],
   }),

@@ -1,19 +1,19 @@
 /** Lab 04 C, hand-written schedules: a learner among scripted agents. */
-import { type Step, steps, type Test } from '#course';
+import { type Instruction, script, type Test } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { accepted, calm, DELTA, eventually, learns, reaction, says, soon } = paxos;
 const { scenario } = paxos.partC;
-const { crash, expect, given, never, restart, sends, wait } = steps;
+const { crash, expect, assume, never, restart, sends, wait } = script;
 
 /** These acceptors tell l1 that they have accepted the proposal. */
-const tell = (acceptors: readonly string[], n: number, value: string): Step[] =>
+const tell = (acceptors: readonly string[], n: number, value: string): Instruction[] =>
   acceptors.map((acceptor) => says(acceptor, 'l1', accepted(n, value)));
 
 const query = { type: 'query' } as const;
 
 /** The distinguished learner must tell the others, no matter how it learned. */
-const distinguished = (id: string, how: string, learning: readonly Step[]) =>
+const distinguished = (id: string, how: string, learning: readonly Instruction[]) =>
   scenario({
     id,
     title: `the distinguished learner is the only one to hear what was chosen: ${how}`,
@@ -22,7 +22,7 @@ const distinguished = (id: string, how: string, learning: readonly Step[]) =>
     world: calm({ scripted: 2, alsoScripted: 'acceptors', learners: 3, distinguishedLearner: true }, 1000),
     script: [
       ...learning,
-      given(learns('l1', 'x'), soon, 'l1 was told what was chosen, but did not learn it.'),
+      assume(learns('l1', 'x'), soon, 'l1 was told what was chosen, but did not learn it.'),
       ...['l2', 'l3'].map((node) =>
         expect(
           sends('l1', node, { type: 'learned', value: 'x' }),
@@ -58,7 +58,7 @@ const asks = (id: string, how: string, count: number, learners: number) => {
       ),
       // Now that l1 has asked, a majority reports a value that was chosen long ago.
       ...tell(['a1', 'a2'], 3, 'x'),
-      given(
+      assume(
         learns('l1', 'x'),
         reaction,
         'a1 and a2 told l1 that they accepted proposal 3 (x), but it did not learn x.',
@@ -77,10 +77,10 @@ export const learnerScenarios: readonly Test[] = [
     world: calm({ scripted: 2, alsoScripted: 'acceptors', acceptors: 4, learners: 1 }, 1000),
     script: [
       ...tell(['a1', 'a4', 'a4'], 3, 'x'),
-      given(sends('a4', 'l1', { type: 'accepted' }), soon, 'a4 did not report its acceptance.'),
+      assume(sends('a4', 'l1', { type: 'accepted' }), soon, 'a4 did not report its acceptance.'),
       never(learns('l1'), soon, 'l1 learned x, but only two of four acceptors accepted it, which is not a majority.'),
       ...tell(['a2'], 3, 'x'),
-      given(
+      assume(
         learns('l1', 'x'),
         reaction,
         'Three of four acceptors told l1 that they accepted proposal 3 (x), but it did not learn x.',

@@ -2,7 +2,7 @@
  * Lab 04, the acceptors that a test plays against one proposer. Between its messages, played rivals make attempts of
  * their own. Until the network heals, most attempts get just enough promises, and too few acceptances.
  */
-import { type Draw, entry, type NodeId, typed, type WorkloadStep } from '#course';
+import { type Draw, entry, type NodeId, typed, type WorkloadReaction } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 import { attempt, leap, majorityIn, type PlayedAcceptor, playedAcceptors, takes } from './played.ts';
 
@@ -56,7 +56,7 @@ interface Setting {
   readonly load: { readonly every: number; readonly requests: readonly paxos.ProposerRequest[] } | undefined;
 }
 
-type Requests = NonNullable<WorkloadStep<Play>['requests']>;
+type Requests = NonNullable<WorkloadReaction<Play>['requests']>;
 
 const tell = (node: NodeId, to: NodeId, message: paxos.PaxosMessage) => ({
   node,
@@ -164,7 +164,7 @@ export function playAcceptors(draw: Draw, setting: Setting) {
     return [...first, ...told.map((to) => tell(id, to, answer))];
   }
 
-  function loaded(play: Play): WorkloadStep<Play> {
+  function loaded(play: Play): WorkloadReaction<Play> {
     if (load === undefined || play.isChosen) return { state: play };
     const request = draw.pick(load.requests, 'load', play.requests++);
     return {

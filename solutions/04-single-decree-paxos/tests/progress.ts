@@ -2,11 +2,11 @@
 import { type NodeId, type Scenario, symmetric, type Test, typed, within } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
-const { steps } = typed<paxos.PaxosTypes<'proposer'>>();
+const { script } = typed<paxos.PaxosTypes<'proposer'>>();
 
 const { calm, DELTA, learns, promises, propose } = paxos;
 const { scenario } = paxos.partD;
-const { ask, crash, discard, expect, given, hold, never, release, releaseAll, sends, sent, wait } = steps;
+const { ask, crash, discard, expect, assume, hold, never, release, releaseAll, sends, sendsMatching, wait } = script;
 
 interface Led {
   /** p1 is told to lead, long before the value arrives. */
@@ -41,12 +41,12 @@ const messages = (id: string, title: string, how: Led & { readonly acceptors: nu
 
 /** Our acceptor refuses. The student's, which stands in for it in a student copy, is allowed to stay silent. */
 const refuses = (acceptor: string) => [
-  given(
-    steps.delivered({ from: 'p1', to: acceptor, type: 'prepare' }),
+  assume(
+    script.delivered({ from: 'p1', to: acceptor, type: 'prepare' }),
     5 * DELTA,
     `p1 sent no prepare to ${acceptor}, so there was nothing to refuse.`,
   ),
-  steps.may(sends(acceptor, 'p1', { type: 'refused' }), DELTA),
+  script.may(sends(acceptor, 'p1', { type: 'refused' }), DELTA),
 ];
 
 interface Rivalry extends Pick<Scenario, 'id' | 'title'> {
@@ -94,7 +94,7 @@ export const progressTests: readonly Test[] = [
       requests: [0.5, 0.8, 1.1].map((at, i) => ({ at: at * DELTA, node: `p${i + 1}`, request: propose(`v${i + 1}`) })),
     }),
     script: [
-      given(paxos.prepares('p2', 5), 40 * DELTA, 'p2 never sent a prepare.'),
+      assume(paxos.prepares('p2', 5), 40 * DELTA, 'p2 never sent a prepare.'),
       expect(
         learns('l1'),
         paxos.eventually,
@@ -132,13 +132,13 @@ export const progressTests: readonly Test[] = [
     script: [
       ask('p1', paxos.lead),
       expect(
-        steps.status('p1', ({ phase }) => phase === 'ready'),
+        script.status('p1', ({ phase }) => phase === 'ready'),
         5 * DELTA,
         `p1 was told to lead, and nothing was lost, but its status did not say \`ready\` within ${paxos.deltas(5)}.`,
       ),
       releaseAll, // what p1 has sent up to here does not count
       never(
-        sent({ from: 'p1' }),
+        sendsMatching({ from: 'p1' }),
         150 * DELTA,
         'p1 is `ready`, and has received neither a value nor a query, but it sends another message.',
       ),
@@ -177,14 +177,14 @@ export const progressTests: readonly Test[] = [
     script: [
       hold({ from: 'p1', to: 'a3', type: 'prepare' }),
       ask('p1', propose('x')),
-      given(learns('l1', 'x'), 150 * DELTA, 'p1 was asked to propose x, but l1 never learned it.'),
+      assume(learns('l1', 'x'), 150 * DELTA, 'p1 was asked to propose x, but l1 never learned it.'),
       wait(DELTA),
       paxos.says('s1', 'a3', paxos.prepare(promises.numbers.to)),
       wait(DELTA),
       releaseAll,
       ...refuses('a3'),
       never(
-        sent({ from: 'p1' }),
+        sendsMatching({ from: 'p1' }),
         35 * DELTA,
         'l1 has learned x, and a3 then receives a late prepare that it cannot promise. p1 sends another message.',
       ),
@@ -212,7 +212,7 @@ export const progressTests: readonly Test[] = [
       ...refuses('a3'),
       hold({ to: 'p1', type: 'accepted' }),
       ...['nobody', 'only one'].map((who) =>
-        given(
+        assume(
           sends(paxos.anyAcceptor(), 'p1', { type: 'accepted' }),
           150 * DELTA,
           `p1 was asked to propose x, but ${who} accepted it.`,
@@ -223,7 +223,7 @@ export const progressTests: readonly Test[] = [
       releaseAll,
       wait(1),
       never(
-        sent({ from: 'p1' }),
+        sendsMatching({ from: 'p1' }),
         35 * DELTA,
         'At least two `accepted` messages have reached p1, and a majority is two, but p1 sends another message.',
       ),

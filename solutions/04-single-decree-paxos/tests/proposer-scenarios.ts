@@ -2,18 +2,22 @@
  * Lab 04 B, hand-written schedules. s1 is a scripted proposer. A proposer may use any numbers, so the scripts wait for
  * the outcome of an attempt rather than for a particular number.
  */
-import { type NodeId, type Step, steps, type Test, typed, unscored } from '#course';
+import { type Instruction, type NodeId, script, type Test, typed, unscored } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 type ProposerStatus = paxos.ProposerStatus;
 const { calm, DELTA, eventually, lose, persuades, prepare, prepares, propose, says } = paxos;
 const { scenario } = paxos.partB;
-const { ask, crash, expect, given, hold, release, releaseAll, restart, sends, wait } = steps;
+const { ask, crash, expect, assume, hold, release, releaseAll, restart, sends, wait } = script;
 
 /** The acceptor has accepted this proposal from s1. */
-const givenAccepted = (acceptor: NodeId, n: number, value: string): Step[] => [
+const givenAccepted = (acceptor: NodeId, n: number, value: string): Instruction[] => [
   ...paxos.proposesTo(acceptor, n, value),
-  given(sends(acceptor, 's1', { type: 'accepted' }), 5 * DELTA, `${acceptor} did not accept proposal ${n} (${value}).`),
+  assume(
+    sends(acceptor, 's1', { type: 'accepted' }),
+    5 * DELTA,
+    `${acceptor} did not accept proposal ${n} (${value}).`,
+  ),
 ];
 
 /** a1 has accepted 9 (x), a2 has accepted 10 (y), a3 is down. Both promises arrive, in either order. */
@@ -31,13 +35,13 @@ const twoReports = (id: string, first: NodeId, second: NodeId, wanted = 'z') =>
       hold({ to: 'p1', type: 'promise' }),
       ask('p1', propose(wanted)),
       ...['a1', 'a2'].map((a) =>
-        given(sends(a, 'p1', { type: 'promise' }), 100 * DELTA, `p1 never prepared a number that ${a} could promise.`),
+        assume(sends(a, 'p1', { type: 'promise' }), 100 * DELTA, `p1 never prepared a number that ${a} could promise.`),
       ),
       release({ from: first }),
       wait(1),
       release({ from: second }),
       releaseAll,
-      given(
+      assume(
         sends('a1', 'p1', { type: 'accepted', value: 'y' }),
         eventually,
         'Promises report proposals 9 (x) and 10 (y), but a1 never accepted a proposal from p1 with the value y.',
@@ -46,10 +50,10 @@ const twoReports = (id: string, first: NodeId, second: NodeId, wanted = 'z') =>
   });
 
 /** Makes sure that a run has two different numbers in every design, which is the goal of `uniqueNumbers`. */
-const secondNumber = [ask('p2', propose('z')), steps.may(prepares('p2'), 5 * DELTA)];
+const secondNumber = [ask('p2', propose('z')), script.may(prepares('p2'), 5 * DELTA)];
 
 const shows = (phase: ProposerStatus['phase'], proposer = 'p1') =>
-  typed<paxos.PaxosTypes<'proposer'>>().steps.status(proposer, (now) => now.phase === phase && now.n > 0);
+  typed<paxos.PaxosTypes<'proposer'>>().script.status(proposer, (now) => now.phase === phase && now.n > 0);
 
 export const proposerScenarios: readonly Test[] = [
   scenario({
@@ -95,7 +99,7 @@ export const proposerScenarios: readonly Test[] = [
     script: [
       hold({ from: 'p2', type: 'accept' }),
       ask('p2', propose('z')),
-      given(sends('p2', 'a1', { type: 'accept' }), 40 * DELTA, 'p2 never got as far as its accepts.'),
+      assume(sends('p2', 'a1', { type: 'accept' }), 40 * DELTA, 'p2 never got as far as its accepts.'),
       crash('p2'),
       ask('p1', propose('x')),
       expect(
@@ -145,9 +149,9 @@ export const proposerScenarios: readonly Test[] = [
       crash('a3'),
       hold({ type: 'accept' }),
       ask('p1', propose('x')),
-      given(sends('p1', paxos.anyAcceptor(), { type: 'accept' }), 40 * DELTA, 'p1 never got as far as its accepts.'),
+      assume(sends('p1', paxos.anyAcceptor(), { type: 'accept' }), 40 * DELTA, 'p1 never got as far as its accepts.'),
       crash('a2'),
-      steps.discard({}),
+      script.discard({}),
       releaseAll,
       restart('a3'),
       expect(
@@ -168,7 +172,7 @@ export const proposerScenarios: readonly Test[] = [
     script: [
       crash('a1'),
       ask('p1', propose('x')),
-      given(prepares('p1'), 5 * DELTA, 'p1 sent no prepare.'),
+      assume(prepares('p1'), 5 * DELTA, 'p1 sent no prepare.'),
       expect(
         sends('p1', paxos.anyAcceptor(), { type: 'accept' }),
         eventually,
@@ -254,11 +258,11 @@ export const proposerScenarios: readonly Test[] = [
     world: calm({ acceptors: 1, proposers: 2 }, 500),
     script: [
       ask('p1', propose('x')),
-      steps.may(persuades('p1', 'x'), 10 * DELTA),
+      script.may(persuades('p1', 'x'), 10 * DELTA),
       crash('p1'),
       restart('p1'),
       ask('p1', propose('y')),
-      steps.may(prepares('p1'), 5 * DELTA),
+      script.may(prepares('p1'), 5 * DELTA),
       ...secondNumber,
     ],
   }),
@@ -274,11 +278,11 @@ export const proposerScenarios: readonly Test[] = [
       ...['a1', 'a2'].map(crash),
       wait(DELTA),
       ask('p1', propose('x')),
-      steps.may(sends('a3', 'p1', { type: 'refused' }), 5 * DELTA),
+      script.may(sends('a3', 'p1', { type: 'refused' }), 5 * DELTA),
       wait(DELTA / 4),
       crash('a3'),
       ...['a1', 'a2'].map(restart),
-      steps.may(persuades('p1', 'x'), 40 * DELTA),
+      script.may(persuades('p1', 'x'), 40 * DELTA),
       ...['p1', 'a1', 'a2'].map(crash),
       wait(DELTA),
       ...['p1', 'a3'].map(restart),

@@ -2,12 +2,12 @@
  * Lab 04, habits that are safe or not depending on the other agents: sharing numbers, and taking half of the acceptors
  * for a quorum. Each violates a convention. Only the student's own agents together can show that it is unsafe.
  */
-import { steps, type Test, testsOf, typed, withReference } from '#course';
+import { script, type Test, testsOf, typed, withReference } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { whereMessage } = typed<paxos.PaxosTypes>();
 const { calm, DELTA, eventually, propose, says } = paxos;
-const { ask, crash, given, hold, never, restart, sends, wait } = steps;
+const { ask, crash, assume, hold, never, restart, sends, wait } = script;
 
 /** Twelve proposers. The scripted ones are in the middle, since numbers tend to collide between the first and last. */
 const proposers = ['p1', 'p2', 'p3', 'p4', 'p5', 'p6', 's7', 's8', 'p9', 'p10', 'p11', 'p12'];
@@ -33,8 +33,8 @@ const twoHalves = (id: string, count: number) => {
       ask('p2', propose('y')),
       wait(100 * DELTA),
       crash('p2'), // so that no backoff is needed
-      steps.discard({}),
-      steps.releaseAll,
+      script.discard({}),
+      script.releaseAll,
     ],
   });
 };
@@ -49,10 +49,10 @@ export const quorumScenarios: readonly Test[] = [
     script: [
       ...['a3', 'a4'].map(crash),
       ask('p3', propose('x')),
-      given(paxos.prepares('p3', 4), 40 * DELTA, 'p3 was asked to propose x, but sent no prepare.'),
+      assume(paxos.prepares('p3', 4), 40 * DELTA, 'p3 was asked to propose x, but sent no prepare.'),
       never(
         // Number 1 needs no promises. The third proposer is unlikely to own it.
-        steps.sent({ type: 'accept', where: whereMessage(({ n }) => n !== 1) }),
+        script.sendsMatching({ type: 'accept', where: whereMessage(({ n }) => n !== 1) }),
         6 * DELTA,
         'p3 sent its proposal, but only two of four acceptors are up, which is not a majority.',
       ),
@@ -68,7 +68,7 @@ export const quorumScenarios: readonly Test[] = [
     script: [
       hold({ to: ['a3', 'a4'], type: 'accept' }),
       ask('p1', propose('x')),
-      given(paxos.persuades('p1', 'x', 4), eventually, 'p1 was asked to propose x, but no acceptor accepted it.'),
+      assume(paxos.persuades('p1', 'x', 4), eventually, 'p1 was asked to propose x, but no acceptor accepted it.'),
       says('l1', 'p1', { type: 'query' }),
       never(
         sends('p1', 'l1', { type: 'learned' }),

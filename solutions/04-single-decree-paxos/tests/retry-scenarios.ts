@@ -1,10 +1,10 @@
 /** Lab 04 B: a proposer keeps trying, however often its attempts fail. s1 is a scripted proposer. */
-import { steps, type Test } from '#course';
+import { script, type Test } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { calm, DELTA, persuades, prepare, prepares, propose, says } = paxos;
 const { scenario } = paxos.partB;
-const { ask, crash, expect, given, hold, restart, wait } = steps;
+const { ask, crash, expect, assume, hold, restart, wait } = script;
 
 /** s1 is ahead by this much each time. */
 const AHEAD = 1_000_000;
@@ -35,7 +35,7 @@ const refusedAgain = (delta: number) =>
       says('s1', 'a1', prepare(AHEAD)),
       wait(delta),
       ask('p1', propose('x')),
-      given(prepares('p1', 1), 5 * delta, 'p1 was asked to propose x, but sent no prepare.'),
+      assume(prepares('p1', 1), 5 * delta, 'p1 was asked to propose x, but sent no prepare.'),
       ...Array.from({ length: 10 }, (_, i) => [
         says('s1', 'a1', prepare((i + 2) * AHEAD)),
         expect(
@@ -68,7 +68,7 @@ export const retryScenarios: readonly Test[] = [
       ),
       ...proposers.slice(0, 4).map(crash),
       restart('a1'),
-      given(persuades('p5', 'x', 1), 35 * DELTA, 'a1 restarted, but never accepted x.'),
+      assume(persuades('p5', 'x', 1), 35 * DELTA, 'a1 restarted, but never accepted x.'),
     ],
   }),
 

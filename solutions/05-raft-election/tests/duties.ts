@@ -2,10 +2,10 @@
  * The scenarios that `lab.json` lists under `duties`. Each checks only its duty's rule, so that no other violation ends
  * the run early, and waits long enough for a slow program.
  */
-import { type Step, steps, type Test, typed } from '#course';
+import { type Instruction, script, type Test, typed } from '#course';
 import * as raft from '#lab/05-raft-election';
 
-const { endsWhen, steps: typedSteps } = typed<raft.RaftTypes>();
+const { endsWhen, script: typedSteps } = typed<raft.RaftTypes>();
 
 /** The time that s1 has for its duty, in ms. */
 const LIMIT = raft.TIMEOUTS_MAX * 200;
@@ -18,15 +18,15 @@ const winsWithoutOne = (id: string, size: number): Test =>
     properties: [],
     world: raft.amongScripted(size, 3 * LIMIT),
     script: [
-      steps.given(steps.sent({ from: 's1', type: 'requestVote' }), LIMIT, 's1 did not start an election.'),
-      steps.wait(raft.ARRIVED),
-      ...raft.times(size - 2, (nth) => [steps.ask(`p${nth}`, { to: 's1', message: raft.voteReply(1) })]),
-      steps.expect(
+      script.assume(script.sendsMatching({ from: 's1', type: 'requestVote' }), LIMIT, 's1 did not start an election.'),
+      script.wait(raft.ARRIVED),
+      ...raft.times(size - 2, (nth) => [script.ask(`p${nth}`, { to: 's1', message: raft.voteReply(1) })]),
+      script.expect(
         raft.becomes('s1', 'leader'),
         LIMIT,
         `With its own, s1 was granted ${size - 1} of ${size} votes for term 1, but it does not become leader.`,
       ),
-      steps.crash('s1'),
+      script.crash('s1'),
     ],
   });
 
@@ -45,7 +45,7 @@ function leaderCrashes(id: string, timeouts: readonly number[]): Test {
       up: nodes.map((it) => it.id).filter((it) => it !== leader),
       endsWhen: endsWhen({ holds: raft.isSettled, for: 0 }),
     }),
-    script: [steps.wait(healAt - 1), steps.crash(leader)],
+    script: [script.wait(healAt - 1), script.crash(leader)],
   });
 }
 
@@ -59,7 +59,7 @@ const candidateAhead = (id: string, log: readonly number[]): Test =>
     script: raft.says('p1', raft.requestVote(3, log)),
   });
 
-const leftAlone = (id: string, title: string, replies: readonly Step[]): Test =>
+const leftAlone = (id: string, title: string, replies: readonly Instruction[]): Test =>
   raft.partD.scenario({
     id,
     title,
@@ -69,12 +69,12 @@ const leftAlone = (id: string, title: string, replies: readonly Step[]): Test =>
     script: [
       ...raft.wins(1),
       ...replies,
-      steps.expect(
+      script.expect(
         typedSteps.status('s1', (status) => status?.role !== 'leader'),
         LIMIT,
         `s1 was granted a majority of the votes. Then it heard nothing for ${LIMIT} ms, but did not become a follower.`,
       ),
-      steps.crash('s1'),
+      script.crash('s1'),
     ],
   });
 

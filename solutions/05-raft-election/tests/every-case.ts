@@ -3,7 +3,7 @@
  * what happened to its timers. Storms reach some of these pairs only by luck, and their random timeouts obscure a wrong
  * reset.
  */
-import { type NodeId, type Step, steps, type Test } from '#course';
+import { type Instruction, type NodeId, script, type Test } from '#course';
 import * as raft from '#lab/05-raft-election';
 
 const { appendReply, heartbeat, preVote, preVoteReply, requestVote, says, voteReply } = raft;
@@ -14,7 +14,7 @@ const INTERVAL = 50;
 interface Situation {
   readonly role: raft.Role;
   readonly term: number;
-  readonly steps: readonly Step[];
+  readonly steps: readonly Instruction[];
 }
 
 /**
@@ -23,7 +23,7 @@ interface Situation {
 function situations(term: number, { preVote: asksFirst, log }: raft.Setup): Situation[] {
   const asks = (type: 'requestVote' | 'preVote') => raft.asksForVotes(term + 1, type, INTERVAL);
   const timesOut = [
-    steps.may(raft.becomes('s1', asksFirst ? 'preCandidate' : 'candidate'), 300),
+    script.may(raft.becomes('s1', asksFirst ? 'preCandidate' : 'candidate'), 300),
     asks(asksFirst ? 'preVote' : 'requestVote'),
   ];
   const stands = asksFirst ? [...timesOut, ...says('p1', preVoteReply(term, term + 1)), asks('requestVote')] : timesOut;
@@ -68,23 +68,23 @@ function messages(
 /** Each case has its own ten terms and its own boot. */
 function allCases(setup: raft.Setup) {
   const cases = situations(10, setup).flatMap((situation, s) => messages(situation, setup).map((_, m) => ({ s, m })));
-  const script = cases.flatMap(({ s, m }, nth) => {
+  const instructions = cases.flatMap(({ s, m }, nth) => {
     const term = 10 * (nth + 1);
     const situation = situations(term, setup)[s]!; // both lists have the same length in every term
     const [from, message] = messages(situation, setup)[m]!;
     return [
       ...says('p1', heartbeat(term)), // the only message whose term every design adopts
-      steps.crash('s1'),
-      steps.restart('s1'),
+      script.crash('s1'),
+      script.restart('s1'),
       ...situation.steps,
-      steps.wait(100),
+      script.wait(100),
       ...says(from, message),
       ...says('p2', requestVote(1), 260), // its answer shows what is stored
       ...says('p2', voteReply(1, false)), // a server without timers has no other handler to judge
     ];
   });
   const world = raft.amongScripted(3, 700 * cases.length, { heartbeatInterval: INTERVAL, ...setup });
-  return { world, script: [...script, steps.crash('s1')] };
+  return { world, script: [...instructions, script.crash('s1')] };
 }
 
 const title = 'a server in each role receives each message, with an older, equal and newer term';

@@ -26,7 +26,7 @@ const sameLeader = property<{ readonly [term: number]: NodeId }>({
       const because =
         `${node} recognises ${leader === node ? 'itself' : leader} as the leader of term ${term}, ` +
         `but ${first} has already been recognised as the leader of that term.`;
-      return new Violation(because, ref, ref);
+      return new Violation({ facts: [ref] }, because);
     },
   },
 });

@@ -1,5 +1,5 @@
 /** Lab 05, part C: servers that boot with different logs. */
-import { steps, type Test, unscored, withOldMessages } from '#course';
+import { script, type Test, unscored, withOldMessages } from '#course';
 import * as raft from '#lab/05-raft-election';
 
 const { partC, requestVote, says, timeout } = raft;
@@ -23,7 +23,7 @@ export const logTests: readonly Test[] = [
     properties: [raft.leaderUpToDate, raft.logReported],
     world: raft.calm(raft.cluster(...figure7.map((it) => ({ ...it, term: 8 }))), 1500),
     // Without these two, (d) wins even among servers that reset their timers too often.
-    script: [steps.wait(450), steps.crash('s6'), steps.crash('s1')],
+    script: [script.wait(450), script.crash('s6'), script.crash('s1')],
   }),
 
   partC.scenario({

@@ -4,7 +4,7 @@
  * really sent. Any message may be lost or arrive again at any later time, so dropping some leaves the rest legal.
  */
 
-import type { Draw, NodeId, Workload, WorkloadStep } from '#course';
+import type { Draw, NodeId, Workload, WorkloadReaction } from '#course';
 import { repeated } from '#course';
 import * as raft from '#lab/05-raft-election';
 
@@ -154,7 +154,7 @@ export function playedPeers(draw: Draw, cast: Cast): Workload<Play> {
    * Sometimes a message is repeated for a few timeouts, as by a leader or an insistent candidate. Sometimes the network
    * keeps duplicating the last few messages.
    */
-  function next(play: Play): WorkloadStep<Play> {
+  function next(play: Play): WorkloadReaction<Play> {
     const nth = play.count++;
     const echoes = draw.chance('echoes', nth) < 0.06;
     const all = echoes ? play.sent.slice(-Math.min(peers.length, 4)) : [move(play) ?? []].flat();

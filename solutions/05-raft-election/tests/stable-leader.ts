@@ -1,5 +1,5 @@
 /** Lab 05, part D: pre-vote, stickiness and the quorum check, and the network faults that they are designed for. */
-import { type NodeId, type PlannedWorld, steps, type Test } from '#course';
+import { type NodeId, type PlannedWorld, script, type Test } from '#course';
 import * as raft from '#lab/05-raft-election';
 
 const { amongScripted, appendReply, heartbeat, partD, preVote, preVoteReply, requestVote, says, stands, times } = raft;
@@ -55,9 +55,9 @@ export const stableLeaderTests: readonly Test[] = [
     world: amongScripted(3, 1500, { preVote: true, term: 5 }),
     script: [
       stands(5, 'preCandidate'),
-      steps.wait(140),
+      script.wait(140),
       ...times(2, () => says('p1', requestVote(5), 145)),
-      steps.wait(450),
+      script.wait(450),
     ],
   }),
 
@@ -82,11 +82,11 @@ export const stableLeaderTests: readonly Test[] = [
       raft.asksForVotes(6),
       ...says('p3', preVoteReply(5, 6)),
       ...says('p1', raft.voteReply(6)),
-      steps.may(raft.becomes('s1', 'preCandidate'), 450),
+      script.may(raft.becomes('s1', 'preCandidate'), 450),
       // In a later term, it casts its real vote between two answers.
       raft.asksForVotes(7, 'preVote'),
       ...says('p1', preVoteReply(8, 7, false)),
-      steps.may(raft.becomes('s1', 'preCandidate'), 450),
+      script.may(raft.becomes('s1', 'preCandidate'), 450),
       raft.asksForVotes(9, 'preVote'),
       ...says('p1', preVoteReply(8, 9)),
       ...says('p2', requestVote(8)),
@@ -111,7 +111,7 @@ export const stableLeaderTests: readonly Test[] = [
       // From here on, s1 may or may not count the second answers.
       ...[false, true].flatMap((granted) => says('p1', raft.voteReply(6, granted))),
       ...says('p2', heartbeat(7)),
-      steps.may(raft.becomes('s1', 'preCandidate'), 450),
+      script.may(raft.becomes('s1', 'preCandidate'), 450),
       raft.asksForVotes(8, 'preVote'),
       ...[false, true].flatMap((granted) => says('p1', preVoteReply(7, 8, granted))),
     ],
@@ -124,7 +124,7 @@ export const stableLeaderTests: readonly Test[] = [
     properties: [raft.preVoteFirst, raft.randomTimeouts, raft.wholeRange, ...raft.earlierParts],
     world: amongScripted(2, (raft.DRAWS + 2) * 1200, { ...raft.wideRange, preVote: true }),
     script: times(raft.DRAWS + 1, (term) => [
-      steps.may(raft.becomes('s1', 'preCandidate'), 2400),
+      script.may(raft.becomes('s1', 'preCandidate'), 2400),
       raft.asksForVotes(term, 'preVote'),
       ...says('p1', preVoteReply(term - 1, term)),
     ]),

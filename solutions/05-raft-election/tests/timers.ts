@@ -1,5 +1,5 @@
 /** Lab 05, part B: timeouts and heartbeats. */
-import { statisticalTest, steps, type Test, toMillis, typed, unscored } from '#course';
+import { script, statisticalTest, type Test, toMillis, typed, unscored } from '#course';
 import * as raft from '#lab/05-raft-election';
 
 const { fold } = typed<raft.RaftTypes>();
@@ -79,10 +79,10 @@ export const timerTests: readonly Test[] = [
       ...times(3, () => says('p1', appendReply(1), 90)),
       ...says('p2', appendReply(5, false), (raft.SILENCE + 1) * 200),
       ...says('p1', appendReply(1)), // a server without timers has no other handler to judge
-      steps.crash('s1'),
-      steps.restart('s1'),
+      script.crash('s1'),
+      script.restart('s1'),
       raft.standsAgain('No leader was heard after the restart'),
-      steps.crash('s1'),
+      script.crash('s1'),
     ],
   }),
 
@@ -92,7 +92,7 @@ export const timerTests: readonly Test[] = [
     ownRule: raft.heartbeats,
     properties: [raft.heartbeats, raft.heartbeatsOnTime, raft.leaderStays, raft.fewMessages, raft.leaderInTheEnd],
     world: raft.calm(raft.cluster(raft.timeout(200), raft.timeout(400), raft.timeout(600)), 8000),
-    script: [steps.crash('s3')],
+    script: [script.crash('s3')],
   }),
 
   partB.scenario({
@@ -101,7 +101,7 @@ export const timerTests: readonly Test[] = [
     ownRule: raft.fewMessages,
     properties: [raft.fewMessages, raft.heartbeats, raft.leaderStays],
     world: raft.calm(raft.cluster(...[600, 1200].map((ms) => ({ ...raft.timeout(ms), heartbeatInterval: 20 }))), 2000),
-    script: [steps.may(becomes('s1', 'leader'), 1200), steps.pause('s1'), steps.wait(400), steps.resume('s1')],
+    script: [script.may(becomes('s1', 'leader'), 1200), script.pause('s1'), script.wait(400), script.resume('s1')],
   }),
 
   partB.storm({

@@ -1,9 +1,9 @@
 /** Lab 05, part A: hand-written schedules. None of them needs a leader to send heartbeats. */
-import { type AnyProperty, steps, type Test, withSubstitutes } from '#course';
+import { type AnyProperty, script, type Test, withSubstitutes } from '#course';
 import * as raft from '#lab/05-raft-election';
 
 const { amongScripted, appendReply, heartbeat, partA, requestVote, says, stands, times, voteReply, wins } = raft;
-const { crash, restart } = steps;
+const { crash, restart } = script;
 
 const about = (ownRule: AnyProperty, ...others: AnyProperty[]) => ({ ownRule, properties: [ownRule, ...others] });
 
@@ -42,12 +42,12 @@ export const voteScenarios: readonly Test[] = [
     ...about(raft.electionSafety, raft.electedByMajority),
     world: raft.calm(raft.cluster(raft.timeout(200), raft.timeout(300), raft.timeout(1200)), 800),
     script: [
-      steps.hold({ from: 's1', to: 's3' }),
-      steps.hold({ to: 's1' }),
+      script.hold({ from: 's1', to: 's3' }),
+      script.hold({ to: 's1' }),
       stands(1),
-      steps.hold({ from: 's1' }),
-      steps.may(raft.becomes('s1', 'candidate', 2), 450),
-      steps.release({ type: 'voteReply' }),
+      script.hold({ from: 's1' }),
+      script.may(raft.becomes('s1', 'candidate', 2), 450),
+      script.release({ type: 'voteReply' }),
     ],
   }),
 
@@ -69,7 +69,7 @@ export const voteScenarios: readonly Test[] = [
       stands(1),
       raft.asksForVotes(1),
       ...says('p1', voteReply(1)),
-      steps.may(raft.becomes('s1', 'candidate', 2), 450),
+      script.may(raft.becomes('s1', 'candidate', 2), 450),
       raft.asksForVotes(2),
       ...says('p2', voteReply(1)),
       ...says('p3', voteReply(2)),
@@ -125,7 +125,7 @@ export const voteScenarios: readonly Test[] = [
       stands(1),
       raft.asksForVotes(1),
       ...says('p2', heartbeat(1)),
-      steps.may(raft.becomes('s1', 'candidate', 2), 450),
+      script.may(raft.becomes('s1', 'candidate', 2), 450),
       raft.asksForVotes(2),
       ...says('p2', heartbeat(1)),
       ...says('p1', voteReply(2)),
@@ -145,11 +145,11 @@ export const voteScenarios: readonly Test[] = [
     world: amongScripted(3, 1200),
     script: [
       ...wins(1),
-      steps.pause('s1'),
-      steps.wait(500),
+      script.pause('s1'),
+      script.wait(500),
       ...says('p2', heartbeat(3)),
-      steps.resume('s1'),
-      steps.expect(
+      script.resume('s1'),
+      script.expect(
         raft.becomes('s1', 'follower', 3),
         10,
         's1 resumed and heard from the leader of term 3, but did not follow it.',

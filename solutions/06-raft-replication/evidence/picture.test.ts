@@ -38,7 +38,10 @@ test('a configuration names its servers in full, unless it would be cut off', ()
   const drawn = (voters: string[], next: string[]) => {
     const entry = { term: 10, command: { type: 'configuration', voters, next, learners: [] } };
     const storage = { keys: [], logs: [['log', 1, [entry]]] } as const;
-    const { rows } = new RunState([{ id: 's1', role: 'server', storage }]).picture(picture, 'A violation.');
+    const { rows } = new RunState([{ id: 's1', role: 'server', storage }]).picture(picture, {
+      violation: { rule: 'a-rule', nodes: [], effects: [], kind: undefined, details: {} },
+      because: 'A violation.',
+    });
     return rows[0]?.boxes[0]?.text;
   };
   const five = ['s1', 's2', 's3', 's4', 's5'];

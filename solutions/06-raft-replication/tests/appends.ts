@@ -1,5 +1,5 @@
 /** Lab 06, part A: hand-written schedules. */
-import { type NodeId, type Step, steps, type Test, typed } from '#course';
+import { type Instruction, type NodeId, script, type Test, typed } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { SLOW_DEADLINE, slowNetwork } from './long-stories.ts';
 
@@ -7,7 +7,7 @@ const { whereMessage } = typed<raft.RaftTypes>();
 
 const { commits, cutOff, leads, mustApply, partA, scriptedLeader, put, reconnect, says, servers, settles, tries } =
   raft;
-const { ask, hold, may, wait } = steps;
+const { ask, hold, may, wait } = script;
 
 const first = scriptedLeader('p1', 1, [1, 1, 1, 1]);
 const second = scriptedLeader('p2', 2, [1, 1, 2]);
@@ -35,10 +35,10 @@ function figure8(name: string, logs: readonly number[][], copy: NodeId, voters: 
       ...cutOff(rival, ...voters.filter((id) => id !== copy)),
       leads('s1'),
       ask('s1', command),
-      may(steps.sends(copy, 's1', { type: 'appendReply', success: true, matchIndex: 2 }), raft.PATIENCE),
+      may(script.sends(copy, 's1', { type: 'appendReply', success: true, matchIndex: 2 }), raft.PATIENCE),
       hold({ from: 's1' }),
       wait(raft.MOMENT),
-      steps.crash('s1'),
+      script.crash('s1'),
       ...reconnect,
       ...raft.reboots(...voters),
       leads(rival),
@@ -48,7 +48,7 @@ function figure8(name: string, logs: readonly number[][], copy: NodeId, voters: 
 }
 
 /** With the votes of p1 and p2. */
-export const wins = (term: number): Step[] => [
+export const wins = (term: number): Instruction[] => [
   may(raft.becomes('s1', 'candidate', term), 450),
   raft.asksForVotes(term),
   ...['p1', 'p2'].flatMap((voter) => says(voter, raft.voteReply(term))),
@@ -65,7 +65,7 @@ export function secondReign(
     part = partA,
     isLate = false,
     between = [],
-  }: { part?: typeof partA; isLate?: boolean; between?: readonly Step[] } = {},
+  }: { part?: typeof partA; isLate?: boolean; between?: readonly Instruction[] } = {},
 ): Test {
   return part.scenario({
     id,
@@ -83,7 +83,7 @@ export function secondReign(
       ...scriptedLeader('p1', 2, [2]).sends(0, 1),
       ...between,
       ...wins(3),
-      steps.release({ from: 's2' }),
+      script.release({ from: 's2' }),
       ...tries('s1', command),
       ...reconnect,
       may(raft.applies('s1', command), raft.PATIENCE),
@@ -228,10 +228,10 @@ export const appendTests: readonly Test[] = [
       ...settles('s1'),
       hold({ from: 's2' }),
       ask('s1', command),
-      may(steps.delivered({ where: raft.carries('ann') }), raft.PATIENCE),
+      may(script.delivered({ where: raft.carries('ann') }), raft.PATIENCE),
       hold({ from: 's1' }),
       ...tries('s1', put('bob', 1, 'b')),
-      steps.release({ from: 's2' }),
+      script.release({ from: 's2' }),
       may(raft.applies('s1', command), raft.PATIENCE),
     ],
   }),
@@ -270,7 +270,7 @@ export const appendTests: readonly Test[] = [
       leads('s1'),
       // Of the first requests, s2 receives those that it must refuse. Afterwards it receives all except those with an
       // entry from the new term.
-      steps.release({ where: whereMessage(({ prevLogIndex = 0 }) => prevLogIndex > 1) }),
+      script.release({ where: whereMessage(({ prevLogIndex = 0 }) => prevLogIndex > 1) }),
       ...reconnect,
       hold({ from: 's1', where: whereMessage(({ entries }) => entries?.some(({ term }) => term > 3) ?? false) }),
       wait(600),

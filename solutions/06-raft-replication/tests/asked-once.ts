@@ -1,5 +1,5 @@
 /** A client's only request waits at a leader that has lost its majority, until a follower returns. */
-import { askedOnce, type SingleRequest, steps, type Test } from '#course';
+import { askedOnce, type SingleRequest, script, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
 const requests = [raft.read('bob', 1), raft.put('bob', 1, 'b')].map(
@@ -17,18 +17,18 @@ const servers = (setup: raft.Setup = {}) => raft.servers([{ ...raft.timeout(1000
 /** s3 misses three commands, and then s2 crashes too. */
 const stall = [
   ...raft.settles('s1'),
-  steps.crash('s3'),
+  script.crash('s3'),
   ...raft.times(3, (seq) => raft.commits('s1', raft.put('ann', seq, `a${seq}`))),
-  steps.crash('s2'),
+  script.crash('s2'),
 ];
 
 const withEntries = askedOnce(requests, [
-  { id: 'restart', title: 'a follower with the whole log restarts', stall, change: [steps.restart('s2')] },
-  { id: 'repair', title: 'a follower returns and catches up', stall, change: [steps.restart('s3')] },
+  { id: 'restart', title: 'a follower with the whole log restarts', stall, change: [script.restart('s2')] },
+  { id: 'repair', title: 'a follower returns and catches up', stall, change: [script.restart('s3')] },
 ]);
 
 const withSnapshot = askedOnce(requests, [
-  { id: 'snapshot', title: 'a follower returns and needs a snapshot', stall, change: [steps.restart('s3')] },
+  { id: 'snapshot', title: 'a follower returns and needs a snapshot', stall, change: [script.restart('s3')] },
 ]);
 
 export const askedOnceTests: readonly Test[] = [

@@ -1,5 +1,5 @@
 /** Lab 06, part B: crashes, and followers that are behind. */
-import { type Step, steps, type Test } from '#course';
+import { type Instruction, script, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { secondReign, wins } from './appends.ts';
 import { crashesInTurn } from './crashes-in-turn.ts';
@@ -7,7 +7,7 @@ import { leadsAgain, longOutage, repairLost, repairUnderLoad } from './long-stor
 import { randomLogs } from './random-logs.ts';
 
 const { commits, leads, mustApply, partB, put, REPAIR, servers, settles, times } = raft;
-const { ask, wait } = steps;
+const { ask, wait } = script;
 
 const command = put('ann', 1, 'a');
 
@@ -27,7 +27,7 @@ function repair(id: string, title: string, leader: number[], follower: number[],
       1,
     ),
     script: [
-      steps.may(raft.becomes('s1', 'candidate'), 1100),
+      script.may(raft.becomes('s1', 'candidate'), 1100),
       raft.asksForVotes(term + 1),
       ...raft.says('p1', raft.voteReply(term + 1)),
       ask('s1', command),
@@ -49,7 +49,7 @@ const figure7 = {
 const each = (count: number, ...terms: number[]): number[] => terms.flatMap((term) => Array(count).fill(term));
 
 /** More commands than fit in a typical request window. */
-const busy = (id: string, what: string, mix: Step, healing: readonly Step[]): Test =>
+const busy = (id: string, what: string, mix: Instruction, healing: readonly Instruction[]): Test =>
   partB.scenario({
     id,
     title: `${what} while the others commit 300 commands`,
@@ -138,8 +138,8 @@ export const catchUpTests: readonly Test[] = [
     about: raft.followerRepaired,
     nodes: servers([{}, {}, {}], 2),
     script: [
-      steps.hold({ type: 'requestVote', to: ['s1', 's2', 's3'] }),
-      steps.hold({ to: 's3', where: raft.isOfTerm(1) }),
+      script.hold({ type: 'requestVote', to: ['s1', 's2', 's3'] }),
+      script.hold({ to: 's3', where: raft.isOfTerm(1) }),
       ...wins(1),
       ...raft.tries('s1', put('bob', 1, 'b')),
       ask('p1', { to: 's2', message: raft.messagesOf(2, [2]).append(0, 1) }),
@@ -156,20 +156,20 @@ export const catchUpTests: readonly Test[] = [
     about: raft.durableBeforeCommit,
     nodes: servers([{}, {}, {}]),
     script: [
-      steps.hold({ type: 'appendReply' }),
-      steps.hold({ type: 'appendEntries', to: 's3' }),
+      script.hold({ type: 'appendReply' }),
+      script.hold({ type: 'appendEntries', to: 's3' }),
       leads('s1'),
       ask('s1', put('bob', 1, 'b')),
       wait(raft.DELAY + 1),
-      steps.hold({ type: 'appendEntries' }),
+      script.hold({ type: 'appendEntries' }),
       ...raft.reboots('s1', 's3'),
       leads('s1'),
       ask('s1', command),
       wait(1),
-      steps.release({ type: 'appendReply' }),
+      script.release({ type: 'appendReply' }),
       wait(raft.MOMENT),
       ...raft.reconnect,
-      steps.may(raft.applies('s1', command), raft.PATIENCE),
+      script.may(raft.applies('s1', command), raft.PATIENCE),
     ],
   }),
 
@@ -182,19 +182,19 @@ export const catchUpTests: readonly Test[] = [
     script: [
       ...settles('s1'),
       wait(3 * REPAIR),
-      steps.hold({ type: 'appendEntries' }),
+      script.hold({ type: 'appendEntries' }),
       ...times(4, (nth) => [ask('s1', put(`c${nth}`, 1, 'b'))]),
       wait(raft.INTERVAL),
       ...raft.reboots('s1', 's2'),
       leads('s1'),
-      steps.releaseAll,
+      script.releaseAll,
       ask('s1', command),
       mustApply('s2', command, REPAIR),
     ],
   }),
 
-  busy('busy-outage', 'a follower is down', steps.crash('s3'), [steps.restart('s3')]),
-  busy('busy-and-unheard', 'the replies of a follower are lost', steps.hold({ from: 's3' }), raft.reconnect),
+  busy('busy-outage', 'a follower is down', script.crash('s3'), [script.restart('s3')]),
+  busy('busy-and-unheard', 'the replies of a follower are lost', script.hold({ from: 's3' }), raft.reconnect),
 
   partB.scenario({
     id: 'long-outage',

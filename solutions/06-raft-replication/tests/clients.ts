@@ -1,25 +1,25 @@
 /** Lab 06, part C: what clients see when leaders die, are replaced, and come back. */
-import { type AnyProperty, type NodeId, type Step, steps, type Test } from '#course';
+import { type AnyProperty, type Instruction, type NodeId, script, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { leadsAgain, oldRepliesMeetRead } from './long-stories.ts';
 import { oneLeader } from './one-leader.ts';
 import { reigns } from './reigns.ts';
 
 const { append, asks, cutOff, gets, leads, partC, put, read, reboots, reconnect, servers, settles, tries } = raft;
-const { ask, hold, may, wait } = steps;
+const { ask, hold, may, wait } = script;
 
 /** s1 leads first, and s2 after it. */
 const succession = (size = 3, setup: raft.Setup = {}) =>
   servers([setup, { ...setup, ...raft.timeout(400) }, ...Array(size - 2).fill(setup)]);
 
 const command = append('ann', 1, 'a');
-const reachesFollower = may(steps.delivered({ to: 's2', where: raft.carries('ann') }), raft.PATIENCE);
+const reachesFollower = may(script.delivered({ to: 's2', where: raft.carries('ann') }), raft.PATIENCE);
 
 /**
  * s1 dies after `until`. Another client reads from its successor, before and after the first client retries its
  * command.
  */
-const leaderDies = (id: string, when: string, until: readonly Step[], size = 3): Test =>
+const leaderDies = (id: string, when: string, until: readonly Instruction[], size = 3): Test =>
   partC.scenario({
     id: `dies-${id}`,
     title: `the leader dies when a command is ${when}`,
@@ -28,7 +28,7 @@ const leaderDies = (id: string, when: string, until: readonly Step[], size = 3):
     script: [
       ...settles('s1'),
       ...until,
-      steps.crash('s1'),
+      script.crash('s1'),
       ...reconnect,
       ...cutOff('s1'),
       ...reboots(...['s3', 's4', 's5'].slice(0, size - 2)),
@@ -40,9 +40,14 @@ const leaderDies = (id: string, when: string, until: readonly Step[], size = 3):
   });
 
 /** s2 replaces s1, which is cut off, and writes a new value. */
-const replaced: readonly Step[] = [...reboots('s3'), leads('s2'), ...asks('s2', put('bob', 1, 'new'))];
+const replaced: readonly Instruction[] = [...reboots('s3'), leads('s2'), ...asks('s2', put('bob', 1, 'new'))];
 
-const staleRead = (id: string, title: string, script: readonly Step[], about: AnyProperty = raft.linearizable): Test =>
+const staleRead = (
+  id: string,
+  title: string,
+  script: readonly Instruction[],
+  about: AnyProperty = raft.linearizable,
+): Test =>
   partC.scenario({
     id,
     title,
@@ -52,7 +57,7 @@ const staleRead = (id: string, title: string, script: readonly Step[], about: An
   });
 
 /** s1 serves reads, and restarts. The last messages of term 1 from `sender` are held back. */
-const firstTerm = (sender: NodeId): Step[] => [
+const firstTerm = (sender: NodeId): Instruction[] => [
   leads('s1'),
   ...asks('s1', command),
   ...raft.times(3, (seq) => asks('s1', read('bob', seq))),
@@ -102,13 +107,13 @@ export const clientTests: readonly Test[] = [
   ]),
 
   staleRead('paused-leader', 'a leader is paused and replaced; it comes back, reads and writes', [
-    steps.pause('s1'),
+    script.pause('s1'),
     ...cutOff('s1'),
     ...replaced,
     ask('s1', read('cy', 1)),
     ask('s1', put('ann', 2, 'lost')),
     wait(1),
-    steps.resume('s1'),
+    script.resume('s1'),
     wait(raft.MOMENT),
     ...reconnect,
     wait(raft.PATIENCE),
@@ -123,7 +128,7 @@ export const clientTests: readonly Test[] = [
       hold({ from: 's1' }),
       ...replaced,
       ...tries('s1', read('ann', 3)),
-      steps.release({ to: 's1', type: 'appendReply' }),
+      script.release({ to: 's1', type: 'appendReply' }),
       wait(raft.MOMENT),
     ],
     raft.readConfirmed,
@@ -142,7 +147,7 @@ export const clientTests: readonly Test[] = [
       reachesFollower,
       hold({ from: 's1' }),
       may(raft.replies('s1', command), raft.PATIENCE),
-      steps.crash('s1'),
+      script.crash('s1'),
       ...reconnect,
       ...cutOff('s1'),
       leads('s2'),
@@ -160,12 +165,12 @@ export const clientTests: readonly Test[] = [
       ...settles('s1'),
       ask('s1', command),
       reachesFollower,
-      steps.crash('s1'),
+      script.crash('s1'),
       ...reboots('s3'),
       hold({ type: 'appendReply' }),
       leads('s2'),
       ...tries('s2', command),
-      steps.releaseAll,
+      script.releaseAll,
       raft.mustReply('s2', command),
     ],
   }),
@@ -214,7 +219,7 @@ export const clientTests: readonly Test[] = [
     script: [
       ...firstTerm('s1'),
       ...settles('s1'),
-      steps.releaseAll,
+      script.releaseAll,
       wait(raft.MOMENT),
       ...gets('s1', put('cy', 1, 'c')),
     ],

@@ -1,9 +1,9 @@
 /** What random faults rarely reach: a tie, a second fault during a repair, and operations with nothing to do. */
-import { steps, type Test, unscored } from '#course';
+import { script, type Test, unscored } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
 const { asks, cas, catchesUp, commits, EVENTUALLY, put, read, reboots, says, servers, settles, timeout, tries } = raft;
-const { ask, crash, may, restart, sends, wait } = steps;
+const { ask, crash, may, restart, sends, wait } = script;
 
 const command = put('bob', 1, 'b');
 
@@ -100,10 +100,10 @@ export const cornerTests: readonly Test[] = [
     script: [
       ...settles('s1'),
       ...asks('s1', put('cy', 1, 'c', 'y')),
-      steps.hold({ to: 's2' }),
+      script.hold({ to: 's2' }),
       ...tries('s1', cas('ann', 1, '', 'a')),
       ...tries('s1', cas('bob', 1, '', 'b')),
-      steps.releaseAll,
+      script.releaseAll,
       wait(raft.PATIENCE),
       ...asks('s1', read('cy', 2)),
     ],

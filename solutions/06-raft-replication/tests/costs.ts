@@ -4,15 +4,15 @@ import {
   type Draw,
   type PlannedWorld,
   pickSize,
+  script,
   statisticalTest,
-  steps,
   type Test,
   Violation,
 } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
 const { leads, mustApply, partB, put, servers, strictly, times } = raft;
-const { ask, wait } = steps;
+const { ask, wait } = script;
 
 /** In ms. The whole script fits into a few of these heartbeat intervals. */
 const LONG_INTERVAL = 300;
@@ -147,7 +147,7 @@ export const costTests: readonly Test[] = [
       leads('s1'),
       wait(22),
       ...times(12, (nth) => [ask('s1', put(`c${nth}`, 1, 'a'))]),
-      steps.may(raft.applies('s1', put('c12', 1, 'a')), 20 * 20),
+      script.may(raft.applies('s1', put('c12', 1, 'a')), 20 * 20),
       wait(20),
     ],
   }),

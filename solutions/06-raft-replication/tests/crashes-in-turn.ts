@@ -1,5 +1,5 @@
 /** Interrupts one of a follower's handlers with a crash after its first effect, then after its second, and so on. */
-import { type Step, steps } from '#course';
+import { type Instruction, script } from '#course';
 import { requestVote, says, scriptedLeader, times } from '#lab/06-raft-replication';
 
 type Leader = ReturnType<typeof scriptedLeader>;
@@ -18,7 +18,9 @@ const prevailing = (round: number): number => 3 * round - (round % 2 === 0 ? 2 :
  * first, and the message during which it crashes. After restarting, s1 is asked for a vote that depends on which log it
  * has. It then receives the message again, followed by the last entries.
  */
-export const crashesInTurn = (round: (current: Leader, deposed: Leader, last: number) => [Step[], Step[]]): Step[] =>
+export const crashesInTurn = (
+  round: (current: Leader, deposed: Leader, last: number) => [Instruction[], Instruction[]],
+): Instruction[] =>
   times(2 * EFFECTS, (nth) => {
     const term = 3 * nth;
     const last = 4 * nth;
@@ -26,12 +28,12 @@ export const crashesInTurn = (round: (current: Leader, deposed: Leader, last: nu
     const current = scriptedLeader('p1', term, log);
     const stale = [...log].fill(term - 1, -4);
     const [before, cut] = round(current, scriptedLeader('p2', term - 1, stale), last);
-    const crash: Step = { kind: 'crash-inside', node: 's1', keep: Math.ceil(nth / 2) };
+    const crash: Instruction = { kind: 'crash-inside', node: 's1', keep: Math.ceil(nth / 2) };
     return [
       ...before,
       crash,
       ...cut,
-      steps.restart('s1'),
+      script.restart('s1'),
       ...says('p2', requestVote(term, nth % 2 === 0 ? log.slice(0, -1) : stale)),
       ...cut,
       ...[3, 2].flatMap((n) => current.sends(last - n, last, last)),

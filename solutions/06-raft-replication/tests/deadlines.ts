@@ -1,10 +1,10 @@
 /** Lab 06, part C: replies arrive in time, under load and over slow links. */
-import { steps, type Test } from '#course';
+import { script, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { repairUnderLoad, SLOW_DEADLINE, slowNetwork } from './long-stories.ts';
 
 const { leads, partC, put, read, servers } = raft;
-const { ask, wait } = steps;
+const { ask, wait } = script;
 
 /**
  * Catches a batch timer that every request resets. A command is allowed half an interval plus a round trip, and a read
@@ -25,7 +25,7 @@ const beforeStream = (id: string, first: raft.ClientRequest, then: raft.ClientRe
       ask('s1', first),
       ...(first.type === 'read'
         ? [raft.strictly(raft.mustReply('s1', first, undefined, 4 * 20))]
-        : [raft.strictly(raft.mustApply('s1', first, 11)), steps.may(raft.replies('s1', first), 4 * 20)]),
+        : [raft.strictly(raft.mustApply('s1', first, 11)), script.may(raft.replies('s1', first), 4 * 20)]),
     ],
   });
 

@@ -2,11 +2,11 @@
  * The scenarios that `lab.json` lists under `duties`. Each checks only its duty's rule, so that no other violation ends
  * the run early. They wait long enough for a slow program, and do not care which server does the work.
  */
-import { type NodeId, type Step, steps, type Test } from '#course';
+import { type Instruction, type NodeId, script, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
 const { commits, cutOff, mustApply, put, read, reconnect, servers, settles, timeout } = raft;
-const { crash, hold, restart, wait } = steps;
+const { crash, hold, restart, wait } = script;
 
 const partA = raft.part('A', []);
 const partB = raft.part('B', []);
@@ -20,21 +20,21 @@ const five = servers([{}, timeout(400), timeout(700), timeout(900), timeout(1100
 const first = put('ann', 1, 'a');
 const second = put('bob', 1, 'b');
 
-const askAll = (nodes: string, request: raft.ClientRequest): Step[] =>
-  nodes.split(' ').map((node) => steps.ask(node, request));
+const askAll = (nodes: string, request: raft.ClientRequest): Instruction[] =>
+  nodes.split(' ').map((node) => script.ask(node, request));
 
 /** s1 commits a command and falls silent. The script continues once its successor is established. */
-const failover = (...fault: Step[]): Step[] => [
+const failover = (...fault: Instruction[]): Instruction[] => [
   ...settles('s1'),
   ...commits('s1', first),
   wait(2 * raft.INTERVAL),
   ...fault,
-  steps.may(steps.sent({ type: 'appendEntries' }), raft.EVENTUALLY),
+  script.may(script.sendsMatching({ type: 'appendEntries' }), raft.EVENTUALLY),
   wait(raft.PATIENCE),
 ];
 
 /** The follower is down while the leader commits `count` commands, starting with `first`. */
-const misses = (node: NodeId, count: number): Step[] => [
+const misses = (node: NodeId, count: number): Instruction[] => [
   ...settles('s1'),
   crash(node),
   ...raft.times(count, (seq) => [...askAll('s1 s2', put('ann', seq, 'a')), wait(raft.INTERVAL)]),
@@ -57,7 +57,7 @@ const needsFollower = (leader: readonly number[], follower: readonly number[]) =
     1,
   ),
   requests: moreCommands,
-  script: [...settles('s1'), steps.ask('s1', first), raft.someoneApplies(first)],
+  script: [...settles('s1'), script.ask('s1', first), raft.someoneApplies(first)],
 });
 
 export const dutyTests: readonly Test[] = [
@@ -82,7 +82,7 @@ export const dutyTests: readonly Test[] = [
     title: 'the leader of three servers freezes, and its successor receives a command',
     about: raft.appliedInTheEnd,
     nodes: three,
-    script: [...failover(steps.pause('s1')), ...askAll('s2 s3', second), raft.someoneApplies(second)],
+    script: [...failover(script.pause('s1')), ...askAll('s2 s3', second), raft.someoneApplies(second)],
   }),
 
   partA.scenario({
@@ -90,7 +90,7 @@ export const dutyTests: readonly Test[] = [
     title: 'the leader of five servers freezes, and its successor receives a command',
     about: raft.appliedInTheEnd,
     nodes: five,
-    script: [...failover(steps.pause('s1')), ...askAll('s2 s3 s4 s5', second), raft.someoneApplies(second)],
+    script: [...failover(script.pause('s1')), ...askAll('s2 s3 s4 s5', second), raft.someoneApplies(second)],
   }),
 
   ...[false, true].map((isBusy) =>
@@ -104,7 +104,7 @@ export const dutyTests: readonly Test[] = [
         ...settles('s1'),
         hold({ where: raft.carries('ann') }),
         ...askAll('s1 s2', first),
-        steps.may(steps.sent({ where: raft.carries('ann') }), raft.PATIENCE),
+        script.may(script.sendsMatching({ where: raft.carries('ann') }), raft.PATIENCE),
         ...reconnect,
         raft.someoneApplies(first),
       ],
@@ -124,7 +124,7 @@ export const dutyTests: readonly Test[] = [
     nodes: three,
     script: [
       hold({ from: 's1', to: 's3' }),
-      ...failover(steps.pause('s1')),
+      ...failover(script.pause('s1')),
       ...askAll('s2 s3', second),
       raft.someoneApplies(second),
     ],
@@ -142,9 +142,9 @@ export const dutyTests: readonly Test[] = [
     about: raft.appliedInTheEnd,
     nodes: three,
     script: [
-      ...failover(hold({ from: 's1' }), ...raft.tries('s1', put('cy', 1, 'c')), steps.pause('s1')),
+      ...failover(hold({ from: 's1' }), ...raft.tries('s1', put('cy', 1, 'c')), script.pause('s1')),
       ...reconnect,
-      steps.resume('s1'),
+      script.resume('s1'),
       ...askAll('s2 s3', second),
       mustApply('s1', second, raft.EVENTUALLY),
     ],

@@ -32,7 +32,7 @@ const appendedOnce = property<boolean>({
       if (value.type !== 'reply' || value.client !== read.client) return isAnswered;
       if (value.result !== VALUE.repeat(2)) return true;
       const because = `Only one command appends "${VALUE}", but ${node} answers the read with "${value.result}".`;
-      return new Violation(because, ref, ref);
+      return new Violation({ facts: [ref] }, because);
     },
   },
 });

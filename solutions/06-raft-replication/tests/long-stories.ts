@@ -2,17 +2,17 @@
  * Scripts shared by several parts. They catch state that a leader keeps for too long, from an earlier term or from an
  * outage.
  */
-import { type Json, type Step, steps } from '#course';
+import { type Instruction, type Json, script } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
 const { commits, cutOff, leads, put, reboots, reconnect, times } = raft;
-const { ask, hold, may, wait } = steps;
+const { ask, hold, may, wait } = script;
 
 /**
  * For three servers, of which s2 times out second. s1 leads, does `first`, and commits a command while seven later ones
  * reach no follower. s2 wins.
  */
-export const leavesTail = (first: readonly Step[]): Step[] => [
+export const leavesTail = (first: readonly Instruction[]): Instruction[] => [
   ...raft.settles('s1'),
   ...first,
   hold({ to: 's1' }),
@@ -20,7 +20,7 @@ export const leavesTail = (first: readonly Step[]): Step[] => [
   hold({ from: 's1' }),
   ...times(7, (nth) => [ask('s1', put(`c${nth}`, 1, 'lost'))]),
   wait(raft.MOMENT),
-  steps.release({ to: 's1' }),
+  script.release({ to: 's1' }),
   wait(raft.MOMENT),
   ...reboots('s3'),
   leads('s2'),
@@ -30,16 +30,16 @@ export const leavesTail = (first: readonly Step[]): Step[] => [
  * Then s2 replaces these entries, and dies before s1 learns that `put('dee', 2, 'new')` is committed. At the end s1 has
  * just won again, without a restart, and its only follower is behind.
  */
-export const leadsAgain = (first: readonly Step[]): Step[] => [
+export const leadsAgain = (first: readonly Instruction[]): Instruction[] => [
   ...leavesTail(first),
   ...reconnect,
   ...cutOff('s3'),
   ...commits('s2', put('dee', 1, 'old')),
   ask('s2', put('dee', 2, 'new')),
-  may(steps.delivered({ to: 's1', where: raft.carries('dee', 2) }), raft.PATIENCE),
+  may(script.delivered({ to: 's1', where: raft.carries('dee', 2) }), raft.PATIENCE),
   hold({ from: 's2' }),
   may(raft.applies('s2', put('dee', 2, 'new')), raft.PATIENCE),
-  steps.crash('s2'),
+  script.crash('s2'),
   ...reconnect,
   ...reboots('s3'),
   leads('s1'),
@@ -49,16 +49,16 @@ export const leadsAgain = (first: readonly Step[]): Step[] => [
  * s1 wins term 2. Then it hears nothing but the replies to messages held back from term 1, which arrive after a read.
  * `meanwhile` happens before the read.
  */
-export const oldRepliesMeetRead = (meanwhile: readonly Step[] = []): Step[] => [
+export const oldRepliesMeetRead = (meanwhile: readonly Instruction[] = []): Instruction[] => [
   leads('s1'),
   ...raft.asks('s1', put('dee', 1, 'b')),
   hold({ to: 's1' }),
-  steps.release({ from: 's1' }),
+  script.release({ from: 's1' }),
   wait(raft.DELAY + 1),
   hold({ from: 's1' }),
   ...meanwhile,
   ...raft.tries('s1', raft.read('cy', 1)),
-  steps.release({ from: 's2', to: 's1' }),
+  script.release({ from: 's2', to: 's1' }),
   wait(raft.MOMENT),
 ];
 
@@ -76,15 +76,15 @@ const OUTAGE = 60_000;
  * s3 misses commands, and is down for almost a minute. It returns just after the leader has retried, and must still
  * meet the usual deadline.
  */
-export const longOutage: readonly Step[] = [
+export const longOutage: readonly Instruction[] = [
   ...raft.settles('s1'),
-  steps.crash('s3'),
+  script.crash('s3'),
   ...times(3, (seq) => commits('s1', put('ann', seq, 'a'))),
   wait(OUTAGE * 0.8),
   hold({ to: 's3' }),
-  may(steps.sent({ to: 's3', where: (message) => !raft.isEmpty(message) }), OUTAGE * 0.15),
+  may(script.sendsMatching({ to: 's3', where: (message) => !raft.isEmpty(message) }), OUTAGE * 0.15),
   ...reconnect,
-  steps.restart('s3'),
+  script.restart('s3'),
   raft.catchesUp('s3', 3),
 ];
 
@@ -98,10 +98,10 @@ export const repairUnderLoad = (each: (client: string) => raft.ClientRequest, co
   requests: raft.stream(700, 262, 0.6, each),
   script: [
     wait(240),
-    steps.crash('s3'),
+    script.crash('s3'),
     ...times(4, (nth) => [ask('s1', put(`ann${nth}`, 1, 'a'))]),
     wait(30),
-    steps.restart('s3'),
+    script.restart('s3'),
     raft.catchesUp('s3', 4, 20 * 20),
   ],
 });
@@ -120,7 +120,7 @@ export const repairLost = (compactAfter: number | null = null) => ({
     ...times(3, (seq) => commits('s1', put('ann', seq, 'a'))),
     ...reconnect,
     hold(repair),
-    may(steps.sent(repair), 20 * 20),
+    may(script.sendsMatching(repair), 20 * 20),
     ...reconnect,
     raft.catchesUp('s3', 3, 20 * 20),
   ],

@@ -2,7 +2,7 @@
  * Lab 06, part A: a follower that answers as etcd does. The paper's leader takes a success to cover its whole request,
  * and is safe with the paper's followers. So no other test makes this move, and this one checks only a convention.
  */
-import { steps, type Test, testsOf, typed } from '#course';
+import { script, type Test, testsOf, typed } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
 /** A played server outputs the messages that it receives. */
@@ -54,9 +54,9 @@ export const shortAnswer: Test = testsOf('A', raft.protocol).scenario({
   },
   script: [
     raft.leads('s1'),
-    steps.ask('s1', command),
-    steps.may(raft.applies('s1', command), raft.REPAIR),
-    steps.wait(1),
-    steps.crash('s1'),
+    script.ask('s1', command),
+    script.may(raft.applies('s1', command), raft.REPAIR),
+    script.wait(1),
+    script.crash('s1'),
   ],
 });

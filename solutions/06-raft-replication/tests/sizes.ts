@@ -2,7 +2,7 @@
  * Lab 06, all parts: a follower starts from the largest state that the handout promises. Few runs of a storm are this
  * large, so these scenarios make sure that a size limit is caught whatever the student's seeds.
  */
-import { steps, type Test } from '#course';
+import { script, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
 const { batch, entries } = raft.LARGE;
@@ -23,11 +23,11 @@ export const sizeTests: readonly Test[] = [
     nodes: raft.servers([{ term: 1, log: terms(entries, 1) }], 4),
     script: [
       ...raft.scriptedLeader('p1', 1, terms(entries + batch, 1)).sends(entries, entries + batch),
-      steps.wait(raft.MOMENT),
+      script.wait(raft.MOMENT),
       ...raft.scriptedLeader('p2', 2, [1, 1, ...terms(entries, 2)]).sends(entries, entries + 1),
-      steps.wait(raft.MOMENT),
+      script.wait(raft.MOMENT),
       ...raft.scriptedLeader('p2', 2, [1, 1, ...terms(entries, 2)]).sends(2, 2 + batch, 2 + batch),
-      steps.wait(raft.MOMENT),
+      script.wait(raft.MOMENT),
     ],
   }),
 

@@ -1,5 +1,5 @@
 /** Lab 06, part D: a follower compacts its log, installs snapshots, and crashes around both. */
-import { steps, type Test } from '#course';
+import { script, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { crashesInTurn } from './crashes-in-turn.ts';
 
@@ -58,7 +58,7 @@ export const snapshotTests: readonly Test[] = [
       ...times(2, (nth) => [
         ...says('p2', raft.requestVote(10 * nth, [1, 1, 2])),
         ...says('p2', raft.requestVote(10 * nth + 1, [1, 1, 2, 2])),
-        steps.wait(300),
+        script.wait(300),
         ...reboots('s1'),
       ]),
     ],
@@ -105,12 +105,12 @@ export const snapshotTests: readonly Test[] = [
     script: [
       raft.leads('s1'),
       ...asks('s1', raft.put('ann', 1, 'a')),
-      steps.wait(raft.MOMENT),
-      steps.hold({ from: 's2' }),
+      script.wait(raft.MOMENT),
+      script.hold({ from: 's2' }),
       ...asks('s1', raft.put('ann', 2, 'b')),
-      steps.wait(3 * raft.INTERVAL),
+      script.wait(3 * raft.INTERVAL),
       ...raft.reconnect,
-      steps.ask('s1', raft.put('ann', 3, 'c')),
+      script.ask('s1', raft.put('ann', 3, 'c')),
       raft.mustApply('s2', raft.put('ann', 3, 'c'), raft.REPAIR),
     ],
   }),

@@ -1,7 +1,7 @@
 /** What lab 07 promises beyond its verdicts. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { steps } from '#course';
+import { script } from '#course';
 import { gradingOf } from '#dev/edited-solution';
 import { carryOver, correctPrograms, loadManifest } from '#grading';
 import * as raft from '#lab/07-raft-membership';
@@ -128,10 +128,10 @@ test('our server never throws on a message, since a student would be shown its e
   );
   const step = fc.oneof(
     { weight: 6, arbitrary: message.map((it) => raft.says('p1', it as raft.RaftMessage)) },
-    fc.constant([steps.wait(200)]),
+    fc.constant([script.wait(200)]),
     fc
       .constantFrom(raft.promote(1, 'p2'), raft.remove(2, 's1'), raft.put('ann', 1, 'a'))
-      .map((it) => [steps.ask('s1', it)]),
+      .map((it) => [script.ask('s1', it)]),
   );
   const programs = await correctPrograms(lab);
   const survives = fc.property(fc.boolean(), fc.array(step, { maxLength: 20, size: 'max' }), (leads, script) => {

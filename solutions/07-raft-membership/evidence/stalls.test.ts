@@ -1,7 +1,7 @@
 /** The likely causes of a missed deadline in labs 06 and 07, on runs that no variant produces. */
 import { expect, test } from 'vitest';
-import { stall } from '../../../labs/06-raft-replication/tests/rules/stalls.ts';
-import { stalled } from '../../../labs/07-raft-membership/tests/rules/stalls.ts';
+import { stall } from '../../../labs/06-raft-replication/tests/causes/progress.ts';
+import { stalled } from '../../../labs/07-raft-membership/tests/causes/progress.ts';
 
 const configuration = { voters: ['s1', 's2', 's3'], next: null, learners: [] };
 const leader = { role: 'leader', term: 1, commitIndex: 2, configuration };
@@ -40,7 +40,7 @@ test('one follower’s reply is not cited as another’s', () => {
 test('a paused leader is not blamed', () => {
   const steps = [{ outputs: [{ type: 'changed', id: 7 }] }];
   const causeAfter = (kind: string) =>
-    typeof stalled.text === 'function' && stalled.text(runOf('It is late.', 's1', steps, { kind, node: 's1' }));
+    typeof stalled.text === 'function' && stalled.text(runOf('It is late.', 's1', steps, { kind, node: 's1' }), {});
   expect(causeAfter('resume')).toContain('s1');
   expect(causeAfter('pause')).toBeUndefined();
 });

@@ -1,5 +1,5 @@
 /** A client's only request waits at the leader while the configuration changes. */
-import { askedOnce, type SingleRequest, steps, type Test } from '#course';
+import { askedOnce, type SingleRequest, script, type Test } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
 const { addLearner, configuration, orders, promote, reconfigure, remove } = raft;
@@ -13,7 +13,7 @@ const requests = [raft.read('bob', 1), raft.put('bob', 1, 'b')].map(
     id: request.type,
     title: `a ${request.type}`,
     ask: raft.tries('s1', request),
-    answer: [steps.may(raft.replies('s1', request), (raft.REPLY_WITHIN + 1) * TIMEOUT)],
+    answer: [script.may(raft.replies('s1', request), (raft.REPLY_WITHIN + 1) * TIMEOUT)],
   }),
 );
 
@@ -24,13 +24,13 @@ const settles = [...raft.takesOffice('s1'), raft.learnersKeepUp];
 
 /** The old configuration has no quorum, and the new one has. */
 const withDead = (dead: readonly string[], change: raft.Change) => ({
-  stall: [...settles, ...dead.map(steps.crash)],
+  stall: [...settles, ...dead.map(script.crash)],
   change: orders('s1', change),
 });
 
 /** The replies of these voters are lost until the leader has had time to append the change. */
 const withSilent = (silent: readonly string[], change: raft.Change) => ({
-  stall: [...settles, steps.hold({ from: silent })],
+  stall: [...settles, script.hold({ from: silent })],
   change: [...raft.requests('s1', change, 3 * raft.INTERVAL), ...raft.reconnect],
 });
 

@@ -1,10 +1,10 @@
 /** Lab 07 A: when a leader makes a change, and what it answers. */
-import { steps, type Test } from '#course';
+import { script, type Test } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
 const { addLearner, configuration, machines, makes, orders, promote, put, remove, requests, takesOffice } = raft;
 const { scenario } = raft.partA;
-const { ask, crash, hold, releaseAll, wait } = steps;
+const { ask, crash, hold, releaseAll, wait } = script;
 
 export const changeTests: readonly Test[] = [
   scenario({
@@ -52,7 +52,7 @@ export const changeTests: readonly Test[] = [
       ...raft.commits('s1', put('bob', 1, 'b')),
       ...requests('s1', promote(1, 's3')),
       ...requests('s1', addLearner(2, 'p1')),
-      steps.release({ to: 's3' }),
+      script.release({ to: 's3' }),
       wait(raft.MOMENT),
       ...requests('s1', remove(3, 's2')),
       releaseAll,
@@ -114,7 +114,7 @@ export const changeTests: readonly Test[] = [
       ask('s1', promote(4, 's3')),
       raft.mustRefuse('s1', promote(4, 's3'), 'invalid'),
       ask('s1', addLearner(5, 's1')),
-      steps.expect(raft.answers('s1', addLearner(5, 's1')), raft.CHANGE, 's1 does not answer addLearner s1 (id 5).'),
+      script.expect(raft.answers('s1', addLearner(5, 's1')), raft.CHANGE, 's1 does not answer addLearner s1 (id 5).'),
     ],
   }),
 

@@ -1,10 +1,10 @@
 /** What random faults rarely reach: a tie, a second fault during a change, and the smallest clusters and snapshots. */
-import { steps, type Test, unscored, withOldMessages } from '#course';
+import { script, type Test, unscored, withOldMessages } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
 const { addLearner, configuration, EVENTUALLY, machines, orders, promote, reboots, remove, takesOffice, timeout } =
   raft;
-const { ask, crash, hold, may, restart } = steps;
+const { ask, crash, hold, may, restart } = script;
 
 const all = { checkQuorum: true };
 const three = configuration('s1 s2 s3');
@@ -35,7 +35,7 @@ export const cornerTests: readonly Test[] = [
       raft.learnersKeepUp,
       hold({ where: raft.carriesChange }),
       ask('s1', promote(1, 's4')),
-      may(steps.sent({ where: raft.carriesChange }), raft.PROMOTION),
+      may(script.sendsMatching({ where: raft.carriesChange }), raft.PROMOTION),
       ...reboots('s1'),
       ...raft.reconnect,
       raft.mustBeMade(remove(2, 's3'), EVENTUALLY),
@@ -54,7 +54,7 @@ export const cornerTests: readonly Test[] = [
       ...reboots('s1'),
       ...takesOffice('s1', 'cy'),
       ...orders('s1', addLearner(2, 's2')),
-      steps.wait(raft.MOMENT),
+      script.wait(raft.MOMENT),
       restart('s2'),
       raft.catchesUp('s2', 4, EVENTUALLY),
     ],
@@ -69,7 +69,7 @@ export const cornerTests: readonly Test[] = [
     script: [
       ...takesOffice('s1'),
       ask('s1', raft.transfer(1, 's2')),
-      may(steps.sent({ from: 's2', type: 'requestVote' }), raft.CHANGE),
+      may(script.sendsMatching({ from: 's2', type: 'requestVote' }), raft.CHANGE),
       crash('s2'),
       raft.someoneApplies(command),
     ],

@@ -1,11 +1,11 @@
 /** Lab 07 A: which configuration is in force, and how quorums are counted under it. */
-import { steps, type Test } from '#course';
+import { script, type Test } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
 const { change, commits, configuration, cutOff, leaderOf, machines, put, reboots, reconnect, takesOffice, tries } =
   raft;
 const { scenario, storm } = raft.partA;
-const { hold, wait } = steps;
+const { hold, wait } = script;
 
 const FIVE = 's1 p1 p2 p3 p4';
 const withLearner = change(1, FIVE, 'p5');
@@ -42,7 +42,7 @@ export const countingTests: readonly Test[] = [
       ...leaderOf('p2', 2, [1, 2])(1, 2, 2),
       wait(450),
       ...leaderOf('p2', 2, [1, 2, change(2, `${FIVE} p5`)])(2, 3, 3),
-      steps.may(raft.becomes('s1', 'candidate'), 450),
+      script.may(raft.becomes('s1', 'candidate'), 450),
     ],
   }),
 
@@ -58,7 +58,7 @@ export const countingTests: readonly Test[] = [
       ...reboots('s3'),
       ...takesOffice('s2', 'bob'),
       ...reconnect,
-      steps.may(raft.applies('s1', put('bob', 1, 'a')), raft.REPAIR),
+      script.may(raft.applies('s1', put('bob', 1, 'a')), raft.REPAIR),
     ],
   }),
 
@@ -83,7 +83,7 @@ export const countingTests: readonly Test[] = [
     title: 'a candidate reaches two learners, and only later the other voter',
     about: raft.electedByQuorum,
     nodes: machines('s1 s2 s3 s4', configuration('s1 s2', 's3 s4')),
-    script: [hold({ to: 's2' }), raft.stands(1), wait(10), steps.releaseAll, raft.leads('s1')],
+    script: [hold({ to: 's2' }), raft.stands(1), wait(10), script.releaseAll, raft.leads('s1')],
   }),
 
   scenario({
@@ -95,7 +95,7 @@ export const countingTests: readonly Test[] = [
       raft.leads('s1'),
       hold({ to: 's2' }),
       ...tries('s1', put('ann', 1, 'a')),
-      steps.releaseAll,
+      script.releaseAll,
       wait(raft.MOMENT),
     ],
   }),
@@ -109,7 +109,7 @@ export const countingTests: readonly Test[] = [
       hold({ type: 'appendEntries' }),
       raft.leads('s1'),
       ...tries('s1', put('ann', 1, 'a')),
-      steps.releaseAll,
+      script.releaseAll,
       wait(raft.PATIENCE),
     ],
   }),
@@ -145,7 +145,7 @@ export const countingTests: readonly Test[] = [
     about: raft.membersServed,
     nodes: machines('s1 s2 s3', configuration('s1'), { s1: { log: [1, change(1, 's1', 's2')] } }),
     script: [
-      steps.crash('s3'),
+      script.crash('s3'),
       ...takesOffice('s1'),
       ...raft.requests('s1', raft.addLearner(1, 's3'), 4 * raft.INTERVAL),
     ],
@@ -198,12 +198,12 @@ export const countingTests: readonly Test[] = [
       hold({ from: 's2' }),
       ...tries('s1', put('bob', 1, 'b')),
       ...raft.makes('s1', raft.remove(1, 's2')),
-      steps.releaseAll,
+      script.releaseAll,
       wait(raft.MOMENT),
-      steps.crash('s2'),
+      script.crash('s2'),
       ...commits('s1', put('bob', 2, 'b')),
       ...commits('s1', put('bob', 3, 'b')),
-      steps.restart('s2'),
+      script.restart('s2'),
       ...raft.makes('s1', raft.addLearner(2, 's2')),
       wait(raft.REPAIR),
       ...raft.makes('s1', raft.promote(3, 's2')),

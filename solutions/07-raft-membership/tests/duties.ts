@@ -2,11 +2,11 @@
  * The scenarios that `lab.json` lists under `duties`. Each checks only its duty's rule, so that no other violation ends
  * the run early. They wait long enough for a slow program, and the operator retries.
  */
-import { type Step, steps, type Test } from '#course';
+import { type Instruction, script, type Test } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
 const { configuration, harmIn, machines, promote, put, reconfigure, remove, takesOffice, transfer } = raft;
-const { ask, crash, wait } = steps;
+const { ask, crash, wait } = script;
 
 const all = { checkQuorum: true };
 const three = configuration('s1 s2 s3');
@@ -15,7 +15,7 @@ const four = configuration('s1 s2 s3 s4');
 const patient = raft.timeout(800);
 
 /** s1 takes office, the fault strikes, and the operator asks each of `servers` for the change several times. */
-const retried = (change: raft.Change, servers: string, ...fault: Step[]) => ({
+const retried = (change: raft.Change, servers: string, ...fault: Instruction[]) => ({
   about: raft.changesMade,
   requests: raft.retrying(change, servers),
   script: [...takesOffice('s1'), ...fault, raft.mustBeMade(change, raft.EVENTUALLY)],
@@ -24,14 +24,14 @@ const retried = (change: raft.Change, servers: string, ...fault: Step[]) => ({
 const handsOver = [ask('s1', transfer(1, 's2')), raft.mustLead('s2', raft.EVENTUALLY)];
 
 const late = put('bob', 1, 'b');
-const transferFails = (fault: Step) => ({
+const transferFails = (fault: Instruction) => ({
   about: raft.transferAbandoned,
   nodes: machines('s1 s2 s3', three),
   requests: raft.retrying(late, 's1 s2 s3'),
   script: [...takesOffice('s1'), fault, ask('s1', transfer(1, 's2')), raft.someoneApplies(late)],
 });
 
-const outsiderStands = steps.expect(
+const outsiderStands = script.expect(
   raft.becomes('s1', 'candidate'),
   raft.EVENTUALLY,
   'Nobody has told s1 that its removal is committed, but it does not stand for election.',
@@ -59,7 +59,7 @@ export const dutyTests: readonly Test[] = [
       crash('s4'),
       ...takesOffice('s1'),
       ...raft.orders('s1', raft.addLearner(1, 's4')),
-      steps.restart('s4'),
+      script.restart('s4'),
       raft.catchesUp('s4', 1, raft.EVENTUALLY),
     ],
   }),
@@ -117,7 +117,7 @@ export const dutyTests: readonly Test[] = [
   harmIn('B').scenario({
     id: 'transfer-unheard',
     title: 'timeoutNow never arrives; much later, a client sends a command',
-    ...transferFails(steps.hold({ type: 'timeoutNow' })),
+    ...transferFails(script.hold({ type: 'timeoutNow' })),
   }),
 
   harmIn('C').scenario({
@@ -194,6 +194,12 @@ export const dutyTests: readonly Test[] = [
     title: 'a voter is down until the entries that it misses are discarded',
     about: raft.earlierRules.liveness,
     nodes: machines('s1 s2 s3', three, { all: { ...all, compactAfter: 1 } }),
-    script: [crash('s3'), ...takesOffice('s1'), ...commands, steps.restart('s3'), ...raft.catchesUpBySnapshot('s3', 3)],
+    script: [
+      crash('s3'),
+      ...takesOffice('s1'),
+      ...commands,
+      script.restart('s3'),
+      ...raft.catchesUpBySnapshot('s3', 3),
+    ],
   }),
 ];

@@ -1,11 +1,11 @@
 /** Lab 07 D: joint consensus. */
-import { type Step, steps, type Test } from '#course';
+import { type Instruction, script, type Test } from '#course';
 import * as raft from '#lab/07-raft-membership';
 import { growing, pushes, splits } from './rivals.ts';
 
 const { change, configuration, machines, put, reconfigure, takesOffice, tries } = raft;
 const { scenario, storm } = raft.partD;
-const { ask, hold, release, releaseAll, wait } = steps;
+const { ask, hold, release, releaseAll, wait } = script;
 
 const all = { checkQuorum: true };
 const joint = change(1, 's1 s2 s3 + s1 s4 s5');
@@ -33,14 +33,14 @@ const oneSideFirst = (late: readonly string[]) => ({
 });
 
 /** s1 goes from {s1,s2} to {s1,s3}, and does `meanwhile` when the joint entry has not reached `silent`. */
-const whileJoint = (silent: string, meanwhile: readonly Step[]) => ({
+const whileJoint = (silent: string, meanwhile: readonly Instruction[]) => ({
   about: raft.earlierRules.safety,
   nodes: machines('s1 s2 s3', configuration('s1 s2', 's3'), { all }),
   script: [
     ...takesOffice('s1'),
     hold({ to: silent, where: raft.carriesChange }),
     ask('s1', reconfigure(1, 's1 s3')),
-    steps.may(steps.sent({ where: raft.carriesChange }), raft.PROMOTION),
+    script.may(script.sendsMatching({ where: raft.carriesChange }), raft.PROMOTION),
     hold({ to: silent }),
     ...meanwhile,
   ],
@@ -140,7 +140,7 @@ export const jointTests: readonly Test[] = [
     about: raft.jointSteps,
     nodes: machines('s1 s2 s3', configuration('s1', 's2 s3'), { all }),
     script: [
-      steps.crash('s3'),
+      script.crash('s3'),
       ...takesOffice('s1'),
       raft.learnersKeepUp,
       ...raft.orders('s1', reconfigure(1, 's1 s2 s3')),
@@ -158,7 +158,7 @@ export const jointTests: readonly Test[] = [
       raft.learnersKeepUp,
       hold({ from: ['s3', 's4', 's5'] }),
       ...raft.requests('s1', reconfigure(1, 's1 s2 s3 s4 s5'), 10),
-      steps.crash('s2'),
+      script.crash('s2'),
       ...['s3', 's4', 's5'].flatMap((learner) => [wait(180), release({ from: learner })]),
       wait(raft.MOMENT),
     ],
@@ -180,7 +180,7 @@ export const jointTests: readonly Test[] = [
     script: [
       hold({ where: raft.carriesChange }),
       raft.leads('s1'),
-      steps.may(steps.sent({ where: raft.carriesChange }), raft.JOINT),
+      script.may(script.sendsMatching({ where: raft.carriesChange }), raft.JOINT),
       ...raft.requests('s1', raft.remove(1, 's2')),
     ],
   }),
@@ -220,7 +220,7 @@ export const jointTests: readonly Test[] = [
       raft.learnersKeepUp,
       ask('s1', allNew),
       raft.mustBeMade(allNew, raft.JOINT),
-      ...['s1', 's2'].map(steps.crash),
+      ...['s1', 's2'].map(script.crash),
       ...raft.reboots('s4'),
       wait(3000),
     ],

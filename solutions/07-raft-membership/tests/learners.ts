@@ -1,5 +1,5 @@
 /** Lab 07 A: a learner becomes a voter when it has caught up, and no sooner. */
-import { type Json, steps, type Test, typed, unscored } from '#course';
+import { type Json, script, type Test, typed, unscored } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
 const { whereMessage } = typed<raft.MembershipTypes>();
@@ -7,7 +7,7 @@ const { whereMessage } = typed<raft.MembershipTypes>();
 const { addLearner, configuration, machines, makes, orders, promote, put, remove, requests, serves, takesOffice } =
   raft;
 const { scenario } = raft.partA;
-const { ask, crash, hold, releaseAll, wait } = steps;
+const { ask, crash, hold, releaseAll, wait } = script;
 
 /** How long s1 may wait for a silent learner, in ms. */
 const SILENCE = 3 * 200 + raft.MOMENT;
@@ -31,7 +31,7 @@ export const learnerTests: readonly Test[] = [
       crash('s2'),
       wait(500),
       ...orders('s1', promote(1, 's2')),
-      steps.restart('s2'),
+      script.restart('s2'),
       wait(raft.INTERVAL),
       raft.learnersKeepUp,
       ...orders('s1', promote(2, 's2')),
@@ -49,7 +49,7 @@ export const learnerTests: readonly Test[] = [
       wait(2 * raft.INTERVAL + raft.MOMENT),
       crash('s2'),
       wait(500),
-      steps.release({ nth: 1 }),
+      script.release({ nth: 1 }),
       wait(raft.DELAY + 1),
       ...requests('s1', promote(1, 's2')),
       releaseAll,
@@ -67,7 +67,7 @@ export const learnerTests: readonly Test[] = [
       hold({ to: 's2', where: raft.carries('old', 1) }),
       ...takesOffice('s1'),
       ...requests('s1', promote(1, 's2')),
-      steps.release({ where: raft.carries('old', 1) }),
+      script.release({ where: raft.carries('old', 1) }),
       wait(raft.MOMENT),
       ...requests('s1', promote(2, 's2')),
       releaseAll,
@@ -130,7 +130,7 @@ export const learnerTests: readonly Test[] = [
       ...raft.commits('s1', put('ann', 1, 'a')),
       wait(210),
       ask('s1', promote(1, 's2')),
-      steps.may(steps.output('s1', { type: 'changed' }), raft.PROMOTION + 2 * raft.INTERVAL),
+      script.may(script.output('s1', { type: 'changed' }), raft.PROMOTION + 2 * raft.INTERVAL),
     ],
   }),
 
@@ -150,7 +150,7 @@ export const learnerTests: readonly Test[] = [
       ...requests('s1', promote(1, 's2'), 1),
       ...commandsOfCy(3),
       wait(1440),
-      steps.release({ where: upTo(0) }),
+      script.release({ where: upTo(0) }),
       wait(raft.INTERVAL),
       releaseAll,
       wait(2 * raft.REPAIR),
@@ -169,7 +169,7 @@ export const learnerTests: readonly Test[] = [
       hold({ to: 's2' }),
       ...commandsOfCy(3),
       wait(520),
-      steps.release({ where: upTo(1) }),
+      script.release({ where: upTo(1) }),
       wait(2 * raft.DELAY + 1),
       ...requests('s1', promote(1, 's2'), raft.INTERVAL),
     ],
@@ -187,10 +187,10 @@ export const learnerTests: readonly Test[] = [
       hold({ to: ['s2', 's3'] }),
       ...commandsOfCy(5),
       wait(520),
-      steps.release({ to: 's3', where: upTo(1) }),
+      script.release({ to: 's3', where: upTo(1) }),
       wait(2 * raft.DELAY + 1),
       ...requests('s1', promote(1, 's3')),
-      ...raft.times(3, () => [steps.release({ to: 's3', where: upTo(2) }), wait(raft.MOMENT)]),
+      ...raft.times(3, () => [script.release({ to: 's3', where: upTo(2) }), wait(raft.MOMENT)]),
     ],
   }),
 ];

@@ -1,10 +1,10 @@
 /** Lab 07 C: a leader that is being removed, and servers that have been removed. */
-import { steps, type Test } from '#course';
+import { script, type Test } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
 const { change, configuration, machines, put, remove, takesOffice, tries } = raft;
 const { scenario, storm } = raft.partC;
-const { ask, crash, hold, releaseAll, wait } = steps;
+const { ask, crash, hold, releaseAll, wait } = script;
 
 const all = { checkQuorum: true };
 const three = configuration('s1 s2 s3');
@@ -29,7 +29,7 @@ export const leavingTests: readonly Test[] = [
       hold({ to: 's3' }),
       raft.stands(2),
       wait(10),
-      steps.release({ to: 's3' }),
+      script.release({ to: 's3' }),
       raft.leads('s1'),
       ...tries('s1', put('ann', 1, 'a')),
       releaseAll,
@@ -81,7 +81,7 @@ export const leavingTests: readonly Test[] = [
       hold({ to: 's2' }),
       ...tries('s1', put('bob', 1, 'b')),
       ...raft.requests('s1', leaves),
-      steps.release({ where: (message) => !raft.carriesChange(message) }),
+      script.release({ where: (message) => !raft.carriesChange(message) }),
       wait(raft.MOMENT),
       releaseAll,
       raft.mustBeMade(leaves, 2400),
@@ -137,7 +137,7 @@ export const leavingTests: readonly Test[] = [
     nodes: machines('s1 p1 p2', configuration('s1 p1 p2'), { all }),
     script: [
       ...raft.leaderOf('p1', 1, [1, change(1, 'p1 p2')])(0, 2, 1),
-      steps.expect(
+      script.expect(
         raft.becomes('s1', 'candidate'),
         300,
         'Nobody has told s1 that its removal is committed, but it does not stand for election.',
@@ -168,7 +168,7 @@ export const leavingTests: readonly Test[] = [
       wait(raft.MOMENT),
       ...raft.reboots('s1', 's2'),
       ...raft.reconnect,
-      steps.expect(
+      script.expect(
         raft.becomes('s1', 'candidate'),
         700,
         'The entry that removes s1 has reached nobody, but after a restart s1 does not stand for election.',
@@ -239,7 +239,7 @@ export const leavingTests: readonly Test[] = [
       ...takesOffice('s1'),
       raft.learnersKeepUp,
       ask('s1', raft.promote(1, 's2')),
-      steps.may(steps.sent({ where: raft.carriesChange }), raft.PROMOTION),
+      script.may(script.sendsMatching({ where: raft.carriesChange }), raft.PROMOTION),
       crash('s2'),
       wait(700),
     ],

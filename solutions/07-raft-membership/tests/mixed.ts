@@ -1,5 +1,5 @@
 /** Lab 07 C: the student's servers (s1, s2, …) in one cluster with the solution's (r1, r2, …). */
-import { type NodeId, type Step, steps, type Test } from '#course';
+import { type Instruction, type NodeId, script, type Test } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
 const { configuration, machines, makes, serves } = raft;
@@ -8,14 +8,14 @@ const { configuration, machines, makes, serves } = raft;
  * `first` repairs a short log and a conflicting one, adds `spare` and hands over; `second` reads, and removes `first`.
  */
 function story(first: NodeId, second: NodeId, third: NodeId, spare: NodeId) {
-  const script: Step[] = [
+  const instructions: Instruction[] = [
     raft.mustLead(first, 700),
-    steps.ask(first, raft.put('ann', 1, 'a')),
+    script.ask(first, raft.put('ann', 1, 'a')),
     ...[second, third].map((node) => raft.mustApply(node, raft.put('ann', 1, 'a'), raft.REPAIR)),
     ...makes(first, raft.addLearner(1, spare)),
-    steps.wait(raft.REPAIR),
+    script.wait(raft.REPAIR),
     ...makes(first, raft.promote(2, spare)),
-    steps.ask(first, raft.transfer(3, second)),
+    script.ask(first, raft.transfer(3, second)),
     raft.mustLead(second),
     ...raft.commits(second, raft.put('cy', 1, 'c', 'y')), // until then it may drop a read
     ...raft.gets(second, raft.read('ann', 2), 'a'),
@@ -29,7 +29,7 @@ function story(first: NodeId, second: NodeId, third: NodeId, spare: NodeId) {
     [second]: { log: [1] },
     [third]: { log: [1, 1, 1, 2, 2, 2] },
   });
-  return { about: raft.mixedClusterWorks, nodes, script };
+  return { about: raft.mixedClusterWorks, nodes, script: instructions };
 }
 
 export const mixedTests: readonly Test[] = [

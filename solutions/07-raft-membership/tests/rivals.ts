@@ -2,13 +2,13 @@
  * Lab 07 A: schedules in which an incorrect change leads to two disjoint quorums. They check no other rule, so they
  * show the damage.
  */
-import { type Step, steps, type Test, typed } from '#course';
+import { type Instruction, script, type Test, typed } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
 const { property, prune } = typed<raft.RaftTypes>();
 
 const { configuration, machines, promote, put, reboots, remove, requests, tries } = raft;
-const { hold, wait } = steps;
+const { hold, wait } = script;
 
 const FIVE = ['s1', 's2', 's3', 's4', 's5'];
 
@@ -27,21 +27,21 @@ export const growing = (log: readonly raft.Entry[], [rival = '', ...others]: rea
  * s1 wins, `far` is cut off, and s1 continues until it crashes. The far side times out, and finally all four hold a new
  * election.
  */
-export const splits = (far: readonly string[], onItsSide: readonly Step[]): Step[] => [
+export const splits = (far: readonly string[], onItsSide: readonly Instruction[]): Instruction[] => [
   ...raft.settles('s1'),
   hold({ from: FIVE.filter((id) => !far.includes(id)), to: far }),
   hold({ from: far, to: FIVE.filter((id) => !far.includes(id)) }),
   ...onItsSide,
-  steps.crash('s1'),
+  script.crash('s1'),
   wait(1000),
   ...raft.reconnect,
   wait(5000),
 ];
 
 /** The script continues once the entry has been answered, or after a moment. */
-export const pushes = (change: raft.Change): Step[] => [
-  steps.ask('s1', change),
-  steps.may(steps.sent({ where: raft.carriesChange }), raft.MOMENT),
+export const pushes = (change: raft.Change): Instruction[] => [
+  script.ask('s1', change),
+  script.may(script.sendsMatching({ where: raft.carriesChange }), raft.MOMENT),
   wait(2 * raft.DELAY + 1),
 ];
 /** s1 promotes both learners. Then s2 and s3, which have these options, are cut off and restart. */
@@ -151,10 +151,10 @@ export const rivalTests: readonly Test[] = [
       hold({ from: 's1', type: 'appendEntries' }),
       hold({ from: 's2', to: 's4', type: 'appendEntries' }),
       raft.leads('s1'),
-      steps.ask('s1', remove(1, 's2')),
+      script.ask('s1', remove(1, 's2')),
       raft.leads('s2'),
       ...requests('s2', remove(2, 's1')),
-      steps.crash('s2'),
+      script.crash('s2'),
       ...reboots('s1'),
       raft.leads('s1'),
     ],
@@ -172,11 +172,11 @@ export const rivalTests: readonly Test[] = [
       hold({ from: 's1', type: 'appendEntries' }),
       hold({ from: 's2', to: 's4', type: 'appendEntries' }),
       ...requests('s1', remove(1, 's2')),
-      steps.crash('s1'),
+      script.crash('s1'),
       ...reboots('s3', 's4'),
       ...raft.takesOffice('s2', 'bob'),
-      ...['s2', 's3'].map(steps.crash),
-      steps.restart('s1'),
+      ...['s2', 's3'].map(script.crash),
+      script.restart('s1'),
       raft.leads('s1'),
     ],
   }),
@@ -202,7 +202,7 @@ export const rivalTests: readonly Test[] = [
       hold({ from: ['s1', 's4'], to: ['s2', 's3'] }),
       ...raft.orders('s2', remove(1, 's1')),
       wait(500),
-      ...['s1', 's2'].map(steps.crash),
+      ...['s1', 's2'].map(script.crash),
       ...raft.reconnect,
       wait(10_000),
     ],

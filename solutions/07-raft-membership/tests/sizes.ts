@@ -2,7 +2,7 @@
  * Lab 07 A: servers start from the largest state that the handout promises. Few runs of a storm are this large, so
  * these scenarios make sure that a size limit is caught whatever the student's seeds.
  */
-import { steps, type Test } from '#course';
+import { script, type Test } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
 const { change, configuration, leaderOf, machines, makes, promises, takesOffice } = raft;
@@ -29,7 +29,7 @@ const rolledBackTo = (log: readonly (number | raft.Entry)[]) => ({
     ...leaderOf('p1', 1, [...log, change(1, 's1 p1 p2 p3')])(ENTRIES, ENTRIES + 1, 2),
     ...leaderOf('p2', 2, [...log, 2])(ENTRIES, ENTRIES + 1, 2),
     ...raft.reboots('s1'),
-    steps.wait(1),
+    script.wait(1),
   ],
 });
 
@@ -53,7 +53,7 @@ export const sizeTests: readonly Test[] = [
     nodes: machines('s1 s2', configuration('s1')),
     until: (IN_A_ROW + 5) * raft.CHANGE,
     script: [
-      steps.crash('s2'),
+      script.crash('s2'),
       ...takesOffice('s1'),
       ...raft.times(IN_A_ROW, (id) => makes('s1', id % 2 === 1 ? raft.addLearner(id, 's2') : raft.remove(id, 's2'))),
     ],
@@ -70,9 +70,9 @@ export const sizeTests: readonly Test[] = [
       ...makes('s1', raft.addLearner(2, last)),
       raft.learnersKeepUp,
       ...makes('s1', raft.promote(3, last)),
-      ...ids.slice(1, raft.majorityOf(ids)).map(steps.crash),
+      ...ids.slice(1, raft.majorityOf(ids)).map(script.crash),
       ...raft.serves('s1', 'bob'),
-      steps.crash(last),
+      script.crash(last),
       ...raft.tries('s1', raft.put('cy', 1, 'c')),
     ],
   }),

@@ -1,5 +1,5 @@
 /** Lab 07 E: configurations in snapshots. */
-import { type Step, steps, type Test, unscored, within } from '#course';
+import { type Instruction, script, type Test, unscored, within } from '#course';
 import * as raft from '#lab/07-raft-membership';
 import { grownAndSplit } from './rivals.ts';
 
@@ -15,7 +15,7 @@ const promoted = [1, change(1, FIVE), 1, 1, 1];
  * The nth round: p1 leaves s1 a configuration, which the snapshot of p2 replaces. s1 crashes after n effects of
  * installing it.
  */
-function crashesWhileInstalling(nth: number): Step[] {
+function crashesWhileInstalling(nth: number): Instruction[] {
   const before = Array.from({ length: 5 * (nth - 1) }, (_, i) => 2 * Math.floor(i / 5) + 2);
   const old = 2 * nth - 1;
   const term = 2 * nth;
@@ -27,8 +27,8 @@ function crashesWhileInstalling(nth: number): Step[] {
     ...raft.says('p2', raft.heartbeat(term)),
     { kind: 'crash-inside', node: 's1', keep: nth },
     ...snapshot,
-    steps.restart('s1'),
-    steps.wait(1),
+    script.restart('s1'),
+    script.wait(1),
     ...snapshot,
     ...leaderOf('p2', term, log)(base + 2, base + 5, base + 2),
   ];
@@ -77,7 +77,7 @@ export const snapshotTests: readonly Test[] = [
     nodes: machines(FIVE, configuration(FOUR, 's1'), { all }),
     script: [
       ...leaderOf('p1', 1, [...promoted, change(1, FOUR)])(0, 6, 5),
-      steps.expect(
+      script.expect(
         raft.becomes('s1', 'candidate'),
         450,
         'Index 2 makes s1 a voter, and nobody has told it that its removal at index 6 is committed, but it does not ' +
@@ -102,12 +102,12 @@ export const snapshotTests: readonly Test[] = [
     about: raft.snapshotInForce,
     nodes: machines('s1 s2', configuration('s1'), { all }),
     script: [
-      steps.crash('s2'),
+      script.crash('s2'),
       ...raft.takesOffice('s1'),
       ...raft.orders('s1', raft.addLearner(1, 's2')),
       ...raft.times(3, (seq) => raft.commits('s1', put('bob', seq, 'b'))),
-      steps.restart('s2'),
-      steps.wait(raft.REPAIR),
+      script.restart('s2'),
+      script.wait(raft.REPAIR),
     ],
   }),
 

@@ -1,11 +1,11 @@
 /** Lab 07 B: leadership transfer. */
-import { steps, type Test, unscored } from '#course';
+import { script, type Test, unscored } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
 const { commits, configuration, machines, mustLead, orders, put, requests, serves, takesOffice, transfer, tries } =
   raft;
 const { scenario, storm } = raft.partB;
-const { ask, crash, hold, releaseAll, wait } = steps;
+const { ask, crash, hold, releaseAll, wait } = script;
 
 const pair = configuration('s1 s2');
 const three = configuration('s1 s2 s3');
@@ -13,7 +13,7 @@ const three = configuration('s1 s2 s3');
 const patient = raft.timeout(500);
 /** The time by which s1 has given up, in ms. */
 const GIVEN_UP = 2 * 200 + raft.MOMENT;
-const sendsTimeoutNow = steps.sent({ type: 'timeoutNow' });
+const sendsTimeoutNow = script.sendsMatching({ type: 'timeoutNow' });
 const timeoutNow = (term: number) => raft.says('p1', { type: 'timeoutNow', term });
 /** s1 is removed, added as a learner, and promoted. */
 const rejoined = raft.leaderOf('p1', 1, [
@@ -54,7 +54,7 @@ export const transferTests: readonly Test[] = [
       ...commits('s1', put('ann', 1, 'a')),
       wait(185),
       ask('s1', transfer(1, 's2')),
-      steps.may(raft.becomes('s2', 'leader'), raft.CHANGE + 2 * raft.INTERVAL),
+      script.may(raft.becomes('s2', 'leader'), raft.CHANGE + 2 * raft.INTERVAL),
     ],
   }),
 
@@ -68,7 +68,7 @@ export const transferTests: readonly Test[] = [
       hold({ to: ['s2', 's3'], type: 'appendEntries' }),
       ...tries('s1', put('bob', 1, 'b')),
       ...requests('s1', transfer(1, 's2')),
-      steps.release({ to: 's3' }),
+      script.release({ to: 's3' }),
       wait(raft.MOMENT),
       releaseAll,
       raft.leads('s2'),
@@ -102,7 +102,7 @@ export const transferTests: readonly Test[] = [
       ...raft.settles('s1'),
       ...raft.times(2, (nth) => [
         ask('s1', transfer(nth, 's2')),
-        steps.may(sendsTimeoutNow, raft.CHANGE),
+        script.may(sendsTimeoutNow, raft.CHANGE),
         ...tries('s1', raft.read('bob', nth)),
         ...tries('s1', put('cy', nth, 'c')),
         ...requests('s1', nth === 1 ? raft.addLearner(3, 'p1') : raft.remove(4, 's2'), 1000 + raft.CHANGE),
@@ -171,7 +171,7 @@ export const transferTests: readonly Test[] = [
         ...orders('s1', raft.promote(10 * nth, 's2')),
         wait(300 * nth - 200),
         ask('s1', transfer(10 * nth + 1, 's2')),
-        steps.may(raft.answers('s1', transfer(10 * nth + 1, 's2')), 2 * GIVEN_UP),
+        script.may(raft.answers('s1', transfer(10 * nth + 1, 's2')), 2 * GIVEN_UP),
         ...orders('s1', raft.remove(10 * nth + 2, 's2')),
         ...orders('s1', raft.addLearner(10 * nth + 3, 's2')),
       ]),
@@ -187,7 +187,7 @@ export const transferTests: readonly Test[] = [
       ...takesOffice('s1'),
       hold({ type: 'timeoutNow' }),
       ask('s1', transfer(1, 's2')),
-      steps.given(sendsTimeoutNow, raft.CHANGE, 's1 did not send timeoutNow.'),
+      script.assume(sendsTimeoutNow, raft.CHANGE, 's1 did not send timeoutNow.'),
       crash('s2'),
       raft.mustRefuse('s1', transfer(1, 's2'), 'timedOut', GIVEN_UP),
       ...serves('s1', 'bob'),
@@ -207,7 +207,7 @@ export const transferTests: readonly Test[] = [
       ...tries('s1', put('ann', 1, 'a')),
       wait(60),
       ask('s1', transfer(1, 's2')),
-      steps.expect(
+      script.expect(
         raft.answers('s1', transfer(1, 's2')),
         GIVEN_UP,
         `s1 does not answer transfer s2 (id 1) within ${GIVEN_UP} ms.`,

@@ -19,7 +19,7 @@ import { renderText } from '../../../grader/views/reports/text.ts';
 import { renderHtml } from '../../../grader/web/report/html.ts';
 import type { Output } from '../../../labs/06-raft-replication/messages.ts';
 
-import { protocol } from '../../../labs/06-raft-replication/tests/rules/parts.ts';
+import { protocol } from '../../../labs/06-raft-replication/tests/protocol.ts';
 import { type Answers, columnOf, machines, operations, scheduleOf } from '../../../labs/08-redis/tests/cap.ts';
 import { losses } from '../../../labs/08-redis/tests/losses.ts';
 

@@ -1,8 +1,8 @@
 /** A WAIT is sent once, and no other command follows until it is answered. */
-import { askedOnce, type SingleRequest, steps } from '#course';
+import { askedOnce, type SingleRequest, script } from '#course';
 import * as redis from '#lab/08-redis';
 
-const { ask, crash, hold, restart, wait } = steps;
+const { ask, crash, hold, restart, wait } = script;
 const { copiesTo, heal, recovery, replicaOf, synchronise, write, PERIOD } = redis;
 
 /** The rule's monitor notices an answer that comes only at the timeout. */
@@ -13,10 +13,10 @@ const request: SingleRequest = {
   answer: [
     {
       kind: 'expect',
-      what: steps.output('a', { id: 9 }),
+      what: script.output('a', { id: 9 }),
       within: 10 * PERIOD,
       mayBeEarly: true,
-      sentence: 'a did not answer wait 9, even at its timeout.',
+      description: 'a did not answer wait 9, even at its timeout.',
     },
   ],
 };

@@ -1,8 +1,8 @@
 /** A second fault in the middle of a resynchronisation, a failover, an election or a move. */
-import { type NodeId, steps } from '#course';
+import { type NodeId, script } from '#course';
 import * as redis from '#lab/08-redis';
 
-const { ask, crash, delivered, hold, pause, releaseAll, restart, resume, sends, sent, wait } = steps;
+const { ask, crash, delivered, hold, pause, releaseAll, restart, resume, sends, sendsMatching, wait } = script;
 const { claimBy, clusterOf, copiesTo, heal, keyOf, names, recovery, replaced, replicaOf, startMove } = redis;
 const { startServing, synchronise, upTo, withSentinels, write, PERIOD } = redis;
 
@@ -16,8 +16,8 @@ const resyncBegins = [
   hold(copiesTo('c')),
   ...write('a', 1, 'x'),
   ...write('a', 2, 'y'),
-  steps.discard({}),
-  upTo(sent(copiesTo('c'))),
+  script.discard({}),
+  upTo(sendsMatching(copiesTo('c'))),
 ];
 
 const replication = [
@@ -82,7 +82,7 @@ const sentinel = [
     nodes: withSentinels(1, four, { d: 0 }),
     script: [
       ...masterDies,
-      upTo(sent({ to: 'd', type: 'replicaOf' })),
+      upTo(sendsMatching({ to: 'd', type: 'replicaOf' })),
       crash('d'),
       synchronise,
       crash('b'),
@@ -140,7 +140,7 @@ const sentinel = [
       upTo(names('s1', 'b')),
       wait(8 * PERIOD),
       restart('a'),
-      upTo(sent({ to: 'a', type: 'replicaOf' })),
+      upTo(sendsMatching({ to: 'a', type: 'replicaOf' })),
       crash('a'),
       wait(PERIOD / 4),
       restart('a'),
@@ -154,7 +154,7 @@ const sentinel = [
   }),
 ];
 
-const stands = (replica: NodeId) => sent({ from: replica, type: 'askFailover' });
+const stands = (replica: NodeId) => sendsMatching({ from: replica, type: 'askFailover' });
 /** a3 misses a write, so a2 has the better rank. */
 const a2IsAhead = [startServing, hold(copiesTo('a3')), ...write('a1', 1, keyOf(0)), crash('a1'), ...heal];
 
@@ -247,7 +247,7 @@ const keyMoves = [
   ...write('a1', 1, keyOf(0)),
   hold({ type: 'handOver' }),
   ...startMove(0, 'a1', 'b1'),
-  upTo(sent({ type: 'handOver' })),
+  upTo(sendsMatching({ type: 'handOver' })),
 ];
 
 const moves = [
@@ -291,7 +291,7 @@ const moves = [
       ...write('a1', 1, keyOf(0)),
       hold({ type: 'restored' }),
       ...startMove(0, 'a1', 'b1'),
-      upTo(sent({ type: 'restored' })),
+      upTo(sendsMatching({ type: 'restored' })),
       crash('b1'),
       ...heal,
       redis.handedOver(0, 'b2'),

@@ -1,8 +1,8 @@
 /** Operations that have nothing to do, or just one item, followed by a restart or a failover and by more work. */
-import { type NodeId, type Step, steps, times } from '#course';
+import { type Instruction, type NodeId, script, times } from '#course';
 import * as redis from '#lab/08-redis';
 
-const { ask, crash, hold, restart, wait } = steps;
+const { ask, crash, hold, restart, wait } = script;
 const { clusterOf, copiesTo, get, handedOver, heal, keyOf, names, recovery, replaced, setSlot, startMove } = redis;
 const { startServing, synchronise, upTo, withSentinels, write, PERIOD } = redis;
 
@@ -86,12 +86,12 @@ const sentinel = [
       upTo(names('s1', 'b')),
       upTo(names('s2', 'b')),
       restart('a'),
-      upTo(steps.sends('a', 's1', { type: 'pong', master: 'b' })),
+      upTo(script.sends('a', 's1', { type: 'pong', master: 'b' })),
       ...write('b', 1, 'x'),
       crash('b'),
       ...reboot('s1', 's2'),
-      steps.expect(
-        steps.sends('s1', 's2', { type: 'hello', master: 'a' }),
+      script.expect(
+        script.sends('s1', 's2', { type: 'hello', master: 'a' }),
         redis.IN_THE_END,
         'b is down and a is running, but s1 sent s2 no hello that names a as the master.',
       ),
@@ -136,7 +136,7 @@ const cluster = [
   }),
 ];
 
-const marksMissed = (id: string, title: string, atBoot: readonly Step[]) =>
+const marksMissed = (id: string, title: string, atBoot: readonly Instruction[]) =>
   recovery('D', {
     id,
     title,
@@ -147,7 +147,7 @@ const marksMissed = (id: string, title: string, atBoot: readonly Step[]) =>
       ...write('a1', 1, keyOf(0)),
       hold(copiesTo('b2')),
       ask('a1', setSlot(2, 1, 'importing', 'b1')),
-      upTo(steps.output('a1', { type: 'ok', id: 2 })),
+      upTo(script.output('a1', { type: 'ok', id: 2 })),
       ask('b1', setSlot(3, 1, 'migrating', 'a1')),
       ask('b1', setSlot(4, 0, 'importing', 'a1')),
       wait(2 * PERIOD), // a master may add the marks on its next tick
@@ -186,10 +186,10 @@ const moves = [
       ...write('a1', 1, keyOf(0)),
       hold({ type: 'restored' }),
       ...startMove(0, 'a1', 'b1'),
-      upTo(steps.sent({ type: 'restored' })),
+      upTo(script.sendsMatching({ type: 'restored' })),
       ...write('a1', 2, keyOf(0)),
       ...write('b1', 3, keyOf(0)),
-      steps.releaseAll,
+      script.releaseAll,
       hold(copiesTo('a2')),
       wait(PERIOD / 4),
       ask('a1', get(4, keyOf(0))),
@@ -249,7 +249,7 @@ const moves = [
       ask('a1', get(5, keyOf(0, 99))),
       ask('a1', get(6, keyOf(3))),
       wait(1),
-      steps.releaseAll,
+      script.releaseAll,
     ],
   }),
 ];

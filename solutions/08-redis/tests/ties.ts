@@ -1,8 +1,8 @@
 /** Symmetric worlds, in which only the program can break a tie. */
-import { type NodeId, steps } from '#course';
+import { type NodeId, script } from '#course';
 import * as redis from '#lab/08-redis';
 
-const { ask, crash, hold, pause, releaseAll, resume, sends, status, wait } = steps;
+const { ask, crash, hold, pause, releaseAll, resume, sends, status, wait } = script;
 const { clusterOf, recovery, replaced, synchronise, upTo, PERIOD } = redis;
 
 /** Their timers expire meanwhile and fire together, which undoes any random wait that they have begun. */

@@ -7,7 +7,7 @@ import {
   type Json,
   type PlannedWorld,
   type SingleRequest,
-  steps,
+  script,
   times,
   unscored,
   withOldMessages,
@@ -15,7 +15,7 @@ import {
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 import { probes } from './leases.ts';
 
-const { ask, crash, discard, expect, hold, output, releaseAll, restart, wait } = steps;
+const { ask, crash, discard, expect, hold, output, releaseAll, restart, wait } = script;
 const { PERIOD } = lab;
 
 const DELAY = PERIOD / 20;

@@ -6,13 +6,14 @@ import {
   type Json,
   type MessageFilter,
   type PlannedWorld,
-  steps,
+  script,
   unscored,
 } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 import { probes } from './leases.ts';
 
-const { ask, crash, discard, hold, may, output, pause, release, releaseAll, restart, resume, sent, wait } = steps;
+const { ask, crash, discard, hold, may, output, pause, release, releaseAll, restart, resume, sendsMatching, wait } =
+  script;
 const { PERIOD, appends, reads } = lab;
 
 /** The messages that replace a replica, in order. */
@@ -133,7 +134,7 @@ export const interruptedRepairs = [
     ...appends('c1', 'a'),
     hold({ from: 'm' }),
     crash('s1'),
-    may(sent({ type: 'newVersion' }), 20 * PERIOD),
+    may(sendsMatching({ type: 'newVersion' }), 20 * PERIOD),
     crash('m'),
     discard({ from: 'm' }),
     releaseAll,
@@ -148,7 +149,7 @@ export const interruptedRepairs = [
       ...appends('c1', 'a'),
       hold({ from: 's1', to: 'm' }),
       hold({ type: 'newVersion' }),
-      may(sent({ type: 'copy' }), 5 * PERIOD),
+      may(sendsMatching({ type: 'copy' }), 5 * PERIOD),
       hold({ type: 'appended' }),
       ask('c1', lab.append('b')),
       wait(PERIOD / 2),
@@ -166,7 +167,7 @@ export const interruptedRepairs = [
       ...appends('c1', 'a'),
       hold({ type: 'clone', where: (message) => Object(message).to === 's3' }),
       crash('s1'),
-      may(sent({ type: 'clone' }), 20 * PERIOD),
+      may(sendsMatching({ type: 'clone' }), 20 * PERIOD),
       hold({ from: 's3', to: 'm' }),
       ...appends('c1', 'b'),
       release({ type: 'clone' }),
@@ -188,7 +189,7 @@ export const interruptedRepairs = [
         ...appends('c1', 'a'),
         hold({ type: 'write', to: misses }),
         ask('c1', lab.append('b')),
-        may(sent({ type: 'written' }), 5 * PERIOD),
+        may(sendsMatching({ type: 'written' }), 5 * PERIOD),
         pause('c1'),
         crash('s1'),
         discard({ type: 'write' }),
@@ -210,7 +211,7 @@ export const interruptedRepairs = [
       hold({ type: 'write', to: 's2' }),
       hold({ type: 'written', where: (message) => Object(message).offset === 1 }),
       ask('c1', lab.append('b')),
-      may(sent({ type: 'written' }), 5 * PERIOD),
+      may(sendsMatching({ type: 'written' }), 5 * PERIOD),
       pause('c1'),
       crash('s1'),
       discard({ type: 'write' }),
@@ -225,7 +226,7 @@ export const interruptedRepairs = [
       wait(20 * PERIOD),
       hold({ type: 'write', to: 's3' }),
       ask('c2', lab.append('c')),
-      may(sent({ type: 'write', to: 's3' }), 5 * PERIOD),
+      may(sendsMatching({ type: 'write', to: 's3' }), 5 * PERIOD),
       discard({ type: 'write', to: 's3' }),
       releaseAll,
       may(output('c2', { id: 'c' }), 100 * PERIOD),

@@ -1,8 +1,8 @@
 /** Every operation with nothing to do, or with a single item, followed by a restart and more work. */
-import { steps, type Test, unscored } from '#course';
+import { script, type Test, unscored } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 
-const { crash, may, output, restart, wait } = steps;
+const { crash, may, output, restart, wait } = script;
 const { PERIOD, appends, compact, get, put, reads, reboot, remove, split } = lab;
 
 function smallestJob(id: string, title: string, text: string) {

@@ -2,15 +2,15 @@
  * Scenarios of parts C and D that send each request to a server of their choice, at the worst moment. They wait for no
  * answer, and so cannot fail a server that is merely slow.
  */
-import { type NodeId, type Step, steps, type Test, times, unscored } from '#course';
+import { type Instruction, type NodeId, script, type Test, times, unscored } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 import type { TabletOptions } from '../messages.ts';
 
-const { ask, crash, hold, may, pause, release, releaseAll, restart, resume, sent, wait } = steps;
+const { ask, crash, hold, may, pause, release, releaseAll, restart, resume, sendsMatching, wait } = script;
 const { PERIOD, compact, get, put, reboot, remove, split } = lab;
 
 /** Sends the operations to this server, one after another. */
-type Asks = (node: NodeId, ...operations: lab.Operation[]) => Step[];
+type Asks = (node: NodeId, ...operations: lab.Operation[]) => Instruction[];
 
 interface Setting {
   /** Default: part C. */
@@ -19,7 +19,7 @@ interface Setting {
 }
 
 /** The script begins when t1 has the tablet, and t2 is down. Their clocks are as slow as they may be. */
-function directScenario(id: string, title: string, script: (asks: Asks) => Step[], setting: Setting = {}) {
+function directScenario(id: string, title: string, script: (asks: Asks) => Instruction[], setting: Setting = {}) {
   let count = 0;
   const asks: Asks = (node, ...operations) =>
     operations.flatMap((it) => [ask(node, lab.requestOf(it, ++count)), wait(0.6 * PERIOD)]);
@@ -48,7 +48,7 @@ const pausedRecovery = (nth: number) =>
       crash('t1'),
       wait(7 * PERIOD),
       restart('t2'),
-      ...times(nth, () => may(sent({ from: 'gfs', to: 't2' }), 4 * PERIOD)),
+      ...times(nth, () => may(sendsMatching({ from: 'gfs', to: 't2' }), 4 * PERIOD)),
       pause('t2'),
       wait(7 * PERIOD),
       restart('t1'),
@@ -69,7 +69,7 @@ const pausedRecovery = (nth: number) =>
 const lockMoves = [
   hold({ from: 't1', to: 'chubby' }),
   restart('t2'),
-  may(sent({ to: 't2', type: 'granted' }), 20 * PERIOD),
+  may(sendsMatching({ to: 't2', type: 'granted' }), 20 * PERIOD),
 ];
 
 const formerServer = (operation: lab.Operation) =>
@@ -78,7 +78,7 @@ const formerServer = (operation: lab.Operation) =>
     `a server with a slow clock loses touch with Chubby, and gets a ${operation.type} after a put to another server`,
     (asks) => [
       hold({ from: 'chubby', to: 't1' }),
-      may(sent({ from: 'chubby', to: 't1' }), 4 * PERIOD),
+      may(sendsMatching({ from: 'chubby', to: 't1' }), 4 * PERIOD),
       ...lockMoves,
       release({ from: 'chubby', to: 't1' }),
       ...times(4, () => [...asks('t2', put('a', 'x')), ...asks('t1', operation), ...asks('t2', get('a'))]).flat(),
@@ -178,10 +178,10 @@ export const takeoverScenarios: readonly Test[] = [
       wait(4 * PERIOD),
       hold({ from: 't1', to: 'chubby' }),
       ...reboot('t1'),
-      ...times(2, () => may(sent({ from: 't1', type: 'acquire' }), 4 * PERIOD)),
+      ...times(2, () => may(sendsMatching({ from: 't1', type: 'acquire' }), 4 * PERIOD)),
       releaseAll,
       // The extensions of the first lock queue up behind the grant of the second, whose lease is running out.
-      may(sent({ to: 't1', type: 'granted' }), PERIOD),
+      may(sendsMatching({ to: 't1', type: 'granted' }), PERIOD),
       hold({ from: 'chubby', to: 't1' }),
       wait(9 * PERIOD),
       release({ from: 'chubby', to: 't1' }),

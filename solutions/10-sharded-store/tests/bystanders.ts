@@ -1,5 +1,5 @@
 /** A storm for `shards-independent`. Its fault never stops, so it cannot use the workload of the other storms. */
-import type { Draw, MessageFilter, PlannedWorld, Ref, WorkloadRequest, WorkloadStep } from '#course';
+import type { Draw, MessageFilter, PlannedWorld, Ref, WorkloadReaction, WorkloadRequest } from '#course';
 import { Overdue, times, typed, unscored, within } from '#course';
 import * as store from '#lab/10-sharded-store';
 import type { ClientRequest, Op } from '../../../labs/10-sharded-store/messages.ts';
@@ -38,7 +38,7 @@ const bystanderCommits = property<{ since: Ref | null }>({
   missing({ since }) {
     if (since === null) return undefined;
     const because = `${BYSTANDER} never answered ${JUDGED_ID}, or any later attempt at it, with "committed".`;
-    return new Overdue(because, { nodes: [BYSTANDER], duty: `commit ${JUDGED_ID}`, since });
+    return new Overdue({ nodes: [BYSTANDER], must: `commit ${JUDGED_ID}`, since }, because);
   },
 });
 
@@ -54,7 +54,7 @@ interface Progress {
 
 /** The warm-up's requests run alone, until they succeed. The delays of the others count from `IDLE_FROM`. */
 function workloadOf(warmUp: readonly Request[], stuck: readonly Request[], judged: Request, period: number) {
-  const ask = (place: number, first: Request | undefined, ...others: Request[]): WorkloadStep<Progress> => ({
+  const ask = (place: number, first: Request | undefined, ...others: Request[]): WorkloadReaction<Progress> => ({
     state: { place, open: first?.request.id ?? null, isOver: false },
     requests: first === undefined ? [] : [first, ...others],
   });

@@ -2,7 +2,7 @@
  * Faults that outlast any sensible timeout: no promise may expire. Designs differ in when they make theirs, so there is
  * a scenario for each of the first few messages of a commit or a move.
  */
-import { steps, unscored } from '#course';
+import { script, unscored } from '#course';
 import {
   append,
   DEADLINE,
@@ -58,7 +58,7 @@ const slowCommitOutage = (rounds: 1 | 2) =>
       s.start('c1', ...both);
       for (let round = 0; round < rounds; round++) {
         s.wait(2.3);
-        s.add(steps.release({}));
+        s.add(script.release({}));
       }
       outlast(s);
       s.commit('c2', ...both);
@@ -111,12 +111,12 @@ const clientMovesOn = (shard: string, hops: number, isUnrelated = false) =>
       s.cut({ from: groups, to: groups });
       s.start('c1', ...both);
       s.startNext('c1', append(`${shard}/${isUnrelated ? 'y' : 'x'}`));
-      s.add(steps.may(steps.output('c1'), (DEADLINE + 1) * PERIOD));
+      s.add(script.may(script.output('c1'), (DEADLINE + 1) * PERIOD));
       s.waitForHops(hops);
       s.cut({ to: 'c1' });
       for (let hop = 0; hop < 4; hop++) {
         s.waitForHops(2);
-        s.add(steps.release({ from: groups, to: groups }));
+        s.add(script.release({ from: groups, to: groups }));
       }
       s.heal();
       s.finish();

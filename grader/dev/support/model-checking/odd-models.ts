@@ -1,6 +1,7 @@
 /** More tiny programs: messages to oneself, timers with several durations, and programs that cannot be explored. */
 import type { NodeConstructor, NodeId } from '#contract';
-import { property, Violation } from '../../../engine/checkers/property.ts';
+import { property } from '../../../engine/checkers/property.ts';
+import { Violation } from '../../../engine/checkers/violation.ts';
 import type { Prune } from '../../../engine/model-checker/model.ts';
 import { about } from './about.ts';
 
@@ -40,7 +41,7 @@ export const heardInOrder = property({
     output: ({ done }, { value }) => {
       const { type, n = 0 } = value as Word;
       if (type !== 'done') return { done };
-      return n < done ? new Violation(`${n} after ${done}`, 0, 0) : { done: n };
+      return n < done ? new Violation({ facts: [0] }, `${n} after ${done}`) : { done: n };
     },
   },
   exercised: ({ done }) => done > 0,
@@ -68,7 +69,7 @@ export const neverSilenced = property({
   goal: 'somebody heard something',
   on: {
     ...silenced.on,
-    crash: (state) => (state.heard ? new Violation('crashed before it answered', 0, 0) : state),
+    crash: (state) => (state.heard ? new Violation({ facts: [0] }, 'crashed before it answered') : state),
   },
   exercised: ({ heard }) => heard,
 });
@@ -85,7 +86,8 @@ export const voteIsShown = property({
   on: {
     send: (state, { node }) => (node === 'v' ? { ...state, votes: 1 } : state),
     status: (state, { node }) => (node === 'v' && state.votes > 0 ? { ...state, shown: 1 } : state),
-    crash: (state) => (state.votes > state.shown ? new Violation('crashed before its status was read', 0, 0) : state),
+    crash: (state) =>
+      state.votes > state.shown ? new Violation({ facts: [0] }, 'crashed before its status was read') : state,
   },
   exercised: ({ votes }) => votes > 0,
 });
@@ -120,7 +122,9 @@ export const shortFirst = property({
   on: {
     output: ({ rang }, { value }) => {
       const { type } = value as Word;
-      return type === 'slow' && rang.length < 2 ? new Violation('slow too early', 0, 0) : { rang: [...rang, type] };
+      return type === 'slow' && rang.length < 2
+        ? new Violation({ facts: [0] }, 'slow too early')
+        : { rang: [...rang, type] };
     },
   },
   exercised: ({ rang }) => rang.length > 2,

@@ -3,7 +3,8 @@
  * outputs.
  */
 import type { Json, NodeConstructor } from '#contract';
-import { type AnyProperty, property, Violation } from '../../../engine/checkers/property.ts';
+import { type AnyProperty, property } from '../../../engine/checkers/property.ts';
+import { Violation } from '../../../engine/checkers/violation.ts';
 import { about } from './about.ts';
 import type { SmallProgram } from './small-worlds.ts';
 
@@ -17,7 +18,7 @@ export const before = (first: string, second: string): AnyProperty =>
     initial: () => ({ first: false, second: false }),
     on: {
       output: (state, { value }) => {
-        if (value === second && !state.first) return new Violation(`${second} came first`, 0, 0);
+        if (value === second && !state.first) return new Violation({ facts: [0] }, `${second} came first`);
         return { first: state.first || value === first, second: state.second || value === second };
       },
     },

@@ -1,14 +1,15 @@
 /** Tiny programs with their properties, correct and wrong: small enough for the reference search. */
 
 import type { NodeConstructor, NodeId } from '#contract';
-import { Overdue, property, Violation } from '../../../engine/checkers/property.ts';
+import { property } from '../../../engine/checkers/property.ts';
+import { Overdue, Violation } from '../../../engine/checkers/violation.ts';
 import type { AnyWorkload } from '../../../engine/simulator/plan.ts';
 import { about } from './about.ts';
 
 /** Every message, request and output of these programs, so a property can cast an output to it. */
 type Word = { readonly type: string; readonly n?: number };
 
-const violation = (because: string) => new Violation(because, 0, 0);
+const violation = (because: string) => new Violation({ facts: [0] }, because);
 
 /** Asks until it has an answer or has tried `tries` times. Reports the answer once; `wrong` reports each. */
 export function pingPong(Node: NodeConstructor) {
@@ -69,7 +70,7 @@ export const reportedInTheEnd = property({
   initial: () => ({ reports: 0 }),
   on: { output: ({ reports }) => ({ reports: Math.min(1, reports + 1) }) },
   missing: ({ reports }) =>
-    reports > 0 ? undefined : new Overdue('nobody reported', { nodes: [], duty: 'report', since: 'start' }),
+    reports > 0 ? undefined : new Overdue({ nodes: [], must: 'report', since: 'start' }, 'nobody reported'),
 });
 
 /** A token goes round; each node may use it once. `wrong` passes it on and keeps it. */

@@ -1,10 +1,11 @@
 /** The observers of the reference search: the workload and the folds, as JSON values that every step copies. */
 import type { Json, NodeId } from '#contract';
-import { type AnyProperty, contextOf, Violation } from '../../../engine/checkers/property.ts';
+import { type AnyProperty, contextOf } from '../../../engine/checkers/property.ts';
+import { Violation } from '../../../engine/checkers/violation.ts';
 import type { Goal, WorldModel } from '../../../engine/model-checker/model.ts';
 import { canonical, valueIn } from '../../../engine/model-checker/nodes/canonical.ts';
 import type { Observation } from '../../../engine/model-checker/states/observations.ts';
-import type { WorkloadStep } from '../../../engine/simulator/plan.ts';
+import type { WorkloadReaction } from '../../../engine/simulator/plan.ts';
 
 export interface Observed {
   readonly state: Json;
@@ -106,7 +107,7 @@ export class ReferenceObservers {
     return this.after(before, workload.onOutput(state, observation.fact.node, observation.fact.value));
   }
 
-  private after(before: Observed, { state, requests = [], wake = [] }: WorkloadStep<Json>): Observed {
+  private after(before: Observed, { state, requests = [], wake = [] }: WorkloadReaction<Json>): Observed {
     const pending = before.pending.map((waiting) => [...waiting]);
     for (const { node, request } of [...requests].sort((a, b) => a.after - b.after))
       pending[this.ids.indexOf(node)]?.push(valueIn(canonical(request)));

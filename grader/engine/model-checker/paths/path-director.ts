@@ -9,7 +9,7 @@ import { toMicros } from '../../base/time.ts';
 import { crash, restart } from '../../simulator/crashes.ts';
 import type { HeldMessage, Sent } from '../../simulator/messages.ts';
 import type { NodeState } from '../../simulator/node-state.ts';
-import type { RequestPlan, WorkloadRequest, WorkloadStep } from '../../simulator/plan.ts';
+import type { RequestPlan, WorkloadReaction, WorkloadRequest } from '../../simulator/plan.ts';
 import { controlEntry, Entry } from '../../simulator/queue.ts';
 import { requestEntry, wake } from '../../simulator/workload.ts';
 import type { Director, WorldState } from '../../simulator/world-state.ts';
@@ -94,7 +94,7 @@ export class PathDirector implements Director {
     planned: (requests: readonly RequestPlan[]): void => {
       for (const asked of [...requests].sort((a, b) => a.at - b.at)) this.addPending(asked);
     },
-    applied: (step: WorkloadStep<Json>): void => {
+    applied: (step: WorkloadReaction<Json>): void => {
       const requests: WorkloadRequest[] = [...(step.requests ?? [])].sort((a, b) => a.after - b.after);
       for (const asked of requests) this.addPending(asked);
       this.wakes.push(...(step.wake ?? []).map(({ key }) => key));

@@ -7,7 +7,7 @@ import * as odd from '#dev/model-checking/odd-models';
 import { before, nodes, type Part, program } from '#dev/model-checking/parts';
 import * as small from '#dev/model-checking/small-models';
 import { counter, lock, lockers, type SmallProgram, smallWorlds } from '#dev/model-checking/small-worlds';
-import { Overdue } from '../../checkers/property.ts';
+import { Overdue } from '../../checkers/violation.ts';
 import type { ModelCheck } from '../explore.ts';
 import type { WorldModel } from '../model.ts';
 import type { NodeRunner } from '../nodes/node-runner.ts';
@@ -200,7 +200,7 @@ test('a repeated message that changes nothing does not keep a state from being a
   const { program, model } = world('ping-pong');
   const never = {
     ...small.reportedInTheEnd,
-    missing: () => new Overdue('everything', { nodes: [], duty: 'do it', since: 'start' }),
+    missing: () => new Overdue({ nodes: [], must: 'do it', since: 'start' }, 'everything'),
   } as WorldModel['properties'][number];
   const found = exploreModel({ ...model, network: 'set', properties: [never, odd.unbroken] }, program);
   expect([found.resting, summariseSearch(found).violated]).toEqual([3, { 'reported-in-the-end': 2 }]);

@@ -1,5 +1,6 @@
 /** A fold with numbered states. Each transition (a state plus a list of facts) is computed once. */
-import { type AnyProperty, type Fold, Violation } from '../../checkers/property.ts';
+import type { AnyProperty, Fold } from '../../checkers/property.ts';
+import { Violation } from '../../checkers/violation.ts';
 import { canonical, NotJson, valueIn } from '../nodes/canonical.ts';
 import type { Observation } from './observations.ts';
 import { ABSENT, Interner, PairMap } from './tables.ts';

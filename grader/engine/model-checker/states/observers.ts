@@ -3,7 +3,8 @@
  * and each transition (a state plus a list of observations) is computed once.
  */
 import type { Json } from '#contract';
-import { type AnyProperty, contextOf, type RanOut, Violation } from '../../checkers/property.ts';
+import { type AnyProperty, contextOf, type RanOut } from '../../checkers/property.ts';
+import { Violation } from '../../checkers/violation.ts';
 import { onEveryPrefix } from '../../checkers/when-judged.ts';
 import type { ProtocolCodecs } from '../../simulator/effects.ts';
 import type { FactKind } from '../../trace/facts.ts';

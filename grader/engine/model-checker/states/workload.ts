@@ -2,7 +2,7 @@
 import type { Json, NodeId } from '#contract';
 import { REFUSED } from '../../base/codec.ts';
 import type { ProtocolCodecs } from '../../simulator/effects.ts';
-import type { WorkloadStep } from '../../simulator/plan.ts';
+import type { WorkloadReaction } from '../../simulator/plan.ts';
 import type { WorldModel } from '../model.ts';
 import { canonical, valueIn } from '../nodes/canonical.ts';
 import type { Events } from './event-numbers.ts';
@@ -107,7 +107,7 @@ export class WorkloadStates {
     }
   }
 
-  private after(before: WorkloadState, step: WorkloadStep<Json>): WorkloadState {
+  private after(before: WorkloadState, step: WorkloadReaction<Json>): WorkloadState {
     const requests = [...(step.requests ?? [])].sort((a, b) => a.after - b.after);
     const wakes = [...before.wakes, ...(step.wake ?? []).map(({ key }) => key)].sort();
     const next: WorkloadState = { ...before, state: step.state, wakes };

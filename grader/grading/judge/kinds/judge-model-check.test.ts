@@ -9,7 +9,8 @@ import { exploreModel, exploreReference, nodeRunnerOf } from '#dev/model-checkin
 import { bounds, ending, modelCheckOf } from '#dev/model-checking/explored-run';
 import { before, nodes, type Part, program } from '#dev/model-checking/parts';
 import type { SmallProgram } from '#dev/model-checking/small-worlds';
-import { type AnyProperty, Overdue, property, Violation } from '../../../engine/checkers/property.ts';
+import { type AnyProperty, property } from '../../../engine/checkers/property.ts';
+import { Overdue, Violation } from '../../../engine/checkers/violation.ts';
 import type { WorldModel } from '../../../engine/model-checker/model.ts';
 import type { Answer, NodeRunner } from '../../../engine/model-checker/nodes/node-runner.ts';
 import type { PathStep } from '../../../engine/model-checker/paths/path.ts';
@@ -25,7 +26,7 @@ const said = (word: string): AnyProperty =>
     initial: () => false,
     on: { output: (before, { value }) => before || value === word },
     missing: (is) =>
-      is ? undefined : new Overdue(`nobody said ${word}`, { nodes: [], duty: `say ${word}`, since: 'start' }),
+      is ? undefined : new Overdue({ nodes: [], must: `say ${word}`, since: 'start' }, `nobody said ${word}`),
   });
 
 const origin = { lab: '', suiteHash: '', sourceHash: '', program: '', manifest: { id: '', parts: [] } };
@@ -74,7 +75,7 @@ describe('liveness in a resting state', () => {
       initial: () => false,
       on: { request: () => true },
       exercised: (asked) => asked,
-      atEnd: (asked) => (asked ? new Violation('the word was not kept', 0, 0) : undefined),
+      atEnd: (asked) => (asked ? new Violation({ facts: [0] }, 'the word was not kept') : undefined),
     });
     const { ruleVerdicts, counterexample } = missing({ a: {}, b: {} }, { properties: [said('done'), kept] });
     expect([...ruleVerdicts.values()].map(({ verdict }) => verdict)).toEqual(['violated', 'violated']);
@@ -262,7 +263,7 @@ describe('fallbacks', () => {
       kind: 'always',
       goal: 'it starts',
       initial: () => null,
-      on: { output: (_, { value, ref }) => (value === forbidden ? new Violation('too late', ref, ref) : null) },
+      on: { output: (_, { value, ref }) => (value === forbidden ? new Violation({ facts: [ref] }, 'too late') : null) },
       exercised: () => true,
     });
     const model: WorldModel = { nodes: nodes('a'), network: 'set', properties: [rule], bounds: { states: 10 } };
@@ -282,7 +283,7 @@ describe('fallbacks', () => {
       kind: 'always',
       goal: 'it starts',
       initial: () => null,
-      on: { output: (_, { ref }) => new Violation('it spoke', ref, ref) },
+      on: { output: (_, { ref }) => new Violation({ facts: [ref] }, 'it spoke') },
       exercised: () => true,
     });
     const model: WorldModel = { nodes: nodes('a', 'b'), network: 'set', requests: asked, properties: [rule] };

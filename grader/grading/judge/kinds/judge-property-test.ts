@@ -4,6 +4,7 @@
 import fc from 'fast-check';
 import type { Json } from '#contract';
 import { finish, mix, mixText } from '../../../engine/base/draw.ts';
+import { type AnyViolationKind, kindAndDetailsOf, sentenceOf } from '../../../engine/trace/violation-data.ts';
 import type { PropertyTest } from '../../course/suite.ts';
 import type { Call } from '../report-schemas.ts';
 import { passed, type RuleVerdict, violated, withError } from '../verdict.ts';
@@ -14,6 +15,8 @@ export interface PropertyTestResult {
   readonly ruleVerdict: RuleVerdict;
   readonly tried: number;
   readonly failure: FailureKind | undefined;
+  /** The kind of its violation. */
+  readonly kind: AnyViolationKind | undefined;
   /** The call that failed. */
   readonly call: Call | undefined;
 }
@@ -21,6 +24,7 @@ export interface PropertyTestResult {
 interface Wrong {
   readonly ruleVerdict: RuleVerdict;
   readonly failure: FailureKind;
+  readonly kind?: AnyViolationKind | undefined;
   readonly args: readonly Json[];
 }
 
@@ -34,10 +38,11 @@ export function judgePropertyTest(propertyTest: PropertyTest, seed: number, runn
     if (answer.kind === 'node-error') {
       return { ruleVerdict: withError(answer.nodeError), failure: nodeErrorFailure(answer.nodeError), args };
     }
-    const because = propertyTest.check(args, answer.value);
-    if (because === undefined) return undefined;
-    const sentence = `${callText(propertyTest, args)} returned ${JSON.stringify(answer.value)}: ${because}`;
-    return { ruleVerdict: violated(sentence), failure: ruleFailure(propertyTest.ownRule, sentence), args };
+    const description = propertyTest.check(args, answer.value);
+    if (description === undefined) return undefined;
+    const { kind } = kindAndDetailsOf(description);
+    const sentence = `${callText(propertyTest, args)} returned ${JSON.stringify(answer.value)}: ${sentenceOf(description)}`;
+    return { ruleVerdict: violated(sentence), failure: ruleFailure(propertyTest.ownRule, sentence), kind, args };
   };
 
   if ('table' in propertyTest.cases) {
@@ -61,7 +66,7 @@ export function judgePropertyTest(propertyTest: PropertyTest, seed: number, runn
     }
   }
   const call = last && tracedCall(propertyTest, last.args, runner).call;
-  return { ruleVerdict: last?.ruleVerdict ?? passed, tried, failure: last?.failure, call };
+  return { ruleVerdict: last?.ruleVerdict ?? passed, tried, failure: last?.failure, kind: last?.kind, call };
 }
 
 /** Calls the function with one case: the one with this number in a table, or else one drawn from this seed. */

@@ -2,6 +2,7 @@
 
 import type { Bounds } from '../../../engine/simulator/effects.ts';
 import type { Choice } from '../../../engine/trace/transcript.ts';
+import type { AnyViolationKind } from '../../../engine/trace/violation-data.ts';
 import type { Run, WorldTest } from '../../course/make-world.ts';
 import type { Manifest } from '../../course/manifest.ts';
 import { isRemark, partOf, rulesOf, withoutRemarks } from '../../course/rules-of.ts';
@@ -254,21 +255,27 @@ function judgeWorldTest(job: TestJob, test: WorldTest, runner: Runner): JudgedTe
 }
 
 function propertyTestResult(job: TestJob, test: Extract<Test, { kind: 'property-test' }>, runner: Runner): JudgedTest {
-  const { ruleVerdict, tried, failure, call } = judgePropertyTest(test, job.seeds[0] ?? 1, runner);
+  const { ruleVerdict, tried, failure, kind, call } = judgePropertyTest(test, job.seeds[0] ?? 1, runner);
   job.onRun(tried);
   const { ownRule } = test;
   const ruleVerdicts = new Map([[ownRule.id, ruleVerdict]]);
   const result = testResultOf(job, verdictOf(job, ruleVerdicts), {
     runs: { tried, failed: failure === undefined ? 0 : 1 },
   });
-  return { ruleVerdicts, result, failures: failure === undefined ? [] : [withoutAnyRun(job, failure, 0, call)] };
+  return { ruleVerdicts, result, failures: failure === undefined ? [] : [withoutAnyRun(job, failure, 0, call, kind)] };
 }
 
 /** A failure with nothing to show but its explanation. */
-function withoutAnyRun({ test, origin }: TestJob, failure: FailureKind, length: number, call?: Call): TestFailure {
+function withoutAnyRun(
+  { test, origin }: TestJob,
+  failure: FailureKind,
+  length: number,
+  call?: Call,
+  kind?: AnyViolationKind,
+): TestFailure {
   const rule = rulesOf(test).find(({ id }) => id === failure.id);
   const counterexample = {
-    ...withoutRun(failure.because, rule, origin.manifest),
+    ...withoutRun(failure.because, rule, origin.manifest, kind),
     where: failure.where,
     ...(call && { call }),
   };

@@ -9,7 +9,8 @@ import { about } from '#dev/model-checking/about';
 import { exploreModel } from '#dev/model-checking/explored';
 import { ending, modelCheckOf } from '#dev/model-checking/explored-run';
 import { nodes, type Part, program } from '#dev/model-checking/parts';
-import { property, Violation } from '../../../engine/checkers/property.ts';
+import { property } from '../../../engine/checkers/property.ts';
+import { Violation } from '../../../engine/checkers/violation.ts';
 import type { WorldModel } from '../../../engine/model-checker/model.ts';
 
 /** Like `linearizable`, it is judged only at the end. Every run with that many crashes violates it. */
@@ -21,7 +22,7 @@ const failsAtEnd = (crashes: number) =>
     exercised: () => true,
     initial: () => 0,
     on: { crash: (count) => count + 1 },
-    atEnd: (count) => (count === crashes ? new Violation('The run has ended.', 0, 0) : undefined),
+    atEnd: (count) => (count === crashes ? new Violation({ facts: [0] }, 'The run has ended.') : undefined),
   });
 
 /** How the replay of the search's counterexample ends. Undefined if the search finds none. */

@@ -20,7 +20,10 @@ export function demonstrate(
   const stronger = { ...test, properties: test.demonstrates ? [test.demonstrates] : [] };
   const replayed = replayRecorded(stronger, run, answers, bounds);
   const found = counterexampleOf(stronger, run.seed, replayed, manifest, picture, 1);
-  return found && { ...found, ...withoutRoutine(found) };
+  if (found === null) return null;
+  // Nobody is to blame, and its refs would not fit the renumbered effects.
+  const { violation, ...rest } = found;
+  return { ...rest, ...withoutRoutine(found) };
 }
 
 /**

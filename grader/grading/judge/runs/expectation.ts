@@ -20,13 +20,17 @@ export interface Instead {
  * The latest request that the expected output would answer, unless it had such an answer before the script began to
  * wait. `handlers`: those of the nodes that are not played.
  */
-export function requestFor({ nodes, expected }: Awaited, handlers: readonly HandlerEvent[]): HandlerEvent | undefined {
-  if (expected?.kind !== 'output' || expected.fields === undefined) return undefined;
-  const { fields, after } = expected;
+export function requestFor(
+  { nodes, absent, watched }: Awaited,
+  handlers: readonly HandlerEvent[],
+): HandlerEvent | undefined {
+  if (watched === undefined || absent?.kind !== 'output' || absent.pattern === undefined) return undefined;
+  const fields = absent.pattern as Json; // the `fields` of a `Watch`
+  const { after } = watched;
   const before = handlers.filter(({ n, node }) => n <= eventOf(after) && nodes.includes(node));
   const request = before.findLast(({ cause }) => cause.kind === 'request' && agree(cause.request, fields));
   const isAnswer = ({ ref, value }: Action) =>
-    !expected.unmatched.includes(ref) && typeOf(value) === typeOf(fields) && agree(value, fields);
+    !watched.unmatched.includes(ref) && typeOf(value) === typeOf(fields) && agree(value, fields);
   const isAnswered = before.some((it) => request && it.n >= request.n && actionsIn(it, 'output').some(isAnswer));
   return isAnswered ? undefined : request;
 }
@@ -44,28 +48,30 @@ interface Action {
  * event with which the wait began, or null if it began with the run.
  */
 export function insteadOf(
-  { nodes, expected }: Awaited,
+  { nodes, absent, watched }: Awaited,
   handlers: readonly HandlerEvent[],
   request: HandlerEvent | undefined,
   since: number | null,
 ): Instead | undefined {
   const own = handlers.filter(({ node }) => nodes.includes(node));
-  if (expected === undefined || own.length === 0) return undefined;
-  const { kind, after, fields = null } = expected;
-  if (kind === 'status') {
+  if (watched === undefined || absent === undefined || own.length === 0) return undefined;
+  const { kind } = absent;
+  const { after } = watched;
+  const fields = (absent.pattern ?? null) as Json; // the `fields` of a `Watch`
+  if (kind !== 'send' && kind !== 'output') {
     const last = own.findLast((it) => it.status !== undefined);
     if (last?.status === undefined) return undefined;
     return { text: `The last status of ${name(last.node)}, from #${last.n}, is ${status(last.status, 200)}.` };
   }
   const all = own.filter(({ n }) => n >= (since ?? 0)).flatMap((event) => actionsIn(event, kind));
-  const unmatched = new Set(expected.unmatched);
+  const unmatched = new Set(watched.unmatched);
   const actions = all.filter(({ ref }) => unmatched.has(ref));
-  const types = expected.types ?? [typeOf(fields)].filter((it) => it !== '');
+  const types = kind === 'send' ? (absent.types ?? []) : [typeOf(fields)].filter((it) => it !== '');
   const alike = actions.filter(({ value }) => types.includes(typeOf(value)) || (kind === 'send' && types.length === 0));
   const requests = handlers.flatMap(({ cause }) => (cause.kind === 'request' ? [cause.request] : []));
   const related = alike.filter(({ value }) => !isForAnother(value, fields, requests));
 
-  let closest = related.filter(({ to }) => to !== undefined && expected.to?.includes(to));
+  let closest = related.filter(({ to }) => to !== undefined && absent.to?.includes(to));
   if (kind === 'output') closest = answersTo(request ?? own.find(({ n }) => n === eventOf(after)), actions, related);
   // An output that does not agree with the waiting request answers another.
   if (closest.length === 0 && request === undefined) closest = related;

@@ -3,15 +3,15 @@ import type { Json, NodeId } from '#contract';
 import type { FailingRun, RanHandler } from '../../../engine/checkers/failing-run.ts';
 import type { NodePlan } from '../../../engine/simulator/plan.ts';
 import { RunState } from '../../../engine/simulator/run-state.ts';
-import type { HandlerEvent } from '../../../engine/trace/events.ts';
+import { eventOf, type HandlerEvent, sentOf } from '../../../engine/trace/events.ts';
 
-interface Parts extends Pick<FailingRun, 'because' | 'events' | 'wait'> {
+interface Parts extends Pick<FailingRun, 'because' | 'violation' | 'events' | 'wait'> {
   readonly plans: readonly NodePlan[];
   /** The numbers of the events of the facts. */
   readonly cited: readonly number[];
 }
 
-export function failingRunOf({ because, events, wait, plans, cited }: Parts): FailingRun {
+export function failingRunOf({ because, violation, events, wait, plans, cited }: Parts): FailingRun {
   const state = new RunState(plans);
   const latest = new Map<NodeId, RanHandler>();
   const handlers: RanHandler[] = [];
@@ -24,7 +24,29 @@ export function failingRunOf({ because, events, wait, plans, cited }: Parts): Fa
   }
   const first = handlers.find(({ n }) => n === cited[0]);
   const second = handlers.find(({ n }) => n === cited.at(-1));
-  return { because, events, handlers, first, second, nodes: state.nodes, wait };
+  const { nodes } = state;
+  const handlersOf: FailingRun['handlersOf'] = (node) => handlers.filter((it) => it.node === node);
+  return {
+    because,
+    violation,
+    events,
+    handlers,
+    first,
+    second,
+    nodes,
+    wait,
+    viewOf: (node) => nodes.find((it) => it.node === node),
+    handlersOf,
+    lastBoot: (node) => handlersOf(node).filter(({ node, boot }) => boot === latest.get(node)?.boot),
+    bootUpTo: ({ n, node, boot }) => handlersOf(node).filter((it) => it.boot === boot && it.n <= n),
+    betweenFacts: () =>
+      first && second ? handlersOf(second.node).filter(({ n }) => first.n <= n && n <= second.n) : [],
+    senderOf(handler) {
+      const sent = handler && sentOf(handler.event);
+      return sent === undefined ? undefined : handlers.find(({ n }) => n === eventOf(sent));
+    },
+    crashesOf: (node) => events.flatMap((it) => (it.kind === 'crash' && it.node === node ? it.n : [])),
+  };
 }
 
 /** `previous`: the last handler of the same node. */
@@ -35,6 +57,7 @@ function handlerOf(event: HandlerEvent, previous: RanHandler | undefined): RanHa
     n,
     node,
     boot: cause.kind === 'start' ? cause.boot : (previous?.boot ?? 1),
+    isBoot: cause.kind === 'start',
     ...(cause.kind === 'request' && { request: cause.request }),
     ...(cause.kind === 'deliver' && { from: cause.from, message: cause.message }),
     ...(cause.kind === 'timer' && { timer: cause.name }),
@@ -44,6 +67,7 @@ function handlerOf(event: HandlerEvent, previous: RanHandler | undefined): RanHa
     timersSet: effects.filter((it) => it.kind === 'set-timer'),
     before,
     after: status === undefined ? before : status,
+    isCutShort: (event.cut?.lost ?? 0) > 0,
     event,
   };
 }

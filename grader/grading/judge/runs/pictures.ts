@@ -2,6 +2,7 @@
 
 import type { NodePlan } from '../../../engine/simulator/plan.ts';
 import { picturesAfter } from '../../../engine/simulator/run-state.ts';
+import type { PicturedFailure } from '../../../engine/trace/draw-picture.ts';
 import type { TraceEvent } from '../../../engine/trace/events.ts';
 import { type Box, type DrawPicture, legendSentences, type Picture } from '../../../engine/trace/picture.ts';
 import { mentions } from '../../../engine/trace/text.ts';
@@ -16,10 +17,10 @@ export function picturesOf(
   plans: readonly NodePlan[],
   events: readonly TraceEvent[],
   draw?: DrawPicture,
-  violation = '',
+  failure?: PicturedFailure,
   eventsMax = EVENTS_MAX,
 ): Pick<Counterexample, 'pictures'> {
-  const all = picturesAfter(new Set(events.slice(-eventsMax).map(({ n }) => n)), draw, plans, events, violation);
+  const all = picturesAfter(new Set(events.slice(-eventsMax).map(({ n }) => n)), draw, plans, events, failure);
   const texts = all.map(({ picture }) => JSON.stringify(picture));
   const pictures = all.filter((_, i) => texts[i] !== texts[i - 1]);
   const isEmpty = pictures.every(({ picture }) => picture.columns.length === 0);
@@ -29,14 +30,15 @@ export function picturesOf(
 /** The node of the first fact as it was then, if that state is gone by the end, as a leader's is after a crash. */
 export function earlierOf(
   plans: readonly NodePlan[],
-  { events, because, facts, pictures }: Pick<Counterexample, 'events' | 'because' | 'facts' | 'pictures'>,
+  { events, facts, pictures }: Pick<Counterexample, 'events' | 'facts' | 'pictures'>,
+  failure: PicturedFailure,
   draw?: DrawPicture,
 ): Pick<Counterexample, 'earlier'> {
   const last = pictures?.at(-1)?.picture;
   const event = events.find(({ n }) => n === facts[0]?.event);
   // A node that crashes inside a handler reports no new status.
   if (last === undefined || facts.length < 2 || event?.kind !== 'handler' || event.cut !== undefined) return {};
-  const [then] = picturesAfter(new Set([event.n]), draw, plans, events.slice(0, events.indexOf(event) + 1), because);
+  const [then] = picturesAfter(new Set([event.n]), draw, plans, events.slice(0, events.indexOf(event) + 1), failure);
   const rowIn = ({ rows }: Picture) => rows.find(({ node }) => node === event.node);
   const row = then && rowIn(then.picture);
   if (then === undefined || row === undefined || row.boxes.length === 0) return {};

@@ -33,7 +33,7 @@ export function waitOf(
   const messages = [...entries.filter(({ kind }) => kind === 'message'), ...(setup.director?.held() ?? [])];
   const wait = {
     nodes: [...awaited.nodes],
-    duty: awaited.duty,
+    duty: awaited.must,
     ...(awaited.isAny && { isAny: true }),
     since: began,
     ...(awaited.until !== undefined && { until: eventOf(awaited.until) }),
@@ -65,8 +65,8 @@ function beginningOf({ since }: Awaited, events: readonly TraceEvent[]): Ref | u
 }
 
 /** The handler that should have met a script's expectation, if its node ran only one while the script waited. */
-function onlyChance({ nodes, expected }: Awaited, handlers: readonly HandlerEvent[]): number | undefined {
-  if (expected === undefined) return undefined;
-  const chances = handlers.filter(({ n, node }) => n >= eventOf(expected.after) && nodes.includes(node));
+function onlyChance({ nodes, watched }: Awaited, handlers: readonly HandlerEvent[]): number | undefined {
+  if (watched === undefined) return undefined;
+  const chances = handlers.filter(({ n, node }) => n >= eventOf(watched.after) && nodes.includes(node));
   return chances.length === 1 ? chances[0]?.n : undefined;
 }

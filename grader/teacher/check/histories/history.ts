@@ -117,7 +117,7 @@ export class StepReader {
         this.statuses.set(node, after);
         this.handling = '';
         const place = this.nodes.indexOf(node);
-        return { kind: 'handled', fact: { ...here, ...this.handler, place, began: this.at, before, after } };
+        return { kind: 'handled', fact: { ...here, ...this.handler, nodeIndex: place, began: this.at, before, after } };
       }
       case 'sets':
       case 'appends':

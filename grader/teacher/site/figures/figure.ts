@@ -1,7 +1,7 @@
 /** A figure as data: a program, a scenario, a seed, and what the run must show. */
 import type { AnyProperty } from '../../../engine/checkers/property.ts';
 import type { WorldPlan } from '../../../engine/simulator/plan.ts';
-import type { Step } from '../../../engine/simulator/script.ts';
+import type { Script } from '../../../engine/simulator/script.ts';
 import type { DrawPicture, NodeView as JsonView } from '../../../engine/trace/picture.ts';
 import type { PlannedWorld } from '../../../grading/course/suite.ts';
 import type { PlayedRun } from '../../../web/playground/frame.ts';
@@ -44,7 +44,7 @@ export interface Figure {
   /** Shows a storm's run as its seed generates it, even if it violates a rule. */
   readonly unshrunk?: boolean;
   readonly world?: WorldPlan | PlannedWorld;
-  readonly script?: readonly Step[];
+  readonly script?: Script;
   /** The rules that judge the run. Default: those of `test`. */
   readonly properties?: readonly AnyProperty[];
   /** Default 1; for a shrunk storm with `breaks`, the first seed that violates the rule. */

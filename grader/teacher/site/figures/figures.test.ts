@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { describeEvent } from '../../../engine/trace/describe.ts';
-import * as steps from '../../../grading/course/steps.ts';
+import * as script from '../../../grading/course/script.ts';
 import { spaceTimeOf } from '../../../views/viewer/space-time.ts';
 import type { Figure, NodeView } from './figure.ts';
 import { Node } from './index.ts';
@@ -22,7 +22,14 @@ class Counter extends Node<{ type: 'add'; n: number }, number, never> {
 const counting: Figure = {
   roles: { counter: Counter },
   world: { nodes: ['a', 'b'].map((id) => ({ id, role: 'counter' })), network: { delay: 1 }, until: 50 },
-  script: [steps.ask('a', 10), steps.wait(5), steps.ask('a', 2), steps.wait(5), steps.crash('b'), steps.restart('b')],
+  script: [
+    script.ask('a', 10),
+    script.wait(5),
+    script.ask('a', 2),
+    script.wait(5),
+    script.crash('b'),
+    script.restart('b'),
+  ],
   marks: ['b receives add(n=10) … sum=10', 'b ... sum=12'],
 };
 
@@ -43,7 +50,7 @@ describe('the claims of a figure', () => {
       { never: ['b crashs', 'c crashes', 'a: timer x', '… lost'] },
       [expect.stringContaining('b crashs'), expect.stringContaining('c crashes')],
     ],
-    [{ script: [steps.expect(steps.output('a'), 5, 'a says nothing.')], marks: [] }, ['a says nothing.']],
+    [{ script: [script.expect(script.output('a'), 5, 'a says nothing.')], marks: [] }, ['a says nothing.']],
   ])('%j', async (change, problems) => {
     expect((await simulate({ ...counting, ...change })).problems).toEqual(problems);
   });
@@ -55,8 +62,11 @@ describe('the claims of a figure', () => {
     [{ lab: 5 }, '`lab` must be a string.'],
     [{ roles: { count: Counter } }, 'a has the role "counter". The roles are: count.'],
     [{ world: { nodes: [] } }, 'Its world needs'],
-    [{ script: [steps.ask('a', -1)] }, 'below zero'],
-    [{ script: [steps.ask('a', 1), steps.wait(2)], state: ({ status }: NodeView) => status.a.b }, 'Its `state` throws'],
+    [{ script: [script.ask('a', -1)] }, 'below zero'],
+    [
+      { script: [script.ask('a', 1), script.wait(2)], state: ({ status }: NodeView) => status.a.b },
+      'Its `state` throws',
+    ],
   ])('%j is refused', async (change, words) => {
     await expect(simulate({ ...counting, ...change })).rejects.toThrow(words);
   });

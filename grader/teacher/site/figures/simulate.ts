@@ -4,6 +4,7 @@ import { substitutesOf } from '../../../engine/base/substitutes.ts';
 import type { Bounds } from '../../../engine/simulator/effects.ts';
 import type { LiveProgram } from '../../../engine/simulator/live-backend.ts';
 import { picturesAfter } from '../../../engine/simulator/run-state.ts';
+import { instructionsOf } from '../../../engine/simulator/script.ts';
 import { describeNodeError, timeOf } from '../../../engine/trace/describe.ts';
 import type { TraceEvent } from '../../../engine/trace/events.ts';
 import type { Choice } from '../../../engine/trace/transcript.ts';
@@ -164,7 +165,17 @@ function scenarioOf(figure: Figure, protocol: Protocol, rules: Scenario['propert
   const ownRule = { id: '', class: 'safety' as const, rule: '', source: '', cause: '', lecture: '' };
   const planned = 'plan' in world ? world : { plan: world };
   assertWorld(planned.plan, Object.keys(protocol.roles));
-  return { kind: 'scenario', id: 'figure', title: '', part: '', protocol, properties, ownRule, world: planned, script };
+  return {
+    kind: 'scenario',
+    id: 'figure',
+    title: '',
+    part: '',
+    protocol,
+    properties,
+    ownRule,
+    world: planned,
+    script: instructionsOf(script),
+  };
 }
 
 /** The run continues after a violation, because a figure may show its consequences. */

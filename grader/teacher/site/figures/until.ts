@@ -4,7 +4,8 @@
  */
 import type { Json } from '#contract';
 import { didYouMean } from '../../../engine/base/nearest.ts';
-import { type AnyProperty, Violation } from '../../../engine/checkers/property.ts';
+import type { AnyProperty } from '../../../engine/checkers/property.ts';
+import { Violation } from '../../../engine/checkers/violation.ts';
 import type { FactKind, Facts } from '../../../engine/trace/facts.ts';
 import { short } from '../../../engine/trace/short.ts';
 import { UsageError } from '../../../grading/course/errors.ts';
@@ -146,7 +147,7 @@ function ruleTarget(rule: AnyProperty): AnyProperty {
       const before = isReached(state); // nothing is missing before the first request
       const next = step(state, fact as never); // `on` pairs each step with its kind of fact
       if (next instanceof Violation) throw new Error(`The solution violates ${rule.id}: ${next.because}`);
-      return !before && isReached(next) ? new Violation(what, fact.ref, fact.ref) : next;
+      return !before && isReached(next) ? new Violation({ facts: [fact.ref] }, what) : next;
     };
   return targetOf({ initial: rule.initial, on: eachStep(rule, watching), watches: rule.watches });
 }
@@ -168,7 +169,7 @@ function stateTarget(text: string, seen: Map<string, Set<string>>): AnyProperty 
     }
     const fits =
       (node ?? fact.node) === fact.node && fields.every(([path = '', wanted]) => textAt(value, path) === wanted);
-    return fits ? new Violation(`${fact.node} has ${list}`, fact.ref, fact.ref) : null;
+    return fits ? new Violation({ facts: [fact.ref] }, `${fact.node} has ${list}`) : null;
   };
   return targetOf({
     initial: () => null,

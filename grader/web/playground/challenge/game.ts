@@ -22,7 +22,7 @@ import { choicesOf } from '../../../grading/course/make-world.ts';
 import { type ChallengeWorld, modelCheckOf } from '../../../grading/course/playground.ts';
 import type { ModelCheck } from '../../../grading/course/suite.ts';
 import type { Counterexample } from '../../../grading/judge/report.ts';
-import { counterexampleOf } from '../../../grading/judge/runs/counterexample.ts';
+import { counterexampleOf, picturedFailureOf } from '../../../grading/judge/runs/counterexample.ts';
 import { judgeRun } from '../../../grading/judge/runs/judge-run.ts';
 import { defaultLayout } from '../layout.ts';
 import type { LabManifest } from '../session.ts';
@@ -88,7 +88,8 @@ export class Game {
   position(moves: readonly string[]): Position {
     const { limits, network, nodes, layout = defaultLayout(nodes) } = this.world;
     const { walk, made, refusal } = this.play(moves);
-    const { events } = this.simulate(walk);
+    const replayed = this.simulate(walk);
+    const { events } = replayed;
     const state = new RunState(nodes);
     for (const event of events) state.add(event);
     const waiting = waitingAfter(events, network);
@@ -96,7 +97,7 @@ export class Game {
     const listed = this.stepper.moves(walk).sort((a, b) => placeOf(a) - placeOf(b));
     const moveOf = ({ at }: TraceEvent) => Math.max(0, Math.floor(at / STEP_DURATION) - this.start.steps.length);
     const last = made === 0 ? undefined : events.find((it) => moveOf(it) === made);
-    const picture = state.picture(this.lab.picture, walk.violation);
+    const picture = state.picture(this.lab.picture, picturedFailureOf(replayed));
     const marks = marksIn(this.world, events);
     return {
       moves: moves.slice(0, made),

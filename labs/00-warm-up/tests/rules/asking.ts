@@ -63,13 +63,13 @@ export const lostAskIsSentAgain = property<Asking>({
       if (question.ref === ref || question.answered) return state;
       if (at - question.at > toMicros(waitMax))
         return new Overdue(
-          `${node} waits ${showMs(millisBetween(question.at, at))} before asking ${showName(id)} again.`,
           {
             nodes: [node],
-            duty: `ask ${showName(id)} again`,
+            must: `ask ${showName(id)} again`,
             since: question.ref,
             until: ref,
           },
+          `${node} waits ${showMs(millisBetween(question.at, at))} before asking ${showName(id)} again.`,
         );
       Object.assign(question, { at, ref });
       state.again = true;
@@ -82,7 +82,7 @@ export const lostAskIsSentAgain = property<Asking>({
       const because =
         `${node} has no answer to ${showName(id)}, but does not ask again ` +
         `in the last ${showMs(millisBetween(at, until))} of the run.`;
-      return new Overdue(because, { nodes: [node], duty: `ask ${showName(id)} again`, since: ref });
+      return new Overdue({ nodes: [node], must: `ask ${showName(id)} again`, since: ref }, because);
     }
     return undefined;
   },
@@ -127,9 +127,8 @@ export const messagesPerAnswer = property<Patience>({
       if (question === undefined) return state;
       if (question.answered !== null)
         return new Violation(
+          { facts: [question.answered, ref] },
           `${node} asks ${showName(id)} again, although its answer has arrived.`,
-          question.answered,
-          ref,
         );
       question.asks++;
       if (question.asks > 1) state.again = true;
@@ -138,7 +137,7 @@ export const messagesPerAnswer = property<Patience>({
       const because =
         `${node} sends ask number ${question.asks} for ${showName(id)} ${waited} ms after the request, but ` +
         `once every resendMs = ${state.resendMs} ms is enough.`;
-      return new Violation(because, question.ref, ref);
+      return new Violation({ facts: [question.ref, ref] }, because);
     },
   },
 });

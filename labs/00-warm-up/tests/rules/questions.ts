@@ -36,7 +36,7 @@ export const answeredOnce = property<{ readonly server: NodeId; readonly told: B
       const { id } = value;
       const first = own(state.told, id);
       if (first !== undefined)
-        return new Violation(`${node} reported the answer to ${showName(id)} twice.`, first, ref);
+        return new Violation({ facts: [first, ref] }, `${node} reported the answer to ${showName(id)} twice.`);
       entry(state.told, id, ref);
       return state;
     },
@@ -87,17 +87,22 @@ export const answerMatches = property<{ readonly server: NodeId; readonly open: 
       const { id, ticket } = value;
       const question = own(state.open, id);
       if (question?.node !== node)
-        return new Violation(`${node} reported an answer to ${showName(id)}, which it was never asked.`, ref, ref);
+        return new Violation(
+          { facts: [ref] },
+          `${node} reported an answer to ${showName(id)}, which it was never asked.`,
+        );
       const last = question.arrived.at(-1);
       const reported = `${node} reported ticket ${ticket} for ${showName(id)}`;
       if (last === undefined)
         return new Violation(
+          { facts: [question.ref, ref] },
           `${reported} before receiving any answer to ${showName(id)} from the server.`,
-          question.ref,
-          ref,
         );
       if (!question.tickets[ticket])
-        return new Violation(`${reported}, but the answer that it received says ${last.ticket}.`, last.ref, ref);
+        return new Violation(
+          { facts: [last.ref, ref] },
+          `${reported}, but the answer that it received says ${last.ticket}.`,
+        );
       state.told = true;
       return state;
     },
@@ -139,7 +144,7 @@ export const everyQuestionAnswered = property<{ readonly server: NodeId; readonl
     const [id, { node, at, ref }] = first;
     const more = others.length === 0 ? '' : ` (and ${others.length} more)`;
     const because = `${showName(id)}, which ${node} was asked at ${toMillis(at)} ms, was never answered${more}.`;
-    return new Overdue(because, { nodes: [node], duty: `report the answer to ${showName(id)}`, since: ref });
+    return new Overdue({ nodes: [node], must: `report the answer to ${showName(id)}`, since: ref }, because);
   },
 });
 
@@ -168,7 +173,7 @@ function checkStatus(state: Counts, node: NodeId, ref: Ref, when = ''): Counts |
   const waiting = state.waiting[node] ?? 0;
   if (shown === undefined || shown.waiting === waiting) return state;
   const because = `The status of ${node} shows waiting: ${shown.waiting}${when}, but it should be ${waiting}.`;
-  return new Violation(because, shown.ref, ref);
+  return new Violation({ facts: [shown.ref, ref] }, because);
 }
 
 export const statusCountsQuestions = property<Counts>({

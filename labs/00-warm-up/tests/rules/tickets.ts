@@ -60,23 +60,23 @@ export const executedAtMostOnce = property<Tickets>({
       if (it.type !== 'answer') return state;
       const { id, ticket } = it;
       if (own(state.reached, id) === undefined)
-        return new Violation(`${node} answers ${showName(id)}, which it never received.`, ref, ref);
+        return new Violation({ facts: [ref] }, `${node} answers ${showName(id)}, which it never received.`);
       const before = own(state.given, id);
       if (before !== undefined && before.ticket !== ticket) {
         const gave = `it gave ticket ${before.ticket}, then ticket ${ticket}`;
         const because = `${node} executed ${showName(id)} twice: ${gave}.`;
-        return new Violation(because, before.ref, ref);
+        return new Violation({ facts: [before.ref, ref] }, because);
       }
       const owner = entry(state.owners, ticket, id);
       if (owner !== id) {
         const because = `${node} gave ticket ${ticket} to ${showName(owner)} and again to ${showName(id)}.`;
-        return new Violation(because, own(state.given, owner)?.ref ?? ref, ref);
+        return new Violation({ facts: [own(state.given, owner)?.ref ?? ref, ref] }, because);
       }
       if (before === undefined && ticket > state.questions) {
         const asks = Object.values(state.reached);
         const questions = asks.length === 1 ? 'one question' : `${asks.length} questions`;
         const because = `${node} has reached ticket ${ticket}, but received only ${questions}: a ticket is wasted.`;
-        return new Violation(because, Math.max(...asks), ref);
+        return new Violation({ facts: [Math.max(...asks), ref] }, because);
       }
       const given = entry(state.given, id, { ticket, ref, crashes: state.crashes });
       if (given.crashes < state.crashes) state.remembered = true;

@@ -1,18 +1,18 @@
 /** Building blocks for this lab's tests. A world has clients `c1`, `c2`, … and a server `s`. */
 import {
   type Draw,
+  type Instruction,
   type MessageFilter,
   type NodeId,
   type PlannedWorld,
-  type Step,
-  steps,
+  script,
   textsOf,
   typed,
   type Watch,
   type WorldPlan,
   within,
 } from '#course';
-import { promises } from './domain.ts';
+import { promises } from '../worlds/domain.ts';
 import type { WarmUpTypes } from './protocols.ts';
 
 const { endsWhen, whereMessage, workload } = typed<WarmUpTypes>();
@@ -52,7 +52,7 @@ function withGrace({ plan }: PlannedWorld, grace = graceAfter(plan.healAt ?? 0))
 }
 
 /** The last step of a script whose world leaves time for a slow node. */
-export const end: Step = { kind: 'end' };
+export const end: Instruction = { kind: 'end' };
 
 export const anyPatience = (draw: Draw): number => within(draw, promises.resendMs, 'resendMs');
 
@@ -80,7 +80,7 @@ export function anyWorld(
 export const question = (id: string) => ({ type: 'ask', id });
 
 /** The application asks a client. */
-export const asks = (node: string, id: string) => steps.ask(node, question(id));
+export const asks = (node: string, id: string) => script.ask(node, question(id));
 
 /** Matches a message about the given question, and with the given ticket if there is one. */
 export const about = (id: string, ticket?: number) =>
@@ -102,7 +102,11 @@ export const answered = (client: NodeId, id: string): Watch => ({
 
 /** The server answers the question with a different ticket. */
 export const anyTicketBut = (id: string, ticket: number) =>
-  steps.sent({ from: 's', type: 'answer', where: whereMessage((it) => it.id === id && it.ticket !== ticket) });
+  script.sendsMatching({
+    from: 's',
+    type: 'answer',
+    where: whereMessage((it) => it.id === id && it.ticket !== ticket),
+  });
 
 /** A client reports the answer to the given question. */
-export const reports = (node: string, id: string) => steps.output(node, { type: 'answered', id });
+export const reports = (node: string, id: string) => script.output(node, { type: 'answered', id });

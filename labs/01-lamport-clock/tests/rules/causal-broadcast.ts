@@ -17,7 +17,7 @@ import {
   typed,
   Violation,
 } from '#course';
-import { countsArrivals, earlyDelivery, stuckBroadcast } from './causes/deliveries.ts';
+import { countsArrivals, earlyDelivery, stuckBroadcast } from '../causes/deliveries.ts';
 import { everyEventStamped, oneOutputPerEvent } from './event-outputs.ts';
 import { isPlayed, type VectorTypes } from './protocols.ts';
 import { vectorExactness } from './vector-clock.ts';
@@ -96,7 +96,7 @@ export const causalDelivery = property<Dependencies>({
       const { id, origin } = value;
       const broadcast = own(state.named, id);
       const wrong = (how: string, first: Ref) =>
-        new Violation(`${node} delivers ${showName(id)} from ${origin}${how}.`, first, ref);
+        new Violation({ facts: [first, ref] }, `${node} delivers ${showName(id)} from ${origin}${how}.`);
       if (broadcast?.origin !== origin) return wrong(`, which ${origin} never broadcast`, ref);
       const place = state.nodes.indexOf(origin);
       const here = deliveredAt(state, node);
@@ -154,7 +154,7 @@ export const noNeedlessWait = property<Dependencies>({
         const because =
           `${node}'s ${showName(message.id)} says that ${says} of ${origin}'s broadcasts come before it ` +
           `(\`after\`), but ${node} had delivered ${delivered}.`;
-        return new Violation(because, broadcast.ref, ref);
+        return new Violation({ facts: [broadcast.ref, ref] }, because);
       }
       return state;
     },
@@ -205,7 +205,7 @@ function undelivered({ owed }: Owed): Overdue | undefined {
   if (late === undefined) return undefined;
   const [id, { nodes, ref }] = late;
   const because = `${showName(id)} has still not been delivered at ${nodes.join(', ')} when the run ends.`;
-  return new Overdue(because, { nodes, duty: `deliver ${showName(id)}`, since: ref });
+  return new Overdue({ nodes, must: `deliver ${showName(id)}`, since: ref }, because);
 }
 
 /** For worlds that leave time for a slow process: see `whileDelivering`. */

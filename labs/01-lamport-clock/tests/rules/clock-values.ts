@@ -13,7 +13,7 @@ import {
   typed,
   Violation,
 } from '#course';
-import { arrivalsBetween, notSetForward, setBack, twoClocks } from './causes/readings.ts';
+import { arrivalsBetween, notSetForward, setBack, twoClocks } from '../causes/readings.ts';
 import type { PhysicalTypes } from './protocols.ts';
 import { round, roundDown, tick } from './rounding.ts';
 
@@ -70,7 +70,7 @@ export const neverSetBack = property<{ readonly last: ByProcess; compared: boole
       if (shown.at > last.at) state.compared = true;
       if (shown.time >= last.time - lastBits) return state;
       const because = `The clock of ${shown.node} showed ${round(last.time)} and later shows ${round(shown.time)}.`;
-      return new Violation(because, last.ref, shown.ref);
+      return new Violation({ facts: [last.ref, shown.ref] }, because);
     },
   },
 });
@@ -104,14 +104,14 @@ function wrongRate(state: Running, shown: Reading): Violation | undefined {
     const because =
       `The clock of ${node} showed ${round(last.time)}. ${round(elapsed)} ms later, after a message with T_m + μ = ` +
       `${round(set.time)}, it shows ${round(time)}: it is set too far forward.`;
-    return new Violation(because, set.ref, ref);
+    return new Violation({ facts: [set.ref, ref] }, because);
   }
   const because =
     elapsed === 0
       ? `The clock of ${node} shows ${round(last.time)} and ${round(time)} at the same moment.`
       : `The clock of ${node} advances by ${round(time - last.time)} ms while ${round(elapsed)} ms pass` +
         `${set === undefined ? ' and no message arrives' : ''} (κ = ${optionsAt(state, node).kappa}).`;
-  return new Violation(because, last.ref, ref);
+  return new Violation({ facts: [last.ref, ref] }, because);
 }
 
 export const clockRate = property<Running>({
@@ -159,7 +159,7 @@ function tooEarly(state: Known, shown: Reading, verb: string): Violation | undef
   if (time >= least - tick) return undefined;
   const due = `its clock must show ${roundDown(least)} or more by now (IR2′)`;
   const because = `${node} ${verb} ${round(time)}, although ${due}.`;
-  return new Violation(because, known.ref, ref);
+  return new Violation({ facts: [known.ref, ref] }, because);
 }
 
 const sentTooEarly = (state: Known, { node, at, message, ref }: Facts<PhysicalTypes>['send']) =>
@@ -206,7 +206,7 @@ export const statusShowsClock = property<Running & Known & { readonly status: { 
       const status = state.status[node];
       if (last === undefined || status === undefined || Math.abs(last.time - status) <= tick) return state;
       const because = `${node} reads ${round(last.time)}, but its status still shows ${round(status)}.`;
-      return new Violation(because, last.ref, ref);
+      return new Violation({ facts: [last.ref, ref] }, because);
     },
     deliver: (state, fact) => noteLeast(noteMost(state, fact), fact),
     send: (state, fact) => sentTooEarly(state, fact) ?? state,

@@ -1,7 +1,7 @@
 /** Parts A and C: how a process reports its events. */
 import { eventOf, type Facts, type NodeId, Overdue, type Ref, showName, typed, Violation } from '#course';
 import type { Vector } from '../../messages.ts';
-import { missingEvent, statusDiffers } from './causes/stamps.ts';
+import { missingEvent, statusDiffers } from '../causes/stamps.ts';
 import { describe, type NamedEvent, received, requested, type Stamp, show } from './events.ts';
 import type { LogicalTypes } from './protocols.ts';
 
@@ -58,7 +58,7 @@ export const everyEventStamped = property<{ readonly nodes: readonly NodeId[]; r
     const { node, id, to, ref } = first;
     const because = `${describe(first)} ${to === undefined ? 'was never output' : `sent nothing to ${to}`}.`;
     const duty = to === undefined ? `output the event ${showName(id)}` : `send ${showName(id)} to ${to}`;
-    return new Overdue(because, { nodes: [node], duty, since: ref });
+    return new Overdue({ nodes: [node], must: duty, since: ref }, because);
   },
 });
 
@@ -118,7 +118,7 @@ export const oneOutputPerEvent = property<Accounts>({
       if (event === undefined || place < 0) {
         const name = showName(id);
         const because = `${node} sends ${name} to ${to} without being asked to: every send is a separate event.`;
-        return new Violation(because, event?.ref ?? ref, ref);
+        return new Violation({ facts: [event?.ref ?? ref, ref] }, because);
       }
       event.owed.splice(place, 1);
       return stamped(state, event, stamp, ref);
@@ -131,11 +131,12 @@ export const oneOutputPerEvent = property<Accounts>({
         return clockBetween(state, event, { stamp: output.stamp, ref }) ?? stamped(state, event, output.stamp, ref);
       }
       const said = `The output reports ${describe({ ...output, node })}`;
-      if (event === undefined) return new Violation(`${said}, but no such event happened in this handler.`, ref, ref);
+      if (event === undefined)
+        return new Violation({ facts: [ref] }, `${said}, but no such event happened in this handler.`);
       const because = event.output
         ? `${describe(event)} is a single event, but it is output a second time.`
         : `${said}, but what happened in this handler was ${describe(event)}.`;
-      return new Violation(because, event.ref, ref);
+      return new Violation({ facts: [event.ref, ref] }, because);
     },
     status(state, { node, after }) {
       state.clock[node] = after.time;
@@ -157,7 +158,7 @@ function clockBetween(state: Accounts, event: NamedEvent, next: Stamped): Violat
   const because =
     `The status of ${event.node} shows ${show(clock)} between two events stamped ${show(last.stamp)} and ` +
     `${show(next.stamp)}.`;
-  return new Violation(because, last.ref, next.ref);
+  return new Violation({ facts: [last.ref, next.ref] }, because);
 }
 
 /** The event whose handler the fact belongs to. */
@@ -177,5 +178,5 @@ function stamped(state: Accounts, event: OpenEvent, stamp: Stamp, ref: Ref): Acc
   const first = event.stamped;
   if (String(first.stamp) === String(stamp)) return state;
   const because = `${describe(event)} is one event with two stamps: ${show(first.stamp)} and ${show(stamp)}.`;
-  return new Violation(because, first.ref, ref);
+  return new Violation({ facts: [first.ref, ref] }, because);
 }

@@ -1,7 +1,7 @@
 /** Part B: the order of the requests, and the cost of acquiring the resource. */
 import { type NodeId, type Ref, showName, typed, Violation } from '#course';
 import type { Stamped } from '../../messages.ts';
-import { earlyEntry, extraMessages, twoTimes } from './causes/mutex.ts';
+import { earlyEntry, extraMessages, twoTimes } from '../causes/mutex.ts';
 import type { MutexTypes } from './protocols.ts';
 
 const { cause, property } = typed<MutexTypes>();
@@ -59,7 +59,7 @@ export const grantOrder = property<GrantOrder>({
       const because =
         `${node}'s request ${showName(own.id)} is sent with two times, ${own.time} and ${time}, but it is one ` +
         'event with one T_m.';
-      return new Violation(because, own.ref, ref);
+      return new Violation({ facts: [own.ref, ref] }, because);
     },
     output(state, { node, value, ref }) {
       const { id } = value;
@@ -83,12 +83,12 @@ function inOrder(state: GrantOrder, mine: Stamped & { readonly ref: Ref }): Viol
     state.contested = true;
     if (theirs.time >= mine.time) continue;
     const because = `${granted} before ${process} (T_m = ${theirs.time}), whose request comes first.`;
-    return new Violation(because, theirs.ref, mine.ref);
+    return new Violation({ facts: [theirs.ref, mine.ref] }, because);
   }
   state.last = mine;
   if (last === null || mine.time >= last.time) return undefined;
   const because = `${granted} after ${last.process} (T_m = ${last.time}), although its request comes first.`;
-  return new Violation(because, last.ref, mine.ref);
+  return new Violation({ facts: [last.ref, mine.ref] }, because);
 }
 
 interface Cost {
@@ -127,7 +127,7 @@ export const messagesPerEntry = property<Cost>({
       const because =
         `This is message ${messages} for ${requests} ${requests === 1 ? 'request' : 'requests'} among ` +
         `${others + 1} processes; the limit is 3 × ${others} × ${requests} = ${most}.`;
-      return new Violation(because, state.lastRequest, ref);
+      return new Violation({ facts: [state.lastRequest, ref] }, because);
     },
     output(state) {
       state.granted++;

@@ -1,7 +1,7 @@
 /** Part A: the rules for the outputs and messages of logical clocks. */
 import { type NodeId, type PropertyTest, type Rule, typed, Violation } from '#course';
 import type { Stamped } from '../../messages.ts';
-import { smallStamp } from './causes/stamps.ts';
+import { smallStamp } from '../causes/stamps.ts';
 import { describe, type NamedEvent } from './events.ts';
 import type { ClockTypes } from './protocols.ts';
 
@@ -50,7 +50,10 @@ export const clockCondition = property<ClockState>({
       const event = { time: stamp, node, kind, id, ref };
       if (before !== undefined && stamp <= before.time) {
         const earlier = `${describe(before)}, stamped ${before.time}`;
-        return new Violation(`${earlier}, happened before ${describe(event)}, stamped ${stamp}.`, before.ref, ref);
+        return new Violation(
+          { facts: [before.ref, ref] },
+          `${earlier}, happened before ${describe(event)}, stamped ${stamp}.`,
+        );
       }
       if (before !== undefined && before.node !== node) state.pulled = true;
       state.past[node] = event;

@@ -1,7 +1,7 @@
 /** Part B: what a process reveals about itself, through the times in its messages and through its status. */
 import { type NodeId, own, type Ref, typed, Violation } from '#course';
 import type { MutexStatus } from '../../messages.ts';
-import { clockBehind } from './causes/mutex.ts';
+import { clockBehind } from '../causes/mutex.ts';
 import { grantOrder, messagesPerEntry } from './grant-order.ts';
 import { gc1OneHolder, gc2RequestOrder, gc3EveryRequestGranted } from './mutual-exclusion.ts';
 import type { MutexTypes } from './protocols.ts';
@@ -112,7 +112,10 @@ export const clockAndStatus = property<Accounts>({
       if (isFirstRequest) known.requested = time;
       if (time >= latest) return state;
       const least = `its clock must show ${latest} or more by now`;
-      return new Violation(`${node} sends a message with time ${time}, although ${least}.`, known.ref, ref);
+      return new Violation(
+        { facts: [known.ref, ref] },
+        `${node} sends a message with time ${time}, although ${least}.`,
+      );
     },
     output(state, { node }) {
       Object.assign(state.known[node] ?? {}, { holding: true });
@@ -131,7 +134,7 @@ function wrongStatus(state: Accounts, node: NodeId, ref: Ref): Violation | undef
   if (known === undefined || known.shown === null) return undefined;
   const { time, requested, holding, queue } = known.shown;
   const wrong = (field: string, why: string) =>
-    new Violation(`The status of ${node} shows ${field}, but ${why}.`, known.ref, ref);
+    new Violation({ facts: [known.ref, ref] }, `The status of ${node} shows ${field}, but ${why}.`);
   if (holding !== known.holding)
     return wrong(
       `holding: ${holding}`,

@@ -15,7 +15,7 @@ import {
   typed,
   Violation,
 } from '#course';
-import { lateRound, noReading } from './causes/readings.ts';
+import { lateRound, noReading } from '../causes/readings.ts';
 import { clockRate, neverSetBack, type Reading, statusShowsClock, timePassedOn } from './clock-values.ts';
 import { diameterOf } from './graphs.ts';
 import type { PhysicalTypes } from './protocols.ts';
@@ -88,7 +88,7 @@ export const pc2SkewBound = property<Skew>({
       if (far === undefined) return state;
       const both = `${far.node} reads ${round(far.time)} and ${node} ${round(time)}`;
       const apart = `${round(Math.abs(far.time - time))} ms apart, but the bound is ${round(state.bound)} ms`;
-      return new Violation(`At t = ${toMillis(at)} ms ${both}: ${apart}.`, far.ref, ref);
+      return new Violation({ facts: [far.ref, ref] }, `At t = ${toMillis(at)} ms ${both}: ${apart}.`);
     },
   },
 });
@@ -110,7 +110,7 @@ function silent({ options, sent }: Sent, node: NodeId, to: NodeId, at: Micros, r
         `the first message on every arc is due within τ = ${tau} ms.`
       : `${node} sends nothing to ${to} for ${millisBetween(last.at, at)} ms: ` +
         `a message must be sent on every arc at least once every τ = ${tau} ms.`;
-  return new Violation(because, last?.ref ?? ref, ref);
+  return new Violation({ facts: [last?.ref ?? ref, ref] }, because);
 }
 
 export const sentEveryTau = property<Sent>({
@@ -148,7 +148,7 @@ interface Read {
 }
 
 const unanswered = ({ node, id, ref }: Read, because: string) =>
-  new Overdue(because, { nodes: [node], duty: `answer ${showName(id)}`, since: ref });
+  new Overdue({ nodes: [node], must: `answer ${showName(id)}`, since: ref }, because);
 
 export const everyReadAnswered = property<{ readonly tau: number; open: readonly Read[] }>({
   id: 'every-read-answered',

@@ -15,7 +15,7 @@ import {
   within,
 } from '#course';
 import type { PhysicalOptions } from '../../messages.ts';
-import { promises } from './domain.ts';
+import { promises } from '../worlds/domain.ts';
 import type { Arc } from './graphs.ts';
 import { networkOf, settledAt } from './physical-clock.ts';
 import type { MutexTypes } from './protocols.ts';

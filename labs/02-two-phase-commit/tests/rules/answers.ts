@@ -13,7 +13,7 @@ import {
   Violation,
 } from '#course';
 import type { StableOutput, StableRequest } from '../../messages.ts';
-import { silentAboutLoss } from './causes/disks.ts';
+import { silentAboutLoss } from '../causes/disks.ts';
 import { holding, isLost, onDisk, onPut, type Pages, pagesOf } from './pages.ts';
 import type { StableTypes } from './protocols.ts';
 
@@ -83,7 +83,7 @@ export const disastersAreLost = property<Disasters>({
         output.type === 'value'
           ? `returns ${showValue(output.data)} for page ${wrong}`
           : `says that page ${wrong} is ${says.includes(wrong) ? 'lost' : 'not lost'}`;
-      return new Violation(`${node} ${verdict}: ${holding(pages, wrong)}.`, lost[wrong] ?? ref, ref);
+      return new Violation({ facts: [lost[wrong] ?? ref, ref] }, `${node} ${verdict}: ${holding(pages, wrong)}.`);
     },
     status: (state, { after, ref, node }) =>
       wrongStatus(Object.assign(state, { listed: after.lost }), node, ref) ?? state,
@@ -95,11 +95,11 @@ function wrongStatus({ listed, lost, reported }: Disasters, node: string, ref: R
   const left = Object.entries(reported).find(([page]) => !listed.includes(Number(page)));
   if (left !== undefined) {
     const because = `${node} has reported page ${left[0]} as lost, but its status does not list it.`;
-    return new Violation(because, left[1], ref);
+    return new Violation({ facts: [left[1], ref] }, because);
   }
   const wrong = listed.find((page) => lost[page] === undefined);
   if (wrong === undefined) return undefined;
-  return new Violation(`The status of ${node} lists page ${wrong} as lost, which it is not.`, ref, ref);
+  return new Violation({ facts: [ref] }, `The status of ${node} lists page ${wrong} as lost, which it is not.`);
 }
 
 interface Answers {
@@ -151,7 +151,7 @@ export const everyRequestAnswered = property<Answers>({
     if (left === undefined) return undefined;
     const { node, request, ref } = left;
     const because = `The request ${showName(request.id)} (${request.type}) was never answered.`;
-    return new Overdue(because, { nodes: [node], duty: `answer ${showName(request.id)}`, since: ref });
+    return new Overdue({ nodes: [node], must: `answer ${showName(request.id)}`, since: ref }, because);
   },
 });
 
@@ -166,7 +166,7 @@ export const answeredAtOnce = property<Answers>({
   lecture: 'stable-storage',
   kind: 'eventually',
   ...answers,
-  missing: ({ odd }) => odd && new Violation(odd.because, odd.ref, odd.ref),
+  missing: ({ odd }) => odd && new Violation({ facts: [odd.ref] }, odd.because),
 });
 
 function fits(request: StableRequest, output: StableOutput): boolean {

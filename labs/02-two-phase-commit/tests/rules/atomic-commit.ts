@@ -10,8 +10,8 @@ import {
   decidesAlone,
   forgetsAcknowledged,
   votesAfterRefusing,
-} from './causes/decisions.ts';
-import { finding } from './causes/story.ts';
+} from '../causes/decisions.ts';
+import { finding } from '../causes/story.ts';
 import { type ByNode, type ByTx, commitIn, done, newsIn, type Tx, type Work } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
 
@@ -49,7 +49,7 @@ export const ac1Agreement = property<Agreement>({
       state.exercised = true;
       if (first.outcome === outcome) return state;
       const because = `${first.node} has ${done(first.outcome)} ${showName(tx)}, but ${node} has ${done(outcome)} it.`;
-      return new Violation(because, first.ref, ref);
+      return new Violation({ facts: [first.ref, ref] }, because);
     },
   },
 });
@@ -102,7 +102,7 @@ function reported(state: Reversal, node: NodeId, tx: Tx, word: string, ref: Ref)
   if (before !== undefined && before.word !== word && (decides || before.sure)) {
     const because = `${node} says that ${showName(tx)} is ${word}, after reporting it as ${before.word}`;
     const excuse = decides ? '' : '; no crash could have made it forget that';
-    return new Violation(`${because}${excuse}.`, before.ref, ref);
+    return new Violation({ facts: [before.ref, ref] }, `${because}${excuse}.`);
   }
   if (!decides) return state;
   state.exercised = true;
@@ -161,7 +161,10 @@ export const ac3AllVotedYes = property<AllYes>({
       if (vote === 'no') return state;
       const refused = own(state.refused[node], tx);
       if (refused !== undefined && !own(state.voted, tx)?.[node])
-        return new Violation(`${node} votes ${vote} on ${showName(tx)}, which it was told to refuse.`, refused, ref);
+        return new Violation(
+          { facts: [refused, ref] },
+          `${node} votes ${vote} on ${showName(tx)}, which it was told to refuse.`,
+        );
       entry(state.voted, tx, {})[node] = true;
       return state;
     },
@@ -176,14 +179,13 @@ function commits(state: AllYes, node: NodeId, tx: Tx | undefined, ref: Ref): All
   if (tx === undefined) return state;
   const begun = own(state.begun, tx);
   if (begun === undefined)
-    return new Violation(`${node} says that ${showName(tx)} is committed, but it was never begun.`, ref, ref);
+    return new Violation({ facts: [ref] }, `${node} says that ${showName(tx)} is committed, but it was never begun.`);
   const participants = Object.keys(begun.work);
   const missing = participants.filter((participant) => !own(state.voted, tx)?.[participant]).join(' and ');
   if (missing !== '')
     return new Violation(
+      { facts: [begun.ref, ref] },
       `${node} says that ${showName(tx)} is committed, but ${missing} never voted yes.`,
-      begun.ref,
-      ref,
     );
   if (participants.length > 1) state.exercised = true;
   return state;

@@ -5,7 +5,7 @@
 
 import { entry, type Facts, type Loose, listOf, type NodeId, own, type Ref, showName, typed, Violation } from '#course';
 import type { Balances, CommitMessage, Op } from '../../messages.ts';
-import { wrongBalance } from './causes/decisions.ts';
+import { wrongBalance } from '../causes/decisions.ts';
 import {
   type ByNode,
   type ByTx,
@@ -90,9 +90,8 @@ export const trueBalances = property<Ledger>({
       for (const [account, found] of Object.entries(reads)) {
         if (!own(own(state.voted, tx), account)?.includes(found))
           return new Violation(
+            { facts: [ref] },
             `${node} reports that ${showName(tx)} read ${found} in ${showName(account)}, but no vote reported that.`,
-            ref,
-            ref,
           );
       }
       return state;
@@ -142,7 +141,7 @@ function shown(state: Ledger, fact: Facts<CommitTypes>['status']): Ledger | Viol
     const because =
       `The balance of ${showName(account)} is ${balance}, not ${sum}: ` +
       `it started at ${own(opening, account)}, and ${work}${except}.`;
-    return new Violation(because, own(committed, added.at(-1)?.id ?? '') ?? ref, ref);
+    return new Violation({ facts: [own(committed, added.at(-1)?.id ?? '') ?? ref, ref] }, because);
   }
   state.balances[node] = expected;
   return state;
@@ -161,7 +160,7 @@ function voted(state: Ledger, node: NodeId, { tx, vote, read }: VoteMessage, ref
     const because =
       `${node} votes ${vote} on ${showName(tx)}, which adds ${op.amount} to ${showName(op.account)} ` +
       `when its balance is ${balance}.`;
-    return new Violation(because, ref, ref);
+    return new Violation({ facts: [ref] }, because);
   }
   for (const [account, value] of Object.entries(read)) {
     const values = entry(entry(state.voted, tx, {}), account, []);
@@ -171,7 +170,7 @@ function voted(state: Ledger, node: NodeId, { tx, vote, read }: VoteMessage, ref
         `${node} votes on ${showName(tx)} and reports ${value} for ${showName(account)}, ` +
         'but the committed work and the earlier ops of ' +
         `${showName(tx)} give ${now.get(account) ?? 'no read of that account'}.`;
-      return new Violation(because, ref, ref);
+      return new Violation({ facts: [ref] }, because);
     }
     values.push(value);
   }
@@ -218,6 +217,6 @@ export const moneyConserved = property<Money>({
     const now = sumOf(balances);
     const then = sumOf(opening);
     if (now === then) return undefined;
-    return new Violation(`The bank now has ${now} in total, but it started with ${then}.`, changed, changed);
+    return new Violation({ facts: [changed] }, `The bank now has ${now} in total, but it started with ${then}.`);
   },
 });

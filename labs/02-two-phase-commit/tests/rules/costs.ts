@@ -5,8 +5,8 @@
 
 import { entry, type NodeId, own, type Property, type Ref, showName, typed, Violation } from '#course';
 import type { Vote } from '../../messages.ts';
-import { needlessForce, needlessMessage } from './causes/costs.ts';
-import { finding } from './causes/story.ts';
+import { needlessForce, needlessMessage } from '../causes/costs.ts';
+import { finding } from '../causes/story.ts';
 import { type ByTx, coordinatorIn, recordOf, type Tx, type Work, writersOf } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
 
@@ -113,7 +113,7 @@ const atMost = (
           `${fateOf(cost)} and takes ${refs.length} ` +
           `${refs.length === 1 ? what.slice(0, -1) : what}; the limit is ${enough}.` +
           (what === 'messages' ? allowanceIn(cost) : '');
-        return new Violation(because, first, tooMany);
+        return new Violation({ facts: [first, tooMany] }, because);
       }
       return undefined;
     },
@@ -181,9 +181,8 @@ export const acknowledgesToCoordinator = property<{ readonly coordinator: NodeId
       if (message.type !== 'acknowledge') return state;
       if (to === state.coordinator) return Object.assign(state, { exercised: true });
       return new Violation(
+        { facts: [ref] },
         `${node} acknowledges ${showName(message.tx)} to ${to}, which is not the coordinator.`,
-        ref,
-        ref,
       );
     },
   },

@@ -5,17 +5,17 @@
 import {
   type Draw,
   type Fault,
+  type Instruction,
   type Mixture,
   type NodePlan,
   type PlannedWorld,
-  type Step,
+  script,
   sharesOf,
-  steps,
   textsOf,
   within,
 } from '#course';
 import type { StableOptions, StableRequest } from '../../messages.ts';
-import { promises, usual } from './domain.ts';
+import { promises, usual } from '../worlds/domain.ts';
 
 type Disks = NonNullable<NodePlan['disk']>;
 
@@ -39,9 +39,13 @@ export const get = (id: string, page: number): StableRequest => ({ type: 'get', 
 export const cleanup = (id: string): StableRequest => ({ type: 'cleanup', id });
 
 /** Sends a request and waits for its answer. */
-export const ask = (request: StableRequest): Step[] => [
-  steps.ask('d1', request),
-  steps.expect(steps.output('d1', { id: request.id }), 10, `The request ${request.id} was not answered within 10 ms.`),
+export const ask = (request: StableRequest): Instruction[] => [
+  script.ask('d1', request),
+  script.expect(
+    script.output('d1', { id: request.id }),
+    10,
+    `The request ${request.id} was not answered within 10 ms.`,
+  ),
 ];
 
 /** The maximum for each kind of fault. An omitted kind never occurs. Counts are for the whole run. */

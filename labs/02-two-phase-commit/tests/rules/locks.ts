@@ -1,7 +1,7 @@
 /** A participant holds its locks until it knows the decision. */
 
 import { entry, type NodeId, own, showName, typed, Violation } from '#course';
-import { lockIgnored } from './causes/decisions.ts';
+import { lockIgnored } from '../causes/decisions.ts';
 import {
   type ByNode,
   type ByTx,
@@ -66,7 +66,7 @@ export const locksUntilDecided = property<Locks>({
         const because =
           `${node} votes ${vote} on ${showName(tx)}, which touches ${showName(common)}, ` +
           `but ${showName(other)} touches it too and is prepared here and undecided.`;
-        return new Violation(because, since, ref);
+        return new Violation({ facts: [since, ref] }, because);
       }
       return yesVotes.send(state, fact);
     },

@@ -1,8 +1,8 @@
 /** AC4: in the absence of faults, a transaction is committed. */
 
 import { entry, type Fold, type NodeId, Overdue, own, type Ref, showName, showValue, typed } from '#course';
-import { finding } from './causes/story.ts';
-import { abortedNeedlessly, whyUndecided } from './causes/waits.ts';
+import { finding } from '../causes/story.ts';
+import { abortedNeedlessly, whyUndecided } from '../causes/waits.ts';
 import { type ByTx, coordinatorIn, delayIn, deltas, patience, settle, type Work, writersOf } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
 import { noLongWaits } from './waits.ts';
@@ -76,7 +76,7 @@ function tooSlow(state: NoFailures, isTooLong: (time: number) => boolean, words:
     const because =
       `Transaction ${showValue(tx)} began long after the last fault, on accounts that no other transaction needs, ` +
       `but ${slow.join(', ')} ${words}.`;
-    return new Overdue(because, { nodes: slow, duty: `commit ${showName(tx)}`, since: ref });
+    return new Overdue({ nodes: slow, must: `commit ${showName(tx)}`, since: ref }, because);
   }
   return undefined;
 }

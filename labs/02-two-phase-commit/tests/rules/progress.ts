@@ -14,9 +14,9 @@ import {
   Violation,
 } from '#course';
 import type { Outcome } from '../../messages.ts';
-import { decidesAlone } from './causes/decisions.ts';
-import { finding } from './causes/story.ts';
-import { notAsked, whyUndecided } from './causes/waits.ts';
+import { decidesAlone } from '../causes/decisions.ts';
+import { finding } from '../causes/story.ts';
+import { notAsked, whyUndecided } from '../causes/waits.ts';
 import { type ByTx, coordinatorIn, delayIn, done, newsIn, settle, type Work, writersOf } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
 
@@ -109,11 +109,14 @@ const inDoubt = ({ work, voted, decided, lost }: Doubts) =>
   });
 
 const undecided = ({ requests }: Doubts, node: NodeId, tx: string, because: string) =>
-  new Overdue(because, {
-    nodes: [node],
-    duty: `report the outcome of ${showName(tx)}`,
-    since: own(requests, tx) ?? 'start',
-  });
+  new Overdue(
+    {
+      nodes: [node],
+      must: `report the outcome of ${showName(tx)}`,
+      since: own(requests, tx) ?? 'start',
+    },
+    because,
+  );
 
 /** The coordinator need not report a transaction if it crashed before anything was recorded. */
 export const ac5EverybodyDecides = property<Doubts>({
@@ -161,7 +164,7 @@ function unnamedWriter({ work }: Doubts, fact: Facts<CommitTypes>['send']): Viol
   const because =
     `${unnamed} has an add in ${showName(message.tx)}, ` +
     `but the prepare for ${to} does not list it among the writers.`;
-  return new Violation(because, ref, ref);
+  return new Violation({ facts: [ref] }, because);
 }
 
 /** For worlds in which all participants are up at the end, and the coordinator may never restart. */

@@ -16,8 +16,8 @@ import {
   Violation,
 } from '#course';
 import type { CommitMessage } from '../../messages.ts';
-import { recordNotDurable } from './causes/decisions.ts';
-import { finding } from './causes/story.ts';
+import { recordNotDurable } from '../causes/decisions.ts';
+import { finding } from '../causes/story.ts';
 import { type ByTx, commitIn, coordinatorIn, isPlayed, recordOf, type Tx, writersOf } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
 
@@ -98,7 +98,7 @@ const recordFirst = (
     const { state, node } = said;
     const tx = recorded(said);
     if (tx === undefined || isPlayed(node)) return state;
-    if (!hasRecords(state, node, tx, count)) return new Violation(because(node, tx), ref, ref);
+    if (!hasRecords(state, node, tx, count)) return new Violation({ facts: [ref] }, because(node, tx));
     state.exercised = true;
     return state;
   };

@@ -66,7 +66,7 @@ function wrongStatus(state: Statuses, fact: Facts<CommitTypes>['status']): Viola
   if (locks === undefined) return undefined; // not a participant's
   const open = state.open[node] ?? {};
   const opening = state.opening[node] ?? {};
-  const wrong = (what: string, first = ref) => new Violation(`The status of ${node} ${what}.`, first, ref);
+  const wrong = (what: string, first = ref) => new Violation({ facts: [first, ref] }, `The status of ${node} ${what}.`);
   for (const account in opening)
     if (own(balances, account) === undefined) return wrong(`does not show the balance of ${showName(account)}`);
   for (const account in balances)
@@ -136,9 +136,8 @@ const reads = (rule: Rule, isFirst: boolean) =>
         const left = unreported(state, tx, [node], read);
         if (left === undefined) return state;
         return new Violation(
+          { facts: [ref] },
           `${node} votes ${vote} on ${showName(tx)}, but omits the result of its read of ${showName(left)}.`,
-          ref,
-          ref,
         );
       },
       output(state, { node, value, ref }) {
@@ -152,7 +151,7 @@ const reads = (rule: Rule, isFirst: boolean) =>
         if (left === undefined) return state;
         const omitted = `its read of ${showName(left)}`;
         const because = `${node} reports the commit of ${showName(tx)}, but not the result of ${omitted}.`;
-        return new Violation(because, begun ?? ref, ref);
+        return new Violation({ facts: [begun ?? ref, ref] }, because);
       },
     },
   });
@@ -229,12 +228,14 @@ export const sameVoteAgain = property<Votes>({
       const since = own(state.open[node], tx);
       const before = own(state.decided[node], tx);
       if (vote === 'no' && since !== undefined)
-        return new Violation(`${node} votes no on ${showName(tx)}, which has its yes and is undecided.`, since, ref);
+        return new Violation(
+          { facts: [since, ref] },
+          `${node} votes no on ${showName(tx)}, which has its yes and is undecided.`,
+        );
       if (before !== undefined && (vote === 'yes' || before.outcome === 'commit'))
         return new Violation(
+          { facts: [before.ref, ref] },
           `${node} votes ${vote} on ${showName(tx)}, which it has ${done(before.outcome)}.`,
-          before.ref,
-          ref,
         );
       state.exercised ||= vote === 'yes';
       return yesVotes.send(state, fact);

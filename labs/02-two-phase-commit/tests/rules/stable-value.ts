@@ -1,7 +1,7 @@
 /** Part A: what stable storage promises. */
 
 import { type Facts, type Json, own, type Ref, showValue, typed, Violation } from '#course';
-import { falselyLost, wrongValue } from './causes/disks.ts';
+import { falselyLost, wrongValue } from '../causes/disks.ts';
 import { holding, isLost, onDisk, onPut, type Pages, repairTimeIn } from './pages.ts';
 import type { StableTypes } from './protocols.ts';
 
@@ -41,7 +41,7 @@ function onValue(state: Values, page: number, data: Json, { node, ref }: Facts['
   if (!allowed.includes(data)) {
     const words = allowed.map(showValue).join(' or ');
     const because = `${node} returns ${showValue(data)} for page ${page}, which should hold ${words}.`;
-    return new Violation(because, since[page] ?? ref, ref);
+    return new Violation({ facts: [since[page] ?? ref, ref] }, because);
   }
   if (allowed.length > 1) {
     state.exercised = true;
@@ -96,7 +96,7 @@ export const stableValue = property<Values>({
         const page = (output.type === 'lost' ? [output.page] : output.lost).find((it) => !struck[it]);
         if (page === undefined) return state;
         const because = `${node} says that page ${page} is lost, but there was no disaster: ${holding(pages, page)}.`;
-        return new Violation(because, since[page] ?? ref, ref);
+        return new Violation({ facts: [since[page] ?? ref, ref] }, because);
       }
       const put = own(open, output.id);
       if (put === undefined) return state;

@@ -16,7 +16,7 @@ import {
   within,
 } from '#course';
 import type { Balances, CoordinatorRequest, Op, ParticipantRequest } from '../../messages.ts';
-import { promises, usual } from './domain.ts';
+import { promises, usual } from '../worlds/domain.ts';
 import { settle, type Work } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
 import { add, bankOf, begin, isOf, read } from './worlds.ts';

@@ -1,8 +1,8 @@
 /** How long a process may wait before it acts. Only for worlds in which no node pauses. */
 
 import { entry, type NodeId, Overdue, type Ref, type Rule, showName, typed } from '#course';
-import { finding } from './causes/story.ts';
-import { notAsked, whyUndecided } from './causes/waits.ts';
+import { finding } from '../causes/story.ts';
+import { notAsked, whyUndecided } from '../causes/waits.ts';
 import {
   type ByTx,
   coordinatorIn,
@@ -60,7 +60,7 @@ export const decidesInTime = property<Collecting>({
       state.exercised = true;
       if (at <= begun.at + (patience + 0.5) * state.delay) return state;
       const because = `${node} takes more than ${deltas(patience, state.delay)} to decide ${showName(tx)}.`;
-      return new Overdue(because, { nodes: [node], duty: `decide ${showName(tx)}`, since: begun.ref, until: ref });
+      return new Overdue({ nodes: [node], must: `decide ${showName(tx)}`, since: begun.ref, until: ref }, because);
     },
   },
 });
@@ -119,7 +119,7 @@ const asks = (fellowsOf: (work: Work) => NodeId[]) =>
         if (late !== undefined) {
           const limit = deltas(patience, state.delay);
           const because = `${node} is in doubt about ${showName(tx)}, but has not asked ${late.to} for ${limit}.`;
-          return new Overdue(because, { nodes: [node], duty: `ask ${late.to} about ${showName(tx)}`, since: late.ref });
+          return new Overdue({ nodes: [node], must: `ask ${late.to} about ${showName(tx)}`, since: late.ref }, because);
         }
         const asked = questions.find((it) => it.to === to);
         if (type !== 'inquire' || asked === undefined) return state;

@@ -2,7 +2,7 @@
  * Building blocks for the scripts of parts B and C: the bank and its transactions. The worlds for storms are in
  * `storms.ts`.
  */
-import { type NodeId, type NodePlan, type PlannedWorld, type Step, steps, typed, type Watch } from '#course';
+import { type Instruction, type NodeId, type NodePlan, type PlannedWorld, script, typed, type Watch } from '#course';
 import type { Balances, CommitOptions, CoordinatorRequest, Op, Outcome } from '../../messages.ts';
 import type { Tx, Work } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
@@ -55,11 +55,11 @@ export function transfer(amount: number, ...accounts: readonly string[]): Work {
 }
 
 /** The application begins a transaction. */
-export const begins = (tx: Tx, work: Work): Step => steps.ask('c', begin(tx, work));
+export const begins = (tx: Tx, work: Work): Instruction => script.ask('c', begin(tx, work));
 
 /** The node outputs this outcome for the transaction, or any outcome if none is given. */
 export const decides = (node: NodeId, tx: Tx, outcome?: Outcome): Watch =>
-  steps.output(node, { type: node === 'c' ? 'outcome' : 'decided', tx, ...(outcome !== undefined && { outcome }) });
+  script.output(node, { type: node === 'c' ? 'outcome' : 'decided', tx, ...(outcome !== undefined && { outcome }) });
 
 /** For `where`. */
 export const isOf = (tx: Tx) => whereMessage((message) => message.tx === tx);
@@ -71,22 +71,22 @@ export const expectDecided = (
   tx: Tx,
   delays: number,
   outcome?: Outcome,
-): Step[] =>
+): Instruction[] =>
   nodes.map((node) => {
     const limit = `${delays}Δ (${delays * delay} ms)`;
     const sentence = `${why}, but ${node} did not report the ${outcome ?? 'outcome'} of ${tx} within ${limit}.`;
-    return steps.expect(decides(node, tx, outcome), delays * delay, sentence);
+    return script.expect(decides(node, tx, outcome), delays * delay, sentence);
   });
 
 /** A precondition: the test needs a commit before it can start. */
-export const givenCommit = (node: NodeId, tx: Tx, delays: number): Step =>
-  steps.given(decides(node, tx, 'commit'), delays * delay, `${node} did not report the commit of ${tx} in time.`);
+export const givenCommit = (node: NodeId, tx: Tx, delays: number): Instruction =>
+  script.assume(decides(node, tx, 'commit'), delays * delay, `${node} did not report the commit of ${tx} in time.`);
 
 /** For `where`. */
 export const isYes = whereMessage(({ vote }) => vote === 'yes');
 
 /** A precondition: the node's yes reaches the coordinator. */
-export const givenYes = (node: NodeId): Step => {
+export const givenYes = (node: NodeId): Instruction => {
   const sentence = `No yes from ${node} reached c in time.`;
-  return steps.given(steps.delivered({ from: node, to: 'c', type: 'vote', where: isYes }), 20 * delay, sentence);
+  return script.assume(script.delivered({ from: node, to: 'c', type: 'vote', where: isYes }), 20 * delay, sentence);
 };

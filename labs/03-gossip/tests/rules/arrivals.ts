@@ -50,7 +50,7 @@ export const newsIsStored = (rule: Rule) =>
         if (reached >= arrived.stamp.time) return state;
         const has = `${named(output)}${output.stamp === null ? '' : ` with stamp ${show(output.stamp)}`}`;
         const because = `${node} received ${named(arrived)} with stamp ${show(arrived.stamp)}, but now has ${has}.`;
-        return new Violation(because, arrived.ref, ref);
+        return new Violation({ facts: [arrived.ref, ref] }, because);
       },
     },
   });

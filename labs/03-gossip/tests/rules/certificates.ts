@@ -15,8 +15,8 @@ import {
   Violation,
 } from '#course';
 import type { CertificateOptions, Entry, Stamp } from '../../messages.ts';
-import { itemBlocked, wrongAwakening } from './causes/certificates.ts';
-import { finding } from './causes/runs.ts';
+import { itemBlocked, wrongAwakening } from '../causes/certificates.ts';
+import { finding } from '../causes/runs.ts';
 import { compare, entriesOf, table } from './entries.ts';
 import { type CertificateTypes, isScripted } from './protocols.ts';
 
@@ -169,7 +169,7 @@ export const certificatesExpire = property<Lives>({
       const count = status.certificates + status.dormant;
       const left = several(count, 'death certificate');
       const because = `${node} still counts ${left}, ${age} ms after the last activation.`;
-      return count === 0 ? state : new Violation(because, state.ref, ref);
+      return count === 0 ? state : new Violation({ facts: [state.ref, ref] }, because);
     },
   },
 });
@@ -207,15 +207,14 @@ export const certificatesOnTime = property<Lives>({
         const because = `${node} sends a death certificate for ${showName(key)} that was activated at ${activated} ms`;
         if (now > activated + tau1 + grace)
           return new Violation(
+            { facts: [state.ref, ref] },
             `${because}, but it is now ${Math.floor(now)} ms, and τ₁ is ${tau1} ms.`,
-            state.ref,
-            ref,
           );
         if ((state.moments[key] ?? []).some((it) => Math.abs(it - activated) <= grace)) continue;
         const nothing =
           `at that time no site was asked to delete ${showName(key)}, ` +
           `and no older item ${showName(key)} reached a site after τ₁`;
-        return new Violation(`${because}: ${nothing}.`, state.ref, ref);
+        return new Violation({ facts: [state.ref, ref] }, `${because}: ${nothing}.`);
       }
       return state;
     },
@@ -239,7 +238,7 @@ export const certificatesOnTime = property<Lives>({
           `The sites' dormant certificates add up to at least ${state.dormant}, but r is ${retention}, so the ` +
             `deletions in this run allow at most ${retention * state.deletions}.`,
       ].filter((it) => it !== false);
-      return because === undefined ? state : new Violation(because, state.ref, ref);
+      return because === undefined ? state : new Violation({ facts: [state.ref, ref] }, because);
     },
   },
 });

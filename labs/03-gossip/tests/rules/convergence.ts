@@ -12,9 +12,9 @@ import {
   typed,
   Violation,
 } from '#course';
-import { certificateNotKeptAnywhere, certificateRestamped } from './causes/certificates.ts';
-import { entryNotKept, exchangesStop, notExchanged, notMailed, sumsCollide } from './causes/exchanges.ts';
-import { finding } from './causes/runs.ts';
+import { certificateNotKeptAnywhere, certificateRestamped } from '../causes/certificates.ts';
+import { entryNotKept, exchangesStop, notExchanged, notMailed, sumsCollide } from '../causes/exchanges.ts';
+import { finding } from '../causes/runs.ts';
 import { type Change, changeOf, compare, isSame, named, show, type Told, table, toldBy } from './entries.ts';
 import { type GossipTypes, isScripted } from './protocols.ts';
 
@@ -247,11 +247,14 @@ function behind(state: Ending): Overdue | undefined {
   const outcome = outcomesOf(state).find(({ told, last }) => !matches(told, last) && !state.overwritten[last.key]);
   if (outcome === undefined) return undefined;
   const { node, last } = outcome;
-  return new Overdue(explained(outcome) + aboutSums(state, outcome), {
-    nodes: [node],
-    duty: `learn the latest entry for ${showName(last.key)}`,
-    since: last.since,
-  });
+  return new Overdue(
+    {
+      nodes: [node],
+      must: `learn the latest entry for ${showName(last.key)}`,
+      since: last.since,
+    },
+    explained(outcome) + aboutSums(state, outcome),
+  );
 }
 
 function unanswered({ nodes, owed, answers }: Ending): Overdue | undefined {
@@ -259,12 +262,12 @@ function unanswered({ nodes, owed, answers }: Ending): Overdue | undefined {
     const [change] = Object.values(owed[node] ?? {});
     if (change !== undefined) {
       const because = `${node} received request ${showName(change.id)}, but never output updated.`;
-      return new Overdue(because, { nodes: [node], duty: `answer ${showName(change.id)}`, since: change.ref });
+      return new Overdue({ nodes: [node], must: `answer ${showName(change.id)}`, since: change.ref }, because);
     }
     const [key, get] = Object.entries(answers[node] ?? {}).find(([, { told }]) => told === undefined) ?? [];
     if (get !== undefined) {
       const because = `${node} never answered the get for ${showName(key ?? '')}.`;
-      return new Overdue(because, { nodes: [node], duty: `answer ${showName(get.id)}`, since: get.ref });
+      return new Overdue({ nodes: [node], must: `answer ${showName(get.id)}`, since: get.ref }, because);
     }
   }
   return undefined;
@@ -298,7 +301,7 @@ function lasting(change: 'a deletion' | 'an update', about: Rule) {
     exercised: (state) => covered(state).length > 0,
     atEnd(state) {
       const lost = covered(state).find(({ told, last }) => !state.latest[last.key]?.some((it) => matches(told, it)));
-      return lost && new Violation(explained(lost) + aboutAwakening(state, lost), lost.ref, lost.ref);
+      return lost && new Violation({ facts: [lost.ref] }, explained(lost) + aboutAwakening(state, lost));
     },
   });
 }

@@ -4,8 +4,8 @@
  */
 
 import { entry, type Facts, type NodeId, type Ref, showName, typed, Violation } from '#course';
-import { olderEntryWins, rolledBackByRestart, stampTooEarly } from './causes/copies.ts';
-import { finding } from './causes/runs.ts';
+import { olderEntryWins, rolledBackByRestart, stampTooEarly } from '../causes/copies.ts';
+import { finding } from '../causes/runs.ts';
 import {
   type Change,
   changeOf,
@@ -96,7 +96,10 @@ export const nothingRolledBack = property<Outputs>({
       const held = state.held[node]?.[output.key];
       if (held === undefined) return state;
       const none = named({ key: output.key, value: null });
-      return new Violation(`${node} answers that it has ${none}; it had stored ${named(held)}.`, held.ref, ref);
+      return new Violation(
+        { facts: [held.ref, ref] },
+        `${node} answers that it has ${none}; it had stored ${named(held)}.`,
+      );
     },
   },
 });
@@ -111,7 +114,7 @@ function advance(state: Outputs, told: Told, { node, ref, value: output }: Outpu
   const now = show(told.stamp);
   const violation = (rest: string, before = held.ref) => {
     const has = `${node} ${output.type === 'value' ? 'answers' : 'stores'} ${named(told)} with stamp ${now}`;
-    return new Violation(`${has}; it already had ${named(held)} with ${rest}.`, before, ref);
+    return new Violation({ facts: [before, ref] }, `${has}; it already had ${named(held)} with ${rest}.`);
   };
   if (old === now) return violation('the same stamp: two entries with one stamp, see `stamps-rise`');
   if (told.stamp.time < held.stamp.time) return violation(`stamp ${old}`);
@@ -162,7 +165,7 @@ export const stampsRise = property<Stamps>({
         if (stamp.site !== node) {
           const name = showName(id);
           const because = `${node} gives its update ${name} the stamp ${show(stamp)}, which names another site.`;
-          return new Violation(because, change.ref, ref);
+          return new Violation({ facts: [change.ref, ref] }, because);
         }
         const told = { key: change.key, value: change.value, stamp };
         return usedTwice(state, told, fact) ?? notLater(state, told, fact) ?? state;
@@ -190,7 +193,7 @@ function notLater({ held }: Stamps, told: Told, { node, ref }: Output): Violatio
   const because =
     `${node} gives ${named(told)} the stamp ${show(told.stamp)}, which is not later than ${show(before.stamp)} of ` +
     `its previous entry (${described(before)}).`;
-  return new Violation(because, before.ref, ref);
+  return new Violation({ facts: [before.ref, ref] }, because);
 }
 
 /** Looks only at the site that issued the stamp, because others may have altered the entry (see `nothing-invented`). */
@@ -203,7 +206,7 @@ function usedTwice(
   const before = entry(used, `${key} ${show(stamp)}`, { key, value, stamp, ref });
   if (before.value === value) return undefined;
   const because = `The stamp ${show(stamp)} is assigned twice: to ${named(before)} and to ${named({ key, value })}.`;
-  return new Violation(because, before.ref, ref);
+  return new Violation({ facts: [before.ref, ref] }, because);
 }
 
 interface Order extends Copies {
@@ -227,7 +230,7 @@ export const stampsInOrder = property<Order>({
         if (other.id === output.id) return state;
         const updates = `updates ${showName(other.id)} and ${showName(output.id)}`;
         const because = `The stamp ${show(stamp)} is assigned twice: to ${updates}.`;
-        return new Violation(because, other.ref, ref);
+        return new Violation({ facts: [other.ref, ref] }, because);
       }
       const site = state.held[node] ?? {};
       const held = site[output.key];
@@ -237,7 +240,7 @@ export const stampsInOrder = property<Order>({
       const because =
         `${node} replaces the stamp ${show(held.stamp)} with ${show(stamp)}, but the times are equal, and ` +
         `${held.stamp.site} comes later in \`nodes\`.`;
-      return new Violation(because, held.ref, ref);
+      return new Violation({ facts: [held.ref, ref] }, because);
     },
   },
 });

@@ -12,8 +12,8 @@ import {
   typed,
   Violation,
 } from '#course';
-import { cyclesTooShort, exchangesStop } from './causes/exchanges.ts';
-import { finding } from './causes/runs.ts';
+import { cyclesTooShort, exchangesStop } from '../causes/exchanges.ts';
+import { finding } from '../causes/runs.ts';
 import { ruleOf, table } from './entries.ts';
 import type { CycleTypes } from './protocols.ts';
 
@@ -80,7 +80,7 @@ const beginnings = (rule: Rule, isExact: boolean) =>
             `${node} has not started an exchange for ${Math.floor(idle)} ${unitOf(state)}s; ` +
             `it should start one ${often(state.every)}.`;
           const since = site.begun === 0 ? 'start' : site.ref;
-          return new Overdue(because, { nodes: [node], duty: 'start an exchange', since });
+          return new Overdue({ nodes: [node], must: 'start an exchange', since }, because);
         }
         if (request.type === 'cycle') site.cycles++;
         else site.event = eventOf(ref);
@@ -111,7 +111,7 @@ const beginnings = (rule: Rule, isExact: boolean) =>
             : site.begun >= many && left !== undefined
               ? `${node} has started ${site.begun} exchanges, but none with ${left}.`
               : undefined;
-        return because === undefined || !isExact ? state : new Violation(because, before, ref);
+        return because === undefined || !isExact ? state : new Violation({ facts: [before, ref] }, because);
       },
     },
   });

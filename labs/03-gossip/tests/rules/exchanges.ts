@@ -1,8 +1,8 @@
 /** What sites may send: mail (part A), exchanges (part B), and the exchanges that back up rumours (part C). */
 
 import { type NodeId, type Ref, type Rule, typed, Violation } from '#course';
-import { entryNotKept, needlessContents, notExchanged, sumsCollide, wrongDirection } from './causes/exchanges.ts';
-import { finding } from './causes/runs.ts';
+import { entryNotKept, needlessContents, notExchanged, sumsCollide, wrongDirection } from '../causes/exchanges.ts';
+import { finding } from '../causes/runs.ts';
 import { converges } from './convergence.ts';
 import { handlers, named, ruleOf, show, table, toldBy } from './entries.ts';
 import { type ExchangeTypes, type GossipTypes, isScripted, type MailTypes } from './protocols.ts';
@@ -57,7 +57,7 @@ export const mailToAll = typed<MailTypes>().property<Mailings>({
         const because =
           `${fact.node} received the update ${named(entry)}, but its handler returned without mailing ` +
           `it to ${left[0]}.`;
-        return left.length === 0 ? undefined : new Violation(because, ref, fact.ref);
+        return left.length === 0 ? undefined : new Violation({ facts: [ref, fact.ref] }, because);
       },
     ),
     send(state, { node, to, message, ref }) {
@@ -65,7 +65,7 @@ export const mailToAll = typed<MailTypes>().property<Mailings>({
       const { entry } = message;
       const place = mailing?.left.indexOf(to) ?? -1;
       const violation = (because: string) =>
-        new Violation(`${node} mails ${named(entry)} to ${to}${because}.`, mailing?.ref ?? ref, ref);
+        new Violation({ facts: [mailing?.ref ?? ref, ref] }, `${node} mails ${named(entry)} to ${to}${because}.`);
       if (mailing === undefined || entry.key !== mailing.key || entry.value !== mailing.value)
         return violation(', but was not asked to make that update');
       if (place < 0) return violation(' again, or to itself');
@@ -135,7 +135,7 @@ export const checksumFirst = property<Costs>({
       if (state.sent <= exchangeMax) return state;
       const sent = `${state.sent} characters have been sent in it`;
       const because = `All copies were equal when this exchange started, but ${sent}.`;
-      return new Violation(because, state.began, ref);
+      return new Violation({ facts: [state.began, ref] }, because);
     },
   },
 });
@@ -188,7 +188,7 @@ export const sumsTell = typed<ExchangeTypes>().property<Sums>({
         other.node === node
           ? `${node} had different copies at two times, but the same sum.`
           : `${other.node} and ${node} had different copies but equal sums.`;
-      if (other.copy !== copy) return new Violation(because, other.ref, ref);
+      if (other.copy !== copy) return new Violation({ facts: [other.ref, ref] }, because);
       copies[sum] = other;
       return state;
     },

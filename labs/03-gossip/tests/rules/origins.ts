@@ -1,8 +1,8 @@
 /** Every entry that a site stores or sends comes from a real update. */
 
 import { entry, type Facts, type NodeId, type Ref, showName, typed, Violation } from '#course';
-import { entryAltered } from './causes/copies.ts';
-import { finding } from './causes/runs.ts';
+import { entryAltered } from '../causes/copies.ts';
+import { finding } from '../causes/runs.ts';
 import { type Change, changeOf, entriesOf, named, show, type Told, table, toldBy } from './entries.ts';
 import { type GossipTypes, isScripted } from './protocols.ts';
 
@@ -94,7 +94,7 @@ function foreign(
     const has = `${node} has ${named(told)} with stamp ${show(stamp)}`;
     const because = `${has}, but no such update was requested at ${stamp.site}.`;
     const like = Object.values(asked).find((it) => value !== null && it.value === value);
-    return new Violation(because, like?.ref ?? ref, ref);
+    return new Violation({ facts: [like?.ref ?? ref, ref] }, because);
   }
   const { stamps, times } = origin;
   if (stamps.includes(show(stamp))) return undefined;
@@ -106,5 +106,5 @@ function foreign(
   const because =
     `${made} ${times === 1 ? 'once' : `${times} times`} at ${stamp.site}, but has ` +
     `${times === 1 ? 'two' : times + 1} stamps: ${stamps.join(', ')}, and at ${node} ${show(stamp)}.`;
-  return new Violation(because, origin.ref, ref);
+  return new Violation({ facts: [origin.ref, ref] }, because);
 }

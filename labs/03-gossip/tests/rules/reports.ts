@@ -94,7 +94,7 @@ const answers = handlers<Asked, Reports>(
   ({ id, answer, ref }, fact) => {
     const received = `${fact.node} received request ${showName(id)}`;
     const because = `${received}, but its handler returned without outputting ${answer}.`;
-    return new Violation(because, ref, fact.ref);
+    return new Violation({ facts: [ref, fact.ref] }, because);
   },
 );
 
@@ -125,7 +125,7 @@ function miscounted({ keys, hasDeletions }: Reports, site: Copy): Violation | un
   if (least <= status.items && status.items <= most) return undefined;
   const count = least === most ? least : `${least} to ${most}`;
   const because = `${node}'s status says items: ${status.items}, but its outputs show ${count}.`;
-  return new Violation(because, site.ref, site.ref);
+  return new Violation({ facts: [site.ref] }, because);
 }
 
 export const accurateReports = property<Reports>({
@@ -156,7 +156,7 @@ export const accurateReports = property<Reports>({
     crash: (state, fact) => answers.crash(copies.on.crash(state, fact), fact),
     output(state, fact) {
       const because = wrongOutput(state, fact);
-      return because === undefined ? copies.on.output(state, fact) : new Violation(because, fact.ref, fact.ref);
+      return because === undefined ? copies.on.output(state, fact) : new Violation({ facts: [fact.ref] }, because);
     },
   },
   atEnd: (state) =>
@@ -181,7 +181,7 @@ export const equalSums = property<Reports>({
       if (other.status?.sum === status.sum) continue;
       const sums = `${other.status?.sum} and ${status.sum}`;
       const because = `${other.node} and ${node} end up with the same stamps, but their sums differ: ${sums}.`;
-      return new Violation(because, other.ref, site.ref);
+      return new Violation({ facts: [other.ref, site.ref] }, because);
     }
     return undefined;
   },

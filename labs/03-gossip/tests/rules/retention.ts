@@ -17,8 +17,8 @@ import {
   Violation,
 } from '#course';
 import type { Entry, Stamp } from '../../messages.ts';
-import { certificateNotKept } from './causes/certificates.ts';
-import { finding } from './causes/runs.ts';
+import { certificateNotKept } from '../causes/certificates.ts';
+import { finding } from '../causes/runs.ts';
 import { grace, type Lifetimes } from './certificates.ts';
 import { changeOf, compare, described, entriesOf, ruleOf, table } from './entries.ts';
 import type { CertificateTypes } from './protocols.ts';
@@ -167,14 +167,14 @@ const kept: Property<Retention, CertificateTypes> = {
         const { key, value, activated = 0 } = sent;
         if (value !== null) continue;
         const tooFew = tooFewSites(state, fact.node, sent);
-        if (tooFew !== undefined) return new Violation(tooFew, fact.ref, fact.ref);
+        if (tooFew !== undefined) return new Violation({ facts: [fact.ref] }, tooFew);
         const sure = required(state, slotOf(state, fact.node, key), now);
         // A site may answer a message before it merges that message's entries.
         if (sure === null || sure.since === now || activated >= sure.activated - grace) continue;
         // A certificate that was never dormant could not awaken. `certificates-on-time` reports that mistake.
         if (sure.awakened && now > activated + state.tau1 + grace) continue;
         const sends = `sends one that was activated at ${Math.floor(activated)} ms`;
-        return new Violation(`${had(fact.node, key, sure)}, but ${sends}.`, sure.ref, fact.ref);
+        return new Violation({ facts: [sure.ref, fact.ref] }, `${had(fact.node, key, sure)}, but ${sends}.`);
       }
       return state;
     },
@@ -184,9 +184,8 @@ const kept: Property<Retention, CertificateTypes> = {
       const sure = required(state, slot, toMillis(at));
       if (sure !== null && order(state, output.stamp, slot) < 0)
         return new Violation(
+          { facts: [sure.ref, ref] },
           `${had(node, output.key, sure)}, but stores the older ${described(output)}.`,
-          sure.ref,
-          ref,
         );
       noteStored(state, slot, output.stamp);
       return state;
@@ -232,7 +231,7 @@ export const certificatesAreCounted = property<Retention>({
         const because =
           `${had(node, key, sure)}. At ${Math.floor(toMillis(at))} ms its status counts ${certificates} active and ` +
           `${dormant} dormant; there must be at least ${all} in total, ${active} of them active.`;
-        return new Violation(because, sure.ref, ref);
+        return new Violation({ facts: [sure.ref, ref] }, because);
       }
       return state;
     },

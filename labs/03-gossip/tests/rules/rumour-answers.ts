@@ -79,15 +79,15 @@ export const neededBeforeTheCycle = property<Rounds>({
       const { node, to, ref, message } = fact;
       if (message.type !== 'feedback') return state;
       if (message.entries.length === 0)
-        return new Violation(`${node} sends ${to} a feedback message with no entries.`, ref, ref);
+        return new Violation({ facts: [ref] }, `${node} sends ${to} a feedback message with no entries.`);
       for (const answer of message.entries) {
         const rumour = siteOf(state, fact).arrived[`${to} ${nameOf(answer)}`];
         const said = `${node} tells ${to} that ${showName(answer.key)} was ${answer.needed ? 'needed' : 'not needed'}`;
         if (rumour === undefined || rumour.given === rumour.times)
-          return new Violation(`${said}, but it had no such rumour from ${to} to answer.`, ref, ref);
+          return new Violation({ facts: [ref] }, `${said}, but it had no such rumour from ${to} to answer.`);
         const had = rumour.needed ? 'did not have it' : 'had it';
         if (rumour.needed === !answer.needed)
-          return new Violation(`${said}, but it ${had} when this cycle started.`, rumour.ref, ref);
+          return new Violation({ facts: [rumour.ref, ref] }, `${said}, but it ${had} when this cycle started.`);
         rumour.given++;
       }
       return state;
@@ -100,11 +100,14 @@ export const neededBeforeTheCycle = property<Rounds>({
       if (unanswered) {
         const { from, key, ref } = unanswered;
         const because = `${fact.node} never told ${from} whether ${showName(key)} was needed.`;
-        return new Overdue(because, {
-          nodes: [fact.node],
-          duty: `send ${from} feedback on ${showName(key)}`,
-          since: ref,
-        });
+        return new Overdue(
+          {
+            nodes: [fact.node],
+            must: `send ${from} feedback on ${showName(key)}`,
+            since: ref,
+          },
+          because,
+        );
       }
       site.arrived = {};
       site.cycle++;

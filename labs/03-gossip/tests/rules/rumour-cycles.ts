@@ -2,8 +2,8 @@
 
 import { type NodeId, showName, typed, Violation } from '#course';
 import type { RumourOptions } from '../../messages.ts';
-import { goesCold, staysHot } from './causes/rumours.ts';
-import { finding } from './causes/runs.ts';
+import { goesCold, staysHot } from '../causes/rumours.ts';
+import { finding } from '../causes/runs.ts';
 import type { RumourTypes } from './protocols.ts';
 import {
   answered,
@@ -132,13 +132,15 @@ export const rumourCycles = property<Rounds>({
       const site = siteOf(state, fact);
       const { message } = fact;
       if (message.type === 'feedback' && !lose.feedback)
-        return new Violation(`${node} sends feedback to ${to}, but with feedback: false no site may do so.`, ref, ref);
+        return new Violation(
+          { facts: [ref] },
+          `${node} sends feedback to ${to}, but with feedback: false no site may do so.`,
+        );
       if (message.type !== 'rumours') return state;
       if (message.entries.length === 0 && (push || !message.pull))
         return new Violation(
+          { facts: [ref] },
           `${node} sends ${to} a rumours message with no entries, which is only allowed as a pull request.`,
-          ref,
-          ref,
         );
       if (state.options.cycles === 'timer') return state;
       const [, must] = limits(state.options);
@@ -147,7 +149,7 @@ export const rumourCycles = property<Rounds>({
         if (known === undefined || known.isOpen) continue;
         const { key, unnecessary } = known;
         const [told] = known.told;
-        const violation = (because: string) => new Violation(because, known.ref, ref);
+        const violation = (because: string) => new Violation({ facts: [known.ref, ref] }, because);
         // The site that made an update may send it to a site that pulls in the same cycle.
         if (known.cycle === site.cycle && (push || entry.stamp.site !== node))
           return violation(`${node} spreads ${showName(key)} in the cycle in which it arrived.`);
@@ -178,7 +180,7 @@ export const rumourCycles = property<Rounds>({
       for (const known of Object.values(site.known)) {
         if (known.isOpen || isAlone) continue;
         const because = (push ? pushed : pulled)(fact.node, known, site, options);
-        if (because !== undefined) return new Violation(because, push ? known.ref : known.heard, fact.ref);
+        if (because !== undefined) return new Violation({ facts: [push ? known.ref : known.heard, fact.ref] }, because);
         if (known.told.length > 0) known.told = [];
         known.owed = !known.cooling;
       }

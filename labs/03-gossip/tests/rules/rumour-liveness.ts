@@ -17,9 +17,9 @@ import {
   type Violation,
 } from '#course';
 import type { RumourOptions } from '../../messages.ts';
-import { entryNotKept } from './causes/exchanges.ts';
-import { goesCold, staysHot } from './causes/rumours.ts';
-import { finding } from './causes/runs.ts';
+import { entryNotKept } from '../causes/exchanges.ts';
+import { goesCold, staysHot } from '../causes/rumours.ts';
+import { finding } from '../causes/runs.ts';
 import { table } from './entries.ts';
 import type { RumourTypes } from './protocols.ts';
 import { isCycle, limits, nameOf, rumoursOf } from './rumour-rounds.ts';
@@ -76,11 +76,14 @@ function offer(state: Telling, fact: Pick<Facts['request'], 'node' | 'at' | 'ref
   if (key === undefined || state.isAlone || countIn(site.silent, state.options, fact.at) <= silentMax) return state;
   const silence = `has spread nothing for ${silentMax} ${unitIn(state.options)}`;
   const because = `${fact.node} has never spread the new rumour ${showName(key)}, and ${silence}.`;
-  return new Overdue(because, {
-    nodes: [fact.node],
-    duty: `spread ${showName(key)}`,
-    since: site.untold[key] ?? fact.ref,
-  });
+  return new Overdue(
+    {
+      nodes: [fact.node],
+      must: `spread ${showName(key)}`,
+      since: site.untold[key] ?? fact.ref,
+    },
+    because,
+  );
 }
 
 const pushesOnTimer = ({ exchange, cycles }: RumourOptions): boolean => exchange !== 'pull' && cycles === 'timer';
@@ -180,11 +183,14 @@ export const interestIsLost = property<Interest>({
         const kind = feedback ? 'only unnecessary contacts' : 'contacts';
         const cycles = `${contacts.count} ${unitIn(state.options)} with ${kind}`;
         const because = `${fact.node} still spreads ${showName(rumour.key)} after ${cycles}, although k is ${k}.`;
-        return new Overdue(because, {
-          nodes: [fact.node],
-          duty: `stop spreading ${showName(rumour.key)}`,
-          since: contacts.ref,
-        });
+        return new Overdue(
+          {
+            nodes: [fact.node],
+            must: `stop spreading ${showName(rumour.key)}`,
+            since: contacts.ref,
+          },
+          because,
+        );
       }
       return state;
     },

@@ -2,10 +2,10 @@
 
 import { type Draw, type Scenario, type Storm, textsOf, unscored, within } from '#course';
 import type { Exchange, RumourOptions } from '../../messages.ts';
+import { exchangeForms, promises } from '../worlds/domain.ts';
 import { certificatesOnTime } from './certificates.ts';
 import { converges, reinstatedSurvives, staysDeleted } from './convergence.ts';
 import { databaseRules, stampsInOrder, stampsRise } from './database.ts';
-import { exchangeForms, promises } from './domain.ts';
 import { checksumFirst } from './exchanges.ts';
 import { nothingInvented } from './origins.ts';
 import { whileConverging } from './patience.ts';

@@ -2,13 +2,13 @@
 import {
   type Draw,
   type Fault,
+  type Instruction,
   type Json,
   type MessageFilter,
   type NodeId,
   type NodePlan,
   type PlannedWorld,
-  type Step,
-  steps,
+  script,
   textsOf,
   typed,
   type Watch,
@@ -17,7 +17,7 @@ import {
   within,
 } from '#course';
 import type { RumourOptions } from '../../messages.ts';
-import { promises } from './domain.ts';
+import { promises } from '../worlds/domain.ts';
 import type { GossipTypes } from './protocols.ts';
 
 const { workload } = typed<GossipTypes>();
@@ -121,13 +121,13 @@ export const busy = (nodes: readonly NodeId[], each: number, until: number, key 
 // ── The same, for scripts ───────────────────────────────────────────────────────────────────────────────────────────
 
 /** Makes the request now, ignoring its `at`. */
-export const ask = ({ node, request }: Request): Step => steps.ask(node, request);
+export const ask = ({ node, request }: Request): Instruction => script.ask(node, request);
 
 /** `value` null: a death certificate. */
-export const stores = (node: NodeId, value: string | null): Watch => steps.output(node, { type: 'stored', value });
+export const stores = (node: NodeId, value: string | null): Watch => script.output(node, { type: 'stored', value });
 
-export const storesItsOwn = (node: NodeId, value: string): Step =>
-  steps.expect(stores(node, value), 10, `${node} received an update with value ${value}, but did not output stored.`);
+export const storesItsOwn = (node: NodeId, value: string): Instruction =>
+  script.expect(stores(node, value), 10, `${node} received an update with value ${value}, but did not output stored.`);
 
 // ── Worlds ──────────────────────────────────────────────────────────────────────────────────────────────────────────
 

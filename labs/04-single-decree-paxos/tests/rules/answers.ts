@@ -2,8 +2,8 @@
 
 import { type Facts, type NodeId, Overdue, type Ref, type Rule, typed, Violation } from '#course';
 import type { PaxosMessage } from '../../messages.ts';
-import { missingAnswer } from './causes/acceptor.ts';
-import { findings } from './causes/run.ts';
+import { missingAnswer } from '../causes/acceptor.ts';
+import { findings } from '../causes/run.ts';
 import {
   deltaOf,
   inDeltas,
@@ -95,14 +95,17 @@ function answered(state: Answers, desk: Desk, { to, message }: Facts<PaxosTypes>
 function improper({ audience }: Answers, desk: Desk, fact: Facts<PaxosTypes>['send']): Violation | undefined {
   const { node, to, ref, message } = fact;
   if (message.type === 'accepted' && isLearner(to) && !audience.includes(to))
-    return new Violation(`${node} tells ${to} what it accepts, but there is a distinguished learner.`, ref, ref);
+    return new Violation(
+      { facts: [ref] },
+      `${node} tells ${to} what it accepts, but there is a distinguished learner.`,
+    );
   if (message.type !== 'refused') return undefined;
   const { n, promised } = message;
   if (promised >= desk.promised && desk.heard[promised]) return undefined;
   const because =
     `${node} refuses ${n} because it has promised ${promised}, but it has actually promised ` +
     `${desk.promised || 'nothing'}.`;
-  return new Violation(because, ref, ref);
+  return new Violation({ facts: [ref] }, because);
 }
 
 /** An acceptor must answer for these reasons within `delays` Δ. `check` judges each message that it sends. */
@@ -120,7 +123,7 @@ const answering = (about: Rule, reasons: readonly Reason[], delays: number, chec
     const because =
       `${node} was asked to ${what}, and had seen no higher number. ` +
       `Within ${inDeltas(delays, patience / delays / 1000)} it did not send ${answer} to ${waiting.join(', ')}.`;
-    return new Overdue(because, { nodes: [node], duty: `send ${answer}`, since: ref });
+    return new Overdue({ nodes: [node], must: `send ${answer}`, since: ref }, because);
   };
   const nothing = (): Desk => ({ heard: {}, highest: 0, accept: { n: 0, isCutOff: false }, promised: 0, duties: [] });
   return property<Answers>({

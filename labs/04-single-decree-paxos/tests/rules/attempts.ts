@@ -2,8 +2,8 @@
 
 import { entry, type NodeId, Overdue, type Ref, typed, type Violation } from '#course';
 import type { PaxosOptions } from '../../messages.ts';
-import { lateAttempt, stuckProposer } from './causes/progress.ts';
-import { findings, optionsIn } from './causes/run.ts';
+import { lateAttempt, stuckProposer } from '../causes/progress.ts';
+import { findings, optionsIn } from '../causes/run.ts';
 import { acceptedIn, deltaOf, halfOf, inDeltas, isProposer, optionsOf, type PaxosTypes, valueIn } from './protocol.ts';
 
 const { property } = typed<PaxosTypes>();
@@ -49,7 +49,7 @@ function silent({ of, delta, silence }: Patience, at: number): Violation | undef
     const task = wants ? 'a value to propose' : 'a learner to answer';
     const tried = n === 0 ? 'It has made no attempt' : `Its attempt with number ${n} has failed`;
     const because = `${node} has ${task}. ${tried}, and it has sent nothing for ${inDeltas(silence, delta / 1000)}.`;
-    return new Overdue(because, { nodes: [node], duty: 'make an attempt', since: since.ref });
+    return new Overdue({ nodes: [node], must: 'make an attempt', since: since.ref }, because);
   }
   return undefined;
 }

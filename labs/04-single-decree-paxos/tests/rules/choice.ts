@@ -1,9 +1,9 @@
 /** Parts B and C: the safety properties about which value is chosen. */
 
 import { entry, type Facts, type NodeId, own, type Ref, showName, typed, Violation } from '#course';
-import { hastyConclusion } from './causes/learner.ts';
-import { secondChoice } from './causes/proposer.ts';
-import { findings } from './causes/run.ts';
+import { hastyConclusion } from '../causes/learner.ts';
+import { secondChoice } from '../causes/proposer.ts';
+import { findings } from '../causes/run.ts';
 import {
   acceptedIn,
   halfOf,
@@ -85,7 +85,7 @@ export const oneValueChosen = property<Choice>({
       const because =
         `${showName(first.value)} was chosen with number ${first.n}, ` +
         `and now ${showName(found.value)} is chosen with number ${found.n}.`;
-      return new Violation(because, first.ref, found.ref);
+      return new Violation({ facts: [first.ref, found.ref] }, because);
     },
   },
 });
@@ -135,11 +135,14 @@ function unchosen(state: Learning, value: string, ref: Ref, says: string): Viola
   const { chosen, votes, majority, values, early } = state;
   if (early !== null && early.value !== value) {
     const because = `${says}, but ${showName(early.value)} was announced earlier, when only half had accepted it.`;
-    return new Violation(because, early.ref, ref);
+    return new Violation({ facts: [early.ref, ref] }, because);
   }
   if (own(values, value)) return undefined;
   if (chosen !== null)
-    return new Violation(`${says}, but ${showName(chosen.value)} was chosen with number ${chosen.n}.`, chosen.ref, ref);
+    return new Violation(
+      { facts: [chosen.ref, ref] },
+      `${says}, but ${showName(chosen.value)} was chosen with number ${chosen.n}.`,
+    );
   if (acceptedByHalf(state).includes(value)) {
     state.early ??= { value, ref };
     return undefined;
@@ -150,5 +153,5 @@ function unchosen(state: Learning, value: string, ref: Ref, says: string): Viola
   });
   const how = accepted.length === 0 ? 'by nobody' : accepted.join(' and ');
   const needs = `To be chosen, it needs ${majority} acceptors with the same number`;
-  return new Violation(`${says}, but it was accepted ${how}. ${needs}.`, ref, ref);
+  return new Violation({ facts: [ref] }, `${says}, but it was accepted ${how}. ${needs}.`);
 }

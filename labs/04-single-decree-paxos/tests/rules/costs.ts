@@ -10,10 +10,10 @@ import {
   typed,
   within,
 } from '#course';
-import { notReady, stuckProposer } from './causes/progress.ts';
-import { needlessMessage } from './causes/proposer.ts';
-import { findings } from './causes/run.ts';
-import { promises } from './domain.ts';
+import { notReady, stuckProposer } from '../causes/progress.ts';
+import { needlessMessage } from '../causes/proposer.ts';
+import { findings } from '../causes/run.ts';
+import { promises } from '../worlds/domain.ts';
 import { deltaOf, isLearner, learnedIn, ofPartD, type PaxosTypes, protocol, valueIn } from './protocol.ts';
 import { lead, propose } from './scripts.ts';
 import { agents, type Cast } from './worlds.ts';

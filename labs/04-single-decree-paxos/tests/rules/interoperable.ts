@@ -23,7 +23,10 @@ function sharedNumber(state: Owners, fact: Facts<PaxosTypes>['send'], ending: st
   if (message.type !== 'prepare' || !isProposer(node)) return undefined;
   const owner = entry(state.owner, message.n, { node, ref });
   if (owner.node === node) return undefined;
-  return new Violation(`${owner.node} and ${node} both use the number ${message.n}${ending}`, owner.ref, ref);
+  return new Violation(
+    { facts: [owner.ref, ref] },
+    `${owner.node} and ${node} both use the number ${message.n}${ending}`,
+  );
 }
 
 /** Scenario scripts check the majorities. */

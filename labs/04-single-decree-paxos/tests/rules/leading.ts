@@ -70,7 +70,7 @@ export const staysReady = property<Leads>({
       state.of[node] = { n: message.n, until: at + 2 * state.delta, promised: {}, ready: null, isOver: false };
       if (lead === undefined || lead.ready === null || lead.isOver || !state.leaders[node]) return state;
       const because = `A majority has promised ${lead.n}, but ${node} prepares ${message.n} instead of using it.`;
-      return new Violation(because, lead.ready, ref);
+      return new Violation({ facts: [lead.ready, ref] }, because);
     },
   },
 });

@@ -1,8 +1,8 @@
 /** Part C: when a learner asks, when it must learn, and what it reports. */
 
 import { eventOf, type NodeId, Overdue, type Ref, showName, typed, Violation } from '#course';
-import { ignoredNews, mistimedQuery } from './causes/learner.ts';
-import { findings, occasionOf } from './causes/run.ts';
+import { ignoredNews, mistimedQuery } from '../causes/learner.ts';
+import { findings, occasionOf } from '../causes/run.ts';
 import { learnedInTheEnd } from './progress.ts';
 import { deltaOf, inDeltas, isLearner, learnedIn, majorityOf, type PaxosTypes, REACTION_MAX } from './protocol.ts';
 
@@ -25,7 +25,7 @@ function overdue({ since, delta }: Asking, at: number): Violation | undefined {
     if (at <= last.at + ASKS_TO * delta + 1000) continue;
     const limit = inDeltas(ASKS_TO, delta / 1000);
     const because = `${node} has not learned the value, and has not asked a proposer for ${limit}.`;
-    return new Overdue(because, { nodes: [node], duty: 'ask a proposer', since: last.ref });
+    return new Overdue({ nodes: [node], must: 'ask a proposer', since: last.ref }, because);
   }
   return undefined;
 }
@@ -63,16 +63,15 @@ export const learnerAsks = property<Asking>({
       const { node, at, ref } = fact;
       if (!isLearner(node) || fact.message.type !== 'query') return state;
       const last = state.since[node];
-      if (last === undefined) return new Violation(`${node} has learned the value, but still asks.`, ref, ref);
+      if (last === undefined) return new Violation({ facts: [ref] }, `${node} has learned the value, but still asks.`);
       state.asked = true;
       state.since[node] = { at, ref, hasAsked: true };
       if (!last.hasAsked || eventOf(last.ref) === eventOf(ref)) return state;
       if (at >= last.at + ASKS_FROM * state.delta - 1000) return state;
       const wait = Math.floor((10 * (at - last.at)) / state.delta) / 10;
       return new Violation(
+        { facts: [last.ref, ref] },
         `${node} asked, and asks just ${wait} Δ later (Δ = ${state.delta / 1000} ms).`,
-        last.ref,
-        ref,
       );
     },
   },
@@ -102,7 +101,7 @@ function deaf({ of, patience }: Listening, node: NodeId, at: number): Violation 
   if (told === null || at <= told.at + patience) return undefined;
   const limit = inDeltas(REACTION_MAX, patience / REACTION_MAX / 1000);
   const because = `${node} can now tell what was chosen, but ${limit} later it has not learned it.`;
-  return new Overdue(because, { nodes: [node], duty: 'learn the chosen value', since: told.ref });
+  return new Overdue({ nodes: [node], must: 'learn the chosen value', since: told.ref }, because);
 }
 
 /** A learner may forget the acceptances of a proposal once it has heard of a higher number. */
@@ -183,9 +182,8 @@ export const learnedOnce = property<Told>({
       state.told[node] = { value, ref };
       if (before === undefined) return state;
       return new Violation(
+        { facts: [before.ref, ref] },
         `${node} reports for a second time that it has learned ${showName(value)}.`,
-        before.ref,
-        ref,
       );
     },
     deliver(state, fact) {
@@ -201,7 +199,7 @@ export const learnedOnce = property<Told>({
       const because =
         `${node}'s status says that it has learned ${showName(learned ?? 'nothing')}, but it told the application ` +
         `${showName(told?.value ?? 'nothing')}.`;
-      return new Violation(because, told?.ref ?? ref, ref);
+      return new Violation({ facts: [told?.ref ?? ref, ref] }, because);
     },
   },
 });

@@ -1,9 +1,9 @@
 /** Liveness properties: what must eventually happen once the network is healthy (parts B, C and D). */
 
 import { type Fold, type NodeId, Overdue, type Ref, showName, typed } from '#course';
-import { ignoredNews, ignoredQuery, tooFewQueries } from './causes/learner.ts';
-import { endlessDuel, stuckProposer } from './causes/progress.ts';
-import { findings } from './causes/run.ts';
+import { ignoredNews, ignoredQuery, tooFewQueries } from '../causes/learner.ts';
+import { endlessDuel, stuckProposer } from '../causes/progress.ts';
+import { findings } from '../causes/run.ts';
 import { acceptedByHalf, type Choice, count, noChoice } from './choice.ts';
 import { decisionDelays } from './costs.ts';
 import { isLearner, isProposer, type PaxosTypes, valueIn } from './protocol.ts';
@@ -81,7 +81,7 @@ function nothingChosen(state: Progress): Overdue | undefined {
   const because =
     `${node} was asked to propose ${showName(value)}, but nothing was ever chosen; ` +
     `${heals ? 'after the network healed, ' : ''}${numbers} prepared.`;
-  return new Overdue(because, { nodes: Object.keys(wanted), isAny: true, duty: 'get a value chosen', since: ref });
+  return new Overdue({ nodes: Object.keys(wanted), isAny: true, must: 'get a value chosen', since: ref }, because);
 }
 
 function nothingLearned(state: Progress): Overdue | undefined {
@@ -91,7 +91,7 @@ function nothingLearned(state: Progress): Overdue | undefined {
     .sort();
   if (chosen === null || learners.length === 0) return nothingChosen(state);
   const because = `${showName(chosen.value)} was chosen, but ${learners.join(', ')} never learned it.`;
-  return new Overdue(because, { nodes: learners, duty: 'learn the chosen value', since: chosen.ref });
+  return new Overdue({ nodes: learners, must: 'learn the chosen value', since: chosen.ref }, because);
 }
 
 export const chosenInTheEnd = property<Progress>({
@@ -140,7 +140,7 @@ const duelling = (limit: number): Fold<Progress, PaxosTypes> => ({
         `${out.node} sends proposal ${out.n}, and ${node} prepares ${message.n} before it is chosen. ` +
         `${limit} proposals in a row were pre-empted like this.`;
       const since = state.wanted[out.node]?.ref ?? 'start';
-      return new Overdue(because, { nodes: [out.node, node], isAny: true, duty: 'get a value chosen', since });
+      return new Overdue({ nodes: [out.node, node], isAny: true, must: 'get a value chosen', since }, because);
     },
   },
 });

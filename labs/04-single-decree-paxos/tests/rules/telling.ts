@@ -2,9 +2,9 @@
 
 import { entry, eventOf, type Fold, type NodeId, Overdue, type Ref, typed, Violation } from '#course';
 import type { ProposerStatus } from '../../messages.ts';
-import { ignoredQuery, keptSecret } from './causes/learner.ts';
-import { stuckProposer } from './causes/progress.ts';
-import { findings } from './causes/run.ts';
+import { ignoredQuery, keptSecret } from '../causes/learner.ts';
+import { stuckProposer } from '../causes/progress.ts';
+import { findings } from '../causes/run.ts';
 import { messagesPerDecision } from './costs.ts';
 import { deltaOf, inDeltas, isProposer, majorityOf, optionsOf, type PaxosTypes } from './protocol.ts';
 
@@ -59,7 +59,7 @@ export const nothingAfterChoice = property<Knowledge>({
       const knows = state.of[node]?.knows ?? null;
       const { type } = fact.message;
       if (knows === null || (type !== 'prepare' && type !== 'accept')) return state;
-      return new Violation(`${node} knows what was chosen, but still sends ${type}.`, knows, ref);
+      return new Violation({ facts: [knows, ref] }, `${node} knows what was chosen, but still sends ${type}.`);
     },
   },
 });
@@ -92,7 +92,7 @@ function untold({ owed, delta }: Telling, at: number): Violation | undefined {
   if (first === undefined || first.until >= at) return undefined;
   const silence = `it did not tell ${first.to} within ${inDeltas(1, delta / 1000)}`;
   const because = `${first.from} knows what was chosen. ${first.why}, but ${silence}.`;
-  return new Overdue(because, { nodes: [first.from], duty: `tell ${first.to} what was chosen`, since: first.ref });
+  return new Overdue({ nodes: [first.from], must: `tell ${first.to} what was chosen`, since: first.ref }, because);
 }
 
 export const whoKnowsTells = property<Telling>({

@@ -12,7 +12,7 @@ import {
   within,
 } from '#course';
 import type { PaxosMessage, PaxosOptions } from '../../messages.ts';
-import { promises, usualMax } from './domain.ts';
+import { promises, usualMax } from '../worlds/domain.ts';
 import type { PaxosTypes } from './protocol.ts';
 
 /** Δ for hand-written schedules, in ms. Storms and statistical tests draw their own. */

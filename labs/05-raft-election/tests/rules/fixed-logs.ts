@@ -37,7 +37,7 @@ export const leaderUpToDate = property<{ readonly logs: readonly (readonly [Node
       const because =
         `${node} becomes leader. Its log ${describeEnd(own)}, and is behind ${ahead.length} of the ${logs.length} ` +
         `logs (${ahead.join(', ')}).`;
-      return new Violation(because, ref, ref);
+      return new Violation({ facts: [ref] }, because);
     },
   },
   goal: 'a server becomes leader',

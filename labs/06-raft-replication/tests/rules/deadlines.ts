@@ -73,7 +73,7 @@ const repairing = (rule: Rule, reports: 'slow' | 'stuck') =>
           `After the network healed, the leader had committed index ${owed.index}. ` +
           `${Math.round(owed.ms + (at - owed.by) / 1000)} ms later, ${behind} has commitIndex ${status.commitIndex}` +
           (isSlow ? ', although it makes steady progress.' : '.');
-        return new Overdue(because, { nodes: [behind], duty: `commit index ${owed.index}`, since: owed.ref });
+        return new Overdue({ nodes: [behind], must: `commit index ${owed.index}`, since: owed.ref }, because);
       },
     },
   });
@@ -117,7 +117,7 @@ const inTime = (rule: Rule, output: 'applied' | 'reply', intervals: { command: n
           `The leader was idle when the request from ${LATECOMER} arrived. ` +
           `${Math.round(owed.ms)} ms later it has still not ${output === 'reply' ? 'replied' : 'applied the command'}.`;
         const duty = output === 'reply' ? `reply to ${LATECOMER}` : 'apply the command';
-        return new Overdue(because, { nodes: [owed.leader], duty, since: owed.ref });
+        return new Overdue({ nodes: [owed.leader], must: duty, since: owed.ref }, because);
       },
     },
   });

@@ -15,10 +15,10 @@ import {
   toMillis,
 } from '#course';
 import { lastIndexOf, type ReplicationStatus } from '#lab/shared/raft';
+import { deferral, pausedRepair, stall } from '../causes/progress.ts';
+import { cause } from '../causes/run.ts';
 import { Matches } from './commits.ts';
 import { logRule, optionsOf, type RaftFacts, type ReplicationTypes } from './log-rule.ts';
-import { cause } from './runs.ts';
-import { deferral, pausedRepair, stall } from './stalls.ts';
 
 export const commitLatency: Rule = {
   id: 'commit-latency',
@@ -131,7 +131,7 @@ export const commandsNotDeferred = logRule({
       const because =
         `${node} deferred a command for ${Math.round(deferred)} ms while no message was in flight. ` +
         `Its heartbeat interval is ${heartbeatInterval} ms.`;
-      return new Overdue(because, { nodes: [node], duty: 'apply the command', since: asked.ref, until: ref });
+      return new Overdue({ nodes: [node], must: 'apply the command', since: asked.ref, until: ref }, because);
     },
   },
 });

@@ -4,7 +4,7 @@
  */
 import { type Liberty, type NodeId, type Rule, typed } from '#course';
 import * as raft from '#lab/shared/raft';
-import { ranges } from './domain.ts';
+import { ranges } from '../worlds/domain.ts';
 import { acknowledged } from './log-rule.ts';
 
 const { liberty } = typed<raft.RaftTypes>();

@@ -1,11 +1,11 @@
 /** The store as its clients see it (§8). */
 import { type AnyProperty, type Facts, keyValue, linearizable, type Ref, typed } from '#course';
 import { type ClientRequest, isJudged } from '#lab/shared/raft';
-import { executedAgain, staleRead } from './causes.ts';
+import { cause } from '../causes/run.ts';
+import { executedAgain, staleRead } from '../causes/safety.ts';
 import { inputOf } from './history.ts';
 import type { ReplicationTypes } from './log-rule.ts';
 import { Operations, type Reply } from './replies.ts';
-import { cause } from './runs.ts';
 import { Witness } from './witness.ts';
 
 const { property } = typed<ReplicationTypes>();

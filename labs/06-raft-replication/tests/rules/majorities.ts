@@ -3,11 +3,11 @@
  * every follower, or once membership can change.
  */
 import { isQuorum } from '#lab/shared/raft';
+import { cause } from '../causes/run.ts';
+import { miscount } from '../causes/safety.ts';
 import { ofInterface } from './answering.ts';
-import { miscount } from './causes.ts';
 import { committingWith } from './commits.ts';
 import { readingWith } from './replies.ts';
-import { cause } from './runs.ts';
 
 export const fullMajorityCommits = committingWith(isQuorum, ofInterface);
 export const fullMajorityReads = readingWith(isQuorum, ofInterface);

@@ -123,6 +123,6 @@ export const backlogCleared = property<Watched>({
   missing({ ending: { catchingUp } }) {
     if (catchingUp === undefined) return undefined;
     const because = `${catchingUp} makes steady progress, but is still catching up at the end of the run.`;
-    return new Overdue(because, { nodes: [catchingUp], duty: 'catch up', since: 'last-fault' });
+    return new Overdue({ nodes: [catchingUp], must: 'catch up', since: 'last-fault' }, because);
   },
 });

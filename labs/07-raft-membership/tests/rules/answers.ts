@@ -1,7 +1,8 @@
 /** What the operator is told. */
 import { type NodeId, type Ref, type Rule, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { answeredEarly, refusedByTimer } from './causes.ts';
+import { stalled } from '../causes/progress.ts';
+import { answeredEarly, refusedByTimer } from '../causes/safety.ts';
 import {
   describeRequest,
   fulfils,
@@ -12,7 +13,6 @@ import {
   mayTransferFor,
   momentOf,
 } from './requests.ts';
-import { stalled } from './stalls.ts';
 
 type Answer = Extract<raft.MembershipOutput, { id: number }>;
 
@@ -162,9 +162,8 @@ const answerRule = (rule: Rule & { readonly goal: string }, flawOf: Flaw) =>
         const flaw = flawOf(answer, asked, handler, leader);
         if (flaw)
           return new Violation(
+            { facts: [asked.moment.ref, ref] },
             `${node} answers ${describeRequest(asked.request)} with \`${word}\`. ${flaw}`,
-            asked.moment.ref,
-            ref,
           );
         asked.isAnswered = true;
         isReached ||= word !== 'notLeader';

@@ -1,7 +1,7 @@
 /** When a leader may append a configuration, and which one (thesis §4.1, §4.2.1; §6 of the paper). */
 import type { Rule } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { appendedEarly, askedFor, promotedLate, promotedOnRefusal } from './causes.ts';
+import { appendedEarly, askedFor, promotedLate, promotedOnRefusal } from '../causes/safety.ts';
 import { type Appending, describeRequest, type Leader, leaderRule, leadsTo, resultOf } from './requests.ts';
 
 interface Step extends Appending, Omit<Leader<null>, 'memory'> {

@@ -1,8 +1,8 @@
 /** Lab 06's `clients-answered` for clients that ask only once, while the configuration changes. */
 import { millisBetween, type NodeId, Overdue } from '#course';
 import * as raft from '#lab/06-raft-replication';
+import { stalled } from '../causes/progress.ts';
 import { type MembershipTypes, mayTransferFor, momentOf, statusIn } from './requests.ts';
-import { stalled } from './stalls.ts';
 
 /** How long a leader may take to reply, in multiples of electionTimeoutMax. */
 export const REPLY_WITHIN = 30;
@@ -59,7 +59,7 @@ export const everyClientAnswered = raft.logRule<Debts, Cluster, MembershipTypes>
       const because =
         `${node} is still the leader, and a quorum of ${raft.describeConfiguration(configuration)} is up. ` +
         `After ${limit} ms it has not replied to the ${type} from ${client}, who asked only once.`;
-      return new Overdue(because, { nodes: [node], duty: `reply to ${client}`, since: late.ref });
+      return new Overdue({ nodes: [node], must: `reply to ${client}`, since: late.ref }, because);
     },
   },
 });

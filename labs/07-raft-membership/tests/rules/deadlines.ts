@@ -29,7 +29,7 @@ export const outsiderStandsInTime = (rule: Rule) =>
       const because =
         `${node} does not know whether its removal is committed, and has heard from no leader for ` +
         `${raft.elapsed(since, handler)}. It does not stand for election.`;
-      return new Overdue(because, { nodes: [node], duty: 'start an election', since: since.ref });
+      return new Overdue({ nodes: [node], must: 'start an election', since: since.ref }, because);
     },
   });
 
@@ -64,7 +64,7 @@ export const openRequestsAnswered = (rule: Rule) =>
       const because =
         `${node} has committed its configuration and an entry from its term, but has answered no open request for ` +
         `${raft.elapsed(since, handler)}: ${[...office.open.values()].slice(0, 3).map(describeRequest).join(', ')}.`;
-      return new Overdue(because, { nodes: [node], duty: 'answer the operator', since: since.ref });
+      return new Overdue({ nodes: [node], must: 'answer the operator', since: since.ref }, because);
     },
   });
 
@@ -99,11 +99,14 @@ export const carriedOutWithin = (ms: number, rule: Rule) =>
         const { asked, isDone } = state;
         if (asked === null || isDone || millisBetween(asked.at, at) <= ms) return state;
         const duty = `carry out ${describeRequest(asked.request)}`;
-        return new Overdue(`${asked.node} does not ${duty} within ${ms} ms, including the tolerance.`, {
-          nodes: [asked.node],
-          duty,
-          since: asked.ref,
-        });
+        return new Overdue(
+          {
+            nodes: [asked.node],
+            must: duty,
+            since: asked.ref,
+          },
+          `${asked.node} does not ${duty} within ${ms} ms, including the tolerance.`,
+        );
       },
     },
   });
@@ -164,7 +167,7 @@ export const leaderServes = (rule: Rule) =>
         const ms = Math.round(millisBetween(first.at, at));
         const because = `${node} has led a healthy cluster for ${ms} ms, but ${fails}.`;
         const duty = 'id' in request ? `carry out ${describeRequest(request)}` : `serve a ${sender}`;
-        return new Overdue(because, { nodes: [node], duty, since: first.ref });
+        return new Overdue({ nodes: [node], must: duty, since: first.ref }, because);
       },
       send: (state, { message }) => (message.type === 'timeoutNow' ? served(state, 'operator') : state),
       output(state, { value }) {

@@ -4,7 +4,7 @@
  */
 import type { Rule } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { configurationTaken, snapshotTaken } from './causes.ts';
+import { configurationTaken, snapshotTaken } from '../causes/safety.ts';
 import { statusIn } from './requests.ts';
 
 type Cause = 'append' | 'truncation' | 'snapshot';

@@ -1,9 +1,9 @@
 /** Rules for a leader that is being removed, and for servers that have been removed (thesis §4.2.2, §4.2.3). */
 import { type AnyProperty, Overdue, type Rule, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { cause, forgotLeader, guess, quorumNotChecked } from './causes.ts';
+import { stalled } from '../causes/progress.ts';
+import { cause, forgotLeader, guess, quorumNotChecked } from '../causes/safety.ts';
 import { changeIndexOf, isLeaving, leaderRule, statusIn } from './requests.ts';
-import { stalled } from './stalls.ts';
 
 const isOutsider = ({ node, after }: raft.Handler): boolean => !raft.isVoter(statusIn(after).configuration, node);
 
@@ -64,8 +64,8 @@ export const removedLeaderLeaves = raft.handlerRule({
     server.memory = since;
     if (since === null || !raft.isOverdue(server.options.electionTimeoutMax, since, handler, server)) return isRemoved;
     return new Overdue(
+      { nodes: [node], must: 'step down', since: since.ref },
       `${node} committed its own removal ${raft.elapsed(since, handler)} ago, and has remained leader until now.`,
-      { nodes: [node], duty: 'step down', since: since.ref },
     );
   },
 });
@@ -112,7 +112,7 @@ export const othersLeftAlone = leaderRule({
     const because =
       `${node} has led ${raft.describeConfiguration(configuration)} for ${raft.elapsed(since, handler)}, but still ` +
       `sends ${sent.message.type} to ${sent.to}.`;
-    return new Violation(because, since.ref, ref);
+    return new Violation({ facts: [since.ref, ref] }, because);
   },
 });
 

@@ -4,7 +4,7 @@
  */
 import { type NodeId, type Ref, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { cause, disjointQuorums } from './causes.ts';
+import { cause, disjointQuorums } from '../causes/safety.ts';
 import { statusIn } from './requests.ts';
 
 interface Decision {
@@ -48,7 +48,7 @@ function apart(first: Win | Commit, second: Win | Commit, servers: readonly Node
     return { text: textOf(it), carriers: it.carriers, voters: next === null ? [voters] : [voters, next] };
   });
   const because = `${carried(first)}, and ${carried(second)}: no server is in both.${lacks}`;
-  return new Violation(because, first.ref, second.ref, { servers, decisions });
+  return new Violation({ facts: [first.ref, second.ref], drawing: { servers, decisions } }, because);
 }
 
 export const quorumsOverlap = raft.logRule({

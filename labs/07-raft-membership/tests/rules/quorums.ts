@@ -3,9 +3,9 @@
  */
 import { type AnyProperty, type Facts, type Rule, typed, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { cause, heartbeatMissing, miscounted, needsTooMany, stoodAsOutsider } from './causes.ts';
+import { stalled } from '../causes/progress.ts';
+import { cause, heartbeatMissing, miscounted, needsTooMany, stoodAsOutsider } from '../causes/safety.ts';
 import { isLeaving, type MembershipTypes, statusIn } from './requests.ts';
-import { stalled } from './stalls.ts';
 
 const { property } = typed<MembershipTypes>();
 

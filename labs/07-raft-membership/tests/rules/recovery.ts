@@ -1,8 +1,8 @@
 /** Liveness properties: what must happen when all servers are up and the network is healthy. */
 import { type NodeId, Overdue, type Ref, type Rule, typed } from '#course';
 import * as raft from '#lab/06-raft-replication';
+import { stalled } from '../causes/progress.ts';
 import { describeRequest, type MembershipTypes } from './requests.ts';
-import { stalled } from './stalls.ts';
 
 const { property } = typed<MembershipTypes>();
 
@@ -86,11 +86,14 @@ export const recovers = (rule: Rule) =>
       if (lateIndex === null) return raft.lateCommandMissing(lateAsked, ` ${stays}`);
       if (configuration.next !== null) {
         const because = `The joint configuration is never completed. ${stays}`;
-        return new Overdue(because, {
-          nodes: [],
-          duty: 'commit the new configuration',
-          since: commits.after(index - 1),
-        });
+        return new Overdue(
+          {
+            nodes: [],
+            must: 'commit the new configuration',
+            since: commits.after(index - 1),
+          },
+          because,
+        );
       }
       const [first] = pending;
       const last = pending.at(-1);
@@ -98,7 +101,7 @@ export const recovers = (rule: Rule) =>
       if (first !== undefined && last !== undefined && pending.length > 2 * commitIndices.size) {
         const change = describeRequest(last.change);
         const because = `The operator keeps requesting ${change} without success. ${stays}`;
-        return new Overdue(because, { nodes: [], duty: `carry out ${change}`, since: first.ref });
+        return new Overdue({ nodes: [], must: `carry out ${change}`, since: first.ref }, because);
       }
       const needed = Math.max(index, lateIndex);
       const behind = [...commitIndices].find(([id, it]) => it < needed && raft.isMember(configuration, id));
@@ -106,6 +109,6 @@ export const recovers = (rule: Rule) =>
       const [node, commitIndex] = behind;
       const because =
         `Index ${needed} is committed. ` + `At the end of the run, member ${node} has commitIndex ${commitIndex}.`;
-      return new Overdue(because, { nodes: [node], duty: `commit index ${needed}`, since: commits.after(commitIndex) });
+      return new Overdue({ nodes: [node], must: `commit index ${needed}`, since: commits.after(commitIndex) }, because);
     },
   });

@@ -4,8 +4,8 @@
  */
 import { type AnyProperty, type Facts, Overdue, type Rule, typed, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { cause } from './causes.ts';
-import { waitsForHeartbeat } from './stalls.ts';
+import { waitsForHeartbeat } from '../causes/progress.ts';
+import { cause } from '../causes/safety.ts';
 
 const { property } = typed<raft.ReplicationTypes>();
 
@@ -51,7 +51,7 @@ function reporting(reports: 'slow' | 'stuck', deadline: AnyProperty): AnyPropert
     if (latest === undefined || latest.ref < found.first) return reports === 'stuck' ? found : state;
     if (reports === 'stuck') return state;
     const because = `${found.because} ${latest.follower} makes steady progress, but is still catching up.`;
-    return new Overdue(because, { nodes: [latest.follower], duty: 'catch up', since: found.first });
+    return new Overdue({ nodes: [latest.follower], must: 'catch up', since: found.first }, because);
   }
 
   return property<Split>({

@@ -1,9 +1,9 @@
 /** Leadership transfer (thesis §3.10). */
 import { type NodeId, type Ref, type Rule, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { guess } from './causes.ts';
+import { stalled } from '../causes/progress.ts';
+import { guess } from '../causes/safety.ts';
 import { leaderRule, mayTransferFor, type Office, statusIn } from './requests.ts';
-import { stalled } from './stalls.ts';
 
 /** The ids of the open requests for which this leader may hand over to this server. */
 const askedFor = ({ open }: Office, leader: NodeId, successor: NodeId): number[] =>
@@ -68,7 +68,7 @@ export const transferQuiet = leaderRule({
   append({ node, index, entry, ref }, { memory: { sent } }) {
     if (sent === null) return;
     const because = `${node} has sent timeoutNow to ${sent.to}, but appends ${raft.describeEntry(index, entry)}.`;
-    sent.violation ??= new Violation(because, sent.ref, ref);
+    sent.violation ??= new Violation({ facts: [sent.ref, ref] }, because);
   },
   handled({ after }, { office, memory }) {
     if (after.role !== 'leader' || !memory.sent?.ids.every((id) => office.open.has(id))) memory.sent = null;

@@ -1,5 +1,5 @@
 /** Scenarios that wait for the program instead of the clock, so that a fault strikes every design at the same step. */
-import type { MessageFilter, NodeId, NodePlan, Step } from '#course';
+import type { Instruction, MessageFilter, NodeId, NodePlan } from '#course';
 import { symmetric, typed, unscored } from '#course';
 import type { Mark } from '../../messages.ts';
 import { epochShared, masterMissing, moveUnfinished, ownerMissing, type Statuses } from './convergence.ts';
@@ -10,8 +10,8 @@ import type { RedisTypes } from './roles.ts';
 import type { RuleId } from './statements.ts';
 import { endsWithout } from './worlds.ts';
 
-const { steps, workload } = typed<ClusterTypes>();
-const { ask, discard, expect, may, output, releaseAll, sent, wait } = steps;
+const { script, workload } = typed<ClusterTypes>();
+const { ask, discard, expect, may, output, releaseAll, sendsMatching, wait } = script;
 
 /** The specification's "in the end", in ms. */
 export const IN_THE_END = 130 * PERIOD;
@@ -30,7 +30,7 @@ interface Recovery {
   readonly title: string;
   readonly nodes: readonly NodePlan[];
   /** It must leave the network healthy. A node that it does not restart stays down. */
-  readonly script: readonly Step[];
+  readonly script: readonly Instruction[];
   /** The rule that the script's `expect` steps check. Default: the part's rule about the end. */
   readonly ownRule?: RuleId;
   /** Other rules that the run must exercise. */
@@ -40,12 +40,12 @@ interface Recovery {
   readonly filters?: readonly MessageFilter[];
 }
 
-function longestTimeOf(step: Step): number {
+function longestTimeOf(step: Instruction): number {
   if (step.kind === 'wait') return step.ms;
   return 'within' in step ? step.within : 0;
 }
 
-function staysDown(node: NodeId, script: readonly Step[]): boolean {
+function staysDown(node: NodeId, script: readonly Instruction[]): boolean {
   return script.findLast((it) => (it.kind === 'crash' || it.kind === 'restart') && it.node === node)?.kind === 'crash';
 }
 
@@ -159,16 +159,16 @@ export const keyOf = (slot: number, nth = 1): string => `{${keyIn(slot, SLOTS)}}
 /** The messages that bring these replicas up to date. */
 export const copiesTo = (...to: NodeId[]) => ({ to, type: ['stream', 'partialResync', 'fullResync'] });
 export const write = (node: NodeId, id: number, key: string) => [ask(node, set(id, key)), wait(PERIOD / 4)];
-export const cutOff = (node: NodeId) => [steps.hold({ from: node }), steps.hold({ to: node })];
+export const cutOff = (node: NodeId) => [script.hold({ from: node }), script.hold({ to: node })];
 
 /** Waits for the moment of the next fault. A program that never gets there is judged by how the run ends. */
 export const upTo = (what: Parameters<typeof may>[0]) => may(what, 40 * PERIOD);
 
-export const names = (sentinel: NodeId, master: NodeId) => steps.status(sentinel, (it) => it.master === master);
+export const names = (sentinel: NodeId, master: NodeId) => script.status(sentinel, (it) => it.master === master);
 
 /** One of `owners` announces that a slot, by default any, belongs to one of them. */
 export const claimBy = (owners: readonly NodeId[], slot?: number) => ({
-  ...sent({
+  ...sendsMatching({
     from: owners,
     type: 'heartbeat',
     where: ({ claim }) => !!claim && owners.includes(claim.owner) && (slot === undefined || claim.slots.includes(slot)),
@@ -197,7 +197,7 @@ export const setSlot = (id: number, slot: number, state: Mark['state'], other: N
   ({ type: 'setSlot', id, slot, state, shard: 'abcde'.indexOf(other.charAt(0)) }) as const;
 
 /** Marks the slot at both masters, with command ids from 100 on. */
-export function startMove(slot: number, source: NodeId, target: NodeId): Step[] {
+export function startMove(slot: number, source: NodeId, target: NodeId): Instruction[] {
   const confirms = (node: NodeId, command: ReturnType<typeof setSlot>) => [
     ask(node, command),
     expect(output(node, { type: 'ok', id: command.id }), IN_THE_END, `${node} did not confirm setSlot ${command.id}.`),

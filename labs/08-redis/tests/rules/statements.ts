@@ -1,9 +1,9 @@
 /** The rules in words. The monitors decide whether they hold, and `spec.md` gives their margins. */
 import { type MonitoredRule, type NodeId, Overdue, type Ref, type RuleClass } from '#course';
-import * as cluster from './causes/cluster.ts';
-import { at, isBoot, isCutShort, isPromotion, miscounted, noTimer, saying, secondVote } from './causes/common.ts';
-import * as replication from './causes/replication.ts';
-import * as sentinel from './causes/sentinel.ts';
+import * as cluster from '../causes/cluster.ts';
+import { at, isBoot, isCutShort, isPromotion, miscounted, noTimer, saying, secondVote } from '../causes/common.ts';
+import * as replication from '../causes/replication.ts';
+import * as sentinel from '../causes/sentinel.ts';
 import * as end from './convergence.ts';
 
 export interface Ending {
@@ -33,7 +33,10 @@ const awaiting =
     const lack = lackOf(ending);
     if (lack === undefined) return undefined;
     const { because, nodes, duty, after = '' } = lack;
-    return new Overdue(because, { nodes, duty, since: sinceOf?.(ending) ?? ending.changes.get(after) ?? 'last-fault' });
+    return new Overdue(
+      { nodes, must: duty, since: sinceOf?.(ending) ?? ending.changes.get(after) ?? 'last-fault' },
+      because,
+    );
   };
 
 export function about<const Text extends object>(

@@ -13,8 +13,8 @@ import type {
 } from '#course';
 import { drawFaults, type FaultProfile, pickSize, played, times, typed, within } from '#course';
 import type { Position, Received, Reply } from '../../messages.ts';
+import { promises } from '../worlds/domain.ts';
 import { epochShared, type Lack, masterMissing, ownerMissing, replicaBehind, type Statuses } from './convergence.ts';
-import { promises } from './domain.ts';
 import * as redis from './nodes.ts';
 import type { RedisTypes } from './roles.ts';
 

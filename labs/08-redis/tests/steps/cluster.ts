@@ -1,8 +1,8 @@
 /** The checks of part C. */
-import { about, type Json, lessonStep, type NodeId, steps, times } from '#course';
+import { type Json, lessonStep, type NodeId, script, times, withHint } from '#course';
 import type { Claim, Message, MessageOf } from '../../messages.ts';
+import * as redis from '../index.ts';
 import { keySlots } from '../public.suite.ts';
-import * as redis from '../rules/index.ts';
 import {
   answers,
   check,
@@ -24,11 +24,11 @@ import {
   value,
 } from './common.ts';
 
-const { ask, crash, expect, hold, never, output, sends, sent, wait } = steps;
+const { ask, crash, expect, hold, never, output, sends, sendsMatching, wait } = script;
 const { get, set } = redis;
 
 const hashes = (subject: string, keys: string[]) =>
-  about(subject, {
+  withHint(subject, {
     call: { file: 'cluster-node.ts', export: 'keySlot' },
     cases: { table: keys.map((key) => [key]) },
     check([key]: readonly Json[], answer: unknown) {
@@ -79,7 +79,7 @@ const gossips = (from: NodeId, fields: Fields, situation: string, within = NEXT_
     within,
     `${situation}, but ${from} sent ${to} no \`heartbeat\` with ${JSON.stringify(fields)}.`,
   );
-const assigns = (slot: number, owner: NodeId) => steps.status('b1', (it) => Object(it).slots[slot]?.owner === owner);
+const assigns = (slot: number, owner: NodeId) => script.status('b1', (it) => Object(it).slots[slot]?.owner === owner);
 const follows = (node: NodeId, master: NodeId) => [
   expect(shows(node, 'master', master), SOON, `${master} has the newest claim, but ${node} did not follow it.`),
   expect(sends(node, master, { type: 'psync' }), NEXT_PERIOD, `${node} follows ${master}, but sent it no \`psync\`.`),
@@ -97,8 +97,8 @@ const redirects = (node: NodeId, owner: NodeId) =>
 /** Long enough for any design to suspect a silent node. */
 const timesOut = wait(4.2 * P);
 const listsSuspect = (node: NodeId) =>
-  sent({ from: 'b1', type: 'heartbeat', where: (it) => Object(it).suspects.includes(node) });
-const flags = (node: NodeId, failed = 'a1') => steps.status(node, (it) => Object(it).failed.includes(failed));
+  sendsMatching({ from: 'b1', type: 'heartbeat', where: (it) => Object(it).suspects.includes(node) });
+const flags = (node: NodeId, failed = 'a1') => script.status(node, (it) => Object(it).failed.includes(failed));
 const neverFlags = (node: NodeId, situation: string) =>
   never(flags(node), 6 * P, `${situation}, but ${node} flagged a1.`);
 const failOfA1 = { type: 'fail', node: 'a1' } as const;
@@ -115,7 +115,7 @@ const votesFor = (candidate: NodeId, epoch: number) => [
 ];
 const refuses = (voter: NodeId, epoch: number, situation: string) => [
   tells('a3', voter, askFailover(epoch)),
-  never(sent({ type: 'vote' }), SOON, `${situation}, but ${voter} voted for a3.`),
+  never(sendsMatching({ type: 'vote' }), SOON, `${situation}, but ${voter} voted for a3.`),
 ];
 
 /** a2 copies a1, which then crashes and is flagged. */
@@ -129,7 +129,7 @@ const standsIn = (epoch: number, within: number) =>
     ),
   );
 const neverStands = (within: number, situation: string) =>
-  never(sent({ from: 'a2', type: 'askFailover' }), within, `${situation}, but a2 asked for votes.`);
+  never(sendsMatching({ from: 'a2', type: 'askFailover' }), within, `${situation}, but a2 asked for votes.`);
 const stands = [masterFails, standsIn(4, 4 * P)];
 const standsAgain = standsIn(5, 12 * P);
 const vote = (from: NodeId, epoch = 4) => tells(from, 'a2', { type: 'vote', epoch });
@@ -285,7 +285,7 @@ export const clusterSteps = [
       hears('b1', 'c1'),
       tells('a1', 'b1', heartbeat(claims.a1)),
       never(
-        sent({ from: 'b1', type: 'heartbeat', where: (it) => Object(it).suspects.length > 0 }),
+        sendsMatching({ from: 'b1', type: 'heartbeat', where: (it) => Object(it).suspects.length > 0 }),
         2 * P - 4,
         'b1 suspected a node less than `nodeTimeout` after its own boot.',
       ),
@@ -411,7 +411,7 @@ export const clusterSteps = [
       timesOut,
       ['a2', 'a3'].map((to) => ask('c1', redis.send(to, failOfA1))),
       // A design may leave it to the second attempt to break a tie.
-      steps.may(sends(['a2', 'a3'], 'b1', askFailover(5)), 16 * P),
+      script.may(sends(['a2', 'a3'], 'b1', askFailover(5)), 16 * P),
       never(sends(['a2', 'a3'], 'b1', askFailover(5)), INSTANT, 'a2 and a3 stood at the very same instant.'),
     ]),
     pair('Standing only once', [stands, standsAgain]),
@@ -425,7 +425,7 @@ export const clusterSteps = [
     pair('Standing when the reason has gone', [
       stands,
       hold({ to: 'a1' }),
-      steps.restart('a1'),
+      script.restart('a1'),
       expect(shows('a2', 'failed', []), 8 * P, 'a1 has been back for 8 periods, but a2 did not clear its flag.'),
       fromNow,
       neverStands(10 * P, 'a1 is no longer flagged'),

@@ -1,12 +1,12 @@
 /** What the checks of all parts share. Their deadlines are the specification's, which are wider than the lesson's. */
-import { about, type Json, type NodeId, type NodePlan, type Step, steps } from '#course';
+import { type Instruction, type Json, type NodeId, type NodePlan, script, withHint } from '#course';
 import type { Message } from '../../messages.ts';
-import * as redis from '../rules/index.ts';
+import * as redis from '../index.ts';
 
-const { ask, crash, discard, expect, never, output, restart, wait } = steps;
+const { ask, crash, discard, expect, never, output, restart, wait } = script;
 
 export type Fields = { readonly [name: string]: Json };
-export type Script = readonly (Step | Script)[];
+export type Script = readonly (Instruction | Script)[];
 
 export const P = redis.PERIOD;
 /** How long each message takes in `redis.calm`, in ms. */
@@ -19,7 +19,7 @@ export const SOON = P / 4;
 export const NEXT_PERIOD = 1.5 * P;
 
 const parts = { A: redis.partA, B: redis.partB, C: redis.partC, D: redis.partD };
-const flatten = (script: Script): Step[] => script.flatMap((it) => ('kind' in it ? it : flatten(it)));
+const flatten = (script: Script): Instruction[] => script.flatMap((it) => ('kind' in it ? it : flatten(it)));
 
 /**
  * These safety rules span several steps, so a slip in a later step would fail the check of an earlier one. The scripts
@@ -39,7 +39,7 @@ const spanningRules = [
  * demand later steps.
  */
 export const check = (part: keyof typeof parts, subject: string, nodes: readonly NodePlan[], script: Script) =>
-  about(subject, {
+  withHint(subject, {
     protocol: parts[part].protocol,
     world: redis.calm(nodes, 100),
     properties: redis.judging(part).filter((rule) => rule.class === 'safety' && !spanningRules.includes(rule.id)),
@@ -73,7 +73,7 @@ export const tellsAndInterrupts = (from: NodeId, to: NodeId, message: Message, k
 
 /** The node's status changes, and then has this value in this field. */
 export const shows = (node: NodeId, field: string, value: Json) =>
-  steps.status(node, (status) => JSON.stringify(Object(status)[field]) === JSON.stringify(value));
+  script.status(node, (status) => JSON.stringify(Object(status)[field]) === JSON.stringify(value));
 
 /** `situation` is the first half of the sentence that reports a missing reply. */
 export function answers(node: NodeId, command: { type: string; id: number }, reply: Fields, situation: string): Script {

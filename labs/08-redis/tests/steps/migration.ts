@@ -1,6 +1,6 @@
 /** The checks of part D. */
-import { lessonStep, type NodeId, steps } from '#course';
-import * as redis from '../rules/index.ts';
+import { lessonStep, type NodeId, script } from '#course';
+import * as redis from '../index.ts';
 import {
   answers,
   check,
@@ -20,7 +20,7 @@ import {
   writes,
 } from './common.ts';
 
-const { ask, crash, discard, expect, hold, never, output, releaseAll, sends, sent, wait } = steps;
+const { ask, crash, discard, expect, hold, never, output, releaseAll, sends, sendsMatching, wait } = script;
 const { get, set } = redis;
 
 const SLOTS = 4;
@@ -105,7 +105,7 @@ const handsOver = expect(
 const getsSlot = tells('a1', 'b1', { type: 'handOver', slot: 0 });
 const claims = (slot: number, epoch: number) =>
   expect(
-    steps.status('b1', (it) => Object(it).slots[slot]?.owner === 'b1' && Object(it).slots[slot].epoch === epoch),
+    script.status('b1', (it) => Object(it).slots[slot]?.owner === 'b1' && Object(it).slots[slot].epoch === epoch),
     NEXT_PERIOD,
     `b1 got \`handOver\` for slot 0, but did not claim slot ${slot} in the next epoch, ${epoch}.`,
   );
@@ -230,7 +230,7 @@ export const migrationSteps = [
       copies('a1', 'b1'),
       restores,
       never(
-        sent({ type: 'restore', where: (it) => Object(it).key === otherKey }),
+        sendsMatching({ type: 'restore', where: (it) => Object(it).key === otherKey }),
         P,
         'a1 sent a key of a slot that is not moving.',
       ),
@@ -262,13 +262,13 @@ export const migrationSteps = [
       marksTarget,
       hold(copiesTo('a2')),
       ask('a1', migrating),
-      never(sent({ type: 'restore' }), 2 * P, 'a1 sent `restore` before a2 had the mark.'),
+      never(sendsMatching({ type: 'restore' }), 2 * P, 'a1 sent `restore` before a2 had the mark.'),
     ]),
     withTargetReplica('Sending before the replicas have the step', [
       marked,
       unblocks,
       hold(copiesTo('b2')),
-      never(sent({ type: 'restored' }), 3 * P, 'b1 sent `restored` before b2 had the key.'),
+      never(sendsMatching({ type: 'restored' }), 3 * P, 'b1 sent `restored` before b2 had the key.'),
       unblocks,
       restores,
     ]),
@@ -302,7 +302,7 @@ export const migrationSteps = [
     ]),
     masters('Handing over too soon', [
       marked,
-      never(sent({ type: 'handOver' }), 2 * P, 'a1 sent `handOver` while it still had a key of the slot.'),
+      never(sendsMatching({ type: 'handOver' }), 2 * P, 'a1 sent `handOver` while it still had a key of the slot.'),
     ]),
     target('Taking the slot', [
       marksTarget,
@@ -323,7 +323,7 @@ export const migrationSteps = [
       marked,
       unblocks,
       hold(copiesTo('a2')),
-      never(sent({ type: 'handOver' }), 5 * P, 'a1 sent `handOver` while a2 still had a key of the slot.'),
+      never(sendsMatching({ type: 'handOver' }), 5 * P, 'a1 sent `handOver` while a2 still had a key of the slot.'),
     ]),
     masters('When the move is over', [
       hasKey,
@@ -332,7 +332,7 @@ export const migrationSteps = [
       connects,
       answers('a1', get(4, oldKey), moved('b1'), 'a1 has handed the slot over'),
       answers('b1', get(5, oldKey), value('v1'), 'b1 owns the slot now'),
-      never(sent({ type: 'handOver' }), 2 * P, 'a1 no longer owns the slot, but still sends `handOver`.'),
+      never(sendsMatching({ type: 'handOver' }), 2 * P, 'a1 no longer owns the slot, but still sends `handOver`.'),
     ]),
   ]),
 ];

@@ -1,7 +1,7 @@
 /** The checks of part A. */
-import { lessonStep, type NodeId, steps, times } from '#course';
+import { lessonStep, type NodeId, script, times } from '#course';
 import type { ServerOptions } from '../../messages.ts';
-import * as redis from '../rules/index.ts';
+import * as redis from '../index.ts';
 import {
   answers,
   check,
@@ -20,7 +20,8 @@ import {
   writes,
 } from './common.ts';
 
-const { ask, crash, discard, expect, hold, never, output, release, releaseAll, restart, sends, sent, wait } = steps;
+const { ask, crash, discard, expect, hold, never, output, release, releaseAll, restart, sends, sendsMatching, wait } =
+  script;
 const { get, set } = redis;
 
 /** The first server is the master, and op is the operator. */
@@ -43,7 +44,7 @@ const reaches = (node: NodeId, offset: number, within: number, situation: string
 const keepsReporting = (from: NodeId, to: NodeId) =>
   times(3, () =>
     expect(
-      sent({ from, to, type: ['psync', 'ack'] }),
+      sendsMatching({ from, to, type: ['psync', 'ack'] }),
       NEXT_PERIOD,
       `A period passed without a \`psync\` from ${from} to ${to}.`,
     ),
@@ -118,7 +119,7 @@ export const replicationSteps = [
     two('The first copy', [
       expect(sends('b', 'a', { type: 'psync' }), SOON, 'b booted as a replica, but sent its master no `psync`.'),
       writes('a', 1, 'x'),
-      expect(sent(copiesTo('b')), SOON, 'b sent `psync`, and a accepted a write, but a sent b no snapshot.'),
+      expect(sendsMatching(copiesTo('b')), SOON, 'b sent `psync`, and a accepted a write, but a sent b no snapshot.'),
       reaches('b', 1, SOON, 'a accepted a write and answered b'),
       acknowledges(1),
     ]),

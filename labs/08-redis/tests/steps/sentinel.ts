@@ -1,7 +1,7 @@
 /** The checks of part B. The servers are scripted, so these do not depend on part A. */
-import { lessonStep, type NodeId, steps, times } from '#course';
+import { lessonStep, type NodeId, script, times } from '#course';
 import type { SentinelOptions } from '../../messages.ts';
-import * as redis from '../rules/index.ts';
+import * as redis from '../index.ts';
 import {
   check,
   type Fields,
@@ -18,7 +18,7 @@ import {
   tellsAndInterrupts,
 } from './common.ts';
 
-const { ask, expect, never, sends, sent, wait } = steps;
+const { ask, expect, never, sends, sendsMatching, wait } = script;
 
 /** What each server says in its pongs. The best replica is c. */
 const pongs = {
@@ -132,7 +132,7 @@ const corrects = (server: NodeId, master: NodeId) =>
     `${server}'s pongs keep naming the wrong master, but s1 did not tell it to follow ${master}.`,
   );
 const waitsToCorrect = never(
-  sent({ to: 'b', type: 'replicaOf' }),
+  sendsMatching({ to: 'b', type: 'replicaOf' }),
   3 * P - 3,
   's1 corrected b, which had disagreed for less than 3 periods.',
 );
@@ -442,7 +442,7 @@ export const sentinelSteps = [
   ...lessonStep('B7', 'Demote', 'sentinel.ts', [
     three('Timing a disagreement', [answersPings('b', { master: null }), times(2, () => corrects('b', 'a'))]),
     three('Which pongs disagree', [
-      never(sent({ type: 'replicaOf' }), 7 * P, 'Every server has the right role, but s1 sent `replicaOf`.'),
+      never(sendsMatching({ type: 'replicaOf' }), 7 * P, 'Every server has the right role, but s1 sent `replicaOf`.'),
     ]),
     three('Correcting too soon', [answersPings('b', { master: null }), waitsToCorrect]),
     three('Correcting only masters', [answersPings('c', { master: 'b' }), corrects('c', 'a')]),

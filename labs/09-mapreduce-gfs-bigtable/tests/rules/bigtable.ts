@@ -209,9 +209,8 @@ export const writesLogged = property<{ unstored: { [id: string]: string }; isExe
     output(state, { node, value, ref }) {
       if (value.type === 'ok' && own(state.unstored, value.id) !== undefined)
         return new Violation(
+          { facts: [ref] },
           `${node} acknowledges the put ${showName(value.id)}, but no file contains its value.`,
-          ref,
-          ref,
         );
       if (value.type === 'refused') delete state.unstored[value.id];
       if (value.type !== 'appended' && value.type !== 'created') return state;
@@ -296,7 +295,7 @@ export const deletionsKept = aboutDeletions(
     if (back === undefined) return undefined;
     const deletion = `the delete ${back.deleted?.id} should have removed from ${showRow(back.row)}`;
     const what = `${node} returns the value ${showValue(back.value)}, which ${deletion}.`;
-    return new Violation(what, back.deleted?.ref ?? ref, ref);
+    return new Violation({ facts: [back.deleted?.ref ?? ref, ref] }, what);
   },
 );
 
@@ -322,7 +321,7 @@ export const compactionPurges = aboutDeletions(
     const what =
       `When ${node} answers the request ${request.id}, ` +
       `${showName(table.name)} still has ${kind} of ${showRow(garbage.row)}.`;
-    return new Violation(what, ref, ref);
+    return new Violation({ facts: [ref] }, what);
   },
   ({ files }, change) => applyChange(files, change),
 );

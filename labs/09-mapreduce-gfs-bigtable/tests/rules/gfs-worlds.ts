@@ -15,7 +15,7 @@ import {
   within,
 } from '#course';
 import type { GfsMessage, GfsOptions } from '../../messages.ts';
-import { promises } from './domain.ts';
+import { promises } from '../worlds/domain.ts';
 import { clockOf, healthy, PERIOD, sends, someOf, stall } from './faults.ts';
 import { clientsAnswered, completeReplicas, gfsSafety, reReplicated } from './gfs.ts';
 import { LEASE } from './liberties.ts';

@@ -98,7 +98,10 @@ function judgeReplica(chunk: Chunk, node: NodeId, ref: Ref): Violation | undefin
   );
   if (lost === undefined) return undefined;
   const role = `${node} is a replica of version ${Math.max(newest, lost.version)}`;
-  return new Violation(`${role}, but ${lacking(replica, lost)} in version ${lost.version}.`, lost.ref, ref);
+  return new Violation(
+    { facts: [lost.ref, ref] },
+    `${role}, but ${lacking(replica, lost)} in version ${lost.version}.`,
+  );
 }
 
 export const appendsReplicated = property<Chunk>({
@@ -119,7 +122,7 @@ export const appendsReplicated = property<Chunk>({
       const few =
         `The append of ${showRecord(id)} is acknowledged in version ${version}, ` +
         `which has ${length} of the ${chunk.wanted} replicas that the chunk needs.`;
-      if (length < chunk.wanted) return new Violation(few, ref, ref);
+      if (length < chunk.wanted) return new Violation({ facts: [ref] }, few);
       return Object.keys(chunk.replicas).flatMap((node) => judgeReplica(chunk, node, ref) ?? [])[0] ?? chunk;
     },
   }),
@@ -143,7 +146,10 @@ export const noStaleReplica = property<Chunk>({
         const replica = own(chunk.replicas, node);
         const lost = replica && chunk.acknowledged.find((it) => !holds(replica, it));
         if (replica && lost)
-          return new Violation(`The master hands out ${node}, which ${lacking(replica, lost)}.`, lost.ref, ref);
+          return new Violation(
+            { facts: [lost.ref, ref] },
+            `The master hands out ${node}, which ${lacking(replica, lost)}.`,
+          );
       }
       return chunk;
     },
@@ -166,7 +172,7 @@ export const reReplicated = property<Chunk>({
     const count = completeReplicas(Object.values(replicas), acknowledged);
     if (count >= wanted) return undefined;
     const because = `The chunk needs ${wanted} live replicas with every acknowledged record, but has ${count}.`;
-    return new Overdue(because, { nodes: ['m'], duty: `restore ${wanted} replicas`, since: 'last-fault' });
+    return new Overdue({ nodes: ['m'], must: `restore ${wanted} replicas`, since: 'last-fault' }, because);
   },
 });
 
@@ -213,7 +219,10 @@ export const onePrimary = property<Leases>({
         const rival = state.granted.find((it) => it.node !== to && it.endsAt > at + SLACK && !isOutdated(it));
         if (rival !== undefined) {
           const early = showMs(millisBetween(at, rival.endsAt));
-          return new Violation(`${to} is granted a lease ${early} before ${rival.node}'s ends.`, rival.ref, ref);
+          return new Violation(
+            { facts: [rival.ref, ref] },
+            `${to} is granted a lease ${early} before ${rival.node}'s ends.`,
+          );
         }
         const endsAt = micros(at + state.length);
         if (lease) Object.assign(lease, { endsAt, ref });
@@ -224,11 +233,12 @@ export const onePrimary = property<Leases>({
       if (state.ordered[append]) return state;
       state.ordered[append] = node;
       const acts = `${node} gives ${showRecord(message.record.id)} an offset in version ${version}`;
-      if (lease === undefined) return new Violation(`${acts}, for which it has no lease.`, ref, ref);
-      if (isOutdated(lease)) return new Violation(`${acts}, which is no longer its own version.`, lease.ref, ref);
+      if (lease === undefined) return new Violation({ facts: [ref] }, `${acts}, for which it has no lease.`);
+      if (isOutdated(lease))
+        return new Violation({ facts: [lease.ref, ref] }, `${acts}, which is no longer its own version.`);
       if (at - lease.endsAt <= SLACK) return state;
       const late = showMs(millisBetween(lease.endsAt, at));
-      return new Violation(`${acts}, ${late} after its lease ended.`, lease.ref, ref);
+      return new Violation({ facts: [lease.ref, ref] }, `${acts}, ${late} after its lease ended.`);
     },
   },
 });
@@ -267,7 +277,7 @@ export const readsComplete = property<Reads>({
         return state;
       }
       const wrong = (what: string, first = ref) =>
-        new Violation(`${node}'s read ${showValue(value.id)} ${what}.`, first, ref);
+        new Violation({ facts: [first, ref] }, `${node}'s read ${showValue(value.id)} ${what}.`);
       const seen = new Set<string>();
       for (const { id, data } of value.records) {
         if (own(state.data, id) !== data) return wrong(`returns ${showRecord(id)} with data that nobody has appended`);
@@ -302,11 +312,14 @@ export const clientsAnswered = property<{ node: NodeId; id: string; type: string
   missing([first]) {
     if (first === undefined) return undefined;
     const { node, type, id, ref } = first;
-    return new Overdue(`${node} never answered the ${type} ${showValue(id)}.`, {
-      nodes: [node],
-      duty: `answer the ${type} ${showValue(id)}`,
-      since: ref,
-    });
+    return new Overdue(
+      {
+        nodes: [node],
+        must: `answer the ${type} ${showValue(id)}`,
+        since: ref,
+      },
+      `${node} never answered the ${type} ${showValue(id)}.`,
+    );
   },
 });
 

@@ -13,7 +13,7 @@ import {
   within,
 } from '#course';
 import type { JobOptions } from '../../messages.ts';
-import { promises } from './domain.ts';
+import { promises } from '../worlds/domain.ts';
 import { healthy, PERIOD, sends, slow, someOf, stall } from './faults.ts';
 import { type Application, application, type Duration, reduceTaskOf, wordsOf } from './jobs.ts';
 import { jobFinishes, jobSafety, keysSorted } from './mapreduce.ts';

@@ -71,7 +71,7 @@ const aboutOutput = (rule: Rule, judge: (run: Run, file: OutputFile) => string |
           const index = Array.from({ length: reduces }, (_, it) => `${output}/${it}`).indexOf(name);
           const file = run.files.find((it) => it.name === name);
           const wrong = judge(run, { name, index, records: file && pairsIn(file.records) });
-          if (wrong !== undefined) return new Violation(wrong, ref, ref);
+          if (wrong !== undefined) return new Violation({ facts: [ref] }, wrong);
           if (index >= 0) run.published = 1;
         }
         return run;
@@ -192,7 +192,9 @@ export const finishedLast = property<{ missing: string[]; isFinished: boolean }>
       if (value.type !== 'finished') return state;
       state.isFinished = true;
       const [file] = state.missing;
-      return file ? new Violation(`${node} reports the end of the job, but ${file} does not exist.`, ref, ref) : state;
+      return file
+        ? new Violation({ facts: [ref] }, `${node} reports the end of the job, but ${file} does not exist.`)
+        : state;
     },
   },
 });
@@ -229,7 +231,7 @@ export const jobFinishes = property<Progress>({
   missing({ coordinator, isFinished, last }) {
     if (isFinished) return undefined;
     const because = 'The coordinator never reported the end of the job.';
-    return new Overdue(because, { nodes: [coordinator], duty: 'finish the job', since: last ?? 'start' });
+    return new Overdue({ nodes: [coordinator], must: 'finish the job', since: last ?? 'start' }, because);
   },
 });
 
@@ -250,7 +252,7 @@ export const noWastedWork = property<{ [task: string]: Ref }>({
       const first = entry(started, task, ref);
       return first === ref
         ? started
-        : new Violation(`${node} starts ${task}, which has been started before.`, first, ref);
+        : new Violation({ facts: [first, ref] }, `${node} starts ${task}, which has been started before.`);
     },
   },
 });

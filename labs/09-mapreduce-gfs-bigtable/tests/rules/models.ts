@@ -2,7 +2,7 @@
  * The small worlds that the model checks and the playground's challenges explore. Timers fire at any time in them,
  * so they judge only what must hold under any timing.
  */
-import { entry, type Json, type NodeId, type RequestPlan, steps, typed } from '#course';
+import { entry, type Json, type NodeId, type RequestPlan, script, typed } from '#course';
 import type { GfsMessage, Of, TabletMessage } from '../../messages.ts';
 import type { ScriptedStep } from '../services.ts';
 import { PERIOD } from './faults.ts';
@@ -98,11 +98,11 @@ export const replacedPrimary = {
 
 const MOMENT = PERIOD / 50;
 
-const masterSends = (node: NodeId, message: GfsMessage) => steps.ask('m', { type: 'send', ...to(node, message) });
+const masterSends = (node: NodeId, message: GfsMessage) => script.ask('m', { type: 'send', ...to(node, message) });
 const writeOf = (id: string) => ({ type: 'write', where: (message: Json) => Object(message).record.id === id });
 const reportsLastVersion = (node: NodeId) =>
-  steps.given(
-    steps.sends(node, 'm', { type: 'heartbeat', version: 3 }),
+  script.assume(
+    script.sends(node, 'm', { type: 'heartbeat', version: 3 }),
     20 * PERIOD,
     `${node} never reported version 3.`,
   );
@@ -121,27 +121,27 @@ export const versionDuringLease = {
     },
   },
   script: [
-    steps.hold({ type: 'write' }),
-    steps.wait(MOMENT),
+    script.hold({ type: 'write' }),
+    script.wait(MOMENT),
     masterSends('s1', lease(1, 's2')),
-    ...['a', 'b'].flatMap((id) => [steps.wait(MOMENT), masterSends('s1', append(id))]),
+    ...['a', 'b'].flatMap((id) => [script.wait(MOMENT), masterSends('s1', append(id))]),
     masterSends('s2', { type: 'newVersion', version: 2 }),
-    steps.wait(LEASE / 2),
-    steps.release(writeOf('a')),
-    steps.wait(LEASE / 2),
+    script.wait(LEASE / 2),
+    script.release(writeOf('a')),
+    script.wait(LEASE / 2),
     masterSends('s2', { type: 'newVersion', version: 2 }),
-    steps.may(steps.delivered({ type: 'copy' }), 3 * PERIOD),
-    steps.releaseAll,
+    script.may(script.delivered({ type: 'copy' }), 3 * PERIOD),
+    script.releaseAll,
     reportsLastVersion('s2'),
     reportsLastVersion('s3'),
-    steps.wait(MOMENT),
+    script.wait(MOMENT),
     masterSends('s2', lease(3, 's3')),
     // A replica is judged when its status appears.
-    steps.wait(MOMENT),
-    steps.crash('s3'),
-    steps.restart('s3'),
-    steps.never(
-      steps.output('m', { id: 'b' }),
+    script.wait(MOMENT),
+    script.crash('s3'),
+    script.restart('s3'),
+    script.never(
+      script.output('m', { id: 'b' }),
       PERIOD,
       's1 acknowledged record "b" after its secondary, s2, had reported version 3.',
     ),

@@ -57,7 +57,7 @@ export const replayBounded = property<Replay>({
       const count = recovery.read.reduce((sum, [, it]) => sum + it, 0);
       if (count <= state.most) return state;
       const because = `${to} reads ${count} log entries in one recovery, but the limit is ${state.most}.`;
-      return new Violation(because, recovery.ref, ref);
+      return new Violation({ facts: [recovery.ref, ref] }, because);
     },
   },
 });
@@ -83,7 +83,7 @@ export const tablesBounded = property<{ readonly most: number; readonly files: F
   atEnd({ most, files, last }) {
     const { length } = files.filter(({ isImmutable, records }) => isImmutable && records.some((it) => 'row' in it));
     return length > most
-      ? new Violation(`There are ${length} SSTables, but the limit is ${most}.`, last, last)
+      ? new Violation({ facts: [last] }, `There are ${length} SSTables, but the limit is ${most}.`)
       : undefined;
   },
 });
@@ -121,11 +121,11 @@ const lastRound = (rule: Rule, { serversWanted }: { serversWanted: number }) =>
     missing({ open, readers }) {
       if (open !== null) {
         const because = `The client kept asking, but no server executed its ${open.what}.`;
-        return new Overdue(because, { nodes: [], duty: `execute the ${open.what}`, since: open.ref });
+        return new Overdue({ nodes: [], must: `execute the ${open.what}`, since: open.ref }, because);
       }
       if (readers.length >= serversWanted) return undefined;
       const because = `After the split, ${readers[0]} alone answered the gets for both halves.`;
-      return new Overdue(because, { nodes: [], duty: 'take over the second tablet', since: 'last-fault' });
+      return new Overdue({ nodes: [], must: 'take over the second tablet', since: 'last-fault' }, because);
     },
   });
 

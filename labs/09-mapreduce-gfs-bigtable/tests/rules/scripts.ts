@@ -1,5 +1,5 @@
 /** The scenarios of parts B to D in which one client waits for each answer, and faults strike in between. */
-import { type Fault, type Json, type MessageFilter, type Step, showValue, steps, unscored } from '#course';
+import { type Fault, type Instruction, type Json, type MessageFilter, script, showValue, unscored } from '#course';
 import type { GfsOptions } from '../../messages.ts';
 import { splitLinearizable } from './bigtable.ts';
 import { PERIOD, stall } from './faults.ts';
@@ -11,12 +11,12 @@ import type { Operation } from './tablet-clients.ts';
 import { calmTablet, tabletOptions, tabletSafety } from './tablet-worlds.ts';
 import { showOperation } from './words.ts';
 
-const { ask, crash, expect, output, restart } = steps;
+const { ask, crash, expect, output, restart } = script;
 
 /** How long a request may take after a fault, in periods. */
 const AFTER_FAULT = 100;
 
-export const reboot = (...nodes: string[]): Step[] => [...nodes.map(crash), ...nodes.map(restart)];
+export const reboot = (...nodes: string[]): Instruction[] => [...nodes.map(crash), ...nodes.map(restart)];
 
 export const appends = (client: string, id: string, periods = AFTER_FAULT) => [
   ask(client, append(id, 'x')),
@@ -44,7 +44,7 @@ interface ChunkSetting {
 }
 
 /** The clients are the nodes that the script asks. The run ends with the script. */
-export function chunkScenario(id: string, title: string, script: readonly Step[], setting: ChunkSetting = {}) {
+export function chunkScenario(id: string, title: string, script: readonly Instruction[], setting: ChunkSetting = {}) {
   const { options = gfsOptions(3, 2), faults = [], filters } = setting;
   const clients = new Set(script.flatMap((step) => (step.kind === 'request' ? step.node : [])));
   const { plan } = calmChunk(options, AFTER_FAULT * script.length, filters);
@@ -58,7 +58,7 @@ export function chunkScenario(id: string, title: string, script: readonly Step[]
   });
 }
 
-function succeeds(operation: Operation, step: number): Step {
+function succeeds(operation: Operation, step: number): Instruction {
   const where = (value: Json) => Object(value).type !== 'refused' && lastStepOf(Object(value).id ?? '') === step;
   const sentence =
     `No server executed the client's ${showOperation(operation)} within ${AFTER_FAULT} periods. ` +
@@ -71,7 +71,7 @@ function succeeds(operation: Operation, step: number): Step {
 export function tabletScenario(
   id: string,
   title: string,
-  events: readonly (Operation | Step)[],
+  events: readonly (Operation | Instruction)[],
   options = tabletOptions(2),
 ) {
   const operations = events.filter((it) => 'type' in it);

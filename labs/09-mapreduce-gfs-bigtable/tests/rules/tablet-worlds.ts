@@ -14,8 +14,8 @@ import {
   within,
 } from '#course';
 import type { TabletOptions } from '../../messages.ts';
+import { promises } from '../worlds/domain.ts';
 import { deletionsKept, rowsLinearizable, splitLinearizable, writesLogged } from './bigtable.ts';
-import { promises } from './domain.ts';
 import { clockOf, healthy, PERIOD, sends, slow, someOf, stall } from './faults.ts';
 import { partC, partD } from './protocols.ts';
 import { replayBounded, splitCompletes, tabletAvailable } from './recovery.ts';

@@ -1,21 +1,22 @@
 /** The checks of parts C and D. They run your servers with the real file system and Chubby. */
 import {
   type AnyProperty,
-  about,
+  type Instruction,
   type Json,
   lessonStep,
   type MessageFilter,
   type NestedScript,
-  type Step,
-  steps,
+  script,
   times,
+  withHint,
 } from '#course';
 import type { TabletOptions } from '../../messages.ts';
+import * as lab from '../index.ts';
 import { fill } from '../public.suite.ts';
-import * as lab from '../rules/index.ts';
 import { crashAfter, DELAY, expect, may, never, wait } from './script.ts';
 
-const { ask, crash, delivered, hold, output, pause, release, releaseAll, resume, sends, sent, status } = steps;
+const { ask, crash, delivered, hold, output, pause, release, releaseAll, resume, sends, sendsMatching, status } =
+  script;
 const { PERIOD, compact, get, put, reboot, remove, split } = lab;
 
 /** Numbers the requests of one check. */
@@ -23,17 +24,17 @@ class Client {
   private count = 0;
 
   /** The server gets these requests in quick succession, and may answer in any way. */
-  asks(node: string, ...operations: lab.Operation[]): Step[] {
+  asks(node: string, ...operations: lab.Operation[]): Instruction[] {
     return operations.flatMap((it) => [ask(node, lab.requestOf(it, ++this.count)), wait(0.001)]);
   }
 
   /** The server must execute these requests, one after another. */
-  runs(node: string, ...operations: lab.Operation[]): Step[] {
+  runs(node: string, ...operations: lab.Operation[]): Instruction[] {
     return operations.flatMap((it) => this.gets(node, it, it.type === 'get' ? 'row' : 'ok'));
   }
 
   /** The server must give this type of answer. */
-  gets(node: string, operation: lab.Operation, type: string): Step[] {
+  gets(node: string, operation: lab.Operation, type: string): Instruction[] {
     const request = lab.requestOf(operation, ++this.count);
     const row = 'row' in request ? ` (row "${request.row}")` : '';
     const sentence = `${node} did not answer the ${request.type} ${request.id}${row} with \`${type}\`.`;
@@ -65,7 +66,7 @@ function tablet(hint: string, script: (client: Client) => NestedScript, setting:
     .map((it) => (it.id === 't1' ? { ...it, clock: { rate: 1 - options.drift } } : it));
   const headStart = options.servers.slice(1).map((from) => lab.stall({ from, to: 'chubby' }, 0, 3 * PERIOD));
   const network = { delay: DELAY, fifo: true, filters: [...headStart, ...filters] };
-  return about(hint, {
+  return withHint(hint, {
     protocol: (isSplit ? lab.partD : lab.partC).protocol,
     world: { plan: { nodes, network, until: 200 * PERIOD } },
     properties: [...(isSplit ? [lab.splitLinearizable] : lab.tabletSafety), ...properties],
@@ -85,7 +86,7 @@ const twoTablets = { options: { ...splitting.options, ...twoServers.options }, i
 const loads = wait(3.5);
 const reboots = [...reboot('t1'), loads];
 const acquires = sends('t1', 'chubby', { type: 'acquire' });
-const grantsT2 = sent({ to: 't2', type: 'granted' });
+const grantsT2 = sendsMatching({ to: 't2', type: 'granted' });
 const holdCalls = hold({ from: 't1', to: 'gfs' });
 const holdReplies = hold({ from: 'gfs', to: 't1' });
 const lockMoves = [
@@ -111,7 +112,7 @@ const crashesInFlush = (hint: string, before: number, setting: Setting, then: (c
         c.runs('t1', ...columns(before)),
         holdReplies,
         c.asks('t1', put('a', 'x')),
-        may(sent({ type: 'reply' })),
+        may(sendsMatching({ type: 'reply' })),
         crashAfter('t1', i + 1),
         releaseAll,
         wait(1),
@@ -133,12 +134,12 @@ function readsBehindFence(): NestedScript {
   };
   return [
     expect(
-      sent({ to: 'gfs', type: 'fence', where: isFirstFence }),
+      sendsMatching({ to: 'gfs', type: 'fence', where: isFirstFence }),
       't1 was granted generation 1, but sent no `fence` with it.',
       3,
     ),
     expect(
-      sent({ to: 'gfs', type: ['read', 'list'], where: (it) => directoryOf(it) === fenced }),
+      sendsMatching({ to: 'gfs', type: ['read', 'list'], where: (it) => directoryOf(it) === fenced }),
       't1 read nothing in the directory that it had fenced.',
     ),
   ];
@@ -151,14 +152,14 @@ const hasRecordWith = (text: string) => (value: Json) =>
   JSON.stringify(Object(value).records ?? []).includes(`"${text}"`);
 
 /** A table with this value has been created at any time so far, or is created soon. */
-function hasTableWith(value: string, sentence: string): Step {
+function hasTableWith(value: string, sentence: string): Instruction {
   const where = (change: Json) => Object(change).type === 'created' && hasRecordWith(value)(change);
   return {
     kind: 'expect',
     what: { kind: 'output', node: 'gfs', where },
     within: 3 * PERIOD,
     mayBeEarly: true,
-    sentence,
+    description: sentence,
   };
 }
 
@@ -210,8 +211,8 @@ export const bigtable = [
     tablet('The two calls', readsBehindFence),
     // The first step takes whichever call comes first.
     tablet('Reading before fencing', () => [
-      may(sent({ type: ['fence', 'read'] }), 3),
-      never(sent({ type: 'fence', nth: 1 }), 't1 sent its fence only after it had begun to read.'),
+      may(sendsMatching({ type: ['fence', 'read'] }), 3),
+      never(sendsMatching({ type: 'fence', nth: 1 }), 't1 sent its fence only after it had begun to read.'),
     ]),
     tablet('Waiting for a log that does not exist', () => [
       expect(

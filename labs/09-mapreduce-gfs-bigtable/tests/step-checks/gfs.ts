@@ -1,10 +1,10 @@
 /** The checks of part B. A chunkserver runs among scripted peers, and the master and the client among your nodes. */
-import { type AnyProperty, about, lessonStep, type MessageFilter, type NestedScript, steps, times } from '#course';
+import { type AnyProperty, lessonStep, type MessageFilter, type NestedScript, script, times, withHint } from '#course';
 import type { GfsMessage, Of, Replica } from '../../messages.ts';
-import * as lab from '../rules/index.ts';
+import * as lab from '../index.ts';
 import { crashAfter, DELAY, expect, may, never, tells, wait } from './script.ts';
 
-const { ask, crash, discard, hold, output, pause, releaseAll, restart, resume, sends, sent, status } = steps;
+const { ask, crash, discard, hold, output, pause, releaseAll, restart, resume, sends, sendsMatching, status } = script;
 const { PERIOD, reboot } = lab;
 const { protocol } = lab.partB;
 
@@ -14,7 +14,7 @@ const longLease = { lease: 12 * PERIOD, drift: 0.25 };
 
 /** A message of this type that fits is sent, to anybody unless `to` is given. */
 const sentWith = <Tag extends GfsMessage['type']>(type: Tag, fits: (it: Of<GfsMessage, Tag>) => boolean, to?: string) =>
-  sent({ type, where: (it) => fits(it as Of<GfsMessage, Tag>), ...(to !== undefined && { to }) });
+  sendsMatching({ type, where: (it) => fits(it as Of<GfsMessage, Tag>), ...(to !== undefined && { to }) });
 
 // ── One chunkserver ──
 
@@ -24,7 +24,7 @@ function chunkserver(hint: string, script: NestedScript, { node = 's1', rate = 1
     .gfsNodes(lab.gfsOptions(4, 3, longLease), ['c1', 'c2'])
     .map((it) => (it.id === node ? { ...it, clock: { offset: START, rate } } : { ...it, role: 'scripted' }));
   const plan = { nodes, network: { delay: DELAY }, until: 100 * PERIOD };
-  return about(hint, { protocol, world: { plan }, script: script.flat() });
+  return withHint(hint, { protocol, world: { plan }, script: script.flat() });
 }
 
 const recordOf = (id: string) => ({ id, data: 'x' });
@@ -38,8 +38,8 @@ const newVersion = (version: number) => tells('m', 's1', { type: 'newVersion', v
 const clone = (version: number) => tells('m', 's1', { type: 'clone', version, to: 's4' });
 const copy = (version: number, id: string) => tells('s2', 's1', { type: 'copy', version, records: [recordOf(id)] });
 
-const writes = sent({ from: 's1', type: 'write' });
-const acknowledges = sent({ type: 'appended' });
+const writes = sendsMatching({ from: 's1', type: 'write' });
+const acknowledges = sendsMatching({ type: 'appended' });
 
 /** `ids`: the records by offset, such as "null, b". */
 function holds(ids: string, version = 1) {
@@ -75,7 +75,7 @@ function system(hint: string, script: NestedScript, setting: Setting = {}) {
     network: { delay: DELAY, filters },
     until: 300 * PERIOD,
   };
-  return about(hint, { protocol, world: { plan }, properties, script: script.flat() });
+  return withHint(hint, { protocol, world: { plan }, properties, script: script.flat() });
 }
 
 const safely = { properties: lab.gfsSafety };
@@ -169,7 +169,7 @@ export const gfs = [
         'm granted no lease for the version of the replicas.',
         15,
       ),
-      times(2, () => expect(sent({ type: 'lease' }), 'm granted a lease, but did not extend it.', 4)),
+      times(2, () => expect(sendsMatching({ type: 'lease' }), 'm granted a lease, but did not extend it.', 4)),
     ]),
     system(
       'Leasing to every replica',
@@ -267,7 +267,7 @@ export const gfs = [
     chunkserver('Keeping records only in memory', [
       crashAfter('s1', 1),
       write(0, 'a'),
-      never(sent({ type: 'written' }), 's1 confirmed a record before it had stored it.'),
+      never(sendsMatching({ type: 'written' }), 's1 confirmed a record before it had stored it.'),
     ]),
     chunkserver('Keeping records only in memory', [
       lease(),
@@ -296,14 +296,14 @@ export const gfs = [
     system('Retrying only once', [
       hold({ type: 'locate' }),
       ask('c1', lab.append('a')),
-      times(4, () => expect(sent({ type: 'locate' }), 'c1 got no answer from m, but did not ask again.', 2.5)),
+      times(4, () => expect(sendsMatching({ type: 'locate' }), 'c1 got no answer from m, but did not ask again.', 2.5)),
     ]),
     system('Retrying only once', [
       appends('a'),
       hold({ type: 'append' }),
       ask('c1', lab.append('b')),
       ...times(3, () => [
-        expect(sent({ type: 'locate' }), 'c1 got no answer from the primary, but did not ask m again.', 2.5),
+        expect(sendsMatching({ type: 'locate' }), 'c1 got no answer from the primary, but did not ask m again.', 2.5),
         expect(
           sentWith('append', ({ record }) => record.id === 'b'),
           'c1 did not send the same record again.',
@@ -320,7 +320,7 @@ export const gfs = [
     system('Accepting an old answer', [
       appends('a'),
       hold({ from: 'c1' }),
-      never(sent({ from: 'c1' }), 'c1 went on trying after it had answered its request.', 3),
+      never(sendsMatching({ from: 'c1' }), 'c1 went on trying after it had answered its request.', 3),
     ]),
   ]),
   ...lessonStep('B4', 'Read', 'client.ts', [
@@ -338,9 +338,9 @@ export const gfs = [
         appends('a'),
         reads('r1'),
         reads('r2'),
-        expect(sent({ type: 'locate' }), 'c1 did not ask m before its second read.'),
+        expect(sendsMatching({ type: 'locate' }), 'c1 did not ask m before its second read.'),
         hold({ from: 'c1' }),
-        never(sent({ from: 'c1' }), 'c1 went on trying after it had answered its read.', 3),
+        never(sendsMatching({ from: 'c1' }), 'c1 went on trying after it had answered its read.', 3),
       ],
       safely,
     ),
@@ -457,9 +457,13 @@ export const gfs = [
       chunkserver('Obeying another version', [
         newVersion(2),
         write(0, 'a', other),
-        never(sent({ type: 'written' }), `s1 has version 2, but confirmed a \`write\` of version ${other}.`, 0.2),
+        never(
+          sendsMatching({ type: 'written' }),
+          `s1 has version 2, but confirmed a \`write\` of version ${other}.`,
+          0.2,
+        ),
         clone(other),
-        never(sent({ type: 'copy' }), `s1 has version 2, but obeyed a \`clone\` of version ${other}.`, 0.2),
+        never(sendsMatching({ type: 'copy' }), `s1 has version 2, but obeyed a \`clone\` of version ${other}.`, 0.2),
         lease(other),
         append('b'),
         never(writes, `s1 has version 2, but used a lease of version ${other}.`, 0.2),
@@ -511,11 +515,11 @@ export const gfs = [
     system('Noticing silence', [
       appends('a'),
       hold({ type: 'newVersion' }),
-      never(sent({ type: 'newVersion' }), 'm announced a new version, although no chunkserver was silent.', 8),
+      never(sendsMatching({ type: 'newVersion' }), 'm announced a new version, although no chunkserver was silent.', 8),
     ]),
     system(
       'Noticing silence',
-      [expect(sent({ type: 'copy', to: 's3' }), 'm has never heard from s2, but did not replace it.', 30)],
+      [expect(sendsMatching({ type: 'copy', to: 's3' }), 'm has never heard from s2, but did not replace it.', 30)],
       { filters: [{ from: 's2', then: { kind: 'drop' } }] },
     ),
     ...['newVersion', 'clone'].map((type) =>
@@ -523,7 +527,7 @@ export const gfs = [
         firstAppend(),
         hold({ type }),
         replaces('s2'),
-        may(sent({ type }), 20),
+        may(sendsMatching({ type }), 20),
         discard({}),
         releaseAll,
         getsCopy('s3', `s2 died and one \`${type}\` was lost`),
@@ -548,7 +552,7 @@ export const gfs = [
         wait(3),
         restart('s2'),
         expect(
-          sent({ from: 's2', type: 'copy' }),
+          sendsMatching({ from: 's2', type: 'copy' }),
           'Both replicas were down, and s2 has returned, but it was not copied.',
           30,
         ),
@@ -561,7 +565,11 @@ export const gfs = [
       [
         appends('a'),
         crash('s2'),
-        never(sent({ type: 'newVersion' }), 'm announced a new version, although too few chunkservers are alive.', 8),
+        never(
+          sendsMatching({ type: 'newVersion' }),
+          'm announced a new version, although too few chunkservers are alive.',
+          8,
+        ),
       ],
       { replicas: 3 },
     ),
@@ -572,7 +580,7 @@ export const gfs = [
       firstAppend(),
       hold({ type: 'copy' }),
       replaces('s2'),
-      may(sent({ type: 'copy' }), 20),
+      may(sendsMatching({ type: 'copy' }), 20),
       wait(1.5),
       locate,
       never(
@@ -617,7 +625,7 @@ export const gfs = [
       firstAppend(),
       hold({ type: 'newVersion' }),
       replaces('s2'),
-      may(sent({ type: 'newVersion' }), 20),
+      may(sendsMatching({ type: 'newVersion' }), 20),
       reboot('m'),
       discard({}),
       releaseAll,

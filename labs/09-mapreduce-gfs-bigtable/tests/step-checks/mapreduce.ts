@@ -1,22 +1,22 @@
 /** The checks of part A. Most run one node among scripted peers, so that they reach no code of a later step. */
 import {
   type AnyProperty,
-  about,
   type Json,
   lessonStep,
   type NestedScript,
-  steps,
+  script,
   Type,
   tagged,
   testNamed,
   times,
+  withHint,
 } from '#course';
 import { JobMessage, type JobOptions, type Of, type Pair, type Task } from '../../messages.ts';
+import * as lab from '../index.ts';
 import { publicTests, words } from '../public.suite.ts';
-import * as lab from '../rules/index.ts';
 import { DELAY, expect, may, never, tells, wait } from './script.ts';
 
-const { ask, crash, discard, hold, output, pause, releaseAll, resume, sends, sent } = steps;
+const { ask, crash, discard, hold, output, pause, releaseAll, resume, sends, sendsMatching } = script;
 const { PERIOD, reboot } = lab;
 
 const scripted = {
@@ -50,13 +50,13 @@ function alone(node: string, script: NestedScript, options: Partial<JobOptions>,
 }
 
 const worker = (hint: string, script: NestedScript, properties: AnyProperty[] = []) =>
-  about(hint, alone('w1', script, { maps: 2 }, properties));
+  withHint(hint, alone('w1', script, { maps: 2 }, properties));
 const coordinator = (hint: string, options: Partial<JobOptions>, script: NestedScript) =>
-  about(hint, alone('co', script, options));
+  withHint(hint, alone('co', script, options));
 
 /** A whole job on two workers. `periods`: how long a task of each phase takes. */
 const job = (hint: string, script: NestedScript, properties: AnyProperty[] = [], periods = { map: 2, reduce: 2 }) =>
-  about(hint, {
+  withHint(hint, {
     protocol: lab.partA.protocol,
     world: lab.calmJob(words, lab.jobOptions(words, 2), (_, { phase }) => periods[phase] * PERIOD),
     properties: [...lab.jobSafety, ...properties],
@@ -101,7 +101,7 @@ const fetch = (map: number, reduce: number) => tells('w2', 'w1', { type: 'fetch'
 
 type Heartbeat = Of<JobMessage, 'heartbeat'>;
 const reports = (fits: (heartbeat: Heartbeat) => boolean) =>
-  sent({ from: 'w1', to: 'co', type: 'heartbeat', where: (it) => fits(it as Heartbeat) });
+  sendsMatching({ from: 'w1', to: 'co', type: 'heartbeat', where: (it) => fits(it as Heartbeat) });
 const reportsNothing = reports(({ running, maps, reduces }) => running === null && maps.length + reduces.length === 0);
 const reportsReduce = (index: number) => reports(({ reduces }) => reduces.includes(index));
 const startsMap = output('w1', { type: 'map' });
@@ -187,7 +187,11 @@ export const mapReduce = [
       w1GetsMap,
       idle('w2'),
       never(
-        sent({ type: 'assign', to: 'w2', where: (it) => [undefined, 'w1', 'w2'].includes(Object(it).sources[0]) }),
+        sendsMatching({
+          type: 'assign',
+          to: 'w2',
+          where: (it) => [undefined, 'w1', 'w2'].includes(Object(it).sources[0]),
+        }),
         'The only map is still running on w1, so no task is ready for w2. But co assigned it one.',
       ),
     ]),
@@ -261,7 +265,7 @@ export const mapReduce = [
     ]),
     worker('Inventing an empty part', [
       fetch(0, 1),
-      never(sent({ type: 'part' }), 'w1 sent a part of a map whose output it does not have.'),
+      never(sendsMatching({ type: 'part' }), 'w1 sent a part of a map whose output it does not have.'),
     ]),
     worker('Counting parts instead of maps', [
       assign(reduce(1)),
@@ -324,7 +328,7 @@ export const mapReduce = [
       assign(map(1)),
       mapped(1),
       assign(reduce(1)),
-      expect(sent({ type: 'fetch' }), 'w1 has finished map 1, and did not start on reduce 1.'),
+      expect(sendsMatching({ type: 'fetch' }), 'w1 has finished map 1, and did not start on reduce 1.'),
     ]),
   ]),
   ...lessonStep('A5', 'Commit', 'worker.ts', [
@@ -337,7 +341,7 @@ export const mapReduce = [
         5,
       ),
       assign(reduce(1)),
-      never(sent({ type: 'fetch' }), 'w1 started reduce 1 again, although it has committed it.'),
+      never(sendsMatching({ type: 'fetch' }), 'w1 started reduce 1 again, although it has committed it.'),
     ]),
     worker('Reporting before the rename is done', [
       hold({ type: 'rename' }),
@@ -455,7 +459,7 @@ export const mapReduce = [
   ]),
   ...lessonStep('A7', 'Back up', 'coordinator.ts', [
     coordinator('Preferring a backup to a new task', { maps: 2, backups: true }, [bothIdle(), bothMapsAssigned]),
-    about('A third choice', testNamed(publicTests, 'slow-map')),
-    about('Backing up only the maps', testNamed(publicTests, 'slow-reduce')),
+    withHint('A third choice', testNamed(publicTests, 'slow-map')),
+    withHint('Backing up only the maps', testNamed(publicTests, 'slow-reduce')),
   ]),
 ];

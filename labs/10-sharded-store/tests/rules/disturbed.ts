@@ -5,7 +5,7 @@
 import type { Disturbance, Draw, NodeId, PlannedWorld } from '#course';
 import { crashOf, drawOldMessages, drawTwoDisturbances, times, within } from '#course';
 import type { Op, StoreOptions } from '../../messages.ts';
-import { promises } from './domain.ts';
+import { promises } from '../worlds/domain.ts';
 import { storeNodes, storeOptions } from './nodes.ts';
 import { SETTLING } from './progress.ts';
 import { type Part, testsFor } from './protocols.ts';

@@ -117,7 +117,7 @@ function lostWrite(state: Stored, hasFailovers: boolean): Violation | undefined 
     const because =
       `Lost data: ${id} committed ${value} to ${showName(key)}, but ${loss.group} dropped the last copy. ` +
       "No group's snapshot contains it any more.";
-    return new Violation(because, Math.min(ref, loss.ref), Math.max(ref, loss.ref));
+    return new Violation({ facts: [Math.min(ref, loss.ref), Math.max(ref, loss.ref)] }, because);
   }
   return undefined;
 }

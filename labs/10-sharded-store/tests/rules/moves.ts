@@ -54,9 +54,8 @@ export const shardsPlaced = property<{ [shard: string]: Placement }>({
         if (placement.reached >= 0) continue;
         const last = path.at(-1);
         return new Violation(
+          { facts: [last?.ref ?? ref, ref] },
           `${node} began to serve shard ${shard}, which belongs at ${last?.group}.`,
-          last?.ref ?? ref,
-          ref,
         );
       }
       return shards;
@@ -68,11 +67,14 @@ export const shardsPlaced = property<{ [shard: string]: Placement }>({
       // If a move is still open, `answered` explains that better.
       if (isMoveOpen || (servedBy.length === 1 && servedBy[0] === group)) continue;
       const because = `Shard ${shard} belongs at ${group}, but is served by ${servedBy.join(' and ') || 'no group'}.`;
-      return new Overdue(because, {
-        nodes: [group],
-        duty: `be the only owner of shard ${shard}`,
-        since: ref ?? 'start',
-      });
+      return new Overdue(
+        {
+          nodes: [group],
+          must: `be the only owner of shard ${shard}`,
+          since: ref ?? 'start',
+        },
+        because,
+      );
     }
     return undefined;
   },
@@ -99,6 +101,6 @@ export const dataFreed = property<{ snapshot: Json; since: Ref }>({
     const [value] = JSON.stringify(snapshot).match(`${PAYLOAD}\\d+`) ?? [];
     if (value === undefined) return undefined;
     const because = `At the end, g2's snapshot still contains ${value}, a value of shard a.`;
-    return new Overdue(because, { nodes: ['g2'], duty: 'free the data', since });
+    return new Overdue({ nodes: ['g2'], must: 'free the data', since }, because);
   },
 });

@@ -87,14 +87,17 @@ export const answered = property<Calls>({
   cause: [...earlyUnknownCauses, ...stuckCauses],
   ...calls(({ request, ref, at }, fact, { period }) => {
     if (fact.value.type !== 'unknown' || millisBetween(at, fact.at) > (PATIENCE - 0.01) * period) return undefined;
-    return new Violation(`${fact.node} gave up on ${request.id} after less than ${PATIENCE} periods.`, ref, fact.ref);
+    return new Violation(
+      { facts: [ref, fact.ref] },
+      `${fact.node} gave up on ${request.id} after less than ${PATIENCE} periods.`,
+    );
   }),
   missing({ open, statuses }) {
     const [oldest] = Object.entries(open).sort(([, a], [, b]) => a.ref - b.ref);
     if (oldest === undefined) return undefined;
     const [node, { request, ref }] = oldest;
     const because = `${node} never answered ${request.id}. ${whoWaits(request, statuses)}`.trim();
-    return new Overdue(because, { nodes: [node], duty: `answer ${request.id}`, since: ref });
+    return new Overdue({ nodes: [node], must: `answer ${request.id}`, since: ref }, because);
   },
 });
 
@@ -118,9 +121,9 @@ export const succeedsAlone = property<Calls>({
     if (lock !== undefined) {
       // How the lock was taken explains more than the attempts that ran into it.
       const since = lockedSince(state, lock.node, lock.holder) ?? ref;
-      return new Overdue(because, { nodes: [lock.node], duty: `release the lock of ${showName(lock.holder)}`, since });
+      return new Overdue({ nodes: [lock.node], must: `release the lock of ${showName(lock.holder)}`, since }, because);
     }
-    return new Overdue(because, { nodes: [fact.node], duty: `complete ${request.id}`, since: ref, until: fact.ref });
+    return new Overdue({ nodes: [fact.node], must: `complete ${request.id}`, since: ref, until: fact.ref }, because);
   }),
   ...someSuccess,
 });
@@ -136,7 +139,7 @@ export const noNeedlessAborts = property<Calls>({
   cause: needlessAbortCauses,
   ...calls(({ request, ref }, fact) => {
     if (isSuccess(fact.value)) return undefined;
-    return new Violation(`${request.id} had its shards to itself, but did not commit.`, ref, fact.ref);
+    return new Violation({ facts: [ref, fact.ref] }, `${request.id} had its shards to itself, but did not commit.`);
   }),
   ...someSuccess,
 });

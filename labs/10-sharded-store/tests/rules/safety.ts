@@ -49,7 +49,7 @@ export function judgeHistory({ calls }: History) {
     const { asked, answered = asked } = calls.find(({ request }) => request.id === name) as Call; // it came from there
     return answer === undefined ? asked.ref : answered.ref;
   });
-  return new Violation(result.because, Math.min(...refs), Math.max(...refs), result.cycle);
+  return new Violation({ facts: [Math.min(...refs), Math.max(...refs)], drawing: result.cycle }, result.because);
 }
 
 const answersMove = ({ type }: Answer): boolean => type === 'moved' || type === 'refused';
@@ -63,13 +63,18 @@ export function noteAnswer<S extends History>(history: S, fact: Facts<StoreTypes
   const { node, value: answer, ref } = fact;
   const id = showName(answer.id);
   const call = history.calls.findLast((it) => it.request.id === answer.id && it.node === node);
-  if (call === undefined) return new Violation(`${node} answered ${id}, which it was never asked.`, ref, ref);
+  if (call === undefined) return new Violation({ facts: [ref] }, `${node} answered ${id}, which it was never asked.`);
   const { request, asked, answered } = call;
   if (answersMove(answer) !== (request.type === 'move'))
-    return new Violation(`${id} is a ${request.type}, so its answer cannot be "${answer.type}".`, asked.ref, ref);
+    return new Violation(
+      { facts: [asked.ref, ref] },
+      `${id} is a ${request.type}, so its answer cannot be "${answer.type}".`,
+    );
   if (answered !== undefined) {
     const agrees = answered.answer.type === 'unknown' || JSON.stringify(answered.answer) === JSON.stringify(answer);
-    return agrees ? history : new Violation(`${node} gave two different answers to ${id}.`, answered.ref, ref);
+    return agrees
+      ? history
+      : new Violation({ facts: [answered.ref, ref] }, `${node} gave two different answers to ${id}.`);
   }
   call.answered = { at: history.moments++, ref, answer };
   const found = history.calls.length <= SHORT_HISTORY ? judgeHistory(history) : undefined;

@@ -1,6 +1,6 @@
 /** Scenarios that fit any design: they name links and moments, but never a type of message. */
-import type { AnyProperty, Json, MessageFilter, NodeId, Rule, Step } from '#course';
-import { steps, typed, unscored } from '#course';
+import type { AnyProperty, Instruction, Json, MessageFilter, NodeId, Rule } from '#course';
+import { script, typed, unscored } from '#course';
 import type { Answer, ClientRequest, Op, StoreOptions } from '../../messages.ts';
 import { safetyIn } from './durability.ts';
 import { DELAY, PERIOD, raftNodes, storeNodes, storeOptions } from './nodes.ts';
@@ -16,7 +16,7 @@ export const showHops = (hops: number): string => `${hops - 0.5} message delays`
 
 /** Each method adds steps to the script. */
 export class Script {
-  readonly steps: Step[] = [];
+  readonly steps: Instruction[] = [];
   /** By id: the requests that are tried again if they fail. */
   readonly retried = new Map<string, ClientRequest>();
   /** Id → the request that its client gets once that one is answered. */
@@ -36,7 +36,7 @@ export class Script {
     this.transactions = next - 1;
   }
 
-  add(...more: readonly Step[]): void {
+  add(...more: readonly Instruction[]): void {
     this.steps.push(...more);
   }
 
@@ -83,12 +83,12 @@ export class Script {
   }
 
   wait(periods: number): void {
-    this.add(steps.wait(periods * PERIOD));
+    this.add(script.wait(periods * PERIOD));
   }
 
   /** Waits until a chain of this many messages has been sent, and its last one is in flight. */
   waitForHops(hops: number): void {
-    this.add(steps.wait((hops - 0.5) * DELAY));
+    this.add(script.wait((hops - 0.5) * DELAY));
   }
 
   /** Leaves time for whatever follows an answer, such as the second phase of a commit. */
@@ -98,7 +98,7 @@ export class Script {
 
   /** From now on, nothing passes in this direction. Default: from or to any node. */
   cut(link: { readonly from?: NodeId | readonly NodeId[]; readonly to?: NodeId | readonly NodeId[] }): void {
-    this.add(steps.hold(link));
+    this.add(script.hold(link));
   }
 
   isolate(node: NodeId): void {
@@ -108,22 +108,22 @@ export class Script {
 
   /** Ends all cuts. What was sent in the meantime is lost, or arrives now. */
   heal(messages: 'lost' | 'late' = 'lost'): void {
-    if (messages === 'lost') this.add(steps.discard({}));
-    this.add(steps.releaseAll);
+    if (messages === 'lost') this.add(script.discard({}));
+    this.add(script.releaseAll);
   }
 
   restart(...nodes: readonly NodeId[]): void {
-    this.add(...nodes.map(steps.crash), ...nodes.map(steps.restart), steps.wait(DELAY / 100));
+    this.add(...nodes.map(script.crash), ...nodes.map(script.restart), script.wait(DELAY / 100));
   }
 
   kill(node: NodeId): void {
-    this.add(steps.crash(node));
+    this.add(script.crash(node));
     this.open.delete(node);
   }
 
   private ask(node: NodeId, request: ClientRequest): void {
     if (this.open.has(node)) throw new Error(`The script asks ${node} for ${request.id} while it may still be busy.`);
-    this.add(steps.ask(node, request));
+    this.add(script.ask(node, request));
     this.open.set(node, request);
   }
 
@@ -166,7 +166,7 @@ export class Script {
       what: { kind: 'output', node, where: whereOutput(fits), fields },
       within: periods * PERIOD,
       mayBeEarly: true,
-      sentence,
+      description: sentence,
       sinceRequestTo: node,
       explain: (statuses) => whoWaits(request, statuses as Statuses), // they have passed their schema
     });

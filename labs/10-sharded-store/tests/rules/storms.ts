@@ -2,7 +2,7 @@
 import type { Draw, Fault, FaultProfile, Json, MessageFilter, NodeId, PlannedWorld } from '#course';
 import { drawFaults, numbered, times, typed, unscored, within } from '#course';
 import type { Op, StoreOptions } from '../../messages.ts';
-import { promises } from './domain.ts';
+import { promises } from '../worlds/domain.ts';
 import { safetyIn } from './durability.ts';
 import { shardsPlaced } from './moves.ts';
 import { membersOf, raftNodes, storeNodes, storeOptions } from './nodes.ts';

@@ -1,5 +1,5 @@
 /** The applications and operators of a world. Each waits for an answer before it makes its next request. */
-import { type NodeId, typed, type WorkloadRequest, type WorkloadStep } from '#course';
+import { type NodeId, typed, type WorkloadReaction, type WorkloadRequest } from '#course';
 import type { ClientRequest } from '../../messages.ts';
 import { DEADLINE } from './progress.ts';
 import type { StoreTypes } from './protocols.ts';
@@ -59,7 +59,7 @@ export function inPhases(phases: readonly Phase[], healing?: Healing) {
 
   const deadlineOf = (id: string, after: number) => ({ key: id, after: after + DEADLINE * period });
 
-  function ask(state: Progress, places: readonly number[], attempt = 1): WorkloadStep<Progress> {
+  function ask(state: Progress, places: readonly number[], attempt = 1): WorkloadReaction<Progress> {
     const open = { ...state.open };
     const requests = places.map((place): WorkloadRequest<ClientRequest> => {
       const { node, request: first, after = 0 } = plannedAt(state, place);
@@ -71,7 +71,7 @@ export function inPhases(phases: readonly Phase[], healing?: Healing) {
     return { state: { ...state, open, isOver: false }, requests, wake };
   }
 
-  function startPhase(state: Progress, phase: number): WorkloadStep<Progress> {
+  function startPhase(state: Progress, phase: number): WorkloadReaction<Progress> {
     const threads = phases[phase]?.map(threadOf);
     if (threads === undefined) return { state: { ...state, isOver: true } };
     const places = [...new Set(threads)].map((thread) => threads.indexOf(thread));
@@ -79,13 +79,13 @@ export function inPhases(phases: readonly Phase[], healing?: Healing) {
     return ask({ ...state, phase }, untimed);
   }
 
-  function retire(before: Progress, nodes: readonly NodeId[]): WorkloadStep<Progress> {
+  function retire(before: Progress, nodes: readonly NodeId[]): WorkloadReaction<Progress> {
     const state = without(before, nodes);
     const isPhaseOver = Object.keys(state.open).length === 0 && (healing === undefined || state.isHealed);
     return isPhaseOver ? startPhase(state, state.phase + 1) : { state };
   }
 
-  function askNext(state: Progress, node: NodeId): WorkloadStep<Progress> {
+  function askNext(state: Progress, node: NodeId): WorkloadReaction<Progress> {
     const last = state.open[node]?.place ?? 0;
     const thread = threadOf(plannedAt(state, last));
     const next = phases[state.phase]?.findIndex((it, place) => place > last && threadOf(it) === thread) ?? -1;
@@ -93,12 +93,12 @@ export function inPhases(phases: readonly Phase[], healing?: Healing) {
     return follows ? ask(without(state, [node]), [next]) : retire(state, [node]);
   }
 
-  function askUnlessBusy(state: Progress, place: number): WorkloadStep<Progress> {
+  function askUnlessBusy(state: Progress, place: number): WorkloadReaction<Progress> {
     const busy = Object.values(state.open).map((open) => threadOf(plannedAt(state, open.place)));
     return busy.includes(threadOf(plannedAt(state, place))) ? { state } : ask(state, [place]);
   }
 
-  function heal(state: Progress): WorkloadStep<Progress> {
+  function heal(state: Progress): WorkloadReaction<Progress> {
     const step = retire({ ...state, isHealed: true }, healing?.dead ?? []);
     const deadlines = Object.values(state.open).map(({ id, place }) =>
       deadlineOf(id, plannedAt(state, place).after ?? 0),

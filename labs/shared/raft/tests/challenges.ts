@@ -1,6 +1,6 @@
 /** Prunes and openings for the challenges of the Raft labs. */
 import { type NodeId, typed } from '#course';
-import type { RaftTypes } from './rules/index.ts';
+import type { RaftTypes } from './index.ts';
 
 const { prune } = typed<RaftTypes>();
 

@@ -74,7 +74,12 @@ export const elections: DrawPicture = (nodes, violation) => {
 };
 
 /** Labs 06 and 07: entries, commit marks, snapshots and configurations. */
-export function logs(nodes: readonly NodeView[], violation = '', least = violation ? 1 : INDICES_MIN): Picture {
+export function logs(
+  nodes: readonly NodeView[],
+  violation = '',
+  _data?: unknown,
+  least = violation ? 1 : INDICES_MIN,
+): Picture {
   const all = serversOf(nodes).map(logOf);
   const indices = indicesOf(all, least, violation);
   const later = Math.max(0, ...all.map(({ last }) => last)) > (indices.at(-1) ?? 0);
@@ -115,7 +120,7 @@ function notationOfSets(rows: readonly PictureRow[], violation: string): string 
 
 /** Only the terms of the entries, as in Figures 7 and 8. */
 export const termsOfLogs: DrawPicture = (nodes) => {
-  const { columns, rows } = logs(nodes, '', 3);
+  const { columns, rows } = logs(nodes, '', undefined, 3);
   return {
     legend: `An entry shows its term, and ${dashed}`,
     columns,

@@ -1,9 +1,10 @@
 /** How an election starts, and when it is won (§5.2). */
 
 import type { NodeId } from '#course';
-import { misreportedLog } from './causes/logs.ts';
-import { findings } from './causes/run.ts';
-import { falseWin, wrongTerm } from './causes/votes.ts';
+import { misreportedLog } from '../causes/logs.ts';
+import { findings } from '../causes/run.ts';
+import { falseWin, wrongTerm } from '../causes/votes.ts';
+import { describeEnd, isFromLeader, isUpToDate, type LogEnd } from '../protocol.ts';
 import { describeVotes, isQuorum } from './configurations.ts';
 import {
   becomesLeader,
@@ -16,7 +17,6 @@ import {
   type Server,
   sentIn,
 } from './handler-rule.ts';
-import { describeEnd, isFromLeader, isUpToDate, type LogEnd } from './servers.ts';
 import { lastEntryOf } from './stored-log.ts';
 
 export const candidateAsks = handlerRule({

@@ -1,8 +1,8 @@
 /** With the option `checkQuorum`, followers stick with their leader, and a leader that has lost them steps down. */
 
 import { listOf, Overdue, Violation } from '#course';
-import { findings } from './causes/run.ts';
-import { lostLoyalty } from './causes/timers.ts';
+import { findings } from '../causes/run.ts';
+import { lostLoyalty } from '../causes/timers.ts';
 import { describeVoters, isQuorum, isVoter, sameConfiguration } from './configurations.ts';
 import {
   configurationIn,
@@ -39,7 +39,10 @@ export const leaderStickiness = handlerRule({
     if (!grants && after.term === before.term) return true;
     const knows = since === handler ? 'is leader' : `${describeHearing(since)} ${elapsed(since, handler)} ago`;
     const does = grants ? 'grants' : 'adopts the term of';
-    return new Violation(`${node} ${knows}, yet it ${does} the ${message.type} from ${from}.`, since.ref, ref);
+    return new Violation(
+      { facts: [since.ref, ref] },
+      `${node} ${knows}, yet it ${does} the ${message.type} from ${from}.`,
+    );
   },
 });
 
@@ -76,6 +79,6 @@ export const checkQuorum = handlerRule({
       `In the last ${patience} ms, ${who} answered a heartbeat from this term.` +
       (cluster.isFixed ? '' : ` The voters are ${describeVoters(cluster)}.`);
     const silent = [...memory].flatMap(([peer, last]) => (heard.includes(peer) ? [] : last.ref));
-    return new Overdue(because, { nodes: [node], duty: 'step down', since: Math.max(0, ...silent) });
+    return new Overdue({ nodes: [node], must: 'step down', since: Math.max(0, ...silent) }, because);
   },
 });

@@ -1,7 +1,7 @@
 /** Which servers count in a cluster (thesis §4.1; §6). Before lab 07, all of them always do. */
 import type { Json, NodeId, PropertyContext } from '#course';
 import type { Configuration } from '../../messages.ts';
-import { fieldsOf, type RaftTypes } from './servers.ts';
+import { fieldsOf, type RaftTypes } from '../protocol.ts';
 
 /** `isFixed`: membership never changes in this world, so reports can say "2 of 3". */
 export type Cluster = Configuration & { readonly isFixed?: true };

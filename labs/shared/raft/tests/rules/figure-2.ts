@@ -1,5 +1,6 @@
 /** The steps of Figure 2 that neither safety nor liveness needs. Without them, an election or a message is wasted. */
 import type { Rule } from '#course';
+import { isFromLeader, isUpToDate } from '../protocol.ts';
 import { type Answers, countVotes, noVotes } from './candidates.ts';
 import { isAlone, isQuorum } from './configurations.ts';
 import {
@@ -15,7 +16,6 @@ import {
   type Server,
   sentIn,
 } from './handler-rule.ts';
-import { isFromLeader, isUpToDate } from './servers.ts';
 import { lastEntryOf } from './stored-log.ts';
 import { answerOwed, isAskedAgain, isFree, voteOwed } from './voters.ts';
 

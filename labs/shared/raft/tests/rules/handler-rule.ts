@@ -20,8 +20,8 @@ import {
   Violation,
 } from '#course';
 import type { ElectionOptions, ElectionStatus, RaftMessage } from '../../messages.ts';
+import { isFromLeader, isJudged, type RaftTypes } from '../protocol.ts';
 import { type Cluster, isVoter } from './configurations.ts';
-import { isFromLeader, isJudged, type RaftTypes } from './servers.ts';
 import { followCrash, followWrite, preparedLog, type Stored } from './stored-log.ts';
 
 const { property } = typed<RaftTypes>();
@@ -116,7 +116,7 @@ export function handlerRule<M = undefined>({ memory, judge, readsLog = false, ..
         return state;
       },
       handled(state, fact) {
-        const server = state.servers[fact.place];
+        const server = state.servers[fact.nodeIndex];
         if (!server) return state;
         let handler = fact as Handler; // a judged server has a status, and `booted` fills in `before`
         if (fact.before === null) {
@@ -129,9 +129,9 @@ export function handlerRule<M = undefined>({ memory, judge, readsLog = false, ..
         const late = server.owed.length > 0 ? settle(state, handler, server) : undefined;
         const found = late ?? judge(handler, server);
         if (typeof found === 'boolean') state.exercised ||= found;
-        else if (typeof found === 'string') return new Violation(found, fact.ref, fact.ref);
+        else if (typeof found === 'string') return new Violation({ facts: [fact.ref] }, found);
         else if (found instanceof Violation) return found;
-        else if (handler.sends.length > 0) return new Violation(found.because, fact.ref, fact.ref);
+        else if (handler.sends.length > 0) return new Violation({ facts: [fact.ref] }, found.because);
         else server.owed.push({ ...found, since: handler });
         if (handler.before.role === 'leader' || hearsLeader(handler)) server.contact = handler;
         return state;
@@ -146,7 +146,7 @@ function settle<M>(state: State<M>, handler: Handler, server: Server<M>): Violat
   const open = late ? [] : server.owed.filter(({ isDone }) => !isDone(handler));
   state.exercised ||= open.length < server.owed.length;
   server.owed = open.filter(({ since }) => since.after.term === handler.after.term);
-  return late && new Overdue(late.because, { nodes: [handler.node], duty: late.duty, since: late.since.ref });
+  return late && new Overdue({ nodes: [handler.node], must: late.duty, since: late.since.ref }, late.because);
 }
 
 const serverOf = <M>({ cluster, servers }: State<M>, node: NodeId) => servers[cluster.indexOf(node)];

@@ -1,8 +1,9 @@
 /** A leader maintains its authority with heartbeats, and a healthy cluster has a leader (§5.2). */
 
 import { millisBetween, type NodeId, Overdue, typed, Violation } from '#course';
-import { findings } from './causes/run.ts';
-import { hastyRequests, lateHeartbeat, needlessResignation, noLeader } from './causes/timers.ts';
+import { findings } from '../causes/run.ts';
+import { hastyRequests, lateHeartbeat, needlessResignation, noLeader } from '../causes/timers.ts';
+import { isFromLeader, majorityOf, type RaftTypes } from '../protocol.ts';
 import { isMember, isQuorum } from './configurations.ts';
 import {
   becomesLeader,
@@ -16,7 +17,6 @@ import {
   type Server,
 } from './handler-rule.ts';
 import { OpenRequests } from './open-requests.ts';
-import { isFromLeader, majorityOf, type RaftTypes } from './servers.ts';
 
 const { property } = typed<RaftTypes>();
 
@@ -38,7 +38,7 @@ const gapsUpTo =
       const because =
         `The leader ${node} has sent ${peer} no heartbeat for ${elapsed(last, handler)}. ` +
         `Its ${limit} is ${options[limit]} ms.`;
-      return new Overdue(because, { nodes: [node], duty: `send ${peer} a heartbeat`, since: last.ref });
+      return new Overdue({ nodes: [node], must: `send ${peer} a heartbeat`, since: last.ref }, because);
     }
     for (const { to, message } of sends) if (isFromLeader(message)) sent.set(to, handler);
     for (const peer of cluster.isFixed && before.role === 'leader' ? [] : server.cluster) {
@@ -155,7 +155,7 @@ export const fewMessages = handlerRule({
       const because =
         `${node} sends ${to} ${REQUESTS_MAX + 1} requests in ${elapsed(first, handler)}. ` +
         `Its heartbeat interval is ${options.heartbeatInterval} ms.`;
-      return new Violation(because, first.ref, ref);
+      return new Violation({ facts: [first.ref, ref] }, because);
     }
     return before.role === 'leader' && isFromLeader(sends[0]?.message ?? null);
   },
@@ -199,6 +199,6 @@ export const leaderInTheEnd = property<{ readonly majority: number; readonly up:
     if (up.size < majority || isSettled([...up.values()])) return undefined;
     const all = [...up].map(([node, it]) => `${node} is ${it?.role} in term ${it?.term}`);
     const because = `At the end, ${all.sort().join(', ')}.`;
-    return new Overdue(because, { nodes: [...up.keys()].sort(), duty: 'agree on a leader', since: 'last-fault' });
+    return new Overdue({ nodes: [...up.keys()].sort(), must: 'agree on a leader', since: 'last-fault' }, because);
   },
 });

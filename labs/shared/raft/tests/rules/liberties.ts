@@ -1,7 +1,7 @@
 /** What the played servers do in elections, although some designs never would. */
-import { type Liberty, type Step, typed } from '#course';
-import { asksForVotes, says, stands, voteReply } from './scripts.ts';
-import type { RaftTypes } from './servers.ts';
+import { type Instruction, type Liberty, typed } from '#course';
+import type { RaftTypes } from '../protocol.ts';
+import { asksForVotes, says, stands, voteReply } from '../worlds/script-words.ts';
 
 const { liberty } = typed<RaftTypes>();
 
@@ -17,7 +17,7 @@ export const refusesVotes = (setting: LibertySetting): Liberty =>
     instead: ({ message }) => (message.type === 'voteReply' && !message.granted ? [] : undefined),
   });
 
-export const bothRefuse: { readonly id: string; readonly title: string; readonly script: readonly Step[] } = {
+export const bothRefuse: { readonly id: string; readonly title: string; readonly script: readonly Instruction[] } = {
   id: 'both-refuse',
   title: 'two servers tell a candidate that they will not vote for it',
   script: [stands(1), asksForVotes(1), ...says('p1', voteReply(1, false)), ...says('p2', voteReply(1, false))],

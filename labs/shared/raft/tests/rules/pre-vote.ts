@@ -1,13 +1,13 @@
 /** With the option `preVote`, a server asks whether it could win before it disrupts the cluster (thesis §9.6). */
 
 import type { NodeId } from '#course';
+import { wrongPreVoteAnswer } from '../causes/logs.ts';
+import { findings } from '../causes/run.ts';
+import { falsePreVote } from '../causes/votes.ts';
+import { isUpToDate } from '../protocol.ts';
 import { Answers } from './candidates.ts';
-import { wrongPreVoteAnswer } from './causes/logs.ts';
-import { findings } from './causes/run.ts';
-import { falsePreVote } from './causes/votes.ts';
 import { describeVotes, isAlone, isQuorum } from './configurations.ts';
 import { beginsTerm, configurationIn, handlerRule, leftOut, maySayNo, sentIn } from './handler-rule.ts';
-import { isUpToDate } from './servers.ts';
 import { lastEntryOf } from './stored-log.ts';
 import { describeLogs } from './voters.ts';
 

@@ -2,10 +2,18 @@
 
 import { type Facts, type NodeId, type PropertyContext, type Ref, typed, Violation } from '#course';
 import type { HardState } from '../../messages.ts';
-import { findings } from './causes/run.ts';
-import { forgottenVote, minorityLeader, secondVote, strayHeartbeat, unstoredState } from './causes/votes.ts';
+import { findings } from '../causes/run.ts';
+import { forgottenVote, minorityLeader, secondVote, strayHeartbeat, unstoredState } from '../causes/votes.ts';
+import {
+  describeState,
+  hardStateOf,
+  isFromLeader,
+  isJudged,
+  isYes,
+  preparedState,
+  type RaftTypes,
+} from '../protocol.ts';
 import { figure2 } from './figure-2.ts';
-import { describeState, hardStateOf, isFromLeader, isJudged, isYes, preparedState, type RaftTypes } from './servers.ts';
 
 const { property } = typed<RaftTypes>();
 
@@ -18,7 +26,7 @@ function leads(leaders: Leaders, { node, ref }: Facts['crash'], term: number): L
   leaders[term] ??= { node, ref };
   const first = leaders[term];
   if (first.node === node) return leaders;
-  return new Violation(`${first.node} and ${node} both act as leader of term ${term}.`, first.ref, ref);
+  return new Violation({ facts: [first.ref, ref] }, `${first.node} and ${node} both act as leader of term ${term}.`);
 }
 
 export const electionSafety = property<Leaders>({
@@ -89,7 +97,7 @@ function changedVote({ latest, leaders }: Votes, { node, ref }: Facts['crash'], 
     vote.votedFor === node
       ? `acted as leader of term ${currentTerm}, which counts as a vote for itself`
       : `voted for ${vote.votedFor} in term ${currentTerm}`;
-  return new Violation(`${node} ${did}. In the same term it ${then}.`, vote.ref, ref);
+  return new Violation({ facts: [vote.ref, ref] }, `${node} ${did}. In the same term it ${then}.`);
 }
 
 function casts(votes: Votes, fact: Facts['crash'], currentTerm: number, votedFor: NodeId, ownVote: string) {
@@ -159,7 +167,7 @@ function relies(state: Disks, { node, ref }: Facts['crash'], does: string, term:
   if (durable === undefined || term < durable.currentTerm) return state;
   if (term === durable.currentTerm && (vote === undefined || vote === durable.votedFor)) return state;
   const after = `If it crashed now, its hardState would contain ${describeState(durable)}.`;
-  return new Violation(`${node} ${does} in term ${term}. ${after}`, ref, ref);
+  return new Violation({ facts: [ref] }, `${node} ${does} in term ${term}. ${after}`);
 }
 
 export const survivesCrashes = property<Disks>({
@@ -188,7 +196,7 @@ export const survivesCrashes = property<Disks>({
       const durable = write(state, fact).disks[node]?.durable;
       if (durable === undefined || durable.currentTerm >= before) return state;
       const because = `${node} had stored term ${before}, but replaces it with ${describeState(durable)}.`;
-      return new Violation(because, ref, ref);
+      return new Violation({ facts: [ref] }, because);
     },
     crash,
     send(state, fact) {
@@ -208,7 +216,10 @@ export const survivesCrashes = property<Disks>({
       if (status.term > stored.currentTerm) return state;
       if (status.term === stored.currentTerm && status.votedFor === (stored.votedFor ?? status.votedFor)) return state;
       const has = describeState({ currentTerm: status.term, votedFor: status.votedFor });
-      return new Violation(`${node} boots with ${has}, but its hardState contains ${describeState(stored)}.`, ref, ref);
+      return new Violation(
+        { facts: [ref] },
+        `${node} boots with ${has}, but its hardState contains ${describeState(stored)}.`,
+      );
     },
   },
   goal: 'a server boots with a vote in its storage',

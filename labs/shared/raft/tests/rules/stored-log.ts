@@ -4,8 +4,8 @@
  */
 import type { Facts, Json, NodeId, PropertyContext } from '#course';
 import type { Entry } from '../../messages.ts';
+import { fieldsOf, type LogEnd, type RaftTypes } from '../protocol.ts';
 import { type Cluster, configurationFrom, firstConfiguration } from './configurations.ts';
-import { fieldsOf, type LogEnd, type RaftTypes } from './servers.ts';
 
 export interface StoredLog {
   /** The index of `entries[0]`. */

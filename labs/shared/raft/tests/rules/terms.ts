@@ -1,10 +1,10 @@
 /** What the term of a message means for its receiver, and what a server reports about itself (§5.1). */
 
-import { findings } from './causes/run.ts';
-import { missedTerm, wrongTerm } from './causes/votes.ts';
+import { findings } from '../causes/run.ts';
+import { missedTerm, wrongTerm } from '../causes/votes.ts';
+import { isFromLeader, isYes } from '../protocol.ts';
 import { describeReceipt, handlerRule, hearsLeader, maySayNo } from './handler-rule.ts';
 import { OpenRequests } from './open-requests.ts';
-import { isFromLeader, isYes } from './servers.ts';
 
 /** Not a safety rule: to ignore a message is to lose it. Other rules catch a server that acts in the wrong term. */
 export const stepsDown = handlerRule({

@@ -1,8 +1,8 @@
 /** The election timer: what must reset it, what must not, and how long it runs (§5.2). */
 
 import { millisBetween, Overdue, type Rule, Violation } from '#course';
-import { findings } from './causes/run.ts';
-import { earlyElection, lateElection } from './causes/timers.ts';
+import { findings } from '../causes/run.ts';
+import { earlyElection, lateElection } from '../causes/timers.ts';
 import { isAlone, isVoter } from './configurations.ts';
 import {
   beginsTerm,
@@ -66,7 +66,7 @@ export const noEarlyElection = handlerRule({
     const because =
       `${node} times out ${elapsed(since, handler)} after it ${did}. ` +
       `Its shortest timeout is ${electionTimeoutMin} ms.`;
-    return new Violation(because, since.ref, ref);
+    return new Violation({ facts: [since.ref, ref] }, because);
   },
 });
 
@@ -89,8 +89,8 @@ function lateSince({ handler: since, did }: Reset, handler: Handler, server: Ser
   const because =
     `${node} ${did}, and then did not start an election for ${elapsed(since, handler)}. ` +
     `Its longest timeout is ${electionTimeoutMax} ms.`;
-  const awaited = { nodes: [node], duty: 'start an election', since: since.ref };
-  return new Overdue(because, timesOut(handler) ? { ...awaited, until: handler.ref } : awaited);
+  const awaited = { nodes: [node], must: 'start an election', since: since.ref };
+  return new Overdue(timesOut(handler) ? { ...awaited, until: handler.ref } : awaited, because);
 }
 
 export const noLateElection = handlerRule({

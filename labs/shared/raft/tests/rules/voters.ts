@@ -1,8 +1,9 @@
 /** How a server answers: which votes it must grant, and which it must not (§5.2, §5.4.1). */
 
+import { misreportedLog, staleLogGranted, withheldVote } from '../causes/logs.ts';
+import { findings } from '../causes/run.ts';
+import { describeEnd, isUpToDate, type LogEnd } from '../protocol.ts';
 import { describeReport } from './candidates.ts';
-import { misreportedLog, staleLogGranted, withheldVote } from './causes/logs.ts';
-import { findings } from './causes/run.ts';
 import {
   grantsVote,
   type Handler,
@@ -12,7 +13,6 @@ import {
   type Server,
   sentIn,
 } from './handler-rule.ts';
-import { describeEnd, isUpToDate, type LogEnd } from './servers.ts';
 import { lastEntryOf, lastIndexOf } from './stored-log.ts';
 
 /** Whether only the logs could justify refusing this vote request. */

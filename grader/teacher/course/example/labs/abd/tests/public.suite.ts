@@ -49,7 +49,7 @@ const answered = property<{ node: string; id: string; ref: Ref }[]>({
   missing([first]) {
     if (first === undefined) return undefined;
     const { node, id, ref } = first;
-    return new Overdue(`${node} never answered ${id}.`, { nodes: [node], duty: `answer ${id}`, since: ref });
+    return new Overdue({ nodes: [node], must: `answer ${id}`, since: ref }, `${node} never answered ${id}.`);
   },
 });
 

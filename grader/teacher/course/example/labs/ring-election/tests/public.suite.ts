@@ -35,8 +35,8 @@ const greatestWins = property<{ greatest: number; told: string[] }>({
   on: {
     output({ greatest, told }, { node, value, ref }) {
       if (value !== greatest)
-        return new Violation(`${node} outputs ${value}, but the greatest is ${greatest}.`, ref, ref);
-      if (told.includes(node)) return new Violation(`${node} outputs the winner again.`, ref, ref);
+        return new Violation({ facts: [ref] }, `${node} outputs ${value}, but the greatest is ${greatest}.`);
+      if (told.includes(node)) return new Violation({ facts: [ref] }, `${node} outputs the winner again.`);
       return { greatest, told: [...told, node].sort() };
     },
   },
@@ -55,7 +55,7 @@ const everybodyLearns = property({
   on: { output: (waiting, { node }) => waiting.filter((it) => it !== node) },
   missing(nodes) {
     if (nodes.length === 0) return undefined;
-    return new Overdue(`${nodes[0]} has output nothing.`, { nodes, duty: 'output the winner', since: 'start' });
+    return new Overdue({ nodes, must: 'output the winner', since: 'start' }, `${nodes[0]} has output nothing.`);
   },
 });
 

@@ -1,0 +1,85 @@
+/**
+ * A violation is data: the facts that it cites, and either the value that is wrong or the effect that is absent. Its
+ * sentence comes last, and is only for the reader. Likely causes and pictures get the data and never the sentence, so a
+ * sentence can be reworded or translated without changing anything else.
+ */
+import type { NodeId } from '#contract';
+import type { Absence, Awaited } from '../trace/awaited.ts';
+import type { ClientLines } from '../trace/client-lines.ts';
+import type { Cycle } from '../trace/cycle.ts';
+import type { Ref } from '../trace/events.ts';
+import type { Quorums } from '../trace/quorums.ts';
+import type { Description, EffectKind, ExpectedValue, Path } from '../trace/violation-data.ts';
+import { sentenceOf } from '../trace/violation-data.ts';
+
+export type Drawing = ClientLines | Quorums | Cycle;
+
+/** The effect or status that violates a rule, and which part of it is wrong. */
+export interface Subject {
+  readonly kind: EffectKind;
+  /** The effect, or the handler that had it. Default: the last of the cited facts. */
+  readonly in?: Ref;
+  /**
+   * If `in` is a handler: fields that tell this effect from its others of the same kind, or its whole value. Default:
+   * its first effect of that kind.
+   */
+  readonly matching?: unknown;
+  /** The field that is wrong, such as `['entries', 0, 'term']`. Default: the effect should not have happened at all. */
+  readonly path?: Path;
+  /** What that field should have been. Default: the rule does not say. */
+  readonly expected?: ExpectedValue;
+}
+
+export interface Evidence {
+  /** One fact, or two that contradict each other, in the order of the run. A report marks them ① and ②. */
+  readonly facts: readonly [Ref] | readonly [Ref, Ref];
+  /** Default, unless something is `absent`: the last of `facts`, if that is an effect. */
+  readonly subject?: Subject | undefined;
+  /** What the handler of the last of `facts` should have done. If it could also have come later, see `Overdue`. */
+  readonly absent?: Absence | undefined;
+  /** The nodes to blame. Default: the node of the subject, or else that of the last of `facts`. */
+  readonly nodes?: readonly NodeId[] | undefined;
+  /** Other effects that decide the matter, such as a lazy write before a vote. */
+  readonly effects?: readonly Ref[] | undefined;
+  /** A drawing that shows the violation better than the run does. */
+  readonly drawing?: Drawing | undefined;
+}
+
+/** `new Violation({ facts: [promised.ref, ref], subject: { kind: 'send', path: ['n'] } }, 'a1 breaks its promise.')` */
+export class Violation {
+  readonly evidence: Evidence;
+  readonly description: Description;
+
+  constructor(evidence: Evidence, description: Description) {
+    this.evidence = evidence;
+    this.description = description;
+  }
+
+  get first(): Ref {
+    return this.evidence.facts[0];
+  }
+
+  /** The same as `first` if there is only one fact. */
+  get second(): Ref {
+    return this.evidence.facts[1] ?? this.first;
+  }
+
+  /** The sentence for the report. */
+  get because(): string {
+    return sentenceOf(this.description);
+  }
+}
+
+/**
+ * A violation in which something did not happen, by a deadline or by the end of the run. It cites where the wait began,
+ * and not the fact that happened to reveal it.
+ */
+export class Overdue extends Violation {
+  readonly awaited: Awaited;
+
+  constructor(awaited: Awaited, description: Description) {
+    const since = typeof awaited.since === 'number' ? awaited.since : 0;
+    super({ facts: [since, awaited.until ?? since], absent: awaited.absent, nodes: awaited.nodes }, description);
+    this.awaited = awaited;
+  }
+}

@@ -1,0 +1,25 @@
+/**
+ * `#lab/03-gossip`: this lab's rules as code, its messages, and the helpers that its tests share. To add a rule, write
+ * a property in one of these files and give it points in `lab.json`.
+ */
+export * from '../messages.ts';
+export * from './rules/arrivals.ts';
+export * from './rules/certificates.ts';
+export * from './rules/convergence.ts';
+export * from './rules/database.ts';
+export * from './rules/entries.ts';
+export * from './rules/exchange-cycles.ts';
+export * from './rules/exchanges.ts';
+export { nothingInvented } from './rules/origins.ts';
+export * from './rules/patience.ts';
+export * from './rules/protocols.ts';
+export * from './rules/reports.ts';
+export * from './rules/retention.ts';
+export * from './rules/rumour-answers.ts';
+export * from './rules/rumour-cycles.ts';
+export * from './rules/rumour-liveness.ts';
+export * from './rules/rumour-metrics.ts';
+export * from './rules/scripted-sites.ts';
+export * from './rules/shared-tests.ts';
+export * from './rules/worlds.ts';
+export * from './worlds/domain.ts';

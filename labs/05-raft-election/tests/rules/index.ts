@@ -1,8 +1,0 @@
-/**
- * `#lab/05-raft-election`: what is specific to this lab. Most of its rules also apply to the later labs, and are in
- * `labs/shared/raft/tests/rules/`.
- */
-export * from '#lab/shared/raft';
-export { promises } from './domain.ts';
-export * from './fixed-logs.ts';
-export * from './protocol.ts';

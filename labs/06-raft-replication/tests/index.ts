@@ -1,0 +1,34 @@
+/**
+ * `#lab/06-raft-replication`: the rules, worlds and script steps for replication. Most rules are built with
+ * `log-rule.ts`.
+ */
+export * from '#lab/shared/raft';
+export { appendsIn, isRunning } from './causes/run.ts';
+export * from './protocol.ts';
+export * from './rules/answering.ts';
+export * from './rules/applied.ts';
+export * from './rules/commits.ts';
+export * from './rules/costs.ts';
+export * from './rules/entries.ts';
+export * from './rules/followers.ts';
+export * from './rules/history.ts';
+export * from './rules/latency.ts';
+export * from './rules/leaders.ts';
+export * from './rules/liberties.ts';
+export * from './rules/log-rule.ts';
+export * from './rules/majorities.ts';
+export * from './rules/progress.ts';
+export * from './rules/replies.ts';
+export * from './rules/safety.ts';
+export { Backlog } from './rules/slowness.ts';
+export * from './rules/snapshots.ts';
+export type { Clients } from './worlds/clients.ts';
+export { INTERVAL, oldEntry, type Setup, servers, stormy, withClients } from './worlds/clusters.ts';
+export * from './worlds/crowd.ts';
+export { LARGE, promises, ranges } from './worlds/domain.ts';
+export * from './worlds/liberty-scenarios.ts';
+export * from './worlds/played-rival.ts';
+export * from './worlds/played-server.ts';
+export * from './worlds/played-world.ts';
+export * from './worlds/script-words.ts';
+export * from './worlds/second-faults.ts';

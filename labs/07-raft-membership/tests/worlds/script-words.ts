@@ -1,0 +1,159 @@
+/**
+ * Requests, entries and steps for this lab's scripts. The steps wait long enough for the slowest design that the
+ * handout allows.
+ */
+import { type Instruction, type NodeId, type RequestPlan, script, typed, type Watch } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { describeOutcome, describeRequest, fulfils, type MembershipTypes } from '../rules/requests.ts';
+import { configuration, entriesOf } from './clusters.ts';
+
+const { whereOutput } = typed<MembershipTypes>();
+
+export { carriesChange } from './clusters.ts';
+
+export const addLearner = (id: number, server: NodeId): raft.Change => ({ type: 'addLearner', id, server });
+export const promote = (id: number, server: NodeId): raft.Change => ({ type: 'promote', id, server });
+export const remove = (id: number, server: NodeId): raft.Change => ({ type: 'remove', id, server });
+/** `voters`: "s1 s2" */
+export const reconfigure = (id: number, voters: string): raft.Change => ({
+  type: 'reconfigure',
+  id,
+  voters: voters.split(' ').filter(Boolean),
+});
+export const transfer = (id: number, server: NodeId): raft.OperatorRequest => ({ type: 'transfer', id, server });
+
+/** A configuration entry. The arguments are as for `configuration`. */
+export const change = (term: number, voters: string, learners?: string): raft.Entry => ({
+  term,
+  command: { type: 'configuration', ...configuration(voters, learners) },
+});
+
+/**
+ * A scripted leader whose log is given as entries or as the terms of commands. It sends s1 the entries after
+ * `prevLogIndex`, up to `last`.
+ */
+export function leaderOf(id: NodeId, term: number, log: readonly (number | raft.Entry)[]) {
+  const entries = entriesOf(log);
+  const { append } = raft.messagesOf(
+    term,
+    entries.map((it) => it.term),
+    [],
+    (index) => entries[index - 1] as raft.Entry,
+  ); // within the log
+  return (...piece: Parameters<typeof append>): Instruction[] => raft.says(id, append(...piece));
+}
+
+/** How long a settled leader may take for a change or transfer, and for a promotion, in ms including the tolerance. */
+export const CHANGE = raft.PATIENCE + raft.MOMENT;
+export const PROMOTION = 12 * raft.INTERVAL + raft.MOMENT;
+/** For `reconfigure`, at a leader whose timeout is 200 ms. */
+export const JOINT = PROMOTION + 10 * 200 + CHANGE;
+
+const timeFor = ({ type }: raft.OperatorRequest): number =>
+  type === 'reconfigure' ? JOINT : type === 'promote' ? PROMOTION : CHANGE;
+
+/** The server wins and commits an entry from its term. A design without a no-op needs a command to do so. */
+export const takesOffice = (node: NodeId, client = 'ann'): Instruction[] => [
+  raft.leads(node),
+  ...raft.commits(node, raft.put(client, 1, 'a')),
+];
+
+/** Waits until every learner that is up has been caught up for two heartbeat intervals. */
+export const learnersKeepUp: Instruction = script.wait(2 * raft.INTERVAL + raft.MOMENT);
+
+export const answers = (node: NodeId, { id }: raft.OperatorRequest): Watch => script.output(node, { id });
+
+/** Sends the request and continues after a moment, whatever the outcome. */
+export const requests = (node: NodeId, request: raft.OperatorRequest, ms = raft.MOMENT): Instruction[] => [
+  script.ask(node, request),
+  script.wait(ms),
+];
+
+/** Sends the request and continues after the answer, which the rules judge. */
+export const orders = (node: NodeId, request: raft.OperatorRequest): Instruction[] => [
+  script.ask(node, request),
+  script.may(answers(node, request), timeFor(request)),
+];
+
+const mustChange = (node: NodeId, request: raft.Change, within = timeFor(request)): Instruction =>
+  script.expect(
+    script.output(node, { type: 'changed', id: request.id }),
+    within,
+    `The request ${describeRequest(request)} should succeed, ` +
+      `but ${node} does not answer \`changed\` within ${within} ms, including the tolerance.`,
+  );
+
+/** A missing `changed` violates the scenario's own rule. An immediate refusal ends the run at once. */
+export const makes = (node: NodeId, request: raft.Change): Instruction[] => [
+  script.ask(node, request),
+  script.never(
+    script.output(node, { type: 'refused', id: request.id }),
+    0.1,
+    `${node} refuses ${describeRequest(request)}.`,
+  ),
+  mustChange(node, request),
+];
+
+export const mustRefuse = (
+  node: NodeId,
+  request: raft.OperatorRequest,
+  reason: raft.Reason,
+  within = CHANGE,
+): Instruction =>
+  script.expect(
+    script.output(node, { type: 'refused', id: request.id, reason }),
+    within,
+    `The request ${describeRequest(request)} should be refused with \`${reason}\`, ` +
+      `but ${node} does not give that answer within ${within} ms, including the tolerance.`,
+  );
+
+/** A missing reply violates the scenario's own rule. */
+export const serves = (node: NodeId, client: string): Instruction[] => raft.gets(node, raft.put(client, 1, 'x'));
+
+/** Some server must apply a configuration that matches the change, whichever server is leader by then. */
+export function mustBeMade(request: raft.Change, within: number): Instruction {
+  const where = whereOutput(
+    (value) => value.type === 'applied' && value.command.type === 'configuration' && fulfils(value.command, request),
+  );
+  // It names no request, because each retry has its own id, and a leader may inherit the change without being asked.
+  const sentence = `No server applies ${describeOutcome(request)} within ${within} ms.`;
+  const fields = { type: 'applied', command: { type: 'configuration' } };
+  return script.expect({ kind: 'output', where, fields }, within, sentence);
+}
+
+export const mustLead = (node: NodeId, within = CHANGE): Instruction =>
+  script.expect(
+    raft.becomes(node, 'leader'),
+    within,
+    `${node} does not become leader within ${within} ms${within === CHANGE ? ', including the tolerance' : ''}.`,
+  );
+
+/**
+ * A leader asked to leave may hand over instead, so from `at` ms the operator repeatedly asks the other servers too.
+ */
+export const askingOthers = (request: raft.Change, others: string, at: number): RequestPlan[] =>
+  [0, 1, 2, 3].flatMap((round) =>
+    others.split(' ').map((node, place) => ({
+      at: at + round * raft.PATIENCE,
+      node,
+      request: { ...request, id: 100 + 10 * round + place },
+    })),
+  );
+
+/** From `from` ms on, each of these servers receives the request at growing intervals. */
+export const retrying = (request: raft.MembershipRequest, servers: string, from = 1600): RequestPlan[] =>
+  [0, 400, 1200, 3000, 7000, 15_000, 25_000].flatMap((after, round) =>
+    servers.split(' ').map((node, place) => ({
+      at: from + after,
+      node,
+      request: 'id' in request ? { ...request, id: 100 + 10 * round + place } : request,
+    })),
+  );
+
+/** Among the voters s1, s2 and p1: p1 claims this term, and s1 wins the next one, without a restart. */
+export const leadsAgain = (term: number): Instruction[] => [
+  ...raft.says('p1', raft.heartbeat(term)),
+  script.wait(raft.MOMENT),
+  ...raft.reboots('s2'),
+  raft.leads('s1'),
+];

@@ -1,0 +1,191 @@
+/** Part B's findings. */
+import { list, onlyFrom, showRole } from '../rules/common.ts';
+import { majorityOf } from '../rules/nodes.ts';
+import {
+  at,
+  bootUpTo,
+  type Finding,
+  firstOrInterrupted,
+  forgotten,
+  isAmong,
+  isBoot,
+  lastElection,
+  lastOfEach,
+  lately,
+  msBetween,
+  type Ran,
+  type Run,
+  received,
+  sent,
+  since,
+  viewOf,
+} from './common.ts';
+
+const sentinelsIn = ({ nodes }: Run) => nodes.filter(({ role, isUp }) => role === 'sentinel' && isUp);
+const promotionsIn = (handlers: readonly Ran[]) =>
+  sent(handlers, 'replicaOf').filter(({ message, after }) => message.master === null && after?.sees);
+
+export function earlySuspicion(run: Run): Finding {
+  const { second } = run;
+  if (!second) return undefined;
+  const { node, before } = second;
+  const [reply] = sent([second], 'downReply');
+  if (reply && reply.message.master !== before?.master)
+    return `The reply is about ${reply.message.master}, but ${node}'s master is ${before?.master}.`;
+  const change = bootUpTo(run, second).findLast((it) => !isBoot(it) && it.before?.master !== it.after?.master);
+  if (!change || msBetween(change, second) > (viewOf(run, node)?.options.downAfter ?? 0)) return undefined;
+  return (
+    `${node} changed its master from ${change.before?.master} to ${change.after?.master} in #${change.n}. Check ` +
+    'whether a suspicion or a timer that was about the old master has carried over.'
+  );
+}
+
+/** The replies that a sentinel without a quorum may have counted. */
+export function invalidOpinions(run: Run): Finding {
+  const { second } = run;
+  const master = second?.before?.master;
+  if (!second || master !== second.after?.master) return undefined;
+  const validity = 6 * (viewOf(run, second.node)?.options.period ?? 0);
+  const replies = received(bootUpTo(run, second), 'downReply');
+  const latest = [
+    ...lastOfEach(replies.filter(({ message }) => message.master === master)),
+    ...lastOfEach(replies.filter(({ message }) => message.master !== master && message.isDown)),
+  ];
+  const flaws = latest.flatMap((it) => {
+    const reply = `${it.from}'s in #${it.n}`;
+    if (it.message.master !== master) return `${reply} is about ${it.message.master}`;
+    if (!it.message.isDown) return `${reply} says \`isDown: false\``;
+    return msBetween(it, second) > validity ? `${reply} is ${msBetween(it, second)} ms old (over ${validity} ms)` : [];
+  });
+  if (flaws.length === 0) return 'Check the count: each sentinel counts once, and the total must reach the quorum.';
+  return `Only a sentinel's latest downReply about ${master} counts, if it is recent and agrees. But ${list(flaws)}.`;
+}
+
+/** `first` is the handler in which it last stood. */
+export function wrongEpochAnnounced(run: Run): Finding {
+  const { first, second } = run;
+  if (!first || !second?.after) return undefined;
+  const { master, configEpoch, currentEpoch } = second.after;
+  const promotion = promotionsIn(bootUpTo(run, second)).findLast(({ n }) => n > first.n);
+  if (!promotion || promotion.to !== master || configEpoch !== currentEpoch) return undefined;
+  return (
+    `${second.node} promoted ${master} in #${promotion.n}, but announced that with its currentEpoch instead of the ` +
+    'epoch that it had won.'
+  );
+}
+
+export function secondChoice({ first, second }: Run): Finding {
+  const [order] = promotionsIn(first ? [first] : []);
+  if (!order || order.node !== second?.node) return undefined;
+  const promoted = `${order.node} promoted ${order.to} in #${order.n}`;
+  if (promotionsIn([second]).length > 0)
+    return `${promoted}. It may repeat that order, but another choice needs a new epoch.`;
+  if (second.message?.type !== 'pong' || second.from !== second.after?.master) return undefined;
+  return `${promoted}, but took the pong from ${second.from} in #${second.n} as the confirmation.`;
+}
+
+export function wentBack(run: Run): Finding {
+  const { second } = run;
+  if (!second || isBoot(second)) return forgotten(run, firstOrInterrupted(run), 'the configuration');
+  const { node, n, message, after } = second;
+  if (message?.type === 'hello' && message.configEpoch === after?.configEpoch)
+    return `${node} adopted the hello in #${n}, although it already had a newer configuration.`;
+  const own = sent(bootUpTo(run, second), 'askVote').find((it) => it.message.epoch === after?.configEpoch);
+  return own && `${node} finished its attempt from #${own.n}, which the newer configuration should have ended.`;
+}
+
+export function epochCopied({ second }: Run): Finding {
+  const message = second?.message;
+  if (!second || !message) return undefined;
+  const epoch = message.type === 'hello' ? message.currentEpoch : 'epoch' in message && message.epoch;
+  if (epoch !== second.after?.currentEpoch) return undefined;
+  return `${second.node} took the epoch of the ${message.type} in #${second.n}, although it already had a higher one.`;
+}
+
+/** Whether the sentinel saw its master as up when it refused a vote, and has never voted in that state. */
+export function votesOnlyIfDown({ handlers, second }: Run): boolean {
+  const seesUp = (it: Ran) => it.before?.sees === 'up';
+  return !!second && seesUp(second) && !sent(at(handlers, second.node), 'vote').some(seesUp);
+}
+
+/** For a sentinel that must see SDOWN. The violation starts with its name. */
+export function silenceUnnoticed(run: Run): Finding {
+  const sentinel = viewOf(run, run.because.split(' ')[0]);
+  return sentinel?.status?.sees === 'up' ? notStanding(run, [sentinel.node]) : undefined;
+}
+
+/** How far the sentinels have got towards an attempt, according to `sees`. */
+export function notStanding(run: Run, nodes = run.wait?.nodes ?? []): Finding {
+  const views = nodes.flatMap((it) => viewOf(run, it) ?? []);
+  const [furthest] = ['odown', 'sdown', 'up'].flatMap((sees) => views.filter(({ status }) => status?.sees === sees));
+  if (!furthest?.status) return undefined;
+  const { node } = furthest;
+  const { master, sees } = furthest.status;
+  if (sees === 'up') return `${node}'s status still says that ${master} is up, so look at how it notices a silence.`;
+  if (sees === 'sdown') return `${node}'s status says SDOWN, but not ODOWN, so look at how it collects opinions.`;
+  return `${node}'s status says ODOWN, so look at what starts an attempt, and at how long it waits first.`;
+}
+
+/** Finds the step at which the failovers stop, from the last step backwards. */
+export function stuckFailover(run: Run): Finding {
+  const sentinels = sentinelsIn(run);
+  const ids = sentinels.map(({ node }) => node);
+  const recent = lately(run);
+  const order = promotionsIn(recent).at(-1);
+  if (order) {
+    const server = viewOf(run, order.to);
+    const promotes = `${order.node} promotes ${order.to} in #${order.n}`;
+    if (!server?.isUp) return `${promotes}, but ${order.to} is down.`;
+    return server.status?.master === null && !sentinels.some(({ status }) => status?.master === order.to)
+      ? `${promotes}, and ${order.to} is a master, but no sentinel names it.`
+      : undefined;
+  }
+  const { sentinels: all = [], quorum = 0 } = sentinels[0]?.options ?? {};
+  // A lone sentinel has nobody to ask, so only its status shows that it stands.
+  const stands = (it: Ran) =>
+    all.length === 1
+      ? (it.after?.currentEpoch ?? 0) > (it.before?.currentEpoch ?? 0)
+      : sent([it], 'askVote').length > 0;
+  const attempt = recent.findLast(stands);
+  if (!attempt) {
+    const advice = notStanding(run, ids);
+    return advice && `No sentinel has stood for election ${since(run.handlers.findLast(stands))}. ${advice}`;
+  }
+  const election = all.length === 1 ? { ...attempt, voters: [], split: undefined } : lastElection(run, ids);
+  if (!election) return undefined;
+  const { node, n, voters, split } = election;
+  const needed = Math.max(majorityOf(all.length), quorum);
+  if (voters.length + 1 >= needed)
+    return (
+      `${node} has enough votes for its attempt in #${n}, but promotes nobody. Check its threshold, and which ` +
+      'servers it leaves out when it chooses.'
+    );
+  return (
+    split ?? `${node} stood in #${n}, and needs ${needed} votes, but has ${onlyFrom([node, ...voters], node, 'vote')}.`
+  );
+}
+
+/** Follows a ping to a server that has the wrong role, and the order that should result from its pong. */
+export function uncorrected(run: Run): Finding {
+  const server = run.wait?.nodes[0];
+  const [sentinel] = sentinelsIn(run);
+  const master = sentinel?.status?.master;
+  const recent = lately(run);
+  const pong = received(recent, 'pong').findLast(({ from }) => from === server);
+  if (!pong) {
+    const ping = sent(run.handlers, 'ping').findLast(({ to }) => to === server);
+    return isAmong(recent, ping) ? undefined : `No sentinel has pinged ${server} ${since(ping)}.`;
+  }
+  if (pong.message.master !== viewOf(run, server)?.status?.master) return undefined;
+  if (server === master && pong.message.master === null)
+    return `${sentinel?.node} still names ${server} as the master, so it has no reason to demote it.`;
+  const learns = `The pong in #${pong.n} tells ${pong.node} that ${server} is ${showRole(pong.message.master)}`;
+  if (server === master)
+    return pong.after?.sees === 'up'
+      ? `${learns}, yet ${pong.node} regards ${server} as up. Only a pong with \`master: null\` is a valid reply.`
+      : stuckFailover(run);
+  if (!viewOf(run, master)?.isUp) return stuckFailover(run);
+  if (received(at(recent, server), 'replicaOf').length > 0) return undefined;
+  const order = sent(run.handlers, 'replicaOf').findLast((it) => it.to === server && it.message.master === master);
+  return `${learns}, but no sentinel has told ${server} to follow ${master} ${since(order)}.`;
+}
