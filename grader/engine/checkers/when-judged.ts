@@ -1,5 +1,6 @@
 /** Which part of a run a property must see before it has been judged. */
-import { type AnyProperty, type RanOut, Violation } from './property.ts';
+import type { AnyProperty, RanOut } from './property.ts';
+import { Violation } from './violation.ts';
 
 /** Whether the property says nothing about a run that is cut short, even if none of the run's facts has violated it. */
 export const needsWholeRun = (property: AnyProperty): boolean =>

@@ -11,7 +11,8 @@ import { exploreReference, nodeRunnerOf } from '#dev/model-checking/explored';
 import { bounds, modelCheckOf } from '#dev/model-checking/explored-run';
 import { before, nodes, type Part, program } from '#dev/model-checking/parts';
 import type { SmallProgram } from '#dev/model-checking/small-worlds';
-import { type AnyProperty, type Fold, property, Violation } from '../../../engine/checkers/property.ts';
+import { type AnyProperty, type Fold, property } from '../../../engine/checkers/property.ts';
+import { Violation } from '../../../engine/checkers/violation.ts';
 import type { Prune, WorldModel } from '../../../engine/model-checker/model.ts';
 import { passed } from '../verdict.ts';
 import { judgeModelCheck } from './judge-model-check.ts';
@@ -25,7 +26,7 @@ const counting: Fold<number> = {
   initial: () => 0,
   on: { output: (count, { value }) => Math.min(2, count + Number(value === 'hello')) },
 };
-const wrong = (count: number) => (count === 2 ? new Violation('hello again', 0, 0) : undefined);
+const wrong = (count: number) => (count === 2 ? new Violation({ facts: [0] }, 'hello again') : undefined);
 const invariant = { ...about('once'), ...counting, kind: 'always', goal: 'anything', exercised: () => true } as const;
 const atOnce = property<number>({
   ...invariant,
