@@ -8,17 +8,41 @@ import type { FactKind, Facts, JsonTypes, ProtocolTypes } from '../../engine/tra
 // biome-ignore lint/suspicious/noConfusingVoidType: a function that only takes notes returns nothing
 export type Judgement = Violation | boolean | void;
 
-export interface NodeRule<Known, Shared, T extends ProtocolTypes = JsonTypes> extends Rule {
+/** Each must return nothing, since `nodeRule` would take a result for a judgement. */
+type Updates<Known, T extends ProtocolTypes> = {
+  readonly [K in FactKind]?: (fact: Facts<T>[K], known: Known) => undefined;
+};
+
+/** Bookkeeping about one node that many rules need, such as the log that it has stored. Each rule has its own copy. */
+export interface Tracker<Known, T extends ProtocolTypes = JsonTypes> {
+  /** The nodes that it can track. Default: all. */
+  readonly watches?: (node: NodeId) => boolean;
+  readonly initial: (node: NodeId, context: PropertyContext<T>) => Known;
+  /** These change `known` in place before the rule's `on` sees the fact … */
+  readonly before?: Updates<Known, T>;
+  /** … and these afterwards. */
+  readonly after?: Updates<Known, T>;
+}
+
+type Judges<Known, Shared, T extends ProtocolTypes> = {
+  readonly [K in FactKind]?: (fact: Facts<T>[K], known: Known, shared: Shared) => Judgement;
+};
+
+export interface NodeRule<Known, Shared, Memory, T extends ProtocolTypes = JsonTypes> extends Rule {
   /** What some run must reach, since a program that does nothing violates nothing. */
   readonly goal: string;
-  /** The nodes that it judges. Default: all. */
+  /** The nodes that it judges. Default: those that its tracker watches, or else all. */
   readonly watches?: (node: NodeId) => boolean;
-  /** What the rule knows about one node. It outlives a crash, unless `on.crash` resets it. Default: null. */
-  readonly perNode?: (node: NodeId, context: PropertyContext<T>) => Known;
+  /** What the rule knows about one node: its initial value, or a tracker. It outlives a crash. Default: `{}`. */
+  readonly perNode?: Tracker<Known, T>['initial'] | Tracker<Known, T>;
+  /** The initial value of `known.memory`. A crash resets it, once `on.crash` has seen it. */
+  readonly memory?: () => Memory;
   /** What it knows about all nodes together. Default: null. */
   readonly shared?: (context: PropertyContext<T>) => Shared;
   /** Each function may change `known` and `shared` in place. */
-  readonly on: { readonly [K in FactKind]?: (fact: Facts<T>[K], known: Known, shared: Shared) => Judgement };
+  readonly on: Judges<Known & { memory: Memory }, Shared, T>;
+  /** Like `on`, but these see the fact last, when the tracker's `after` has taken it into account. */
+  readonly onceTracked?: Judges<Known & { memory: Memory }, Shared, T>;
 }
 
 interface State<Known, Shared> {
@@ -28,27 +52,45 @@ interface State<Known, Shared> {
 }
 
 /** A model check can use the result if it does not watch `handled`, and if all that it knows is JSON data. */
-export function nodeRule<Known = null, Shared = null>(definition: NodeRule<Known, Shared>): AnyProperty {
-  const { perNode, shared, on, ...rule } = definition;
-  const folding =
-    (judge: (fact: never, known: Known, shared: Shared) => Judgement) =>
-    (state: State<Known, Shared>, fact: Facts[FactKind]) => {
-      const known = state.nodes[fact.node];
-      // `on` pairs each function with its kind of fact.
-      const judgement = known !== undefined && judge(fact as never, known, state.shared);
-      if (judgement === true) state.isExercised = true;
-      return typeof judgement === 'object' ? judgement : state;
-    };
+export function nodeRule<Known = object, Shared = null, Memory = undefined>(
+  definition: NodeRule<Known, Shared, Memory>,
+): AnyProperty {
+  // The type arguments default to the types of these values.
+  const { perNode = () => ({}) as Known, shared = () => null as Shared, memory, on, onceTracked, ...rule } = definition;
+  const tracker: Tracker<Known> = typeof perNode === 'function' ? { initial: perNode } : perNode;
+  const watches = rule.watches ?? tracker.watches;
+  const withNewMemory = (known: Known) => (memory ? Object.assign(known as object, { memory: memory() }) : known);
+  const forgetting = memory && { crash: (_: unknown, known: Known) => void withNewMemory(known) };
+  const stages = [tracker.before, on, tracker.after, forgetting, onceTracked] as readonly Stage<Known, Shared>[];
+  const kinds = new Set(stages.flatMap((stage) => Object.keys(stage ?? {}) as FactKind[]));
   return property<State<Known, Shared>>({
     ...rule,
     kind: 'always',
+    ...(watches && { watches }),
     initial(context) {
-      const judged = context.nodes.filter((node) => rule.watches?.(node) ?? true);
-      // The type arguments default to null, like these values.
-      const nodes = Object.fromEntries(judged.map((node) => [node, (perNode?.(node, context) ?? null) as Known]));
-      return { nodes, shared: (shared?.(context) ?? null) as Shared, isExercised: false };
+      const judged = context.nodes.filter((node) => watches?.(node) ?? true);
+      const nodes = judged.map((node) => [node, withNewMemory(tracker.initial(node, context))]);
+      return { nodes: Object.fromEntries(nodes), shared: shared(context), isExercised: false };
     },
-    on: Object.fromEntries(Object.entries(on).map(([kind, judge]) => [kind, folding(judge)])),
+    on: Object.fromEntries([...kinds].map((kind) => [kind, inTurn(stages.flatMap((stage) => stage?.[kind] ?? []))])),
     exercised: ({ isExercised }) => isExercised,
   });
 }
+
+/** `nodeRule` gives it only facts of the kind under which it is listed. */
+type Judge<Known, Shared> = (fact: Facts[FactKind], known: Known, shared: Shared) => Judgement;
+type Stage<Known, Shared> = { readonly [K in FactKind]?: Judge<Known, Shared> } | undefined;
+
+/** Shows a fact to each function, until one finds a violation. */
+const inTurn =
+  <Known, Shared>(judges: readonly Judge<Known, Shared>[]) =>
+  (state: State<Known, Shared>, fact: Facts[FactKind]) => {
+    const known = state.nodes[fact.node];
+    if (known === undefined) return state;
+    for (const judge of judges) {
+      const judgement = judge(fact, known, state.shared);
+      if (typeof judgement === 'object') return judgement;
+      if (judgement === true) state.isExercised = true;
+    }
+    return state;
+  };

@@ -55,7 +55,9 @@ interface TypedScript<T extends ProtocolTypes> {
 
 interface Typed<T extends ProtocolTypes> {
   readonly property: <S>(definition: Property<S, T>) => Property<S>;
-  readonly nodeRule: <Known = null, Shared = null>(definition: NodeRule<Known, Shared, T>) => AnyProperty;
+  readonly nodeRule: <Known = object, Shared = null, Memory = undefined>(
+    definition: NodeRule<Known, Shared, Memory, T>,
+  ) => AnyProperty;
   /** The `fold` of a statistical test, with `metric` if the test has a single metric. */
   readonly fold: {
     <S>(definition: Fold<S, T> & { readonly metric: (state: S) => number | undefined }): SingleMetricTest['fold'];

@@ -1,0 +1,75 @@
+import { describe, expect, it } from 'vitest';
+import { type AnyProperty, contextOf } from '../../engine/checkers/property.ts';
+import { Violation } from '../../engine/checkers/violation.ts';
+import type { FactKind } from '../../engine/trace/facts.ts';
+import { nodeRule, type Tracker } from './node-rule.ts';
+
+const rule = { id: 'r', class: 'safety', rule: 'A rule.', source: 'here', cause: 'A cause.', goal: 'a goal' } as const;
+
+/** Shows the rule facts such as `'send a'`. Returns the first violation, or else whether the goal is reached. */
+function judge(property: AnyProperty, ...facts: `${FactKind} ${string}`[]): Violation | boolean {
+  const state = property.initial(contextOf([{ id: 'a' }, { id: 'b' }, { id: 'played' }]));
+  for (const [ref, fact] of facts.entries()) {
+    const [kind, node] = fact.split(' ');
+    const next = property.on[kind as FactKind]?.(state, { node, ref } as never);
+    if (next instanceof Violation) return next;
+  }
+  return 'exercised' in property && property.exercised(state);
+}
+
+const counts: Tracker<{ before: number; after: number }> = {
+  watches: (node) => node !== 'played',
+  initial: () => ({ before: 0, after: 0 }),
+  before: { send: (_, known) => void known.before++ },
+  after: { send: (_, known) => void known.after++ },
+};
+
+describe('nodeRule', () => {
+  it('judges each node by what it knows about that node', () => {
+    const sendsOnce = nodeRule({
+      ...rule,
+      perNode: () => ({ sends: 0 }),
+      on: { send: ({ ref }, known) => ++known.sends === 1 || new Violation({ facts: [ref] }, 'It sends twice.') },
+    });
+    expect(judge(sendsOnce)).toBe(false);
+    expect(judge(sendsOnce, 'send a', 'send b')).toBe(true);
+    expect(judge(sendsOnce, 'send a', 'send b', 'crash a', 'send a')).toMatchObject({ first: 3 });
+  });
+
+  it("calls a tracker around the rule's own function, and only for the nodes that it watches", () => {
+    const seen: string[] = [];
+    const note = (name: string) => (_: unknown, known: { before: number; after: number }) =>
+      void seen.push(`${name} ${known.before} ${known.after}`);
+    const tracked = nodeRule({
+      ...rule,
+      perNode: counts,
+      on: { send: note('on') },
+      onceTracked: { send: note('once') },
+    });
+    judge(tracked, 'send played', 'send a');
+    expect(seen).toEqual(['on 1 0', 'once 1 1']);
+  });
+
+  it('resets the memory of a node that crashes, and keeps everything else', () => {
+    const seen: number[][] = [];
+    const remembers = nodeRule({
+      ...rule,
+      perNode: counts,
+      memory: () => 0,
+      shared: () => ({ sends: 0 }),
+      on: {
+        send(_, known, shared) {
+          known.memory++;
+          shared.sends++;
+        },
+        crash: (_, { memory, after }, { sends }) => void seen.push([memory, after, sends]),
+      },
+    });
+    judge(remembers, 'send a', 'send b', 'crash a', 'crash a', 'crash b');
+    expect(seen).toEqual([
+      [1, 1, 2],
+      [0, 1, 2],
+      [1, 1, 2],
+    ]);
+  });
+});
