@@ -1,5 +1,5 @@
 /** Which part of a run a property must see before it has been judged. */
-import type { AnyProperty, RanOut } from './property.ts';
+import { type AnyProperty, foundAtEnd, type RanOut } from './property.ts';
 import { Violation } from './violation.ts';
 
 /** Whether the property says nothing about a run that is cut short, even if none of the run's facts has violated it. */
@@ -22,7 +22,7 @@ export function onEveryPrefix(property: AnyProperty, onRanOut?: (ranOut: RanOut)
   const thenJudged = (step: (state: unknown, fact: never) => unknown) => (state: unknown, fact: never) => {
     const next = step(state, fact);
     if (next instanceof Violation) return next;
-    const found = property.atEnd?.(next);
+    const found = foundAtEnd(property, next);
     if (found instanceof Violation) return found;
     if (found !== undefined) onRanOut?.(found);
     return next;

@@ -1,5 +1,6 @@
 /** How the network identifies a message, and how filters and script steps match one. */
 import type { Json, NodeId } from '#contract';
+import { checkedBoolean } from '../base/results.ts';
 import { toMicros } from '../base/time.ts';
 import type { Ref } from '../trace/events.ts';
 import type { NodeState } from './node-state.ts';
@@ -55,5 +56,5 @@ export function matcher(match: MessageMatch): Matcher {
     (to === undefined || to.has(sent.to.id)) &&
     (types === undefined || types.has(sent.type)) &&
     (nths === undefined || nths.has(sent.nth)) &&
-    (where === undefined || where(sent.message));
+    (where === undefined || checkedBoolean('The `where` of a match', where(sent.message)));
 }

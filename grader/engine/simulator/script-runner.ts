@@ -3,6 +3,7 @@
  * of two effects of one handler does not matter.
  */
 import type { Json } from '#contract';
+import { checkedBoolean } from '../base/results.ts';
 import { toMicros } from '../base/time.ts';
 import { Overdue, type Subject, Violation } from '../checkers/violation.ts';
 import type { Awaited, Watched } from '../trace/awaited.ts';
@@ -355,9 +356,12 @@ function predicateFor(what: Watch): (seen: Seen) => boolean {
       return (seen) =>
         seen.kind === 'output' &&
         (what.node === undefined || seen.node === what.node) &&
-        (what.where === undefined || what.where(seen.value));
+        (what.where === undefined || checkedBoolean('The `where` of an output', what.where(seen.value)));
     case 'status':
-      return (seen) => seen.kind === 'status' && seen.node === what.node && what.where(seen.value);
+      return (seen) =>
+        seen.kind === 'status' &&
+        seen.node === what.node &&
+        checkedBoolean('The `where` of a status', what.where(seen.value));
     default:
       return what satisfies never;
   }

@@ -2,15 +2,32 @@
 import type { Json, NodeId } from '#contract';
 import { REFUSED } from '../base/codec.ts';
 import { mix, mixText } from '../base/draw.ts';
+import { didYouMean } from '../base/nearest.ts';
+import { wrongResult } from '../base/results.ts';
 import { toMicros } from '../base/time.ts';
 import { askedIdentity } from './deviations.ts';
 import type { RequestPlan, WorkloadReaction, WorkloadRequest } from './plan.ts';
 import { controlEntry, Entry } from './queue.ts';
 import type { WorldState } from './world-state.ts';
 
+const REACTION_FIELDS = ['state', 'requests', 'wake'];
+
+/** Throws unless a function of a workload has returned a reaction. A request is checked when it is issued. */
+export function checkedReaction(reaction: WorkloadReaction<Json>): WorkloadReaction<Json> {
+  if (reaction?.state === undefined) throw wrongResult('The workload', reaction, '{ state, requests, wake }');
+  for (const key in reaction) {
+    const hint = REACTION_FIELDS.includes(key) ? '' : didYouMean(key, REACTION_FIELDS);
+    if (hint !== '') throw new Error(`The workload returned the field "${key}".${hint}`);
+  }
+  const lacksTime = ({ after }: { readonly after: number }) => typeof after !== 'number' || Number.isNaN(after);
+  if (reaction.requests?.some(lacksTime) || reaction.wake?.some(lacksTime))
+    throw new Error('The workload returned a request or a wake without `after`. Add it: a number of milliseconds.');
+  return reaction;
+}
+
 /** Stores the workload's next state and schedules its requests. */
 export function applyStep(world: WorldState, step: WorkloadReaction<Json>): void {
-  world.workload = step.state;
+  world.workload = checkedReaction(step).state;
   world.statusChanged = true;
   const { director } = world.setup;
   if (director?.takesOver !== undefined) return director.takesOver.applied(step);

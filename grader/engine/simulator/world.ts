@@ -3,6 +3,7 @@
  * `NodeBackend` is the student's program or a record, so the same world runs in the guest and in the judge.
  */
 
+import { checkedBoolean } from '../base/results.ts';
 import { type Micros, toMicros } from '../base/time.ts';
 import { refOf } from '../trace/events.ts';
 import { scheduleFaults } from './faults.ts';
@@ -47,7 +48,8 @@ export class World extends WorldState {
     // The status of a node that is still waiting for a write is not visible yet.
     const statuses = [];
     for (const { up, busy, status } of this.states) if (up) statuses.push(busy ? null : status);
-    return endsWhen.holds(statuses, this.workload) ? this.now + toMicros(endsWhen.for) : undefined;
+    const holds = checkedBoolean('`endsWhen.holds`', endsWhen.holds(statuses, this.workload));
+    return holds ? this.now + toMicros(endsWhen.for) : undefined;
   }
 
   /** Queues everything that the plan fixes in advance. */

@@ -95,6 +95,10 @@ export function violationKind<Details extends object>(words: (details: Details) 
   return kind;
 }
 
+/** For a value that comes from a lab's tests. */
+export const isDescription = (value: unknown): value is Description =>
+  typeof value === 'string' || typeof (value as Partial<Described> | null | undefined)?.sentence === 'string';
+
 export const sentenceOf = (description: Description): string =>
   typeof description === 'string' ? description : description.sentence;
 

@@ -26,12 +26,16 @@ type Budget = { left: number; readonly max: number };
 /** One sentence. Never throws, even if reading the value does. */
 export function explain(shape: Shape, value: unknown, name: string, sizeMax: number): string {
   try {
-    const problem = findProblem(shape, value, { path: name, above: [], budget: { left: sizeMax, max: sizeMax } });
+    const problem = firstMismatch(shape, value, name, sizeMax);
     return problem ?? `${name} changed while it was read: use ordinary fields, not getters`;
   } catch {
     return `${name} cannot be read: one of its getters throws; use ordinary fields`;
   }
 }
+
+/** The same for a value that may fit, in which case it returns undefined. It needs no generated code. */
+export const firstMismatch = (shape: Shape, value: unknown, name: string, sizeMax = SIZE_MAX): string | undefined =>
+  findProblem(shape, value, { path: name, above: [], budget: { left: sizeMax, max: sizeMax } });
 
 /** The first problem. Undefined when the value fits. */
 function findProblem(shape: Shape, value: unknown, at: Place): string | undefined {
@@ -238,7 +242,7 @@ function fitsString(shape: StringShape, value: unknown): boolean {
 }
 
 /** Describes the value in words that do not depend on the version of Node. */
-function describe(value: unknown): string {
+export function describe(value: unknown): string {
   if (value === null) return 'null';
   switch (typeof value) {
     case 'string':

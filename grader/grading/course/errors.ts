@@ -12,3 +12,14 @@ export class UsageError extends Error {
 
 /** JavaScript can throw any value, not only an Error. */
 export const errorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+/** For a mistake that shows only when a test runs. `seed`: that of the run, if it is known. */
+export function mistakeInTest(
+  test: { readonly id: string; readonly kind: string },
+  problem: string,
+  seed?: number,
+): CourseError {
+  const hasSeeds = test.kind === 'storm' || test.kind === 'statistical-test';
+  const run = hasSeeds && seed !== undefined ? ` with seed ${seed}` : '';
+  return new CourseError(`The test "${test.id}" cannot be run${run}:\n  ${problem}`);
+}

@@ -41,9 +41,10 @@ export function lessonStep(id: string, title: string, file: string, checks: read
     };
     if ('call' in check) return { ...check, ...common, kind: 'property-test' };
     const { protocol, world, properties = [] } = check;
-    // Whatever keeps the script from finishing is a failure, with a run to look at.
+    // Whatever keeps the script from finishing is a failure, with a run to look at. An instruction may be
+    // undefined by mistake, and is then left for the suite's validation to name.
     const script = instructionsOf(check.script).map(
-      (it): Instruction => (it.kind === 'assume' ? { ...it, kind: 'expect' } : it),
+      (it): Instruction => (it?.kind === 'assume' ? { ...it, kind: 'expect' } : it),
     );
     if (!('kind' in check)) script.push({ kind: 'end' });
     return { ...common, kind: 'scenario', protocol, world, properties, script };

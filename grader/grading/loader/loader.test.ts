@@ -361,20 +361,10 @@ describe('suites and variants', () => {
       [propertyTest('safe-law', 'A', 'safe'), propertyTest('x', 'A', 'safe').replace('it is safe', 'be safe')],
       ['"safe" says one thing in test "safe-law" and another in test "x".'],
     ],
-    [
-      'an unknown kind',
-      [propertyTest('safe-law', 'A', 'safe'), propertyTest('x', 'A', 'safe').replace("'property-test'", "'lore'")],
-      [
-        'test "x" has the unknown kind "lore"; ' +
-          'the kinds are storm, scenario, model-check, property-test, statistical-test.',
-      ],
-    ],
   ])('%s', async (_, publicTests, problems) => {
     const text = `export const publicTests = [${publicTests.join(', ')}];`;
     const root = courseOf(tiny({ 'labs/03-tiny/tests/public.suite.ts': text }));
-    const head =
-      'CourseError: The tests of lab 03-tiny (labs/03-tiny/tests/public.suite.ts, ' +
-      'solutions/03-tiny/tests/index.ts) do not match labs/03-tiny/lab.json:';
+    const head = 'CourseError: The tests of lab 03-tiny do not match labs/03-tiny/lab.json:';
     expect(await refusal(() => loadSuite(LAB, root))).toBe(
       [head, ...problems.map((problem) => `  ${problem}`)].join('\n'),
     );

@@ -5,6 +5,7 @@ import { featureProblems } from '../../grading/course/features.ts';
 import { worldOf } from '../../grading/course/make-world.ts';
 import { partOf, withoutRemarks } from '../../grading/course/rules-of.ts';
 import type { Test } from '../../grading/course/suite.ts';
+import { worldValidator } from '../../grading/course/validation/validate-suite.ts';
 import { runsOf } from '../../grading/judge/lab/judge-tests.ts';
 import type { CorrectPrograms } from '../../grading/judge/runs/correct-programs.ts';
 import { loadDomain } from '../../grading/loader/load-suite.ts';
@@ -17,9 +18,12 @@ const ESCAPES_CAUGHT_MIN = 80;
 /** Compares the worlds in which a student's program is graded with the lab's domain and features. */
 export async function checkWorlds({ manifest, tests, say }: LabCheck): Promise<void> {
   const { promises = {}, features = {} } = (await loadDomain(manifest.id)) ?? {};
+  const validateWorld = worldValidator(tests);
   const drawn = tests.flatMap((test) => {
     if (test.kind === 'property-test' || test.kind === 'model-check') return [];
-    return [{ test, worlds: Array.from({ length: runsOf(test) }, (_, place) => worldOf(test, place + 1)) }];
+    const seeds = Array.from({ length: runsOf(test) }, (_, place) => place + 1);
+    for (const seed of seeds) validateWorld(test, seed);
+    return [{ test, worlds: seeds.map((seed) => worldOf(test, seed)) }];
   });
   const coverage = coverageOf(
     promises,

@@ -1,4 +1,5 @@
 /** A fold with numbered states. Each transition (a state plus a list of facts) is computed once. */
+import { guarded } from '../../base/results.ts';
 import type { AnyProperty, Fold } from '../../checkers/property.ts';
 import { Violation } from '../../checkers/violation.ts';
 import { canonical, NotJson, valueIn } from '../nodes/canonical.ts';
@@ -95,14 +96,5 @@ export class NumberedFold {
       value = next;
     }
     return read ? this.number(value) : state;
-  }
-}
-
-/** Runs the suite's code. If it throws, the error says which part of the suite is wrong. */
-export function guarded<T>(name: string, where: string, run: () => T): T {
-  try {
-    return run();
-  } catch (error) {
-    throw new Error(`${name} threw at ${where}: ${error instanceof Error ? error.message : String(error)}`);
   }
 }

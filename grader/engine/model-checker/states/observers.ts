@@ -3,7 +3,15 @@
  * and each transition (a state plus a list of observations) is computed once.
  */
 import type { Json } from '#contract';
-import { type AnyProperty, contextOf, type RanOut } from '../../checkers/property.ts';
+import { guarded } from '../../base/results.ts';
+import {
+  type AnyProperty,
+  contextOf,
+  foundAtEnd,
+  isReachedIn,
+  missingIn,
+  type RanOut,
+} from '../../checkers/property.ts';
 import { Violation } from '../../checkers/violation.ts';
 import { onEveryPrefix } from '../../checkers/when-judged.ts';
 import type { ProtocolCodecs } from '../../simulator/effects.ts';
@@ -12,7 +20,7 @@ import type { WorldModel } from '../model.ts';
 import { valueIn } from '../nodes/canonical.ts';
 import type { Events } from './event-numbers.ts';
 import { Hashes } from './hashes.ts';
-import { type FoldViolation, guarded, NumberedFold } from './numbered-fold.ts';
+import { type FoldViolation, NumberedFold } from './numbered-fold.ts';
 import type { Observation } from './observations.ts';
 import { ABSENT, Interner, IntList, PairMap, TupleInterner } from './tables.ts';
 import { type WorkloadState, WorkloadStates } from './workload.ts';
@@ -150,8 +158,8 @@ export class Observers {
     const property = this.properties[place] as AnyProperty; // an index of `properties`
     if (this.isDropped(observers, place)) return undefined;
     return guarded(`The property ${property.id}`, 'the end', () => {
-      if (property.kind === 'eventually') return property.missing(this.foldState(observers, place))?.because;
-      const found = 'atEnd' in property ? property.atEnd?.(this.foldState(observers, place)) : undefined;
+      if (property.kind === 'eventually') return missingIn(property, this.foldState(observers, place))?.because;
+      const found = foundAtEnd(property, this.foldState(observers, place));
       return found instanceof Violation ? found.because : found;
     });
   }
@@ -221,5 +229,5 @@ export class Observers {
 
 function reachedBy(property: AnyProperty): (state: Json) => boolean {
   if (property.kind === 'eventually') return () => false;
-  return property.kind === 'sometimes' ? property.reached : property.exercised;
+  return (state) => isReachedIn(property, state);
 }

@@ -1,12 +1,13 @@
 /** The workload as numbered states: its own state, and the pending requests and wake-ups. */
 import type { Json, NodeId } from '#contract';
 import { REFUSED } from '../../base/codec.ts';
+import { guarded } from '../../base/results.ts';
 import type { ProtocolCodecs } from '../../simulator/effects.ts';
 import type { WorkloadReaction } from '../../simulator/plan.ts';
+import { checkedReaction } from '../../simulator/workload.ts';
 import type { WorldModel } from '../model.ts';
 import { canonical, valueIn } from '../nodes/canonical.ts';
 import type { Events } from './event-numbers.ts';
-import { guarded } from './numbered-fold.ts';
 import type { Observation } from './observations.ts';
 import { ABSENT, Interner, PairMap } from './tables.ts';
 
@@ -108,7 +109,7 @@ export class WorkloadStates {
   }
 
   private after(before: WorkloadState, step: WorkloadReaction<Json>): WorkloadState {
-    const requests = [...(step.requests ?? [])].sort((a, b) => a.after - b.after);
+    const requests = [...(checkedReaction(step).requests ?? [])].sort((a, b) => a.after - b.after);
     const wakes = [...before.wakes, ...(step.wake ?? []).map(({ key }) => key)].sort();
     const next: WorkloadState = { ...before, state: step.state, wakes };
     return requests.reduce((state, { node, request, isWork }) => this.withRequest(state, node, request, isWork), next);

@@ -4,7 +4,13 @@
 import fc from 'fast-check';
 import type { Json } from '#contract';
 import { finish, mix, mixText } from '../../../engine/base/draw.ts';
-import { type AnyViolationKind, kindAndDetailsOf, sentenceOf } from '../../../engine/trace/violation-data.ts';
+import { wrongResult } from '../../../engine/base/results.ts';
+import {
+  type AnyViolationKind,
+  isDescription,
+  kindAndDetailsOf,
+  sentenceOf,
+} from '../../../engine/trace/violation-data.ts';
 import type { PropertyTest } from '../../course/suite.ts';
 import type { Call } from '../report-schemas.ts';
 import { passed, type RuleVerdict, violated, withError } from '../verdict.ts';
@@ -40,6 +46,8 @@ export function judgePropertyTest(propertyTest: PropertyTest, seed: number, runn
     }
     const description = propertyTest.check(args, answer.value);
     if (description === undefined) return undefined;
+    if (!isDescription(description))
+      throw wrongResult('`check`', description, 'what is wrong with the answer, or undefined if it is correct');
     const { kind } = kindAndDetailsOf(description);
     const sentence = `${callText(propertyTest, args)} returned ${JSON.stringify(answer.value)}: ${sentenceOf(description)}`;
     return { ruleVerdict: violated(sentence), failure: ruleFailure(propertyTest.ownRule, sentence), kind, args };
@@ -51,15 +59,24 @@ export function judgePropertyTest(propertyTest: PropertyTest, seed: number, runn
       if (last !== undefined) break;
     }
   } else {
-    const details = fc.check(
-      fc.property(propertyTest.cases.arbitrary, (args) => {
+    // fast-check would take an exception for a failing case, and keep it from our caller.
+    const thrown: unknown[] = [];
+    const holds = (args: readonly Json[]): boolean => {
+      if (thrown.length > 0) return true;
+      try {
         const wrong = ask(args);
-        if (wrong === undefined) return true;
-        last = wrong;
-        return false;
-      }),
-      { seed: finish(mixText(mix(0, seed), propertyTest.id)) | 0, numRuns: propertyTest.cases.runs },
-    );
+        last = wrong ?? last;
+        return wrong === undefined;
+      } catch (error) {
+        thrown.push(error);
+        return true;
+      }
+    };
+    const details = fc.check(fc.property(propertyTest.cases.arbitrary, holds), {
+      seed: finish(mixText(mix(0, seed), propertyTest.id)) | 0,
+      numRuns: propertyTest.cases.runs,
+    });
+    if (thrown.length > 0) throw thrown[0];
     if (details.failed) {
       // The calls made while shrinking do not count. They have left the smallest failing case in `last`.
       tried = details.numRuns;

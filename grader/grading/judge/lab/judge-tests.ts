@@ -2,6 +2,7 @@
 
 import { Malformed } from '../../../engine/base/bytes.ts';
 import { ReplayMismatch } from '../../../engine/simulator/node-error-bytes.ts';
+import { errorMessage, mistakeInTest } from '../../course/errors.ts';
 import { boundsOf } from '../../course/make-world.ts';
 import { allTests, filesOf, type Suite, type Test, testsAndChecks, type Visibility } from '../../course/suite.ts';
 import { GuestGone } from '../../sandbox/process/frames.ts';
@@ -43,6 +44,8 @@ export interface GradingSession {
   /** Whether the report is no longer wanted. */
   cancelled(): boolean;
   progress(progress: TestProgress): void;
+  /** From `worldValidator`. A page does without it, because its lab has been checked before it was published. */
+  readonly validateWorld?: (test: Test, seed: number) => void;
   /** `officialSeed`, which needs Node.js. A session without it cannot do an official run. */
   readonly officialSeed?: (official: NonNullable<Asked['official']>, lab: string, test: string, nth: number) => number;
 }
@@ -175,24 +178,40 @@ function testJobOf(job: LabJob, suite: Suite, test: Test, session: GradingSessio
 const judgeOne = (testJob: TestJob, job: LabJob, suite: Suite, session: GradingSession): JudgedTest =>
   judgeWithLiberties(testJob, job, suite, (it) => judgeAsGiven(it, job, session));
 
+/**
+ * Validating every world would slow a storm down. It is enough to validate the first, and any in which something goes
+ * wrong: no program is then blamed for a world that is not valid. Throws a CourseError for a mistake in the test.
+ */
 function judgeAsGiven(testJob: TestJob, job: LabJob, session: GradingSession): JudgedTest {
+  const { test, seeds } = testJob;
+  const validate = (seed: number | undefined) => seed !== undefined && session.validateWorld?.(test, seed);
+  let runsDone = 0;
+  const onRun = (done: number) => {
+    runsDone = done;
+    testJob.onRun(done);
+  };
+  validate(seeds[0]);
   const runner = session.runner();
+  let found: JudgedTest;
   try {
-    const found = judgeTest(testJob, runner);
-    return job.runs !== undefined || job.seed !== undefined ? onAllRuns(testJob, found) : found;
+    found = judgeTest({ ...testJob, onRun }, runner);
   } catch (error) {
     checkCancelled(session);
-    const ruleVerdict = stoppedBy(error);
-    if (ruleVerdict === undefined) throw error;
     runner.discard();
+    const seed = seeds[runsDone];
+    validate(seed);
+    const ruleVerdict = stoppedBy(error);
+    if (ruleVerdict === undefined) throw mistakeInTest(test, errorMessage(error), seed);
     return stoppedIn(testJob, ruleVerdict);
   }
+  for (const seed of new Set(found.failures.map(({ run }) => run?.seed))) validate(seed);
+  return job.runs !== undefined || job.seed !== undefined ? onAllRuns(testJob, found) : found;
 }
 
 export const visibilityOf = (test: Test, suite: Suite): Visibility =>
   suite.hidden.includes(test) ? 'hidden' : 'public';
 
-/** Returns undefined for an error that no program can cause, which is a bug in the grader. */
+/** Returns undefined for an error that no program can cause, such as an exception in the test's own code. */
 function stoppedBy(error: unknown): RuleVerdict | undefined {
   if (error instanceof ReplayMismatch || error instanceof Malformed) return stopped('senseless-answers', error.message);
   if (!(error instanceof GuestGone)) return undefined;

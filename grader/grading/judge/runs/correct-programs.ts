@@ -1,6 +1,7 @@
 /** The correct programs of a lab, each built once. None of them may fail in a run that is shown to a student. */
 
 import { buildProgram } from '../../compiler/build-program.ts';
+import { errorMessage, mistakeInTest } from '../../course/errors.ts';
 import { backendOf, boundsOf, type Run, type WorldTest } from '../../course/make-world.ts';
 import { withoutRemarks } from '../../course/rules-of.ts';
 import { loadManifest } from '../../loader/load-manifest.ts';
@@ -46,6 +47,13 @@ export async function correctPrograms(lab: string): Promise<CorrectPrograms> {
       if (affectedTests([test], files, changed).length === 0) return []; // in this test it is the same as the solution
       const live = { ...loaded, classes: test.protocol.roles };
       const counted = withoutRemarks(test, manifest);
-      return [{ label, simulate: (run) => judgeRun(counted, run, backendOf(test, live, bounds), bounds) }];
+      const simulate = (run: Run) => {
+        try {
+          return judgeRun(counted, run, backendOf(test, live, bounds), bounds);
+        } catch (error) {
+          throw mistakeInTest(test, errorMessage(error), run.seed); // the backend catches what the program throws
+        }
+      };
+      return [{ label, simulate }];
     });
 }

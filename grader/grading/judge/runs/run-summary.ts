@@ -1,8 +1,10 @@
 /** What a test keeps of a run that it has judged. It refers to no world, so it is small enough to cache. */
+import { wrongResult } from '../../../engine/base/results.ts';
 import type { AnyProperty } from '../../../engine/checkers/property.ts';
 import { judgesPrefixes, needsWholeRun } from '../../../engine/checkers/when-judged.ts';
 import type { Outcome } from '../../../engine/simulator/world-state.ts';
 import type { WorldTest } from '../../course/make-world.ts';
+import type { Metric } from '../../course/suite.ts';
 import { type Judged, propertiesOf } from './judge-run.ts';
 
 export interface RunSummary extends Omit<Judged, 'world' | 'folds'> {
@@ -24,10 +26,16 @@ export function summaryOf(test: WorldTest, judged: Judged): RunSummary {
   const { world, folds, ending, violations, undecided, events } = judged;
   const { outcome, now: end, messages, deliveries, faults } = world;
   const isStatistical = test.kind === 'statistical-test';
-  const metrics = isStatistical ? test.metrics.map((metric) => metric.of(folds.stateOf())) : [];
+  const metrics = isStatistical ? test.metrics.map((metric) => measure(metric, folds.stateOf())) : [];
   const state = isStatistical && test.table ? folds.stateOf() : undefined;
   const held = heldIn(test, judged);
   return { ending, violations, undecided, events, outcome, end, messages, deliveries, faults, held, metrics, state };
+}
+
+function measure({ of, unit }: Metric, state: unknown): number | undefined {
+  const value = of(state);
+  if (value === undefined || typeof value === 'number') return value;
+  throw wrongResult(`The metric "${unit}"`, value, 'a number or undefined');
 }
 
 function heldIn(test: WorldTest, { world: { outcome }, folds, violations, undecided }: Judged): AnyProperty[] {

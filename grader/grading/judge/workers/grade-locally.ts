@@ -5,6 +5,8 @@
 
 import { type BuildCache, buildProgram } from '../../compiler/build-program.ts';
 import { stepTodosIn } from '../../course/lesson-steps.ts';
+import { testsAndChecks } from '../../course/suite.ts';
+import { worldValidator } from '../../course/validation/validate-suite.ts';
 import { sourceHash, suiteHash } from '../../loader/hash.ts';
 import { loadManifest } from '../../loader/load-manifest.ts';
 import { loadSuite } from '../../loader/load-suite.ts';
@@ -59,6 +61,7 @@ export async function prepareLocally(
     ...rejected,
   };
   const runner = localRunner(program, manifest, load);
-  const session = { runner: () => runner, cancelled: () => false, progress: () => {}, officialSeed };
+  const validateWorld = worldValidator(testsAndChecks(suite));
+  const session = { runner: () => runner, cancelled: () => false, progress: () => {}, officialSeed, validateWorld };
   return { job, suite, session };
 }

@@ -11,7 +11,7 @@ import { stepTodosIn } from '../../course/lesson-steps.ts';
 import { bundlesKeyOf } from '../../loader/cache-key.ts';
 import { sourceHash, suiteHash } from '../../loader/hash.ts';
 import { loadManifest } from '../../loader/load-manifest.ts';
-import { suiteSource } from '../../loader/load-suite.ts';
+import { loadSuite, suiteSource } from '../../loader/load-suite.ts';
 import type { Program } from '../../loader/program.ts';
 import { courseRoot } from '../../loader/root.ts';
 import { editedFiles } from '../../loader/skeletons.ts';
@@ -80,7 +80,10 @@ export function openJudge(options: JudgeOptions = {}): Judge {
   const poolFor = async (lab: string, wanted: number): Promise<WorkerPool> => {
     if (pool?.lab === lab && pool.workers.length >= wanted) return pool;
     await close();
-    pool = await openPool(lab, wanted, options);
+    pool = await openPool(lab, wanted, options).catch(async (error: unknown) => {
+      await loadSuite(lab); // if the tests are at fault, this says where
+      throw error;
+    });
     return pool;
   };
 

@@ -6,6 +6,7 @@ import type { BuiltProgram } from '../../compiler/program.ts';
 import { boundsOf } from '../../course/make-world.ts';
 import type { Manifest } from '../../course/manifest.ts';
 import { filesOf, type Suite, testsAndChecks } from '../../course/suite.ts';
+import { validateSuite, worldValidator } from '../../course/validation/validate-suite.ts';
 import { openWorkerChannel } from '../../sandbox/process/worker-channel.ts';
 import type { Task } from '../api.ts';
 import { Cancelled, type GradingSession, judgeTests } from '../lab/judge-tests.ts';
@@ -28,6 +29,8 @@ export function serveJudge(suite: Suite, handleTask?: TaskHandler): void {
   if (main === null) throw new Error('the judge runs in a worker thread');
   const say = (message: FromWorker) => main.postMessage(message);
   const data: WorkerData = workerData; // from `openWorker`, which also sends the guests
+  let isValid = false;
+  const validateWorld = worldValidator(testsAndChecks(suite));
   const cancelled = new Int32Array(data.cancelled);
   const handedOver = new Int32Array(data.guests);
   let guests: MessagePort | undefined;
@@ -60,6 +63,7 @@ export function serveJudge(suite: Suite, handleTask?: TaskHandler): void {
     return {
       sharing,
       officialSeed,
+      validateWorld,
       runCache: job.cached && runCache,
       runner: load(program, job.manifest, hasGuest),
       cancelled: () => Atomics.load(cancelled, 0) >= number,
@@ -70,6 +74,9 @@ export function serveJudge(suite: Suite, handleTask?: TaskHandler): void {
   const answer = (message: Exclude<ToWorker, { kind: 'begin' }>): Answer => {
     try {
       if (message.kind === 'grade') {
+        // Only a valid suite leaves results in the cache, so a run that has some can save a tenth of a second.
+        if (!isValid && !message.job.cached?.size) validateSuite(suite, message.job.manifest);
+        isValid = true;
         session = open(message);
         return { kind: 'judged', judged: judgeTests(message.job, suite, session) };
       }
@@ -105,6 +112,10 @@ export function serveJudge(suite: Suite, handleTask?: TaskHandler): void {
       kind: test.kind,
       files: filesOf(test),
     }));
-    say({ kind: 'ready', entries: entriesIn(suite), tests });
+    const entries = entriesIn(suite);
+    // The program is built from these before the suite is validated. `openJudge` then finds the field.
+    if (entries.some((it) => typeof it.file !== 'string' || typeof it.export !== 'string'))
+      throw new Error('a test names no file or no export');
+    say({ kind: 'ready', entries, tests });
   });
 }

@@ -168,8 +168,13 @@ class Server {
           if (due) channel.flush();
         }
       });
-      world = makeWorld(test, run, recorder, () => blind, bounds);
-      world.run();
+      try {
+        world = makeWorld(test, run, recorder, () => blind, bounds);
+        world.run();
+      } catch {
+        // The backend catches what the program throws, so this comes from the test. The judge gets the answers so far,
+        // meets the same exception and reports it. If it does not, it runs out of answers and stops the program.
+      }
       channel.write(frameKinds.runEnd, writer.view());
       writer.reset();
       channel.flush(); // every run counts as a sign of life
