@@ -48,7 +48,7 @@ export interface NodeRule<Known, Shared, Memory, T extends ProtocolTypes = JsonT
 interface State<Known, Shared> {
   readonly nodes: { readonly [node: NodeId]: Known };
   readonly shared: Shared;
-  isExercised: boolean;
+  exercised: boolean;
 }
 
 /** A model check can use the result if it does not watch `handled`, and if all that it knows is JSON data. */
@@ -70,10 +70,10 @@ export function nodeRule<Known = object, Shared = null, Memory = undefined>(
     initial(context) {
       const judged = context.nodes.filter((node) => watches?.(node) ?? true);
       const nodes = judged.map((node) => [node, withNewMemory(tracker.initial(node, context))]);
-      return { nodes: Object.fromEntries(nodes), shared: shared(context), isExercised: false };
+      return { nodes: Object.fromEntries(nodes), shared: shared(context), exercised: false };
     },
     on: Object.fromEntries([...kinds].map((kind) => [kind, inTurn(stages.flatMap((stage) => stage?.[kind] ?? []))])),
-    exercised: ({ isExercised }) => isExercised,
+    exercised: ({ exercised }) => exercised,
   });
 }
 
@@ -90,7 +90,7 @@ const inTurn =
     for (const judge of judges) {
       const judgement = judge(fact, known, state.shared);
       if (typeof judgement === 'object') return judgement;
-      if (judgement === true) state.isExercised = true;
+      if (judgement === true) state.exercised = true;
     }
     return state;
   };
